@@ -96,12 +96,19 @@ func (p Problem) Shared() bool {
 }
 
 // Advice returns the advice of the first integration, or that for the refusals of a pod. It reports whether that applies to all of them.
-func (p Problem) Advice() (advice account.Advice, forAll bool) {
+// If p is from a selection, the rejections of the whole mount may show a fault of the pod that p does not.
+func (p Problem) Advice(whole Rejections) (advice account.Advice, forAll bool) {
 	first := p[0]
-	podAdvice, isRefusal := PodAdvice(first.Mount, first.ServerURL, first.Name, first.Reason, p.released())
-	if isRefusal && len(p) > 1 && p.Shared() {
+	cause := whole.causeOf(first)
+	if cause != nil {
+		first.ServerURL = cause[0].ServerURL // the answer to a check has none
+	}
+
+	shared := len(p) > 1 && p.Shared()
+	podAdvice, isRefusal := PodAdvice(first.Mount, first.ServerURL, first.Name, first.Reason, p.released() || cause.released())
+	if isRefusal && (shared || cause != nil) {
 		podAdvice.Message = WithQuote(podAdvice.Message, p, func(s Status) (string, string) { return s.Name, s.OracleMessage })
-		return podAdvice, true
+		return podAdvice, shared || !slices.ContainsFunc(p, func(s Status) bool { return whole.causeOf(s) == nil })
 	}
 
 	advice = account.Advice{Message: first.Message, Action: first.Action, Warnings: first.Warnings}
@@ -109,15 +116,39 @@ func (p Problem) Advice() (advice account.Advice, forAll bool) {
 	return advice, !slices.ContainsFunc(p, differs)
 }
 
-// PodRefusal returns the advice for the pod's refusals, and reports whether s has one of them.
-func PodRefusal(all []Status, s Status) (account.Advice, bool) {
-	isSame := func(member Status) bool { return member.Mount == s.Mount && member.Name == s.Name }
-	for _, p := range GroupCauses(all) {
-		if len(p) > 1 && p.Shared() && slices.ContainsFunc(p, isSame) {
-			return PodAdvice(s.Mount, s.ServerURL, s.Name, s.Reason, p.released())
+// Rejections holds the problem of each rejected integration that is reported together with others, by mount and name.
+type Rejections map[[2]string]Problem
+
+// RejectionsIn returns the Rejections among all integrations.
+func RejectionsIn(all []Status) Rejections {
+	var rejected []Status
+	for _, s := range all {
+		if s.State == account.StateRejected {
+			rejected = append(rejected, s)
 		}
 	}
-	return account.Advice{}, false
+
+	rejections := Rejections{}
+	for _, p := range GroupCauses(rejected) {
+		if len(p) == 1 || !p.Shared() {
+			continue
+		}
+		for _, s := range p {
+			rejections[[2]string{s.Mount, s.Name}] = p
+		}
+	}
+	return rejections
+}
+
+func (r Rejections) causeOf(s Status) Problem { return r[[2]string{s.Mount, s.Name}] }
+
+// PodRefusal returns the advice for the pod's refusals, and reports whether s has one of them.
+func PodRefusal(all []Status, s Status) (account.Advice, bool) {
+	cause := RejectionsIn(all).causeOf(s)
+	if cause == nil {
+		return account.Advice{}, false
+	}
+	return PodAdvice(s.Mount, s.ServerURL, s.Name, s.Reason, cause.released())
 }
 
 // Owners returns the distinct owners of the affected integrations, sorted.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -72,8 +73,8 @@ func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, bl
 }
 
 // itemOf returns the view of a problem: its first integration in full, and up to maxNamed others and owners by name.
-func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
-	advice, adviceFitsAll := p.Advice()
+func itemOf(s estate.Snapshot, p estate.Problem, whole estate.Rejections, q query, now time.Time) item {
+	advice, adviceFitsAll := p.Advice(whole)
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
 	first := row{&p[0], mount}
 	owners := p.Owners()
@@ -153,9 +154,15 @@ func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Ti
 		}
 	}
 
+	// A filter may hide that the pod rejects others too.
+	var whole estate.Rejections
+	if slices.ContainsFunc(problems, func(p estate.Problem) bool { return p[0].State == account.StateRejected }) {
+		whole = estate.RejectionsIn(s.All())
+	}
+
 	for i, p := range problems {
 		if i < maxItems {
-			all = append(all, trouble{Item: new(itemOf(s, p, q, now))})
+			all = append(all, trouble{Item: new(itemOf(s, p, whole, q, now))})
 		} else {
 			more += len(p)
 		}

@@ -48,6 +48,16 @@ func TestRefusalsOfAPodShareARowAndItsAdvice(t *testing.T) {
 	}
 }
 
+func TestSearchKeepsTheAdviceForThePod(t *testing.T) {
+	for members, want := range map[int]bool{2: false, 3: true} {
+		problem := byClass(fixtureOf(alike(t, members, account.ReasonRefused)).page(t, "/?q=u1"), "trouble")[0]
+
+		if got := strings.Contains(text(problem), "/release "); got != want {
+			t.Errorf("one of %d refusals shows the pod's release: %t, want %t", members, got, want)
+		}
+	}
+}
+
 func TestRowsOmitWarningThatRotationIsOff(t *testing.T) {
 	s := account.Snapshot{}
 	s.Integration.NoAutoRotate, s.Integration.Rotation.Method = true, account.MethodDirectory

@@ -114,8 +114,10 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	}
 
 	// The checks have asked the directories and signers, so their states from before are outdated.
-	shown.Services = c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts)).Services
+	whole := c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
+	shown.Services = whole.Services
 	if !selection.All {
+		shown.Rejections = estate.RejectionsIn(whole.Statuses)
 		shown.Services = usedBy(selected.Statuses, shown.Services)
 	}
 	return c.show(shown)
