@@ -176,6 +176,15 @@ func unexpectedText(detail string) (cause, next string) {
 	return unexpected, "check whether the pod is in maintenance, and then server_url"
 }
 
+// OutageMessage returns the message for a pod that is unreachable for the reason. Unlike a status, it says nothing about any user.
+func OutageMessage(reason Reason, serverURL string) string {
+	cause, next := unreachableText(reason, "")
+	if cause == "" { // the engine has stopped logging in
+		cause, next = unreachableText(ReasonUnavailable, "")
+	}
+	return Paragraph("Applications may be unable to reach Oracle.", oracle.Host(serverURL)+" "+cause+".", sentence(next))
+}
+
 // CouldNotAsk returns the message for a check that could not verify the login.
 func CouldNotAsk(f oracle.Findings, serverURL string) string {
 	return notAsked(reasonOf(f.Cause.Outcome), serverURL, CauseText(f))

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -148,7 +149,7 @@ func (r *teamReader) read(wait time.Duration) []receiver.Message {
 
 		r.open[m.Key] = m
 		for _, s := range r.mount.statuses {
-			if s.Owner != r.owner && slices.Contains(namesIn(m), s.Name) {
+			if s.Owner != r.owner && strings.Contains(fmt.Sprint(namesIn(m), m.Title, m.Text, m.Action), s.Name) {
 				r.t.Errorf("%s names %s of the owner %q, want only those of %s", m.ID, s.Name, s.Owner, r.owner)
 			}
 		}

@@ -146,10 +146,10 @@ func (h Host) withOtherTeams(outage Incident, members []Incident, e Entry) Incid
 		return outage
 	}
 
-	// No member has advice about the outage yet. The other's text does not name its integration, so it serves.
+	// No member has advice about the outage yet, and the other's text may be about its own user.
 	outage.Reason = h.other.Reason
 	outage.Severity = h.other.Severity
-	outage.Text = h.other.Text
+	outage.Text = account.OutageMessage(account.Reason(h.other.Reason), h.other.URL)
 	outage.Since = earliest(began, h.other.Since)
 
 	// A message shows the first member's command.
