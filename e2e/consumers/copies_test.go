@@ -3,6 +3,7 @@
 package consumers_test
 
 import (
+	"bufio"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -188,12 +189,16 @@ func TestCopiesJobWaitsForAnUnfinishedRotation(t *testing.T) {
 func TestCopiesJobRunsOnceAtATime(t *testing.T) {
 	t.Parallel()
 	j := newCopiesJob(t)
-	first := j.command("0", "touch started; until [ -e continue ]; do sleep 0.1; done; "+updates)
+	first := j.command("0", "echo started; until [ -e continue ]; do sleep 0.1; done; "+updates)
+	output, err := first.StdoutPipe()
+	e2etest.MustDo(t, err)
+	first.Stderr = os.Stderr
 	e2etest.MustDo(t, first.Start())
-	e2etest.Await(t, time.Minute, "the first run's command", func() bool {
-		_, err := os.Stat(filepath.Join(j.dir, "started"))
-		return err == nil
-	})
+
+	// The read returns when the command starts or the job ends, however busy the machine is.
+	if line, _ := bufio.NewReader(output).ReadString('\n'); line != "started\n" {
+		t.Fatalf("the first run prints %q, want the start of its command", line)
+	}
 	j.want("0", updates, false, 2)
 
 	e2etest.MustDo(t, first.Process.Kill())
