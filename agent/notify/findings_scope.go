@@ -87,6 +87,14 @@ func (f *Findings) within(s, last scope) Findings {
 		own.noteWiderCause(c)
 	}
 
+	// The advice about failing storage is from one integration's status, which may belong to another team.
+	for n := range own.Incidents {
+		if i := &own.Incidents[n]; i.Reason == string(account.ReasonStorageFailing) {
+			i.Text = "It is not known whether applications work, because Vault's storage refuses writes. Look for the cause in Vault's log."
+			i.Action = ""
+		}
+	}
+
 	own.Hosts = nil
 	for _, host := range f.Hosts {
 		own.Hosts = append(own.Hosts, host.within(s))

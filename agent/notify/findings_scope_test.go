@@ -73,6 +73,23 @@ func TestTroubleOfMountGoesToAll(t *testing.T) {
 	wantSubjects(t, o.Take("idle"), "03-02 11:07 critical m: cannot be read")
 }
 
+func TestFailingStorageNamesNoOtherTeam(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, team("tax"))
+	other := integration("payroll", account.StateUnchecked, 1)
+	other.Reason = account.ReasonStorageFailing
+	other.Severity = account.SeverityWarning
+	other.Action = "vault write -f m/check/payroll"
+
+	o.see(0, other)
+
+	told := o.Take("tax")
+	wantSubjects(t, told, "03-02 11:00 warning m: results cannot be stored")
+	if got := fmt.Sprint(told); strings.Contains(got, other.Name) {
+		t.Errorf("the team gets %s, want no mention of %s", got, other.Name)
+	}
+}
+
 func TestWhoHearsOfFailingReceiver(t *testing.T) {
 	t.Parallel()
 	for broken, want := range map[string][]string{"admins": {"tax", "idle"}, "tax": {"admins"}} {
