@@ -109,7 +109,7 @@ linters:
             - "${base-path}/cmd/vault-plugin-secrets-oracle-financials/*.go"
             - "${base-path}/cmd/oracle-financials-agent/*.go"
             - "${base-path}/cmd/oracle-financials-podtest/*.go"
-            - "${base-path}/internal/podtest/*.go"
+            - "${base-path}/podtest/*.go"
             - "${base-path}/agent/**"
             - "${base-path}/plugin/*.go"
             - "${base-path}/backend/*.go"
@@ -119,11 +119,9 @@ linters:
             - "${base-path}/oracle/*.go"
             - "!$test"
           deny:
-            - { pkg: vault-plugin-secrets-oracle-financials/internal/oraclesim, desc: "it is for tests and the demo" }
-            - { pkg: vault-plugin-secrets-oracle-financials/internal/vaultdev, desc: "it is for tests and the demo" }
-            - { pkg: vault-plugin-secrets-oracle-financials/internal/mailbox, desc: "it is for tests and the demo" }
+            - { pkg: vault-plugin-secrets-oracle-financials/oraclesim, desc: "it is for tests and the demo" }
+            - { pkg: vault-plugin-secrets-oracle-financials/test/, desc: "it is for tests and the demo" }
             - { pkg: vault-plugin-secrets-oracle-financials/internal/memnet, desc: "it is for tests and the demo" }
-            - { pkg: vault-plugin-secrets-oracle-financials/e2e, desc: "it is for tests and the demo" }
             - { pkg: vault-plugin-secrets-oracle-financials/scripts, desc: "it is for tests and the demo" }
         engine-without-agent:
           files:
@@ -153,7 +151,7 @@ linters:
             - "${base-path}/oracle/*.go"
             - "${base-path}/rotation/sweep/*.go"
             - "${base-path}/internal/{clock,evidence,generator,secret}/*.go"
-            - "${base-path}/internal/oraclesim/**"
+            - "${base-path}/oraclesim/**"
             - "${base-path}/agent/{config,estate,heartbeat,metrics,notify,output,page,receiver,web}/*.go"
             - "!$test"
           deny:
@@ -199,16 +197,25 @@ linters:
           allow:
             - vault-plugin-secrets-oracle-financials/internal/evidence
             - vault-plugin-secrets-oracle-financials/internal/netproxy
+        internal:
+          list-mode: lax
+          files:
+            - "${base-path}/internal/**"
+            - "!${base-path}/internal/generator/rule_sets_test.go" # the simulator judges the generated passwords
+          deny:
+            - { pkg: vault-plugin-secrets-oracle-financials/, desc: "every folder may import internal, so it imports none of them" }
+          allow:
+            - vault-plugin-secrets-oracle-financials/internal/
         simulator:
           list-mode: lax
           files:
-            - "${base-path}/internal/oraclesim/**"
+            - "${base-path}/oraclesim/**"
             - "!$test"
           deny:
             - { pkg: vault-plugin-secrets-oracle-financials/, desc: "with shared code, the simulator would repeat the mistakes of the product" }
           allow:
             - vault-plugin-secrets-oracle-financials/internal/memnet
-            - vault-plugin-secrets-oracle-financials/internal/oraclesim
+            - vault-plugin-secrets-oracle-financials/oraclesim
             - vault-plugin-secrets-oracle-financials/internal/ports
 
   exclusions:
@@ -221,7 +228,7 @@ linters:
         linters: [forbidigo]
         text: only rotation/store
       # Tests sleep in fake time, and inspect storage.
-      - path: &tests (_test\.go|^(agent/page/pagetest|backend/mounttest|e2e/e2etest|internal/commandtest)/.*)$
+      - path: &tests (_test\.go|^(agent/page/pagetest|backend/mounttest|test/e2e/e2etest|test/commandtest)/.*)$
         linters: [forbidigo]
         text: time\.Sleep|only rotation/store
       # Tests have long tables, requests that end with the test, and files, commands and random numbers of their own.
@@ -232,10 +239,10 @@ linters:
         linters: [errcheck]
         text: Close
       # These tests use the test's context, because the request's may have ended.
-      - path: ^(rotation/settle_.*_test\.go$|e2e/guides/)
+      - path: ^(rotation/settle_.*_test\.go$|test/e2e/guides/)
         linters: [contextcheck]
       # These start programs and open files whose paths come from the developer who runs them.
-      - path: ^(internal/vaultdev|scripts|tools/bench|tools/release)/
+      - path: ^(test/vaultdev|scripts|tools/bench|tools/release)/
         linters: [gosec]
         text: G(204|304|702|703)
 

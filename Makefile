@@ -89,7 +89,7 @@ CONCURRENT = ./backend ./rotation/... ./oracle ./client ./internal/memnet ./inte
 	./agent/notify ./agent/once ./agent/proxy ./agent/receiver ./agent/web
 
 # The simulations that search for bad orders of concurrent requests. The others take minutes each here, and are left to make soak.
-SEARCHES = ./backend/tests/proxies ./backend/tests/sequences
+SEARCHES = ./test/sim/proxies ./test/sim/sequences
 
 # With -short, the searches play fewer cases. In the smoke tests, the plugin and the agent are built with the race detector too.
 # Tests in fake time need -cpu 1, or the race detector can crash; see "Test tiers" in CONTRIBUTING.md.
@@ -98,7 +98,7 @@ race: export CGO_ENABLED = 1
 race: ## Run the concurrent packages, the searches and the main job on a real Vault with the race detector
 	scripts/tool.sh cc -- go test -vet=off -race -cpu 1 -timeout 30m $(CONCURRENT)
 	SEEDS=60 go test -vet=off -race -cpu 1 -tags sim -short -timeout 30m $(SEARCHES)
-	scripts/tool.sh vault -- go test -vet=off -race -tags e2e -count=1 -run '^TestSmoke' $(filter ./e2e/%,$(SMOKE))
+	scripts/tool.sh vault -- go test -vet=off -race -tags e2e -count=1 -run '^TestSmoke' $(filter ./test/e2e/%,$(SMOKE))
 
 # docs/agent.md uses three of them.
 .PHONY: screenshots
@@ -165,7 +165,7 @@ compat: ## Run the tests that need a Vault on each version in COMPAT, from conda
 	failed=; for vault in $(if $(VAULT_BIN),vault,$(addprefix vault-,$(COMPAT))); do \
 		echo "compat $$vault"; \
 		scripts/tool.sh "$$vault" promtool prometheus jq -- \
-			go test -vet=off -tags e2e -p 4 -count=1 -timeout 30m ./e2e/... ./agent/engine ./agent/login ./internal/vaultdev || \
+			go test -vet=off -tags e2e -p 4 -count=1 -timeout 30m ./test/e2e/... ./agent/engine ./agent/login ./test/vaultdev || \
 			failed="$$failed $$vault"; \
 	done; \
 	if [[ -n $$failed ]]; then echo "failed on:$$failed" >&2; exit 1; fi

@@ -64,7 +64,7 @@
 //	                                  backend/problems_test.go, which tries it with every other one
 //	a password's date                 DateRequest.Date in password_date.go; rotation/patch/password_date.go has the warnings
 //	a message or an action            the function that message_reason.go names; advice.go joins the parts and builds commands.
-//	                                  Read the mails in backend/tests/inbox/testdata afterwards
+//	                                  Read the mails in test/sim/inbox/testdata afterwards
 //	when a login is allowed           package lockout; rotation/attempt.go adds the rules for each kind of attempt, and
 //	                                  hold.go decides on a release
 //	whether the password is refused   Snapshot.Refusal in refusal.go

@@ -221,7 +221,7 @@ func TestEveryEventKindIsReached(t *testing.T) {
 			_, err := fmt.Sscanf(line, "%d day %d %s", &seq, &day, &got)
 			return err == nil && got == string(kind)
 		})
-		if !reached && kind != account.EventRoles { // the store adds these: see backend/tests/fleet
+		if !reached && kind != account.EventRoles { // the store adds these: see test/sim/fleet
 			t.Errorf("no row reaches %s", kind)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 func TestLaggingSearchDoesNotAgeARotatedPassword(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 //
 // To add a field, declare it in account.Policy, with a default in DefaultPolicy and bounds in Validate, and add a row to policyRows.
 // Include it in ScheduleKey if it affects check times, or in RotationKey if it affects rotation times. Then run make docs and update
-// the list in e2e/engine/openapi_test.go. Only mutually exclusive fields need code in policy_merge.go.
+// the list in test/e2e/engine/openapi_test.go. Only mutually exclusive fields need code in policy_merge.go.
 type policyField struct {
 	name        string
 	at          func(*account.Policy) any // returns a pointer to the field

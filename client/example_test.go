@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/client"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // This program uses an access token, and takes Vault's address and token from the environment. With creds in place of token in the

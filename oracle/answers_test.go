@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // Each case is an HTTP response from a pod or its gateway. The client may retry once, and logins is the number of requests with

@@ -20,8 +20,8 @@ import (
 	"testing"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // Each case ends without an HTTP response. A request with the password is never retried if it may have arrived. One that cannot

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // search logs in to a domain that answers with users, and searches it.

@@ -11,7 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // Each storage operation of a check with a refused login fails in turn. No login of the user or of the directory may be sent without a

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // restoreAfter stops the engine, lets somebody else replace the user's password, and starts the engine again after the delay.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 func TestPolicyWithoutExpiryOnlyWarns(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // runRotation runs test as a parallel subtest. The test starts right after a scheduled check, so the next one is a day away. The engine

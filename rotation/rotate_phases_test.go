@@ -13,8 +13,8 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 func TestReconcileInEveryPhase(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // Fusion does not show when a password was set, so the engine repeats the request once before it spends a login.

@@ -32,10 +32,10 @@ if ((${#missing[@]} > 0)); then
     DEBIAN_FRONTEND=noninteractive bash -c "$install" >&2
 fi
 mkdir -p bin/node-soap
-cp e2e/consumers/testdata/soap/package{,-lock}.json bin/node-soap
+cp test/e2e/consumers/testdata/soap/package{,-lock}.json bin/node-soap
 npm ci --prefix bin/node-soap --engine-strict --ignore-scripts --prefer-offline --no-audit --no-fund >&2
 
 exec scripts/tool.sh vault terraform tofu terraform-provider-vault ansible prometheus alertmanager mailpit -- \
     go test -tags e2e -count=1 -timeout 30m -v \
     -run '^Test(VaultAgent|VaultProxy|Consumers|Manifests|Terraform|Ansible|ExamplePrograms|SOAPClients|RealAlertmanager|RealMailpit)' \
-    ./e2e/consumers ./e2e/agent
+    ./test/e2e/consumers ./test/e2e/agent

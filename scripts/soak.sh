@@ -18,27 +18,27 @@ export SOAK_SEED=$seed RAPID_SEED=${seed}00000
 # run_part NAME runs the tests of one part.
 run_part() {
     case "$1" in
-    setups) go_test -run '^TestInstallation$' ./backend/tests/installation ;;
-    years) SEED=$seed YEARS=3 SETUPS=2 go_test -v -run '^TestInstallation$' ./backend/tests/installation ;;
-    crashes) RAPID_CHECKS=60 go_test -short -run '^TestNoPasswordIsLost' ./backend/tests/crashes ;;
+    setups) go_test -run '^TestInstallation$' ./test/sim/installation ;;
+    years) SEED=$seed YEARS=3 SETUPS=2 go_test -v -run '^TestInstallation$' ./test/sim/installation ;;
+    crashes) RAPID_CHECKS=60 go_test -short -run '^TestNoPasswordIsLost' ./test/sim/crashes ;;
     keys) RAPID_CHECKS=20 go_test -run '^TestNoKeyIsLost|^TestTokensInAnyOrder$' ./rotation/tokens ;;
-    sequences) RAPID_CHECKS=150 go_test -run '^TestGuardInAnyOrder$' ./backend/tests/sequences ;;
-    proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearchForLockout$' ./backend/tests/proxies ;;
+    sequences) RAPID_CHECKS=150 go_test -run '^TestGuardInAnyOrder$' ./test/sim/sequences ;;
+    proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearchForLockout$' ./test/sim/proxies ;;
     commands) SEED=$seed go_test -run '^TestCommandsKeepPromises$' ./cmd/oracle-financials-agent ;;
     samples) go_test ./agent/notify ./internal/generator ;;
     kills)
         SOAK_KILLS=40 SOAK_LEADERS=8 SOAK_ROTATIONS=30 \
-            go_test -run 'DuringRotations|^TestApplicationOf' ./e2e/crashes ./e2e/consumers
+            go_test -run 'DuringRotations|^TestApplicationOf' ./test/e2e/crashes ./test/e2e/consumers
         ;;
     clusters)
         SOAK_USERS=30 go_test -p 3 -run 'Cluster|UpgradeByImages|CommandsKeepPromises|UnderAQuota' \
-            ./e2e/fleet ./e2e/engine ./internal/vaultdev
+            ./test/e2e/fleet ./test/e2e/engine ./test/vaultdev
         ;;
     alerts) SOAK=1 go_test -run '^TestAlertUnitTestsPass$' ./deploy/prometheus ;;
     browser) SOAK=1 scripts/tool.sh chromium axe -- go test -C tools/browser -vet=off -count=1 -run 'EveryPage|Pictures' . ;;
     race)
         # shellcheck disable=SC2046 # each package is an argument
-        race_test -tags= $(go list ./backend/tests/... ./cmd/... ./internal/podtest | awk "NR % 2 == $seed % 2")
+        race_test -tags= $(go list ./test/sim/... ./cmd/... ./podtest | awk "NR % 2 == $seed % 2")
         ;;
     race-sample)
         # The skipped tests would exceed the budget. Shorter tests of their packages run the same code.
@@ -60,7 +60,7 @@ go_test() {
 race_test() { scripts/tool.sh cc jq >/dev/null && CGO_ENABLED=1 go_test -race -cpu 1 "$@"; }
 
 tagged_packages() {
-    grep -rlE --include='*_test.go' '^//go:build (sim|e2e)' ./agent ./backend ./cmd ./e2e ./internal/podtest ./oracle ./rotation |
+    grep -rlE --include='*_test.go' '^//go:build (sim|e2e)' ./agent ./backend ./cmd ./oracle ./podtest ./rotation ./test/e2e ./test/sim |
         xargs -n 1 dirname | LC_ALL=C sort -u
 }
 

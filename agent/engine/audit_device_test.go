@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // The size of a datagram limits an audit entry, whether it goes to syslog or, as here, to a socket. The test needs Vault's real

@@ -12,7 +12,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/login"
-	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // startUnaudited starts a real Vault with AppRole, whose only audit device writes to a socket that has been closed.

@@ -20,7 +20,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/internal/ports"
-	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // realVault is a dev server with an additional TLS listener, for the cert auth method.

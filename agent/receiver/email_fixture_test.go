@@ -14,8 +14,8 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 // twelve returns a snapshot of twelve integrations on one pod, which are enough for a group.

@@ -15,7 +15,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 func withLogin() mailbox.Options { return mailbox.Options{Username: mailUser, Password: mailPassword} }

@@ -17,8 +17,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/heartbeat"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 // onCall is a daemon with a mail receiver, and every way in which it can call people about that receiver: a pager, the heartbeat and

@@ -9,7 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 func probe(t *testing.T, to receiver.Receiver) outcome {

@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 // reissue returns a function that gives the server a trusted certificate for localhost, with a change.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // Users returns the integration user, its standby, and the pod's administrator.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/internal/commandtest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+	"vault-plugin-secrets-oracle-financials/test/commandtest"
 )
 
 // TestCommandsKeepPromises crosses each command of package commandtest with each kind of integration and each behaviour of Oracle, in

@@ -27,11 +27,11 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend"
-	"vault-plugin-secrets-oracle-financials/internal/commandtest"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim/pod"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim/pod"
+	"vault-plugin-secrets-oracle-financials/test/commandtest"
 )
 
 const (

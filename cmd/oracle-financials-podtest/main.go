@@ -1,5 +1,5 @@
 // Command oracle-financials-podtest tests the assumptions of docs/contributors/oracle.md on a real Oracle Fusion pod, and reports the differences.
-// Package internal/podtest has the checks, and the rules that limit what a run sends.
+// Package podtest has the checks, and the rules that limit what a run sends.
 package main
 
 import (
@@ -12,7 +12,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"vault-plugin-secrets-oracle-financials/internal/podtest"
+	"vault-plugin-secrets-oracle-financials/podtest"
 )
 
 const program = "oracle-financials-podtest"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 func applicationCommands() []command {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 func TestFlagSyntax(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 func logCommands() []command {

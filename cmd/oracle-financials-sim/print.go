@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // printState prints the name and value of each field on a line. A zero time is printed as "-".

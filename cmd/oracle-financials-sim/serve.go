@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 // The default ports are fixed, so that the other commands find the simulator without a flag.

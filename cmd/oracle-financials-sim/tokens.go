@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 func tokenCommands() []command {

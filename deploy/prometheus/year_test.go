@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // A year has yearSteps scrapes, yearStep apart. promtool evaluates every rule at every step, so they cannot be much closer.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/internal/generator"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // everything is every printable ASCII character.

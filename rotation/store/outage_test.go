@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // If storage fails at any operation of a write request, the request either succeeds or gets a 5xx status. A 4xx would blame the

@@ -9,7 +9,7 @@ import (
 	"go.uber.org/goleak"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 func TestSweepFollowsCheckSchedule(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // A history is the state of one random sequence.

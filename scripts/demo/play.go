@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 // logLines is the number of lines of Vault's log that are shown after a failure.

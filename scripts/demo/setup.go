@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 // policy shortens the engine's waits. On average, this schedule starts a check twice as soon as the shortest check_period would.

@@ -107,7 +107,7 @@ func stateCheck(line string) string {
 	return check + "\n" + check + "\ntest \"$(" + check + `)" = ` + state[1] + "\n"
 }
 
-// TestEveryCommandWorks runs the commands to try in their order. e2e/guides runs the tutorial.
+// TestEveryCommandWorks runs the commands to try in their order. test/e2e/guides runs the tutorial.
 func TestEveryCommandWorks(t *testing.T) {
 	t.Parallel()
 	d := start(t, os.Args[0])

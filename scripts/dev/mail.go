@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 // inboxFile is the name of the file in the working directory that collects all mail.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 const (

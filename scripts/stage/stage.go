@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // EngineName is the plugin's name in Vault's catalog, and where it is mounted.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // A part is a group of measurements that can run alone.

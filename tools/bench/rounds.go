@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/vault/api"
 	"golang.org/x/sync/errgroup"
 
-	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // engineName is the engine's name in Vault's catalog and the path of its first mount.

@@ -15,8 +15,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // This file builds the estate of the manual's pictures with the real engine, so that they show its current advice.

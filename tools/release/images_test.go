@@ -24,7 +24,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/validate"
 )
 
-// These tests pack short texts in place of programs. TestUpgradeByImages in e2e/engine runs the real plugin from its image.
+// These tests pack short texts in place of programs. TestUpgradeByImages in test/e2e/engine runs the real plugin from its image.
 
 func TestImagesHaveProgramOfTheirPlatform(t *testing.T) {
 	t.Parallel()

@@ -17,7 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 // An inbox is a mail server on a real socket. It runs outside the bubble, whose time stands still during a delivery.

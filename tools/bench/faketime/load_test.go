@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
-	"vault-plugin-secrets-oracle-financials/internal/mailbox"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/test/mailbox"
 )
 
 const (

@@ -22,9 +22,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim/pod"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim/pod"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 

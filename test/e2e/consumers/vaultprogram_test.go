@@ -1,0 +1,122 @@
+//go:build e2e
+
+package consumers_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
+)
+
+// vaultProgram is a Vault Agent or Vault Proxy that runs with a configuration from docs/examples.
+type vaultProgram struct {
+	e2etest.Mount
+	dir string
+	cmd *exec.Cmd
+}
+
+// newVaultProgram creates a directory and an AppRole with the application's policy. The role may read "gl" and the integrations
+// named in more.
+func newVaultProgram(m e2etest.Mount, more ...string) *vaultProgram {
+	m.T.Helper()
+	p := &vaultProgram{Mount: m, dir: m.T.TempDir()}
+	ctx, logical, path := m.T.Context(), m.Client.Logical(), m.Path+"-approle"
+	e2etest.MustDo(m.T, m.Client.Sys().EnableAuthWithOptionsWithContext(ctx, path, &api.EnableAuthOptions{Type: "approle"}))
+	policy := m.ShippedPolicy(e2etest.ApplicationPolicy)
+	for _, name := range more {
+		policy += strings.ReplaceAll(m.ShippedPolicy(e2etest.ApplicationPolicy), `/gl"`, "/"+name+`"`)
+	}
+	e2etest.MustDo(m.T, m.Client.Sys().PutPolicyWithContext(ctx, path, policy))
+	role := "auth/" + path + "/role/application"
+	_, err := logical.WriteWithContext(ctx, role, e2etest.Fields{"token_policies": path, "token_ttl": "1h"})
+	e2etest.MustDo(m.T, err)
+	id, err := logical.ReadWithContext(ctx, role+"/role-id")
+	e2etest.MustDo(m.T, err)
+	secret, err := logical.WriteWithContext(ctx, role+"/secret-id", nil)
+	e2etest.MustDo(m.T, err)
+	p.writeFile("role-id", fmt.Sprint(id.Data["role_id"]))
+	p.writeFile("secret-id", fmt.Sprint(secret.Data["secret_id"]))
+	return p
+}
+
+// writeFile writes a file in the program's directory, and returns its path.
+func (p *vaultProgram) writeFile(name, text string) (path string) {
+	p.T.Helper()
+	path = filepath.Join(p.dir, name)
+	e2etest.MustDo(p.T, os.WriteFile(path, []byte(text), 0o600))
+	return path
+}
+
+// example copies a file from docs/examples and returns the copy's path. It substitutes this test's names and paths, and the pairs
+// in replace.
+func (p *vaultProgram) example(server *vaultdev.Server, path string, replace ...string) (copied string) {
+	p.T.Helper()
+	text := string(e2etest.ReadAll(p.T, filepath.Join("..", "..", "..", "docs", "examples", path)))
+	for i := 0; i < len(replace); i += 2 {
+		if !strings.Contains(text, replace[i]) {
+			p.T.Errorf("docs/examples/%s does not say %s", path, replace[i])
+		}
+	}
+	text = strings.NewReplacer(append(replace,
+		"https://vault.example.com:8200", server.Address(),
+		"auth/approle", "auth/"+p.Path+"-approle",
+		"/etc/vault-agent.d", p.dir, "/etc/vault-proxy.d", p.dir, "/run/gl-prod", p.dir,
+		"oracle-financials/", p.Path+"/", "creds/gl-prod", "creds/gl", "connector/gl-prod", "connector/gl",
+		"integrations/gl-prod", "integrations/gl",
+	)...).Replace(text)
+	return p.writeFile(filepath.Base(path), text)
+}
+
+// start runs the program until the test ends. Its log must contain no password and no panic.
+func (p *vaultProgram) start(kind string, configs ...string) {
+	p.T.Helper()
+	binary, err := vaultdev.Binary(p.T.Context())
+	e2etest.MustDo(p.T, err)
+	args := []string{kind, "-log-level=debug"}
+	for _, config := range configs {
+		args = append(args, "-config="+config)
+	}
+	log, err := os.Create(filepath.Join(p.dir, "log"))
+	e2etest.MustDo(p.T, err)
+	p.cmd = exec.Command(binary, args...)
+	// Do not pass on the environment, because VAULT_ADDR or a token would override the configuration.
+	p.cmd.Env = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH")}
+	p.cmd.Dir = p.dir
+	p.cmd.Stdout = log
+	p.cmd.Stderr = log
+	e2etest.MustDo(p.T, p.cmd.Start())
+	exited := make(chan error, 1)
+	go func() { exited <- p.cmd.Wait() }()
+	p.T.Cleanup(func() { p.end(kind, exited, log) })
+}
+
+func (p *vaultProgram) end(kind string, exited chan error, log *os.File) {
+	select {
+	case err := <-exited:
+		p.T.Errorf("vault %s ended by itself: %v", kind, err)
+	default:
+		_ = p.cmd.Process.Signal(syscall.SIGTERM)
+		if err := <-exited; err != nil {
+			p.T.Logf("vault %s was told to end, and ended with %v", kind, err)
+		}
+	}
+	_ = log.Close()
+	said := e2etest.ReadAll(p.T, log.Name())
+	for _, found := range e2etest.Occurrences(said, e2etest.Marker) {
+		p.T.Errorf("vault %s wrote a password into its log: %s", kind, found)
+	}
+	if strings.Contains(string(said), "panic") {
+		p.T.Errorf("vault %s panicked", kind)
+	}
+	if p.T.Failed() {
+		p.T.Logf("vault %s said:\n%s", kind, said)
+	}
+}

@@ -1,0 +1,45 @@
+package e2etest
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// Await polls done until it returns true, and fails the test after limit. The text what completes the sentence "waited … for".
+func Await(t *testing.T, limit time.Duration, what string, done func() bool) {
+	t.Helper()
+	deadline := time.NewTimer(limit)
+	defer deadline.Stop()
+	tick := time.NewTicker(50 * time.Millisecond)
+	defer tick.Stop()
+	for !done() {
+		select {
+		case <-tick.C:
+		case <-deadline.C:
+			t.Fatalf("waited %s in vain for %s", limit, what)
+		}
+	}
+}
+
+// AwaitRequest waits for a matching request in the pod's log. It sends nothing to Vault or the plugin.
+func AwaitRequest(t *testing.T, pod *oraclesim.Server, limit time.Duration, what string, match func(oraclesim.Request) bool) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
+	defer cancel()
+	if _, err := pod.Pod().AwaitRequest(ctx, match); err != nil {
+		t.Fatalf("waited %s in vain for %s: %v", limit, what, err)
+	}
+}
+
+// Pause sleeps until d has passed or the test ends. Use it only where there is no condition to wait for: to choose the moment of
+// a fault, or between two polls of another process.
+func Pause(t *testing.T, d time.Duration) {
+	t.Helper()
+	select {
+	case <-time.After(d):
+	case <-t.Context().Done():
+	}
+}

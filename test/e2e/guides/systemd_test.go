@@ -1,0 +1,181 @@
+//go:build e2e
+
+package guides_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/internal/ports"
+	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
+)
+
+// privateAuthorities lets the services trust the simulated pod and the test's mail server.
+const privateAuthorities = `
+install -D -m 0644 -t /etc/oracle-financials-agent ca.pem smtp-ca.pem
+echo SSL_CERT_FILE=/etc/oracle-financials-agent/smtp-ca.pem > /etc/oracle-financials-agent/environment
+`
+
+// invocation expands to an ID that changes with each start of the agent's service.
+const invocation = `"$(systemctl show --value --property InvocationID oracle-financials-agent)"`
+
+// daemonChecks runs after the service is installed. It waits for the heartbeat, and for the service's own mail about the locked ap-prod.
+const daemonChecks = `
+oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml
+timeout 60 sh -c 'until journalctl _SYSTEMD_INVOCATION_ID=` + invocation + ` | grep "the heartbeat was accepted"; do sleep 1; done'
+timeout 60 sh -c 'until curl --silent --fail MONITOR/mailed; do sleep 1; done'
+vault delete oracle-financials/integrations/ap-prod
+`
+
+// serviceChecks runs between the installation and the removal. Its slow request lasts longer than the agent's other
+// servers would wait at shutdown.
+const serviceChecks = `
+ask() { curl --silent --show-error --max-time 60 --output /tmp/answer --write-out '%{http_code}' "$@"; }
+proxy=oracle-financials-proxy@gl-prod.service
+test "$(ask 'http://PROXY/fscmRestApi/resources/latest/ledgersLOV?limit=1')" = 200
+(sleep 7; echo end) | ask --header Expect: --upload-file - http://PROXY/slow >/tmp/slow &
+sleep 1
+systemctl restart $proxy
+wait $!
+test "$(cat /tmp/slow)" = 404
+test "$(ask 'http://PROXY/fscmRestApi/resources/latest/ledgersLOV?limit=1')" = 200
+cp /etc/oracle-financials-agent/proxy-gl-prod.yaml /tmp/right
+sed -i s/listen:/lisen:/ /etc/oracle-financials-agent/proxy-gl-prod.yaml
+! systemctl restart $proxy
+journalctl --sync
+journalctl --unit $proxy | grep 'did you mean listen?'
+cp /tmp/right /etc/oracle-financials-agent/proxy-gl-prod.yaml
+systemctl restart $proxy
+systemctl is-active oracle-financials-agent.service oracle-financials-sweep.timer oracle-financials-copies@gl-prod.timer $proxy
+journalctl --unit oracle-financials-copies@gl-prod.service | grep -F 'The copy of gl-prod has the login of API_USER.'
+echo DAYS=0 >> /etc/oracle-financials-agent/copies-gl-prod-environment
+systemctl start oracle-financials-copies@gl-prod.service
+`
+
+const removalChecks = `
+test -z "$(systemctl list-units --no-legend 'oracle-financials*')"
+test -z "$(find /etc /run/systemd/system /usr/local /var/lib -name '*oracle-financials*' ! -name 'stamp-*')"
+touch /work/well
+`
+
+// A real systemd runs the services as deploy/README.md installs them, with their sandbox settings. The mail server
+// requires STARTTLS and a login. The removal leaves nothing behind.
+func TestServicesUnderSystemd(t *testing.T) {
+	t.Parallel()
+	if _, err := os.Stat("/lib/systemd/systemd"); err != nil || os.Geteuid() != 0 {
+		t.Skip("only root can start a systemd, and where there is one: the services are not tried")
+	}
+	r := newReader(t, vaultdev.StartDev)
+	r.setUp()
+	r.storeWithFusion()
+	r.follow(section(t, r.steps("docs/rotation.md"), "Pairs"))
+	e2etest.MustDo(t, r.oracle.Pod().Lock("INT_AP"))
+	r.as("operator").Write("check/ap-prod", e2etest.Fields{"force": true}).Has(e2etest.Fields{"state": "rejected"})
+
+	smtpServer, smtpCA, inbox := startMailServer(t, r.password)
+	var heartbeats atomic.Int64
+	var copied atomic.Pointer[map[string]string]
+	monitor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		switch {
+		case request.URL.Path == "/heartbeat":
+			heartbeats.Add(1)
+		case request.URL.Path == "/connections/fusion":
+			var login map[string]string
+			_ = json.NewDecoder(request.Body).Decode(&login) // an empty login fails the test below
+			copied.Store(&login)
+		case !strings.Contains(strings.Join(inbox(), ""), "Subject: [critical] ap-prod"):
+			w.WriteHeader(http.StatusNotFound)
+		}
+	}))
+	defer monitor.Close()
+
+	work := t.TempDir()
+	r.run(anonymous, "mkdir "+work+"/bin && cp -L bin/vault "+work+"/bin/ && cp -rL deploy ca.pem "+smtpCA+" "+work)
+	// Build the agent as it is released, even under -race.
+	agent := exec.CommandContext(t.Context(), "go", "build", "-C", root, "-o", work+"/bin/", "./cmd/oracle-financials-agent")
+	agent.Env, agent.Stderr = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=false"), t.Output()
+	e2etest.MustDo(t, agent.Run())
+	runUnderSystemd(t, work, r.servicesScript(smtpServer, monitor.URL))
+
+	r.wantIn(strings.Join(inbox(), ""), "Subject: [test]")
+	if heartbeats.Load() == 0 {
+		t.Error("the monitor got no heartbeat")
+	}
+	if login := copied.Load(); login == nil || !r.oracle.Pod().HasPassword("API_USER_B", (*login)["password"]) {
+		t.Error("the job for copies has not delivered the password of the second account")
+	}
+}
+
+// runUnderSystemd runs a script as root on a new system, which sees the directory work as /work. The script must create /work/well.
+func runUnderSystemd(t *testing.T, work, script string) {
+	t.Helper()
+	e2etest.MustDo(t, os.WriteFile(filepath.Join(work, "check.sh"), []byte(script), 0o600))
+	cmd := exec.CommandContext(t.Context(), "unshare", "--mount", "--propagation", "private", "sh", "testdata/systemd/start.sh", work)
+	output, err := cmd.CombinedOutput()
+	said, unsaid := os.ReadFile(filepath.Join(work, "said"))
+	if unsaid != nil {
+		t.Skipf("systemd cannot be started in namespaces of its own here, so the services are not tried: %v %s", err, output)
+	}
+	t.Logf("as root:\n%s", said)
+	if _, err := os.Stat(filepath.Join(work, "well")); err != nil {
+		t.Fatal("the services do not do what the pages say")
+	}
+}
+
+// servicesScript returns the steps of deploy/README.md for systemd, with this test's addresses and its answers to the prompts.
+func (r *reader) servicesScript(smtpServer, monitor string) string {
+	steps := r.steps(deployPage)
+	daemon, _ := cut(r.t, steps, "Without systemd")
+
+	var script strings.Builder
+	script.WriteString("trap 'test -e /work/well || journalctl --lines 40' EXIT\n" +
+		"cd /work; cp bin/vault /usr/local/bin\n" +
+		"sed -i s,https://service.example.com,MONITOR, deploy/copies/update-example.sh\n" +
+		"export HOME=/root PATH=$PATH:/work/bin VAULT_ADDR=" + r.vault.Address() + " VAULT_TOKEN=" + r.token(installer) + privateAuthorities)
+	for _, s := range daemon {
+		answer := r.password
+		if s.heading == "Set up the heartbeat" {
+			answer = monitor + "/heartbeat"
+		}
+		script.WriteString("{\n" + s.commands + "} <<< '" + answer + "'\n")
+	}
+	// A reader who corrects a mistake pastes a block again, and not those that follow it.
+	for _, s := range slices.Backward(daemon) {
+		if strings.HasPrefix(s.commands, "cat >") {
+			script.WriteString(`before=` + invocation + "\n" + s.commands + `test "$before" != ` + invocation + "\n")
+		}
+	}
+	script.WriteString(daemonChecks)
+	script.WriteString(joinCommands(section(r.t, steps, "More systemd units")) + serviceChecks)
+	script.WriteString(joinCommands(section(r.t, steps, "Change, upgrade, uninstall")) + removalChecks)
+
+	addresses := make([]string, 2)
+	for i := range addresses {
+		port, err := ports.Reserve()
+		e2etest.MustDo(r.t, err)
+		r.t.Cleanup(port.Close)
+		addresses[i] = port.Address()
+	}
+	return strings.NewReplacer(
+		"https://vault.example.com:8200", r.vault.Address(), "smtp.example.com:587", smtpServer, "MONITOR", monitor,
+		"mounts: [oracle-financials]", "mounts: [oracle-financials]\nlisten: "+addresses[0], "127.0.0.1:9720", addresses[0],
+		"listen: 127.0.0.1:9721", "listen: "+addresses[1]+"\n    server_ca_cert: /etc/oracle-financials-agent/ca.pem", "PROXY", addresses[1],
+	).Replace(script.String())
+}
+
+func joinCommands(steps []step) string {
+	var all strings.Builder
+	for _, s := range steps {
+		all.WriteString(s.commands)
+	}
+	return all.String()
+}

@@ -1,0 +1,107 @@
+//go:build sim
+
+package fleet_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// Storage fails permanently at each write of a rotation in turn. The next process then reads, changes or deletes the integration.
+func TestCrashLosesNoRotationEvent(t *testing.T) {
+	t.Parallel()
+	for _, next := range []logical.Operation{read, patch, remove} {
+		m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
+		directory := m.Read("integrations/gl")["directory"]
+		for n, reached := 1, true; reached; n++ {
+			var before, after fields
+			events := eventsCausedBy(m, func() {
+				before = m.Read("creds/gl")
+				crash := &mounttest.FailNth{N: n, Forever: true}
+				failing := m.WrapStorage(crash.Hook)
+				_, _ = m.Do(write, "rotate/gl", nil)
+				m.Storage, reached = failing.Inner, crash.Reached()
+				m.SkipTime(10 * time.Minute)
+				if m.Read("status/gl")["rotation_phase"] != "idle" {
+					m.Ok(write, "rotate/gl", nil)
+				}
+				after = m.Read("creds/gl")
+				m.Ok(next, "integrations/gl", map[logical.Operation]fields{patch: {"owner": fmt.Sprint(n)}}[next])
+				if next == remove {
+					m.Write(fields{"password": after["password"], "directory": directory})
+				}
+			})
+			got := strings.Count(events, "rotated")
+			want := after["credential_version"].(int) - before["credential_version"].(int)
+			if got != want {
+				t.Errorf("crash at write %d, then %s: %d rotations, but the events are %q", n, next, want, events)
+			}
+		}
+	}
+}
+
+func TestResumedRotationKeepsItsEntity(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
+	resumed := 0
+	for n, reached := 1, true; reached; n++ {
+		crash := &mounttest.FailNth{N: n, Forever: true}
+		failing := m.WrapStorage(crash.Hook)
+		first := childToken("carl")
+		first.Operation, first.Path, first.Storage = write, "rotate/gl", failing
+		_, _ = m.Backend.HandleRequest(t.Context(), &first)
+		m.Storage, reached = failing.Inner, crash.Reached()
+		m.SkipTime(10 * time.Minute)
+		if m.Read("status/gl")["rotation_phase"] == "sent" {
+			resumed++
+			m.As(childToken("cora"), write, "check/gl", nil)
+			mounttest.AssertFields(t, fmt.Sprint("crash at write ", n), lastEvent(m), fields{"kind": "rotation", "entity_id": "carl"})
+		}
+	}
+	if resumed == 0 {
+		t.Error("no rotation was interrupted")
+	}
+}
+
+// After a crash, every password reset has an audit event, password_invalidated is never wrongly true, and a rerun works.
+func TestInvalidationSurvivesCrashAtEachWrite(t *testing.T) {
+	t.Parallel()
+	for n, reached := 1, true; reached; n++ {
+		reached = false
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.AddSigner(nil)
+			m.Ok(write, "directories/idm", m.DirectoryKinds()["identity_domain"])
+			m.Ok(patch, "integrations/gl", fields{"signer": "fin", "directory": "idm"})
+			storage := m.Storage
+			disk := mounttest.NewProcessStorage(storage, nil)
+			m.Storage = disk
+			m.Restart()
+			m.Advance(time.Minute)
+			disk.Arm(mounttest.CrashBeforeWrite, n)
+			_, _ = m.Do(write, "retire/gl", fields{"invalidate": true}) // a dead process gives no answer
+			reached = disk.Disarm()
+			m.Storage = storage
+			m.Restart()
+			m.Advance(10 * time.Minute)
+			changed := !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password)
+			recorded := slices.ContainsFunc(auditEvents(m, nil), func(e fields) bool { return e["kind"] == "invalidation" })
+			if claimed := m.Read("status/gl")["password_invalidated"] == true; changed && !recorded || claimed && !changed {
+				t.Errorf("crash at write %d: changed = %t, recorded = %t, claimed = %t", n, changed, recorded, claimed)
+			}
+			m.Ok(write, "retire/gl", fields{"invalidate": true})
+			wantLogsIn(m, mounttest.User, mounttest.Password, false)
+			wantInvalidated(m, true)
+		})
+		if !reached && n < 6 {
+			t.Errorf("only %d writes were tried", n)
+		}
+	}
+}

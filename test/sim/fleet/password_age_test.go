@@ -1,0 +1,225 @@
+//go:build sim
+
+package fleet_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/export"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+func TestRewritingPasswordDoesNotResetItsAge(t *testing.T) {
+	t.Parallel()
+	dated := func() fields { return fields{"password_set_time": ago(0)} }
+	otherAddress := func(m *mounttest.Mount) fields {
+		return m.Fields(dated(), fields{"server_url": mounttest.Alias(m.Sim.URL()), "verify_connection": false})
+	}
+	for name, renew := range map[string]func(m *mounttest.Mount){
+		"new date":      func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", dated()) },
+		"cleared date":  func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", fields{"password_set_time": nil}) },
+		"same password": func(m *mounttest.Mount) { m.Write(dated()) },
+		"another password and back": func(m *mounttest.Mount) {
+			m.Ok(patch, "integrations/gl", fields{"password": "Other-1234", "verify_connection": false})
+			m.Ok(patch, "integrations/gl", fields{"owner": "Ledger"})
+			m.Write(dated())
+		},
+		"retired and stored again": func(m *mounttest.Mount) {
+			m.AddSigner(nil)
+			m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
+			m.Write(dated())
+		},
+		"created again": func(m *mounttest.Mount) {
+			m.Ok(remove, "integrations/gl", nil)
+			m.Advance(time.Second)
+			m.Restart()
+			m.Write(dated())
+		},
+		"created under another name and spelling": func(m *mounttest.Mount) {
+			m.Ok(remove, "integrations/gl", nil)
+			m.Ok(write, "integrations/new", m.Fields(dated(), fields{"username": strings.ToLower(mounttest.User)}))
+		},
+		"created at another address before the deletion": func(m *mounttest.Mount) {
+			m.Ok(write, "integrations/new", otherAddress(m))
+			m.Ok(remove, "integrations/gl", nil)
+		},
+		"written with another address": func(m *mounttest.Mount) {
+			m.Ok(write, "integrations/gl", mounttest.Merge(otherAddress(m), fields{"replace_user": true}))
+		},
+		"made the standby and back": func(m *mounttest.Mount) {
+			addStandby(m)
+			m.Ok(patch, "integrations/gl", fields{
+				"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true,
+				"standby_username": mounttest.User, "standby_password": mounttest.Password,
+			})
+			m.Write(dated(), fields{"standby_username": "", "replace_user": true})
+		},
+		"stored by an earlier release": func(m *mounttest.Mount) {
+			entry := m.Entry("integration/gl")
+			delete(entry, "age")
+			entry["password_set_time"] = ago(0)
+			m.PutEntry("integration/gl", entry)
+			m.Restart()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withAuditedMount(t, func(m *mounttest.Mount) {
+				m.Advance(60 * day)
+				renew(m)
+				m.Advance(40 * day)
+				users := exportOf(m, time.Now().Add(-day), open).Inventory
+				if len(users) != 1 || users[0].Reason != export.PasswordTooOld || users[0].OldestDays != 100 {
+					t.Errorf("got %+v", users)
+				}
+			})
+		})
+	}
+}
+
+func TestEventHasAgeOfReplacedPassword(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		m.Ok(write, "directories/d", m.DomainFields(nil))
+		m.Ok(patch, "integrations/gl", fields{"directory": "d"})
+		adopt := func() {
+			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "By-Hand-1234"))
+			m.Ok(write, "reconcile/gl", fields{"action": "adopt", "password": "By-Hand-1234"})
+		}
+		for i, replace := range []func(){m.Rotate, m.Rotate, adopt} {
+			m.Advance(80 * account.Day)
+			m.Check()
+			replace()
+			events := auditEvents(m, nil)
+			before := events[len(events)-1]["before"].(fields)
+			if before["password_set_time"].(string) > mounttest.FormatTime(time.Now().Add(-79*account.Day)) || before["password_set_source"] == "assumed" {
+				t.Errorf("replacement %d, on %s: %v", i, time.Now(), before)
+			}
+		}
+	})
+}
+
+func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
+	t.Parallel()
+	withAuditedMount(t, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Ok(write, "directories/d", m.DomainFields(nil))
+		m.Ok(patch, "integrations/gl", fields{"signer": "fin", "directory": "d"})
+		m.Ok(write, "retire/gl", fields{"force": true})
+		m.Advance(10 * day)
+		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
+		m.Advance(100 * day)
+		m.Check()
+		m.Ok(write, "retire/gl", fields{"force": true, "invalidate": true})
+		m.Advance(10 * day)
+		m.Ok(write, "retire/gl", fields{"force": true, "invalidate": true}) // a second reset does not bring the old password back
+		wantVerdicts(m, time.Now().Add(-20*day), open, mounttest.User+" not_invalidated 0")
+		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
+	})
+}
+
+func TestRetiredPasswordCountsUntilItsUserIsReleased(t *testing.T) {
+	t.Parallel()
+	withAuditedMount(t, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
+		m.Ok(write, "retire/gl", fields{"force": true})
+		m.Advance(110 * day)
+		m.Ok(patch, "integrations/gl", fields{"forget_former_users": mounttest.User})
+		m.Advance(10 * day)
+		wantVerdicts(m, time.Now().Add(-20*day), open, mounttest.User+" not_invalidated 0")
+		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
+	})
+}
+
+func TestUndatedPasswordIsUnknownWhileALimitOrScheduleApplies(t *testing.T) {
+	t.Parallel()
+	for name, row := range map[string]struct {
+		policy  fields
+		retired bool
+		want    export.Reason
+	}{
+		"only a schedule":   {fields{"password_max_age": 0, "rotation_period": "90d"}, false, export.AgeAssumed},
+		"no limit":          {fields{"password_max_age": 0}, false, export.NoLimit},
+		"retired":           {fields{"password_max_age": "90d"}, true, export.AgeAssumed},
+		"retired, no limit": {fields{"password_max_age": 0}, true, export.NoPassword},
+	} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.Ok(patch, "policies/default", row.policy)
+			source := account.SetAssumed
+			if row.retired {
+				m.AddSigner(nil)
+				m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
+				source = ""
+			}
+			m.Advance(2 * day)
+			if users := exportOf(m, time.Now().Add(-day), open).Inventory; users[0].Reason != row.want || users[0].PasswordSource != source {
+				t.Errorf("%s: got %+v", name, users)
+			}
+		})
+	}
+}
+
+func TestInventoryHasOneRowPerUser(t *testing.T) {
+	t.Parallel()
+	const first, second = mounttest.User, mounttest.StandbyUser
+	for name, c := range map[string]struct {
+		setUp, change        func(m *mounttest.Mount)
+		before, after, whole []string
+	}{
+		"replaced": {
+			change: func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", setByHand(m, second, "By-Hand-1234")) },
+			before: []string{first + " within_policy 59"}, after: []string{second + " within_policy 40"},
+			whole: []string{first + " within_policy 60", second + " within_policy 40"},
+		},
+		"created again with another user": {
+			change: func(m *mounttest.Mount) {
+				m.Ok(remove, "integrations/gl", nil)
+				m.Write(setByHand(m, second, "By-Hand-1234"))
+			},
+			before: []string{first + " within_policy 59"}, after: []string{second + " within_policy 40"},
+			whole: []string{first + " within_policy 60", second + " within_policy 40"},
+		},
+		"standby added": {
+			change: addStandby,
+			before: []string{first + " within_policy 59"}, after: []string{first + " password_too_old 100", second + " age_assumed 40"},
+			whole: []string{first + " password_too_old 100", second + " age_assumed 40"},
+		},
+		"standby removed": {
+			setUp: addStandby, change: func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", fields{"standby_username": nil}) },
+			before: []string{first + " within_policy 59", second + " age_assumed 59"}, after: []string{first + " password_too_old 100"},
+			whole: []string{first + " password_too_old 100", second + " age_assumed 60"},
+		},
+		"pair rotated and ended": {
+			setUp: addStandby,
+			change: func(m *mounttest.Mount) {
+				m.Rotate()
+				m.Ok(patch, "integrations/gl", fields{"standby_username": nil})
+			},
+			before: []string{first + " within_policy 59", second + " age_assumed 59"}, after: []string{second + " within_policy 40"},
+			whole: []string{first + " within_policy 60", second + " age_assumed 60"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withAuditedMount(t, func(m *mounttest.Mount) {
+				if c.setUp != nil {
+					c.setUp(m)
+				}
+				m.Advance(60 * day)
+				changed := time.Now()
+				c.change(m)
+				m.Advance(40 * day)
+				wantVerdicts(m, open, changed.Add(-day), c.before...)
+				wantVerdicts(m, changed.Add(day), open, c.after...)
+				wantVerdicts(m, open, open, c.whole...)
+				if u := exportOf(m, open, changed.Add(-day)).Inventory[0]; u.StandbyUsername != "" {
+					t.Errorf("the row of the earlier period names the standby %s", u.StandbyUsername)
+				}
+			})
+		})
+	}
+}

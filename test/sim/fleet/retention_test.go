@@ -1,0 +1,80 @@
+//go:build sim
+
+package fleet_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+func TestAuditIsKeptByAge(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		start := time.Now()
+		m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		m.Advance(time.Minute)
+		m.Restart()
+		m.Advance(300 * account.Day)
+		m.AddEvents(150)
+		m.Restart()
+		mounttest.AssertFields(t, "after a restart", m.Read("audit"), fields{"complete_since": mounttest.FormatTime(start)})
+		old := len(auditEvents(m, fields{"to": time.Now().Format(time.DateOnly)}))
+		if recent := auditEvents(m, fields{"from": time.Now().Format(time.DateOnly)}); old == 0 || len(recent) != 150 {
+			t.Errorf("%d old and %d recent events", old, len(recent))
+		}
+		m.Advance(103 * account.Day)
+		for key := range m.Stored() {
+			if strings.HasPrefix(key, "audit/"+start.UTC().Format(time.DateOnly)) {
+				t.Errorf("%s was not deleted", key)
+			}
+		}
+		m.Ok(write, "config", fields{"audit_retention": "800d"})
+		if since := m.Read("audit")["complete_since"].(string); since <= mounttest.FormatTime(start) {
+			t.Errorf("the record claims to be complete since %s", since)
+		}
+	})
+}
+
+func TestFormerPasswordsAreDeletedAfterRetention(t *testing.T) {
+	t.Parallel()
+	withAuditedMount(t, func(m *mounttest.Mount) {
+		remembered := func() (n int) {
+			for key, text := range m.Stored() {
+				if strings.Contains(text, mounttest.Password) {
+					t.Errorf("%s has the deleted password", key)
+				}
+				n += strings.Count(key, "former_password/")
+			}
+			return n
+		}
+		m.Ok(remove, "integrations/gl", nil)
+		if text := fmt.Sprint(auditEvents(m, nil)); strings.Contains(text, "fingerprint") {
+			t.Errorf("the record shows a fingerprint: %s", text)
+		}
+		m.Advance(399 * day)
+		before := remembered()
+		m.Advance(4 * day)
+		if after := remembered(); before != 1 || after != 0 {
+			t.Errorf("%d passwords were remembered within the retention, and %d after it", before, after)
+		}
+	})
+}
+
+func TestRetireWarnsUntilReadsWereWatchedFor35Days(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		for _, want := range []int{1, 1, 0} { // after 0, 18 and 36 days
+			answer := m.Ok(write, "retire/gl", fields{"dry_run": true})
+			if answer.Data["result"] != "would_retire" || len(answer.Warnings) != want {
+				t.Errorf("result = %v, warnings = %q; want would_retire and %d warnings", answer.Data["result"], answer.Warnings, want)
+			}
+			m.Advance(18 * day)
+			m.Restart()
+		}
+	})
+}

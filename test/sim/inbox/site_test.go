@@ -1,0 +1,248 @@
+//go:build sim
+
+package inbox_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/vault/api"
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+const (
+	day       = account.Day
+	mountPath = "oracle-financials"
+
+	// integrations is the size of the installation for which the budgets hold.
+	integrations = 20
+)
+
+type fields = map[string]any
+
+// nameOf and userOf return the name and the Oracle user of an integration, counted from 1.
+func nameOf(n int) string { return fmt.Sprintf("app-%02d", n) }
+func userOf(n int) string { return fmt.Sprintf("API_%02d", n) }
+
+// A site is a mount with default settings, its pod, and an agent with one receiver.
+type site struct {
+	*mounttest.Mount
+	inbox
+
+	pod       *oraclesim.Pod
+	namespace string
+	engine    *engine.Engine
+	notifier  *notify.Notifier
+
+	mu    sync.Mutex
+	mount estate.Mount
+}
+
+// newSite returns a site without integrations. The caller must be in a new synctest bubble.
+func newSite(t *testing.T) *site {
+	s := &site{
+		Mount: mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{}),
+		mount: estate.Mount{Path: mountPath},
+	}
+	s.Mount.Client.NoJitter = true // a check that ends a moment later can move a mail to the next poll
+	s.pod = s.Sim.Pod()
+	s.engine = engine.New(s)
+
+	options := notify.Options{
+		Source: s.snapshot,
+		Disk:   notify.Nowhere{},
+		Log:    hclog.NewNullLogger(),
+		Every:  1000 * day, // pass calls Look after each poll
+	}
+	notifier, err := notify.New(options, []notify.To{{Settings: defaultReceiver("team"), Receiver: s}})
+	s.must(err)
+	s.notifier = notifier
+	go notifier.Run(t.Context())
+
+	return s
+}
+
+// defaultReceiver returns an e-mail receiver with default settings.
+func defaultReceiver(name string) config.Receiver {
+	return config.Receiver{
+		Name:           name,
+		Type:           config.ReceiverEmail,
+		MinSeverity:    account.SeverityWarning,
+		RepeatInterval: day,
+		SendResolved:   true,
+	}
+}
+
+func (s *site) must(err error) {
+	s.T.Helper()
+	mounttest.Must(s.T, err)
+}
+
+// add stores the integrations from first to last, with new users whose passwords have the given age.
+func (s *site) add(first, last int, age time.Duration, more fields) {
+	set := time.Now().Add(-age)
+	for n := first; n <= last; n++ {
+		s.must(s.pod.AddUser(oraclesim.User{Name: userOf(n), Password: mounttest.Password, PasswordSet: set}))
+		s.Ok(logical.UpdateOperation, "integrations/"+nameOf(n), mounttest.Merge(fields{
+			"server_url":        s.Sim.URL(),
+			"username":          userOf(n),
+			"password":          mounttest.Password,
+			"password_set_time": clock.Stamp(set),
+		}, more))
+	}
+}
+
+// install stores all integrations with new passwords, and lets their checks spread over the hour.
+func (s *site) install(more fields) {
+	s.add(1, integrations, 0, more)
+	s.pass(3 * time.Hour)
+}
+
+// installWithDomain is like install, for a pod with an identity domain.
+func (s *site) installWithDomain() {
+	s.Ok(logical.UpdateOperation, "directories/domain", s.DomainFields(nil))
+	s.install(fields{"directory": "domain"})
+}
+
+// pass lets time pass while the agent polls at its default interval.
+func (s *site) pass(length time.Duration) { s.pollEvery(config.Defaults().Interval, length) }
+
+// skip is like pass with fewer polls, for weeks in which only dates approach.
+func (s *site) skip(length time.Duration) { s.pollEvery(10*time.Minute, length) }
+
+func (s *site) pollEvery(interval, length time.Duration) {
+	for end := time.Now().Add(length); time.Now().Before(end); {
+		next := time.Now().Truncate(interval).Add(interval)
+		s.Advance(time.Until(clock.Earlier(next, end)))
+		if time.Now().Equal(next) {
+			s.poll()
+		}
+	}
+}
+
+func (s *site) poll() {
+	mount := s.snapshot().Mounts[0]
+	report, err := s.engine.Report(s.T.Context(), mountPath, mount.Revision, "")
+	s.must(err)
+
+	s.mu.Lock()
+	s.mount = mount.With(report)
+	s.mu.Unlock()
+
+	s.notifier.Look(time.Now())
+	synctest.Wait()
+	s.pod.ForgetRequests()
+}
+
+func (s *site) snapshot() estate.Snapshot {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return estate.Snapshot{Mounts: []estate.Mount{s.mount}}
+}
+
+// An inbox is a receiver that keeps its messages.
+type inbox struct {
+	mu       sync.Mutex
+	messages []receiver.Message
+}
+
+// Send implements receiver.Receiver.
+func (in *inbox) Send(_ context.Context, m receiver.Message) error {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.messages = append(in.messages, m)
+	return nil
+}
+
+func (in *inbox) received() []receiver.Message {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return slices.Clone(in.messages)
+}
+
+// awaitMail lets time pass until the next message arrives, and returns it. The test fails if that takes longer than limit.
+func (s *site) awaitMail(limit time.Duration) receiver.Message {
+	s.T.Helper()
+	before := len(s.received())
+	for end := time.Now().Add(limit); len(s.received()) == before; s.pass(time.Minute) {
+		if time.Now().After(end) {
+			s.T.Fatalf("no mail has come within %s", limit)
+		}
+	}
+	return s.received()[before]
+}
+
+// Client implements engine.Vault.
+func (s *site) Client() (*api.Client, error) {
+	client, err := api.NewClient(&api.Config{Address: "http://vault.test", HttpClient: &http.Client{Transport: s}})
+	if err != nil {
+		return nil, err
+	}
+	client.SetNamespace(s.namespace)
+	return client, nil
+}
+
+// Rejected implements engine.Vault.
+func (*site) Rejected() {}
+
+// RoundTrip passes a request to the engine as Vault does, which counts the namespace as a part of the mount's path.
+func (s *site) RoundTrip(r *http.Request) (*http.Response, error) {
+	operations := map[string]logical.Operation{
+		http.MethodGet:   logical.ReadOperation,
+		http.MethodPut:   logical.UpdateOperation,
+		http.MethodPatch: logical.PatchOperation,
+	}
+	request := &logical.Request{
+		Operation:  operations[r.Method],
+		Path:       strings.TrimPrefix(r.URL.Path, "/v1/"+mountPath+"/"),
+		MountPoint: path.Join(r.Header.Get(api.NamespaceHeaderName), mountPath) + "/",
+		Storage:    s.Storage,
+		Data:       fields{},
+	}
+	for name, values := range r.URL.Query() {
+		request.Data[name] = values[0]
+	}
+	if r.Method != http.MethodGet {
+		decoder := json.NewDecoder(r.Body)
+		decoder.UseNumber()
+		if err := decoder.Decode(&request.Data); err != nil {
+			return nil, err
+		}
+	}
+
+	answer, err := s.Backend.HandleRequest(r.Context(), request)
+	if err == nil && answer.IsError() {
+		err = logical.CodedError(http.StatusBadRequest, answer.Error().Error())
+	}
+
+	response := httptest.NewRecorder()
+	if refusal, ok := errors.AsType[logical.HTTPCodedError](err); ok {
+		response.WriteHeader(refusal.Code())
+		err = json.NewEncoder(response).Encode(fields{"errors": []string{refusal.Error()}})
+	} else if err == nil {
+		err = json.NewEncoder(response).Encode(answer)
+	}
+	return response.Result(), err
+}

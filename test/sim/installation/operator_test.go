@@ -1,0 +1,412 @@
+//go:build sim
+
+package installation_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/vault/api"
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// rights has a pattern for "capability path" for each rule of the shipped policies of operators and administrators.
+var rights = sync.OnceValue(func() (all []*regexp.Regexp) {
+	for _, role := range []string{"operator", "administrator"} {
+		text, _ := os.ReadFile("../../../deploy/policies/" + role + ".hcl")
+		for _, rule := range regexp.MustCompile(`path "oracle-financials/(.*)" \{\s*capabilities\s*= \["(.*)"\]`).FindAllStringSubmatch(string(text), -1) {
+			all = append(all, regexp.MustCompile(strings.NewReplacer(`", "`, "|", "*", ".*", "+", "[^/]+").Replace("^("+rule[2]+") "+rule[1]+"$")))
+		}
+	}
+	return all
+})
+
+func (w *world) asPerson(operation logical.Operation, path string, data fields) (*api.Secret, error) {
+	if !slices.ContainsFunc(rights(), func(r *regexp.Regexp) bool { return r.MatchString(string(operation) + " " + path) }) {
+		w.fail("guarantee 3: no shipped policy allows %s %s", operation, path)
+	}
+	secret, err := w.request(w.t.Context(), operation, path, data)
+	if refusal := new(api.ResponseError); errors.As(err, &refusal) {
+		err = errors.New(refusal.Errors[0])
+	}
+	if operation != read {
+		w.note("%s %s %v: %v", operation, path, slices.Sorted(maps.Keys(data)), cmp.Or(err, errors.New("done")))
+	}
+	return secret, err
+}
+
+// A status holds the fields that operators read of an integration, a directory, a signer or a certificate.
+type status struct {
+	State, Severity, Reason, Message, Action, Alias, Certificate, Username string
+	StandbyUsername                                                        string    `json:"standby_username"`
+	NextRotation                                                           time.Time `json:"next_rotation_time"`
+	LastRotation                                                           time.Time `json:"last_rotation_time"`
+	LastSuccess                                                            time.Time `json:"last_success_time"`
+	Version                                                                int       `json:"credential_version"`
+	Warnings                                                               []string
+	Standby                                                                *status
+	Certificates                                                           []struct {
+		Phase    string
+		NotAfter time.Time `json:"not_after"`
+	}
+}
+
+func (w *world) readStatus(path string) (s status) {
+	secret, err := w.asPerson(read, path, nil)
+	w.must(err)
+	w.decode(secret, &s)
+	if _, whole := mounttest.ParseCommand(s.Action); s.Action != "" && !whole && !s.guided() {
+		w.fail("guarantee 3: the action of %s cannot be pasted: %s", path, s.Action)
+	}
+	if len(strings.Fields(s.Message)) > maxWords {
+		w.fail("guarantee 3: the message of %s has more than %d words: %s", path, maxWords, s.Message)
+	}
+	return s
+}
+
+// maxWords is the length of the longest message, which has two problems and steps by hand.
+const maxWords = 70
+
+func (s status) guided() bool {
+	return strings.HasPrefix(s.Action, "oracle-financials-agent change-password ")
+}
+
+// withoutAgent returns s as a person without the agent reads it, for whom the first warning has the steps and the command.
+func (s status) withoutAgent() status {
+	if s.guided() {
+		s.Message += " " + s.Warnings[0]
+		s.Action = mounttest.CommandsIn(s.Warnings[0])[0].Line
+		s.Warnings = s.Warnings[1:]
+	}
+	return s
+}
+
+// ifUnknown returns what the message and the warnings say about a password that nobody knows, or "".
+func (s status) ifUnknown() string {
+	for _, text := range append([]string{s.Message}, s.Warnings...) {
+		if _, advice, found := strings.Cut(text, "nobody knows it"); found {
+			return advice
+		}
+	}
+	return ""
+}
+
+func (w *world) decode(secret *api.Secret, into any) {
+	text, _ := json.Marshal(secret.Data)
+	w.must(json.Unmarshal(text, into))
+}
+
+// attend does what the status of an integration advises, if a message has named the integration.
+func (w *world) attend(name string) {
+	if !w.mail.tellsOf(name) {
+		return
+	}
+	w.takeMinutes(name)
+	s := w.readStatus("status/" + name)
+	guided := s.guided()
+	s = s.withoutAgent()
+	needsPassword := !w.pod.Switches().PasswordLoginsEnded && (asksForNewPassword.MatchString(s.Message) || w.failure(name) != nil)
+	switch {
+	case s.Severity == "ok":
+		return
+	case needsPassword && guided && !strings.Contains(s.ifUnknown(), "a rotation") && pick(w, true, false):
+		w.changePassword(name, s.Message)
+	default:
+		start := w.stopApplications(name, s.Message)
+		w.follow(name, s)
+		start()
+	}
+	w.takeMinutes(name)
+}
+
+// follow does the step in Oracle that the message names, and then runs the action. If the action has been run without success, it tries
+// the commands in the warnings too. It reports whether there was anything to do.
+func (w *world) follow(name string, s status) bool {
+	s = s.withoutAgent()
+	stepped := false
+	for _, step := range steps {
+		if step.phrase.MatchString(s.Message) && step.do(w, name) {
+			stepped = true
+			w.takeMinutes(name)
+		}
+	}
+	if stepped && strings.Contains(s.Message, "first wait 1h") && pick(w, true, false) { // others overlook that
+		w.advance(time.Hour)
+	}
+	var commands []mounttest.Command
+	if action, found := mounttest.ParseCommand(s.Action); found {
+		commands = append(commands, action)
+	}
+	commands = append(commands, mounttest.CommandsIn(strings.Join(s.Warnings, " "))...)
+	// Only Oracle can tell an operator that it has ended password logins.
+	commands = slices.DeleteFunc(commands, func(c mounttest.Command) bool { return removesPassword(c) && !w.pod.Switches().PasswordLoginsEnded })
+	if name != "" {
+		commands = w.sensible(name, s, commands)
+	}
+	if len(commands) == 0 {
+		return stepped
+	}
+	c := slices.MinFunc(commands, func(a, b mounttest.Command) int { return w.tried[a.Line] - w.tried[b.Line] })
+	if i := slices.IndexFunc(commands, removesPassword); i >= 0 && w.tried[name] > 0 {
+		c = commands[i]
+	}
+	if s.Action == "" && w.tried[name] == 0 {
+		return stepped
+	}
+	if !stepped { // a repair in Oracle can take an hour to reach its API, so the command that follows it gets another try
+		w.tried[c.Line]++
+	}
+	w.tried[name]++
+	w.commandsRun++
+	if c.Line == s.Action {
+		w.actionsRun++
+	}
+	w.wantHarmless(c, func() { w.paste(name, s.Message, c) })
+	return true
+}
+
+// sensible returns the commands that a person would choose from. The person replaces a password only by the action, or if it fails for
+// applications too, and turns on no schedule. A rotation from the warnings is for a password that nobody knows, if the message says so.
+func (w *world) sensible(name string, s status, commands []mounttest.Command) []mounttest.Command {
+	rotates := func(c mounttest.Command) bool { return strings.HasPrefix(c.Path, "rotate/") }
+	stores := func(c mounttest.Command) bool { return c.Secret != "" }
+	user := w.readStatus("integrations/" + name).Username
+	if s.ifUnknown() != "" && (s.Reason == "password_trouble" || w.failure(name) != nil || w.failsAfterRestart(name)) {
+		choice := stores
+		if strings.Contains(s.ifUnknown(), "a rotation") && !w.knows(user) && w.application != "copy" {
+			choice = rotates
+		}
+		if i := slices.IndexFunc(commands, choice); i >= 0 && w.tried[commands[i].Line] < 2 {
+			return commands[i : i+1]
+		}
+	}
+	return slices.DeleteFunc(commands, func(c mounttest.Command) bool {
+		return c.Line != s.Action && (rotates(c) || c.Fields["auto_rotate"] != nil || stores(c) && w.failure(name) == nil)
+	})
+}
+
+// failsAfterRestart reports whether an application would fail once it reads Vault again. After a restore, it may hold a newer password.
+func (w *world) failsAfterRestart(name string) bool {
+	return slices.ContainsFunc(w.apps, func(app *application) bool { return app.name == name && app.path == "creds" && !w.hasAccess(app) })
+}
+
+// knows reports whether a person has noted a password with which the user can sign in to Fusion, once the account is open.
+func (w *world) knows(user string) bool {
+	state, _ := w.pod.State(user)
+	return !state.Expired && w.pod.HasPassword(user, w.known[user])
+}
+
+func removesPassword(c mounttest.Command) bool { return c.Fields["password"] == "null" }
+
+// paste runs a command of the advice. The person follows up on what it prints, and supplies the secret that it asks for.
+func (w *world) paste(name, message string, c mounttest.Command) {
+	var secret string
+	switch {
+	case c.Path == "signers/fin/certificate":
+		w.importCertificate()
+		return
+	case c.Operation == read:
+		w.follow("", w.readStatus(c.Path))
+		return
+	case removesPassword(c):
+		w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
+	case c.Secret != "":
+		secret = w.secretFor(name, message, c)
+		c.Fields[c.Secret] = w.typed(secret)
+	}
+	_, err := w.asPerson(c.Operation, c.Path, c.Fields)
+	if err != nil && c.Secret != "" && w.mistyped {
+		w.takeMinutes(name)
+		c.Fields[c.Secret] = w.typed(secret)
+		_, err = w.asPerson(c.Operation, c.Path, c.Fields)
+	}
+	if err != nil && strings.Contains(err.Error(), "repeat the write with retry_refused=true") {
+		_, err = w.asPerson(c.Operation, c.Path, mounttest.Merge(c.Fields, fields{"retry_refused": true}))
+	}
+	if err != nil && strings.Contains(err.Error(), "repeat the write with verify_connection=false") {
+		_, err = w.asPerson(c.Operation, c.Path, mounttest.Merge(c.Fields, fields{"verify_connection": false}))
+	}
+	if err != nil && strings.Contains(err.Error(), "try again after") {
+		w.tried[c.Line]--
+	}
+	if err == nil && c.Secret != "" && name != "" {
+		w.correctPasswordDate(name)
+	}
+	if !strings.HasPrefix(c.Path, "directories/") { // otherwise the person has just followed that advice
+		w.repairDirectory(err)
+	}
+}
+
+// correctPasswordDate tells Vault the age of a password that was stored days after a person had set it, as docs/guarantees.md says.
+// An identity domain shows the date by itself.
+func (w *world) correctPasswordDate(name string) {
+	state, _ := w.pod.State(w.readStatus("integrations/" + name).Username)
+	if w.directory != "domain" && w.knows(state.Name) && time.Since(state.PasswordSet) > day {
+		w.run(patch, "integrations/"+name, fields{"password_set_time": state.PasswordSet.Format(time.RFC3339)})
+	}
+}
+
+// secretFor returns the secret that a command asks for. The person sets a new one in Oracle if the message says so, or nobody knows it.
+func (w *world) secretFor(name, message string, c mounttest.Command) string {
+	switch {
+	case c.Secret == "client_secret":
+		secret := fmt.Sprint("Secret-", w.rand.Uint32())
+		w.must(w.pod.Domain.SetClientSecret("client", secret))
+		return secret
+	case strings.HasPrefix(c.Path, "directories/"):
+		return w.setByHand(adminUser)
+	}
+	entry := w.readStatus("integrations/" + name)
+	user := entry.Username
+	if c.Secret == "standby_password" || c.Fields["account"] == "standby" {
+		user = entry.StandbyUsername
+	}
+	if asksForNewPassword.MatchString(message) || !w.knows(user) {
+		w.note("a password is set for %s", user)
+		w.actOnAdvice(user)
+		w.setByHand(user)
+		w.takeMinutes(name)
+	}
+	for _, app := range w.apps {
+		if app.copy.Username == user && strings.Contains(message, "keep a copy") {
+			w.note("the copy of %s is updated", name)
+			app.copy.Password = w.known[user]
+		}
+	}
+	return w.known[user]
+}
+
+var asksForNewPassword = regexp.MustCompile(`[Ss]et a new password`)
+
+// run sends a request that may fail.
+func (w *world) run(operation logical.Operation, path string, data fields) {
+	_, err := w.asPerson(operation, path, data)
+	w.repairDirectory(err)
+}
+
+// repairDirectory follows the advice of the directory that err names, if any.
+func (w *world) repairDirectory(err error) {
+	if directory := directoryInError.FindStringSubmatch(fmt.Sprint(err)); directory != nil {
+		w.follow("", w.readStatus("directories/"+directory[1]))
+	}
+}
+
+var directoryInError = regexp.MustCompile(`director(?:y |ies/)(fusion|domain)\b`)
+
+// followError does what an error advises, and reports whether it advised anything.
+func (w *world) followError(err error) bool {
+	s := status{Message: err.Error()}
+	if commands := mounttest.CommandsIn(s.Message); len(commands) > 0 {
+		s.Action = commands[0].Line
+	} else if strings.Contains(s.Message, "signers/fin/certificate") {
+		s.Action = "vault read oracle-financials/signers/fin/certificate"
+	}
+	return w.follow("", s)
+}
+
+// setByHand sets a password in Oracle as a person who notes it, and returns it.
+func (w *world) setByHand(user string) string {
+	for _, name := range names {
+		if slices.Contains(usersOf(name), user) {
+			w.byHand[name]++
+		}
+	}
+	w.known[user] = w.setByStranger(user)
+	return w.known[user]
+}
+
+// setByStranger sets a password in Oracle that no operator learns, and returns it.
+func (w *world) setByStranger(user string) string {
+	password := fmt.Sprint("By-Hand-", w.rand.Uint32())
+	w.must(w.pod.SetPassword(user, password))
+	w.advance(w.pod.Switches().PasswordDelay)
+	return password
+}
+
+func (w *world) importCertificate() {
+	c := w.readStatus("signers/fin/certificate")
+	_ = w.pod.Domain.ImportCertificate(c.Alias, []byte(c.Certificate)) // it may already be imported
+	_ = w.pod.Domain.AssignCertificate("app", c.Alias, []byte(c.Certificate))
+	_, _ = w.asPerson(write, "signers/fin/check", nil)
+}
+
+// usersToRepair returns an integration's users, or only its standby if the message is about that.
+func (w *world) usersToRepair(name string) []string {
+	if name == "" { // the message is about a directory
+		return []string{adminUser}
+	}
+	if s := w.readStatus("status/" + name); s.Standby != nil && strings.Contains(s.Message, "standby account") {
+		return []string{s.Standby.Username}
+	}
+	return usersOf(name)
+}
+
+// repairAccounts unlocks and activates an integration's users in Oracle, and reports whether one needed it.
+func (w *world) repairAccounts(name string) (needed bool) {
+	for _, user := range w.usersToRepair(name) {
+		if s, _ := w.pod.State(user); s.Locked || s.Disabled {
+			w.note("%s is unlocked and activated", user)
+			w.actOnAdvice(user)
+			w.must(errors.Join(w.pod.Unlock(user), w.pod.Enable(user)))
+			needed = true
+		}
+	}
+	return needed
+}
+
+// clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, and reports whether one had any.
+func (w *world) clearFailedLogins(name string) (needed bool) {
+	for _, user := range w.usersToRepair(name) {
+		if s, _ := w.pod.State(user); s.FailedInARow >= 4 || user == adminUser && s.FailedInARow > 0 {
+			w.note("%s is locked and unlocked", user)
+			w.actOnAdvice(user)
+			w.otherLocks[user]++
+			w.must(errors.Join(w.pod.Lock(user), w.pod.Unlock(user)))
+			needed = true
+		}
+	}
+	return needed
+}
+
+// grantDataAccess lets an integration's users see rows, and reports whether one could not.
+func (w *world) grantDataAccess(name string) (needed bool) {
+	for _, user := range usersOf(name) {
+		if w.pod.AccessTo(oraclesim.GeneralLedger, user) == oraclesim.AccessNoData {
+			w.note("%s gets data access", user)
+			w.must(w.pod.SetPrivilege(user, oraclesim.GeneralLedger, oraclesim.AccessGranted))
+			needed = true
+		}
+	}
+	return needed
+}
+
+// A step is something that a message asks of a person and that no command can do. do reports whether it was needed.
+type step struct {
+	phrase *regexp.Regexp
+	do     func(w *world, name string) bool
+}
+
+var steps = []step{
+	{regexp.MustCompile(`data access`), (*world).grantDataAccess},
+	{regexp.MustCompile(`(unlock|activate) the user|Look at the account|unlock or activate|active and not locked|the user is active`), (*world).repairAccounts},
+	{regexp.MustCompile(`[Uu]nlock (the account|it) or sign in once`), (*world).clearFailedLogins},
+	{regexp.MustCompile(`the application is active`), func(w *world, _ string) bool {
+		return !w.pod.Domain.Applications()[0].Active && w.pod.Domain.SetApplicationActive("app", true) == nil
+	}},
+	{regexp.MustCompile(`signer's allowed_usernames`), func(w *world, _ string) bool {
+		_, err := w.asPerson(patch, "signers/fin", fields{"allowed_usernames": "API_*"})
+		return err == nil
+	}},
+}

@@ -1,0 +1,17 @@
+package releases_test
+
+import (
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// application registers the signer's application, and returns its scope and a function that imports a certificate.
+func application(t *testing.T, sim *oraclesim.Server) (scope string, trust func(alias string, certificate []byte)) {
+	t.Helper()
+	must(t, sim.Pod().Domain.AddApplication(oraclesim.Application{ID: "app"}))
+	return sim.Pod().Domain.FusionScope(), func(alias string, certificate []byte) {
+		must(t, sim.Pod().Domain.ImportCertificate(alias, certificate))
+		must(t, sim.Pod().Domain.AssignCertificate("app", alias, certificate))
+	}
+}

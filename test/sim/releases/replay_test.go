@@ -1,0 +1,155 @@
+// This file does not use mounttest, so that it also compiles in the releases that it records. See ../README.md.
+package releases_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+var record = flag.Bool("record", false, "replace the answers in testdata with those of this checkout")
+
+// exchange is one line of a recording.
+type exchange struct {
+	Operation logical.Operation `json:"operation"`
+	Path      string            `json:"path"`
+	Data      json.RawMessage   `json:"data,omitempty"`
+	Status    int               `json:"status"`
+	Fields    []string          `json:"fields,omitempty"` // name:type, nested ones too
+	// Regression marks an answer that broke the promise of an earlier release, whose recording holds instead.
+	Regression bool `json:"regression,omitempty"`
+}
+
+func TestReleasedAnswersStillHold(t *testing.T) {
+	t.Parallel()
+	files, err := filepath.Glob("testdata/*.jsonl")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no recordings: %v", err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			replay(t, file)
+		})
+	}
+}
+
+func replay(t *testing.T, file string) {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	must(t, err)
+	send := start(t)
+	var recorded bytes.Buffer
+	for line := range bytes.Lines(text) {
+		var want exchange
+		must(t, json.Unmarshal(line, &want))
+		if want.Path == "history/gl" { // the recorded writes change nothing, and only a change makes an event
+			send(exchange{Operation: logical.PatchOperation, Path: "integrations/gl", Data: json.RawMessage(`{"timeout":29}`)})
+		}
+		got := send(want)
+		must(t, json.NewEncoder(&recorded).Encode(got))
+		missing := slices.DeleteFunc(want.Fields, func(field string) bool { return slices.Contains(got.Fields, field) })
+		if !*record && !want.Regression && (got.Status != want.Status || len(missing) > 0) {
+			t.Errorf("%s %s %s: status %d, was %d; missing fields: %v", want.Operation, want.Path, want.Data, got.Status, want.Status, missing)
+		}
+	}
+	if *record {
+		must(t, os.WriteFile(file, recorded.Bytes(), 0o600))
+	}
+}
+
+// start starts a mount and a simulator, and returns a function that fills in the answer to a request.
+func start(t *testing.T) func(exchange) exchange {
+	t.Helper()
+	const password = "Correct-Horse-9"
+	users := []oraclesim.User{{Name: "ADMIN", Password: password, IdentityAdmin: true}}
+	for _, name := range []string{"API_GL", "API_A", "API_B", "API_C", "API_TOKEN"} {
+		users = append(users, oraclesim.User{Name: name, Password: password})
+	}
+	sim, err := oraclesim.Start(oraclesim.Config{
+		Domain: true, Users: users,
+		Clients: []oraclesim.Client{{ID: "one", Secret: password}, {ID: "two", Secret: password}},
+	})
+	must(t, err)
+	t.Cleanup(sim.Close)
+	config := logical.TestBackendConfig()
+	config.StorageView, config.Logger = &logical.InmemStorage{}, hclog.NewNullLogger()
+	b, err := backend.New(backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}})(t.Context(), config)
+	must(t, err)
+	t.Cleanup(func() { b.Cleanup(context.Background()) })
+	scope, trust := application(t, sim)
+	values := strings.NewReplacer("$POD", sim.URL(), "$ALIAS", strings.Replace(sim.URL(), "localhost", "127.0.0.1", 1), "$DOMAIN", sim.DomainURL(),
+		"$CA", strings.ReplaceAll(string(sim.CACertPEM()), "\n", `\n`), "$PASSWORD", password, "$SCOPE", scope)
+	return func(e exchange) exchange {
+		req := &logical.Request{Operation: e.Operation, Path: e.Path, Storage: config.StorageView, MountPoint: "oracle-financials/"}
+		if e.Data != nil {
+			must(t, json.Unmarshal([]byte(values.Replace(string(e.Data))), &req.Data))
+		}
+		answer, err := b.HandleRequest(t.Context(), req)
+		e.Status, e.Fields = statusOf(req, answer, err), nil
+		if e.Status != http.StatusOK {
+			return e
+		}
+		text, err := json.Marshal(answer.Data)
+		must(t, err)
+		var data map[string]any
+		must(t, json.Unmarshal(text, &data))
+		e.Fields = slices.Compact(slices.Sorted(slices.Values(fieldsOf("", data))))
+		if strings.HasSuffix(e.Path, "/certificate") {
+			trust(fmt.Sprint(data["alias"]), fmt.Append(nil, data["certificate"]))
+		}
+		return e
+	}
+}
+
+// statusOf returns the HTTP status that Vault gives an answer.
+func statusOf(req *logical.Request, answer *logical.Response, err error) int {
+	if coded, is := errors.AsType[logical.HTTPCodedError](err); is {
+		return coded.Code()
+	}
+	switch status, _ := logical.RespondErrorCommon(req, answer, err); {
+	case status != 0:
+		return status
+	case answer == nil:
+		return http.StatusNoContent
+	}
+	return http.StatusOK
+}
+
+func fieldsOf(name string, value any) (fields []string) {
+	switch value := value.(type) {
+	case map[string]any:
+		for key, inner := range value {
+			fields = append(fields, fieldsOf(name+"."+key, inner)...)
+		}
+		return append(fields, name+":object")
+	case []any:
+		for _, inner := range value {
+			fields = append(fields, fieldsOf(name+"[]", inner)...)
+		}
+		return append(fields, name+":array")
+	}
+	return []string{fmt.Sprintf("%s:%T", name, value)}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
