@@ -74,7 +74,7 @@ func TestActionAfterUnlockSendsNoLogin(t *testing.T) {
 			t.Parallel()
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 				pod := m.Sim.Pod()
-				m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+				m.Put("directories/idm", m.DomainFields(nil))
 				m.Write(map[string]any{"directory": "idm"})
 				m.Check()
 				m.Advance(time.Minute)
@@ -157,7 +157,7 @@ func TestEnablingEndsOnlyPauseOfChangePassword(t *testing.T) {
 	for reason, stays := range map[string]bool{"somebody has started change-password": false, "month end": true} {
 		m := mounttest.NewMount(t)
 		m.Write(map[string]any{"disabled": true, "paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": reason})
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"disabled": false})
+		m.Patch("integrations/gl", map[string]any{"disabled": false})
 
 		if got := m.Read("integrations/gl")["pause_reason"] == reason; got != stays {
 			t.Errorf("the pause %q stays: %t, want %t", reason, got, stays)
@@ -170,8 +170,8 @@ func TestSamePasswordNearExpiryNamesItsDate(t *testing.T) {
 	m := mounttest.NewMount(t)
 	for age, warns := range map[int]bool{10: false, 70: true} {
 		m.Write(map[string]any{"password_set_time": time.Now().AddDate(0, 0, -age).Format(time.RFC3339)})
-		adopted := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Password})
-		written := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Password})
+		adopted := m.Put("reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Password})
+		written := m.Patch("integrations/gl", map[string]any{"password": mounttest.Password})
 		for _, answer := range []*logical.Response{adopted, written} {
 			if strings.Contains(fmt.Sprint(answer.Warnings), "password_set_time=") != warns {
 				t.Errorf("at %d days, the warnings are %q", age, answer.Warnings)

@@ -23,7 +23,7 @@ func TestConcurrentWritesDoNotOverwriteEachOther(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		m.Write()
 		m.ChangePassword("Second-Horse-9")
-		m.Client.BeforeNext(mounttest.CallLogin, func() { m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 7}) })
+		m.Client.BeforeNext(mounttest.CallLogin, func() { m.Patch("integrations/gl", map[string]any{"timeout": 7}) })
 		m.RefusedAs(usererror.Conflict, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 		if creds := m.Read("creds/gl"); creds["password"] != mounttest.Password || creds["timeout"] != int64(7) {
 			t.Errorf("creds answered %v", creds)
@@ -35,11 +35,11 @@ func TestStaleCheckResultIsNotStored(t *testing.T) {
 	t.Parallel()
 	changes := map[string]func(*mounttest.Mount){
 		"another password": func(m *mounttest.Mount) {
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
+			m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 		},
-		"deleted": func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "integrations/gl", nil) },
+		"deleted": func(m *mounttest.Mount) { m.Delete("integrations/gl") },
 		"deleted and created": func(m *mounttest.Mount) {
-			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+			m.Delete("integrations/gl")
 			m.Write(map[string]any{"verify_connection": false})
 		},
 	}
@@ -75,7 +75,7 @@ func TestNewPasswordIsTriedOnceWhileEngineIsHeld(t *testing.T) {
 		if m.Logins() != 2 {
 			t.Fatalf("the engine spent %d logins", m.Logins())
 		}
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
+		m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 		time.Sleep(time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" || m.Logins() != 3 {
 			t.Errorf("after %d logins status answered %v", m.Logins(), status)

@@ -54,12 +54,12 @@ func TestRefusedWriteIncludesDirectoryDiagnosis(t *testing.T) {
 func TestIntegrationSharesLedgerWithDirectoryUser(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"allowed_usernames": "VAULT_*"}))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
+	m.Put("directories/domain", m.DomainFields(map[string]any{"allowed_usernames": "VAULT_*"}))
+	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"username": mounttest.AdminUser, "password": mounttest.AdminSecret, "directory": "domain"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.AdminUser))
 	m.CheckAndAssert("locked", map[string]any{"state": "locked"})
-	m.Ok(logical.DeleteOperation, "directories/fusion", nil)
+	m.Delete("directories/fusion")
 	mounttest.AssertFields(t, "with the other directory gone", m.Read("status/gl"), map[string]any{"state": "locked"})
 	m.Restart()
 	mounttest.AssertFields(t, "after a restart", m.Read("status/gl"), map[string]any{"state": "locked"})
@@ -68,7 +68,7 @@ func TestIntegrationSharesLedgerWithDirectoryUser(t *testing.T) {
 func TestIntegrationAndDirectoryShareLoginBudget(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
+	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"username": mounttest.AdminUser, "password": mounttest.AdminSecret})
 	for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/fusion", map[string]any{"password": wrong})
@@ -81,7 +81,7 @@ func TestIntegrationAndDirectoryShareLoginBudget(t *testing.T) {
 	mounttest.AssertFields(t, "the stored one is good", m.Read("directories/fusion"), map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "both count", m.Read("status/gl"), map[string]any{"held": false, "refused_logins": 2})
 	for _, path := range []string{"directories/fusion", "integrations/gl"} {
-		m.Ok(logical.DeleteOperation, path, nil)
+		m.Delete(path)
 	}
 	m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "directories/fusion", m.FusionFields(nil), "operator_login_budget")
 }
@@ -91,8 +91,8 @@ func TestDeletedDirectoryLeavesNoEntries(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, fields := range m.DirectoryKinds() {
-		m.Ok(logical.UpdateOperation, "directories/"+kind, fields)
-		m.Ok(logical.DeleteOperation, "directories/"+kind, nil)
+		m.Put("directories/"+kind, fields)
+		m.Delete("directories/" + kind)
 	}
 	for key := range m.Stored() {
 		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") {
@@ -106,18 +106,18 @@ func TestStaleDirectoryHealthIsNotStored(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(*mounttest.Mount){
 		"another secret": func(m *mounttest.Mount) {
-			m.Ok(logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9", "verify_connection": false})
+			m.Patch("directories/d", map[string]any{"client_secret": "Second-Horse-9", "verify_connection": false})
 		},
-		"deleted": func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "directories/d", nil) },
+		"deleted": func(m *mounttest.Mount) { m.Delete("directories/d") },
 		"deleted and created": func(m *mounttest.Mount) {
-			m.Ok(logical.DeleteOperation, "directories/d", nil)
-			m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
+			m.Delete("directories/d")
+			m.Put("directories/d", m.DomainFields(nil))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
+			m.Put("directories/d", m.DomainFields(nil))
 			store := backend.StoreOf(m.Backend)
 			seen, _, _, err := store.LoadDirectory(t.Context(), "d")
 			mounttest.Must(t, err)
@@ -139,8 +139,8 @@ func TestRejectedDirectoryNamesTheEndOfPasswordLogins(t *testing.T) {
 	t.Parallel()
 	for endDate, want := range map[string]bool{"2020-03-31": true, "2099-03-31": false} {
 		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-		m.Ok(logical.UpdateOperation, "config", map[string]any{"password_end_date": endDate})
-		m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(map[string]any{"password": "Wrong-Horse-1", "verify_connection": false}))
+		m.Put("config", map[string]any{"password_end_date": endDate})
+		m.Put("directories/d", m.FusionFields(map[string]any{"password": "Wrong-Horse-1", "verify_connection": false}))
 		m.Write(map[string]any{"directory": "d", "password": "Wrong-Horse-2", "verify_connection": false})
 		m.Check()
 

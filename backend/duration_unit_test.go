@@ -40,8 +40,8 @@ func TestDurationThatLooksLikeDaysWarns(t *testing.T) {
 	} {
 		for n, operation := range []logical.Operation{logical.UpdateOperation, logical.PatchOperation} {
 			path := fmt.Sprintf("policies/%d", n)
-			m.Ok(logical.DeleteOperation, path, nil)
-			m.Ok(logical.UpdateOperation, path, nil)
+			m.Delete(path)
+			m.Put(path, nil)
 			answer := m.Ok(operation, path, test.sent)
 			text := strings.Join(answer.Warnings, " ")
 			if test.says == nil && text != "" {
@@ -64,6 +64,6 @@ func TestDurationsAreShownWithUnits(t *testing.T) {
 		"expiry_warning": int64(1209600),
 		"durations":      "check_period=1h expiry_warning=14d hold_period=1d operator_login_window=1h password_max_age=90d unlock_delay=1h",
 	})
-	m.Ok(logical.UpdateOperation, "policies/copy", mounttest.AsJSON(t, read))
+	m.Put("policies/copy", mounttest.AsJSON(t, read))
 	mounttest.AssertExactFields(t, m.Read("policies/copy"), read)
 }

@@ -16,8 +16,8 @@ func TestInvisibleCharacterInSecretIsRefusedWithoutLogin(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_B", Password: mounttest.Password}))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
-	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
+	m.Put("directories/fusion", m.FusionFields(nil))
+	m.Put("directories/domain", m.DomainFields(nil))
 	m.Write(map[string]any{"directory": "fusion"})
 	m.Sim.Pod().ResetLogs()
 	for char, name := range map[string]string{
@@ -61,17 +61,17 @@ func TestLineBreaksAtTheEndOfASecretAreRemoved(t *testing.T) {
 	for _, end := range []string{"\n", "\r\n", "\r", "\n\n", "\r\n  \r\n"} {
 		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword}))
-		m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(map[string]any{"password": mounttest.AdminSecret + end}))
-		m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"client_secret": mounttest.ClientKey + end}))
+		m.Put("directories/fusion", m.FusionFields(map[string]any{"password": mounttest.AdminSecret + end}))
+		m.Put("directories/domain", m.DomainFields(map[string]any{"client_secret": mounttest.ClientKey + end}))
 		m.Write(map[string]any{
 			"password": mounttest.Password + end, "directory": "fusion",
 			"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword + end,
 		})
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"oracle-financials-password": mounttest.Password + end})
+		m.Patch("integrations/gl", map[string]any{"oracle-financials-password": mounttest.Password + end})
 		mounttest.AssertExactFields(t, m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 1})
 
 		m.ChangePassword("Second-Horse-2")
-		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": "Second-Horse-2" + end})
+		m.Put("reconcile/gl", map[string]any{"action": "adopt", "password": "Second-Horse-2" + end})
 		mounttest.AssertExactFields(t, m.Read("creds/gl"), map[string]any{"password": "Second-Horse-2"})
 
 		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"password": end}, "empty")

@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -19,7 +17,7 @@ func TestLaggingSearchDoesNotAgeARotatedPassword(t *testing.T) {
 		m.Advance(83 * account.Day)
 		m.Client.After(func(call *mounttest.Call) { call.LookUp.Status.PasswordSet = previous }, mounttest.CallLookUp, mounttest.CallLookUpByToken)
 
-		m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+		m.Put("rotate/gl", nil)
 		m.Advance(20 * time.Second)
 
 		mounttest.AssertFields(m.T, "the status", m.Check(), map[string]any{"state": "ok", "days_until_expiry": 89})

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -17,7 +15,7 @@ func TestModulesKeepTheirOrder(t *testing.T) {
 	m.Write(map[string]any{"modules": "AP,General Ledger,ap"})
 	m.Sim.Pod().ResetLogs()
 	for _, modules := range []string{"AP GL", "GL AP", "AP GL"} {
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": strings.ReplaceAll(modules, " ", ",")})
+		m.Patch("integrations/gl", map[string]any{"modules": strings.ReplaceAll(modules, " ", ",")})
 		if got := fmt.Sprint(m.Read("integrations/gl")["modules"]); got != "["+modules+"]" {
 			t.Errorf("written as %s, the modules are %s", modules, got)
 		}

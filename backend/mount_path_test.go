@@ -15,7 +15,7 @@ func TestCommandsNameTheRequestsMount(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Config.System.(*logical.StaticSystemView).PluginEnvironment = &logical.PluginEnvironment{} // the mount's help needs it
-	m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(nil))
+	m.Put("signers/fin", m.SignerFields(nil))
 	for _, req := range []*logical.Request{
 		{Operation: logical.CreateOperation, Path: "integrations/gl", Data: m.Fields()}, // a warning
 		{Operation: logical.ReadOperation, Path: "creds/none"},                          // an error with the status 404

@@ -106,7 +106,7 @@ func TestStatusQuotesTheRejectionOfEveryKindOfLogin(t *testing.T) {
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 				addDomain(m)
 				m.AddSigner(nil)
-				m.Ok(logical.PatchOperation, "integrations/gl", tt.prepare)
+				m.Patch("integrations/gl", tt.prepare)
 				m.Client.After(func(call *mounttest.Call) {
 					if call.Username == tt.user {
 						call.Findings = oracle.Findings{Login: oracle.LoginRefused, Cause: oracle.Answer{Detail: lockWords}}

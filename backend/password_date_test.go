@@ -54,14 +54,14 @@ func TestRepeatedWriteGivesNoNewPasswordAnOldDate(t *testing.T) {
 	t.Parallel()
 	forEachDatedEntry(t, func(t *testing.T, e datedEntry) {
 		job := e.fields(map[string]any{"password_set_time": daysAgo(88)})
-		e.want("the first write", e.Ok(logical.UpdateOperation, e.path, job), 88, "")
+		e.want("the first write", e.Put(e.path, job), 88, "")
 		for _, password := range []string{"Second-Horse-2", "Third-Horse-3", "Fourth-Horse-4"} {
 			mounttest.Must(t, e.Sim.Pod().SetPassword(e.user, password))
 			job["password"] = password
-			e.want(password, e.Ok(logical.UpdateOperation, e.path, job), 0, "ignored")
-			e.want(password+" again", e.Ok(logical.UpdateOperation, e.path, job), 0, "ignored")
+			e.want(password, e.Put(e.path, job), 0, "ignored")
+			e.want(password+" again", e.Put(e.path, job), 0, "ignored")
 		}
-		e.want("only the date", e.Ok(logical.PatchOperation, e.path, map[string]any{"password_set_time": daysAgo(84)}), 84, "refresh")
+		e.want("only the date", e.Patch(e.path, map[string]any{"password_set_time": daysAgo(84)}), 84, "refresh")
 	})
 }
 
@@ -69,25 +69,25 @@ func TestPlaybookKeepsTheDateOfARotationAndOfARepair(t *testing.T) {
 	t.Parallel()
 	forEachDatedEntry(t, func(t *testing.T, e datedEntry) {
 		playbook := map[string]any{"timeout": "20s", "password_set_time": daysAgo(70)}
-		e.want("the first run", e.Ok(logical.UpdateOperation, e.path, playbook), 70, "")
-		e.Ok(logical.UpdateOperation, e.rotate, nil)
-		e.want("after a rotation", e.Ok(logical.UpdateOperation, e.path, playbook), 0, "the engine has set")
+		e.want("the first run", e.Put(e.path, playbook), 70, "")
+		e.Put(e.rotate, nil)
+		e.want("after a rotation", e.Put(e.path, playbook), 0, "the engine has set")
 		mounttest.Must(t, e.Sim.Pod().SetPassword(e.user, "Second-Horse-2"))
-		e.want("adopt", e.Ok(logical.UpdateOperation, e.reconcile, map[string]any{"action": "adopt", "password": "Second-Horse-2"}), 0, "counted from now")
-		e.want("after a repair", e.Ok(logical.UpdateOperation, e.path, playbook), 0, "ignored")
+		e.want("adopt", e.Put(e.reconcile, map[string]any{"action": "adopt", "password": "Second-Horse-2"}), 0, "counted from now")
+		e.want("after a repair", e.Put(e.path, playbook), 0, "ignored")
 	})
 }
 
 func TestEmptyDateKeepsTheKnownOneAndNullResetsIt(t *testing.T) {
 	t.Parallel()
 	forEachDatedEntry(t, func(_ *testing.T, e datedEntry) {
-		e.Ok(logical.PatchOperation, e.path, map[string]any{"password_set_time": daysAgo(85)})
-		e.want("empty", e.Ok(logical.UpdateOperation, e.path, e.fields(map[string]any{"password_set_time": ""})), 85, "")
+		e.Patch(e.path, map[string]any{"password_set_time": daysAgo(85)})
+		e.want("empty", e.Put(e.path, e.fields(map[string]any{"password_set_time": ""})), 85, "")
 		same := map[string]any{"action": "adopt", "password": e.fields(nil)["password"]}
-		e.want("adopt", e.Ok(logical.UpdateOperation, e.reconcile, same), 85, "")
-		e.Ok(logical.PatchOperation, e.path, map[string]any{"password": "Mistyped-1", "verify_connection": false})
-		e.want("after a typo", e.Ok(logical.UpdateOperation, e.path, e.fields(nil)), 85, "")
-		e.want("null", e.Ok(logical.PatchOperation, e.path, map[string]any{"password_set_time": nil}), 0, "counted from now")
+		e.want("adopt", e.Put(e.reconcile, same), 85, "")
+		e.Patch(e.path, map[string]any{"password": "Mistyped-1", "verify_connection": false})
+		e.want("after a typo", e.Put(e.path, e.fields(nil)), 85, "")
+		e.want("null", e.Patch(e.path, map[string]any{"password_set_time": nil}), 0, "counted from now")
 	})
 }
 
@@ -114,7 +114,7 @@ func TestAssumedAgeIsSaidUnlessADomainShowsTheDate(t *testing.T) {
 		check("a standby", m.Write(map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword}))
 		for side, user := range map[string]string{"current": mounttest.User, "standby": mounttest.StandbyUser} {
 			mounttest.Must(t, m.Sim.Pod().SetPassword(user, "Second-Horse-2"))
-			check(side, m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "account": side, "password": "Second-Horse-2"}))
+			check(side, m.Put("reconcile/gl", map[string]any{"action": "adopt", "account": side, "password": "Second-Horse-2"}))
 		}
 	}
 }
@@ -126,7 +126,7 @@ func TestDomainThatCancelsALimitOfThePolicyIsNamed(t *testing.T) {
 		policy map[string]any
 		warns  bool
 	}{{map[string]any{"password_max_age": "30d"}, true}, {map[string]any{"rotation_period": "28d"}, false}} {
-		ofPolicy := m.Ok(logical.UpdateOperation, "policies/default", step.policy).Warnings
+		ofPolicy := m.Put("policies/default", step.policy).Warnings
 		ofStatus, _ := m.Read("status/gl")["warnings"].([]string)
 		for _, warnings := range [][]string{ofPolicy, m.Write().Warnings, ofStatus} {
 			if strings.Contains(strings.Join(warnings, " "), "has no effect") != step.warns {
@@ -139,7 +139,7 @@ func TestDomainThatCancelsALimitOfThePolicyIsNamed(t *testing.T) {
 func TestPasswordKeepsItsDateAtAnotherAddressAndAsTheStandby(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"allowed_server_hosts": "localhost,127.0.0.1"}))
+	m.Put("directories/domain", m.DomainFields(map[string]any{"allowed_server_hosts": "localhost,127.0.0.1"}))
 	m.SetPasswordAge(83)
 	first := m.Read("status/gl")["password_expiry_time"]
 	accounts := func(user, password, standby, standbyPassword string) map[string]any {
@@ -170,7 +170,7 @@ func TestPasswordKeepsItsDateAtAnotherAddressAndAsTheStandby(t *testing.T) {
 		}
 	}
 
-	m.Ok(logical.PatchOperation, "integrations/gl", mounttest.Merge(inOrder, map[string]any{
+	m.Patch("integrations/gl", mounttest.Merge(inOrder, map[string]any{
 		"server_url": mounttest.Alias(m.Sim.URL()), "password_set_time": nil,
 	}))
 	if m.Read("status/gl")["password_expiry_time"] == first {
@@ -182,7 +182,7 @@ func TestOnlyAPersonsPasswordShortensThePeriod(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
 	m.SetPasswordAge(65)
-	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "200d"})
+	m.Put("policies/default", map[string]any{"rotation_period": "200d"})
 	wantRotationIn := func(from, to int, what string) {
 		t.Helper()
 		if next := m.Read("status/gl")["next_rotation_time"].(string); next < daysAgo(-from) || next > daysAgo(-to) {
@@ -190,12 +190,12 @@ func TestOnlyAPersonsPasswordShortensThePeriod(t *testing.T) {
 		}
 	}
 	wantRotationIn(21, 22, "the person's password is current")
-	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	m.Put("rotate/gl", nil)
 	wantRotationIn(21, 22, "it is the standby's")
-	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	m.Put("rotate/gl", nil)
 	wantRotationIn(180, 200, "the engine has set both")
 
 	m.ChangePassword("Second-Horse-2")
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-2"})
+	m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-2"})
 	wantRotationIn(86, 87, "a person has replaced the current one")
 }

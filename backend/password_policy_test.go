@@ -40,7 +40,7 @@ func TestUnsuitablePasswordPolicyIsReportedOnWrite(t *testing.T) {
 			}
 			continue
 		}
-		text := strings.Join(m.Ok(logical.UpdateOperation, "policies/"+name, sent).Warnings, " ")
+		text := strings.Join(m.Put("policies/"+name, sent).Warnings, " ")
 		if (text == "") != (test.warns == "") || !strings.Contains(text, test.warns) || strings.Contains(text, test.generated[0]) {
 			t.Errorf("%s: it warns %q, want %q", name, text, test.warns)
 		}

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -38,7 +36,7 @@ func TestRotationFollowsDomainPasswordRules(t *testing.T) {
 					return randomString("abcdefghijkmnopqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789#@-_", 24), nil
 				})
 				if test.policy != nil {
-					m.Ok(logical.UpdateOperation, "policies/default", test.policy)
+					m.Put("policies/default", test.policy)
 				}
 				m.Sim.Pod().Domain.SetDomainRules(test.checked)
 				m.Check()

@@ -134,8 +134,8 @@ func TestWriteWithoutLoginChangeDoesNotLogIn(t *testing.T) {
 	m.Write()
 	before := m.Read("status/gl")
 	m.Sim.Pod().ResetLogs()
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 5, "policy": "default", "password": mounttest.Password})
-	m.Ok(logical.UpdateOperation, "integrations/gl", map[string]any{"retry_attempts": 1})
+	m.Patch("integrations/gl", map[string]any{"timeout": 5, "policy": "default", "password": mounttest.Password})
+	m.Put("integrations/gl", map[string]any{"retry_attempts": 1})
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("it asked Oracle: %v", requests)
 	}
@@ -157,7 +157,7 @@ func TestPasswordUpdateIsVerifiedAndVersioned(t *testing.T) {
 	if creds := m.Read("creds/gl"); creds["password"] != mounttest.Password || creds["credential_version"] != 1 {
 		t.Errorf("after a refusal creds answered %v", creds)
 	}
-	answer := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "cas": 1})
+	answer := m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "cas": 1})
 	if answer.Data["credential_version"] != 2 || answer.Data["state"] != "ok" {
 		t.Errorf("the write answered %v", answer.Data)
 	}
@@ -189,7 +189,7 @@ func TestUnverifiedWriteIsStoredUnchecked(t *testing.T) {
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("it asked Oracle: %v", requests)
 	}
-	if status := m.Ok(logical.UpdateOperation, "check/gl", nil).Data; status["state"] != "rejected" || status["held"] != true {
+	if status := m.Put("check/gl", nil).Data; status["state"] != "rejected" || status["held"] != true {
 		t.Errorf("the check answered %v", status)
 	}
 }
@@ -214,7 +214,7 @@ func TestReadResponseCanBeWrittenBack(t *testing.T) {
 	}
 	for _, path := range []string{"config", "policies/default"} {
 		before := m.Read(path)
-		m.Ok(logical.UpdateOperation, path, mounttest.AsJSON(t, before))
+		m.Put(path, mounttest.AsJSON(t, before))
 		if after := m.Read(path); !cmp.Equal(before, after) {
 			t.Errorf("%s written back it changed:\n%s", path, cmp.Diff(before, after))
 		}
@@ -228,7 +228,7 @@ func TestPatchNullRestoresDefault(t *testing.T) {
 	if status := m.Read("status/gl"); status["state"] != "paused" {
 		t.Errorf("paused, status answered %v", status["state"])
 	}
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": nil, "retry_attempts": nil, "paused_until": nil})
+	m.Patch("integrations/gl", map[string]any{"timeout": nil, "retry_attempts": nil, "paused_until": nil})
 	got := m.Read("integrations/gl")
 	if got["timeout"] != int64(30) || got["retry_attempts"] != 3 || got["paused_until"] != nil || got["pause_reason"] != nil {
 		t.Errorf("read %v", got)
@@ -241,7 +241,7 @@ func TestPatchNullRestoresDefault(t *testing.T) {
 func TestConnectorFieldNames(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	m.Ok(logical.UpdateOperation, "integrations/gl", map[string]any{
+	m.Put("integrations/gl", map[string]any{
 		"oracle-financials-server-url": m.Sim.URL(), "oracle-financials-username": mounttest.User, "oracle-financials-password": mounttest.Password,
 		"oracle-financials-timeout": "20", "oracle-financials-retry-attempts": "2", "ca_cert": string(m.Sim.CACertPEM()),
 	})
@@ -264,8 +264,8 @@ func TestOneIntegrationPerUserAndPod(t *testing.T) {
 	if len(m.Sim.Pod().Logins(mounttest.User)) != 0 {
 		t.Errorf("after %d logins it says %q", len(m.Sim.Pod().Logins(mounttest.User)), text)
 	}
-	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
-	m.Ok(logical.UpdateOperation, "integrations/other", m.Fields())
+	m.Delete("integrations/gl")
+	m.Put("integrations/other", m.Fields())
 }
 
 // However a write ends, the integration reserves the user that is stored, and no other.
@@ -291,7 +291,7 @@ func TestOnlyStoredUserIsReserved(t *testing.T) {
 		"a refused write of a user that another integration has": {func(m *mounttest.Mount) {
 			m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/ap", m.Fields(unverified))
 		}, []string{mounttest.User}, []string{second}},
-		"a deletion": {func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "integrations/gl", nil) }, nil, []string{mounttest.User, second}},
+		"a deletion": {func(m *mounttest.Mount) { m.Delete("integrations/gl") }, nil, []string{mounttest.User, second}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -303,7 +303,7 @@ func TestOnlyStoredUserIsReserved(t *testing.T) {
 				m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/other", m.Fields(to(held, mounttest.Password), unverified))
 			}
 			for _, free := range test.free {
-				m.Ok(logical.UpdateOperation, "integrations/other-"+free, m.Fields(to(free, mounttest.Password), unverified))
+				m.Put("integrations/other-"+free, m.Fields(to(free, mounttest.Password), unverified))
 			}
 		})
 	}
@@ -313,8 +313,8 @@ func TestDeleteAndCreateDoNotResetLockoutGuard(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{"verify_connection": false, "password": "Wrong-Horse-9"})
-	m.Ok(logical.UpdateOperation, "check/gl", nil)
-	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+	m.Put("check/gl", nil)
+	m.Delete("integrations/gl")
 	m.Restart()
 	m.Write(map[string]any{"verify_connection": false, "password": "Wrong-Horse-8"})
 	if status := m.Read("status/gl"); status["refused_logins"] != 1 {
@@ -327,11 +327,11 @@ func TestInconclusiveCheckWarns(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{"retry_attempts": 0})
-	if warnings := m.Ok(logical.UpdateOperation, "check/gl", nil).Warnings; len(warnings) > 0 {
+	if warnings := m.Put("check/gl", nil).Warnings; len(warnings) > 0 {
 		t.Errorf("a good check warns %q", warnings)
 	}
 	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultMaintenancePage, Path: "/fscmRestApi"}))
-	answer := m.Ok(logical.UpdateOperation, "check/gl", nil)
+	answer := m.Put("check/gl", nil)
 	if answer.Data["state"] != "ok" || len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "had no result") {
 		t.Errorf("state %v, warnings %q", answer.Data["state"], answer.Warnings)
 	}

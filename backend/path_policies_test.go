@@ -22,7 +22,7 @@ func TestPolicyRotatesNothingByDefault(t *testing.T) {
 		"disable_automated_rotation": false, "password_policy": nil, "password_length": 24,
 	}
 	mounttest.AssertExactFields(t, m.Read("policies/default"), byDefault)
-	m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
+	m.Put("policies/p", map[string]any{"check_period": "2h"})
 	mounttest.AssertExactFields(t, m.Read("policies/p"), byDefault)
 }
 
@@ -123,7 +123,7 @@ func TestPolicyCanBeWrittenBack(t *testing.T) {
 		"schedule": {"rotation_schedule": "0 2 * * *", "rotation_window": "1h", "disable_automated_rotation": true, "password_length": 64},
 	} {
 		path := "policies/" + name
-		m.Ok(logical.UpdateOperation, path, sent)
+		m.Put(path, sent)
 		before := m.Read(path)
 		for _, operation := range []logical.Operation{logical.UpdateOperation, logical.PatchOperation} {
 			m.Ok(operation, path, mounttest.AsJSON(t, before))
@@ -140,8 +140,8 @@ func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.VaultPolicy("works", func() (string, error) { return "Drawn-Canary-1", nil })
 	m.VaultPolicy("broken", func() (string, error) { return "Drawn-Canary-2", errors.New("no rule Drawn-Canary-3 fits") })
-	m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_schedule": "0 2 * * *", "rotation_window": "1h", "password_policy": "works"})
-	m.Ok(logical.UpdateOperation, "policies/never", map[string]any{"password_max_age": 0, "expiry_warning": 0})
+	m.Put("policies/p", map[string]any{"rotation_schedule": "0 2 * * *", "rotation_window": "1h", "password_policy": "works"})
+	m.Put("policies/never", map[string]any{"password_max_age": 0, "expiry_warning": 0})
 	stored := m.Stored()
 	tests := map[string]struct {
 		sent  map[string]any

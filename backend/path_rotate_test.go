@@ -3,8 +3,6 @@ package backend_test
 import (
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -12,11 +10,11 @@ import (
 func TestOnlyAVerifiedRotationIsReportedAsRotated(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
+		m.Put("directories/idm", m.FusionFields(nil))
 		m.Write(map[string]any{"directory": "idm"})
 		assertRotated := func(want any, path string, data map[string]any) {
 			m.T.Helper()
-			mounttest.AssertExactFields(m.T, m.Ok(logical.UpdateOperation, path, data).Data, map[string]any{"rotated": want})
+			mounttest.AssertExactFields(m.T, m.Put(path, data).Data, map[string]any{"rotated": want})
 		}
 		assertRotated(nil, "rotate/gl", map[string]any{"dry_run": true})
 		assertRotated(true, "rotate/gl", nil)

@@ -16,14 +16,14 @@ import (
 func TestConfig(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	m.Ok(logical.DeleteOperation, "config", nil)
+	m.Delete("config")
 	config := m.Read("config")
 	hosts := config["allowed_hosts"].([]string)
 	if len(hosts) != 1 || hosts[0] != "*.oraclecloud.com" || config["max_concurrent_checks"] != 16 ||
 		config["max_concurrent_checks_per_host"] != 4 || config["disable_automated_sweep"] != false {
 		t.Errorf("the defaults are %v", config)
 	}
-	m.Ok(logical.UpdateOperation, "config", map[string]any{"max_concurrent_checks": 3})
+	m.Put("config", map[string]any{"max_concurrent_checks": 3})
 	if config := m.Read("config"); config["max_concurrent_checks"] != 3 || config["max_concurrent_checks_per_host"] != 4 {
 		t.Errorf("what was left out was not kept: %v", config)
 	}
@@ -45,11 +45,11 @@ func TestRemovedHostGetsNoRequests(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.Sim.Pod().ResetLogs()
-	m.Ok(logical.DeleteOperation, "config", nil)
+	m.Delete("config")
 	if status := m.Read("status/gl"); status["state"] != "unreachable" || status["reason"] != "host_not_allowed" {
 		t.Errorf("status answered %v", status)
 	}
-	m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
+	m.Put("check/gl", map[string]any{"force": true})
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("the password left for a host that is not allowed: %v", requests)
 	}
@@ -61,13 +61,13 @@ func TestRemovedHostGetsNoRequests(t *testing.T) {
 func TestPolicies(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	m.Ok(logical.UpdateOperation, "policies/night", map[string]any{"check_schedule": "30 2 * * *", "password_max_age": "9999d"})
+	m.Put("policies/night", map[string]any{"check_schedule": "30 2 * * *", "password_max_age": "9999d"})
 	night := m.Read("policies/night")
 	if night["check_schedule"] != "30 2 * * *" || night["check_period"] != nil ||
 		night["password_max_age"] != int64(9999*86400) || night["hold_period"] != int64(86400) {
 		t.Errorf("read %v", night)
 	}
-	m.Ok(logical.PatchOperation, "policies/night", map[string]any{"check_schedule": nil, "password_max_age": nil})
+	m.Patch("policies/night", map[string]any{"check_schedule": nil, "password_max_age": nil})
 	night = m.Read("policies/night")
 	if night["check_schedule"] != nil ||
 		night["check_period"] != int64(3600) || night["password_max_age"] != int64(90*86400) {
@@ -75,16 +75,16 @@ func TestPolicies(t *testing.T) {
 	}
 	m.Write(map[string]any{"policy": "night"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "policies/night", nil, "gl")
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"policy": nil})
-	m.Ok(logical.DeleteOperation, "policies/night", nil)
+	m.Patch("integrations/gl", map[string]any{"policy": nil})
+	m.Delete("policies/night")
 	m.Refused(404, logical.ReadOperation, "policies/night", nil)
 
-	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": 60})
-	m.Ok(logical.DeleteOperation, "policies/default", nil)
+	m.Put("policies/default", map[string]any{"check_period": 60})
+	m.Delete("policies/default")
 	if got := m.Read("policies/default")["check_period"]; got != int64(3600) {
 		t.Errorf("deleted, the default policy checks every %v", got)
 	}
-	if keys := m.Ok(logical.ListOperation, "policies/", nil).Data["keys"].([]string); len(keys) != 1 || keys[0] != "default" {
+	if keys := m.List("policies/")["keys"].([]string); len(keys) != 1 || keys[0] != "default" {
 		t.Errorf("listed %v", keys)
 	}
 }
@@ -93,7 +93,7 @@ func TestListStatusHasKeyInfo(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	data := m.Ok(logical.ListOperation, "status/", nil).Data
+	data := m.List("status/")
 	row := data["key_info"].(map[string]any)["gl"].(map[string]any)
 	for _, name := range []string{"state", "severity", "username", "server_url", "password_expiry_time", "next_check_time"} {
 		if row[name] == nil {
@@ -107,14 +107,14 @@ func TestLeastPrivilegeReportsExcessModules(t *testing.T) {
 	m := mounttest.NewMount(t)
 	mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.User, "CM", "denied"))
 	m.Write()
-	status := m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"least_privilege": true}).Data
+	status := m.Put("check/gl", map[string]any{"least_privilege": true}).Data
 	if got := fmt.Sprint(status["excess_modules"]); got != "[AP AR FA PA]" {
 		t.Errorf("the excess is %v", got)
 	}
 	if status["state"] != "ok" || len(status["modules"].(map[string]any)) != 1 {
 		t.Errorf("what was not selected must not change the state: %v", status)
 	}
-	if status := m.Ok(logical.UpdateOperation, "check/gl", nil).Data; status["excess_modules"] != nil {
+	if status := m.Put("check/gl", nil).Data; status["excess_modules"] != nil {
 		t.Errorf("a check that did not ask shows %v", status["excess_modules"])
 	}
 }
@@ -126,14 +126,14 @@ func TestForceIgnoresHoldButNotBudget(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	m.Sim.Pod().ResetLogs()
 	for range 20 {
-		m.Ok(logical.UpdateOperation, "check/gl", nil)
+		m.Put("check/gl", nil)
 	}
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 1 {
 		t.Errorf("20 checks spent %d logins", n)
 	}
 	var last *logical.Response
 	for range 20 {
-		last = m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
+		last = m.Put("check/gl", map[string]any{"force": true})
 	}
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 3 {
 		t.Errorf("with force in a loop %d logins were spent, want the engine's one and the operators' two", n)
@@ -167,10 +167,10 @@ func TestReportPagesAndChanges(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t, mounttest.SomeUsers(5)...)
 	for i := range 5 {
-		m.Ok(logical.UpdateOperation, fmt.Sprintf("integrations/i%d", i), m.Fields(map[string]any{"username": fmt.Sprintf("API_%d", i)}))
+		m.Put(fmt.Sprintf("integrations/i%d", i), m.Fields(map[string]any{"username": fmt.Sprintf("API_%d", i)}))
 	}
-	first := m.Ok(logical.ReadOperation, "report", map[string]any{"limit": "2"}).Data
-	second := m.Ok(logical.ReadOperation, "report", map[string]any{"limit": "2", "after": "i1"}).Data
+	first := m.ReadWith("report", map[string]any{"limit": "2"})
+	second := m.ReadWith("report", map[string]any{"limit": "2", "after": "i1"})
 	if mounttest.ReportNames(first) != "i0 i1" || mounttest.ReportNames(second) != "i2 i3" ||
 		first["full"] != true || first["counts"].(map[string]any)["ok"] != 5 {
 		t.Errorf("pages: %s | %s, counts %v", mounttest.ReportNames(first), mounttest.ReportNames(second), first["counts"])
@@ -179,8 +179,8 @@ func TestReportPagesAndChanges(t *testing.T) {
 	if row["username"] != "API_0" || row["policy"] != "default" || fmt.Sprint(row["modules_selected"]) != "[GL]" {
 		t.Errorf("a row is %v", row)
 	}
-	m.Ok(logical.DeleteOperation, "integrations/i4", nil)
-	m.Ok(logical.UpdateOperation, "check/i2", nil)
+	m.Delete("integrations/i4")
+	m.Put("check/i2", nil)
 	changed := m.ReadSince(first["revision"])
 	if mounttest.ReportNames(changed) != "i2" || fmt.Sprint(changed["deleted"]) != "[i4]" || changed["full"] != false {
 		t.Errorf("changed: %s, deleted %v", mounttest.ReportNames(changed), changed["deleted"])
@@ -190,7 +190,7 @@ func TestReportPagesAndChanges(t *testing.T) {
 		t.Errorf("after a restart: full %v, %s", after["full"], mounttest.ReportNames(after))
 	}
 	for range 20 { // more changes than the first process made: its revision must still count as foreign
-		m.Ok(logical.UpdateOperation, "check/i2", nil)
+		m.Put("check/i2", nil)
 	}
 	if after := m.ReadSince(first["revision"]); after["full"] != true {
 		t.Error("a revision of another process was taken for one of this")

@@ -31,7 +31,7 @@ func TestRESTAddressIsShortenedToThePod(t *testing.T) {
 		{"release", "server_url", pod, map[string]any{}},
 	} {
 		test.data[test.field] = test.want + restPath
-		warnings := m.Ok(logical.UpdateOperation, test.path, test.data).Warnings
+		warnings := m.Put(test.path, test.data).Warnings
 		named := slices.ContainsFunc(warnings, func(w string) bool { return strings.HasPrefix(w, test.field) && strings.Contains(w, test.want) })
 		if !named || strings.Contains(strings.Join(warnings, " "), mounttest.Canary) {
 			t.Errorf("%s warns %q, want the field and the address without its path", test.path, warnings)

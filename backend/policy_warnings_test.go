@@ -34,9 +34,9 @@ func TestScheduleNamesWhatItDoesNotRotate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewMount(t, mounttest.Users()...)
-			m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
+			m.Put("directories/domain", m.DomainFields(nil))
 			m.Write(tt.gl)
-			m.Ok(logical.UpdateOperation, "integrations/ap", m.Fields(tt.ap, fields{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword}))
+			m.Put("integrations/ap", m.Fields(tt.ap, fields{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword}))
 
 			warnings := said(m, logical.UpdateOperation, "policies/default", tt.policy)
 

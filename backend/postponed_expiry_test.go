@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -30,16 +28,16 @@ func TestNewPolicyStartsWithTheShorterLifetime(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewMount(t)
-			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"password_max_age": tt.byDefault})
+			m.Put("policies/default", map[string]any{"password_max_age": tt.byDefault})
 
-			warnings := m.Ok(logical.UpdateOperation, "policies/new", map[string]any{tt.field: tt.value}).Warnings
+			warnings := m.Put("policies/new", map[string]any{tt.field: tt.value}).Warnings
 			if len(warnings) != tt.warnings {
 				t.Errorf("got the warnings %q, want %d", warnings, tt.warnings)
 			}
 
 			// A stored policy does not follow default.
-			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"password_max_age": "40d"})
-			m.Ok(logical.UpdateOperation, "policies/new", map[string]any{tt.field: tt.value})
+			m.Put("policies/default", map[string]any{"password_max_age": "40d"})
+			m.Put("policies/new", map[string]any{tt.field: tt.value})
 			mounttest.AssertFields(t, "the policy", m.Read("policies/new"), map[string]any{"password_max_age": tt.days * 24 * 60 * 60})
 		})
 	}
@@ -60,11 +58,11 @@ func TestOnlyAnUnstatedLaterExpiryWarns(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewMount(t)
-			m.Ok(logical.UpdateOperation, "policies/long", map[string]any{"password_max_age": "120d"})
+			m.Put("policies/long", map[string]any{"password_max_age": "120d"})
 			m.Write()
 			m.SetPasswordAge(83)
 
-			warnings := fmt.Sprint(m.Ok(logical.PatchOperation, tt.path, tt.data).Warnings)
+			warnings := fmt.Sprint(m.Patch(tt.path, tt.data).Warnings)
 
 			if got := strings.Contains(warnings, "postpones"); got != tt.warns {
 				t.Errorf("warns of a later expiry: got %t, want %t: %s", got, tt.warns, warnings)
@@ -80,7 +78,7 @@ func TestPasswordKeepsTheDateOfARemovedDomain(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().AddUser(user))
 	before := m.Write(map[string]any{"username": user.Name, "directory": "domain"}).Data
 
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
+	m.Patch("integrations/gl", map[string]any{"directory": nil})
 
 	want := map[string]any{"state": "expiring", "password_expiry_time": before["password_expiry_time"]}
 	mounttest.AssertFields(t, "without the domain", m.Read("status/gl"), want)

@@ -181,7 +181,7 @@ func newMountWithServices(t *testing.T) *mounttest.Mount {
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 	m.Write()
 	m.AddSigner(nil)
-	m.Ok(logical.UpdateOperation, "policies/other", map[string]any{"password_max_age": "80d"})
+	m.Put("policies/other", map[string]any{"password_max_age": "80d"})
 	return m
 }
 

@@ -107,10 +107,10 @@ func TestOperatorLoginsStayWithinBudget(t *testing.T) {
 	t.Parallel()
 	for name, ask := range map[string]func(*mounttest.Mount) *logical.Response{
 		"release": func(m *mounttest.Mount) *logical.Response {
-			return m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
+			return m.Put("reconcile/gl", map[string]any{"action": "release"})
 		},
 		"force": func(m *mounttest.Mount) *logical.Response {
-			return m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
+			return m.Put("check/gl", map[string]any{"force": true})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -148,7 +148,7 @@ func TestReleaseSendsNoLoginIfDirectoryShowsLock(t *testing.T) {
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 	m.Sim.Pod().ResetLogs()
-	answer := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
+	answer := m.Put("reconcile/gl", map[string]any{"action": "release"})
 	mounttest.AssertFields(t, "locked", answer.Data, map[string]any{"state": "locked"})
 	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "no login was sent: the directory shows that the account is locked") {
 		t.Errorf("it warns %q", text)
@@ -161,8 +161,8 @@ func TestUsePreviousIsSuggestedOnlyForChangedAccount(t *testing.T) {
 	t.Parallel()
 	for field, written := range map[string]string{"password": mounttest.User, "standby_password": mounttest.StandbyUser} {
 		m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{field: "Other-Horse-5", "verify_connection": false})
-		m.Ok(logical.UpdateOperation, "check/gl", nil)
+		m.Patch("integrations/gl", map[string]any{field: "Other-Horse-5", "verify_connection": false})
+		m.Put("check/gl", nil)
 		status := m.Read("status/gl")
 		standby := status["standby"].(map[string]any)
 		told := map[string]string{mounttest.User: mounttest.AdviceOf(status), mounttest.StandbyUser: mounttest.AdviceOf(standby)}
@@ -175,7 +175,7 @@ func TestUsePreviousIsSuggestedOnlyForChangedAccount(t *testing.T) {
 		if written == mounttest.StandbyUser {
 			side["account"] = "standby"
 		}
-		m.Ok(logical.UpdateOperation, "reconcile/gl", side)
+		m.Put("reconcile/gl", side)
 		status = m.Read("status/gl")
 		standby = status["standby"].(map[string]any)
 		if status["state"] != "ok" || standby["state"] != "ok" {
@@ -193,7 +193,7 @@ func TestCheckSeesWritesOfAnotherProcess(t *testing.T) {
 	mounttest.Must(t, pod.SetPassword(mounttest.User, "Another-Horse-4"))
 	mounttest.AssertFields(t, "refused", m.Check(), map[string]any{"state": "rejected"})
 	m.Restart()
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Another-Horse-4"})
+	m.Patch("integrations/gl", map[string]any{"password": "Another-Horse-4"})
 	m.Backend = first
 	mounttest.AssertFields(t, "checked by the first process", m.Check(), map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "its status", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2})

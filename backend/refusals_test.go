@@ -145,6 +145,6 @@ func TestUnknownNames(t *testing.T) {
 	m.Refused(404, logical.UpdateOperation, "check/no", nil)
 	m.Refused(404, logical.PatchOperation, "integrations/no", map[string]any{"timeout": 5})
 	m.Refused(404, logical.PatchOperation, "policies/no", map[string]any{"check_period": 60})
-	m.Ok(logical.DeleteOperation, "integrations/no", nil)
-	m.Ok(logical.DeleteOperation, "policies/no", nil)
+	m.Delete("integrations/no")
+	m.Delete("policies/no")
 }

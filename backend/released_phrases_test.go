@@ -28,7 +28,7 @@ var releasedPhrases = map[string]struct {
 	}},
 	"client falls back from creds/ to token/": {"has no password", func(m *mounttest.Mount) string {
 		m.AddSigner(nil)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin", "password": nil})
+		m.Patch("integrations/gl", map[string]any{"signer": "fin", "password": nil})
 		return said(m, logical.ReadOperation, "creds/gl", nil)
 	}},
 	"a proxy tells a disabled integration from Vault's denial": {"disabled=false", func(m *mounttest.Mount) string {
@@ -165,6 +165,6 @@ func rejectStoredPassword(m *mounttest.Mount) {
 }
 
 func addDomain(m *mounttest.Mount) {
-	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+	m.Put("directories/domain", m.DomainFields(nil))
+	m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 }

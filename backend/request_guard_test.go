@@ -15,8 +15,8 @@ import (
 func TestDeletionWithUnknownFieldDeletesNothing(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-	m.Ok(logical.UpdateOperation, "policies/p", nil)
+	m.Put("directories/idm", m.DomainFields(nil))
+	m.Put("policies/p", nil)
 	m.Write()
 	for _, path := range []string{"integrations/gl", "signers/fin", "directories/idm", "policies/p", "moves/none", "config"} {
 		before := m.Stored()

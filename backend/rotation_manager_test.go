@@ -128,13 +128,13 @@ func TestManagerReceivesStoredSchedule(t *testing.T) {
 	}
 	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": 1})
 	m.Refused(404, logical.PatchOperation, "policies/p", map[string]any{"rotation_period": "30d"})
-	m.Ok(logical.UpdateOperation, "policies/p", nil)
+	m.Put("policies/p", nil)
 	m.Write(map[string]any{"policy": "p"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "policies/p", nil)
 	if got := v.takeCalls(); len(got) != 0 {
 		t.Errorf("for what was not stored it was asked %q", got)
 	}
-	m.Ok(logical.DeleteOperation, "policies/default", nil)
+	m.Delete("policies/default")
 	if got := v.takeCalls(); !slices.Equal(got, []string{strings.ReplaceAll(drop, "policies/p", "policies/default")}) {
 		t.Errorf("when the default was restored it was asked %q", got)
 	}
@@ -159,7 +159,7 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 			m := newMountIn(t, v)
 			m.Log = &logged
 			m.Restart()
-			answer := m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": "30d"})
+			answer := m.Put("policies/p", map[string]any{"rotation_period": "30d"})
 			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], tt.want) || !strings.Contains(answer.Warnings[0], "own schedule rotates") {
 				t.Errorf("it warned with %q", answer.Warnings)
 			}
@@ -167,7 +167,7 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 				t.Errorf("the log holds %d warnings: %s", n, logged.String())
 			}
 			mounttest.AssertExactFields(t, m.Read("policies/p"), map[string]any{"rotation_period": int64(30 * 24 * 3600)})
-			answer = m.Ok(logical.PatchOperation, "policies/p", map[string]any{"check_period": "2h"})
+			answer = m.Patch("policies/p", map[string]any{"check_period": "2h"})
 			if len(answer.Warnings) != 0 || len(v.takeCalls()) != 1 {
 				t.Errorf("the next write, which says nothing of rotation, warned with %q", answer.Warnings)
 			}
@@ -175,8 +175,8 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "no directory") || len(v.takeCalls()) != 0 {
 				t.Errorf("the write of an integration without a directory warned with %q", answer.Warnings)
 			}
-			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
-			m.Ok(logical.DeleteOperation, "policies/p", nil)
+			m.Delete("integrations/gl")
+			m.Delete("policies/p")
 			m.Refused(404, logical.ReadOperation, "policies/p", nil)
 		})
 	}
@@ -217,7 +217,7 @@ func TestManagerIsNotCalledOutsideEnterprise(t *testing.T) {
 				t.Errorf("%s: a period of %v was responded with %v, %v", name, period, answer, err)
 			}
 		}
-		m.Ok(logical.DeleteOperation, "policies/p", nil)
+		m.Delete("policies/p")
 		if got := v.takeCalls(); len(got) != 0 {
 			t.Errorf("%s was asked %q", name, got)
 		}
@@ -241,10 +241,10 @@ func TestHangingManagerDelaysOnlyScheduleWrites(t *testing.T) {
 				began := time.Now()
 				written := make(chan *logical.Response)
 				go func() {
-					written <- m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": "30d"})
+					written <- m.Put("policies/p", map[string]any{"rotation_period": "30d"})
 				}()
 				synctest.Wait()
-				m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
+				m.Put("policies/p", map[string]any{"check_period": "2h"})
 				m.Write(map[string]any{"policy": "p"})
 				if took := time.Since(began); took != 0 {
 					t.Errorf("another write waited for %v", took)
@@ -277,7 +277,7 @@ func TestManagerGetsLastOfConcurrentSchedules(t *testing.T) {
 		var writes sync.WaitGroup
 		for n, period := range []string{"30d", "60d", "0"} {
 			time.Sleep(time.Duration(n) * time.Millisecond)
-			writes.Go(func() { m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": period}) })
+			writes.Go(func() { m.Put("policies/p", map[string]any{"rotation_period": period}) })
 		}
 		writes.Wait()
 		takeCalls := v.takeCalls()
@@ -292,7 +292,7 @@ func TestFailedJobRemovalIsWarning(t *testing.T) {
 	t.Parallel()
 	v := enterprise(nil)
 	m := newMountIn(t, v)
-	m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": "30d"})
+	m.Put("policies/p", map[string]any{"rotation_period": "30d"})
 	v.answer = failsWith(errors.New("sealed"))
 	for _, operation := range []logical.Operation{logical.UpdateOperation, logical.DeleteOperation} {
 		answer := m.Ok(operation, "policies/p", map[logical.Operation]map[string]any{logical.UpdateOperation: {"rotation_period": 0}}[operation])

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -20,7 +18,7 @@ func TestEntriesWithSecretsAreSealWrapped(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
 			secrets := []string{mounttest.Password, mounttest.StandbyPassword, mounttest.AdminSecret, mounttest.ClientKey}
-			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+			m.Put("rotate/gl", nil)
 			secrets = append(secrets, m.Read("creds/gl")["password"].(string))
 			wrapped, found := m.Backend.SpecialPaths().SealWrapStorage, 0
 			for key, value := range m.Stored() {

@@ -93,7 +93,7 @@ func TestWritesOfBankVaultsAreAccepted(t *testing.T) {
 			m.RefusedAs(usererror.UnknownField, logical.UpdateOperation, at, extra)
 		}
 		fields["name"], fields["allowed_domains"] = path.Base(at), []any{}
-		m.Ok(logical.UpdateOperation, at, fields)
+		m.Put(at, fields)
 		if m.Ok(logical.ReadOperation, at, nil) == nil {
 			t.Errorf("%s was not stored", at)
 		}

@@ -34,7 +34,7 @@ func TestValuesFromVendorGuideAreAccepted(t *testing.T) {
 		if got := fmt.Sprint(m.Read("integrations/gl")[tt.field]); got != tt.want {
 			t.Errorf("%s=%q is read as %s, want %s", tt.field, tt.sent, got, tt.want)
 		}
-		m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+		m.Delete("integrations/gl")
 	}
 }
 

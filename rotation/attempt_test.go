@@ -16,7 +16,7 @@ func TestSettledRotationMarksOldPasswordAsReplaced(t *testing.T) {
 		f.run(time.Minute)
 		f.expectInOracle(f.name(f.stored().Password))
 		f.setInOracle("manual")
-		f.Ok(patch, "integrations/gl", fields{"password": f.password("manual")})
+		f.Patch("integrations/gl", fields{"password": f.password("manual")})
 		f.pod.ResetLogs()
 		f.RefusedAs(usererror.PasswordReplaced, patch, "integrations/gl", fields{"password": f.password("old")})
 		f.AssertLogins(0)

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -70,7 +68,7 @@ func TestHeldDirectoryUsesCachedToken(t *testing.T) {
 func TestDirectoryWriteIgnoresCachedToken(t *testing.T) {
 	t.Parallel()
 	runCheck(t, domain, func(t *testing.T, f *fixture) {
-		f.Ok(logical.UpdateOperation, "directories/second", f.DomainFields(nil))
+		f.Put("directories/second", f.DomainFields(nil))
 		if n := f.passwordsSent(mounttest.ClientID); n != 1 {
 			t.Errorf("the secret was sent %d times, want 1", n)
 		}
@@ -120,7 +118,7 @@ func TestParallelChecksLogInToDirectoryOneAtATime(t *testing.T) {
 		var checks sync.WaitGroup
 		for _, name := range names {
 			checks.Go(func() {
-				mounttest.AssertFields(t, name, f.Ok(logical.UpdateOperation, "check/"+name, nil).Data, fields{"state": "ok"})
+				mounttest.AssertFields(t, name, f.Put("check/"+name, nil).Data, fields{"state": "ok"})
 			})
 		}
 		checks.Wait()
@@ -159,12 +157,12 @@ func TestDirectoryOutageCostsOneLogin(t *testing.T) {
 func TestDirectoryDoesNotLogInAsLockedUser(t *testing.T) {
 	t.Parallel()
 	runCheck(t, fusion, func(t *testing.T, f *fixture) {
-		f.Ok(logical.UpdateOperation, "directories/domain", f.DomainFields(fields{"allowed_usernames": "VAULT_*"}))
-		f.Ok(logical.UpdateOperation, "integrations/admin", f.Fields(fields{
+		f.Put("directories/domain", f.DomainFields(fields{"allowed_usernames": "VAULT_*"}))
+		f.Put("integrations/admin", f.Fields(fields{
 			"username": mounttest.AdminUser, "password": mounttest.AdminSecret, "directory": "domain",
 		}))
 		f.must(f.pod.Lock(mounttest.AdminUser))
-		f.Ok(logical.UpdateOperation, "check/admin", nil)
+		f.Put("check/admin", nil)
 		f.pod.ResetLogs()
 		f.Check()
 		if n := f.passwordsSent(mounttest.AdminUser); n != 0 || !f.ledger(mounttest.AdminUser).SeenLocked {
@@ -172,7 +170,7 @@ func TestDirectoryDoesNotLogInAsLockedUser(t *testing.T) {
 		}
 
 		// Without the integration nothing would notice an unlock, so the lock no longer counts.
-		f.Ok(logical.DeleteOperation, "integrations/admin", nil)
+		f.Delete("integrations/admin")
 		f.Check()
 		if n := f.passwordsSent(mounttest.AdminUser); n != 1 {
 			t.Errorf("%d logins after the integration was deleted, want 1", n)

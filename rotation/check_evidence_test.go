@@ -19,7 +19,7 @@ func TestFirewallDoesNotClearFailedLogins(t *testing.T) {
 		for range 8 {
 			for _, s := range []oraclesim.Switches{{}, {Firewall: oraclesim.FirewallText}} {
 				setSwitches(m, s)
-				m.Ok(write, "check/gl", fields{"force": true})
+				m.Put("check/gl", fields{"force": true})
 				m.Advance(2 * time.Hour)
 			}
 		}
@@ -43,7 +43,7 @@ func TestFailedCheckHasNoResult(t *testing.T) {
 func TestExpiryStaysAnnouncedWhileDomainIsDown(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(write, "policies/default", fields{"expiry_warning": "21d", "check_period": "30d"})
+		m.Put("policies/default", fields{"expiry_warning": "21d", "check_period": "30d"})
 		m.Advance(76 * day)
 		m.SetPasswordAge(0)
 		withDirectory(m, "identity_domain")
@@ -68,7 +68,7 @@ func TestResetIsNotMistakenForEndOfPasswordLogins(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"signer": "fin"})
+		m.Patch("integrations/gl", fields{"signer": "fin"})
 		withDirectory(m, "identity_domain")
 		m.Advance(time.Second)
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, otherPassword))
@@ -81,9 +81,9 @@ func TestTokenRefusedToReaderChangesStatus(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_OTHER", Password: mounttest.Password}))
-		m.Ok(write, "integrations/other", m.Fields(fields{"username": "API_OTHER", "signer": "fin"}))
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"signer": "fin"})
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"password": nil})
+		m.Put("integrations/other", m.Fields(fields{"username": "API_OTHER", "signer": "fin"}))
+		m.Patch("integrations/gl", fields{"signer": "fin"})
+		m.Patch("integrations/gl", fields{"password": nil})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Advance(20 * time.Minute)
 		m.Refused(http.StatusBadGateway, logical.ReadOperation, "token/gl", nil)
@@ -125,7 +125,7 @@ func TestUnknownOutcomeOfRotationIsWarning(t *testing.T) {
 		revision := m.Read("report")["revision"]
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Domain: true, Method: http.MethodPut}))
 		m.Client.Before(func(*mounttest.Call) { time.Sleep(10 * time.Second) }, mounttest.CallLogin)
-		mounttest.AssertFields(t, "the answer", m.Ok(write, "rotate/gl", nil).Data, fields{"severity": "warning"})
+		mounttest.AssertFields(t, "the answer", m.Put("rotate/gl", nil).Data, fields{"severity": "warning"})
 		m.Advance(9 * time.Second)
 		wantStatus(m, "after a lost answer", fields{"severity": "warning", "reason": "rotation_unconfirmed"})
 		mentions(t, fmt.Sprint(m.ReadSince(revision)["integrations"]), "rotation_unconfirmed")
@@ -138,11 +138,11 @@ func TestRotateWarnsOnlyOfRunningTTL(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		withDirectory(m, "identity_domain")
-		m.Ok(write, "policies/default", fields{"rotation_period": "30d"})
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		m.Put("policies/default", fields{"rotation_period": "30d"})
+		m.Patch("integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 		m.Read("creds/gl")
 		for i, want := range []int{0, 1, 0} { // only the second rotation ends the password that was read
-			if warnings := m.Ok(write, "rotate/gl", nil).Warnings; len(warnings) != want {
+			if warnings := m.Put("rotate/gl", nil).Warnings; len(warnings) != want {
 				t.Errorf("rotation %d: warnings %s, want %d", i+1, fmt.Sprint(warnings), want)
 			}
 		}
@@ -153,8 +153,8 @@ func TestScheduleDoesNotSwapToStandbyWithoutPrivilege(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		withDirectory(m, "identity_domain")
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
-		m.Ok(write, "policies/default", fields{"rotation_period": "3d"})
+		m.Patch("integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		m.Put("policies/default", fields{"rotation_period": "3d"})
 		mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.StandbyUser, oraclesim.GeneralLedger, oraclesim.AccessDenied))
 		m.Advance(4 * day)
 		wantStatus(m, "without the privilege", fields{"reason": "standby_trouble", "credential_version": 1})
@@ -168,7 +168,7 @@ func TestFirstScheduledRotationWaitsForFirewall(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		withDirectory(m, "identity_domain")
-		m.Ok(write, "policies/default", fields{"rotation_period": "3d"})
+		m.Put("policies/default", fields{"rotation_period": "3d"})
 		setSwitches(m, oraclesim.Switches{Firewall: oraclesim.FirewallText})
 		m.Advance(4 * day)
 		if !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {

@@ -7,8 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -21,7 +19,7 @@ func runCheck(t *testing.T, mode mounttest.RotationMode, test func(*testing.T, *
 		f := newFixture(t, mode, oraclesim.Switches{LockDuration: 200 * time.Hour})
 		f.Log = &f.log
 		f.Restart()
-		f.Ok(write, "config", fields{"disable_automated_sweep": true})
+		f.Put("config", fields{"disable_automated_sweep": true})
 		f.configure()
 		f.Advance(time.Minute)
 		f.pod.ResetLogs()
@@ -30,12 +28,12 @@ func runCheck(t *testing.T, mode mounttest.RotationMode, test func(*testing.T, *
 }
 
 func (f *fixture) enableSweep() {
-	f.Ok(logical.UpdateOperation, "config", fields{"disable_automated_sweep": false})
+	f.Put("config", fields{"disable_automated_sweep": false})
 }
 
 func (f *fixture) forceCheck() fields {
 	f.T.Helper()
-	return f.Ok(logical.UpdateOperation, "check/gl", fields{"force": true}).Data
+	return f.Put("check/gl", fields{"force": true}).Data
 }
 
 // assertErrorsLogged waits for background work, and checks the number of errors in the engine's log.

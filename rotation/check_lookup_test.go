@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -61,7 +59,7 @@ func TestLookupsAroundLogin(t *testing.T) {
 					}
 				}
 			})
-			status := f.Ok(logical.UpdateOperation, "check/gl", fields{"force": tt.force}).Data
+			status := f.Put("check/gl", fields{"force": tt.force}).Data
 			mounttest.AssertFields(t, "after the check", status, fields{"foreign_failed_logins": tt.foreign})
 			if logins != tt.logins || lookups != tt.lookups {
 				t.Errorf("%d logins and %d lookups, want %d and %d", logins, lookups, tt.logins, tt.lookups)

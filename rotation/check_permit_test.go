@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -22,7 +20,7 @@ func (f *fixture) addIntegrations(n int, directory mounttest.RotationMode) []str
 			more["directory"] = "idm"
 		}
 		name := strings.ToLower(user.Name)
-		f.Ok(logical.UpdateOperation, "integrations/"+name, f.Fields(more))
+		f.Put("integrations/"+name, f.Fields(more))
 		names = append(names, name)
 	}
 	return names
@@ -30,12 +28,12 @@ func (f *fixture) addIntegrations(n int, directory mounttest.RotationMode) []str
 
 // sweepWithOnePermit replaces gl with n integrations, and starts a sweep in which only one of them may send requests at a time.
 func (f *fixture) sweepWithOnePermit(n int, directory mounttest.RotationMode, arrange func()) {
-	f.Ok(logical.DeleteOperation, "integrations/gl", nil)
+	f.Delete("integrations/gl")
 	f.addIntegrations(n, directory)
-	f.Ok(logical.UpdateOperation, "config", fields{"max_concurrent_checks": 1})
+	f.Put("config", fields{"max_concurrent_checks": 1})
 	f.Advance(2 * time.Hour)
 	arrange()
-	f.Ok(logical.UpdateOperation, "sweep", nil)
+	f.Put("sweep", nil)
 }
 
 // The first check is quick, which lets the other two start. One of them holds the permit for longer than the other waits.

@@ -56,7 +56,7 @@ func TestPasswordWrittenDuringLockWaitsForUnlockDelay(t *testing.T) {
 		f.lock()
 		f.enableSweep()
 		f.Advance(2 * time.Hour)
-		f.Ok(logical.PatchOperation, "integrations/gl", fields{"password": "Another-Horse-4", "verify_connection": false})
+		f.Patch("integrations/gl", fields{"password": "Another-Horse-4", "verify_connection": false})
 		f.Advance(2 * time.Hour)
 		wantStatus(f.Mount, "during the lock", fields{"state": "locked"})
 		f.must(f.pod.Unlock(mounttest.User))

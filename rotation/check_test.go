@@ -27,7 +27,7 @@ func TestCheckSettlesItsCharge(t *testing.T) {
 	refused := []lockout.ChargeState{lockout.ChargeRefused}
 	unanswered := []lockout.ChargeState{lockout.ChargeUnanswered}
 	loseSecondModule := func(f *fixture) {
-		f.Ok(logical.PatchOperation, "integrations/gl", fields{"modules": "GL,AP"})
+		f.Patch("integrations/gl", fields{"modules": "GL,AP"})
 		f.must(f.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset, Skip: 1}))
 	}
 	each(t, map[string]test{
@@ -86,7 +86,7 @@ func TestOutageCostsOneLogin(t *testing.T) {
 func TestTimeoutIsNotRefusal(t *testing.T) {
 	t.Parallel()
 	runCheck(t, none, func(t *testing.T, f *fixture) {
-		f.Ok(logical.UpdateOperation, "policies/default", fields{"failure_threshold": 1})
+		f.Put("policies/default", fields{"failure_threshold": 1})
 		f.Client.Hang(mounttest.CallLogin)
 		began := time.Now()
 		f.CheckAndAssert("after the timeout", fields{"state": "unreachable", "reason": "timeout", "refused_logins": 0})
@@ -102,7 +102,7 @@ func TestCheckAfterAnotherProcessReplacedUser(t *testing.T) {
 	t.Parallel()
 	each(t, map[string]bool{"ordinary": false, "forced": true}, func(t *testing.T, force bool) {
 		runCheck(t, none, func(t *testing.T, f *fixture) {
-			f.OtherProcess(f.storage.Inner).Ok(logical.PatchOperation, "integrations/gl", fields{
+			f.OtherProcess(f.storage.Inner).Patch("integrations/gl", fields{
 				"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true, "verify_connection": false,
 			})
 			if force {
@@ -111,7 +111,7 @@ func TestCheckAfterAnotherProcessReplacedUser(t *testing.T) {
 					t.Errorf("the failed check sent %v", requests)
 				}
 			}
-			status := f.Ok(logical.UpdateOperation, "check/gl", fields{"force": force}).Data
+			status := f.Put("check/gl", fields{"force": force}).Data
 			mounttest.AssertFields(t, "after the check", status, fields{"state": "ok"})
 			if n := f.passwordsSent(mounttest.StandbyUser); n != 1 {
 				t.Errorf("%d logins of the new user, want 1", n)
@@ -152,7 +152,7 @@ func TestLateRefusalIsCharged(t *testing.T) {
 
 		f.Advance(41*time.Second - 1) // the login's deadline and its margin
 		f.must(f.pod.SetPassword(mounttest.User, mounttest.Password))
-		other.Ok(logical.UpdateOperation, "check/gl", fields{"force": true})
+		other.Put("check/gl", fields{"force": true})
 		f.AssertLogins(1)
 		f.Advance(1)
 		other.CheckAndAssert("after the deadline", fields{"state": "ok", "no_result": nil})
@@ -188,8 +188,8 @@ func TestCorrectionOfFutureTimestampsIsStored(t *testing.T) {
 func TestUnverifiedWriteCreatesNoLedger(t *testing.T) {
 	t.Parallel()
 	runCheck(t, none, func(t *testing.T, f *fixture) {
-		f.Ok(logical.UpdateOperation, "integrations/ap", f.Fields(fields{"username": "API_AP", "verify_connection": false}))
-		f.Ok(logical.PatchOperation, "integrations/ap", fields{"password": "Another-Horse-4", "verify_connection": false})
+		f.Put("integrations/ap", f.Fields(fields{"username": "API_AP", "verify_connection": false}))
+		f.Patch("integrations/ap", fields{"password": "Another-Horse-4", "verify_connection": false})
 		if key, ledger := f.findLedger("API_AP"); key != "" {
 			t.Errorf("stored %+v", ledger)
 		}
@@ -220,7 +220,7 @@ func TestCheckDoesNotOvertakeWriteOfNewPassword(t *testing.T) {
 		f.storage.SetHook(mounttest.On(mounttest.Put, "integration/", delay(2*time.Second)))
 		var waiting sync.WaitGroup
 		f.Client.BeforeNext(mounttest.CallLogin, func() { waiting.Go(func() { f.Check() }) })
-		f.Ok(patch, "integrations/gl", fields{"password": otherPassword})
+		f.Patch("integrations/gl", fields{"password": otherPassword})
 		waiting.Wait()
 		if logins := f.pod.Logins(mounttest.User); slices.ContainsFunc(logins, func(l oraclesim.Login) bool { return !l.Accepted }) {
 			t.Errorf("the logins were %v", logins)

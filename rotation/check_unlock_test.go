@@ -63,18 +63,18 @@ func TestUnlockDelayComesFromPolicy(t *testing.T) {
 	if got := m.Read("policies/default")["unlock_delay"]; got != int64(3600) {
 		t.Errorf("by default it is %v", got)
 	}
-	m.Ok(logical.UpdateOperation, "policies/now", map[string]any{"unlock_delay": 0})
-	m.Ok(logical.UpdateOperation, "policies/later", map[string]any{"unlock_delay": "2h"})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"policy": "later"})
+	m.Put("policies/now", map[string]any{"unlock_delay": 0})
+	m.Put("policies/later", map[string]any{"unlock_delay": "2h"})
+	m.Patch("integrations/gl", map[string]any{"policy": "later"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 	m.Check()
 	mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
 	m.Check()
 	m.SkipTime(time.Hour + time.Minute)
 	mounttest.AssertFields(t, "with two hours", m.Check(), map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"policy": "now"})
+	m.Patch("integrations/gl", map[string]any{"policy": "now"})
 	mounttest.AssertFields(t, "with none", m.Check(), map[string]any{"state": "ok"})
-	m.Ok(logical.PatchOperation, "policies/later", map[string]any{"unlock_delay": nil})
+	m.Patch("policies/later", map[string]any{"unlock_delay": nil})
 	if got := m.Read("policies/later")["unlock_delay"]; got != int64(3600) {
 		t.Errorf("null gave %v", got)
 	}
@@ -91,7 +91,7 @@ func TestReleaseDuringLockLagSpendsOneLogin(t *testing.T) {
 	m.Check()
 	mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
 	m.Check()
-	status := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data
+	status := m.Put("reconcile/gl", map[string]any{"action": "release"}).Data
 	mounttest.AssertFields(t, "released too early", status, map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
 	for range 3 {
 		m.Check()
@@ -100,7 +100,7 @@ func TestReleaseDuringLockLagSpendsOneLogin(t *testing.T) {
 		t.Errorf("%d logins", n)
 	}
 	m.SkipTime(2 * time.Hour)
-	mounttest.AssertFields(t, "released again", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data,
+	mounttest.AssertFields(t, "released again", m.Put("reconcile/gl", map[string]any{"action": "release"}).Data,
 		map[string]any{"state": "ok", "refused_logins": 0})
 }
 

@@ -21,7 +21,7 @@ func withDomainPod(t *testing.T, body func(*testing.T, *mounttest.Mount)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{LockDuration: 200 * time.Hour}, mounttest.NewStorage(nil, nil))
-		m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
+		m.Put("directories/d", m.DomainFields(nil))
 		m.Write(map[string]any{"directory": "d"})
 		m.Sim.Pod().ResetLogs()
 		body(t, m)
@@ -31,7 +31,7 @@ func withDomainPod(t *testing.T, body func(*testing.T, *mounttest.Mount)) {
 func TestConcurrentDirectoryWritesConflict(t *testing.T) {
 	withDomainPod(t, func(t *testing.T, m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().Domain.SetClientSecret(mounttest.ClientID, "Second-Horse-9"))
-		m.Client.BeforeNext(mounttest.CallLookUp, func() { m.Ok(logical.PatchOperation, "directories/d", map[string]any{"timeout": 7}) })
+		m.Client.BeforeNext(mounttest.CallLookUp, func() { m.Patch("directories/d", map[string]any{"timeout": 7}) })
 		m.RefusedAs(usererror.Conflict, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
 		mounttest.AssertFields(t, "kept", m.Read("directories/d"), map[string]any{"timeout": 7, "state": "ok"})
 	})
@@ -40,22 +40,22 @@ func TestConcurrentDirectoryWritesConflict(t *testing.T) {
 func TestHostRemovedDuringDirectoryVerification(t *testing.T) {
 	withDomainPod(t, func(t *testing.T, m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().Domain.SetClientSecret(mounttest.ClientID, "Second-Horse-9"))
-		m.Client.BeforeNext(mounttest.CallLookUp, func() { m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "elsewhere.example"}) })
+		m.Client.BeforeNext(mounttest.CallLookUp, func() { m.Put("config", map[string]any{"allowed_hosts": "elsewhere.example"}) })
 		m.RefusedAs(usererror.HostNotAllowed, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
 	})
 }
 
 func TestDirectoryChangedDuringIntegrationVerification(t *testing.T) {
 	for code, change := range map[usererror.Code]func(*mounttest.Mount){
-		usererror.MissingReference: func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "directories/e", nil) },
+		usererror.MissingReference: func(m *mounttest.Mount) { m.Delete("directories/e") },
 		usererror.NotPermitted: func(m *mounttest.Mount) {
-			m.Ok(logical.PatchOperation, "directories/e", map[string]any{"allowed_usernames": "INT_*"})
+			m.Patch("directories/e", map[string]any{"allowed_usernames": "INT_*"})
 		},
 	} {
 		t.Run(string(code), func(t *testing.T) {
 			withDomainPod(t, func(t *testing.T, m *mounttest.Mount) {
 				mounttest.Must(t, m.Sim.Pod().Domain.AddClient(oraclesim.Client{ID: "other", Secret: mounttest.ClientKey}))
-				m.Ok(logical.UpdateOperation, "directories/e", m.DomainFields(map[string]any{"client_id": "other"}))
+				m.Put("directories/e", m.DomainFields(map[string]any{"client_id": "other"}))
 				m.ChangePassword("Second-Horse-9")
 				m.Client.BeforeNext(mounttest.CallLogin, func() { change(m) })
 				m.RefusedAs(code, logical.PatchOperation, "integrations/gl", map[string]any{"directory": "e", "password": "Second-Horse-9"}, "directory")
@@ -119,7 +119,7 @@ func TestUnreachableDomainDoesNotStopChecks(t *testing.T) {
 // A directory cannot be deleted between the last check that it exists and the write of an integration that names it.
 func TestDirectoryIsNotDeletedDuringWriteThatUsesIt(t *testing.T) {
 	withDomainPod(t, func(t *testing.T, m *mounttest.Mount) {
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
+		m.Patch("integrations/gl", map[string]any{"directory": nil})
 		disk := m.Storage.(*mounttest.Storage)
 		tried := false
 		disk.SetHook(mounttest.On(mounttest.Put, "integration/gl", func(op *mounttest.Op) error {
@@ -132,7 +132,7 @@ func TestDirectoryIsNotDeletedDuringWriteThatUsesIt(t *testing.T) {
 			}
 			return op.Do()
 		}))
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "d"})
+		m.Patch("integrations/gl", map[string]any{"directory": "d"})
 		disk.SetHook(nil)
 		text := m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/d", nil, "gl")
 		if !tried {

@@ -14,7 +14,7 @@ import (
 func TestRemovingHostWarnsOfAffectedEntries(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
+	m.Put("directories/d", m.FusionFields(nil))
 	m.Write()
 	for _, step := range []struct {
 		operation logical.Operation

@@ -58,17 +58,17 @@ func TestDirectoryServesOnlyAllowedUsersAndHosts(t *testing.T) {
 				if strings.Contains(tt.says, "own user") && kind == "identity_domain" {
 					continue // a domain logs in as a client, not as a user
 				}
-				m.Ok(logical.UpdateOperation, "directories/d-"+kind, mounttest.Merge(fields, tt.directory))
+				m.Put("directories/d-"+kind, mounttest.Merge(fields, tt.directory))
 				before := m.Stored()
 				m.Sim.Pod().ResetLogs()
 				send := mounttest.Merge(m.Fields(map[string]any{"directory": "d-" + kind}), tt.send(m))
 				if tt.code == "" {
-					m.Ok(logical.UpdateOperation, "integrations/gl", send)
+					m.Put("integrations/gl", send)
 					mounttest.AssertFields(t, kind, m.Read("status/gl"), map[string]any{"state": "ok"})
 					if m.Read("status/gl")["directory_view"] == nil || m.Read("integrations/gl")["directory"] != "d-"+kind {
 						t.Errorf("%s: it was not asked", kind)
 					}
-					m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+					m.Delete("integrations/gl")
 					continue
 				}
 				for _, more := range []map[string]any{nil, {"verify_connection": false}} {
@@ -91,12 +91,12 @@ func TestRemovingDirectoryFromIntegrationClearsItsView(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
+			m.Put("directories/d", m.DomainFields(nil))
 			m.Write(map[string]any{"directory": "d"})
 			mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 			mounttest.AssertFields(t, "locked", m.Check(), map[string]any{"state": "locked"})
 			m.Sim.Pod().ResetLogs()
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": empty})
+			m.Patch("integrations/gl", map[string]any{"directory": empty})
 			status := m.Read("status/gl")
 			mounttest.AssertFields(t, "without it", status, map[string]any{
 				"state": "unchecked", "directory_view": nil,
@@ -115,14 +115,14 @@ func TestRemovingDirectoryFromIntegrationClearsItsView(t *testing.T) {
 func TestForeignFailuresAreClearedWhenDirectoryChanges(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
+	m.Put("directories/domain", m.DomainFields(nil))
+	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "domain"})
 	for _, next := range []any{"fusion", nil} {
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+		m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 		m.FailLogins(mounttest.User, 2)
 		mounttest.AssertFields(t, "over the domain", m.Check(), map[string]any{"state": "ok", "severity": "warning", "foreign_failed_logins": 2})
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": next})
+		m.Patch("integrations/gl", map[string]any{"directory": next})
 		mounttest.AssertFields(t, "without it",
 			m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "reason": "logged_in", "foreign_failed_logins": nil})
 	}
@@ -134,9 +134,9 @@ func TestWithdrawnPermissionStopsLookUps(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/d", m.DirectoryKinds()[kind])
+			m.Put("directories/d", m.DirectoryKinds()[kind])
 			m.Write(map[string]any{"directory": "d"})
-			answer := m.Ok(logical.PatchOperation, "directories/d", map[string]any{"allowed_usernames": "INT_*"})
+			answer := m.Patch("directories/d", map[string]any{"allowed_usernames": "INT_*"})
 			if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "no longer serves gl") {
 				t.Errorf("the write warns %q", text)
 			}
@@ -155,7 +155,7 @@ func TestWithdrawnPermissionStopsLookUps(t *testing.T) {
 				t.Errorf("the directory was not asked and status shows %v", view)
 			}
 			m.RefusedAs(usererror.NotPermitted, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 5}, "allowed_usernames")
-			m.Ok(logical.PatchOperation, "directories/d", map[string]any{"allowed_usernames": "API_*"})
+			m.Patch("directories/d", map[string]any{"allowed_usernames": "API_*"})
 			mounttest.AssertFields(t, "permitted again", m.Check(), map[string]any{"state": "disabled", "reason": "inactive"})
 		})
 	}
@@ -164,12 +164,12 @@ func TestWithdrawnPermissionStopsLookUps(t *testing.T) {
 func TestSwitchingDirectoryDiscardsPreviousView(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
+	m.Put("directories/domain", m.DomainFields(nil))
+	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "domain"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 	mounttest.AssertFields(t, "over the domain", m.Check(), map[string]any{"state": "locked"})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "fusion"})
+	m.Patch("integrations/gl", map[string]any{"directory": "fusion"})
 	mounttest.AssertFields(t, "switched", m.Read("status/gl"), map[string]any{"state": "unchecked", "attempts_left": nil})
 	status := m.Check()
 	mounttest.AssertFields(t, "over fusion", status, map[string]any{"state": "rejected", "reason": "login_refused", "attempts_left": nil})
@@ -177,7 +177,7 @@ func TestSwitchingDirectoryDiscardsPreviousView(t *testing.T) {
 		t.Errorf("fusion is reported to have said %v", view)
 	}
 	mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+	m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 	if status := m.Check(); status["state"] == "locked" || status["directory_view"].(map[string]any)["locked"] != false {
 		t.Errorf("back at the domain status answered %v", status)
 	}
@@ -187,7 +187,7 @@ func TestSwitchingDirectoryDiscardsPreviousView(t *testing.T) {
 func TestDirectoryWithNewIDDiscardsPreviousView(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
+	m.Put("directories/d", m.DomainFields(nil))
 	m.Write(map[string]any{"directory": "d"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 	mounttest.AssertFields(t, "before", m.Check(), map[string]any{"state": "locked"})
@@ -202,15 +202,15 @@ func TestDirectoryWithNewIDDiscardsPreviousView(t *testing.T) {
 func TestDirectoryChangeReportsAffectedIntegrations(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
+	m.Put("directories/d", m.DomainFields(nil))
 	for i := range 12 {
 		name := fmt.Sprintf("API_%d", i)
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))
-		m.Ok(logical.UpdateOperation, fmt.Sprintf("integrations/i%02d", i),
+		m.Put(fmt.Sprintf("integrations/i%02d", i),
 			m.Fields(map[string]any{"username": name, "directory": "d", "verify_connection": false}))
 	}
 	revision := m.Read("report")["revision"]
-	answer := m.Ok(logical.PatchOperation, "directories/d", map[string]any{"allowed_server_hosts": "elsewhere.oraclecloud.com"})
+	answer := m.Patch("directories/d", map[string]any{"allowed_server_hosts": "elsewhere.oraclecloud.com"})
 	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "i00, i01") || !strings.Contains(text, "and 2 more") {
 		t.Errorf("the write warns %q", text)
 	}
@@ -222,11 +222,11 @@ func TestDirectoryChangeReportsAffectedIntegrations(t *testing.T) {
 func TestNewDirectoryIsAskedByTheWrite(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
+	m.Put("directories/domain", m.DomainFields(nil))
 	m.Write()
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 	m.Sim.Pod().ResetLogs()
-	answer := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+	answer := m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 	mounttest.AssertFields(t, "the write", answer.Data, map[string]any{"state": "locked"})
 	m.AssertLogins(0)
 }

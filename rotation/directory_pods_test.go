@@ -34,19 +34,19 @@ func TestDirectorySetsNoPasswordForSecondServer(t *testing.T) {
 		},
 		"the directory was added later": func(m *mounttest.Mount) {
 			m.Write()
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+			m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 		},
 		"the integration was deleted, and the directory rewritten": func(m *mounttest.Mount) {
 			m.Write(map[string]any{"directory": "domain"})
-			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
-			m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"allowed_server_hosts": "local*"}))
+			m.Delete("integrations/gl")
+			m.Put("directories/domain", m.DomainFields(map[string]any{"allowed_server_hosts": "local*"}))
 			m.Restart()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewTLSMount(t).AddDirectories("")
-			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "30d"})
+			m.Put("policies/default", map[string]any{"rotation_period": "30d"})
 			arrange(m)
 			second, fields := secondServer(t)
 			address := strings.TrimPrefix(second.URL(), "https://")
@@ -67,8 +67,8 @@ func TestDirectorySetsNoPasswordForSecondServer(t *testing.T) {
 				t.Fatalf("the real password was changed: %v", changes)
 			}
 
-			m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"allowed_server_hosts": address})
-			m.Ok(logical.UpdateOperation, "rotate/gl", map[string]any{"dry_run": true})
+			m.Patch("directories/domain", map[string]any{"allowed_server_hosts": address})
+			m.Put("rotate/gl", map[string]any{"dry_run": true})
 		})
 	}
 }
@@ -82,8 +82,8 @@ func TestDirectoryInvalidatesNothingForSecondServer(t *testing.T) {
 		mounttest.Must(t, server.Pod().AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: madeUpPassword}))
 	}
 	m.Write(fields, map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": madeUpPassword})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"standby_username": nil, "standby_password": nil})
-	answer := m.Ok(logical.UpdateOperation, "retire/gl/invalidate", nil)
+	m.Patch("integrations/gl", map[string]any{"standby_username": nil, "standby_password": nil})
+	answer := m.Put("retire/gl/invalidate", nil)
 	if changes := m.Sim.Pod().PasswordChanges(mounttest.StandbyUser); len(changes) > 0 || answer.Data["complete"] != false {
 		t.Errorf("the real password has the changes %v, and the answer is %v", changes, answer.Data)
 	}
@@ -92,13 +92,13 @@ func TestDirectoryInvalidatesNothingForSecondServer(t *testing.T) {
 func TestTargetOfMoveBecomesOwnPod(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTLSMount(t).AddDirectories("domain")
-	patched := m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"allowed_server_hosts": "localhost,127.0.0.*"})
+	patched := m.Patch("directories/domain", map[string]any{"allowed_server_hosts": "localhost,127.0.0.*"})
 	if !strings.Contains(fmt.Sprint(patched.Warnings), "allowed_server_hosts has a pattern") {
 		t.Errorf("a pattern got the warnings %q", patched.Warnings)
 	}
 	to := mounttest.Alias(m.Sim.URL())
-	m.Ok(logical.UpdateOperation, "moves/pod", map[string]any{"server_url": m.Sim.URL(), "new_server_url": to})
-	m.Ok(logical.UpdateOperation, "move/pod", nil)
+	m.Put("moves/pod", map[string]any{"server_url": m.Sim.URL(), "new_server_url": to})
+	m.Put("move/pod", nil)
 	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"server_url": to})
 	m.Rotate()
 }
@@ -109,8 +109,8 @@ func TestNewAuthorityMakesNoOwnPod(t *testing.T) {
 	second, fields := secondServer(t)
 	m.Write(fields)
 	both := string(second.CACertPEM()) + string(m.Sim.CACertPEM())
-	m.Ok(logical.UpdateOperation, "moves/pod", map[string]any{"server_url": second.URL(), "new_ca_cert": both})
-	m.Ok(logical.UpdateOperation, "move/pod", nil)
+	m.Put("moves/pod", map[string]any{"server_url": second.URL(), "new_ca_cert": both})
+	m.Put("move/pod", nil)
 	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"ca_cert": strings.TrimSpace(both)})
 	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil)
 }
@@ -118,12 +118,12 @@ func TestNewAuthorityMakesNoOwnPod(t *testing.T) {
 func TestMoveFromAnotherPodMakesNoOwnPod(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTLSMount(t).AddDirectories("domain")
-	m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"allowed_server_hosts": "localhost,127.0.0.*"})
+	m.Patch("directories/domain", map[string]any{"allowed_server_hosts": "localhost,127.0.0.*"})
 	second, fields := secondServer(t)
 	m.Write(fields)
 	to := mounttest.Alias(second.URL())
-	m.Ok(logical.UpdateOperation, "moves/pod", map[string]any{"server_url": second.URL(), "new_server_url": to})
-	m.Ok(logical.UpdateOperation, "move/pod", nil)
+	m.Put("moves/pod", map[string]any{"server_url": second.URL(), "new_server_url": to})
+	m.Put("move/pod", nil)
 	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"server_url": to})
 	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil)
 	wantOwnPods(m, strings.TrimPrefix(m.Sim.URL(), "https://"))
@@ -140,17 +140,17 @@ func TestDirectoryOfAnotherDomainForgetsItsPods(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTLSMount(t).AddDirectories("domain")
 	pod := strings.TrimPrefix(m.Sim.URL(), "https://")
-	if written := m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"timeout": "9s"})); len(written.Warnings) > 0 {
+	if written := m.Put("directories/domain", m.DomainFields(map[string]any{"timeout": "9s"})); len(written.Warnings) > 0 {
 		t.Errorf("the same address got the warnings %q", written.Warnings)
 	}
 	wantOwnPods(m, pod)
 
 	other := m.DomainFields(map[string]any{"url": mounttest.Alias(m.Sim.DomainURL())})
-	warnings := fmt.Sprint(m.Ok(logical.UpdateOperation, "directories/domain", other).Warnings)
+	warnings := fmt.Sprint(m.Put("directories/domain", other).Warnings)
 	// Neither a login, a repeated write nor a restart makes the pod its own again.
 	m.Check()
 	m.Write(map[string]any{"modules": "AP"})
-	m.Ok(logical.UpdateOperation, "directories/domain", other)
+	m.Put("directories/domain", other)
 	m.Restart()
 	wantOwnPods(m)
 	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil, pod)
@@ -159,6 +159,6 @@ func TestDirectoryOfAnotherDomainForgetsItsPods(t *testing.T) {
 	if len(commands) != 1 || !strings.Contains(warnings, " gl") {
 		t.Fatalf("the write names no integration or no command: %s", warnings)
 	}
-	m.Ok(logical.PatchOperation, "directories/domain", commands[0].Fields)
+	m.Patch("directories/domain", commands[0].Fields)
 	m.Rotate()
 }

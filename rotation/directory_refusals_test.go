@@ -87,7 +87,7 @@ func TestDirectoryRefusals(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind := range m.DirectoryKinds() {
-		m.Ok(logical.UpdateOperation, "directories/"+kind, m.DirectoryKinds()[kind])
+		m.Put("directories/"+kind, m.DirectoryKinds()[kind])
 	}
 	m.Sim.Pod().ResetLogs()
 	before := m.Stored()
@@ -144,7 +144,7 @@ func TestNullIsRefusedForRequiredDirectoryFields(t *testing.T) {
 		"fusion":          {"type", "url", "username", "password", "allowed_usernames"},
 		"identity_domain": {"type", "url", "client_id", "client_secret", "allowed_usernames", "allowed_server_hosts"},
 	} {
-		m.Ok(logical.UpdateOperation, "directories/"+kind, m.DirectoryKinds()[kind])
+		m.Put("directories/"+kind, m.DirectoryKinds()[kind])
 		m.Sim.Pod().ResetLogs()
 		before := m.Stored()
 		for _, field := range list {
@@ -161,7 +161,7 @@ func TestNullIsRefusedForRequiredDirectoryFields(t *testing.T) {
 func TestDirectoryTypeCannotChange(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
+	m.Put("directories/d", m.FusionFields(nil))
 	for _, fields := range []map[string]any{m.DomainFields(nil), {"type": "identity_domain"}} {
 		m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "directories/d", fields, "type")
 	}
@@ -174,7 +174,7 @@ func TestChangingDirectoryDestinationRequiresSecret(t *testing.T) {
 		"fusion":          {"url": mounttest.Alias(m.Sim.URL()), "username": "OTHER", "ca_cert": nil},
 		"identity_domain": {"url": mounttest.Alias(m.Sim.DomainURL()), "client_id": "other", "ca_cert": nil},
 	} {
-		m.Ok(logical.UpdateOperation, "directories/"+kind, m.DirectoryKinds()[kind])
+		m.Put("directories/"+kind, m.DirectoryKinds()[kind])
 		m.Sim.Pod().ResetLogs()
 		secret := map[string]string{"fusion": "password", "identity_domain": "client_secret"}[kind]
 		for field, value := range ways {

@@ -27,7 +27,7 @@ func TestRefusedSecretDoesNotBlockStoredSecret(t *testing.T) {
 				mounttest.AssertFields(t, "the good one", m.Read("directories/idm"), map[string]any{"state": "ok", "held_since": nil})
 				m.Sim.Pod().Domain.RevokeTokens()
 				m.SkipTime(2 * time.Hour)
-				answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+				answer := m.Put("rotate/gl", nil)
 				mounttest.AssertFields(t, "rotated", answer.Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
 			})
 		}
@@ -38,17 +38,17 @@ func TestReplacedDirectoryPasswordIsRefused(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-		m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil)
+		m.Put("directories/idm/rotate", nil)
 		for range 4 {
 			m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret}, "password", "directories/idm/reconcile action=adopt")
 			m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret, "verify_connection": false})
 			m.RefusedAsReplaced("directories/other", m.FusionFields(nil))
 			m.SkipTime(26 * time.Hour)
-			answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+			answer := m.Put("rotate/gl", nil)
 			mounttest.AssertFields(t, "rotated", answer.Data, map[string]any{"state": "ok", "last_rotation_error": nil})
 		}
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, mounttest.AdminSecret))
-		m.Ok(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": "adopt", "password": mounttest.AdminSecret})
+		m.Put("directories/idm/reconcile", map[string]any{"action": "adopt", "password": mounttest.AdminSecret})
 		mounttest.AssertFields(t, "adopted", m.Read("directories/idm"), map[string]any{"state": "ok"})
 	})
 }
@@ -73,10 +73,10 @@ func TestHeldDirectoryCanBeReleased(t *testing.T) {
 			if message := mounttest.AdviceOf(held); held["state"] != "held" || !strings.Contains(message, "directories/idm/reconcile action=release") {
 				t.Fatalf("held it reads %v", held)
 			}
-			answer := m.Ok(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": "release"})
+			answer := m.Put("directories/idm/reconcile", map[string]any{"action": "release"})
 			mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "held_since": nil})
 			mounttest.AssertFields(t, "rotated",
-				m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
+				m.Put("rotate/gl", nil).Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
 		})
 	}
 }

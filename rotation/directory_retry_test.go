@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -45,7 +43,7 @@ func TestRetriesDoNotHoldADirectory(t *testing.T) {
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 				m.AddDirectories("fusion")
 				failDirectory(m, row.fault)
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
+				m.Patch("integrations/gl", map[string]any{
 					"paused_until": mounttest.FormatTime(time.Now().Add(4 * account.Day)),
 					"pause_reason": "outage",
 				})
@@ -80,7 +78,7 @@ func TestRetriesDoNotLockADirectory(t *testing.T) {
 			t.Parallel()
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 				pod := m.Sim.Pod()
-				m.Ok(logical.UpdateOperation, "policies/default", map[string]any{
+				m.Put("policies/default", map[string]any{
 					"check_period":          "1h",
 					"login_failure_budget":  row.budget,
 					"operator_login_budget": row.budget,

@@ -19,12 +19,12 @@ func TestNoLoginWhenOneMoreFailureWouldLock(t *testing.T) {
 	m.FailLogins(mounttest.User, 4)
 	m.Sim.Pod().ResetLogs()
 	for what, ask := range map[string]func() []string{
-		"check": func() []string { return m.Ok(logical.UpdateOperation, "check/gl", nil).Warnings },
+		"check": func() []string { return m.Put("check/gl", nil).Warnings },
 		"force": func() []string {
-			return m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}).Warnings
+			return m.Put("check/gl", map[string]any{"force": true}).Warnings
 		},
 		"release": func() []string {
-			return m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Warnings
+			return m.Put("reconcile/gl", map[string]any{"action": "release"}).Warnings
 		},
 		"write": func() []string {
 			return []string{m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})}
@@ -59,7 +59,7 @@ func TestPasswordAgeComesFromDirectory(t *testing.T) {
 				mounttest.AssertFields(t, "its age", status, map[string]any{"password_set_source": "directory", "days_until_expiry": 89 - age})
 			}
 			m.Sim.Pod().ResetLogs()
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 7})
+			m.Patch("integrations/gl", map[string]any{"timeout": 7})
 			if n := len(m.Sim.Pod().Requests()); n != 0 {
 				t.Errorf("a write of something else made %d requests", n)
 			}

@@ -21,7 +21,7 @@ func TestRefusedSecretIsNotSentAgain(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 			path, wrong := "directories/"+kind, map[string]any{secret: "Wrong-Horse-9"}
-			m.Ok(logical.UpdateOperation, path, m.DirectoryKinds()[kind])
+			m.Put(path, m.DirectoryKinds()[kind])
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, wrong)
 			m.Sim.Pod().ResetLogs()
 			m.Restart()
@@ -36,7 +36,7 @@ func TestRefusedSecretIsNotSentAgain(t *testing.T) {
 					t.Errorf("it says %q", text)
 				}
 			}
-			answer := m.Ok(logical.PatchOperation, path, mounttest.Merge(map[string]any{"verify_connection": false}, wrong))
+			answer := m.Patch(path, mounttest.Merge(map[string]any{"verify_connection": false}, wrong))
 			if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, secretRefused) || !strings.Contains(text, "send it once more") {
 				t.Errorf("stored all the same, it warns %q", text)
 			}
@@ -54,7 +54,7 @@ func TestRefusedSecretIsNotSentAgain(t *testing.T) {
 			} else {
 				mounttest.Must(t, m.Sim.Pod().Domain.SetClientSecret(mounttest.ClientID, "Wrong-Horse-9"))
 			}
-			if answer := m.Ok(logical.PatchOperation, path, wrong); answer.Data["state"] != "ok" || len(answer.Warnings) != 0 {
+			if answer := m.Patch(path, wrong); answer.Data["state"] != "ok" || len(answer.Warnings) != 0 {
 				t.Errorf("sent once more it responded %v %v", answer.Data, answer.Warnings)
 			}
 		})
@@ -70,7 +70,7 @@ func TestDirectoryRecoversAfterItsUserIsUnlocked(t *testing.T) {
 	mounttest.AssertFields(t, "locked", m.Read("directories/fusion"), map[string]any{"state": "held"})
 	mounttest.Must(t, pod.Unlock(mounttest.AdminUser))
 	pod.AdvanceClock(2 * time.Hour)
-	answer := m.Ok(logical.PatchOperation, "directories/fusion", map[string]any{"password": mounttest.AdminSecret})
+	answer := m.Patch("directories/fusion", map[string]any{"password": mounttest.AdminSecret})
 	if answer.Data["state"] != "ok" {
 		t.Errorf("with the same secret again it responded %v %v", answer.Data, answer.Warnings)
 	}
@@ -83,7 +83,7 @@ func TestUnverifiedSecretIsTriedByNextCheck(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, "Second-Horse-9"))
 	m.Check()
 	mounttest.AssertFields(t, "refused", m.Read("directories/fusion"), map[string]any{"state": "held"})
-	answer := m.Ok(logical.PatchOperation, "directories/fusion", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
+	answer := m.Patch("directories/fusion", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); strings.Contains(text, secretRefused) || answer.Data["state"] != "unchecked" {
 		t.Errorf("it responded %v %q", answer.Data, text)
 	}
@@ -112,7 +112,7 @@ func TestVerificationLooksUpAllowedUser(t *testing.T) {
 		"API_GL": "API_GL", "API_*": "API_", "*,INT_*": "INT_", "VAULT_ADMIN,API_GL": "API_GL", "*": mounttest.AdminUser,
 	} {
 		m.Sim.Pod().ResetLogs()
-		m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(map[string]any{"allowed_usernames": patterns}))
+		m.Put("directories/d", m.FusionFields(map[string]any{"allowed_usernames": patterns}))
 		asked := m.CountRequests(func(r oraclesim.Request) bool { return lookUps(r) && strings.Contains(r.Query, "%22"+want+"%22") })
 		if asked != 1 || len(m.Sim.Pod().Requests()) != 1 {
 			t.Errorf("%s: it asked %v", patterns, m.Sim.Pod().Requests())

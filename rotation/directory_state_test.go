@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -51,14 +50,14 @@ func TestDirectoryStates(t *testing.T) {
 			m.Check()
 		}, map[string]any{"state": "unreachable"}, "ca_cert"},
 		"unchecked": {"fusion", func(m *mounttest.Mount, _ *oraclesim.Pod) {
-			m.Ok(logical.PatchOperation, "directories/d", map[string]any{"password": "Another-Horse-7", "verify_connection": false})
+			m.Patch("directories/d", map[string]any{"password": "Another-Horse-7", "verify_connection": false})
 		}, map[string]any{"state": "unchecked", "last_success_time": nil}, ""},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/d", m.DirectoryKinds()[tt.kind])
+			m.Put("directories/d", m.DirectoryKinds()[tt.kind])
 			m.Write(map[string]any{"directory": "d"})
 			verified := m.Read("directories/d")["last_success_time"]
 			tt.arrange(m, m.Sim.Pod())
@@ -102,7 +101,7 @@ func TestDirectoryStates(t *testing.T) {
 func TestDirectoryHasItsOwnLoginBudget(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
+	m.Put("directories/d", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "d"})
 	pod := m.Sim.Pod()
 	mounttest.Must(t, pod.SetPassword(mounttest.AdminUser, "Another-Horse-7"))
@@ -118,6 +117,6 @@ func TestDirectoryHasItsOwnLoginBudget(t *testing.T) {
 		t.Errorf("the integration logged in %d times", n)
 	}
 	mounttest.AssertFields(t, "after ten days", m.Read("directories/d"), map[string]any{"state": "held"})
-	m.Ok(logical.PatchOperation, "directories/d", map[string]any{"password": "Another-Horse-7"})
+	m.Patch("directories/d", map[string]any{"password": "Another-Horse-7"})
 	mounttest.AssertFields(t, "with the right password", m.Read("directories/d"), map[string]any{"state": "ok"})
 }

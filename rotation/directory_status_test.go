@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -105,7 +103,7 @@ var statusCases = map[string]struct {
 	"expired by its age, fusion": {
 		"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) {
 			mounttest.Must(m.T, p.Expire(mounttest.User))
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password_set_time": time.Now().Add(-91 * 24 * time.Hour).Format(time.RFC3339)})
+			m.Patch("integrations/gl", map[string]any{"password_set_time": time.Now().Add(-91 * 24 * time.Hour).Format(time.RFC3339)})
 		},
 		map[string]any{"state": "expired", "reason": "login_refused_past_age", "confidence": "inferred"},
 		nil,
@@ -114,7 +112,7 @@ var statusCases = map[string]struct {
 	},
 	"a wrong password is stored, domain": {
 		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) {
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
+			m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 		},
 		map[string]any{"state": "rejected", "reason": "wrong_password", "confidence": "inferred", "attempts_left": 4, "refused_logins": 1},
 		map[string]any{"login_attempts": 1},

@@ -17,7 +17,7 @@ func TestFailedDirectoryDeleteCanBeRepeated(t *testing.T) {
 		healthy := m.Storage
 		m.WrapStorage((&mounttest.FailNth{N: n}).Hook)
 		m.Refused(500, logical.DeleteOperation, "directories/domain", nil)
-		m.Ok(logical.DeleteOperation, "directories/domain", nil)
+		m.Delete("directories/domain")
 		m.Storage = healthy
 		m.Restart()
 		for key := range m.Stored() {
@@ -32,7 +32,7 @@ func TestDirectoryWorksWhenHealthCannotBeStored(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	disk := m.WrapStorage(mounttest.FailPuts("health/"))
-	answer := m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
+	answer := m.Put("directories/d", m.DomainFields(nil))
 	if text := strings.Join(answer.Warnings, " "); answer.Data["state"] != "unchecked" || !strings.Contains(text, "but not the result of its check") {
 		t.Errorf("it answered %v %q", answer.Data, text)
 	}

@@ -18,7 +18,7 @@ func TestDirectoryReadOmitsSecret(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, fields := range m.DirectoryKinds() {
-		answer := m.Ok(logical.UpdateOperation, "directories/"+kind, fields)
+		answer := m.Put("directories/"+kind, fields)
 		undated := map[string]int{"fusion": 1}[kind] // only that type has a password, whose age is assumed
 		if answer.Data["state"] != "ok" || len(answer.Warnings) != undated {
 			t.Errorf("%s: the write answered %v %v", kind, answer.Data, answer.Warnings)
@@ -50,11 +50,11 @@ func TestDirectoryReadOmitsSecret(t *testing.T) {
 			t.Errorf("%s: read\n%s", kind, cmp.Diff(want, got))
 		}
 	}
-	if keys := m.Ok(logical.ListOperation, "directories/", nil).Data["keys"]; fmt.Sprint(keys) != "[fusion identity_domain]" {
+	if keys := m.List("directories/")["keys"]; fmt.Sprint(keys) != "[fusion identity_domain]" {
 		t.Errorf("listed %v", keys)
 	}
 	for _, answer := range []any{
-		m.Read("directories/fusion"), m.Read("directories/identity_domain"), m.Read("report"), m.Ok(logical.ListOperation, "directories/", nil).Data,
+		m.Read("directories/fusion"), m.Read("directories/identity_domain"), m.Read("report"), m.List("directories/"),
 	} {
 		if text := fmt.Sprint(answer); strings.Contains(text, mounttest.AdminSecret) || strings.Contains(text, mounttest.ClientKey) {
 			t.Errorf("a secret is shown: %s", text)
@@ -67,7 +67,7 @@ func TestDirectoryCanBeWrittenBack(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, fields := range m.DirectoryKinds() {
 		path := "directories/" + kind
-		m.Ok(logical.UpdateOperation, path, mounttest.Merge(fields, map[string]any{"timeout": "7s", "allowed_usernames": []any{"API_*", "INT_1"}}))
+		m.Put(path, mounttest.Merge(fields, map[string]any{"timeout": "7s", "allowed_usernames": []any{"API_*", "INT_1"}}))
 		m.Sim.Pod().ResetLogs()
 		before := m.Read(path)
 		for _, operation := range []logical.Operation{logical.UpdateOperation, logical.PatchOperation} {
@@ -86,7 +86,7 @@ func TestDirectoryCanBeWrittenBack(t *testing.T) {
 func TestDirectoryWriteKeepsOmittedFields(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
+	m.Put("directories/d", m.DomainFields(nil))
 	for _, operation := range []logical.Operation{logical.UpdateOperation, logical.PatchOperation} {
 		m.Ok(operation, "directories/d", map[string]any{"timeout": 9})
 		m.Ok(operation, "directories/d", map[string]any{"allowed_usernames": "INT_*, API_*"})
@@ -96,7 +96,7 @@ func TestDirectoryWriteKeepsOmittedFields(t *testing.T) {
 		fmt.Sprint(got["allowed_server_hosts"]) != "[localhost]" || got["state"] != "ok" {
 		t.Errorf("read %v", got)
 	}
-	m.Ok(logical.PatchOperation, "directories/d", map[string]any{"timeout": nil, "verify_connection": nil})
+	m.Patch("directories/d", map[string]any{"timeout": nil, "verify_connection": nil})
 	if got := m.Read("directories/d")["timeout"]; got != int64(30) {
 		t.Errorf("null gave a timeout of %v", got)
 	}
@@ -111,10 +111,10 @@ func TestUnknownDirectoryNames(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.RefusedAs(usererror.NotFound, logical.ReadOperation, "directories/no", nil, `"no"`)
 	m.Refused(404, logical.PatchOperation, "directories/no", map[string]any{"timeout": 5})
-	m.Ok(logical.DeleteOperation, "directories/no", nil)
+	m.Delete("directories/no")
 	for path, want := range map[string]bool{"directories/d": true, "directories/no": false} {
 		if want {
-			m.Ok(logical.UpdateOperation, path, m.FusionFields(nil))
+			m.Put(path, m.FusionFields(nil))
 		}
 		req := &logical.Request{Operation: logical.UpdateOperation, Path: path, Storage: m.Storage, Data: map[string]any{"password": []any{mounttest.Canary}}}
 		if found, exists, err := m.Backend.HandleExistenceCheck(t.Context(), req); err != nil || !found || exists != want {
@@ -126,11 +126,11 @@ func TestUnknownDirectoryNames(t *testing.T) {
 func TestDirectoryInUseIsNotDeleted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
+	m.Put("directories/d", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "d"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/d", nil, "gl")
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
-	m.Ok(logical.DeleteOperation, "directories/d", nil)
+	m.Patch("integrations/gl", map[string]any{"directory": nil})
+	m.Delete("directories/d")
 	m.Refused(404, logical.ReadOperation, "directories/d", nil)
 	for key := range m.Stored() {
 		if strings.HasPrefix(key, "directory/") || strings.HasPrefix(key, "health/") {
@@ -138,7 +138,7 @@ func TestDirectoryInUseIsNotDeleted(t *testing.T) {
 		}
 	}
 	m.Restart()
-	if keys := m.Ok(logical.ListOperation, "directories/", nil).Data["keys"]; keys != nil {
+	if keys := m.List("directories/")["keys"]; keys != nil {
 		t.Errorf("listed %v", keys)
 	}
 }
@@ -146,8 +146,8 @@ func TestDirectoryInUseIsNotDeleted(t *testing.T) {
 func TestCorruptDirectoryCanBeDeleted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/good", m.DomainFields(nil))
-	m.Ok(logical.UpdateOperation, "directories/bad", m.FusionFields(nil))
+	m.Put("directories/good", m.DomainFields(nil))
+	m.Put("directories/bad", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "good"})
 	m.Corrupt("directory/bad")
 	m.Corrupt("health/good")
@@ -158,9 +158,9 @@ func TestCorruptDirectoryCanBeDeleted(t *testing.T) {
 	if text := m.Refused(500, logical.UpdateOperation, "directories/bad", m.FusionFields(nil)); !strings.Contains(text, "delete the name") {
 		t.Errorf("a write says %q", text)
 	}
-	m.Ok(logical.DeleteOperation, "directories/bad", nil)
-	m.Ok(logical.UpdateOperation, "directories/bad", m.FusionFields(nil))
-	m.Ok(logical.UpdateOperation, "check/gl", nil)
+	m.Delete("directories/bad")
+	m.Put("directories/bad", m.FusionFields(nil))
+	m.Put("check/gl", nil)
 	if got := m.Read("directories/good"); got["state"] != "ok" {
 		t.Errorf("after a check it reads %v", got)
 	}

@@ -98,7 +98,7 @@ func TestDirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewTLSMount(t)
-			m.Ok(logical.UpdateOperation, "directories/old", m.DirectoryKinds()[tt.kind])
+			m.Put("directories/old", m.DirectoryKinds()[tt.kind])
 			m.Restart()
 			before := m.StoredWithoutLedgers()
 			if tt.arrange != nil {
@@ -127,7 +127,7 @@ func TestUnverifiedDirectoryIsStoredUnchecked(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, fields := range m.DirectoryKinds() {
 		m.Sim.Pod().ResetLogs()
-		answer := m.Ok(logical.UpdateOperation, "directories/"+kind, mounttest.Merge(fields, map[string]any{"verify_connection": false}))
+		answer := m.Put("directories/"+kind, mounttest.Merge(fields, map[string]any{"verify_connection": false}))
 		if answer.Data["state"] != "unchecked" || !strings.Contains(strings.Join(answer.Warnings, " "), "stored without a login") {
 			t.Errorf("%s: the write answered %v %v", kind, answer.Data, answer.Warnings)
 		}
@@ -135,13 +135,13 @@ func TestUnverifiedDirectoryIsStoredUnchecked(t *testing.T) {
 			t.Errorf("%s: it made %d requests", kind, n)
 		}
 		m.Write(map[string]any{"directory": kind})
-		m.Ok(logical.UpdateOperation, "check/gl", nil)
+		m.Put("check/gl", nil)
 		if got := m.Read("directories/" + kind); got["state"] != "ok" {
 			t.Errorf("%s: after a check it reads %v", kind, got)
 		}
 		// Writing the same secret again without verification keeps the known state.
 		m.Sim.Pod().ResetLogs()
-		m.Ok(logical.UpdateOperation, "directories/"+kind, mounttest.Merge(fields, map[string]any{"verify_connection": false}))
+		m.Put("directories/"+kind, mounttest.Merge(fields, map[string]any{"verify_connection": false}))
 		if got := m.Read("directories/" + kind); got["state"] != "ok" || len(m.Sim.Pod().Requests()) != 0 {
 			t.Errorf("%s: after %d requests it reads %v", kind, len(m.Sim.Pod().Requests()), got)
 		}
@@ -152,7 +152,7 @@ func TestDirectoryThatAllowsAllUsersWarns(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for pattern, warns := range map[string]bool{"*": true, "API_*,**": true, "API_*": false, "*A*": false} {
-		answer := m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(map[string]any{"allowed_usernames": pattern}))
+		answer := m.Put("directories/d", m.DomainFields(map[string]any{"allowed_usernames": pattern}))
 		if got := strings.Contains(strings.Join(answer.Warnings, " "), "matches every user"); got != warns {
 			t.Errorf("%s: it warns %v", pattern, answer.Warnings)
 		}
@@ -165,8 +165,8 @@ func TestDirectoryLoginsStayWithinOperatorBudget(t *testing.T) {
 	m.Write()
 	for kind, secret := range map[string]string{"fusion": "password", "identity_domain": "client_secret"} {
 		path := "directories/" + kind
-		m.Ok(logical.UpdateOperation, path, m.DirectoryKinds()[kind])
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": kind})
+		m.Put(path, m.DirectoryKinds()[kind])
+		m.Patch("integrations/gl", map[string]any{"directory": kind})
 		for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, map[string]any{secret: wrong})
 		}
@@ -174,8 +174,8 @@ func TestDirectoryLoginsStayWithinOperatorBudget(t *testing.T) {
 		for _, fields := range []map[string]any{{secret: "Wrong-Horse-3"}, m.DirectoryKinds()[kind]} {
 			m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, path, fields, "operator_login_budget")
 		}
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
-		m.Ok(logical.DeleteOperation, path, nil)
+		m.Patch("integrations/gl", map[string]any{"directory": nil})
+		m.Delete(path)
 		m.Restart()
 		m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, path, m.DirectoryKinds()[kind], "operator_login_budget")
 		if n := m.CountRequests(lookUps); n != 0 {
@@ -189,7 +189,7 @@ func TestCorrectSecretLiftsHold(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, secret := range map[string]string{"fusion": "password", "identity_domain": "client_secret"} {
 		path := "directories/" + kind
-		m.Ok(logical.UpdateOperation, path, m.DirectoryKinds()[kind])
+		m.Put(path, m.DirectoryKinds()[kind])
 		refuses := oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401, Count: 1}
 		if kind == "identity_domain" {
 			refuses.Domain, refuses.Path = true, "/oauth2"
@@ -201,7 +201,7 @@ func TestCorrectSecretLiftsHold(t *testing.T) {
 			t.Errorf("%s: held it reads %v", kind, held)
 		}
 		// Sending the stored secret again spends a login, which succeeds.
-		if answer := m.Ok(logical.PatchOperation, path, map[string]any{secret: m.DirectoryKinds()[kind][secret]}); answer.Data["state"] != "ok" {
+		if answer := m.Patch(path, map[string]any{secret: m.DirectoryKinds()[kind][secret]}); answer.Data["state"] != "ok" {
 			t.Errorf("%s: the write answered %v", kind, answer.Data)
 		}
 		if lifted := m.Read(path); lifted["state"] != "ok" || lifted["held_since"] != nil {

@@ -92,9 +92,9 @@ func (f *fixture) configure() {
 		f.must(f.pod.SetIdentityAdmin(f.user, true))
 		f.Write(entry, fields{"self_managed": true, "accept_broad_privilege": true})
 	case directoryUser:
-		f.Ok(write, "directories/idm", mounttest.Merge(directory, entry))
+		f.Put("directories/idm", mounttest.Merge(directory, entry))
 	default:
-		f.Ok(write, "directories/idm", directory)
+		f.Put("directories/idm", directory)
 		f.Write(entry, fields{"directory": "idm"})
 	}
 }
@@ -126,7 +126,7 @@ func (f *fixture) path(noun string) string {
 	return "directories/idm/" + noun
 }
 
-func (f *fixture) setPolicy(policy fields) { f.Ok(write, "policies/"+f.policy, policy) }
+func (f *fixture) setPolicy(policy fields) { f.Put("policies/"+f.policy, policy) }
 
 // The faults that the tests use, besides mounttest.Unavailable.
 var (

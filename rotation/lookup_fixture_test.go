@@ -1,8 +1,6 @@
 package rotation_test
 
 import (
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -12,8 +10,8 @@ const otherPassword = "Production-Horse-9"
 // withDirectory gives the integration gl a directory of the given type, and checks it.
 func withDirectory(m *mounttest.Mount, kind string) {
 	m.T.Helper()
-	m.Ok(write, "directories/idm", m.DirectoryKinds()[kind])
-	m.Ok(logical.PatchOperation, "integrations/gl", fields{"directory": "idm"})
+	m.Put("directories/idm", m.DirectoryKinds()[kind])
+	m.Patch("integrations/gl", fields{"directory": "idm"})
 	m.Check()
 }
 

@@ -62,12 +62,12 @@ func TestStartIsPacedAndChangesNothing(t *testing.T) {
 		for i := range more {
 			user := fmt.Sprintf("API_%d", i)
 			mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: user, Password: mounttest.Password}))
-			m.Ok(write, "integrations/"+user, m.Fields(fields{"username": user, "directory": "idm"}))
+			m.Put("integrations/"+user, m.Fields(fields{"username": user, "directory": "idm"}))
 		}
 		lookups := func() int {
 			return m.CountRequests(func(r oraclesim.Request) bool { return strings.HasPrefix(r.Path, "/admin/") })
 		}
-		m.Ok(write, "config", fields{"lookup_period": 0})
+		m.Put("config", fields{"lookup_period": 0})
 		m.Advance(time.Minute)
 		seq := m.Read("status/gl")["event_seq"]
 		m.Sim.Pod().ResetLogs()

@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -21,8 +19,8 @@ const round = time.Minute + 2*time.Second
 func withDomain(t *testing.T, switches oraclesim.Switches, body func(*mounttest.Mount)) {
 	t.Helper()
 	mounttest.InFakeTime(t, switches, func(m *mounttest.Mount) {
-		m.Ok(write, "policies/default", fields{"check_period": "7d"})
-		m.Ok(write, "config", fields{"lookup_period": "1m"})
+		m.Put("policies/default", fields{"check_period": "7d"})
+		m.Put("config", fields{"lookup_period": "1m"})
 		withDirectory(m, "identity_domain")
 		m.Advance(time.Minute + time.Second)
 		m.Sim.Pod().ResetLogs()
@@ -36,17 +34,17 @@ func addUsers(m *mounttest.Mount, n int) {
 	for i := range n {
 		user := fmt.Sprintf("API_%d", i)
 		mounttest.Must(m.T, m.Sim.Pod().AddUser(oraclesim.User{Name: user, Password: mounttest.Password}))
-		m.Ok(write, "integrations/"+user, m.Fields(fields{"username": user, "directory": "idm"}))
+		m.Put("integrations/"+user, m.Fields(fields{"username": user, "directory": "idm"}))
 	}
 	m.Sim.Pod().ResetLogs()
 }
 
 // beginRound lets a round begin now, with an empty log of requests.
 func beginRound(m *mounttest.Mount) {
-	m.Ok(write, "config", fields{"lookup_period": 0})
+	m.Put("config", fields{"lookup_period": 0})
 	m.Advance(10 * time.Minute)
 	m.Sim.Pod().ResetLogs()
-	m.Ok(write, "config", fields{"lookup_period": "1m"})
+	m.Put("config", fields{"lookup_period": "1m"})
 }
 
 func requestsTo(m *mounttest.Mount, prefix string) int {
@@ -155,7 +153,7 @@ func TestRoundFindsLockAndUnlockOfExpiredUser(t *testing.T) {
 func TestRoundFindsLockedStandby(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		m.Patch("integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.StandbyUser))
 		m.Advance(round)
 		wantStatus(m, "after a round", fields{"reason": "standby_trouble"})
@@ -166,11 +164,11 @@ func TestRoundFindsLockedStandby(t *testing.T) {
 func TestExpiryThatRotationWillPreventHidesNoWarning(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
-		m.Ok(write, "policies/default", fields{"rotate_before_expiry": "7d"})
-		m.Ok(write, "config", fields{"lookup_period": 0})
+		m.Patch("integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		m.Put("policies/default", fields{"rotate_before_expiry": "7d"})
+		m.Put("config", fields{"lookup_period": 0})
 		m.Advance(78 * day)
-		m.Ok(write, "config", fields{"lookup_period": "1m"})
+		m.Put("config", fields{"lookup_period": "1m"})
 		wantStatus(m, "in the warning period", fields{"reason": "password_expiring"})
 		m.FailLogins(mounttest.User, 2)
 		m.Advance(round)
@@ -178,7 +176,7 @@ func TestExpiryThatRotationWillPreventHidesNoWarning(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.StandbyUser))
 		m.Advance(round)
 		wantStatus(m, "without the standby", fields{"reason": "standby_trouble"})
-		m.Ok(write, "config", fields{"lookup_period": 0})
+		m.Put("config", fields{"lookup_period": 0})
 		m.Advance(6 * day)
 		wantStatus(m, "after the time of the rotation", fields{"reason": "password_expiring"})
 	})
@@ -223,9 +221,9 @@ func TestChangeMakesWaitingCheckDueOnlyOnce(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_NEW", Password: mounttest.Password}))
 		entry := m.Fields(fields{"username": "API_NEW", "signer": "fin", "directory": "idm"})
 		delete(entry, "password")
-		m.Ok(write, "integrations/new", entry)
+		m.Put("integrations/new", entry)
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized, Path: "/fscmRestApi"}))
-		mounttest.AssertFields(t, "after a 401", m.Ok(write, "check/new", nil).Data, fields{"reason": "token_refused"})
+		mounttest.AssertFields(t, "after a 401", m.Put("check/new", nil).Data, fields{"reason": "token_refused"})
 		var writes atomic.Int32
 		m.WrapStorage(mounttest.On(mounttest.Put, "record/new", func(op *mounttest.Op) error {
 			writes.Add(1)
@@ -244,7 +242,7 @@ func TestQuietRoundsStoreNothingForIntegrations(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_NEW", Password: mounttest.Password}))
-		m.Ok(write, "integrations/new", m.Fields(fields{"username": "API_NEW", "directory": "idm", "verify_connection": false}))
+		m.Put("integrations/new", m.Fields(fields{"username": "API_NEW", "directory": "idm", "verify_connection": false}))
 		var writes atomic.Int32
 		m.WrapStorage(func(op *mounttest.Op) error {
 			if op.IsWrite() {
@@ -252,7 +250,7 @@ func TestQuietRoundsStoreNothingForIntegrations(t *testing.T) {
 			}
 			return op.Do()
 		})
-		m.Ok(write, "check/new", nil)
+		m.Put("check/new", nil)
 		m.Advance(time.Hour + time.Minute) // the first pruning of the audit record writes too
 		m.Sim.Pod().ResetLogs()
 		writes.Store(0)
@@ -269,7 +267,7 @@ func TestRoundLeavesUnverifiedWriteAlone(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_NEW", Password: mounttest.Password}))
-		m.Ok(write, "integrations/new", m.Fields(fields{"username": "API_NEW", "directory": "idm", "verify_connection": false}))
+		m.Put("integrations/new", m.Fields(fields{"username": "API_NEW", "directory": "idm", "verify_connection": false}))
 		m.Advance(2 * round)
 		if n := requestsTo(m, "/fscmRestApi"); n != 0 {
 			t.Errorf("%d requests to the pod", n)
@@ -299,7 +297,7 @@ func TestLookupPeriodAppliesAtOnce(t *testing.T) {
 			{fields{"disable_automated_sweep": true}, 0},
 		} {
 			m.Sim.Pod().ResetLogs()
-			m.Ok(write, "config", step.config)
+			m.Put("config", step.config)
 			m.Advance(10*time.Minute + 30*time.Second)
 			if lookups(m) != step.lookups {
 				t.Errorf("after %v: %d lookups, want %d", step.config, lookups(m), step.lookups)
@@ -311,7 +309,7 @@ func TestLookupPeriodAppliesAtOnce(t *testing.T) {
 func TestRoundsSkipPausedIntegration(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "upgrade"})
+		m.Patch("integrations/gl", fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "upgrade"})
 		m.Sim.Pod().ResetLogs()
 		m.Advance(59 * time.Minute)
 		if lookups(m) != 0 {
@@ -378,7 +376,7 @@ func TestFiveSilentMinutesShowInTheDirectory(t *testing.T) {
 func TestOneFailedRoundOfLongPeriodIsNotReported(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(write, "config", fields{"lookup_period": "10m"})
+		m.Put("config", fields{"lookup_period": "10m"})
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Domain: true}))
 		m.Advance(15 * time.Minute)
 		mounttest.AssertFields(t, "after one round", m.Read("directories/idm"), fields{"state": "ok"})
@@ -392,8 +390,8 @@ func TestRoundDoesNotClearRefusedPasswordChange(t *testing.T) {
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		reader := oraclesim.Client{ID: "reader", Secret: mounttest.ClientKey, Rights: []oraclesim.Right{oraclesim.RightReadUsers}}
 		mounttest.Must(t, m.Sim.Pod().Domain.AddClient(reader))
-		m.Ok(write, "directories/reader", m.DomainFields(fields{"client_id": reader.ID}))
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"directory": "reader"})
+		m.Put("directories/reader", m.DomainFields(fields{"client_id": reader.ID}))
+		m.Patch("integrations/gl", fields{"directory": "reader"})
 		m.StatusOf(write, "rotate/gl", nil)
 		m.Advance(round)
 		mounttest.AssertFields(t, "after a round", m.Read("directories/reader"), fields{"state": "forbidden"})
@@ -436,9 +434,9 @@ func TestRoundWaitsAndSlowsDownAfter429(t *testing.T) {
 func TestFailingDomainDelaysNoOther(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(write, "directories/dead", m.DomainFields(fields{"url": "https://127.0.0.1:1", "verify_connection": false}))
+		m.Put("directories/dead", m.DomainFields(fields{"url": "https://127.0.0.1:1", "verify_connection": false}))
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_NEW", Password: mounttest.Password}))
-		m.Ok(write, "integrations/a", m.Fields(fields{"username": "API_NEW", "directory": "dead", "verify_connection": false}))
+		m.Put("integrations/a", m.Fields(fields{"username": "API_NEW", "directory": "dead", "verify_connection": false}))
 		m.Restart()
 		m.Advance(10 * time.Second)
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))

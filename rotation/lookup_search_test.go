@@ -56,11 +56,11 @@ func TestSearchHasUsersOfOneDirectoryThatItPermits(t *testing.T) {
 		addUsers(m, 6)
 		second := oraclesim.Client{ID: "second", Secret: mounttest.ClientKey}
 		mounttest.Must(t, m.Sim.Pod().Domain.AddClient(second))
-		m.Ok(write, "directories/second", m.DomainFields(fields{"client_id": second.ID}))
+		m.Put("directories/second", m.DomainFields(fields{"client_id": second.ID}))
 		for _, name := range []string{"API_1", "API_3"} {
-			m.Ok(write, "integrations/"+name, fields{"directory": "second"})
+			m.Put("integrations/"+name, fields{"directory": "second"})
 		}
-		m.Ok(write, "directories/idm", fields{"allowed_usernames": "API_0,API_4,API_5," + mounttest.User})
+		m.Put("directories/idm", fields{"allowed_usernames": "API_0,API_4,API_5," + mounttest.User})
 
 		var asked []string
 		m.Client.After(func(call *mounttest.Call) {
@@ -83,7 +83,7 @@ func TestPermissionThatEndsDuringRoundStopsSearch(t *testing.T) {
 		throttle(m, 1)
 		beginRound(m)
 		m.Advance(time.Second)
-		m.Ok(write, "directories/idm", fields{"allowed_usernames": "API_0," + mounttest.User})
+		m.Put("directories/idm", fields{"allowed_usernames": "API_0," + mounttest.User})
 		m.Sim.Pod().ResetLogs()
 		m.Advance(round)
 		if n := m.CountRequests(func(r oraclesim.Request) bool { return strings.Contains(r.Query, "API_1") }); n != 0 || searches(m) == 0 {
@@ -115,7 +115,7 @@ func TestStartRepeatsSearchAfterOutage(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addUsers(m, 2)
-		m.Ok(write, "config", fields{"lookup_period": 0})
+		m.Put("config", fields{"lookup_period": 0})
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Domain: true}))
 		restoreAfter(m, mounttest.User, time.Minute)
 		m.Advance(time.Minute)

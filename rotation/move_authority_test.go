@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -14,13 +12,13 @@ func TestMoveNamesWhatKeepsTheOldAuthority(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTLSMount(t).AddDirectories("domain")
 	m.AddSigner(nil)
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	second, _ := secondServer(t)
 	authorities := string(second.CACertPEM()) + string(m.Sim.CACertPEM())
 	// move permits and carries out a move, and returns the commands that both answers name.
 	move := func(address string) []mounttest.Command {
-		permitted := m.Ok(logical.UpdateOperation, "moves/ca", map[string]any{"server_url": address, "new_ca_cert": authorities})
-		moved := m.Ok(logical.UpdateOperation, "move/ca", map[string]any{"id": permitted.Data["id"]})
+		permitted := m.Put("moves/ca", map[string]any{"server_url": address, "new_ca_cert": authorities})
+		moved := m.Put("move/ca", map[string]any{"id": permitted.Data["id"]})
 		for _, warning := range moved.Warnings {
 			if !strings.Contains(fmt.Sprint(permitted.Warnings), warning) {
 				t.Errorf("the administrator was not told: %s", warning)

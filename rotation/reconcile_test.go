@@ -43,7 +43,7 @@ func (tt reconcileCase) run(t *testing.T) {
 		f.RefusedAs(usererror.LoginRefused, write, f.path("reconcile"), f.choose(tt.action, "typo"))
 		f.expect("-", before)
 		f.setInOracle(tt.password)
-		f.Ok(write, f.path("reconcile"), f.choose(tt.action, tt.password))
+		f.Put(f.path("reconcile"), f.choose(tt.action, tt.password))
 		f.expect("+", tt.want)
 	})
 }
@@ -127,7 +127,7 @@ func TestReconcileDatesPassword(t *testing.T) {
 			}
 			seq := f.Read("status/gl")["event_seq"]
 			f.setInOracle(tt.password)
-			status := f.Ok(write, "reconcile/gl", f.choose(tt.action, tt.password)).Data
+			status := f.Put("reconcile/gl", f.choose(tt.action, tt.password)).Data
 			if tt.age >= 0 {
 				set = time.Now().Add(-tt.age)
 			}
@@ -148,7 +148,7 @@ func TestReconcileDoesNotProveDirectory(t *testing.T) {
 	t.Parallel()
 	runRotation(t, "adopt", fusion, func(f *fixture) {
 		f.setInOracle("manual")
-		f.Ok(write, "reconcile/gl", f.choose("adopt", "manual"))
+		f.Put("reconcile/gl", f.choose("adopt", "manual"))
 		f.ignoreChanges()
 		f.rotate()
 		f.expect("+--", "unverified new1 | manual previous=old")
@@ -161,7 +161,7 @@ func TestReconcileChangesLoginRevision(t *testing.T) {
 	runRotation(t, "adopt", fusion, func(f *fixture) {
 		before := f.stored().LoginRevision
 		f.setInOracle("manual")
-		f.Ok(write, "reconcile/gl", f.choose("adopt", "manual"))
+		f.Put("reconcile/gl", f.choose("adopt", "manual"))
 		if after := f.stored().LoginRevision; after <= before {
 			f.T.Errorf("the login revision is %d, and was %d", after, before)
 		}

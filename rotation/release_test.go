@@ -3,8 +3,6 @@ package rotation_test
 import (
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -15,8 +13,8 @@ func TestReleaseOfOneAccountHasResult(t *testing.T) {
 	for _, side := range []string{"current", "standby"} {
 		release := map[string]any{"action": "release", "account": side}
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{}))
-		mounttest.AssertFields(t, side, m.Ok(logical.UpdateOperation, "reconcile/gl", release).Data, map[string]any{"no_result": nil})
+		mounttest.AssertFields(t, side, m.Put("reconcile/gl", release).Data, map[string]any{"no_result": nil})
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{Firewall: oraclesim.FirewallText}))
-		mounttest.AssertFields(t, side+", blocked", m.Ok(logical.UpdateOperation, "reconcile/gl", release).Data, map[string]any{"no_result": true})
+		mounttest.AssertFields(t, side+", blocked", m.Put("reconcile/gl", release).Data, map[string]any{"no_result": true})
 	}
 }

@@ -17,7 +17,7 @@ func TestCandidatesAreTriedAfterRefusal(t *testing.T) {
 	one, two := []string{"k1"}, []string{"k1", "k2"}
 	check := func(f *fixture) { f.Check() }
 	// The first login of a release counts against the operator's budget, so the engine has both of its own left.
-	release := func(f *fixture) { f.Ok(write, "reconcile/gl", fields{"action": "release"}) }
+	release := func(f *fixture) { f.Put("reconcile/gl", fields{"action": "release"}) }
 	usePending := func(f *fixture) { f.RefusedAs(usererror.LoginRefused, write, "reconcile/gl", f.action("use_pending")) }
 	endlessHold := func(f *fixture) { f.setPolicy(fields{"hold_period": 0}) }
 	unverifyStored := func(f *fixture) { f.edit(func(entry fields) { delete(entry, "logged_in") }) }
@@ -131,7 +131,7 @@ func TestConfirmedCandidateIsKeptForDayAfterLogin(t *testing.T) {
 		f.run(time.Hour + time.Second)
 		f.expect("+--", kept)
 		f.Advance(30 * account.Day)
-		f.Ok(write, "check/gl", fields{"force": true})
+		f.Put("check/gl", fields{"force": true})
 		f.expect("+", kept)
 		f.Advance(account.Day + time.Minute)
 		f.Check()

@@ -20,7 +20,7 @@ func runRotation(t *testing.T, name string, mode mounttest.RotationMode, test fu
 		t.Parallel()
 		synctest.Test(t, func(t *testing.T) {
 			f := newFixture(t, mode, oraclesim.Switches{})
-			f.Ok(write, "config", fields{"lookup_period": "13h"})
+			f.Put("config", fields{"lookup_period": "13h"})
 			f.setPolicy(fields{"check_period": "1d"})
 			f.Write()
 			f.configure()
@@ -40,14 +40,14 @@ func (f *fixture) statusTime(field string) time.Time {
 
 // run lets the engine work on its own for d.
 func (f *fixture) run(d time.Duration) {
-	f.Ok(write, "config", fields{"disable_automated_sweep": false})
+	f.Put("config", fields{"disable_automated_sweep": false})
 	f.Advance(d)
-	f.Ok(write, "config", fields{"disable_automated_sweep": true})
+	f.Put("config", fields{"disable_automated_sweep": true})
 }
 
 // sweep runs what is due, once.
 func (f *fixture) sweep() fields {
-	answer := f.Ok(write, "sweep", fields{"wait": 10})
+	answer := f.Put("sweep", fields{"wait": 10})
 	synctest.Wait()
 	return answer.Data
 }
@@ -67,9 +67,9 @@ func (f *fixture) rotateOnSchedule() {
 // passwords take over the names "old" and "old2", and the replaced ones are called "older" and "older2".
 func (f *fixture) rotateOnce() {
 	f.T.Helper()
-	f.Ok(write, f.path("rotate"), nil)
+	f.Put(f.path("rotate"), nil)
 	if f.mode == pair {
-		f.Ok(write, f.path("rotate"), nil)
+		f.Put(f.path("rotate"), nil)
 	}
 	stored := f.stored()
 	f.names = map[string]string{stored.Password: "old", stored.Previous: "older"}

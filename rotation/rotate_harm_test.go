@@ -52,7 +52,7 @@ func TestPairDoesNotSwapToStandbyWithLess(t *testing.T) {
 		runRotation(t, name+", requested twice", pair, func(f *fixture) {
 			f.setAccess(oraclesim.GeneralLedger, access)
 			for _, swaps := range []bool{false, true} {
-				if answer := f.Ok(write, "rotate/gl", nil); (answer.Data["rotated"] == true) != swaps || !warns(answer, "GL (General Ledger)") {
+				if answer := f.Put("rotate/gl", nil); (answer.Data["rotated"] == true) != swaps || !warns(answer, "GL (General Ledger)") {
 					f.T.Errorf("want a warning, and rotated to be %t, got %v", swaps, answer)
 				}
 			}
@@ -105,7 +105,7 @@ func TestNewModuleIsVerifiedForStandby(t *testing.T) {
 	t.Parallel()
 	runRotation(t, "no privilege", pair, func(f *fixture) {
 		f.setAccess(oraclesim.Payables, oraclesim.AccessDenied)
-		if answer := f.Ok(logical.PatchOperation, "integrations/gl", fields{"modules": "GL,AP"}); !warns(answer, "standby account: it has no privilege") {
+		if answer := f.Patch("integrations/gl", fields{"modules": "GL,AP"}); !warns(answer, "standby account: it has no privilege") {
 			f.T.Errorf("got the warnings %q", answer.Warnings)
 		}
 		f.expectServed(mounttest.User, "standby_trouble")
@@ -114,7 +114,7 @@ func TestNewModuleIsVerifiedForStandby(t *testing.T) {
 		f.setInOracle("other")
 		f.Check()
 		f.pod.ResetLogs()
-		if answer := f.Ok(logical.PatchOperation, "integrations/gl", fields{"modules": "GL,AP"}); !warns(answer, "not verified for these modules") {
+		if answer := f.Patch("integrations/gl", fields{"modules": "GL,AP"}); !warns(answer, "not verified for these modules") {
 			f.T.Errorf("got the warnings %q", answer.Warnings)
 		}
 		f.expect("", "idle | old | old2")
@@ -140,7 +140,7 @@ func TestScheduleForSingleAccountWarnsOnce(t *testing.T) {
 				{"integrations/gl", fields{"auto_rotate": true, "dry_run": true}, true},
 				{"integrations/gl", fields{"auto_rotate": true}, true},
 			} {
-				if got := warns(f.Ok(logical.PatchOperation, tt.path, tt.fields), phrase); got != (tt.starts && mode != pair) {
+				if got := warns(f.Patch(tt.path, tt.fields), phrase); got != (tt.starts && mode != pair) {
 					f.T.Errorf("%s %v: warns is %t", tt.path, tt.fields, got)
 				}
 			}
@@ -151,9 +151,9 @@ func TestScheduleForSingleAccountWarnsOnce(t *testing.T) {
 func TestRotationOfImportedPasswordWarnsOfCopies(t *testing.T) {
 	t.Parallel()
 	runRotation(t, "", domain, func(f *fixture) {
-		f.Ok(logical.PatchOperation, "integrations/gl", fields{"auto_rotate": false})
+		f.Patch("integrations/gl", fields{"auto_rotate": false})
 		for _, dryRun := range []bool{true, false} {
-			if answer := f.Ok(write, "rotate/gl", fields{"dry_run": dryRun}); !warns(answer, "keep a copy") {
+			if answer := f.Put("rotate/gl", fields{"dry_run": dryRun}); !warns(answer, "keep a copy") {
 				f.T.Errorf("dry run %t: got the warnings %q", dryRun, answer.Warnings)
 			}
 		}
@@ -189,7 +189,7 @@ func TestMessageNamesRotationOnlyAfterReleaseHasFailed(t *testing.T) {
 		f.setInOracle("other")
 		f.Check()
 		for i, names := range []bool{false, true, true} {
-			f.Ok(write, "reconcile/gl", fields{"action": "release", "count_reset": i == 2})
+			f.Put("reconcile/gl", fields{"action": "release", "count_reset": i == 2})
 			f.Advance(2 * time.Hour) // longer than unlock_delay
 			status := f.Read("status/gl")
 			message, action := fmt.Sprint(status["message"]), fmt.Sprint(status["action"])
@@ -206,7 +206,7 @@ func TestFailedLoginsWithLaterVersionCount(t *testing.T) {
 	runRotation(t, "", fusion, func(f *fixture) {
 		f.setPolicy(fields{"rotation_period": "30d"})
 		f.setInOracle("other")
-		f.Ok(logical.ReadOperation, "creds/gl", fields{"watch": true, "refused_version": 2, "refused_logins": 3})
+		f.ReadWith("creds/gl", fields{"watch": true, "refused_version": 2, "refused_logins": 3})
 		if action := mounttest.VaultAction(f.Check()); !strings.Contains(action, "action=adopt") {
 			f.T.Errorf("one more failed login locks the account, and the action is %s", action)
 		}

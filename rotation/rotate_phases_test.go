@@ -72,14 +72,14 @@ func TestReconcileOfCurrentAccountKeepsRotation(t *testing.T) {
 			before := f.state()
 			with := func(current string) string { return strings.Replace(before, "old previous=older", current, 1) }
 			f.RefusedAs(usererror.NoPassword, write, "reconcile/gl", f.action("use_pending"))
-			f.Ok(write, "reconcile/gl", f.action("use_current"))
+			f.Put("reconcile/gl", f.action("use_current"))
 			f.expect("+", before)
 			f.setInOracle("manual")
-			f.Ok(write, "reconcile/gl", f.choose("adopt", "manual"))
+			f.Put("reconcile/gl", f.choose("adopt", "manual"))
 			f.expect("+", with("manual previous=old"))
 			f.keep("k1")
 			f.setInOracle("k1")
-			f.Ok(write, "reconcile/gl", f.action("use_pending"))
+			f.Put("reconcile/gl", f.action("use_pending"))
 			f.expect("+", with("k1 previous=manual kept=k1"))
 		})
 	}
@@ -157,7 +157,7 @@ func TestSweepLeavesNothingDue(t *testing.T) {
 // due returns the work that a sweep would do now. The action "rotate" also stands for resuming a rotation, and for a directory's login
 // with a candidate. One may follow the other at once, so due adds the phase and the last error to tell them apart.
 func (f *fixture) due() (work []string) {
-	for _, row := range f.Ok(write, "sweep", fields{"dry_run": true}).Data["results"].([]any) {
+	for _, row := range f.Put("sweep", fields{"dry_run": true}).Data["results"].([]any) {
 		result := row.(fields)
 		switch result["action"] {
 		case "check":

@@ -3,8 +3,6 @@ package rotation_test
 import (
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -41,7 +39,7 @@ func TestFirstRequestedRotationNeedsOraclesAnswer(t *testing.T) {
 
 func TestRotationThatHarmsNoReaderNeedsNoPing(t *testing.T) {
 	t.Parallel()
-	disable := func(f *fixture) { f.Ok(logical.PatchOperation, "integrations/gl", fields{"disabled": true}) }
+	disable := func(f *fixture) { f.Patch("integrations/gl", fields{"disabled": true}) }
 	for name, tt := range map[string]struct {
 		mode  mounttest.RotationMode
 		given step

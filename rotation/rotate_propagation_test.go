@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -32,7 +30,7 @@ func TestReadersDuringTheWaitForThePod(t *testing.T) {
 				early = f.Read("creds/gl")
 				f.expectInOracle(f.name(early["password"].(string)))
 				mounttest.AssertFields(f.T, "connector", f.Read("connector/gl"), fields{"oracle-financials-password": early["password"]})
-				watched := f.Ok(logical.ReadOperation, "creds/gl", fields{"watch": true}).Data
+				watched := f.ReadWith("creds/gl", fields{"watch": true})
 				mounttest.AssertFields(f.T, "with watch", watched, fields{"password_state": "rotating", "password": f.password("old")})
 				status := f.Read("status/gl")
 				mounttest.AssertFields(f.T, "status", status, fields{"severity": "ok"})
@@ -58,7 +56,7 @@ func TestInterruptedWaitKeepsThePasswordThatWasRead(t *testing.T) {
 	for name, next := range map[string]step{
 		"the engine resumes without a backoff": func(f *fixture) { f.run(20 * time.Second) },
 		"an operator says that the stored password is valid": func(f *fixture) {
-			f.Ok(write, "reconcile/gl", fields{"action": "use_current"})
+			f.Put("reconcile/gl", fields{"action": "use_current"})
 		},
 	} {
 		runRotation(t, name, domain, func(f *fixture) {

@@ -83,7 +83,7 @@ func TestUnfinishedRotationReturnsItsPhase(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Method: "PATCH", Path: "/hcmRestApi/scim", Count: 1}))
-	answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	answer := m.Put("rotate/gl", nil)
 	if answer.Data["rotation_phase"] != "sent" || len(answer.Warnings) == 0 {
 		t.Errorf("it answered %v %v", answer.Data["rotation_phase"], answer.Warnings)
 	}

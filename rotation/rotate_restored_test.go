@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -24,17 +22,17 @@ func TestRestoredCopyDoesNotRotateNewerPassword(t *testing.T) {
 					mounttest.InFakeTime(t, oraclesim.Switches{PasswordMaxAge: 900 * day}, func(m *mounttest.Mount) {
 						withDirectory(m, kind)
 						if user == mounttest.StandbyUser {
-							m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": user, "standby_password": mounttest.StandbyPassword})
+							m.Patch("integrations/gl", fields{"standby_username": user, "standby_password": mounttest.StandbyPassword})
 						}
 						// Without a retry after the hold, a login remains for the rotation of an expired password.
-						m.Ok(write, "policies/default", fields{"rotation_period": "30d", "check_period": "6d", "hold_period": 0})
+						m.Put("policies/default", fields{"rotation_period": "30d", "check_period": "6d", "hold_period": 0})
 						restoreAfter(m, user, age)
 						m.Advance(120*day - age)
 						if state, _ := m.Sim.Pod().State(user); !m.Sim.Pod().HasPassword(user, otherPassword) || state.Locks > 0 {
 							t.Fatalf("the copy replaced the password or locked the account (%d locks)", state.Locks)
 						}
 						mentions(t, fmt.Sprint(m.Read("status/gl")["warnings"]), "rotate/gl")
-						if answer := m.Ok(write, "rotate/gl", nil); answer.Data["credential_version"] != 2 {
+						if answer := m.Put("rotate/gl", nil); answer.Data["credential_version"] != 2 {
 							t.Errorf("the advised rotation answered %v", answer.Data["message"])
 						}
 					})

@@ -50,7 +50,7 @@ func TestSuccessfulRotationIsRecorded(t *testing.T) {
 			f.stopRetries()
 			f.Advance(time.Hour)
 			seq := f.Read("status/gl")["event_seq"]
-			answer := f.Ok(write, f.path("rotate"), nil).Data
+			answer := f.Put(f.path("rotate"), nil).Data
 			f.expect(want.logins, want.state)
 			f.expectInOracle("new1")
 			f.expectNoRetries()
@@ -71,7 +71,7 @@ func TestRotationChangesLoginRevision(t *testing.T) {
 	for _, mode := range []mounttest.RotationMode{fusion, self, pair, directoryUser} {
 		runRotation(t, "requested", mode, func(f *fixture) {
 			before := f.stored().LoginRevision
-			f.Ok(write, f.path("rotate"), nil)
+			f.Put(f.path("rotate"), nil)
 			if after := f.stored().LoginRevision; after <= before {
 				f.T.Errorf("the login revision is %d, and was %d", after, before)
 			}
@@ -107,7 +107,7 @@ func TestRotationResultIsSentToEventBus(t *testing.T) {
 		f.setInOracle("k1")
 		f.Check()
 	}
-	useCurrent := func(f *fixture) { f.Ok(write, "reconcile/gl", f.action("use_current")) }
+	useCurrent := func(f *fixture) { f.Put("reconcile/gl", f.action("use_current")) }
 	for name, tt := range map[string]struct {
 		steps []step
 		want  string

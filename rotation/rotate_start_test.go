@@ -5,8 +5,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -89,7 +87,7 @@ func TestPreparedRotationIsSentOnlyIfStillAllowed(t *testing.T) {
 	t.Parallel()
 	pause := func(f *fixture) {
 		until := mounttest.FormatTime(time.Now().Add(time.Hour))
-		f.Ok(logical.PatchOperation, "integrations/gl", fields{"paused_until": until, "pause_reason": "month end"})
+		f.Patch("integrations/gl", fields{"paused_until": until, "pause_reason": "month end"})
 	}
 	refuseLogin := func(f *fixture) {
 		f.setInOracle("other")
@@ -98,7 +96,7 @@ func TestPreparedRotationIsSentOnlyIfStillAllowed(t *testing.T) {
 	}
 	shareUser := func(f *fixture) {
 		mounttest.Must(f.T, f.pod.SetIdentityAdmin(f.user, true))
-		f.Ok(write, "directories/other", f.FusionFields(fields{"username": f.user, "password": f.password("old")}))
+		f.Put("directories/other", f.FusionFields(fields{"username": f.user, "password": f.password("old")}))
 		f.pod.ResetLogs()
 	}
 	forgetUser := func(f *fixture) { f.edit(func(entry fields) { delete(entry, "known_user") }) }

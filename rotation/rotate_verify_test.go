@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -146,7 +144,7 @@ func TestEarlyReleaseDoesNotEndRotation(t *testing.T) {
 				before := f.state()
 				f.pod.ResetLogs()
 				f.Advance(10 * time.Minute)
-				f.Ok(write, "reconcile/gl", f.action("release"))
+				f.Put("reconcile/gl", f.action("release"))
 				f.expect("-", before)
 				f.run(time.Hour)
 				mounttest.AssertFields(f.T, "after the delay", f.Read("status/gl"), fields{"state": "ok", "rotation_phase": idle})
@@ -194,8 +192,8 @@ func TestNewDirectoryIsNotTrustedBeforeVerification(t *testing.T) {
 	t.Parallel()
 	runRotation(t, "change ignored", fusion, func(f *fixture) {
 		f.rotateOnce()
-		f.Ok(write, "directories/other", f.DomainFields(nil))
-		f.Ok(logical.PatchOperation, "integrations/gl", fields{"directory": "other"})
+		f.Put("directories/other", f.DomainFields(nil))
+		f.Patch("integrations/gl", fields{"directory": "other"})
 		f.pod.ResetLogs()
 		f.ignoreChanges()
 		f.rotate()

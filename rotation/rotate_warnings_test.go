@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -16,7 +14,7 @@ const day = 24 * time.Hour
 // warns patches a path, and reports whether a warning has the words.
 func (f *fixture) warns(words, path string, data fields) bool {
 	f.T.Helper()
-	answer := f.Ok(logical.PatchOperation, path, data)
+	answer := f.Patch(path, data)
 	return answer != nil && strings.Contains(fmt.Sprint(answer.Warnings), words)
 }
 

@@ -56,7 +56,7 @@ func runTraced(t *testing.T, mode mounttest.RotationMode, test func(t *testing.T
 
 func (f *tracer) write(path string, data fields) *logical.Response {
 	f.t.Helper()
-	return f.Ok(write, path, data)
+	return f.Put(path, data)
 }
 
 // reset lets two hours pass and clears the trace. It names the password that the next rotation replaces "old", and the one that a pair

@@ -41,7 +41,7 @@ func (f *tracer) startProcess() *process {
 
 func (p *process) write(path string, data fields) *logical.Response {
 	p.T.Helper()
-	return p.Ok(logical.UpdateOperation, path, data)
+	return p.Put(path, data)
 }
 
 // onPoint calls hook at each point from now on, in the goroutine that passes it.

@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -133,7 +131,7 @@ func hideDates(f *tracer) {
 func setForeignPassword(f *tracer) { mounttest.Must(f.t, f.pod.SetPassword(f.user, foreignPassword)) }
 
 func withdrawPermission(f *tracer) {
-	f.Ok(logical.PatchOperation, "directories/idm", fields{"allowed_usernames": "NOBODY"})
+	f.Patch("directories/idm", fields{"allowed_usernames": "NOBODY"})
 }
 
 // ignoreChanges makes Fusion confirm password changes without applying them.

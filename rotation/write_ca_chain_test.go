@@ -13,8 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -48,17 +46,17 @@ func TestAllCertificatesOfChainAreTrusted(t *testing.T) {
 		"indented, as copied from YAML":        "    " + strings.ReplaceAll(other+pod, "\n", "\n    "),
 	} {
 		for path, fields := range map[string]map[string]any{"integrations/gl": m.Fields(), "directories/d": m.FusionFields(nil)} {
-			warnings := m.Ok(logical.UpdateOperation, path,
+			warnings := m.Put(path,
 				mounttest.Merge(fields, map[string]any{"ca_cert": chain})).Warnings
 			if strings.Contains(fmt.Sprint(warnings), "ca_cert") {
 				t.Errorf("%s: %s warns %q", name, path, warnings)
 			}
-			m.Ok(logical.DeleteOperation, path, nil)
+			m.Delete(path)
 		}
 	}
 	broken := strings.Replace(other, "\nMI", "\nMJ", 1)
 	for path, fields := range map[string]map[string]any{"integrations/gl": m.Fields(), "directories/d": m.FusionFields(nil)} {
-		answer := m.Ok(logical.UpdateOperation, path, mounttest.Merge(fields, map[string]any{"ca_cert": pod + broken + other}))
+		answer := m.Put(path, mounttest.Merge(fields, map[string]any{"ca_cert": pod + broken + other}))
 		if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "2 of the 3 certificates") {
 			t.Errorf("%s, with one that is broken, warns %q", path, text)
 		}

@@ -43,8 +43,8 @@ func assertDryRunAgrees(m *mounttest.Mount, code usererror.Code, operation logic
 func TestDryRunAgreesWithPatch(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
-	m.Ok(write, "directories/narrow", m.FusionFields(fields{"allowed_usernames": "API_X"}))
-	m.Ok(write, "signers/empty", m.SignerFields(fields{"client_id": ""}))
+	m.Put("directories/narrow", m.FusionFields(fields{"allowed_usernames": "API_X"}))
+	m.Put("signers/empty", m.SignerFields(fields{"client_id": ""}))
 	for _, c := range []struct {
 		code    usererror.Code
 		request fields
@@ -97,7 +97,7 @@ func compareGuesses(m *mounttest.Mount, field, right string, options fields) {
 		request := mounttest.Merge(fields{field: guess, "dry_run": true}, options)
 		answers[i].Status, answers[i].Text = m.StatusOf(patch, "integrations/gl", request)
 		if answers[i].Status == http.StatusOK {
-			answers[i].Warnings = m.Ok(patch, "integrations/gl", request).Warnings
+			answers[i].Warnings = m.Patch("integrations/gl", request).Warnings
 		}
 	}
 	if diff := cmp.Diff(answers[0], answers[1]); diff != "" {
@@ -138,7 +138,7 @@ func TestDryRunAgreesWithRotation(t *testing.T) {
 	t.Parallel()
 	refuse := func(m *mounttest.Mount) {
 		m.SetPasswordAsAdmin(mounttest.User, "Changed-Horse-4")
-		m.Ok(write, "check/gl", nil)
+		m.Put("check/gl", nil)
 	}
 	for name, c := range map[string]struct {
 		mode    mounttest.RotationMode
@@ -150,24 +150,24 @@ func TestDryRunAgreesWithRotation(t *testing.T) {
 		"held":                  {mounttest.ThroughDomain, "", refuse},
 		"held and self-managed": {mounttest.SelfManaged, usererror.RotationFailed, refuse},
 		"paused and disabled": {mounttest.ThroughFusion, "", func(m *mounttest.Mount) {
-			m.Ok(patch, "integrations/gl", fields{"disabled": true, "pause_reason": "test", "paused_until": mounttest.FormatTime(time.Now().Add(time.Hour))})
+			m.Patch("integrations/gl", fields{"disabled": true, "pause_reason": "test", "paused_until": mounttest.FormatTime(time.Now().Add(time.Hour))})
 		}},
 		"excluded user": {mounttest.ThroughDomain, usererror.RotationFailed, func(m *mounttest.Mount) {
-			m.Ok(patch, "directories/idm", fields{"allowed_usernames": "OTHER"})
+			m.Patch("directories/idm", fields{"allowed_usernames": "OTHER"})
 		}},
 		"shared account": {mounttest.ThroughDomain, usererror.RotationFailed, func(m *mounttest.Mount) {
-			m.Ok(write, "directories/own", m.FusionFields(fields{"username": mounttest.User, "password": mounttest.Password, "verify_connection": false}))
+			m.Put("directories/own", m.FusionFields(fields{"username": mounttest.User, "password": mounttest.Password, "verify_connection": false}))
 		}},
 		"never logged in": {mounttest.ThroughFusion, usererror.RotationFailed, func(m *mounttest.Mount) {
-			m.Ok(remove, "integrations/gl", nil)
+			m.Delete("integrations/gl")
 			m.Write(fields{"directory": "idm", "verify_connection": false})
 		}},
 		"refused directory": {mounttest.ThroughFusion, usererror.RotationFailed, func(m *mounttest.Mount) {
 			m.SetPasswordAsAdmin(mounttest.AdminUser, "Changed-Horse-4")
-			m.Ok(write, "check/gl", nil)
+			m.Put("check/gl", nil)
 		}},
 		"host not allowed": {mounttest.ThroughFusion, usererror.RotationFailed, func(m *mounttest.Mount) {
-			m.Ok(write, "config", fields{"allowed_hosts": "pod.invalid"})
+			m.Put("config", fields{"allowed_hosts": "pod.invalid"})
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -29,7 +29,7 @@ func (f *fixture) passwordWrite(name string, more fields) (path string, data fie
 func (f *fixture) store(name string, more fields) {
 	f.T.Helper()
 	path, data := f.passwordWrite(name, more)
-	f.Ok(logical.PatchOperation, path, data)
+	f.Patch(path, data)
 }
 
 func (f *fixture) storeFails(code usererror.Code, name string, more fields, names ...string) {
@@ -128,7 +128,7 @@ func TestChangingBackToEarlierPassword(t *testing.T) {
 		"retry_refused":    {true, func(f *fixture) { f.store("old", fields{"retry_refused": true}) }},
 		"cas":              {false, func(f *fixture) { f.store("old", fields{"cas": 2, "verify_connection": false}) }},
 		"adopt": {true, func(f *fixture) {
-			f.Ok(write, "reconcile/gl", fields{"action": "adopt", "password": f.password("old")})
+			f.Put("reconcile/gl", fields{"action": "adopt", "password": f.password("old")})
 		}},
 		"after a check":            {true, func(f *fixture) { f.Check(); f.store("old", nil) }},
 		"unverified after a check": {true, func(f *fixture) { f.Check(); f.store("old", noLogin) }},

@@ -46,7 +46,7 @@ func TestStorageFailureAtEachWrite(t *testing.T) {
 		},
 		"a directory is deleted": {
 			func(m *mounttest.Mount) {
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
+				m.Patch("integrations/gl", map[string]any{"directory": nil})
 			},
 			func(m *mounttest.Mount) (*logical.Response, error) {
 				return m.Do(logical.DeleteOperation, "directories/domain", nil)
@@ -93,7 +93,7 @@ func TestStorageFailureAtEachWrite(t *testing.T) {
 					tt.arrange(m)
 					failure := &mounttest.FailNth{N: n, Applied: applied}
 					m.WrapStorage(failure.Hook)
-					m.Ok(logical.ListOperation, "integrations/", nil) // loads the cache
+					m.List("integrations/") // loads the cache
 					answer, err := tt.request(m)
 					if !failure.Reached() {
 						continue

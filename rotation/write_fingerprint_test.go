@@ -43,7 +43,7 @@ func TestRefusedPasswordIsNotSentAgain(t *testing.T) {
 				mounttest.Merge(fields, map[string]any{"oracle-financials-password": "Wrong-Horse-9"}))
 		},
 		"after a delete": func(m *mounttest.Mount) string {
-			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+			m.Delete("integrations/gl")
 			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 		},
 		"within the hour": func(m *mounttest.Mount) string {
@@ -81,8 +81,8 @@ func TestRepeatedPatchWithRefusedPasswordSpendsOneLogin(t *testing.T) {
 	mounttest.AssertFields(t, "the stored one", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 1})
 	// A password that was refused in a check is remembered too.
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
-	m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
-	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+	m.Put("check/gl", map[string]any{"force": true})
+	m.Delete("integrations/gl")
 	if text := m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields()); !strings.Contains(text, knownRefused) {
 		t.Errorf("it says %q", text)
 	}
@@ -92,9 +92,9 @@ func TestRefusedPasswordCanBeRetriedLater(t *testing.T) {
 	t.Parallel()
 	tests := map[string]func(*mounttest.Mount){
 		"the window is over": func(m *mounttest.Mount) { m.SkipTime(61 * time.Minute) },
-		"an accepted login":  func(m *mounttest.Mount) { m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) },
+		"an accepted login":  func(m *mounttest.Mount) { m.Put("check/gl", map[string]any{"force": true}) },
 		"an unlock that the directory shows": func(m *mounttest.Mount) {
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+			m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 			mounttest.Must(m.T, m.Sim.Pod().Lock(mounttest.User))
 			m.CheckAndAssert("locked", map[string]any{"state": "locked"})
 			mounttest.Must(m.T, m.Sim.Pod().Unlock(mounttest.User))
@@ -109,7 +109,7 @@ func TestRefusedPasswordCanBeRetriedLater(t *testing.T) {
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 			arrange(m)
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
+			m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9"})
 			mounttest.AssertFields(t, name, m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
 		})
 	}
@@ -118,7 +118,7 @@ func TestRefusedPasswordCanBeRetriedLater(t *testing.T) {
 func TestRefusedPasswordIsHeldForWholeLoginWindow(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"operator_login_window": "3h"})
+	m.Put("policies/default", map[string]any{"operator_login_window": "3h"})
 	m.Write()
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	m.SkipTime(2 * time.Hour)
@@ -135,7 +135,7 @@ func TestRefusedPasswordStoredUnverifiedIsNotTried(t *testing.T) {
 	m.Write()
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9"})
 	m.Sim.Pod().ResetLogs()
-	answer := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9", "verify_connection": false})
+	answer := m.Patch("integrations/gl", map[string]any{"password": "Wrong-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, knownRefused) || !strings.Contains(text, "action=release") {
 		t.Errorf("it warns %q", text)
 	}
@@ -151,7 +151,7 @@ func TestRefusedPasswordStoredUnverifiedIsNotTried(t *testing.T) {
 	mounttest.AssertFields(t, "the last event", events[len(events)-1], map[string]any{"kind": "write", "to_state": "rejected"})
 	// A different password is tried, on the budget of the operator who wrote it.
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
-	answer = m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
+	answer = m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); strings.Contains(text, knownRefused) {
 		t.Errorf("another password is told %q", text)
 	}

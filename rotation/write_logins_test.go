@@ -20,8 +20,8 @@ func TestWriteSendsOnlyPlannedLogins(t *testing.T) {
 		calls  string // each call and its user; a cached token is not requested again
 	}
 	addSigner := func(f *fixture) { f.AddSigner(nil) }
-	useSigner := func(f *fixture) { f.Ok(patch, "integrations/gl", fields{"signer": "fin"}) }
-	addDirectory := func(f *fixture) { f.Ok(write, "directories/idm", f.FusionFields(nil)) }
+	useSigner := func(f *fixture) { f.Patch("integrations/gl", fields{"signer": "fin"}) }
+	addDirectory := func(f *fixture) { f.Put("directories/idm", f.FusionFields(nil)) }
 	changeStandby := func(f *fixture) { f.setInOracle("second") }
 	refuseOnce := func(f *fixture) { // Oracle refuses the stored password of the user who rotates, and later accepts it again
 		stored := map[string]string{mounttest.User: "old", mounttest.StandbyUser: "old2"}[f.user]
@@ -60,7 +60,7 @@ func TestWriteSendsOnlyPlannedLogins(t *testing.T) {
 	}, func(t *testing.T, tt test) {
 		synctest.Test(t, func(t *testing.T) {
 			f := newFixture(t, tt.mode, oraclesim.Switches{})
-			f.Ok(write, "config", fields{"disable_automated_sweep": true})
+			f.Put("config", fields{"disable_automated_sweep": true})
 			f.configure()
 			for _, step := range tt.given {
 				step(f)

@@ -69,7 +69,7 @@ func TestBothAccountsOfAPairMayGetTheSamePassword(t *testing.T) {
 			m.SetPasswordAsAdmin(mounttest.User, same)
 		}
 		for _, write := range test.writes {
-			m.Ok(logical.PatchOperation, "integrations/gl", write)
+			m.Patch("integrations/gl", write)
 		}
 		m.CheckAndAssert(name, fields{"state": "ok", "credential_version": 3})
 	}

@@ -16,11 +16,11 @@ func TestLostModuleKeepsNoValidPasswordFromBeingStored(t *testing.T) {
 	t.Parallel()
 	for field, user := range map[string]string{"password": mounttest.User, "standby_password": mounttest.StandbyUser} {
 		m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
-		m.Ok(logical.PatchOperation, "integrations/gl", fields{"modules": "GL,AP"})
+		m.Patch("integrations/gl", fields{"modules": "GL,AP"})
 		mounttest.Must(t, m.Sim.Pod().SetPrivilege(user, oraclesim.GeneralLedger, oraclesim.AccessDenied))
 		m.SetPasswordAsAdmin(user, "Second-Horse-2")
 
-		answer := m.Ok(logical.PatchOperation, "integrations/gl", fields{field: "Second-Horse-2"})
+		answer := m.Patch("integrations/gl", fields{field: "Second-Horse-2"})
 		if answer.Data["severity"] != "warning" || !strings.Contains(fmt.Sprint(answer.Warnings), "403 for GL") {
 			t.Errorf("%s: the answer is %v with %q", field, answer.Data, answer.Warnings)
 		}
@@ -33,13 +33,13 @@ func TestLostModuleKeepsNoValidPasswordFromBeingStored(t *testing.T) {
 func TestWriteFailsForAForbiddenModuleThatItAdds(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-	m.Ok(logical.PatchOperation, "integrations/gl", fields{"modules": "AP"})
+	m.Patch("integrations/gl", fields{"modules": "AP"})
 	for _, user := range []string{mounttest.User, mounttest.StandbyUser} {
 		mounttest.Must(t, m.Sim.Pod().SetPrivilege(user, oraclesim.GeneralLedger, oraclesim.AccessDenied))
 	}
 	m.RefusedAs(usererror.NoPrivilege, logical.PatchOperation, "integrations/gl", fields{"modules": "AP,GL"})
 
-	m.Ok(logical.PatchOperation, "integrations/gl", fields{"modules": "AP,GL", "verify_connection": false})
+	m.Patch("integrations/gl", fields{"modules": "AP,GL", "verify_connection": false})
 	for _, change := range []fields{
 		{"probes": "GL=11.13.18.05/ledgersLOV?limit=2"},
 		{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true},

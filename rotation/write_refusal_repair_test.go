@@ -14,7 +14,7 @@ import (
 // storeRefused writes a wrong password, and stores it without a login after Oracle has refused it.
 func storeRefused(m *mounttest.Mount) {
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9"})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9", "verify_connection": false})
+	m.Patch("integrations/gl", map[string]any{"password": "Wrong-Horse-9", "verify_connection": false})
 }
 
 func TestHistoryAgreesWithStatusAfterRefusedPasswordIsStored(t *testing.T) {
@@ -31,7 +31,7 @@ func TestAdoptedPasswordKeepsItsAgeAfterWrongWrite(t *testing.T) {
 	m.SetPasswordAge(85)
 	right := m.Read("creds/gl")["password"]
 	storeRefused(m)
-	status := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": right}).Data
+	status := m.Put("reconcile/gl", map[string]any{"action": "adopt", "password": right}).Data
 	mounttest.AssertFields(t, "adopted", status, map[string]any{"reason": "password_expiring"})
 }
 
@@ -41,10 +41,10 @@ func TestUnlockAfterResetAsksForNewPassword(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	m.CheckAndAssert("reset", map[string]any{"reason": "password_set_elsewhere"})
 	m.LockAndUnlock()
-	released := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data
+	released := m.Put("reconcile/gl", map[string]any{"action": "release"}).Data
 	if action := mounttest.VaultAction(released); !strings.Contains(action, "password=-") {
 		t.Errorf("the action is %q", action)
 	}
-	stored := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}).Data
+	stored := m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9"}).Data
 	mounttest.AssertFields(t, "stored", stored, map[string]any{"state": "ok"})
 }

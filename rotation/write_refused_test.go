@@ -47,7 +47,7 @@ func TestRefusedWriteDoesNotBlockStoredPassword(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				m := mounttest.NewRotatingMount(t, tt.mode, oraclesim.Switches{})
-				m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "1d"})
+				m.Put("policies/default", map[string]any{"rotation_period": "1d"})
 				tt.write(m)
 				mounttest.AssertFields(t, "after the typo", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "held": false})
 				m.SkipTime(25 * time.Hour)
@@ -86,7 +86,7 @@ func TestTypoStoredUnverifiedStaysHeld(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": typo, "verify_connection": false})
+	m.Patch("integrations/gl", map[string]any{"password": typo, "verify_connection": false})
 	m.Sim.Pod().ResetLogs()
 	mounttest.AssertFields(t, "stored", m.Check(), map[string]any{"held": true, "refused_logins": 1})
 	m.AssertLogins(0)
@@ -97,12 +97,12 @@ func TestPasswordStoredUnverifiedEndsNoOutage(t *testing.T) {
 	const next = "Second-Horse-2"
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Ok(logical.PatchOperation, "policies/default", map[string]any{"failure_threshold": 1})
+	m.Patch("policies/default", map[string]any{"failure_threshold": 1})
 	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Path: "/fscmRestApi"}))
 	down := map[string]any{"state": "unreachable", "severity": "critical"}
 	m.CheckAndAssert("during the outage", down)
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, next))
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": next, "verify_connection": false})
+	m.Patch("integrations/gl", map[string]any{"password": next, "verify_connection": false})
 	mounttest.AssertFields(t, "after the write", m.Read("status/gl"), down)
 	m.AssertSameAfterRestart("after the write")
 	m.Sim.Pod().ClearFaults()
@@ -114,7 +114,7 @@ func TestWrongPasswordsNeverLockAccount(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Ok(logical.PatchOperation, "integrations/gl",
+	m.Patch("integrations/gl",
 		map[string]any{"paused_until": time.Now().Add(1000 * time.Hour).Format(time.RFC3339), "pause_reason": "month end"})
 	m.Sim.Pod().ResetLogs()
 	var text string
@@ -125,10 +125,10 @@ func TestWrongPasswordsNeverLockAccount(t *testing.T) {
 	if state, _ := m.Sim.Pod().State(mounttest.User); state.Locked || state.FailedInARow > 4 {
 		t.Fatalf("in Oracle it is %+v", state)
 	}
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": nil})
+	m.Patch("integrations/gl", map[string]any{"paused_until": nil})
 	status := m.Read("status/gl")
 	mounttest.AssertFields(t, "it is said", status, map[string]any{"state": "ok", "severity": "warning", "reason": "logins_held", "held": true})
-	listed := m.Ok(logical.ListOperation, "status/", nil).Data["key_info"].(map[string]any)["gl"].(map[string]any)
+	listed := m.List("status/")["key_info"].(map[string]any)["gl"].(map[string]any)
 	mounttest.AssertFields(t, "in the list, too", listed, map[string]any{"severity": "warning", "reason": "logins_held", "held": true})
 	for _, said := range []string{text, status["action"].(string)} {
 		if !strings.Contains(said, "count_reset=true") {
@@ -138,7 +138,7 @@ func TestWrongPasswordsNeverLockAccount(t *testing.T) {
 	// The remedy that the message names works.
 	m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
 	m.PodRequest("GET", "/fscmRestApi/resources/11.13.18.05/ledgersLOV", mounttest.User, mounttest.Password, "")
-	answer := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
+	answer := m.Put("reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 	mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "severity": "ok", "held": false, "refused_logins": 0})
 }
 
@@ -150,7 +150,7 @@ func TestCountResetGrantsNoExtraLogins(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	m.Sim.Pod().ResetLogs()
 	for range 5 {
-		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
+		m.Put("reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 		m.Check()
 	}
 	m.AssertLogins(2)
@@ -161,12 +161,12 @@ func TestRefusedWriteDoesNotBlockManualRotation(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
-		m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
+		m.Put("directories/idm", m.FusionFields(nil))
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/idm", map[string]any{"password": typo})
 		mounttest.AssertFields(t, "the integration's",
-			m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
-		if rotated := m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil).Data; rotated["last_rotation_time"] == nil {
+			m.Put("rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
+		if rotated := m.Put("directories/idm/rotate", nil).Data; rotated["last_rotation_time"] == nil {
 			t.Errorf("the directory's own is not rotated: %v", rotated["message"])
 		}
 	})

@@ -61,7 +61,7 @@ func TestReplacingStandbyOrDirectoryUserNeedsConfirmation(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))
 	}
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "ADMIN_2", Password: mounttest.AdminSecret, IdentityAdmin: true}))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
+	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "fusion", "standby_username": "API_B", "standby_password": mounttest.Password})
 	m.Sim.Pod().ResetLogs()
 	for path, step := range map[string]struct {
@@ -76,9 +76,9 @@ func TestReplacingStandbyOrDirectoryUserNeedsConfirmation(t *testing.T) {
 	if n := len(m.Sim.Pod().Requests()); n != 0 {
 		t.Errorf("%d requests were made", n)
 	}
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(map[string]any{"username": "ADMIN_2", "replace_user": true}))
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"standby_username": "API_C", "standby_password": mounttest.Password, "replace_user": true})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"standby_username": nil, "standby_password": nil})
+	m.Put("directories/fusion", m.FusionFields(map[string]any{"username": "ADMIN_2", "replace_user": true}))
+	m.Patch("integrations/gl", map[string]any{"standby_username": "API_C", "standby_password": mounttest.Password, "replace_user": true})
+	m.Patch("integrations/gl", map[string]any{"standby_username": nil, "standby_password": nil})
 }
 
 // After a pair is rotated, the username of the first write is the standby. Sending those fields again is refused with that reason.
@@ -86,10 +86,10 @@ func TestOriginalFieldsOfRotatedPairAreRefused(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_B", Password: mounttest.Password}))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
+	m.Put("directories/fusion", m.FusionFields(nil))
 	pair := map[string]any{"directory": "fusion", "standby_username": "API_B", "standby_password": mounttest.Password}
 	m.Write(pair)
-	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	m.Put("rotate/gl", nil)
 	if got := m.Read("creds/gl")["username"]; got != "API_B" {
 		t.Fatalf("after the rotation creds has %v", got)
 	}

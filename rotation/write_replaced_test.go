@@ -6,8 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -21,7 +19,7 @@ func TestReplacedPasswordIsAlwaysRefused(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
 				rotates := func() {
-					answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+					answer := m.Put("rotate/gl", nil)
 					if answer.Data["last_rotation_error"] != nil {
 						t.Fatalf("not rotated: %v", answer.Data)
 					}
@@ -49,8 +47,8 @@ func TestReplacedPasswordIsAlwaysRefused(t *testing.T) {
 func TestReplacedStandbyPasswordIsRefused(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	m.Put("rotate/gl", nil)
+	m.Put("rotate/gl", nil)
 	m.RefusedAsReplaced("integrations/gl", map[string]any{"standby_password": mounttest.StandbyPassword},
 		"standby_password", "reconcile/gl account=standby action=adopt")
 }
@@ -59,12 +57,12 @@ func TestReplacedStandbyPasswordIsRefused(t *testing.T) {
 func TestReplacedPasswordIsRefusedAfterDelete(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+	m.Put("rotate/gl", nil)
+	m.Delete("integrations/gl")
 	m.RefusedAsReplaced("integrations/gl", m.Fields(), "cas=0")
 	m.RefusedAsReplaced("integrations/other", m.Fields(map[string]any{"verify_connection": false}), "cas=0")
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password)) // somebody restores the old password
-	m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"cas": 0}))
+	m.Put("integrations/gl", m.Fields(map[string]any{"cas": 0}))
 	mounttest.AssertFields(t, "created", m.Read("status/gl"), map[string]any{"state": "ok"})
 }
 
@@ -73,13 +71,13 @@ func TestRestoredOldPasswordCanBeStored(t *testing.T) {
 	t.Parallel()
 	for name, write := range map[string]func(*mounttest.Mount){
 		"adopt": func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Password})
+			m.Put("reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Password})
 		},
 		"cas": func(m *mounttest.Mount) {
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Password, "cas": 2})
+			m.Patch("integrations/gl", map[string]any{"password": mounttest.Password, "cas": 2})
 		},
 		"cas, without a login": func(m *mounttest.Mount) {
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Password, "cas": 2, "verify_connection": false})
+			m.Patch("integrations/gl", map[string]any{"password": mounttest.Password, "cas": 2, "verify_connection": false})
 			m.Check()
 		},
 	} {
@@ -87,14 +85,14 @@ func TestRestoredOldPasswordCanBeStored(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-				m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+				m.Put("rotate/gl", nil)
 				rotated := m.Read("creds/gl")["password"].(string)
 				mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password))
 				write(m)
 				mounttest.AssertFields(t, "stored", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 3})
 				mounttest.AssertFields(t, "stored", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"}) // the password does not count as replaced any more
-				m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+				m.Patch("integrations/gl", map[string]any{"modules": "GL,AP"}) // the password does not count as replaced any more
+				m.Put("rotate/gl", nil)
 				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": mounttest.Password})
 				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": rotated})
 			})
@@ -109,7 +107,7 @@ func TestManuallyReplacedPasswordCanBeReused(t *testing.T) {
 	m.Write()
 	for _, next := range []string{"Second-Horse-9", mounttest.Password, "Second-Horse-9"} {
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, next))
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": next})
+		m.Patch("integrations/gl", map[string]any{"password": next})
 	}
 	mounttest.AssertFields(t, "at the end", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 4})
 }
@@ -118,7 +116,7 @@ func TestManuallyReplacedPasswordCanBeReused(t *testing.T) {
 func TestPasswordReplacedByEarlierReleaseIsRefused(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	m.Put("rotate/gl", nil)
 	for key := range m.Stored() {
 		if strings.HasPrefix(key, "ledger/") {
 			mounttest.Must(t, m.Storage.Delete(t.Context(), key))

@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
@@ -14,7 +12,7 @@ func TestPlaybookWithCASGetsOneTry(t *testing.T) {
 	t.Parallel()
 	for name, replace := range map[string]step{
 		"by hand":       func(f *fixture) { f.changeByHand("second") },
-		"by a rotation": func(f *fixture) { f.Ok(write, "rotate/gl", nil) },
+		"by a rotation": func(f *fixture) { f.Put("rotate/gl", nil) },
 	} {
 		runRotation(t, name, fusion, func(f *fixture) {
 			replace(f)
@@ -79,11 +77,11 @@ func TestEarlierPasswordNeedsALoginAfterADeletion(t *testing.T) {
 	t.Parallel()
 	runRotation(t, "a renamed playbook", fusion, func(f *fixture) {
 		f.changeByHand("second")
-		f.Ok(logical.DeleteOperation, "integrations/gl", nil)
+		f.Delete("integrations/gl")
 
 		f.RefusedAs(usererror.LoginRefused, write, "integrations/renamed", f.Fields(noLogin, fields{"password": f.password("old")}))
 
 		mounttest.Must(f.T, f.pod.Inject(mounttest.Unavailable))
-		f.Ok(write, "integrations/renamed", f.Fields(noLogin, fields{"password": f.password("second")}))
+		f.Put("integrations/renamed", f.Fields(noLogin, fields{"password": f.password("second")}))
 	})
 }

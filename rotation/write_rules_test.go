@@ -49,14 +49,14 @@ func newMountWithEachKind(t *testing.T) *mounttest.Mount {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))
 	}
 	hosts := fields{"allowed_server_hosts": "localhost,127.0.0.1"}
-	m.Ok(write, "integrations/single", m.Fields())
+	m.Put("integrations/single", m.Fields())
 	m.AddSigner(hosts)
-	m.Ok(write, "directories/scim", m.FusionFields(nil))
-	m.Ok(write, "directories/iam", m.DomainFields(hosts))
+	m.Put("directories/scim", m.FusionFields(nil))
+	m.Put("directories/iam", m.DomainFields(hosts))
 	shared := fields{"signer": "fin", "directory": "iam"}
-	m.Ok(write, "integrations/single", m.Fields(shared))
-	m.Ok(write, "integrations/twins", m.Fields(shared, fields{"username": "API_A", "standby_username": "API_B", "standby_password": mounttest.Password}))
-	m.Ok(write, "integrations/keyless", tokenOnly(m, "API_T", shared))
+	m.Put("integrations/single", m.Fields(shared))
+	m.Put("integrations/twins", m.Fields(shared, fields{"username": "API_A", "standby_username": "API_B", "standby_password": mounttest.Password}))
+	m.Put("integrations/keyless", tokenOnly(m, "API_T", shared))
 	return m
 }
 
@@ -98,7 +98,7 @@ func TestEachRuleHoldsForEachKind(t *testing.T) {
 
 func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 	pod := strings.TrimPrefix(mounttest.Alias(m.Sim.URL()), "https://")
-	m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + pod})
+	m.Patch("signers/fin", fields{"allowed_server_hosts": "localhost," + pod})
 	alias := mounttest.Alias(fmt.Sprint(m.Read(k.path)[k.urlField]))
 	for field, value := range (fields{k.urlField: alias, "ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)}) {
 		sent := mounttest.Merge(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets) // a read that is written back
@@ -112,22 +112,22 @@ func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 				m.T.Errorf("%d requests with a new %s and no %s", n, field, omitted)
 			}
 		}
-		m.Ok(write, k.path, sent)
+		m.Put(k.path, sent)
 	}
 }
 
 func endpointIsChecked(m *mounttest.Mount, k kind) {
-	m.Ok(write, "config", fields{"allowed_hosts": "localhost"})
+	m.Put("config", fields{"allowed_hosts": "localhost"})
 	alias := mounttest.Alias(m.Sim.URL())
 	for _, sent := range []fields{{k.urlField: "http://localhost"}, {k.urlField: nil}, {k.urlField: alias}, {"timeout": 61}, {"ca_cert": "text"}} {
 		m.Refused(400, patch, k.path, mounttest.Merge(sent, k.secrets))
 	}
 	broken := string(m.Sim.CACertPEM()) + "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
-	wantWarning(m.T, m.Ok(patch, k.path, mounttest.Merge(fields{"ca_cert": broken}, k.secrets)), "ca_cert")
+	wantWarning(m.T, m.Patch(k.path, mounttest.Merge(fields{"ca_cert": broken}, k.secrets)), "ca_cert")
 }
 
 func removedHostIsReported(m *mounttest.Mount, k kind) {
-	wantWarning(m.T, m.Ok(write, "config", fields{"allowed_hosts": "127.0.0.1"}), k.name())
+	wantWarning(m.T, m.Put("config", fields{"allowed_hosts": "127.0.0.1"}), k.name())
 }
 
 func usersArePermitted(m *mounttest.Mount, k kind) {
@@ -135,7 +135,7 @@ func usersArePermitted(m *mounttest.Mount, k kind) {
 		for _, sent := range []fields{{"allowed_usernames": "API_\u200b"}, {"allowed_integrations": "a/b"}, {"allowed_server_hosts": "*:8443"}} {
 			m.RefusedAs(usererror.Invalid, patch, k.path, sent)
 		}
-		wantWarning(m.T, m.Ok(patch, k.path, fields{"allowed_usernames": "*@*", "allowed_integrations": "a-*"}), "allowed_usernames")
+		wantWarning(m.T, m.Patch(k.path, fields{"allowed_usernames": "*@*", "allowed_integrations": "a-*"}), "allowed_usernames")
 		mentions(m.T, fmt.Sprint(m.Read(k.path)["allowed_integrations"]), "a-*")
 		return
 	}
@@ -150,22 +150,22 @@ func usersArePermitted(m *mounttest.Mount, k kind) {
 	for _, path := range []string{"signers/fin", "directories/iam"} {
 		for _, limit := range limits {
 			m.RestoreSnapshot(stored)
-			wantWarning(m.T, m.Ok(patch, path, fields{limit[0]: limit[1]}), k.name())
-			m.Ok(remove, k.path, nil)
+			wantWarning(m.T, m.Patch(path, fields{limit[0]: limit[1]}), k.name())
+			m.Delete(k.path)
 			m.RefusedAs(usererror.NotPermitted, write, k.path, entry, limit[0])
 		}
 	}
 }
 
 func referencesAreKept(m *mounttest.Mount, k kind) {
-	m.Ok(write, "policies/spare", nil)
-	m.Ok(write, "directories/spare", m.DomainFields(nil))
+	m.Put("policies/spare", nil)
+	m.Put("directories/spare", m.DomainFields(nil))
 	all := map[string]string{"policy": "policies/spare", "directory": "directories/spare", "signer": "signers/fin"}
 	named := map[string][]string{"integrations": {"policy", "directory", "signer"}, "directories": {"policy"}, "signers": {"directory"}}
 	noun, _, _ := strings.Cut(k.path, "/")
 	for _, field := range named[noun] {
 		m.RefusedAs(usererror.MissingReference, patch, k.path, fields{field: "missing"})
-		m.Ok(patch, k.path, fields{field: kind{path: all[field]}.name()})
+		m.Patch(k.path, fields{field: kind{path: all[field]}.name()})
 		m.RefusedAs(usererror.InUse, remove, all[field], nil, k.name())
 	}
 }
@@ -173,7 +173,7 @@ func referencesAreKept(m *mounttest.Mount, k kind) {
 func damagedCanBeDeleted(m *mounttest.Mount, k kind) {
 	m.PutEntry(k.key, "damaged")
 	m.Restart()
-	m.Ok(remove, k.path, nil)
+	m.Delete(k.path)
 	if _, found := m.Stored()[k.key]; found {
 		m.T.Error("it is still stored")
 	}
@@ -182,14 +182,14 @@ func damagedCanBeDeleted(m *mounttest.Mount, k kind) {
 func TestDamagedSettingsCanBeDeleted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	m.Ok(write, "policies/own", nil)
+	m.Put("policies/own", nil)
 	for _, name := range []string{"own", "default"} {
 		m.Write(fields{"policy": name})
 		m.PutEntry("policy/"+name, "damaged")
 		m.Restart()
 		m.Read("creds/gl")
 		wantWarning(t, m.Ok(read, "status/gl", nil), "policies/"+name)
-		m.Ok(remove, "policies/"+name, nil)
+		m.Delete("policies/" + name)
 	}
 	if warnings := m.Ok(read, "status/gl", nil).Warnings; len(warnings) > 0 {
 		t.Errorf("after the repair: %v", warnings)
@@ -202,32 +202,32 @@ func TestDamagedSettingsCanBeDeleted(t *testing.T) {
 	m.Write()
 	m.PutEntry("config", "damaged")
 	m.Restart()
-	m.Ok(remove, "config", nil)
+	m.Delete("config")
 	m.Read("status/gl")
 }
 
 func TestGeneratedPasswordIsNotLostAtNewAddress(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
-	m.Ok(write, "rotate/gl", nil)
+	m.Put("rotate/gl", nil)
 	sent := fields{"server_url": mounttest.Alias(m.Sim.URL()), "password": "Another-Horse-9"}
 	m.RefusedAs(usererror.ReplacesUser, patch, "integrations/gl", sent, "replace_user")
 	sent["password"] = m.Read("creds/gl")["password"]
-	m.Ok(patch, "integrations/gl", sent)
+	m.Patch("integrations/gl", sent)
 }
 
 func TestSweepRemainingIncludesWorkBeyondLimit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
-		m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		m.Put("config", fields{"disable_automated_sweep": true})
 		for _, name := range []string{"a", "b", "c"} {
-			m.Ok(write, "integrations/"+name, m.Fields(fields{"username": name, "verify_connection": false}))
+			m.Put("integrations/"+name, m.Fields(fields{"username": name, "verify_connection": false}))
 		}
 		time.Sleep(48 * time.Hour)
 		for due := 3; due > 0; due-- {
-			mounttest.AssertExactFields(t, m.Ok(write, "sweep", fields{"limit": 1, "dry_run": true}).Data, fields{"remaining": due})
-			mounttest.AssertExactFields(t, m.Ok(write, "sweep", fields{"limit": 1, "wait": 10}).Data, fields{"checked": 1, "remaining": due - 1})
+			mounttest.AssertExactFields(t, m.Put("sweep", fields{"limit": 1, "dry_run": true}).Data, fields{"remaining": due})
+			mounttest.AssertExactFields(t, m.Put("sweep", fields{"limit": 1, "wait": 10}).Data, fields{"checked": 1, "remaining": due - 1})
 		}
 	})
 }

@@ -5,27 +5,25 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func listAlias(m *mounttest.Mount) {
-	m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(mounttest.Alias(m.Sim.URL()), "https://")})
+	m.Patch("signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(mounttest.Alias(m.Sim.URL()), "https://")})
 }
 
 func TestSignerServesEachUserInOneIntegration(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
 	listAlias(m)
-	m.Ok(patch, "integrations/single", fields{"signer": nil})
+	m.Patch("integrations/single", fields{"signer": nil})
 	elsewhere := fields{"server_url": mounttest.Alias(m.Sim.URL()), "verify_connection": false}
 	for user, owner := range map[string]string{"api_t": "keyless", "API_B": "twins", "API_GL": "single"} {
 		m.RefusedAs(usererror.UserTaken, write, "integrations/second", tokenOnly(m, user, elsewhere), owner)
 	}
-	m.Ok(remove, "integrations/keyless", nil)
-	m.Ok(write, "integrations/second", tokenOnly(m, "API_T", elsewhere))
+	m.Delete("integrations/keyless")
+	m.Put("integrations/second", tokenOnly(m, "API_T", elsewhere))
 	m.Restart()
 	m.RefusedAs(usererror.UserTaken, write, "integrations/keyless", tokenOnly(m, "API_T", nil), "second")
 }
@@ -34,7 +32,7 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
 	for _, name := range []string{"single", "twins", "keyless"} {
-		m.Ok(remove, "integrations/"+name, nil)
+		m.Delete("integrations/" + name)
 	}
 	m.Restart()
 	m.Sim.Pod().ResetLogs()
@@ -45,8 +43,8 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 		t.Errorf("%d requests were sent", n)
 	}
 	listAlias(m)
-	m.Ok(write, "integrations/x", tokenOnly(m, "API_X", fields{"server_url": mounttest.Alias(m.Sim.URL())}))
-	wantWarning(t, m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost,127.*"}), "integrations x")
+	m.Put("integrations/x", tokenOnly(m, "API_X", fields{"server_url": mounttest.Alias(m.Sim.URL())}))
+	wantWarning(t, m.Patch("signers/fin", fields{"allowed_server_hosts": "localhost,127.*"}), "integrations x")
 	m.RefusedAs(usererror.NotPermitted, read, "token/x", nil)
 }
 
@@ -58,14 +56,14 @@ func TestEntriesOfEarlierReleasesAreServed(t *testing.T) {
 	delete(entry, "strict_address")
 	m.PutEntry("integration/old", entry)
 	m.Restart()
-	m.Ok(patch, "integrations/old", fields{"timeout": 9})
+	m.Patch("integrations/old", fields{"timeout": 9})
 	m.Read("token/old")
 	for _, want := range []string{"keyless", "allowed_server_hosts", "proxy_url"} {
 		wantWarning(t, m.Ok(read, "status/old", nil), want)
 	}
 	listAlias(m)
-	m.Ok(remove, "integrations/keyless", nil)
-	m.Ok(patch, "integrations/old", fields{"proxy_url": nil})
+	m.Delete("integrations/keyless")
+	m.Patch("integrations/old", fields{"proxy_url": nil})
 	if warnings := m.Ok(read, "status/old", nil).Warnings; len(warnings) > 0 {
 		t.Errorf("after the repairs: %v", warnings)
 	}
@@ -75,24 +73,24 @@ func TestNewSignerAddressReplacesKeys(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
 	old := fmt.Sprint(m.Read("signers/fin/certificate")["alias"])
-	wantWarning(t, m.Ok(patch, "signers/fin", fields{"url": mounttest.Alias(m.Sim.DomainURL())}), old)
-	if m.Ok(write, "signers/fin/check", nil).Data["state"] == "ok" || strings.Contains(m.Stored()["signer/fin"], old) {
+	wantWarning(t, m.Patch("signers/fin", fields{"url": mounttest.Alias(m.Sim.DomainURL())}), old)
+	if m.Put("signers/fin/check", nil).Data["state"] == "ok" || strings.Contains(m.Stored()["signer/fin"], old) {
 		t.Error("the old key is still in use")
 	}
 	m.RefusedAs(usererror.SignerUntrusted, read, "token/keyless", nil)
 	m.RefusedAs(usererror.Invalid, patch, "signers/fin", fields{"directory": "iam"})
 	m.TrustSigner("fin")
-	m.Ok(write, "signers/fin/check", nil)
+	m.Put("signers/fin/check", nil)
 	m.Read("token/keyless")
 }
 
 func TestMovedDirectoryGetsNoCertificates(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
-	m.Ok(write, "signers/other", m.SignerFields(fields{"directory": "iam"}))
-	wantWarning(t, m.Ok(patch, "directories/iam", fields{"url": mounttest.Alias(m.Sim.DomainURL()), "client_secret": mounttest.ClientKey}), "signer/other")
+	m.Put("signers/other", m.SignerFields(fields{"directory": "iam"}))
+	wantWarning(t, m.Patch("directories/iam", fields{"url": mounttest.Alias(m.Sim.DomainURL()), "client_secret": mounttest.ClientKey}), "signer/other")
 	m.Sim.Pod().ResetLogs()
-	m.Ok(remove, "signers/other", nil) // removing and importing certificates use the same code
+	m.Delete("signers/other") // removing and importing certificates use the same code
 	if n := len(m.Sim.Pod().Requests()); n > 0 {
 		t.Errorf("%d requests were sent", n)
 	}
@@ -102,14 +100,14 @@ func TestAllowlistsApplyAtOnceAndKeepOtherTokens(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
 	token := m.Read("token/keyless")["token"]
-	answer := m.Ok(patch, "signers/fin", fields{"allowed_integrations": "key*", "allowed_usernames": "API_*,INT_*"})
+	answer := m.Patch("signers/fin", fields{"allowed_integrations": "key*", "allowed_usernames": "API_*,INT_*"})
 	if answer.Data["state"] != "ok" || m.Read("token/keyless")["token"] != token {
 		t.Errorf("the permitted token did not survive; the signer is %v", answer.Data["state"])
 	}
 	m.RefusedAs(usererror.NotPermitted, read, "token/single", nil)
-	m.Ok(patch, "directories/iam", fields{"allowed_integrations": "key*"})
+	m.Patch("directories/iam", fields{"allowed_integrations": "key*"})
 	m.RefusedAs(usererror.RotationFailed, write, "rotate/single", nil)
-	if keys := fmt.Sprint(m.Ok(logical.ListOperation, "creds/", nil).Data["keys"]); keys != "[single twins]" {
+	if keys := fmt.Sprint(m.List("creds/")["keys"]); keys != "[single twins]" {
 		t.Errorf("creds/ lists %s", keys)
 	}
 }
@@ -117,7 +115,7 @@ func TestAllowlistsApplyAtOnceAndKeepOtherTokens(t *testing.T) {
 func TestSignerIsVerifiedForStandby(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
-	m.Ok(patch, "integrations/single",
+	m.Patch("integrations/single",
 		fields{"signer": nil, "standby_username": "API_UNKNOWN", "standby_password": mounttest.Password, "verify_connection": false})
 	m.RefusedAs(usererror.TokenDenied, patch, "integrations/single", fields{"signer": "fin"}, "API_UNKNOWN")
 }
@@ -125,11 +123,11 @@ func TestSignerIsVerifiedForStandby(t *testing.T) {
 func TestPasswordIsNotRemovedOnStaleTokenProof(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
-	m.Ok(write, "signers/new", m.SignerFields(nil))
+	m.Put("signers/new", m.SignerFields(nil))
 	for _, more := range []fields{{"signer": "new"}, {"username": "API_X", "replace_user": true}, {"ca_cert": nil}} {
 		m.RefusedAs(usererror.PasswordNeeded, patch, "integrations/single", mounttest.Merge(fields{"password": nil, "verify_connection": false}, more))
 	}
-	m.Ok(patch, "signers/fin", fields{"client_id": "unknown"})
+	m.Patch("signers/fin", fields{"client_id": "unknown"})
 	for _, verify := range []bool{false, true} {
 		m.Refused(400, patch, "integrations/single", fields{"password": nil, "verify_connection": verify})
 	}
@@ -139,6 +137,6 @@ func TestPasswordIsNotRemovedOnStaleTokenProof(t *testing.T) {
 func TestScopeKeepsSpaceBeforeExpiry(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
-	answer := m.Ok(patch, "signers/fin", fields{"scope": " urn:a\n urn:b \t urn:opc:resource:expiry=300\n"})
+	answer := m.Patch("signers/fin", fields{"scope": " urn:a\n urn:b \t urn:opc:resource:expiry=300\n"})
 	mounttest.AssertExactFields(t, answer.Data, fields{"scope": "urn:aurn:b urn:opc:resource:expiry=300"})
 }

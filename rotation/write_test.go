@@ -27,7 +27,7 @@ func TestWriteNamesReplacedAddress(t *testing.T) {
 				field = "server_url"
 			}
 			first := fmt.Sprint(entry[field])
-			m.Ok(write, path, entry)
+			m.Put(path, entry)
 			if warnings := m.Ok(operation, path, entry).Warnings; strings.Contains(fmt.Sprint(warnings), first) {
 				t.Errorf("%s %s at the same address warns: %q", operation, path, warnings)
 			}
@@ -41,7 +41,7 @@ func TestLengthsCountCharacters(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
-	m.Ok(write, "directories/idm", m.FusionFields(nil))
+	m.Put("directories/idm", m.FusionFields(nil))
 	integration := fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "password": mounttest.Password}
 	for _, c := range []struct {
 		path, field string
@@ -54,7 +54,7 @@ func TestLengthsCountCharacters(t *testing.T) {
 		{"directories/idm", "username", 256, fields{"password": mounttest.Password}},
 	} {
 		request := mounttest.Merge(fields{c.field: strings.Repeat("停", c.limit), "verify_connection": false, "replace_user": true}, c.others)
-		m.Ok(patch, c.path, request)
+		m.Patch(c.path, request)
 		request[c.field] = strings.Repeat("停", c.limit+1)
 		m.RefusedAs(usererror.Invalid, patch, c.path, request, c.field)
 	}
@@ -70,9 +70,9 @@ func TestDeleteDuringWriteLeavesNoMissingReference(t *testing.T) {
 		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 		storage := m.WrapStorage(nil)
 		m.Write()
-		m.Ok(write, "policies/p", nil)
-		m.Ok(write, "directories/idm", m.DomainFields(nil))
-		m.Ok(write, "signers/fin", m.SignerFields(nil))
+		m.Put("policies/p", nil)
+		m.Put("directories/idm", m.DomainFields(nil))
+		m.Put("signers/fin", m.SignerFields(nil))
 
 		deleted := make(chan int, 1)
 		storage.SetHook(mounttest.On(mounttest.Put, c.key, func(op *mounttest.Op) error {
@@ -84,7 +84,7 @@ func TestDeleteDuringWriteLeavesNoMissingReference(t *testing.T) {
 			time.Sleep(200 * time.Millisecond) // enough for a deletion that does not wait for the write
 			return op.Do()
 		}))
-		m.Ok(patch, c.path, fields{c.field: c.name})
+		m.Patch(c.path, fields{c.field: c.name})
 		if status := <-deleted; status != http.StatusBadRequest {
 			t.Errorf("deleting %s while %s began to use it: status %d, want 400", c.target, c.path, status)
 		}

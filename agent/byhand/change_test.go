@@ -14,8 +14,8 @@ import (
 )
 
 func (f *fixture) addDomain(more fields) {
-	f.Ok(logical.UpdateOperation, "directories/idm", f.DomainFields(nil))
-	f.Ok(logical.PatchOperation, "integrations/gl", mounttest.Merge(fields{"directory": "idm"}, more))
+	f.Put("directories/idm", f.DomainFields(nil))
+	f.Patch("integrations/gl", mounttest.Merge(fields{"directory": "idm"}, more))
 }
 
 func TestChangeCausesNoFailedLogin(t *testing.T) {
@@ -25,7 +25,7 @@ func TestChangeCausesNoFailedLogin(t *testing.T) {
 		"domain":       func(f *fixture) { f.addDomain(nil) },
 		"schedule": func(f *fixture) {
 			f.addDomain(nil)
-			f.Ok(logical.PatchOperation, "policies/default", fields{"rotation_period": "30d"})
+			f.Patch("policies/default", fields{"rotation_period": "30d"})
 			f.pass(2 * time.Minute) // the application reads a ttl of one hour
 		},
 	} {
@@ -119,7 +119,7 @@ func TestOnlyLoginOrExplicitWordEnables(t *testing.T) {
 		f.wantExit(2, "yes wait quit test quit")
 	})
 	runTest(t, "disabled by somebody else", func(f *fixture) {
-		f.Ok(logical.PatchOperation, "integrations/gl", fields{"disabled": true})
+		f.Patch("integrations/gl", fields{"disabled": true})
 		f.wantExit(2, "no test no")
 	})
 }
@@ -128,10 +128,10 @@ func TestAbandonedChangeContinuesAfterItsPause(t *testing.T) {
 	t.Parallel()
 	for _, reason := range []string{"", "somebody is running change-password"} { // the second is that of an earlier version
 		runTest(t, reason, func(f *fixture) {
-			f.Ok(logical.PatchOperation, "policies/default", fields{"check_period": "24h"})
+			f.Patch("policies/default", fields{"check_period": "24h"})
 			f.wantExit(2, "yes wait SET")
 			if reason != "" {
-				f.Ok(logical.PatchOperation, "integrations/gl", fields{"pause_reason": reason})
+				f.Patch("integrations/gl", fields{"pause_reason": reason})
 			}
 			f.pass(time.Hour)
 
@@ -145,7 +145,7 @@ func TestAbandonedChangeContinuesAfterItsPause(t *testing.T) {
 func TestSlowChangeKeepsReasonOfItsPause(t *testing.T) {
 	t.Parallel()
 	runTest(t, "", func(f *fixture) {
-		f.Ok(logical.PatchOperation, "policies/default", fields{"check_period": "24h"})
+		f.Patch("policies/default", fields{"check_period": "24h"})
 		f.wantExit(2, "yes wait HOURS-PASS done"+twice+"store today no quit")
 		if reason := fmt.Sprint(f.Read("integrations/gl")["pause_reason"]); !strings.Contains(reason, "change-password") {
 			f.T.Errorf("pause_reason is %s, so the status cannot tell that a change is unfinished", reason)
@@ -221,13 +221,13 @@ func TestChangeRespectsOthers(t *testing.T) {
 	t.Parallel()
 	runTest(t, "a pause stays", func(f *fixture) {
 		pause := fields{"paused_until": time.Now().UTC().Add(48 * time.Hour).Format(time.RFC3339), "pause_reason": "close"}
-		f.Ok(logical.PatchOperation, "integrations/gl", pause)
+		f.Patch("integrations/gl", pause)
 		f.wantExit(0, wholeChange)
 		mounttest.AssertFields(f.T, "the pause", f.Read("integrations/gl"), pause)
 	})
 	runTest(t, "a pause that ends sooner is replaced", func(f *fixture) {
 		pause := fields{"paused_until": time.Now().UTC().Add(time.Minute).Format(time.RFC3339), "pause_reason": "close"}
-		f.Ok(logical.PatchOperation, "integrations/gl", pause)
+		f.Patch("integrations/gl", pause)
 		f.wantExit(0, wholeChange)
 		f.wantFailedLogins(0)
 	})

@@ -56,7 +56,7 @@ func runTest(t *testing.T, name string, test func(*fixture)) {
 		t.Parallel()
 		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 			f := &fixture{Mount: m, pod: m.Sim.Pod()}
-			f.Ok(logical.UpdateOperation, "policies/default", fields{"check_period": "5m"})
+			f.Put("policies/default", fields{"check_period": "5m"})
 			f.pass(time.Minute)
 			test(f)
 		})
@@ -174,7 +174,7 @@ func (f *fixture) next() (string, error) {
 		case "UNLOCK":
 			mounttest.Must(f.T, f.pod.Unlock(user))
 		case "COLLEAGUE-ENABLES":
-			f.Ok(logical.PatchOperation, "integrations/gl", fields{"disabled": false})
+			f.Patch("integrations/gl", fields{"disabled": false})
 		default:
 			return word, nil
 		}

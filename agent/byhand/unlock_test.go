@@ -122,7 +122,7 @@ func TestLaterRunContinuesWait(t *testing.T) {
 		})
 	}
 	runTest(t, "begun by an earlier version", func(f *fixture) {
-		f.Ok(logical.PatchOperation, "integrations/gl", fields{
+		f.Patch("integrations/gl", fields{
 			"disabled":     true,
 			"paused_until": clock.Stamp(time.Now().Add(10 * time.Minute)),
 			"pause_reason": "somebody has unlocked the user, and has to run change-password again then",

@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -38,12 +36,12 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	if signer.Standing(time.Now()) != account.SignerOK || ends == nil || signer.Standing(*ends) != estate.SignerCertificateExpired {
 		t.Errorf("the signer is %+v", signer)
 	}
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	_, step = report(0)
 	if step != estate.StepWait {
 		t.Errorf("with a token, and nobody who reads the password: %s", step)
 	}
-	m.Ok(logical.ReadOperation, "creds/gl", nil)
+	m.Read("creds/gl")
 	known, step = report(0)
 	if step != estate.StepReaders || len(known.Statuses[0].Usage.Readers) != 1 {
 		t.Errorf("with a reader of the password: %s, %+v", step, known.Statuses[0].Usage)
@@ -52,17 +50,17 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	if step != estate.StepRemove {
 		t.Errorf("35 days later: %s", step)
 	}
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"password": nil})
 	known, step = report(0)
 	if step != estate.StepDone || known.Access[account.AccessToken] != 1 || known.Statuses[0].Expiry != nil {
 		t.Errorf("without a password: %s, %+v", step, known)
 	}
-	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"disabled": true})
+	m.Patch("signers/fin", map[string]any{"disabled": true})
 	known, step = report(0)
 	if step != estate.StepToken || known.Statuses[0].FaultySigner() != "fin" || !known.Signers[0].Disabled {
 		t.Errorf("with a disabled signer: %s, %+v", step, known)
 	}
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"disabled": true, "owner": "Treasury"})
+	m.Patch("integrations/gl", map[string]any{"disabled": true, "owner": "Treasury"})
 	known, step = report(0)
 	if step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ReadsSince == nil {
 		t.Errorf("disabled: %s, %+v", step, known)

@@ -116,7 +116,7 @@ func AssertFields(t *testing.T, what string, got, want map[string]any) {
 // Check checks the integration gl, and returns its status.
 func (m *Mount) Check() map[string]any {
 	m.T.Helper()
-	return m.Ok(logical.UpdateOperation, "check/gl", nil).Data
+	return m.Put("check/gl", nil).Data
 }
 
 // NewDirectoryMount returns a mount after AddDirectories.
@@ -129,8 +129,8 @@ func NewDirectoryMount(t *testing.T, switches oraclesim.Switches, directory stri
 // gl, which uses it.
 func (m *Mount) AddDirectories(directory string) *Mount {
 	m.T.Helper()
-	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
+	m.Put("directories/domain", m.DomainFields(nil))
+	m.Put("directories/fusion", m.FusionFields(nil))
 	if directory != "" {
 		m.Write(map[string]any{"directory": directory})
 	}
@@ -182,7 +182,7 @@ func (m *Mount) readAll() map[string]map[string]string {
 	m.T.Helper()
 	all := map[string]map[string]string{}
 	for noun, list := range map[string]string{"directories/": "directories/", "integrations/": "integrations/", "status/": "integrations/"} {
-		keys, _ := m.Ok(logical.ListOperation, list, nil).Data["keys"].([]string)
+		keys, _ := m.List(list)["keys"].([]string)
 		for _, name := range keys {
 			read := map[string]string{}
 			for field, value := range m.Read(noun + name) {
@@ -199,7 +199,7 @@ func (m *Mount) readAll() map[string]map[string]string {
 // Listed lists a path, and returns the keys as text.
 func (m *Mount) Listed(path string) string {
 	m.T.Helper()
-	return fmt.Sprint(m.Ok(logical.ListOperation, path, nil).Data["keys"])
+	return fmt.Sprint(m.List(path)["keys"])
 }
 
 // RejectedFingerprints returns the fingerprints of the rejected passwords in all login ledgers.

@@ -16,8 +16,8 @@ func InFakeTime(t *testing.T, switches oraclesim.Switches, body func(*Mount)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		m := NewRunningMount(t, switches, &logical.InmemStorage{})
-		m.Ok(logical.UpdateOperation, "config", map[string]any{"lookup_period": "13h"})
-		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "1d"})
+		m.Put("config", map[string]any{"lookup_period": "13h"})
+		m.Put("policies/default", map[string]any{"check_period": "1d"})
 		m.Write()
 		body(m)
 	})

@@ -109,7 +109,7 @@ func (m *Mount) FormatEvents(events []map[string]any) string {
 func (m *Mount) AddEvents(events int) {
 	m.T.Helper()
 	for range events {
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"description": rand.Text()})
+		m.Patch("integrations/gl", map[string]any{"description": rand.Text()})
 	}
 }
 
@@ -157,7 +157,7 @@ func (m *Mount) Report(since any) (names, deleted []string, counts map[string]an
 	if since != nil {
 		fields["since"] = since
 	}
-	data := m.Ok(logical.ReadOperation, "report", fields).Data
+	data := m.ReadWith("report", fields)
 	for _, row := range data["integrations"].([]any) {
 		names = append(names, row.(map[string]any)["name"].(string))
 	}
@@ -168,7 +168,7 @@ func (m *Mount) Report(since any) (names, deleted []string, counts map[string]an
 func (m *Mount) CountStates() map[string]any {
 	m.T.Helper()
 	counts := map[string]any{}
-	for _, row := range m.Ok(logical.ReadOperation, "report", map[string]any{"limit": 1000}).Data["integrations"].([]any) {
+	for _, row := range m.ReadWith("report", map[string]any{"limit": 1000})["integrations"].([]any) {
 		state := row.(map[string]any)["state"].(string)
 		n, _ := counts[state].(int)
 		counts[state] = n + 1

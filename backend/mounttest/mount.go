@@ -58,7 +58,7 @@ func NewMount(t *testing.T, users ...oraclesim.User) *Mount {
 func start(m *Mount) *Mount {
 	m.T.Helper()
 	m.Restart()
-	m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost,127.0.0.1"})
+	m.Put("config", map[string]any{"allowed_hosts": "localhost,127.0.0.1"})
 	return m
 }
 
@@ -131,7 +131,7 @@ func (m *Mount) Fields(more ...map[string]any) map[string]any {
 // Write stores the integration gl.
 func (m *Mount) Write(more ...map[string]any) *logical.Response {
 	m.T.Helper()
-	return m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(more...))
+	return m.Put("integrations/gl", m.Fields(more...))
 }
 
 // Stored returns the content of the mount's storage, by key.
@@ -184,7 +184,7 @@ func SomeUsers(n int) []oraclesim.User {
 // ReadSince returns the report of what has changed since a revision.
 func (m *Mount) ReadSince(revision any) map[string]any {
 	m.T.Helper()
-	return m.Ok(logical.ReadOperation, "report", map[string]any{"since": revision}).Data
+	return m.ReadWith("report", map[string]any{"since": revision})
 }
 
 // LoginAccepted reports whether a status means that the last login was accepted.

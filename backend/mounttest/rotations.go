@@ -42,7 +42,7 @@ func (m *Mount) Events() []map[string]any {
 func (m *Mount) Sweep() {
 	m.T.Helper()
 	Must(m.T, m.Backend.Initialize(m.T.Context(), &logical.InitializationRequest{Storage: m.Storage}))
-	m.Ok(logical.UpdateOperation, "sweep", map[string]any{"wait": 10})
+	m.Put("sweep", map[string]any{"wait": 10})
 }
 
 var date = regexp.MustCompile(`\b\d{4}-\d\d-\d\d`)
@@ -98,13 +98,13 @@ func NewRotatingMount(t *testing.T, mode RotationMode, switches oraclesim.Switch
 	more := map[string]any{}
 	switch mode {
 	case ThroughFusion, ThroughDomain:
-		m.Ok(logical.UpdateOperation, "directories/idm", m.DirectoryKinds()[string(mode)])
+		m.Put("directories/idm", m.DirectoryKinds()[string(mode)])
 		more["directory"] = "idm"
 	case SelfManaged:
 		Must(t, m.Sim.Pod().SetIdentityAdmin(User, true))
 		more["self_managed"], more["accept_broad_privilege"] = true, true
 	case AsPair:
-		m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
+		m.Put("directories/idm", m.FusionFields(nil))
 		more["directory"], more["standby_username"], more["standby_password"] = "idm", StandbyUser, StandbyPassword
 	}
 	m.Write(more)
@@ -116,7 +116,7 @@ func NewRotatingMount(t *testing.T, mode RotationMode, switches oraclesim.Switch
 func (m *Mount) Rotate() {
 	m.T.Helper()
 	before := m.Read("creds/gl")["password"]
-	answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	answer := m.Put("rotate/gl", nil)
 	warnings := slices.DeleteFunc(answer.Warnings, func(warning string) bool { return strings.Contains(warning, "served with a ttl") })
 	if answer.Data["rotated"] != true || answer.Data["state"] != "ok" || len(warnings) != 0 || m.Read("creds/gl")["password"] == before {
 		m.T.Fatalf("it answered %v %v", answer.Data, warnings)
@@ -126,7 +126,7 @@ func (m *Mount) Rotate() {
 // SetPasswordAge records that gl's password was set the given number of days ago.
 func (m *Mount) SetPasswordAge(days int) {
 	m.T.Helper()
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password_set_time": time.Now().AddDate(0, 0, -days).Format(time.RFC3339)})
+	m.Patch("integrations/gl", map[string]any{"password_set_time": time.Now().AddDate(0, 0, -days).Format(time.RFC3339)})
 }
 
 // CheckAndAssert checks gl, compares its status with want as AssertFields does, and returns the status.

@@ -3,8 +3,6 @@ package mounttest
 import (
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -24,9 +22,9 @@ func NewTokenMount(t *testing.T, switches oraclesim.Switches) *Mount {
 func (m *Mount) AddSigner(more map[string]any) {
 	m.T.Helper()
 	Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: Application}))
-	m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(more))
+	m.Put("signers/fin", m.SignerFields(more))
 	m.TrustSigner("fin")
-	if state := m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data["state"]; state != "ok" {
+	if state := m.Put("signers/fin/check", nil).Data["state"]; state != "ok" {
 		m.T.Fatalf("the signer is %v: %v", state, m.Read("signers/fin")["message"])
 	}
 }

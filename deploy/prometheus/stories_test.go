@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -141,7 +139,7 @@ func TestAlertsOfPlannedChange(t *testing.T) {
 				}
 				r.run(m, 5, time.Minute)
 
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
+				m.Patch("integrations/gl", map[string]any{
 					"disabled":     true,
 					"paused_until": mounttest.FormatTime(time.Now().Add(story.pause)),
 					"pause_reason": "a change",
@@ -149,7 +147,7 @@ func TestAlertsOfPlannedChange(t *testing.T) {
 				r.run(m, story.finished, time.Minute)
 
 				m.ChangePassword(changed)
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": changed, "disabled": false, "paused_until": nil})
+				m.Patch("integrations/gl", map[string]any{"password": changed, "disabled": false, "paused_until": nil})
 				r.run(m, 30-story.finished, time.Minute)
 			})
 			r.wantFiring(t, time.Minute, story.want)
@@ -180,8 +178,8 @@ func TestDirectoryExpiryIsOneAlert(t *testing.T) {
 			var r recording
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 				set := time.Now().Add(-70*account.Day - step/2)
-				m.Ok(logical.UpdateOperation, "policies/own", story.policy)
-				m.Ok(logical.UpdateOperation, "directories/pod", m.FusionFields(map[string]any{
+				m.Put("policies/own", story.policy)
+				m.Put("directories/pod", m.FusionFields(map[string]any{
 					"policy":            "own",
 					"password_set_time": mounttest.FormatTime(set),
 				}))

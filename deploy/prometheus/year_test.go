@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
@@ -25,18 +23,18 @@ const (
 // addHealthyIntegrations gives the mount an integration for each way to rotate in time, and a signer that renews its certificate.
 func addHealthyIntegrations(m *mounttest.Mount) {
 	type fields = map[string]any
-	m.Ok(logical.UpdateOperation, "config", fields{"password_end_date": ""}) // reading passwords near that date has an alert
-	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+	m.Put("config", fields{"password_end_date": ""}) // reading passwords near that date has an alert
+	m.Put("directories/idm", m.DomainFields(nil))
 	m.AddSigner(fields{"certificate_ttl": "180d"}) // with a directory, the engine and AddSigner would both import the certificate
-	m.Ok(logical.PatchOperation, "signers/fin", fields{"directory": "idm"})
-	m.Ok(logical.PatchOperation, "policies/default", fields{"rotate_before_expiry": "7d"})
+	m.Patch("signers/fin", fields{"directory": "idm"})
+	m.Patch("policies/default", fields{"rotate_before_expiry": "7d"})
 	m.Write(fields{"directory": "idm", "signer": "fin", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 	for name, schedule := range map[string]fields{
 		"early": {"rotate_before_expiry": "21d"}, "late": {"rotate_before_expiry": "2d"}, "period": {"rotation_period": "85d"},
 	} {
 		mounttest.Must(m.T, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_" + name, Password: mounttest.Password}))
-		m.Ok(logical.UpdateOperation, "policies/"+name, mounttest.Merge(fields{"check_period": "1d"}, schedule))
-		m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(fields{"username": "API_" + name, "directory": "idm", "policy": name}))
+		m.Put("policies/"+name, mounttest.Merge(fields{"check_period": "1d"}, schedule))
+		m.Put("integrations/"+name, m.Fields(fields{"username": "API_" + name, "directory": "idm", "policy": name}))
 	}
 }
 

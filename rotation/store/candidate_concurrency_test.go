@@ -60,16 +60,16 @@ func TestCandidateLoginObeysConcurrencyLimit(t *testing.T) {
 		pod := &slowPod{}
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		m.Client.SetHook(pod.answer)
-		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "*.oraclecloud.com", "max_concurrent_checks": 1})
+		m.Put("config", map[string]any{"allowed_hosts": "*.oraclecloud.com", "max_concurrent_checks": 1})
 		for i := range pods {
 			name := fmt.Sprintf("gl%d", i)
 			fields := map[string]any{"server_url": fmt.Sprintf("https://pod%d.oraclecloud.com", i), "verify_connection": false}
 			if i%10 > 0 {
-				m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(fields))
+				m.Put("integrations/"+name, m.Fields(fields))
 				continue
 			}
 			fields["username"] = "KEPT"
-			m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(fields))
+			m.Put("integrations/"+name, m.Fields(fields))
 			m.StoreCandidate(name, "Set-Late-1")
 		}
 		time.Sleep(6 * time.Hour)

@@ -24,7 +24,7 @@ func newActiveMount(t *testing.T) (*mounttest.Mount, *mounttest.Storage, *opLog)
 	storage, log := newLoggedStorage()
 	m.Storage = storage
 	m.Restart()
-	m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost", "disable_automated_sweep": true})
+	m.Put("config", map[string]any{"allowed_hosts": "localhost", "disable_automated_sweep": true})
 	mounttest.Must(t, m.Backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: storage}))
 	m.Write()
 	return m, storage, log
@@ -60,7 +60,7 @@ func TestCachedCredentialIsNeverStale(t *testing.T) {
 		t.Errorf("after a write, connector has %v", got)
 	}
 
-	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+	m.Delete("integrations/gl")
 	m.Refused(404, logical.ReadOperation, "creds/gl", nil)
 
 	m.Write(map[string]any{"password": "Another-Horse-1"})
@@ -111,7 +111,7 @@ func TestReadDuringWriteIsNotCached(t *testing.T) {
 		}
 		return op.Do()
 	}))
-	m.Ok(logical.UpdateOperation, "integrations/gl", map[string]any{"timeout": 17})
+	m.Put("integrations/gl", map[string]any{"timeout": 17})
 	storage.SetHook(nil)
 	if got := m.Read("creds/gl")["timeout"]; got != int64(17) {
 		t.Errorf("after the write, the timeout is %v", got)
@@ -138,7 +138,7 @@ func TestNothingIsCachedAfterFailedWrite(t *testing.T) {
 		if len(log.takeReads("integration/")) == 0 {
 			t.Error("after a write whose outcome is not known, storage was not asked")
 		}
-		m.Ok(logical.UpdateOperation, "integrations/gl", map[string]any{"timeout": 18})
+		m.Put("integrations/gl", map[string]any{"timeout": 18})
 		m.Read("creds/gl")
 		log.take()
 		got = m.Read("creds/gl")["timeout"]
@@ -179,7 +179,7 @@ func TestCacheIsBypassedAfterPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		storage, log := newLoggedStorage()
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, storage)
-		m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
+		m.Put("config", map[string]any{"disable_automated_sweep": true})
 		m.Write()
 		log.take()
 		for range 30 { // no gap is long enough to count as a pause
@@ -191,7 +191,7 @@ func TestCacheIsBypassedAfterPause(t *testing.T) {
 		}
 		m.Read("creds/gl")
 		time.Sleep(time.Second)
-		m.OtherProcess(storage).Ok(logical.UpdateOperation, "integrations/gl", map[string]any{"password": "Another-Horse-1", "verify_connection": false})
+		m.OtherProcess(storage).Put("integrations/gl", map[string]any{"password": "Another-Horse-1", "verify_connection": false})
 		if got := m.Read("creds/gl")["password"]; got != "Another-Horse-1" {
 			t.Errorf("after the pause, creds has the password %v", got)
 		}
@@ -206,7 +206,7 @@ func TestCheckDropsStaleCredential(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-1"))
 	other := m.OtherProcess(storage)
 	other.Write(map[string]any{"password": "Another-Horse-1"})
-	m.Ok(logical.UpdateOperation, "check/gl", nil)
+	m.Put("check/gl", nil)
 	if got := m.Read("creds/gl")["password"]; got != "Another-Horse-1" {
 		t.Errorf("after the check, creds has the password %v", got)
 	}
@@ -216,7 +216,7 @@ func TestCheckDropsStaleCredential(t *testing.T) {
 func TestCredentialReadsDoNotCallVault(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	view, _ := m.Config.System.(*logical.StaticSystemView)
 	asked := &countedView{StaticSystemView: view}
 	m.System = asked

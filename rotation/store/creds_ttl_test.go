@@ -3,8 +3,6 @@ package store_test
 import (
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -23,8 +21,8 @@ func TestCredsAlwaysHaveTTLAndRotationPeriod(t *testing.T) {
 		}
 		return op.Do()
 	}
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
-	m.Ok(logical.UpdateOperation, "policies/monthly", map[string]any{"rotation_period": "30d"})
+	m.Put("directories/fusion", m.FusionFields(nil))
+	m.Put("policies/monthly", map[string]any{"rotation_period": "30d"})
 	m.Write(map[string]any{"directory": "fusion", "policy": "monthly"})
 	month, quarter := int64(30*86400), int64(90*86400)
 	for _, step := range []struct {
@@ -39,16 +37,16 @@ func TestCredsAlwaysHaveTTLAndRotationPeriod(t *testing.T) {
 		}, quarter, 60},
 		{"it is back", func() { disk.SetHook(nil) }, month, 3600},
 		{"memory is old, and storage fails", func() {
-			m.Ok(logical.ListOperation, "integrations", nil)
+			m.List("integrations")
 			disk.SetHook(failReads)
 			m.Backend.InvalidateKey(t.Context(), "policy/monthly")
 		}, month, 60},
 		{"automated rotation is disabled", func() {
 			disk.SetHook(nil)
-			m.Ok(logical.PatchOperation, "policies/monthly", map[string]any{"disable_automated_rotation": true})
+			m.Patch("policies/monthly", map[string]any{"disable_automated_rotation": true})
 		}, month, 60},
 		{"nothing is scheduled", func() {
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"policy": nil})
+			m.Patch("integrations/gl", map[string]any{"policy": nil})
 		}, quarter, 60},
 	} {
 		step.change()

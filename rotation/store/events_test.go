@@ -20,7 +20,7 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true}, "")
 	b := m.RestartWithBus()
 	pod := m.Sim.Pod()
-	patch := func(fields map[string]any) { m.Ok(logical.PatchOperation, "integrations/gl", fields) }
+	patch := func(fields map[string]any) { m.Patch("integrations/gl", fields) }
 	// Each step lists the events that it sends: type, path, state and reason.
 	steps := []struct {
 		what string
@@ -34,14 +34,14 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 			m.Read("status/gl")
 			m.Read("report")
 		}, ""},
-		{"a policy", func() { m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"unlock_delay": 0}) }, ""},
-		{"a directory is written", func() { m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"timeout": 9}) }, ""},
+		{"a policy", func() { m.Put("policies/default", map[string]any{"unlock_delay": 0}) }, ""},
+		{"a directory is written", func() { m.Patch("directories/domain", map[string]any{"timeout": 9}) }, ""},
 		{"another timeout", func() { patch(map[string]any{"timeout": 7}) }, "integration-write integrations/gl ok logged_in"},
 		{"refused writes", func() {
 			m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 0})
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9"})
 		}, ""},
-		{"the hold that it began", func() { m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) }, ""},
+		{"the hold that it began", func() { m.Put("check/gl", map[string]any{"force": true}) }, ""},
 		{"a directory", func() { patch(map[string]any{"directory": "domain"}) }, "integration-write integrations/gl ok logged_in"},
 		{"locked", func() {
 			mounttest.Must(t, pod.Lock(mounttest.User))
@@ -59,8 +59,8 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 		{"unverified", func() {
 			patch(map[string]any{"paused_until": nil, "password": "Second-Horse-9", "verify_connection": false})
 		}, "integration-write integrations/gl unchecked never_checked, state-change status/gl unchecked never_checked"},
-		{"an unknown name is deleted", func() { m.Ok(logical.DeleteOperation, "integrations/no", nil) }, ""},
-		{"deleted", func() { m.Ok(logical.DeleteOperation, "integrations/gl", nil) }, "integration-delete integrations/gl  "},
+		{"an unknown name is deleted", func() { m.Delete("integrations/no") }, ""},
+		{"deleted", func() { m.Delete("integrations/gl") }, "integration-delete integrations/gl  "},
 	}
 	for _, step := range steps {
 		step.do()

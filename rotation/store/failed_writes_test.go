@@ -44,7 +44,7 @@ func TestRefusalShowsAfterRecordWriteFails(t *testing.T) {
 func TestUnverifiedUserIsUncheckedAfterRecordWriteFails(t *testing.T) {
 	withIntegration(t, func(t *testing.T, m *mounttest.Mount, disk *mounttest.Storage) {
 		disk.SetHook(mounttest.FailPuts("record/"))
-		m.Ok(logical.PatchOperation, "integrations/gl",
+		m.Patch("integrations/gl",
 			map[string]any{"username": "OTHER", "password": mounttest.Password, "verify_connection": false, "replace_user": true})
 		disk.SetHook(nil)
 		m.Restart()
@@ -74,11 +74,11 @@ func TestFailedButAppliedWriteIsNoticed(t *testing.T) {
 
 func TestNewPasswordIsTriedInNextOperatorWindow(t *testing.T) {
 	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.Storage) {
-		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"operator_login_budget": 1})
+		m.Put("policies/default", map[string]any{"operator_login_budget": 1})
 		m.ChangePassword("Second-Horse-9")
 		time.Sleep(48 * time.Hour)
-		m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) // the third failure in a row, which uses up the operator budget
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
+		m.Put("check/gl", map[string]any{"force": true}) // the third failure in a row, which uses up the operator budget
+		m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 		if next := m.Read("status/gl")["next_check_time"]; next == nil {
 			t.Error("status names no next check")
 		}
@@ -93,7 +93,7 @@ func TestNewPasswordIsTriedAfterPodOutage(t *testing.T) {
 	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.Storage) {
 		m.ChangePassword("Second-Horse-9")
 		time.Sleep(48 * time.Hour)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
+		m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 		mounttest.Must(t, m.Sim.Pod().Inject(mounttest.Unavailable))
 		time.Sleep(5 * time.Hour)
 		m.Sim.Pod().ClearFaults()
@@ -113,7 +113,7 @@ func TestFailedWriteGrantsNoLogin(t *testing.T) {
 			t.Fatal("the write did not fail")
 		}
 		disk.SetHook(nil)
-		m.Ok(logical.UpdateOperation, "check/gl", nil)
+		m.Put("check/gl", nil)
 		time.Sleep(48 * time.Hour)
 		if m.Logins() != 2 {
 			t.Errorf("a password that was refused twice was tried %d times", m.Logins())
@@ -124,9 +124,9 @@ func TestFailedWriteGrantsNoLogin(t *testing.T) {
 func TestModuleChangeDuringCheckLeavesStateUnchecked(t *testing.T) {
 	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.Storage) {
 		m.Client.BeforeNext(mounttest.CallLogin, func() {
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "AP", "verify_connection": false})
+			m.Patch("integrations/gl", map[string]any{"modules": "AP", "verify_connection": false})
 		})
-		m.Ok(logical.UpdateOperation, "check/gl", nil)
+		m.Put("check/gl", nil)
 		if status := m.Read("status/gl"); status["state"] != "unchecked" {
 			t.Errorf("status answered %v", status)
 		}
@@ -200,7 +200,7 @@ func TestNoLoginAfterIntegrationIsDeleted(t *testing.T) {
 				m.Refused(404, logical.UpdateOperation, "check/gl", nil)
 			}()
 			time.Sleep(time.Second)
-			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+			m.Delete("integrations/gl")
 		})
 		m.Refused(404, logical.UpdateOperation, "check/gl", nil)
 		<-waited

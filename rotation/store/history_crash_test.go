@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
@@ -26,7 +24,7 @@ func TestNoEventIsLostInCrash(t *testing.T) {
 				before = m.Events()
 				m.AssertEventsKept(point, before, done == nil, flusher.events)
 				m.Check()
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 8})
+				m.Patch("integrations/gl", map[string]any{"timeout": 8})
 				events := m.ConsistentEvents(point)
 				if !strings.HasPrefix(m.FormatEvents(events), m.FormatEvents(before)) {
 					t.Errorf("%s: what was told as %v is told as %v", point, before, events)

@@ -9,8 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -53,7 +51,7 @@ func TestChangeWritesRecordOnce(t *testing.T) {
 		{"a create", func() { m.Write() }, map[string]int{"put record": 1}},
 		{"a check that finds nothing new", func() { m.Check() }, map[string]int{"put record": 1}},
 		{"a check that is refused", change("Second-Horse-9"), map[string]int{"put record": 1}},
-		{"a write", func() { m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}) }, map[string]int{"put record": 1}},
+		{"a write", func() { m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9"}) }, map[string]int{"put record": 1}},
 		{"another read", func() { m.ConsistentEvents("read") }, map[string]int{"get history": 1}},
 	} {
 		step.do()
@@ -77,7 +75,7 @@ func TestStateChangeByTimeWritesRecordOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		storage, log := newLoggedStorage()
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, storage)
-		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "200d"})
+		m.Put("policies/default", map[string]any{"check_period": "200d"})
 		m.Write(map[string]any{"password_set_time": mounttest.FormatTime(time.Now())})
 		synctest.Wait()
 		log.take()
@@ -181,7 +179,7 @@ func TestRotationKeepsEarlierEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 		for n := 2; n <= account.MaxRecent+3; n++ {
-			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+			m.Put("rotate/gl", nil)
 			if events := m.ConsistentEvents("rotated"); len(events) != n || events[n-1]["kind"] != "rotation" {
 				t.Fatalf("after %d events are told %v", n, events)
 			}

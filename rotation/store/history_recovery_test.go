@@ -52,7 +52,7 @@ func TestUnfinishedEventOfOldLayoutIsReplaced(t *testing.T) {
 		t.Errorf("the events are %v", events)
 	}
 	m.Restart()
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
+	m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	m.AddEvents(account.MaxRecent) // moves the events into the history, which still holds the unfinished one
 	if events := m.ConsistentEvents("moved"); len(events) != 6+account.MaxRecent || events[4]["to_state"] != "rejected" {
 		t.Errorf("the events are %v", events)

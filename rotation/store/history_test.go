@@ -89,7 +89,7 @@ func TestHistoryIsBoundedAndDeletedWithIntegration(t *testing.T) {
 	if len(events) != 100 || events[0]["seq"] != int64(7) {
 		t.Errorf("kept are %d, the first %v", len(events), events[0])
 	}
-	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+	m.Delete("integrations/gl")
 	m.Refused(404, logical.ReadOperation, "history/gl", nil)
 	m.Write()
 	if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["from_state"] != nil {
@@ -104,7 +104,7 @@ func TestHistoryOfDeletedIntegrationIsIgnored(t *testing.T) {
 	m.Write()
 	m.AddEvents(9)
 	left := m.Stored()
-	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+	m.Delete("integrations/gl")
 	m.Write(map[string]any{"verify_connection": false})
 	leave := func(key string) {
 		mounttest.Must(t, m.Storage.Put(t.Context(), &logical.StorageEntry{Key: key, Value: []byte(left[key])}))
@@ -135,15 +135,15 @@ func TestHistoryRecordsChangesByPolicyAndConfig(t *testing.T) {
 	m.Write()
 	m.SetPasswordAge(80)
 	m.ConsistentEvents("expiring")
-	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"expiry_warning": "1d"})
+	m.Put("policies/default", map[string]any{"expiry_warning": "1d"})
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	m.Check()
 	m.ConsistentEvents("no longer, then refused")
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
-	m.Ok(logical.DeleteOperation, "config", nil)
-	m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost"})
-	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"expiry_warning": "89d"})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 9})
+	m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9"})
+	m.Delete("config")
+	m.Put("config", map[string]any{"allowed_hosts": "localhost"})
+	m.Put("policies/default", map[string]any{"expiry_warning": "89d"})
+	m.Patch("integrations/gl", map[string]any{"timeout": 9})
 	m.ConsistentEvents("settings, a policy, then a write")
 }
 
@@ -152,13 +152,13 @@ func TestSweepRecordsChangesCausedByTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		began := time.Now()
-		m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{
+		m.Put("integrations/gl", m.Fields(map[string]any{
 			"password_set_time": began.Add(-70 * 24 * time.Hour).Format(time.RFC3339),
 			"paused_until":      began.Add(48 * time.Hour).Format(time.RFC3339), "pause_reason": "month end",
 		}))
-		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "200d"})
+		m.Put("policies/default", map[string]any{"check_period": "200d"})
 		time.Sleep(30 * 24 * time.Hour)
-		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"password_max_age": 0})
+		m.Put("policies/default", map[string]any{"password_max_age": 0})
 		time.Sleep(time.Minute)
 		want := []map[string]any{
 			{"kind": "pause", "to_state": "paused", "time": mounttest.FormatTime(began)},

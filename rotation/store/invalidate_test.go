@@ -15,15 +15,15 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t, mounttest.SomeUsers(20)...)
 	for i := range 20 {
-		m.Ok(logical.UpdateOperation, fmt.Sprintf("integrations/i%d", i),
+		m.Put(fmt.Sprintf("integrations/i%d", i),
 			m.Fields(map[string]any{"username": fmt.Sprintf("API_%d", i), "verify_connection": false}))
 	}
-	m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
+	m.Put("policies/p", map[string]any{"check_period": "2h"})
 	directory := map[string]any{
 		"type": "fusion", "url": m.Sim.URL(), "username": "ADMIN", "password": mounttest.Password, "ca_cert": string(m.Sim.CACertPEM()),
 		"allowed_usernames": "API_*", "verify_connection": false,
 	}
-	m.Ok(logical.UpdateOperation, "directories/d", directory)
+	m.Put("directories/d", directory)
 	log := &opLog{}
 	standby := m.OtherProcess(mounttest.NewStorage(m.Storage, log.record))
 	revision := standby.Read("report")["revision"]
@@ -36,25 +36,25 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 		shows func() bool
 	}{
 		{
-			"a patch", func() { m.Ok(logical.PatchOperation, "integrations/i3", map[string]any{"timeout": 17}) },
+			"a patch", func() { m.Patch("integrations/i3", map[string]any{"timeout": 17}) },
 			[]string{"integration/i3", "record/i3", "history/i3"},
 			[]string{"integration/i3", "record/i3"},
 			func() bool { return standby.Read("integrations/i3")["timeout"] == int64(17) },
 		},
 		{
-			"a deletion", func() { m.Ok(logical.DeleteOperation, "integrations/i4", nil) },
+			"a deletion", func() { m.Delete("integrations/i4") },
 			[]string{"integration/i4", "record/i4", "history/i4"},
 			[]string{"integration/i4"},
 			func() bool { return mounttest.ReportNames(standby.ReadSince(revision)) == "i3" },
 		},
 		{
-			"a policy", func() { m.Ok(logical.PatchOperation, "policies/p", map[string]any{"check_period": "3h"}) },
+			"a policy", func() { m.Patch("policies/p", map[string]any{"check_period": "3h"}) },
 			[]string{"policy/p"},
 			[]string{"policy/p"},
 			func() bool { return standby.Read("policies/p")["check_period"] == int64(3*3600) },
 		},
 		{
-			"a policy that is gone", func() { m.Ok(logical.DeleteOperation, "policies/p", nil) },
+			"a policy that is gone", func() { m.Delete("policies/p") },
 			[]string{"policy/p"},
 			[]string{"policy/p"},
 			func() bool {
@@ -63,19 +63,19 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 			},
 		},
 		{
-			"the settings", func() { m.Ok(logical.UpdateOperation, "config", map[string]any{"max_concurrent_checks": 5}) },
+			"the settings", func() { m.Put("config", map[string]any{"max_concurrent_checks": 5}) },
 			[]string{"config"},
 			[]string{"config"},
 			func() bool { return standby.Read("config")["max_concurrent_checks"] == 5 },
 		},
 		{
-			"a directory", func() { m.Ok(logical.PatchOperation, "directories/d", map[string]any{"timeout": 9}) },
+			"a directory", func() { m.Patch("directories/d", map[string]any{"timeout": 9}) },
 			[]string{"directory/d"},
 			[]string{"directory/d", "health/d"},
 			func() bool { return standby.Read("directories/d")["timeout"] == int64(9) },
 		},
 		{
-			"a directory that is gone", func() { m.Ok(logical.DeleteOperation, "directories/d", nil) },
+			"a directory that is gone", func() { m.Delete("directories/d") },
 			[]string{"directory/d", "health/d"},
 			[]string{"directory/d"},
 			func() bool {
@@ -111,7 +111,7 @@ func TestInvalidationReloadsLedger(t *testing.T) {
 	standby := m.OtherProcess(mounttest.NewStorage(m.Storage, log.record))
 	standby.Read("status/gl")
 	before := m.Stored()
-	m.Ok(logical.UpdateOperation, "check/gl", nil)
+	m.Put("check/gl", nil)
 	for key, value := range m.Stored() {
 		if before[key] != value {
 			standby.Backend.InvalidateKey(t.Context(), key)

@@ -117,7 +117,7 @@ func TestUserReplacedByLateWriteIsFreed(t *testing.T) {
 		disk := mounttest.NewStorage(nil, nil)
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
 		unverified := m.Fields(map[string]any{"verify_connection": false})
-		m.Ok(logical.UpdateOperation, "integrations/gl", unverified)
+		m.Put("integrations/gl", unverified)
 		disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 			disk.SetHook(nil)
 			return applyLate(op)
@@ -130,8 +130,8 @@ func TestUserReplacedByLateWriteIsFreed(t *testing.T) {
 		if now := m.Read("integrations/gl"); now["username"] != "ANOTHER" {
 			t.Fatalf("the write was not made: %v", now)
 		}
-		m.Ok(logical.UpdateOperation, "integrations/second", unverified)
-		m.Ok(logical.DeleteOperation, "integrations/gl", nil)
-		m.Ok(logical.UpdateOperation, "integrations/third", other)
+		m.Put("integrations/second", unverified)
+		m.Delete("integrations/gl")
+		m.Put("integrations/third", other)
 	})
 }

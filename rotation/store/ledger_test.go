@@ -52,7 +52,7 @@ func TestLoginKeepsConcurrentLedgerChanges(t *testing.T) {
 					return l
 				})
 			})
-			m.Ok(logical.UpdateOperation, "check/gl", nil)
+			m.Put("check/gl", nil)
 			if status := m.Read("status/gl"); status["refused_logins"] != 1 {
 				t.Errorf("after a login of %v what another process stored is gone: %v", takes, status)
 			}

@@ -16,7 +16,7 @@ func TestWriteDuringLoadIsSeen(t *testing.T) {
 	disk := m.WrapStorage(nil)
 	m.Write(map[string]any{"verify_connection": false})
 	other := m.OtherProcess(disk)
-	other.Ok(logical.ListOperation, "integrations", nil)
+	other.List("integrations")
 
 	m.Backend.InvalidateKey(t.Context(), "integration/gl")
 	var load sync.WaitGroup
@@ -25,7 +25,7 @@ func TestWriteDuringLoadIsSeen(t *testing.T) {
 	load.Go(func() { _, _ = m.Do(logical.ListOperation, "integrations", nil) })
 	<-isRead
 	disk.SetHook(nil)
-	other.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": "2099-01-01T00:00:00Z", "pause_reason": "year end"})
+	other.Patch("integrations/gl", map[string]any{"paused_until": "2099-01-01T00:00:00Z", "pause_reason": "year end"})
 	m.Backend.InvalidateKey(t.Context(), "integration/gl")
 	close(isWritten)
 	load.Wait()
@@ -71,10 +71,10 @@ func TestLoadDoesNotRestoreDeletedIntegration(t *testing.T) {
 				<-isRead
 				return op.Do()
 			}))
-			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+			m.Delete("integrations/gl")
 			close(isDeleted)
 			load.Wait()
-			if keys := m.Ok(logical.ListOperation, "integrations", nil).Data["keys"]; keys != nil {
+			if keys := m.List("integrations")["keys"]; keys != nil {
 				t.Errorf("what was deleted is listed: %v", keys)
 			}
 			m.Refused(404, logical.ReadOperation, "status/gl", nil)

@@ -49,10 +49,10 @@ func TestStorageOutageIsServerError(t *testing.T) {
 		t.Run(string(row.operation)+" "+row.path, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "policies/monthly", map[string]any{"rotation_period": "30d"})
-			m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
-			m.Ok(logical.UpdateOperation, "directories/spare", m.DomainFields(nil))
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
+			m.Put("policies/monthly", map[string]any{"rotation_period": "30d"})
+			m.Put("directories/idm", m.FusionFields(nil))
+			m.Put("directories/spare", m.DomainFields(nil))
+			m.Patch("integrations/gl", map[string]any{"directory": "idm"})
 			before := m.Stored()
 			var data map[string]any
 			if row.data != nil {

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -16,12 +14,12 @@ func TestReportCountsFollowInvalidation(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	for _, name := range []string{"a", "b", "c"} {
-		m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(map[string]any{"username": name, "verify_connection": false}))
+		m.Put("integrations/"+name, m.Fields(map[string]any{"username": name, "verify_connection": false}))
 	}
 	m.Report(nil)
 	other := m.OtherProcess(m.Storage)
-	other.Ok(logical.DeleteOperation, "integrations/a", nil)
-	other.Ok(logical.UpdateOperation, "integrations/b",
+	other.Delete("integrations/a")
+	other.Put("integrations/b",
 		map[string]any{"paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "a test"})
 	for _, key := range []string{"integration/a", "integration/b", "record/b"} {
 		m.Backend.InvalidateKey(t.Context(), key)
@@ -35,16 +33,16 @@ func TestReportCountsFollowInvalidation(t *testing.T) {
 func TestDirectoryWithSameUserChangesIntegrationReport(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"verify_connection": false}))
+	m.Put("integrations/gl", m.Fields(map[string]any{"verify_connection": false}))
 	_, _, _, revision := m.Report(nil)
 	for _, change := range []func(){
 		func() {
-			m.Ok(logical.UpdateOperation, "directories/idm", map[string]any{
+			m.Put("directories/idm", map[string]any{
 				"type": "fusion", "url": m.Sim.URL(), "ca_cert": string(m.Sim.CACertPEM()), "username": mounttest.User, "password": mounttest.Password,
 				"allowed_usernames": "nobody", "verify_connection": false,
 			})
 		},
-		func() { m.Ok(logical.DeleteOperation, "directories/idm", nil) },
+		func() { m.Delete("directories/idm") },
 	} {
 		change()
 		var names []string

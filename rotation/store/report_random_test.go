@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
 	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -32,21 +31,21 @@ func TestReportSinceRevisionListsExactChanges(t *testing.T) {
 				_, _, _, base = m.Report(nil)
 				touched = map[string]bool{}
 			case what == "policy":
-				m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": 3600})
+				m.Put("policies/default", map[string]any{"check_period": 3600})
 				for name := range there {
 					touched[name] = true
 				}
 			case what == "delete":
-				m.Ok(logical.DeleteOperation, path, nil)
+				m.Delete(path)
 				if there[name] {
 					touched[name] = true
 				}
 				delete(there, name)
 			case what == "pause" && there[name]:
-				m.Ok(logical.UpdateOperation, path, map[string]any{"paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "a test"})
+				m.Put(path, map[string]any{"paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "a test"})
 				touched[name] = true
 			default:
-				m.Ok(logical.UpdateOperation, path,
+				m.Put(path,
 					m.Fields(map[string]any{"username": name, "verify_connection": false, "paused_until": "", "pause_reason": ""}))
 				there[name], touched[name] = true, true
 			}

@@ -21,7 +21,7 @@ func TestSweepFollowsCheckSchedule(t *testing.T) {
 		if n := m.Logins(); n < 25 || n > 27 {
 			t.Errorf("in a day of hourly checks, each up to a tenth early, it logged in %d times", n)
 		}
-		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_schedule": "30 2 * * *"})
+		m.Put("policies/default", map[string]any{"check_schedule": "30 2 * * *"})
 		m.Sim.Pod().ResetLogs()
 		time.Sleep(10 * 24 * time.Hour)
 		for _, login := range m.Sim.Pod().Logins(mounttest.User) {
@@ -58,7 +58,7 @@ func TestTimeChangesStateAndReportWithoutSweep(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
-		m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
+		m.Put("config", map[string]any{"disable_automated_sweep": true})
 		m.Write(map[string]any{"password_set_time": time.Now().Add(-75 * 24 * time.Hour).Format(time.RFC3339)})
 		revision := m.Read("report")["revision"]
 		if changed := m.ReadSince(revision); len(changed["integrations"].([]any)) != 0 || changed["full"] != false {

@@ -33,7 +33,7 @@ func TestRefusedPasswordIsTriedOnlyTwiceInOneYear(t *testing.T) {
 			t.Errorf("a year later status answered %v", status)
 		}
 		m.ChangePassword("Third-Horse-9")
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Third-Horse-9"})
+		m.Patch("integrations/gl", map[string]any{"password": "Third-Horse-9"})
 		if status := m.Read("status/gl"); status["state"] != "ok" || status["held"] != false {
 			t.Errorf("with a new password status answered %v", status)
 		}

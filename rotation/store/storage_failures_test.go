@@ -61,7 +61,7 @@ func TestFailedDeleteCanBeRepeated(t *testing.T) {
 	m.Storage = healthy
 	m.Restart()
 	m.Read("creds/gl")
-	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+	m.Delete("integrations/gl")
 	for key := range m.Stored() {
 		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") && !strings.HasPrefix(key, "former_password/") {
 			t.Errorf("left in storage: %s", key)

@@ -42,8 +42,8 @@ func TestStorageOfFormat1Opens(t *testing.T) {
 			t.Errorf("%s has the credential version %v, and was stored with %d", name, version, written.Versions[name])
 		}
 		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), map[string]any{"state": "ok", "rotation_phase": "idle"})
-		mounttest.AssertFields(t, name+" is checked", m.Ok(logical.UpdateOperation, "check/"+name, nil).Data, map[string]any{"state": "ok"})
-		mounttest.AssertFields(t, name+" is rotated", m.Ok(logical.UpdateOperation, "rotate/"+name, nil).Data, map[string]any{
+		mounttest.AssertFields(t, name+" is checked", m.Put("check/"+name, nil).Data, map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, name+" is rotated", m.Put("rotate/"+name, nil).Data, map[string]any{
 			"state": "ok", "rotation_phase": "idle", "credential_version": written.Versions[name] + 1,
 		})
 		serves("rotated", name)
@@ -51,13 +51,13 @@ func TestStorageOfFormat1Opens(t *testing.T) {
 	mounttest.AssertFields(t, "a refused login", m.Read("status/held"), map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
 
 	mounttest.AssertFields(t, "a rotation under way", m.Read("status/open"), map[string]any{"rotation_phase": "sent"})
-	mounttest.AssertFields(t, "it is settled", m.Ok(logical.UpdateOperation, "check/open", nil).Data, map[string]any{"state": "ok", "rotation_phase": "idle"})
+	mounttest.AssertFields(t, "it is settled", m.Put("check/open", nil).Data, map[string]any{"state": "ok", "rotation_phase": "idle"})
 	serves("settled", "open")
 
 	mounttest.AssertFields(t, "the integration", m.Read("integrations/gl"), map[string]any{"policy": "quarterly", "directory": "domain"})
 	mounttest.AssertFields(t, "the configuration", m.Read("config"), map[string]any{"max_concurrent_checks": 7})
 	for _, name := range []string{"pod", "domain"} {
-		m.Ok(logical.ReadOperation, "directories/"+name, nil)
+		m.Read("directories/" + name)
 	}
 }
 

@@ -88,7 +88,7 @@ func withIndexTracker(t *testing.T, body func(*mounttest.Mount, *indexTracker)) 
 	storage := mounttest.NewStorage(nil, mounttest.On(mounttest.Put, "", tracker.put))
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, storage)
-		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+		m.Put("directories/idm", m.DomainFields(nil))
 		m.Write(map[string]any{"directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 		body(m, tracker)
 	})
@@ -121,7 +121,7 @@ func TestBackgroundWorkDoesNotUseRequestIndex(t *testing.T) {
 		},
 		"a request for a token": {func(m *mounttest.Mount) {
 			m.AddSigner(nil)
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+			m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 			m.Advance(16 * time.Minute) // the first token has ended
 			mounttest.Must(m.T, m.Sim.Pod().Domain.RemoveApplication(mounttest.Application))
 		}, logical.ReadOperation, "token/gl", mounttest.CallToken, time.Second},

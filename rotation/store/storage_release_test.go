@@ -26,7 +26,7 @@ func openRelease(t *testing.T, file string) {
 	t.Helper()
 	m, written := openGolden(t, file)
 	trustStoredCertificates(m)
-	write := func(path string) map[string]any { return m.Ok(logical.UpdateOperation, path, nil).Data }
+	write := func(path string) map[string]any { return m.Put(path, nil).Data }
 	wantServed := func(name string, version int) {
 		t.Helper()
 		creds := m.Read("creds/" + name)
@@ -62,9 +62,9 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 	t.Parallel()
 	m, written := openGolden(t, "testdata/storage-6d67d466.json")
 	trustStoredCertificates(m)
-	m.Ok(logical.DeleteOperation, "integrations/retired", nil)
+	m.Delete("integrations/retired")
 	second := mounttest.NewTLSPod(t, mounttest.Users()...)
-	m.Ok(logical.UpdateOperation, "integrations/second", m.Fields(map[string]any{
+	m.Put("integrations/second", m.Fields(map[string]any{
 		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "directory": "domain",
 	}))
 	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/second", nil, "allowed_server_hosts")
@@ -100,7 +100,7 @@ func checkSettingsAndLock(t *testing.T, file string) {
 	mounttest.AssertFields(t, "the configuration", m.Read("config"), map[string]any{"lookup_period": 17 * 60})
 
 	// Patterns admit both addresses, but only that of gl is stored as the directory's own pod.
-	m.Ok(logical.UpdateOperation, "rotate/gl", map[string]any{"dry_run": true})
+	m.Put("rotate/gl", map[string]any{"dry_run": true})
 	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/other", nil, "allowed_server_hosts")
 
 	mounttest.AssertFields(t, "disabled", m.Read("status/disabled"), map[string]any{"disabled": true, "reason": "disabled_in_vault"})
@@ -108,7 +108,7 @@ func checkSettingsAndLock(t *testing.T, file string) {
 
 	mounttest.AssertFields(t, "the lock", m.Read("status/locked"), map[string]any{"state": "locked", "reason": "account_locked", "held": true})
 	// The new simulator has no lock, so a check sees an unlock.
-	checked := m.Ok(logical.UpdateOperation, "check/locked", nil).Data
+	checked := m.Put("check/locked", nil).Data
 	mounttest.AssertFields(t, "the unlock", checked, map[string]any{"reason": "unlocked_waiting", "held": true})
 }
 
@@ -135,8 +135,8 @@ func finishChangeByHand(t *testing.T, file string) {
 	}
 	m.RefusedAs(usererror.Disabled, logical.ReadOperation, "creds/changing", nil)
 
-	m.Ok(logical.PatchOperation, "integrations/changing", map[string]any{"disabled": false, "paused_until": nil, "cas": 2})
-	checked := m.Ok(logical.UpdateOperation, "check/changing", nil).Data
+	m.Patch("integrations/changing", map[string]any{"disabled": false, "paused_until": nil, "cas": 2})
+	checked := m.Put("check/changing", nil).Data
 	mounttest.AssertFields(t, "the finished change", checked, map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "its password", m.Read("creds/changing"), map[string]any{"password": written.Live["API_CHANGING"]})
 }
@@ -147,7 +147,7 @@ func TestReleasedProbeSurvivesUpgrade(t *testing.T) {
 	m, _ := openGolden(t, "testdata/storage-7e167ad5.json")
 
 	opened := m.Read("status/probed")
-	checked := m.Ok(logical.UpdateOperation, "check/probed", nil).Data
+	checked := m.Put("check/probed", nil).Data
 
 	mounttest.AssertFields(t, "the integration", m.Read("integrations/probed"), map[string]any{"probes": map[string]string{"GL": probe}})
 	for what, status := range map[string]map[string]any{"opened": opened, "checked": checked} {
@@ -161,7 +161,7 @@ func TestReleasedForbiddenModuleSurvivesUpgrade(t *testing.T) {
 	m, _ := openGolden(t, "testdata/storage-7e167ad5.json")
 
 	opened := m.Read("status/forbidden")
-	checked := m.Ok(logical.UpdateOperation, "check/forbidden", nil).Data
+	checked := m.Put("check/forbidden", nil).Data
 
 	mounttest.AssertFields(t, "opened", opened, map[string]any{"state": "limited", "severity": "warning", "reason": "module_forbidden"})
 	mounttest.AssertFields(t, "opened, GL", moduleOf(opened, "GL"), map[string]any{"result": "accessible", "http_status": 200})

@@ -25,10 +25,10 @@ func TestStorageOfFormat3Opens(t *testing.T) {
 		t.Errorf("%d events are stored, and these are read: %v", len(stored), events)
 	}
 	m.RefusedAs(usererror.Disabled, logical.ReadOperation, "creds/gl", nil)
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"disabled": false, "auto_rotate": true})
+	m.Patch("integrations/gl", map[string]any{"disabled": false, "auto_rotate": true})
 	mounttest.AssertFields(t, "enabled", m.Read("creds/gl"), map[string]any{"password": written.Live[mounttest.User]})
 	m.RefusedAs(usererror.Disabled, logical.ReadOperation, "token/gl", nil)
-	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"disabled": false})
+	m.Patch("signers/fin", map[string]any{"disabled": false})
 	trustStoredCertificates(m)
 	m.Read("token/gl")
 	for key, text := range m.Stored() {

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -43,14 +41,14 @@ func TestStorageOfFormat2Opens(t *testing.T) {
 	}
 	for name, access := range map[string]string{"gl": "both", "ap": "token"} {
 		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), map[string]any{"state": "ok", "access": access})
-		mounttest.AssertFields(t, name+" is checked", m.Ok(logical.UpdateOperation, "check/"+name, nil).Data, map[string]any{"state": "ok", "access": access})
+		mounttest.AssertFields(t, name+" is checked", m.Put("check/"+name, nil).Data, map[string]any{"state": "ok", "access": access})
 		m.Read("token/" + name)
 	}
 	if creds := m.Read("creds/gl"); !m.Sim.Pod().HasPassword(mounttest.User, creds["password"].(string)) {
 		t.Error("creds/gl has a password that is not the live one")
 	}
 	m.TrustSigner("fin") // the pending certificate
-	mounttest.AssertFields(t, "imported", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "imported", m.Put("signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "imported", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
 	m.Restart()
 	m.Read("token/ap")
@@ -71,7 +69,7 @@ func TestPasswordsStayInFormat1(t *testing.T) {
 	}
 	for _, w := range mounttest.RotationModes() {
 		m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
-		m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
+		m.Put("policies/p", map[string]any{"check_period": "2h"})
 		m.Rotate()
 		m.Check()
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
@@ -79,13 +77,13 @@ func TestPasswordsStayInFormat1(t *testing.T) {
 		assertFormat1(m, string(w))
 	}
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	for key, text := range m.Stored() {
 		if later := strings.HasPrefix(key, "signer/") || strings.HasPrefix(key, "integration/"); later != strings.Contains(text, `"storage_version":2`) {
 			t.Errorf("with a signer %s is %.40s", key, text)
 		}
 	}
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": nil})
-	m.Ok(logical.DeleteOperation, "signers/fin", nil)
+	m.Patch("integrations/gl", map[string]any{"signer": nil})
+	m.Delete("signers/fin")
 	assertFormat1(m, "after the last signer")
 }

@@ -18,9 +18,9 @@ func TestNewerStorageVersionIsLeftAlone(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewMount(t)
 			m.Write()
-			m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
+			m.Put("policies/p", map[string]any{"check_period": "2h"})
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
-			m.Ok(logical.UpdateOperation, "check/gl", nil) // refused, so that there is a ledger
+			m.Put("check/gl", nil) // refused, so that there is a ledger
 			key := m.OnlyKey(prefix)
 			later := m.MarkAsNewerVersion(key)
 			m.Sim.Pod().ResetLogs()

@@ -16,7 +16,7 @@ func TestCorruptRecordIsRebuilt(t *testing.T) {
 	if status := m.Read("status/gl"); status["state"] != "unchecked" {
 		t.Errorf("status answered %v", status)
 	}
-	if status := m.Ok(logical.UpdateOperation, "check/gl", nil).Data; status["state"] != "ok" {
+	if status := m.Put("check/gl", nil).Data; status["state"] != "ok" {
 		t.Errorf("the check answered %v", status)
 	}
 }
@@ -25,13 +25,13 @@ func TestCorruptIntegrationDoesNotAffectOthers(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t, mounttest.SomeUsers(2)...)
 	for name, user := range map[string]string{"a": "API_0", "b": "API_1"} {
-		m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(map[string]any{"username": user}))
+		m.Put("integrations/"+name, m.Fields(map[string]any{"username": user}))
 	}
 	m.Corrupt("integration/a")
 	if status := m.Read("status/b"); status["state"] != "ok" {
 		t.Errorf("status of the other answered %v", status)
 	}
 	m.Refused(500, logical.ReadOperation, "creds/a", nil)
-	m.Ok(logical.DeleteOperation, "integrations/a", nil)
-	m.Ok(logical.UpdateOperation, "integrations/a", m.Fields(map[string]any{"username": "API_0"}))
+	m.Delete("integrations/a")
+	m.Put("integrations/a", m.Fields(map[string]any{"username": "API_0"}))
 }

@@ -5,8 +5,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -18,7 +16,7 @@ func TestUsageCountsReadsOfLast24Hours(t *testing.T) {
 		inside := &mounttest.Mount{T: t, Sim: m.Sim, Storage: m.Storage}
 		inside.Restart()
 		usage := func() any {
-			return inside.Ok(logical.ReadOperation, "status/gl", nil).Data["usage"].(map[string]any)["reads_24h"]
+			return inside.Read("status/gl")["usage"].(map[string]any)["reads_24h"]
 		}
 		for hour := 1; hour <= 50; hour++ {
 			inside.Read("creds/gl")

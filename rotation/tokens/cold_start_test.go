@@ -76,14 +76,14 @@ func TestColdStartStaysBelowTheDomainsLimits(t *testing.T) {
 			domain := &limitedDomain{}
 			m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 			m.Client.SetHook(domain.answer)
-			m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
+			m.Put("config", map[string]any{"disable_automated_sweep": true})
 			signers := []string{"even", "odd"} // both share the domain's rate limit
 			for _, name := range signers {
-				m.Ok(logical.UpdateOperation, "signers/"+name, m.SignerFields(map[string]any{"client_id": name, "allowed_usernames": "API_0,API_*"}))
-				m.Ok(logical.UpdateOperation, "signers/"+name+"/check", nil)
+				m.Put("signers/"+name, m.SignerFields(map[string]any{"client_id": name, "allowed_usernames": "API_0,API_*"}))
+				m.Put("signers/"+name+"/check", nil)
 			}
 			for n := range tt.readers {
-				m.Ok(logical.UpdateOperation, fmt.Sprint("integrations/i", n), map[string]any{
+				m.Put(fmt.Sprint("integrations/i", n), map[string]any{
 					"server_url": m.Sim.URL(), "username": fmt.Sprint("API_", n), "signer": signers[n%2], "verify_connection": false,
 				})
 			}

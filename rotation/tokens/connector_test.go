@@ -25,17 +25,17 @@ func TestConnectorPointsToProxy(t *testing.T) {
 	for _, wrong := range wrongURLs {
 		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": wrong}, "proxy_url")
 	}
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": address + "/", "signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"proxy_url": address + "/", "signer": "fin"})
 	first := m.Read("connector/gl")
 	mounttest.AssertFields(t, "the connector", first, map[string]any{server: address, "oracle-financials-username": mounttest.User})
 	if first[password] == mounttest.Password || first[password] == "" {
 		t.Errorf("it answers with %v", first[password])
 	}
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"password": nil})
 	if again := m.Read("connector/gl"); again[password] != first[password] || again[server] != address {
 		t.Error("after the password was removed it answers otherwise")
 	}
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": nil})
+	m.Patch("integrations/gl", map[string]any{"proxy_url": nil})
 	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "connector/gl", nil, "token/gl")
 }
 
@@ -43,21 +43,21 @@ func TestProxyLoginSurvivesRotationsUntilItIsReplaced(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		const username, password = "oracle-financials-username", "oracle-financials-password"
-		m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
+		m.Put("directories/d", m.DomainFields(nil))
 		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"rotate_proxy_password": true})
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
+		m.Patch("integrations/gl", map[string]any{
 			"directory": "d", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword, "proxy_url": "http://localhost:1",
 		})
 		first := m.Read("connector/gl")
 		for range 3 {
-			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+			m.Put("rotate/gl", nil)
 			m.Restart()
 			mounttest.AssertFields(m.T, "after a rotation", m.Read("connector/gl"), first)
-			watched := m.Ok(logical.ReadOperation, "creds/gl", map[string]any{"watch": true}).Data
+			watched := m.ReadWith("creds/gl", map[string]any{"watch": true})
 			other := map[any]string{mounttest.User: mounttest.StandbyUser, mounttest.StandbyUser: mounttest.User}[watched["username"]]
 			mounttest.AssertFields(m.T, "creds", watched, map[string]any{"standby_username": other})
 		}
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"rotate_proxy_password": true})
+		m.Patch("integrations/gl", map[string]any{"rotate_proxy_password": true})
 		if next := m.Read("connector/gl"); next[username] != first[username] || next[password] == first[password] {
 			m.T.Error("want the same user with another password")
 		}
@@ -72,13 +72,13 @@ func TestWatchedPassword(t *testing.T) {
 			read := m.Ok(logical.ReadOperation, "creds/gl", map[string]any{"watch": true, "refused_version": refusedVersion})
 			mounttest.AssertFields(m.T, "creds", read.Data, map[string]any{"password_state": state})
 		}
-		m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "d"})
+		m.Put("directories/d", m.DomainFields(nil))
+		m.Patch("integrations/gl", map[string]any{"directory": "d"})
 		if _, found := m.Read("creds/gl")["password_state"]; found {
 			m.T.Error("a plain read has a field that changes between rotations")
 		}
 		want(0, "usable")
-		go m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+		go m.Put("rotate/gl", nil)
 		m.Advance(1900 * time.Millisecond)
 		want(0, "rotating")
 		if !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
@@ -103,12 +103,12 @@ func TestWatchedPassword(t *testing.T) {
 func TestSignerWriteWarns(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	for _, c := range []struct {
 		users, hosts string
 		warnings     int
 	}{{"API_*", "localhost", 0}, {"API_*,*@*", "localhost", 1}, {"API_*", "*", 1}, {"OTHER", "localhost", 2}} {
-		got := m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"allowed_usernames": c.users, "allowed_server_hosts": c.hosts}).Warnings
+		got := m.Patch("signers/fin", map[string]any{"allowed_usernames": c.users, "allowed_server_hosts": c.hosts}).Warnings
 		if len(got) != c.warnings {
 			t.Errorf("%+v: %q", c, got)
 		}

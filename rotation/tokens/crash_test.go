@@ -57,7 +57,7 @@ func scenarios(t *testing.T) []scenario {
 	}
 	signer := func(more map[string]any) func(*mounttest.Mount) {
 		return func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(more))
+			m.Put("signers/fin", m.SignerFields(more))
 			if more["directory"] == nil {
 				m.TrustSigner("fin")
 			}
@@ -67,7 +67,7 @@ func scenarios(t *testing.T) []scenario {
 	withGL := func(more map[string]any) func(*mounttest.Mount) {
 		return func(m *mounttest.Mount) {
 			signer(more)(m)
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+			m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 		}
 	}
 	withDirectory := map[string]any{"directory": "idm"}

@@ -18,8 +18,8 @@ func addUnusedSigner(m *mounttest.Mount, directory bool) {
 		return
 	}
 	mounttest.Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-	m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
+	m.Put("directories/idm", m.DomainFields(nil))
+	m.Put("signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
 	m.Advance(5 * time.Minute)
 	mounttest.AssertFields(m.T, "by its directory", m.Read("signers/fin"), map[string]any{"state": "ok"})
 }
@@ -46,7 +46,7 @@ func TestSignerDeletionSurvivesCrash(t *testing.T) {
 		m.Restart()
 		m.Advance(2 * day)
 		m.Read("signers/fin")
-		m.Ok(logical.DeleteOperation, "signers/fin", nil)
+		m.Delete("signers/fin")
 		if left := trustedAliases(m); left != "" {
 			t.Errorf("the domain still trusts %s", left)
 		}

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -31,11 +29,11 @@ func TestRecoveryAfterLockMistakenForEndOfPasswordLogins(t *testing.T) {
 				t.Parallel()
 				mounttest.InFakeTime(t, oraclesim.Switches{DomainLockedUserGetsToken: true, LockDuration: lasts}, func(m *mounttest.Mount) {
 					if with.directory != nil {
-						m.Ok(logical.UpdateOperation, "directories/idm", with.directory(m))
-						m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
+						m.Put("directories/idm", with.directory(m))
+						m.Patch("integrations/gl", map[string]any{"directory": "idm"})
 					}
 					addSigner(m, nil)
-					m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "1h"})
+					m.Put("policies/default", map[string]any{"check_period": "1h"})
 					m.Advance(2 * day)
 					mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 					m.Sim.Pod().ResetLogs()

@@ -16,7 +16,7 @@ func TestMigrationFromPasswordToToken(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Sim.Pod().ResetLogs()
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 0 {
 		t.Errorf("giving it a signer spent %d logins", n)
 	}
@@ -32,10 +32,10 @@ func TestMigrationFromPasswordToToken(t *testing.T) {
 		t.Error("a second reader got another token")
 	}
 	// This is what vault patch sends for password=null.
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "null"})
+	m.Patch("integrations/gl", map[string]any{"password": "null"})
 	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "creds/gl", nil, "token/gl")
 	mounttest.AssertFields(t, "without a password", m.Read("integrations/gl"), map[string]any{"password_set": false, "signer": "fin", "credential_version": 1})
-	mounttest.AssertFields(t, "without a password", m.Ok(logical.UpdateOperation, "check/gl", nil).Data,
+	mounttest.AssertFields(t, "without a password", m.Put("check/gl", nil).Data,
 		map[string]any{"state": "ok", "access": "token", "reason": "logged_in"})
 	for key, entry := range m.Stored() {
 		if strings.Contains(entry, mounttest.Password) {

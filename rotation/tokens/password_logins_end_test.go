@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -27,16 +25,16 @@ func TestPasswordLoginsEnd(t *testing.T) {
 	for name, arrange := range map[string]func(*mounttest.Mount){
 		"without a directory": func(*mounttest.Mount) {},
 		"with the domain's directory": func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
+			m.Put("directories/idm", m.DomainFields(nil))
+			m.Patch("integrations/gl", map[string]any{"directory": "idm"})
 		},
 		"with Fusion's directory": func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
+			m.Put("directories/idm", m.FusionFields(nil))
+			m.Patch("integrations/gl", map[string]any{"directory": "idm"})
 		},
 		"as a pair": func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
+			m.Put("directories/idm", m.DomainFields(nil))
+			m.Patch("integrations/gl", map[string]any{
 				"directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 			})
 		},
@@ -46,7 +44,7 @@ func TestPasswordLoginsEnd(t *testing.T) {
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 				arrange(m)
 				addSigner(m, nil)
-				m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "20d"})
+				m.Put("policies/default", map[string]any{"rotation_period": "20d"})
 				m.Advance(2 * day)
 				mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"state": "ok", "access": "both"})
 				endPasswordLogins(m)
@@ -115,7 +113,7 @@ func TestRefusedPasswordAndTokenIsOrdinaryRefusal(t *testing.T) {
 		m.Advance(2 * day)
 		// Not password_logins_ended.
 		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"reason": "login_refused"})
-		mounttest.AssertFields(t, "released", m.Ok(logical.UpdateOperation, "reconcile/gl",
+		mounttest.AssertFields(t, "released", m.Put("reconcile/gl",
 			map[string]any{"action": "release"}).Data, map[string]any{"state": "ok"})
 	})
 }

@@ -142,9 +142,9 @@ func TestTokensInAnyOrder(t *testing.T) {
 	}
 	t.Parallel() // only after the flags are set, because parallel tests read them
 	begin := newSnapshot(t, func(m *mounttest.Mount) {
-		m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
+		m.Put("signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
 		m.Advance(2 * time.Hour)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	})
 	names := []string{}
 	for name := range events() {

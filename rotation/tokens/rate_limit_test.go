@@ -93,7 +93,7 @@ func TestThrottlingIsAnOutageOnlyIfItLasts(t *testing.T) {
 		made := countTokenRequests(m)
 		for range 4 {
 			m.Refused(503, logical.ReadOperation, "token/gl", nil)
-			m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
+			m.Put("check/gl", map[string]any{"force": true})
 			wantSigner(m, "throttled", "ok")
 			m.Advance(time.Minute)
 		}
@@ -119,7 +119,7 @@ func TestAccessWithdrawnDuringAWaitServesNoToken(t *testing.T) {
 		var reader sync.WaitGroup
 		reader.Go(func() { m.RefusedAs(usererror.NotPermitted, logical.ReadOperation, "token/gl", nil) })
 		m.Advance(time.Second)
-		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"allowed_usernames": "OTHER"})
+		m.Patch("signers/fin", map[string]any{"allowed_usernames": "OTHER"})
 		reader.Wait()
 	})
 }

@@ -141,7 +141,7 @@ func TestReaderFollowingTTLGetsFreshTokens(t *testing.T) {
 		}
 		for _, asked := range []string{"10m", "30m", "1h"} { // more than is left of any token, so the best one is served
 			for range 20 {
-				m.Ok(logical.ReadOperation, "token/gl", map[string]any{"min_ttl": asked})
+				m.ReadWith("token/gl", map[string]any{"min_ttl": asked})
 			}
 		}
 		if n := made(); n > 1 {
@@ -162,8 +162,8 @@ func TestMissingTokenOrPasswordNamesOtherPath(t *testing.T) {
 	}
 	m.Refused(404, logical.ReadOperation, "token/none", nil)
 
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"password": nil})
 	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "creds/gl", nil, "token/gl")
 	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "connector/gl", nil, "token/gl")
 	if list := m.Listed("token/"); list != "[gl]" {

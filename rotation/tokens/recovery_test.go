@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -21,10 +19,10 @@ func TestRemovingPasswordEndsHold(t *testing.T) {
 		endPasswordLogins(m)
 		m.Advance(4 * day)
 		for range 2 {
-			m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
+			m.Put("check/gl", map[string]any{"force": true})
 		}
 		m.AssertLogins(4)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil})
 		for range 2 {
 			status := m.Read("status/gl")
 			mounttest.AssertFields(t, "without a password", status,
@@ -32,7 +30,7 @@ func TestRemovingPasswordEndsHold(t *testing.T) {
 			if text := mounttest.AdviceOf(status); strings.Contains(text, "release") {
 				t.Errorf("it says %q", text)
 			}
-			listed := m.Ok(logical.ListOperation, "status/", nil).Data["key_info"].(map[string]any)["gl"].(map[string]any)
+			listed := m.List("status/")["key_info"].(map[string]any)["gl"].(map[string]any)
 			mounttest.AssertFields(t, "in the list", listed, map[string]any{"held": false})
 			m.Advance(3 * day)
 			if last, err := time.Parse(time.RFC3339, m.Read("status/gl")["last_success_time"].(string)); err != nil || time.Since(last) > 25*time.Hour {
@@ -47,13 +45,13 @@ func TestRecoveryAfterDomainRefusals(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
-		m.Ok(logical.UpdateOperation, "signers/spare", m.SignerFields(nil)) // no integration uses it
+		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Put("signers/spare", m.SignerFields(nil)) // no integration uses it
 		m.TrustSigner("spare")
-		m.Ok(logical.UpdateOperation, "signers/spare/check", nil)
+		m.Put("signers/spare/check", nil)
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 		began := mounttest.FormatTime(time.Now())
-		m.Ok(logical.UpdateOperation, "signers/spare/check", nil)
+		m.Put("signers/spare/check", nil)
 		m.Advance(10 * day)
 		mounttest.AssertFields(t, "refused", m.Read("signers/spare"), map[string]any{"state": "refused", "state_since": began})
 		mounttest.AssertFields(t, "refused", m.Read("status/gl"), map[string]any{"reason": "signer_trouble", "refused_logins": 0})
@@ -73,11 +71,11 @@ func TestDirectoryAllowsRetryAfterFourRefusedTokens(t *testing.T) {
 			t.Parallel()
 			switches := oraclesim.Switches{LockedUserTokenRefused: true, DomainLockedUserGetsToken: true, BearerRefusalsCount: counts, LockDuration: 30 * day}
 			mounttest.InFakeTime(t, switches, func(m *mounttest.Mount) {
-				m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
+				m.Put("directories/idm", m.DomainFields(nil))
+				m.Patch("integrations/gl", map[string]any{"directory": "idm"})
 				addSigner(m, nil)
 				m.Advance(3 * day)
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+				m.Patch("integrations/gl", map[string]any{"password": nil})
 				mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 				m.Advance(20 * day)
 				mounttest.AssertFields(t, "locked", m.Read("status/gl"), map[string]any{"reason": "account_locked", "severity": "critical"})

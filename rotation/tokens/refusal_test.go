@@ -3,8 +3,6 @@ package tokens_test
 import (
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -18,14 +16,14 @@ func TestEditOfModulesDoesNotChangeCauseOfRefusal(t *testing.T) {
 		t.Run(reason, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin", "directory": "idm"})
+			m.Put("directories/idm", m.DomainFields(nil))
+			m.Patch("integrations/gl", map[string]any{"signer": "fin", "directory": "idm"})
 			m.Check()
 			mounttest.Must(t, cause(m.Sim.Pod()))
 			want := map[string]any{"reason": reason, "password_refused": true, "refused_logins": 1}
 			m.CheckAndAssert("before the edit", want)
 			for _, modules := range []string{"GL,AP", "GL"} {
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": modules, "verify_connection": false})
+				m.Patch("integrations/gl", map[string]any{"modules": modules, "verify_connection": false})
 				m.Restart()
 				m.CheckAndAssert("with "+modules, want)
 			}

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -17,7 +15,7 @@ func TestRefusedTokensAreRetriedWithBackoff(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{DomainNotLoginStore: true}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User)) // only in the pod, not in the domain
 		m.Advance(25 * time.Hour)
 		mounttest.AssertFields(t, "refused", m.Read("status/gl"), map[string]any{"state": "rejected", "reason": "token_refused", "severity": "critical"})
@@ -30,7 +28,7 @@ func TestRefusedTokensAreRetriedWithBackoff(t *testing.T) {
 		// Oracle may count refused tokens towards a lock, so after four the engine waits for an operator. Applications still get
 		// tokens.
 		m.Read("token/gl")
-		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
+		m.Put("reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 		m.AssertLogins(0)
 		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"state": "ok"})
 	})
@@ -41,7 +39,7 @@ func TestRecoveryAfterRefusedTokens(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{DomainNotLoginStore: true}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Advance(20 * time.Hour)
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -20,7 +18,7 @@ func TestRemovingSignerWithReadersWarns(t *testing.T) {
 			m.Read("token/gl")
 			m.Advance(idle)
 			for _, dryRun := range []bool{true, false} {
-				answer := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": nil, "dry_run": dryRun})
+				answer := m.Patch("integrations/gl", map[string]any{"signer": nil, "dry_run": dryRun})
 				if strings.Contains(fmt.Sprint(answer.Warnings), "signer=fin") != warns {
 					t.Errorf("%v after the last read: %q", idle, answer.Warnings)
 				}
@@ -33,7 +31,7 @@ func TestRestoringRetiredPasswordWarns(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil})
 		for _, warns := range []bool{true, false} {
 			if warnings := m.Write().Warnings; strings.Contains(fmt.Sprint(warnings), "was retired") != warns {
 				t.Errorf("got the warnings %q", warnings)

@@ -45,7 +45,7 @@ func TestOperatorRenewsCertificate(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, shortLived)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil})
 		readDaily(m, 14)
 		mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"state": "ok"})
 		readDaily(m, 4)
@@ -72,7 +72,7 @@ func TestFailedCertificateRemovalIsRetried(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addManagedSigner(m)
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Put("signers/fin/rotate", nil)
 		m.Advance(10 * time.Minute)
 		mounttest.Must(t, m.Sim.Pod().SetDomainDown(true))
 		m.Advance(3 * time.Hour)
@@ -89,8 +89,8 @@ func TestFailedCertificateRemovalIsRetried(t *testing.T) {
 func TestImportIsRetriedUntilApplicationExists(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-		m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
+		m.Put("directories/idm", m.DomainFields(nil))
+		m.Put("signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
 		m.Advance(2 * time.Hour)
 		signer := m.Read("signers/fin")
 		mounttest.AssertFields(t, "without its application", signer, map[string]any{"state": "unproven"})
@@ -111,12 +111,12 @@ func TestRestoreOfSnapshotFromBeforeRenewal(t *testing.T) {
 					addManagedSigner(m)
 				} else {
 					addSigner(m, shortLived)
-					m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+					m.Patch("integrations/gl", map[string]any{"password": nil})
 				}
 				readDaily(m, 5)
 				old := m.Stored()
 				first := m.Read("signers/fin/certificate")["alias"].(string)
-				m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+				m.Put("signers/fin/rotate", nil)
 				if !directory {
 					m.TrustSigner("fin")
 				}
@@ -160,7 +160,7 @@ func TestRenewalByDirectoryTakesSeconds(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addManagedSigner(m)
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Put("signers/fin/rotate", nil)
 		m.Advance(5 * time.Second)
 		mounttest.AssertFields(t, "after 5 s", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
 	})
@@ -171,10 +171,10 @@ func TestDiscardNextReplacesNextKey(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Put("signers/fin/rotate", nil)
 		leaked := m.Read("signers/fin/certificate")["alias"].(string)
 		m.TrustSigner("fin")
-		answer := m.Ok(logical.UpdateOperation, "signers/fin/rotate", map[string]any{"discard_next": true})
+		answer := m.Put("signers/fin/rotate", map[string]any{"discard_next": true})
 		if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, leaked) {
 			t.Errorf("it warns %q", text)
 		}
@@ -206,13 +206,13 @@ func TestDiscardedCertificateIsRemovedFromDomain(t *testing.T) {
 		addManagedSigner(m)
 		// What an administrator does first after a leak.
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Put("signers/fin/rotate", nil)
 		leaked := m.Read("signers/fin/certificate")["alias"].(string)
 		m.Advance(5 * time.Minute)
 		if !strings.Contains(trustedAliases(m), leaked) {
 			t.Fatalf("the domain trusts %s", trustedAliases(m))
 		}
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", map[string]any{"discard_next": true})
+		m.Put("signers/fin/rotate", map[string]any{"discard_next": true})
 		m.Advance(5 * time.Minute)
 		if strings.Contains(trustedAliases(m), leaked) {
 			t.Errorf("the domain still trusts %s", leaked)
@@ -231,7 +231,7 @@ func TestImportInterruptedByARestartIsRepeatedAtOnce(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addManagedSigner(m)
 		m.Client.Hang(mounttest.CallImport)
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Put("signers/fin/rotate", nil)
 		m.Advance(2 * time.Second)
 		mounttest.AssertFields(t, "during the import", m.Read("signers/fin/certificate"), map[string]any{"phase": "next"})
 		m.Stop()

@@ -17,7 +17,7 @@ func TestReportedFailuresCountTowardsTheLock(t *testing.T) {
 		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 			m.Advance(time.Minute)
 			mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, "Other-67890"))
-			m.Ok(logical.ReadOperation, "creds/gl", map[string]any{"watch": true, "refused_version": 1, "refused_logins": reported})
+			m.ReadWith("creds/gl", map[string]any{"watch": true, "refused_version": 1, "refused_logins": reported})
 			m.Advance(7 * 24 * time.Hour)
 			if got := m.Sim.Pod().FailedInARow(mounttest.User); got != want {
 				m.T.Errorf("after %d reported failures the engine added %d, want %d", reported, got, want)
@@ -36,11 +36,11 @@ func TestClientLoginCountsAsCheck(t *testing.T) {
 		logins := func() int { return m.CountRequests(func(r oraclesim.Request) bool { return r.User == mounttest.User }) }
 		before := logins()
 		report := map[string]any{"watch": true, "doubted_version": 1, "refused_logins": 4, "test_result": "refused"}
-		mounttest.AssertFields(m.T, "creds", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"failed_logins": 1})
+		mounttest.AssertFields(m.T, "creds", m.ReadWith("creds/gl", report), map[string]any{"failed_logins": 1})
 		for range 5 {
-			mounttest.AssertFields(m.T, "a repeated report", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"failed_logins": 2})
+			mounttest.AssertFields(m.T, "a repeated report", m.ReadWith("creds/gl", report), map[string]any{"failed_logins": 2})
 		}
-		m.Ok(logical.PatchOperation, "integrations/gl",
+		m.Patch("integrations/gl",
 			map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})
 		m.Advance(time.Minute)
 		m.CheckAndAssert("during a pause", want)
@@ -49,10 +49,10 @@ func TestClientLoginCountsAsCheck(t *testing.T) {
 		if logins() != before || !strings.Contains(message, "would lock the account") {
 			m.T.Errorf("the engine logged in %d times, and says: %s", logins()-before, message)
 		}
-		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
+		m.Put("reconcile/gl", map[string]any{"action": "release"})
 		m.Advance(time.Minute)
 		report = map[string]any{"watch": true, "refused_version": 1, "refused_logins": 4}
-		mounttest.AssertFields(m.T, "creds", m.Ok(logical.ReadOperation, "creds/gl", report).Data,
+		mounttest.AssertFields(m.T, "creds", m.ReadWith("creds/gl", report),
 			map[string]any{"password_state": "verified", "failed_logins": 0})
 		m.CheckAndAssert("after the release", map[string]any{"severity": "ok"})
 	})
@@ -61,16 +61,16 @@ func TestClientLoginCountsAsCheck(t *testing.T) {
 func TestCheckSupersedesEarlierReport(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(logical.PatchOperation, "integrations/gl",
+		m.Patch("integrations/gl",
 			map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})
 		m.Advance(10 * time.Minute)
-		m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
+		m.Put("check/gl", map[string]any{"force": true})
 		m.Advance(time.Minute)
 		report := map[string]any{"watch": true, "refused_version": 1, "refused_logins": 4, "refused_age": 120, "test_result": "refused"}
-		mounttest.AssertFields(m.T, "a report from before the check", m.Ok(logical.ReadOperation, "creds/gl", report).Data,
+		mounttest.AssertFields(m.T, "a report from before the check", m.ReadWith("creds/gl", report),
 			map[string]any{"password_state": "verified", "failed_logins": 0})
 		report = map[string]any{"watch": true, "refused_version": 1, "refused_logins": 1, "refused_age": 30}
-		mounttest.AssertFields(m.T, "a later report", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"password_state": "usable"})
+		mounttest.AssertFields(m.T, "a later report", m.ReadWith("creds/gl", report), map[string]any{"password_state": "usable"})
 	})
 }
 
@@ -82,7 +82,7 @@ func TestReportedLostAnswersChangeNothing(t *testing.T) {
 		before := logins()
 		report := func(result string) map[string]any {
 			query := map[string]any{"watch": true, "doubted_version": 1, "refused_logins": 4, "test_result": result}
-			return m.Ok(logical.ReadOperation, "creds/gl", query).Data
+			return m.ReadWith("creds/gl", query)
 		}
 		for _, result := range []string{"", "unanswered"} {
 			mounttest.AssertFields(m.T, "creds", report(result), map[string]any{"password_state": "usable", "failed_logins": 0, "reported_logins": 0})
@@ -100,7 +100,7 @@ func TestReportedRefusalIsRecordedAsTheReaders(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 		m.Advance(time.Second)
 		checked, events := m.Read("status/gl")["last_check_time"], len(m.Events())
 		m.As(logical.Request{DisplayName: "billing"}, logical.ReadOperation, "creds/gl",

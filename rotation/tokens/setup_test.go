@@ -4,8 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -16,7 +14,7 @@ const day = 24 * time.Hour
 func addSigner(m *mounttest.Mount, more map[string]any) {
 	m.T.Helper()
 	m.AddSigner(more)
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 }
 
 // shortLived has the fields for certificates that last 20 days and are renewed 5 days before they expire.
@@ -27,12 +25,12 @@ var shortLived = map[string]any{"certificate_ttl": "20d", "renew_before": "5d"}
 func addManagedSigner(m *mounttest.Mount) {
 	m.T.Helper()
 	mounttest.Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-	m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
+	m.Put("directories/idm", m.DomainFields(nil))
+	m.Put("signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
 	m.Advance(5 * time.Minute)
 	mounttest.AssertFields(m.T, "by its directory", m.Read("signers/fin"), map[string]any{"state": "ok"})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"password": nil})
 }
 
 // trustedAliases returns the aliases of the domain's certificates, separated by spaces.

@@ -53,7 +53,7 @@ var signerRefusals = map[string]struct {
 func TestSignerRefusals(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
+	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Sim.Pod().ResetLogs()
 	before := m.Stored()
 	for name, row := range signerRefusals {
@@ -91,17 +91,17 @@ func TestSignerFields(t *testing.T) {
 	read := m.Read("signers/fin")
 	mounttest.AssertFields(t, "usual", read, usual)
 	written := mounttest.AsJSON(t, read)
-	mounttest.AssertFields(t, "sent back", m.Ok(logical.UpdateOperation, "signers/fin", written).Data, map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "sent back", m.Put("signers/fin", written).Data, map[string]any{"state": "ok"})
 	if again := m.Read("signers/fin"); !cmp.Equal(read, again) {
 		t.Errorf("sending back what was read changed it:\n%s", cmp.Diff(read, again))
 	}
 	scope := read["scope"].(string)
-	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{
+	m.Patch("signers/fin", map[string]any{
 		"token_ttl": "5m", "certificate_ttl": "90d", "renew_before": "10d", "timeout": 5, "scope": scope[:9] + " \n\t" + scope[9:] + "\n",
 	})
 	mounttest.AssertFields(t, "changed", m.Read("signers/fin"),
 		map[string]any{"token_ttl": 300, "certificate_ttl": 90 * 86400, "renew_before": 10 * 86400, "timeout": 5, "scope": scope})
-	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"token_ttl": nil, "certificate_ttl": nil, "renew_before": nil, "timeout": nil, "audience": nil})
+	m.Patch("signers/fin", map[string]any{"token_ttl": nil, "certificate_ttl": nil, "renew_before": nil, "timeout": nil, "audience": nil})
 	mounttest.AssertFields(t, "restored", m.Read("signers/fin"), usual)
 	m.AssertSameAfterRestart("signers")
 	if list := m.Listed("signers/"); list != "[fin]" {

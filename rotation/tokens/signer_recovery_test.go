@@ -22,10 +22,10 @@ func TestRefusedUserAffectsNeitherSignerNorRenewal(t *testing.T) {
 			m.Advance(time.Minute)
 			fields := m.Fields(map[string]any{"signer": "fin", "username": mounttest.StandbyUser})
 			delete(fields, "password")
-			m.Ok(logical.UpdateOperation, "integrations/ap", fields) // it comes first both by name and by its last token
+			m.Put("integrations/ap", fields) // it comes first both by name and by its last token
 			mounttest.Must(t, m.Sim.Pod().RemoveUser(mounttest.StandbyUser))
 			since := m.Read("signers/fin")["state_since"]
-			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+			m.Put("signers/fin/rotate", nil)
 			m.Advance(time.Minute)
 			renewed := m.Read("signers/fin/certificate")
 			mounttest.AssertFields(t, "renewed", renewed, map[string]any{"phase": "current"})
@@ -46,7 +46,7 @@ func TestRepairedSignerServesAtOnce(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Put("signers/fin/rotate", nil)
 		m.Advance(16 * time.Minute)
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 		wantSigner(m, "while a next key waits", "refused")
@@ -89,7 +89,7 @@ func TestSignerKeepsAtMostThreeCertificates(t *testing.T) {
 		addManagedSigner(m)
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Domain: true, Method: "DELETE", Status: 409}))
 		for range 4 {
-			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+			m.Put("signers/fin/rotate", nil)
 			m.Advance(2 * time.Hour)
 		}
 		if got := strings.Fields(trustedAliases(m)); len(got) != 3 {
@@ -102,8 +102,8 @@ func TestSignerKeepsAtMostThreeCertificates(t *testing.T) {
 			t.Error(problem)
 		}
 		mounttest.Must(t, m.Sim.Pod().Domain.RemoveApplication(mounttest.Application))
-		m.Ok(logical.DeleteOperation, "integrations/gl", nil)
-		m.Ok(logical.DeleteOperation, "signers/fin", nil)
+		m.Delete("integrations/gl")
+		m.Delete("signers/fin")
 		if left := trustedAliases(m); left != "" {
 			t.Errorf("without its application, a deleted signer leaves %s", left)
 		}
@@ -117,7 +117,7 @@ func TestFailedImportNamesCause(t *testing.T) {
 		for _, status := range []int{400, 403, 503, 401} { // 401 for a new token means that an app role is missing
 			m.Sim.Pod().ClearFaults()
 			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Domain: true, Path: "/admin/v1/OAuth", Status: status}))
-			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+			m.Put("signers/fin/rotate", nil)
 			m.Advance(61 * time.Minute)
 			message := m.Read("signers/fin")["message"].(string)
 			if !strings.Contains(message, fmt.Sprint("HTTP ", status)) || strings.Contains(message, "manage certificates") != (status == 401 || status == 403) {
@@ -151,15 +151,15 @@ func TestDomainRefusalNamesCause(t *testing.T) {
 			return m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false)
 		}, []string{"application is active"}},
 		"another application": {func(m *mounttest.Mount, _ string) error {
-			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"client_id": "other"})
+			m.Patch("signers/fin", map[string]any{"client_id": "other"})
 			return nil
 		}, []string{"client_id is right"}},
 		"another scope": {func(m *mounttest.Mount, _ string) error {
-			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"scope": "urn:other"})
+			m.Patch("signers/fin", map[string]any{"scope": "urn:other"})
 			return nil
 		}, []string{"scope", "Copy the scope again"}},
 		"a user who is not there": {func(m *mounttest.Mount, _ string) error {
-			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"allowed_usernames": "NOBODY"})
+			m.Patch("signers/fin", map[string]any{"allowed_usernames": "NOBODY"})
 			return nil
 		}, []string{"the user NOBODY exists in this domain"}},
 	} {
@@ -172,7 +172,7 @@ func TestDomainRefusalNamesCause(t *testing.T) {
 			first := mounttest.NewDomainMount(t, oraclesim.Switches{})
 			first.Write()
 			mounttest.Must(t, first.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-			first.Ok(logical.UpdateOperation, "signers/fin", first.SignerFields(nil))
+			first.Put("signers/fin", first.SignerFields(nil))
 			first.TrustSigner("fin")
 			mounttest.Must(t, row.spoil(first, first.Read("signers/fin/certificate")["alias"].(string)))
 			wantSigner(first, "the first one", "unproven", row.places...)
@@ -191,7 +191,7 @@ func TestDeletingSignerRemovesCertificates(t *testing.T) {
 	}{
 		"with a directory": {},
 		"after a renewal": {before: func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+			m.Put("signers/fin/rotate", nil)
 			m.Advance(time.Minute)
 		}},
 		"without a directory": {alone: true, left: true},
@@ -208,7 +208,7 @@ func TestDeletingSignerRemovesCertificates(t *testing.T) {
 					tt.before(m)
 				}
 				aliases := strings.Fields(trustedAliases(m))
-				warned := strings.Join(m.Ok(logical.DeleteOperation, "signers/fin", nil).Warnings, " ")
+				warned := strings.Join(m.Delete("signers/fin").Warnings, " ")
 				if len(aliases) == 0 || !tt.left && (warned != "" || trustedAliases(m) != "") {
 					t.Errorf("the domain trusted %v and now %q; it warns %q", aliases, trustedAliases(m), warned)
 				}
@@ -235,10 +235,10 @@ func TestLateRefusalOfPromotedKeyIsIgnored(t *testing.T) {
 			m.Client.SetHook(nil)
 			time.Sleep(2 * time.Second)
 		})
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Put("signers/fin/rotate", nil)
 		m.Advance(time.Second)
 		m.TrustSigner("fin")
-		m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
+		m.Put("signers/fin/check", nil)
 		m.Advance(2 * time.Second)
 		mounttest.AssertFields(t, "the signer", m.Read("signers/fin"), map[string]any{"state": "ok"})
 		mounttest.AssertFields(t, "the integration", m.Read("status/gl"), map[string]any{"severity": "ok"})

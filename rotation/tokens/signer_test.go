@@ -14,7 +14,7 @@ import (
 // wantSigner checks the signer fin, and asserts that it has the state and that its message contains each of places.
 func wantSigner(m *mounttest.Mount, what, state string, places ...string) {
 	m.T.Helper()
-	signer := m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data
+	signer := m.Put("signers/fin/check", nil).Data
 	if signer["state"] != state {
 		m.T.Errorf("%s: the signer is %v, not %s (%v)", what, signer["state"], state, signer["message"])
 	}
@@ -34,7 +34,7 @@ func TestSignerCanBeCreatedBeforeApplication(t *testing.T) {
 	scope := fields["scope"]
 	delete(fields, "client_id")
 	delete(fields, "scope")
-	created := m.Ok(logical.UpdateOperation, "signers/fin", fields).Data
+	created := m.Put("signers/fin", fields).Data
 	mounttest.AssertFields(t, "created", created, map[string]any{"state": "unproven", "client_id": nil})
 	wantSigner(m, "without an application", "unproven", "signers/fin/certificate", "client_id and scope")
 	certificate := m.Read("signers/fin/certificate")
@@ -54,7 +54,7 @@ func TestSignerCanBeCreatedBeforeApplication(t *testing.T) {
 	}
 	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.TrustSigner("fin")
-	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"client_id": mounttest.Application, "scope": scope})
+	m.Patch("signers/fin", map[string]any{"client_id": mounttest.Application, "scope": scope})
 	wantSigner(m, "complete", "ok", "The signer works")
 	mounttest.AssertFields(t, "its certificate", m.Read("signers/fin/certificate"), map[string]any{"phase": "current", "alias": certificate["alias"]})
 }
@@ -63,17 +63,17 @@ func TestSignerCanBeCreatedBeforeApplication(t *testing.T) {
 func TestSignerWithOnlyPatternsIsVerifiedByFirstIntegration(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(nil))
+	m.Put("signers/fin", m.SignerFields(nil))
 	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.TrustSigner("fin")
-	checked := m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
+	checked := m.Put("signers/fin/check", nil)
 	said := strings.Join(checked.Warnings, " ")
 	if !strings.Contains(said, "needs a user") || m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }) != 0 {
 		t.Errorf("a check that names nobody says %q", said)
 	}
 	fields := m.Fields(map[string]any{"signer": "fin"})
 	delete(fields, "password")
-	m.Ok(logical.UpdateOperation, "integrations/gl", fields)
+	m.Put("integrations/gl", fields)
 	wantSigner(m, "after the first integration", "ok", "The signer works")
 }
 
@@ -81,7 +81,7 @@ func TestSignerWithOnlyPatternsIsVerifiedByFirstIntegration(t *testing.T) {
 func TestChangedSignerIsNotOKUntilChecked(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	changed := m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"scope": "urn:other"}).Data
+	changed := m.Patch("signers/fin", map[string]any{"scope": "urn:other"}).Data
 	if changed["state"] == "ok" || strings.Contains(changed["message"].(string), "The signer works") {
 		t.Errorf("with another scope it is %v: %v", changed["state"], changed["message"])
 	}
@@ -91,14 +91,14 @@ func TestChangedSignerIsNotOKUntilChecked(t *testing.T) {
 func TestSignerRotationKeepsCurrentKeyUntilNextIsTrusted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	first := m.Read("signers/fin/certificate")["alias"]
-	m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+	m.Put("signers/fin/rotate", nil)
 	next := m.Read("signers/fin/certificate")
 	if next["phase"] != "next" || next["alias"] == first {
 		t.Fatalf("the certificate is %v, %v", next["phase"], next["alias"])
 	}
-	m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+	m.Put("signers/fin/rotate", nil)
 	if again := m.Read("signers/fin/certificate"); again["alias"] != next["alias"] {
 		t.Error("a second rotate made a third key, though the second may be on its way into Oracle")
 	}
@@ -118,21 +118,21 @@ func TestSignerRotationKeepsCurrentKeyUntilNextIsTrusted(t *testing.T) {
 func TestSignerPermissionsAndDeletion(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	m.Read("token/gl")
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "signers/fin", nil, "gl")
 	for field, value := range map[string]any{"allowed_usernames": "API_AP", "allowed_server_hosts": "other.example"} {
-		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{field: value})
+		m.Patch("signers/fin", map[string]any{field: value})
 		m.RefusedAs(usererror.NotPermitted, logical.ReadOperation, "token/gl", nil, field)
 		status := m.Read("status/gl")["token"].(map[string]any)
 		mounttest.AssertFields(t, field, status, map[string]any{"reason": "not_signed", "severity": "critical"})
-		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{field: m.SignerFields(nil)[field]})
+		m.Patch("signers/fin", map[string]any{field: m.SignerFields(nil)[field]})
 		m.Read("token/gl")
 	}
 	m.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/cfo",
 		m.Fields(map[string]any{"username": "CFO", "password": "Victim-Horse-1", "signer": "fin"}))
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": nil})
-	m.Ok(logical.DeleteOperation, "signers/fin", nil)
+	m.Patch("integrations/gl", map[string]any{"signer": nil})
+	m.Delete("signers/fin")
 	m.Refused(404, logical.ReadOperation, "signers/fin", nil)
 	for key := range m.Stored() {
 		if strings.HasPrefix(key, "signer/") {
@@ -145,9 +145,9 @@ func TestSignerPermissionsAndDeletion(t *testing.T) {
 func TestDirectoryUsedBySignerCannotBeDeleted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"directory": "idm"})
+	m.Put("directories/idm", m.DomainFields(nil))
+	m.Patch("signers/fin", map[string]any{"directory": "idm"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/idm", nil, "fin")
-	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"directory": nil})
-	m.Ok(logical.DeleteOperation, "directories/idm", nil)
+	m.Patch("signers/fin", map[string]any{"directory": nil})
+	m.Delete("directories/idm")
 }

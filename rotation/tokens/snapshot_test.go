@@ -34,8 +34,8 @@ func newSnapshot(t *testing.T, before func(*mounttest.Mount)) *snapshot {
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "6h"})
-		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+		m.Put("policies/default", map[string]any{"check_period": "6h"})
+		m.Put("directories/idm", m.DomainFields(nil))
 		m.Write()
 		before(m)
 		m.Stop()

@@ -17,12 +17,12 @@ func TestNextProcessFinishesARenewalWithinMinutes(t *testing.T) {
 	t.Parallel()
 	for _, earlier := range []int{0, 2} {
 		start := newSnapshot(t, func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
+			m.Put("signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
 			m.Advance(2 * time.Minute)
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+			m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 
 			for range earlier {
-				m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+				m.Put("signers/fin/rotate", nil)
 				m.Advance(2 * time.Minute)
 			}
 		})

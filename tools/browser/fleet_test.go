@@ -231,7 +231,7 @@ func userOf(name string) string { return "svc_" + strings.ReplaceAll(name, "-", 
 // until lets time pass until the given time before pagetest.Now.
 func (s *story) until(before time.Duration) { s.Advance(time.Until(pagetest.Now().Add(-before))) }
 
-func (s *story) write(path string, data fields) { s.Ok(logical.UpdateOperation, path, data) }
+func (s *story) write(path string, data fields) { s.Put(path, data) }
 
 // read reads each password as its application.
 func (s *story) read() {

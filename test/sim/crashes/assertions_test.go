@@ -100,10 +100,10 @@ func (tr *trial) wantLogins(when, name string, want ...string) {
 
 // rotateAll rotates every account of the integration once, so that each has a previous password.
 func rotateAll(tr *trial) {
-	tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	tr.Put("rotate/gl", nil)
 	if tr.way == mounttest.AsPair {
 		tr.advance(time.Minute)
-		tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
+		tr.Put("rotate/gl", nil)
 	}
 	tr.advance(time.Minute) // otherwise a directory would give the next password the same date
 	tr.sent = nil

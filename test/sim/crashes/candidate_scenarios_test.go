@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -40,7 +38,7 @@ func leaveCandidate(tr *trial) {
 	case mounttest.ThroughFusion, mounttest.AsPair:
 	}
 	mounttest.Must(tr.T, tr.pod().Inject(fault))
-	tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	tr.Put("rotate/gl", nil)
 	tr.advance(time.Hour)
 	h, _, _ := tr.readEntry("integration/gl")
 	if keys := h.target(); h.Rotation.Turn.Phase != "" || len(keys.Candidates) != 1 || tr.live(keys.Username) != keys.Password {

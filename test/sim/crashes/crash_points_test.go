@@ -125,8 +125,8 @@ func (tr *trial) awaitRecovery(sc scenario) (rest time.Duration, excuse string) 
 	if waited := time.Since(tr.began) > rest; waited || rest > time.Hour {
 		tr.advance(7 * time.Hour)
 	} else {
-		tr.Ok(logical.UpdateOperation, "check/gl", nil) // this login shows as much as the next scheduled one
-		tr.advance(time.Minute)                         // a rotation that waited for the login continues
+		tr.Put("check/gl", nil) // this login shows as much as the next scheduled one
+		tr.advance(time.Minute) // a rotation that waited for the login continues
 	}
 	excuse = tr.callOperator()
 	if why := tr.problem(); why != "" {
@@ -166,7 +166,7 @@ func scenarios(t *testing.T, w mounttest.RotationMode) []scenario {
 // awaitRotation lets time pass until a minute before the next scheduled rotation.
 func awaitRotation(tr *trial) {
 	rotateAll(tr)
-	tr.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "6h", "rotation_period": "4d"})
+	tr.Put("policies/default", map[string]any{"check_period": "6h", "rotation_period": "4d"})
 	due, err := time.Parse(time.RFC3339, tr.Read("status/gl")["next_rotation_time"].(string))
 	mounttest.Must(tr.T, err)
 	tr.advance(time.Until(due) - time.Minute)

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -21,7 +19,7 @@ func directoryScenarios(t *testing.T) []scenario {
 	all := []scenario{
 		{name: "directories/:name/rotate", start: first, run: update("directories/idm/rotate", nil)},
 		{name: "the same again", start: newSnapshot(t, mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
-			tr.Ok(logical.UpdateOperation, "directories/idm/rotate", nil)
+			tr.Put("directories/idm/rotate", nil)
 			tr.advance(time.Minute)
 			tr.sent = nil
 		}), run: update("directories/idm/rotate", nil)},
@@ -39,11 +37,11 @@ func directoryScenarios(t *testing.T) []scenario {
 
 // leaveDirectoryUnresolved rotates a directory's password twice. The second time, every answer is lost.
 func leaveDirectoryUnresolved(tr *trial) {
-	tr.Ok(logical.UpdateOperation, "directories/idm/rotate", nil)
+	tr.Put("directories/idm/rotate", nil)
 	tr.advance(time.Minute)
 	tr.sent = nil
 	mounttest.Must(tr.T, tr.pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, User: mounttest.AdminUser, Path: "/hcmRestApi/scim", Skip: 1}))
-	tr.Ok(logical.UpdateOperation, "directories/idm/rotate", nil)
+	tr.Put("directories/idm/rotate", nil)
 	tr.advance(time.Hour)
 	tr.pod().ClearFaults()
 	if phase := tr.Read("directories/idm")["rotation_phase"]; phase != string(account.PhaseUnresolved) {

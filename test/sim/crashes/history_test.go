@@ -24,7 +24,7 @@ func TestHistorySurvivesCrash(t *testing.T) {
 		}},
 		"a check that sees a lock": {
 			func(m *mounttest.Mount) {
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+				m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 				mounttest.Must(m.T, m.Sim.Pod().Lock(mounttest.User))
 			},
 			func(m *mounttest.Mount) (*logical.Response, error) {
@@ -66,7 +66,7 @@ func TestHistorySurvivesCrash(t *testing.T) {
 					m.T.Errorf("%s: what was acknowledged is not counted: %v", point, before)
 				}
 				m.Check()
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 8})
+				m.Patch("integrations/gl", map[string]any{"timeout": 8})
 				m.ConsistentEvents(point)
 				if after := m.Read("status/gl"); after["event_seq"].(int64) <= before["event_seq"].(int64) {
 					m.T.Errorf("%s: the count went from %v to %v", point, before["event_seq"], after["event_seq"])
@@ -85,7 +85,7 @@ func TestCreateSurvivesCrash(t *testing.T) {
 			m.Write()
 		}
 		m.Check()
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 8})
+		m.Patch("integrations/gl", map[string]any{"timeout": 8})
 		m.ConsistentEvents(point)
 		mounttest.AssertFields(m.T, point, m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
 	})

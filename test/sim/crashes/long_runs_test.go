@@ -22,7 +22,7 @@ func TestExpiredLockWithWrongPasswordStaysWithinBudget(t *testing.T) {
 		tr.setByHand(mounttest.User, handPassword)
 		tr.FailLogins(mounttest.User, 5)
 		tr.pod().ResetLogs()
-		tr.Ok(logical.UpdateOperation, "check/gl", nil)
+		tr.Put("check/gl", nil)
 		tr.advance(30 * 24 * time.Hour)
 		tr.wantLogins("in a month", mounttest.User, "--")
 		if state, _ := tr.pod().State(mounttest.User); state.Locked {
@@ -39,7 +39,7 @@ func TestRotationManagerCallRotatesOnce(t *testing.T) {
 			t.Parallel()
 			due := newSnapshot(t, w, oraclesim.Switches{}, func(tr *trial) {
 				awaitRotation(tr)
-				tr.Ok(logical.UpdateOperation, "policies/other", map[string]any{"rotation_period": "4d"})
+				tr.Put("policies/other", map[string]any{"rotation_period": "4d"})
 			})
 			for _, sweeps := range []bool{false, true} {
 				due.play(t, func(tr *trial) { checkRotatesOnce(tr, sweeps) })
@@ -51,7 +51,7 @@ func TestRotationManagerCallRotatesOnce(t *testing.T) {
 // checkRotatesOnce makes calls before, at and after the time of a rotation, and during it.
 func checkRotatesOnce(tr *trial, sweeps bool) {
 	t := tr.T
-	tr.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": !sweeps})
+	tr.Put("config", map[string]any{"disable_automated_sweep": !sweeps})
 	before := tr.Read("creds/gl")["credential_version"].(int)
 	tr.advance(time.Second) // the round after the start still sends the search that follows its login
 	tr.pod().ResetLogs()

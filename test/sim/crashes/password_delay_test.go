@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -21,9 +19,9 @@ func TestFirstRotationWithDelayedPassword(t *testing.T) {
 				late := oraclesim.Switches{PasswordDelay: 4 * time.Second}
 				newSnapshot(t, w, late, func(tr *trial) {
 					if by == "a person" {
-						tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
+						tr.Put("rotate/gl", nil)
 					} else {
-						tr.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "1h", "check_period": "6h"})
+						tr.Put("policies/default", map[string]any{"rotation_period": "1h", "check_period": "6h"})
 						tr.advance(time.Hour)
 					}
 					time.Sleep(15 * time.Second)

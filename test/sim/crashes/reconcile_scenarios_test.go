@@ -67,7 +67,7 @@ func leaveUnresolved(tr *trial) {
 	if tr.way != mounttest.ThroughDomain {
 		tr.rotateLosingLogins()
 	} else {
-		tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
+		tr.Put("rotate/gl", nil)
 		tr.setByHand(mounttest.User, "Other-Horse-4")
 		tr.advance(time.Hour)
 	}
@@ -85,7 +85,7 @@ func (tr *trial) rotateLosingLogins() {
 	tr.T.Helper()
 	h, _, _ := tr.readEntry("integration/gl")
 	mounttest.Must(tr.T, tr.pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, User: h.target().Username, Path: "/fscmRestApi"}))
-	tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	tr.Put("rotate/gl", nil)
 	tr.advance(time.Hour)
 	tr.pod().ClearFaults()
 }

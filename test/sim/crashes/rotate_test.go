@@ -6,8 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -21,7 +19,7 @@ func TestRotationIsVerifiedAndServed(t *testing.T) {
 				m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
 				for n := range 3 {
 					before := m.Read("creds/gl")
-					answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+					answer := m.Put("rotate/gl", nil)
 					warnings := 1 // the rotation ends a password whose ttl is still running
 					if w == mounttest.AsPair && n == 0 {
 						warnings = 0 // the standby has not been served yet
@@ -57,14 +55,14 @@ func TestResentPasswordStaysCandidate(t *testing.T) {
 		tr.wantHealthy("sent again")
 		late := tr.target().Password
 		for range 2 {
-			tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
+			tr.Put("rotate/gl", nil)
 			tr.advance(time.Minute)
 		}
 		tr.pod().ReleaseLate()
 		if tr.target().Password == late || tr.live(mounttest.User) != late {
 			t.Fatal("the first request was not carried out after the rotations")
 		}
-		tr.Ok(logical.UpdateOperation, "check/gl", nil)
+		tr.Put("check/gl", nil)
 		synctest.Wait() // the sweep may have begun to try the candidate before the check could
 		tr.wantServed("carried out late", late)
 		tr.wantHealthy("carried out late")

@@ -50,26 +50,26 @@ func TestRotationManagerCallRespectsGuard(t *testing.T) {
 	t.Parallel()
 	overdue := newSnapshot(t, mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
 		rotateAll(tr)
-		tr.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
-		tr.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "60d", "rotation_period": "4d"})
+		tr.Put("config", map[string]any{"disable_automated_sweep": true})
+		tr.Put("policies/default", map[string]any{"check_period": "60d", "rotation_period": "4d"})
 		tr.advance(5 * 24 * time.Hour)
 	})
 	for name, held := range map[string]func(*trial){
 		"a refused login, whose hold lasts": func(tr *trial) {
 			tr.setByHand(mounttest.User, handPassword)
-			tr.Ok(logical.UpdateOperation, "check/gl", nil)
+			tr.Put("check/gl", nil)
 			mounttest.AssertExactFields(tr.T, tr.Read("status/gl"), map[string]any{"held": true})
 		},
 		"a pause": func(tr *trial) {
-			tr.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
+			tr.Patch("integrations/gl", map[string]any{
 				"paused_until": time.Now().Add(24 * time.Hour).Format(time.RFC3339), "pause_reason": "the books are closed",
 			})
 		},
 		"no rotation by schedule, but a check that waits for a sweep": func(tr *trial) {
-			tr.Ok(logical.UpdateOperation, "policies/default", map[string]any{"disable_automated_rotation": true, "check_period": "1h"})
+			tr.Put("policies/default", map[string]any{"disable_automated_rotation": true, "check_period": "1h"})
 		},
 		"a host that is no longer allowed": func(tr *trial) {
-			tr.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "elsewhere.oraclecloud.com"})
+			tr.Put("config", map[string]any{"allowed_hosts": "elsewhere.oraclecloud.com"})
 		},
 	} {
 		overdue.play(t, func(tr *trial) {

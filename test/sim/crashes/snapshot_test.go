@@ -5,8 +5,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -76,8 +74,8 @@ func (s *snapshot) play(t *testing.T, act func(*trial)) {
 // configure writes the configuration, a directory if the rotation method needs one, and the integration gl.
 func (tr *trial) configure() {
 	tr.T.Helper()
-	tr.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost"})
-	tr.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "6h"})
+	tr.Put("config", map[string]any{"allowed_hosts": "localhost"})
+	tr.Put("policies/default", map[string]any{"check_period": "6h"})
 	fields := tr.Fields()
 	switch tr.way {
 	case mounttest.SelfManaged:
@@ -88,11 +86,11 @@ func (tr *trial) configure() {
 		fields["standby_password"] = mounttest.StandbyPassword
 		fallthrough
 	case mounttest.ThroughFusion:
-		tr.Ok(logical.UpdateOperation, "directories/idm", tr.FusionFields(nil))
+		tr.Put("directories/idm", tr.FusionFields(nil))
 		fields["directory"] = "idm"
 	case mounttest.ThroughDomain:
-		tr.Ok(logical.UpdateOperation, "directories/idm", tr.DomainFields(nil))
+		tr.Put("directories/idm", tr.DomainFields(nil))
 		fields["directory"] = "idm"
 	}
-	tr.Ok(logical.UpdateOperation, "integrations/gl", fields)
+	tr.Put("integrations/gl", fields)
 }

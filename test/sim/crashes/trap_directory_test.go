@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -17,7 +15,7 @@ func TestTrap11LoginOverridesStaleLock(t *testing.T) {
 	runAfterRotation(t, oraclesim.Switches{LockDuration: 200 * time.Hour, NoAPILockLag: true}, modes, func(t *testing.T, tr *trial) {
 		tr.locked = true
 		mounttest.Must(t, tr.pod().Lock(mounttest.User))
-		tr.Ok(logical.UpdateOperation, "check/gl", nil)
+		tr.Put("check/gl", nil)
 		tr.rotate()
 		tr.wantStatus("shown locked", map[string]any{"state": "locked", "rotation_phase": "unverified"})
 		mounttest.Must(t, tr.pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultReset, Domain: true}))

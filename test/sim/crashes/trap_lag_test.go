@@ -21,8 +21,8 @@ func TestTrap04NoLoginDuringUnlockDelay(t *testing.T) {
 	runAfterRotation(t, oraclesim.Switches{LockDuration: 200 * time.Hour}, []mounttest.RotationMode{mounttest.ThroughDomain}, func(t *testing.T, tr *trial) {
 		mounttest.Must(t, tr.pod().Lock(mounttest.User))
 		tr.locked = true
-		tr.Ok(logical.UpdateOperation, "check/gl", nil) // the domain shows the lock
-		tr.rotate()                                     // this does not lift the lock
+		tr.Put("check/gl", nil) // the domain shows the lock
+		tr.rotate()             // this does not lift the lock
 		tr.wantLogins("while it is locked", mounttest.User, "")
 		tr.wantStatus("while it is locked", map[string]any{"state": "locked", "confidence": "confirmed", "rotation_phase": "unverified"})
 		tr.advance(6*time.Hour + time.Minute)
@@ -68,7 +68,7 @@ func TestTrap08PasswordRefusedAfterUnlockIsRetried(t *testing.T) {
 			tr.wantLogins("tried again at once", name, "-")
 			tr.advance(time.Hour + time.Minute)
 			tr.pod().ResetLogs()
-			tr.Ok(logical.UpdateOperation, "reconcile/gl", adopt)
+			tr.Put("reconcile/gl", adopt)
 			tr.wantHealthy("after the lag")
 		})
 	})

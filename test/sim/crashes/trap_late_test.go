@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -89,7 +87,7 @@ func TestChangeAppliedAfterNextRotation(t *testing.T) {
 		tr.rotate()
 		tr.advance(10 * time.Minute)
 		for range 2 { // the first rotation sends the candidate again
-			tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
+			tr.Put("rotate/gl", nil)
 			tr.advance(10 * time.Minute)
 		}
 		tr.wantHealthy("rotated twice since")

@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -16,7 +14,7 @@ func TestTrap09UnverifiedWritesKeepValidPassword(t *testing.T) {
 		field := map[bool]string{false: "password", true: "standby_password"}[tr.way == mounttest.AsPair]
 		live := tr.target()
 		for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
-			tr.Ok(logical.PatchOperation, "integrations/gl", map[string]any{field: wrong, "verify_connection": false})
+			tr.Patch("integrations/gl", map[string]any{field: wrong, "verify_connection": false})
 		}
 		if got := tr.target(); got.Password != "Wrong-Horse-2" || got.Previous != live.Password {
 			t.Error("the last password that logged in is not kept")

@@ -22,7 +22,7 @@ func runAfterCheck(t *testing.T, switches oraclesim.Switches, over []mounttest.R
 			t.Parallel()
 			newSnapshot(t, w, switches, func(tr *trial) {
 				tr.locked = true // the test locks accounts on purpose
-				tr.Ok(logical.UpdateOperation, "check/gl", nil)
+				tr.Put("check/gl", nil)
 				tr.pod().ResetLogs()
 				act(tr)
 			})
@@ -36,10 +36,10 @@ func TestReleaseAfterUnlockWaitsForUnlockDelay(t *testing.T) {
 	runAfterCheck(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.ThroughDomain, mounttest.ThroughFusion, mounttest.SelfManaged}, func(tr *trial) {
 		mounttest.Must(tr.T, tr.pod().Lock(mounttest.User))
 		time.Sleep(time.Minute)
-		tr.Ok(logical.UpdateOperation, "check/gl", nil)
+		tr.Put("check/gl", nil)
 		time.Sleep(time.Minute)
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))
-		status := tr.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data
+		status := tr.Put("reconcile/gl", map[string]any{"action": "release"}).Data
 		mounttest.AssertFields(tr.T, "released too early", status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
 		message, tries := mounttest.AdviceOf(status), mounttest.FormatTime(time.Now().Add(time.Hour))
 		if !strings.Contains(message, tries[:16]) {
@@ -67,7 +67,7 @@ func TestReleaseAfterUnlockWaitsForUnlockDelay(t *testing.T) {
 func TestWriteAfterUnlockDoesNotBlamePassword(t *testing.T) {
 	runAfterCheck(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.ThroughDomain}, func(tr *trial) {
 		mounttest.Must(tr.T, tr.pod().Lock(mounttest.User))
-		tr.Ok(logical.UpdateOperation, "check/gl", nil)
+		tr.Put("check/gl", nil)
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))
 		text := tr.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl",
 			map[string]any{"password": mounttest.Password, "username": mounttest.User, "modules": "GL,AP"})
@@ -86,7 +86,7 @@ func TestExpiredLockIsEndedByLogin(t *testing.T) {
 		tr.FailLogins(mounttest.User, 5)
 		began := time.Now()
 		tr.pod().ResetLogs()
-		status := tr.Ok(logical.UpdateOperation, "check/gl", nil).Data
+		status := tr.Put("check/gl", nil).Data
 		mounttest.AssertFields(tr.T, "locked", status, map[string]any{"state": "locked"})
 		if text := mounttest.AdviceOf(status); !strings.Contains(text, "the lock ends on "+mounttest.FormatTime(began.Add(35 * time.Minute))[:15]) {
 			tr.T.Errorf("it is told %q", text)
@@ -106,7 +106,7 @@ func TestExpiredLockIsEndedByLogin(t *testing.T) {
 func TestRecoveryAfterTemporaryRefusals(t *testing.T) {
 	runAfterCheck(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.ThroughDomain, mounttest.ThroughFusion}, func(tr *trial) {
 		mounttest.Must(tr.T, tr.pod().SetFederated(mounttest.User, true)) // logins are refused and counted, whatever the password
-		tr.Ok(logical.UpdateOperation, "check/gl", nil)
+		tr.Put("check/gl", nil)
 		tr.advance(30 * time.Minute)
 		mounttest.Must(tr.T, tr.pod().SetFederated(mounttest.User, false))
 		tr.advance(32 * time.Minute)

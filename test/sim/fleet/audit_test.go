@@ -58,8 +58,8 @@ func eventsCausedBy(m *mounttest.Mount, do func()) string {
 func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(write, "directories/d", m.DomainFields(nil))
-	m.Ok(write, "directories/f", m.FusionFields(nil))
+	m.Put("directories/d", m.DomainFields(nil))
+	m.Put("directories/f", m.FusionFields(nil))
 	for _, step := range []struct {
 		operation logical.Operation
 		path      string
@@ -93,7 +93,7 @@ func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
 	events := auditEvents(m, nil)
 	mounttest.AssertFields(t, "the deleted policy", events[len(events)-1]["before"].(fields), fields{"rotation_period": 30 * 86400})
 	m.TrustSigner("fin")
-	if got := eventsCausedBy(m, func() { m.Ok(write, "signers/fin/check", nil) }); got != "key_renewal signer activated" {
+	if got := eventsCausedBy(m, func() { m.Put("signers/fin/check", nil) }); got != "key_renewal signer activated" {
 		t.Errorf("events of the renewal: %q", got)
 	}
 	for key, text := range m.Stored() {
@@ -110,7 +110,7 @@ func TestAuditHasResultAccountAndActorOfRotations(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().RemoveUser(mounttest.User))
 	m.RefusedAs(usererror.RotationFailed, write, "rotate/gl", nil)
 	history := m.Events()
-	m.Ok(remove, "integrations/gl", nil)
+	m.Delete("integrations/gl")
 	audit := auditEvents(m, nil)
 	for source, events := range map[string][]fields{"history": history[len(history)-2:], "audit": audit[len(audit)-3:]} {
 		mounttest.AssertFields(t, source, events[0],
@@ -134,7 +134,7 @@ func TestChangedRolesAreReportedOnce(t *testing.T) {
 	history := m.ConsistentEvents("a new role")
 	mounttest.AssertFields(t, "history", history[len(history)-1], fields{"kind": "roles", "roles_added": "[IT Security Manager]"})
 	m.AddSigner(nil)
-	m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
+	m.Patch("integrations/gl", fields{"signer": "fin", "password": nil})
 	mounttest.Must(t, m.Sim.Pod().RemoveRole(mounttest.User, "SEC"))
 	checks()
 	mounttest.AssertFields(t, "status", m.Read("status/gl")["roles_change"].(fields), fields{"removed": "[IT Security Manager]", "added": nil})
@@ -143,7 +143,7 @@ func TestChangedRolesAreReportedOnce(t *testing.T) {
 func TestClockJumpDoesNotEraseAuditRecord(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		m.Put("config", fields{"disable_automated_sweep": true})
 		m.Advance(30 * account.Day)
 		m.AddEvents(2) // the entry itself holds only the last event
 		m.Stop()
@@ -151,7 +151,7 @@ func TestClockJumpDoesNotEraseAuditRecord(t *testing.T) {
 		m.Restart()
 		m.Advance(2 * time.Hour)
 		m.Read("audit")
-		m.Ok(write, "config", fields{"audit_retention": "3650d"})
+		m.Put("config", fields{"audit_retention": "3650d"})
 		if events := fmt.Sprint(auditEvents(m, nil)); strings.Count(events, "[description]") != 2 {
 			t.Errorf("the event is gone: %s", events)
 		}

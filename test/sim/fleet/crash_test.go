@@ -31,7 +31,7 @@ func TestCrashLosesNoRotationEvent(t *testing.T) {
 				m.Storage, reached = failing.Inner, crash.Reached()
 				m.SkipTime(10 * time.Minute)
 				if m.Read("status/gl")["rotation_phase"] != "idle" {
-					m.Ok(write, "rotate/gl", nil)
+					m.Put("rotate/gl", nil)
 				}
 				after = m.Read("creds/gl")
 				m.Ok(next, "integrations/gl", map[logical.Operation]fields{patch: {"owner": fmt.Sprint(n)}}[next])
@@ -78,8 +78,8 @@ func TestInvalidationSurvivesCrashAtEachWrite(t *testing.T) {
 		reached = false
 		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 			m.AddSigner(nil)
-			m.Ok(write, "directories/idm", m.DirectoryKinds()["identity_domain"])
-			m.Ok(patch, "integrations/gl", fields{"signer": "fin", "directory": "idm"})
+			m.Put("directories/idm", m.DirectoryKinds()["identity_domain"])
+			m.Patch("integrations/gl", fields{"signer": "fin", "directory": "idm"})
 			storage := m.Storage
 			disk := mounttest.NewProcessStorage(storage, nil)
 			m.Storage = disk
@@ -96,7 +96,7 @@ func TestInvalidationSurvivesCrashAtEachWrite(t *testing.T) {
 			if claimed := m.Read("status/gl")["password_invalidated"] == true; changed && !recorded || claimed && !changed {
 				t.Errorf("crash at write %d: changed = %t, recorded = %t, claimed = %t", n, changed, recorded, claimed)
 			}
-			m.Ok(write, "retire/gl", fields{"invalidate": true})
+			m.Put("retire/gl", fields{"invalidate": true})
 			wantLogsIn(m, mounttest.User, mounttest.Password, false)
 			wantInvalidated(m, true)
 		})

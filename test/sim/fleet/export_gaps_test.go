@@ -13,8 +13,8 @@ import (
 
 func useDirectory(m *mounttest.Mount, directory fields) {
 	m.T.Helper()
-	m.Ok(write, "directories/d", directory)
-	m.Ok(patch, "integrations/gl", fields{"directory": "d"})
+	m.Put("directories/d", directory)
+	m.Patch("integrations/gl", fields{"directory": "d"})
 	m.Check()
 }
 
@@ -46,7 +46,7 @@ func TestChangeInOracleWhileRunningIsNoGap(t *testing.T) {
 			m.Advance(2 * time.Hour)
 			m.Restart()
 			m.Check()
-			m.Ok(patch, "integrations/gl", stored)
+			m.Patch("integrations/gl", stored)
 			wantGap(m, open, open, "")
 		})
 	}

@@ -23,7 +23,7 @@ func TestRestoreLeavesGapButRestartDoesNot(t *testing.T) {
 		want               account.GapReason
 	}{
 		"lookup after the start": {domain, rotate("rotate/gl"), func(m *mounttest.Mount) {
-			m.Ok(write, "config", fields{"disable_automated_sweep": false})
+			m.Put("config", fields{"disable_automated_sweep": false})
 			m.Restart()
 			m.Advance(time.Minute)
 		}, account.GapPasswordChanged},
@@ -35,18 +35,18 @@ func TestRestoreLeavesGapButRestartDoesNot(t *testing.T) {
 		}, rotate("rotate/gl"), check, account.GapPasswordRefused},
 		"directory's own password": {fusion, rotate("directories/d/rotate"), check, account.GapPasswordRefused},
 		"no directory": {check, func(m *mounttest.Mount) {
-			m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
+			m.Patch("integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
 		}, check, account.GapPasswordRefused},
 		"signer": {func(m *mounttest.Mount) {
 			m.AddSigner(nil)
-			m.Ok(write, "directories/d", m.DomainFields(nil))
-			m.Ok(patch, "signers/fin", fields{"directory": "d"})
-			m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
+			m.Put("directories/d", m.DomainFields(nil))
+			m.Patch("signers/fin", fields{"directory": "d"})
+			m.Patch("integrations/gl", fields{"signer": "fin"})
 		}, func(m *mounttest.Mount) {
-			m.Ok(write, "signers/fin/rotate", nil)
-			m.Ok(write, "config", fields{"disable_automated_sweep": false}) // the engine removes the old certificate by itself
+			m.Put("signers/fin/rotate", nil)
+			m.Put("config", fields{"disable_automated_sweep": false}) // the engine removes the old certificate by itself
 			m.Advance(day)
-			m.Ok(write, "config", fields{"disable_automated_sweep": true})
+			m.Put("config", fields{"disable_automated_sweep": true})
 		}, check, account.GapKeyRefused},
 	} {
 		for _, restored := range []bool{true, false} {

@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/export"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -28,7 +26,7 @@ func (r mountReader) Read(_ context.Context, _, path string, query url.Values, o
 	for name := range query {
 		data[name] = query.Get(name)
 	}
-	text, err := json.Marshal(r.m.Ok(read, path, data).Data) //nolint:contextcheck // the mount uses the test's context
+	text, err := json.Marshal(r.m.ReadWith(path, data)) //nolint:contextcheck // the mount uses the test's context
 	if err != nil {
 		return err
 	}
@@ -36,7 +34,7 @@ func (r mountReader) Read(_ context.Context, _, path string, query url.Values, o
 }
 
 func (r mountReader) List(_ context.Context, _, path string) ([]string, error) {
-	names, _ := r.m.Ok(logical.ListOperation, path+"/", nil).Data["keys"].([]string) //nolint:contextcheck // as in Read
+	names, _ := r.m.List(path + "/")["keys"].([]string) //nolint:contextcheck // as in Read
 	return names, nil
 }
 
@@ -90,8 +88,8 @@ func ago(d time.Duration) string { return mounttest.FormatTime(time.Now().Add(-d
 func withAuditedMount(t *testing.T, body func(m *mounttest.Mount)) {
 	t.Helper()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(write, "config", fields{"disable_automated_sweep": true, "password_end_date": ""})
-		m.Ok(patch, "integrations/gl", fields{"password_set_time": ago(time.Second)})
+		m.Put("config", fields{"disable_automated_sweep": true, "password_end_date": ""})
+		m.Patch("integrations/gl", fields{"password_set_time": ago(time.Second)})
 		body(m)
 	})
 }
@@ -105,8 +103,8 @@ func setByHand(m *mounttest.Mount, user, password string) fields {
 
 func addStandby(m *mounttest.Mount) {
 	m.T.Helper()
-	m.Ok(write, "directories/f", m.FusionFields(nil))
-	m.Ok(patch, "integrations/gl", fields{
+	m.Put("directories/f", m.FusionFields(nil))
+	m.Patch("integrations/gl", fields{
 		"directory": "f", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 	})
 }
@@ -115,7 +113,7 @@ func TestNewPasswordResetsAge(t *testing.T) {
 	t.Parallel()
 	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.Advance(60 * day)
-		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
+		m.Patch("integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
 		m.Advance(40 * day)
 		wantVerdicts(m, open, open, mounttest.User+" within_policy 60")
 	})
@@ -138,10 +136,10 @@ func TestCorrectedDate(t *testing.T) {
 			withAuditedMount(t, func(m *mounttest.Mount) {
 				stored, right := setByHand(m, mounttest.User, "By-Hand-1234"), time.Now()
 				stored["password_set_time"] = mounttest.FormatTime(right.AddDate(-c.years, 0, -c.days))
-				m.Ok(patch, "integrations/gl", stored)
+				m.Patch("integrations/gl", stored)
 				m.Advance(c.after)
-				m.Ok(patch, "integrations/gl", fields{"owner": "Ledger"})
-				m.Ok(patch, "integrations/gl", fields{"password_set_time": mounttest.FormatTime(right)})
+				m.Patch("integrations/gl", fields{"owner": "Ledger"})
+				m.Patch("integrations/gl", fields{"password_set_time": mounttest.FormatTime(right)})
 				m.Advance(10 * day)
 				got := exportOf(m, open, open).Inventory[0]
 				if want := strings.Fields(c.want); string(got.Reason) != want[0] || fmt.Sprint(got.OldestDays) != want[1] {
@@ -155,16 +153,16 @@ func TestCorrectedDate(t *testing.T) {
 func TestDomainDateIsKeptForReplacedPassword(t *testing.T) {
 	t.Parallel()
 	withAuditedMount(t, func(m *mounttest.Mount) {
-		m.Ok(remove, "integrations/gl", nil)
+		m.Delete("integrations/gl")
 		stored := setByHand(m, mounttest.User, "By-Hand-1234")
 		m.Advance(50 * day)
 		from := time.Now()
 		m.Write(stored, fields{"password_set_time": ago(0)})
-		m.Ok(write, "directories/d", m.DomainFields(nil))
-		m.Ok(patch, "integrations/gl", fields{"directory": "d"})
+		m.Put("directories/d", m.DomainFields(nil))
+		m.Patch("integrations/gl", fields{"directory": "d"})
 		m.Check()
 		m.Advance(10 * day)
-		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-5678"))
+		m.Patch("integrations/gl", setByHand(m, mounttest.User, "By-Hand-5678"))
 		wantVerdicts(m, from, open, mounttest.User+" within_policy 60")
 	})
 }
@@ -173,9 +171,9 @@ func TestUnverifiedPasswordIsReported(t *testing.T) {
 	t.Parallel()
 	for stays, want := range map[time.Duration]string{time.Minute: " within_policy 0", 5 * day: " password_unverified 5"} {
 		withAuditedMount(t, func(m *mounttest.Mount) {
-			m.Ok(patch, "integrations/gl", fields{"password": "Wrong-1234", "password_set_time": ago(0), "verify_connection": false})
+			m.Patch("integrations/gl", fields{"password": "Wrong-1234", "password_set_time": ago(0), "verify_connection": false})
 			m.Advance(stays)
-			m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
+			m.Patch("integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
 			wantVerdicts(m, open, open, mounttest.User+want)
 		})
 	}
@@ -186,10 +184,10 @@ func TestWrongPasswordsDoNotHideOldPassword(t *testing.T) {
 	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.Advance(90*day - time.Hour)
 		for i := range 4 {
-			m.Ok(patch, "integrations/gl", fields{"password": fmt.Sprint("Wrong-", i), "password_set_time": ago(0), "verify_connection": false})
+			m.Patch("integrations/gl", fields{"password": fmt.Sprint("Wrong-", i), "password_set_time": ago(0), "verify_connection": false})
 			m.Advance(50 * time.Minute)
 		}
-		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
+		m.Patch("integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
 		wantVerdicts(m, open, open, mounttest.User+" password_unverified 89")
 	})
 }
@@ -200,7 +198,7 @@ func TestMovedUserKeepsItsRowAndItsAge(t *testing.T) {
 	m.SkipTime(60 * day)
 	to := permitMove(m)
 	wantMove(m, nil, "moved")
-	m.Ok(patch, "integrations/gl", fields{"password_set_time": ago(0)})
+	m.Patch("integrations/gl", fields{"password_set_time": ago(0)})
 	m.SkipTime(40 * day)
 	from := time.Now().Add(-99 * day)
 	whole := exportOf(m, from, open)
@@ -220,7 +218,7 @@ func TestPairRowCountsRotationsOfBothUsers(t *testing.T) {
 	withAuditedMount(t, func(m *mounttest.Mount) {
 		addStandby(m)
 		for range 3 {
-			m.Ok(write, "rotate/gl", nil)
+			m.Put("rotate/gl", nil)
 			m.Advance(day)
 		}
 		rotations := map[string]int{}

@@ -16,12 +16,12 @@ import (
 func TestImportedPasswordIsNotRotatedUntilEnabled(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(write, "directories/d", m.FusionFields(nil))
-		m.Ok(write, "policies/p", fields{"rotate_before_expiry": "21d"})
+		m.Put("directories/d", m.FusionFields(nil))
+		m.Put("policies/p", fields{"rotate_before_expiry": "21d"})
 		m.Write(fields{"directory": "d", "policy": "p", "auto_rotate": false, "password_set_time": time.Now().Add(-72 * account.Day).Format(time.DateOnly)})
 		m.Advance(3 * time.Hour)
 		mounttest.AssertFields(t, "imported", m.Read("status/gl"), fields{"credential_version": 1, "auto_rotate": false, "next_rotation_time": nil})
-		if answer := m.Ok(patch, "integrations/gl", fields{"auto_rotate": true}); answer.Data["next_rotation_time"] == nil || len(answer.Warnings) != 2 {
+		if answer := m.Patch("integrations/gl", fields{"auto_rotate": true}); answer.Data["next_rotation_time"] == nil || len(answer.Warnings) != 2 {
 			t.Errorf("the rotation is not announced: %v", answer)
 		}
 		m.Advance(time.Minute)
@@ -33,7 +33,7 @@ func TestPolicyWriteAnnouncesRotations(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	m.SetPasswordAge(72)
-	answer := m.Ok(write, "policies/default", fields{"rotate_before_expiry": "21d"})
+	answer := m.Put("policies/default", fields{"rotate_before_expiry": "21d"})
 	if answer == nil || !strings.Contains(fmt.Sprint(answer.Warnings), " gl ") {
 		t.Errorf("the rotation is not announced: %v", answer)
 	}
@@ -72,11 +72,11 @@ func TestIfRefusedSkipsKnownOldPasswords(t *testing.T) {
 	m.Write()
 	for _, password := range []string{second, third} {
 		m.SetPasswordAsAdmin(mounttest.User, password)
-		m.Ok(patch, "integrations/gl", fields{"password": password})
+		m.Patch("integrations/gl", fields{"password": password})
 	}
 	m.SetPasswordAsAdmin(mounttest.User, newest)
 	m.RefusedAs(usererror.Conflict, patch, "integrations/gl", offer(newest))
-	mounttest.AssertFields(t, "checked", m.Ok(write, "check/gl", nil).Data, fields{"password_refused": true})
+	mounttest.AssertFields(t, "checked", m.Put("check/gl", nil).Data, fields{"password_refused": true})
 	m.RefusedAs(usererror.LoginRefused, patch, "integrations/gl", offer(wrong))
 
 	m.SkipTime(30 * account.Day)
@@ -90,7 +90,7 @@ func TestIfRefusedSkipsKnownOldPasswords(t *testing.T) {
 	if logins := m.Sim.Pod().Logins(mounttest.User); len(logins) > 0 {
 		t.Errorf("old passwords were sent: %v", logins)
 	}
-	m.Ok(patch, "integrations/gl", offer(newest))
+	m.Patch("integrations/gl", offer(newest))
 	mounttest.AssertFields(t, "served", m.Read("creds/gl"), fields{"password": newest})
 	mounttest.AssertFields(t, "repaired", m.Read("status/gl"), fields{"state": "ok", "password_refused": nil})
 }
@@ -114,10 +114,10 @@ func TestReleaseDryRunObeysBudget(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, plantedPassword))
-		m.Ok(write, "check/gl", nil)
+		m.Put("check/gl", nil)
 		for range 2 {
-			m.Ok(write, "reconcile/gl", fields{"action": "release", "dry_run": true})
-			m.Ok(write, "reconcile/gl", fields{"action": "release"})
+			m.Put("reconcile/gl", fields{"action": "release", "dry_run": true})
+			m.Put("reconcile/gl", fields{"action": "release"})
 		}
 		m.RefusedAs(usererror.LoginHeld, write, "reconcile/gl", fields{"action": "release", "dry_run": true, "count_reset": true})
 		m.RefusedAs(usererror.Invalid, write, "reconcile/gl", fields{"action": "use_current", "dry_run": true})

@@ -23,8 +23,8 @@ func withSignedPair(t *testing.T, body func(*mounttest.Mount)) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
-		m.Ok(write, "directories/idm", m.DirectoryKinds()["identity_domain"])
-		m.Ok(patch, "integrations/gl", fields{
+		m.Put("directories/idm", m.DirectoryKinds()["identity_domain"])
+		m.Patch("integrations/gl", fields{
 			"signer": "fin", "directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 		})
 		m.Advance(time.Minute)
@@ -35,7 +35,7 @@ func withSignedPair(t *testing.T, body func(*mounttest.Mount)) {
 // wantResets asserts the result for each user in the response of an invalidation.
 func wantResets(m *mounttest.Mount, path string, sent fields, want map[string]string) fields {
 	m.T.Helper()
-	data := m.Ok(write, path, sent).Data
+	data := m.Put(path, sent).Data
 	got := map[string]string{}
 	users, _ := data["users"].([]fields)
 	for _, user := range users {
@@ -63,7 +63,7 @@ func wantInvalidated(m *mounttest.Mount, want bool) {
 
 func endPair(m *mounttest.Mount) {
 	m.T.Helper()
-	m.Ok(patch, "integrations/gl", fields{"standby_username": nil, "standby_password": nil})
+	m.Patch("integrations/gl", fields{"standby_username": nil, "standby_password": nil})
 	m.Advance(time.Minute)
 }
 
@@ -105,7 +105,7 @@ func TestInvalidationIsRepeatedOnRequestAndRecorded(t *testing.T) {
 		m.Advance(time.Minute)
 		cutoff := fields{"before": mounttest.FormatTime(time.Now())}
 		wantResets(m, "retire/gl", fields{"invalidate": true}, both("already_invalidated true"))
-		m.Ok(patch, "signers/fin", fields{"disabled": true})
+		m.Patch("signers/fin", fields{"disabled": true})
 		for path, sent := range map[string]fields{"retire/gl": {"invalidate": true, "force": true}, "retire/gl/invalidate": nil} {
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.StandbyUser, plantedPassword))
 			m.Restart()
@@ -122,13 +122,13 @@ func TestInvalidationIsRepeatedOnRequestAndRecorded(t *testing.T) {
 
 func TestLaterPasswordChangeClearsInvalidatedFlag(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
-		m.Ok(write, "retire/gl", fields{"invalidate": true})
+		m.Put("retire/gl", fields{"invalidate": true})
 		m.Advance(3 * day)
 		wantInvalidated(m, true)
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, plantedPassword))
 		m.Advance(2 * day)
 		wantInvalidated(m, false)
-		m.Ok(write, "retire/gl", fields{"invalidate": true})
+		m.Put("retire/gl", fields{"invalidate": true})
 		wantLogsIn(m, mounttest.User, plantedPassword, false)
 		wantInvalidated(m, true)
 	})
@@ -136,7 +136,7 @@ func TestLaterPasswordChangeClearsInvalidatedFlag(t *testing.T) {
 
 func TestDomainIsAskedBeforeInvalidationIsTrusted(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
-		m.Ok(write, "retire/gl", fields{"invalidate": true})
+		m.Put("retire/gl", fields{"invalidate": true})
 		m.Advance(time.Minute)
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.StandbyUser, plantedPassword))
 		wantResets(m, "retire/gl", fields{"invalidate": true}, map[string]string{
@@ -150,11 +150,11 @@ func TestOneRefusedPasswordDoesNotDisableInvalidationProof(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		const other = "API_OTHER"
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: other, Password: mounttest.Password}))
-		m.Ok(write, "retire/gl", nil)
-		m.Ok(write, "integrations/other", m.Fields(fields{"username": other, "signer": "fin"}))
+		m.Put("retire/gl", nil)
+		m.Put("integrations/other", m.Fields(fields{"username": other, "signer": "fin"}))
 		m.Advance(time.Minute)
 		mounttest.Must(t, m.Sim.Pod().SetPassword(other, plantedPassword))
-		mounttest.AssertFields(t, "the other user", m.Ok(write, "check/other", nil).Data, fields{"reason": "password_logins_ended"})
+		mounttest.AssertFields(t, "the other user", m.Put("check/other", nil).Data, fields{"reason": "password_logins_ended"})
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))
 		wantResets(m, "retire/gl/invalidate", nil, both("unverified false"))
 	})
@@ -178,9 +178,9 @@ func TestInvalidationSendsNoLoginAfterPasswordLoginsEnded(t *testing.T) {
 
 func TestFormerStandbySurvivesLaterWrites(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
-		m.Ok(write, "retire/gl", nil)
-		m.Ok(patch, "integrations/gl", fields{"password": mounttest.Password})
-		m.Ok(write, "integrations/gl", m.Read("integrations/gl"))
+		m.Put("retire/gl", nil)
+		m.Patch("integrations/gl", fields{"password": mounttest.Password})
+		m.Put("integrations/gl", m.Read("integrations/gl"))
 		stored := m.Stored()
 		wantResets(m, "retire/gl/invalidate", fields{"dry_run": true}, map[string]string{mounttest.StandbyUser: "would_invalidate true"})
 		if !maps.Equal(stored, m.Stored()) {
@@ -194,7 +194,7 @@ func TestFormerStandbySurvivesLaterWrites(t *testing.T) {
 
 func TestUnprovedInvalidationOfEarlierReleaseIsRepeated(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
-		m.Ok(write, "retire/gl", nil)
+		m.Put("retire/gl", nil)
 		entry := m.Entry("integration/gl")
 		delete(entry, "former_users")
 		entry["retired_standby"], entry["password_invalidated"] = mounttest.StandbyUser, true
@@ -209,13 +209,13 @@ func TestFormerStandbyOfAnotherIntegrationIsNotReset(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		endPair(m)
 		gl := m.Read("integrations/gl")
-		m.Ok(write, "integrations/ap", fields{
+		m.Put("integrations/ap", fields{
 			"server_url": gl["server_url"], "ca_cert": gl["ca_cert"], "directory": "idm",
 			"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword,
 		})
 		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "skipped false"})
 		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, true)
-		m.Ok(write, "rotate/ap", nil)
+		m.Put("rotate/ap", nil)
 		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "skipped true"})
 		wantLogsIn(m, mounttest.StandbyUser, m.Read("creds/ap")["password"].(string), true)
 	})
@@ -224,11 +224,11 @@ func TestFormerStandbyOfAnotherIntegrationIsNotReset(t *testing.T) {
 func TestReplacedUserIsNamedUntilForgotten(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		endPair(m)
-		m.Ok(patch, "integrations/gl", fields{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true})
+		m.Patch("integrations/gl", fields{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true})
 		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.User: "skipped false"})
 		wantLogsIn(m, mounttest.User, mounttest.Password, true)
 		m.RefusedAs(usererror.Invalid, patch, "integrations/gl", fields{"forget_former_users": mounttest.StandbyUser})
-		m.Ok(patch, "integrations/gl", fields{"forget_former_users": mounttest.User})
+		m.Patch("integrations/gl", fields{"forget_former_users": mounttest.User})
 		if events := auditEvents(m, nil); fmt.Sprint(events[len(events)-1]["fields"]) != "[former_usernames]" {
 			t.Errorf("last event = %v, want a change of former_usernames", events[len(events)-1])
 		}
@@ -241,7 +241,7 @@ func TestStandbyThatNeverLoggedInIsNotReset(t *testing.T) {
 		const victim = "API_VICTIM"
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: victim, Password: plantedPassword}))
 		endPair(m)
-		m.Ok(patch, "integrations/gl", fields{"standby_username": victim, "standby_password": "Guessed-Horse-1", "verify_connection": false})
+		m.Patch("integrations/gl", fields{"standby_username": victim, "standby_password": "Guessed-Horse-1", "verify_connection": false})
 		endPair(m)
 		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "invalidated true", victim: "skipped false"})
 		wantLogsIn(m, victim, plantedPassword, true)
@@ -250,10 +250,10 @@ func TestStandbyThatNeverLoggedInIsNotReset(t *testing.T) {
 
 func TestRetiredPasswordWithoutDirectoryIsNamedUntilForgotten(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
-		m.Ok(write, "retire/gl", nil)
-		m.Ok(patch, "integrations/gl", fields{"directory": nil})
+		m.Put("retire/gl", nil)
+		m.Patch("integrations/gl", fields{"directory": nil})
 		wantResets(m, "retire/gl/invalidate", nil, both("skipped false"))
-		m.Ok(patch, "integrations/gl", fields{"forget_former_users": mounttest.User + "," + mounttest.StandbyUser})
+		m.Patch("integrations/gl", fields{"forget_former_users": mounttest.User + "," + mounttest.StandbyUser})
 		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.User: "skipped true"})
 		wantInvalidated(m, false)
 	})

@@ -10,8 +10,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -23,16 +21,16 @@ import (
 func permitMove(m *mounttest.Mount) string {
 	to := mounttest.Alias(m.Sim.URL())
 	if directory, found := m.Read("integrations/gl")["directory"].(string); found && m.Read("directories/" + directory)["type"] == "identity_domain" {
-		m.Ok(patch, "directories/"+directory, fields{"allowed_server_hosts": "localhost,127.0.0.1"})
+		m.Patch("directories/"+directory, fields{"allowed_server_hosts": "localhost,127.0.0.1"})
 	}
-	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_server_url": to})
+	m.Put("moves/pod", fields{"server_url": m.Sim.URL(), "new_server_url": to})
 	return to
 }
 
 func wantMove(m *mounttest.Mount, sent fields, result string) {
 	m.T.Helper()
 	for after := any(""); after != nil; {
-		answer := m.Ok(write, "move/pod", mounttest.Merge(fields{"after": after}, sent)).Data
+		answer := m.Put("move/pod", mounttest.Merge(fields{"after": after}, sent)).Data
 		rows := answer["results"].([]any)
 		if len(rows) == 0 || slices.ContainsFunc(rows, func(row any) bool { return row.(fields)["result"] != result }) {
 			m.T.Fatalf("results %v, want %s", rows, result)
@@ -61,7 +59,7 @@ func TestMoveKeepsPasswordsAndTheirAge(t *testing.T) {
 			}
 			wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
 			mounttest.AssertFields(t, string(mode), m.Read("integrations/gl"), mounttest.Merge(before, fields{"server_url": to}))
-			mounttest.AssertFields(t, "again", m.Ok(write, "move/pod", nil).Data, fields{"results": "[]"})
+			mounttest.AssertFields(t, "again", m.Put("move/pod", nil).Data, fields{"results": "[]"})
 			m.Rotate()
 			m.SkipTime(8 * account.Day)
 			m.RefusedAs(usererror.NotPermitted, write, "move/pod", nil)
@@ -73,11 +71,11 @@ func TestMoveToAnotherCA(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTLSMount(t)
 	m.Write()
-	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": ""})
+	m.Put("moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": ""})
 	wantMove(m, nil, "failed")
 	m.CheckAndAssert("not moved", fields{"state": "ok"})
 	bundle := strings.TrimSpace(strings.Repeat(string(m.Sim.CACertPEM()), 2))
-	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": bundle})
+	m.Put("moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": bundle})
 	wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
 	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), fields{"ca_cert": bundle})
 }
@@ -117,9 +115,9 @@ func TestRefusedPasswordMovesOnlyToRightCA(t *testing.T) {
 	m.Write()
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
 	m.Check()
-	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": ""})
+	m.Put("moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": ""})
 	wantMove(m, nil, "failed")
-	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)})
+	m.Put("moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)})
 	wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
 }
 
@@ -129,7 +127,7 @@ func TestRewrittenMoveRequiresItsID(t *testing.T) {
 	m.Write()
 	permit := func(sent fields, targetChanged, caChanged bool) {
 		t.Helper()
-		m.Ok(write, "moves/pod", mounttest.Merge(fields{"server_url": m.Sim.URL()}, sent))
+		m.Put("moves/pod", mounttest.Merge(fields{"server_url": m.Sim.URL()}, sent))
 		m.Restart()
 		mounttest.AssertFields(t, "the move", m.Read("moves/pod"), fields{"target_changed": targetChanged, "ca_changed": caChanged})
 		if targetChanged {
@@ -143,7 +141,7 @@ func TestRewrittenMoveRequiresItsID(t *testing.T) {
 	withCA := fields{"new_server_url": "https://localhost:2", "new_ca_cert": string(m.Sim.CACertPEM())}
 	permit(first, false, false)
 	permit(first, false, false)
-	m.Ok(logical.DeleteOperation, "moves/pod", nil)
+	m.Delete("moves/pod")
 	permit(withCA, true, false)
 	m.SkipTime(6 * account.Day)
 	permit(withCA, true, false)
@@ -171,7 +169,7 @@ func TestRefusedMoveIsRecordedAndCanBeRepeated(t *testing.T) {
 		m := mounttest.NewRotatingMount(t, mode, oraclesim.Switches{})
 		to := permitMove(m)
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
-		m.Ok(write, "move/pod", nil)
+		m.Put("move/pod", nil)
 		if mode != mounttest.SelfManaged { // the directory shows the problem, so these spend no login
 			wantMove(m, nil, "failed")
 			wantMove(m, nil, "failed")
@@ -180,7 +178,7 @@ func TestRefusedMoveIsRecordedAndCanBeRepeated(t *testing.T) {
 		wantMove(m, fields{"dry_run": true}, "would_move")
 		wantMove(m, nil, "moved")
 		mounttest.AssertFields(t, string(mode), m.Read("creds/gl"), fields{"server_url": to})
-		m.Ok(logical.DeleteOperation, "moves/pod", nil)
+		m.Delete("moves/pod")
 		events, target := moveEvents(m), mounttest.User+" "+to
 		for _, want := range []string{"create " + to, "move failed " + target, "move moved " + target, "delete deleted " + to} {
 			if !slices.Contains(events, want) {
@@ -213,7 +211,7 @@ func TestMoveDryRunDetectsTakenUser(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	to := permitMove(m)
-	m.Ok(write, "integrations/other", fields{"server_url": to, "username": mounttest.User, "password": "Any-Password-1", "verify_connection": false})
+	m.Put("integrations/other", fields{"server_url": to, "username": mounttest.User, "password": "Any-Password-1", "verify_connection": false})
 	wantMove(m, fields{"dry_run": true}, "failed")
 	wantMove(m, nil, "failed")
 }
@@ -247,7 +245,7 @@ func TestMoveAfterFourRefusalsNeedsCountReset(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Ok(write, "config", fields{"disable_automated_sweep": true}) // no check at the old address resets the count
+	m.Put("config", fields{"disable_automated_sweep": true}) // no check at the old address resets the count
 	permitMove(m)
 	mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 	for range 4 {
@@ -257,7 +255,7 @@ func TestMoveAfterFourRefusalsNeedsCountReset(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 	wantMove(m, nil, "failed")
 	mounttest.AssertFields(t, "status", m.Read("status/gl"), fields{"held": true})
-	m.Ok(write, "reconcile/gl", fields{"action": "release", "count_reset": true})
+	m.Put("reconcile/gl", fields{"action": "release", "count_reset": true})
 	wantMove(m, nil, "moved")
 }
 
@@ -272,7 +270,7 @@ func TestMoveKeepsFailedLoginsOfFormerStandby(t *testing.T) {
 			}
 		}
 		invalidateOften()
-		m.Ok(patch, "integrations/gl", fields{"signer": nil})
+		m.Patch("integrations/gl", fields{"signer": nil})
 		permitMove(m)
 		wantMove(m, nil, "moved")
 		invalidateOften()

@@ -20,39 +20,39 @@ func TestRewritingPasswordDoesNotResetItsAge(t *testing.T) {
 		return m.Fields(dated(), fields{"server_url": mounttest.Alias(m.Sim.URL()), "verify_connection": false})
 	}
 	for name, renew := range map[string]func(m *mounttest.Mount){
-		"new date":      func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", dated()) },
-		"cleared date":  func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", fields{"password_set_time": nil}) },
+		"new date":      func(m *mounttest.Mount) { m.Patch("integrations/gl", dated()) },
+		"cleared date":  func(m *mounttest.Mount) { m.Patch("integrations/gl", fields{"password_set_time": nil}) },
 		"same password": func(m *mounttest.Mount) { m.Write(dated()) },
 		"another password and back": func(m *mounttest.Mount) {
-			m.Ok(patch, "integrations/gl", fields{"password": "Other-1234", "verify_connection": false})
-			m.Ok(patch, "integrations/gl", fields{"owner": "Ledger"})
+			m.Patch("integrations/gl", fields{"password": "Other-1234", "verify_connection": false})
+			m.Patch("integrations/gl", fields{"owner": "Ledger"})
 			m.Write(dated())
 		},
 		"retired and stored again": func(m *mounttest.Mount) {
 			m.AddSigner(nil)
-			m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
+			m.Patch("integrations/gl", fields{"signer": "fin", "password": nil})
 			m.Write(dated())
 		},
 		"created again": func(m *mounttest.Mount) {
-			m.Ok(remove, "integrations/gl", nil)
+			m.Delete("integrations/gl")
 			m.Advance(time.Second)
 			m.Restart()
 			m.Write(dated())
 		},
 		"created under another name and spelling": func(m *mounttest.Mount) {
-			m.Ok(remove, "integrations/gl", nil)
-			m.Ok(write, "integrations/new", m.Fields(dated(), fields{"username": strings.ToLower(mounttest.User)}))
+			m.Delete("integrations/gl")
+			m.Put("integrations/new", m.Fields(dated(), fields{"username": strings.ToLower(mounttest.User)}))
 		},
 		"created at another address before the deletion": func(m *mounttest.Mount) {
-			m.Ok(write, "integrations/new", otherAddress(m))
-			m.Ok(remove, "integrations/gl", nil)
+			m.Put("integrations/new", otherAddress(m))
+			m.Delete("integrations/gl")
 		},
 		"written with another address": func(m *mounttest.Mount) {
-			m.Ok(write, "integrations/gl", mounttest.Merge(otherAddress(m), fields{"replace_user": true}))
+			m.Put("integrations/gl", mounttest.Merge(otherAddress(m), fields{"replace_user": true}))
 		},
 		"made the standby and back": func(m *mounttest.Mount) {
 			addStandby(m)
-			m.Ok(patch, "integrations/gl", fields{
+			m.Patch("integrations/gl", fields{
 				"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true,
 				"standby_username": mounttest.User, "standby_password": mounttest.Password,
 			})
@@ -83,12 +83,12 @@ func TestRewritingPasswordDoesNotResetItsAge(t *testing.T) {
 func TestEventHasAgeOfReplacedPassword(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(write, "config", fields{"disable_automated_sweep": true})
-		m.Ok(write, "directories/d", m.DomainFields(nil))
-		m.Ok(patch, "integrations/gl", fields{"directory": "d"})
+		m.Put("config", fields{"disable_automated_sweep": true})
+		m.Put("directories/d", m.DomainFields(nil))
+		m.Patch("integrations/gl", fields{"directory": "d"})
 		adopt := func() {
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "By-Hand-1234"))
-			m.Ok(write, "reconcile/gl", fields{"action": "adopt", "password": "By-Hand-1234"})
+			m.Put("reconcile/gl", fields{"action": "adopt", "password": "By-Hand-1234"})
 		}
 		for i, replace := range []func(){m.Rotate, m.Rotate, adopt} {
 			m.Advance(80 * account.Day)
@@ -107,16 +107,16 @@ func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
 	t.Parallel()
 	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
-		m.Ok(write, "directories/d", m.DomainFields(nil))
-		m.Ok(patch, "integrations/gl", fields{"signer": "fin", "directory": "d"})
-		m.Ok(write, "retire/gl", fields{"force": true})
+		m.Put("directories/d", m.DomainFields(nil))
+		m.Patch("integrations/gl", fields{"signer": "fin", "directory": "d"})
+		m.Put("retire/gl", fields{"force": true})
 		m.Advance(10 * day)
 		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
 		m.Advance(100 * day)
 		m.Check()
-		m.Ok(write, "retire/gl", fields{"force": true, "invalidate": true})
+		m.Put("retire/gl", fields{"force": true, "invalidate": true})
 		m.Advance(10 * day)
-		m.Ok(write, "retire/gl", fields{"force": true, "invalidate": true}) // a second reset does not bring the old password back
+		m.Put("retire/gl", fields{"force": true, "invalidate": true}) // a second reset does not bring the old password back
 		wantVerdicts(m, time.Now().Add(-20*day), open, mounttest.User+" not_invalidated 0")
 		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
 	})
@@ -126,10 +126,10 @@ func TestRetiredPasswordCountsUntilItsUserIsReleased(t *testing.T) {
 	t.Parallel()
 	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
-		m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
-		m.Ok(write, "retire/gl", fields{"force": true})
+		m.Patch("integrations/gl", fields{"signer": "fin"})
+		m.Put("retire/gl", fields{"force": true})
 		m.Advance(110 * day)
-		m.Ok(patch, "integrations/gl", fields{"forget_former_users": mounttest.User})
+		m.Patch("integrations/gl", fields{"forget_former_users": mounttest.User})
 		m.Advance(10 * day)
 		wantVerdicts(m, time.Now().Add(-20*day), open, mounttest.User+" not_invalidated 0")
 		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
@@ -149,11 +149,11 @@ func TestUndatedPasswordIsUnknownWhileALimitOrScheduleApplies(t *testing.T) {
 		"retired, no limit": {fields{"password_max_age": 0}, true, export.NoPassword},
 	} {
 		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-			m.Ok(patch, "policies/default", row.policy)
+			m.Patch("policies/default", row.policy)
 			source := account.SetAssumed
 			if row.retired {
 				m.AddSigner(nil)
-				m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
+				m.Patch("integrations/gl", fields{"signer": "fin", "password": nil})
 				source = ""
 			}
 			m.Advance(2 * day)
@@ -172,13 +172,13 @@ func TestInventoryHasOneRowPerUser(t *testing.T) {
 		before, after, whole []string
 	}{
 		"replaced": {
-			change: func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", setByHand(m, second, "By-Hand-1234")) },
+			change: func(m *mounttest.Mount) { m.Patch("integrations/gl", setByHand(m, second, "By-Hand-1234")) },
 			before: []string{first + " within_policy 59"}, after: []string{second + " within_policy 40"},
 			whole: []string{first + " within_policy 60", second + " within_policy 40"},
 		},
 		"created again with another user": {
 			change: func(m *mounttest.Mount) {
-				m.Ok(remove, "integrations/gl", nil)
+				m.Delete("integrations/gl")
 				m.Write(setByHand(m, second, "By-Hand-1234"))
 			},
 			before: []string{first + " within_policy 59"}, after: []string{second + " within_policy 40"},
@@ -190,7 +190,7 @@ func TestInventoryHasOneRowPerUser(t *testing.T) {
 			whole: []string{first + " password_too_old 100", second + " age_assumed 40"},
 		},
 		"standby removed": {
-			setUp: addStandby, change: func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", fields{"standby_username": nil}) },
+			setUp: addStandby, change: func(m *mounttest.Mount) { m.Patch("integrations/gl", fields{"standby_username": nil}) },
 			before: []string{first + " within_policy 59", second + " age_assumed 59"}, after: []string{first + " password_too_old 100"},
 			whole: []string{first + " password_too_old 100", second + " age_assumed 60"},
 		},
@@ -198,7 +198,7 @@ func TestInventoryHasOneRowPerUser(t *testing.T) {
 			setUp: addStandby,
 			change: func(m *mounttest.Mount) {
 				m.Rotate()
-				m.Ok(patch, "integrations/gl", fields{"standby_username": nil})
+				m.Patch("integrations/gl", fields{"standby_username": nil})
 			},
 			before: []string{first + " within_policy 59", second + " age_assumed 59"}, after: []string{second + " within_policy 40"},
 			whole: []string{first + " within_policy 60", second + " age_assumed 60"},

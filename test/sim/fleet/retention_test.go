@@ -17,7 +17,7 @@ func TestAuditIsKeptByAge(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		start := time.Now()
-		m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		m.Put("config", fields{"disable_automated_sweep": true})
 		m.Advance(time.Minute)
 		m.Restart()
 		m.Advance(300 * account.Day)
@@ -34,7 +34,7 @@ func TestAuditIsKeptByAge(t *testing.T) {
 				t.Errorf("%s was not deleted", key)
 			}
 		}
-		m.Ok(write, "config", fields{"audit_retention": "800d"})
+		m.Put("config", fields{"audit_retention": "800d"})
 		if since := m.Read("audit")["complete_since"].(string); since <= mounttest.FormatTime(start) {
 			t.Errorf("the record claims to be complete since %s", since)
 		}
@@ -53,7 +53,7 @@ func TestFormerPasswordsAreDeletedAfterRetention(t *testing.T) {
 			}
 			return n
 		}
-		m.Ok(remove, "integrations/gl", nil)
+		m.Delete("integrations/gl")
 		if text := fmt.Sprint(auditEvents(m, nil)); strings.Contains(text, "fingerprint") {
 			t.Errorf("the record shows a fingerprint: %s", text)
 		}
@@ -69,7 +69,7 @@ func TestFormerPasswordsAreDeletedAfterRetention(t *testing.T) {
 func TestRetireWarnsUntilReadsWereWatchedFor35Days(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		for _, want := range []int{1, 1, 0} { // after 0, 18 and 36 days
-			answer := m.Ok(write, "retire/gl", fields{"dry_run": true})
+			answer := m.Put("retire/gl", fields{"dry_run": true})
 			if answer.Data["result"] != "would_retire" || len(answer.Warnings) != want {
 				t.Errorf("result = %v, warnings = %q; want would_retire and %d warnings", answer.Data["result"], answer.Warnings, want)
 			}

@@ -19,20 +19,20 @@ func newSignedPair(t *testing.T) *mounttest.Mount {
 	t.Helper()
 	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
 	m.AddSigner(nil)
-	m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
+	m.Patch("integrations/gl", fields{"signer": "fin"})
 	return m
 }
 
 func TestInvalidEntryCanStillBeDisabled(t *testing.T) {
 	t.Parallel()
 	m := newSignedPair(t)
-	m.Ok(patch, "integrations/gl", fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "update"})
+	m.Patch("integrations/gl", fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "update"})
 	m.SkipTime(2 * time.Hour)
-	m.Ok(write, "config", fields{"allowed_hosts": "other.example.com"})
-	m.Ok(patch, "signers/fin", fields{"disabled": true})
+	m.Put("config", fields{"allowed_hosts": "other.example.com"})
+	m.Patch("signers/fin", fields{"disabled": true})
 	m.RefusedAs(usererror.Disabled, read, "token/gl", nil)
 	m.Read("creds/gl")
-	m.Ok(patch, "integrations/gl", fields{"disabled": true})
+	m.Patch("integrations/gl", fields{"disabled": true})
 	m.RefusedAs(usererror.HostNotAllowed, patch, "integrations/gl", fields{"timeout": 9})
 	m.Restart()
 	for _, path := range []string{"creds/gl", "connector/gl", "token/gl"} {
@@ -47,7 +47,7 @@ func TestRetirePair(t *testing.T) {
 		m := newSignedPair(t)
 		retire := func(sent fields, result string, invalidated bool) {
 			t.Helper()
-			mounttest.AssertFields(t, fmt.Sprint(sent), m.Ok(write, "retire/gl", sent).Data, fields{"result": result, "invalidated": invalidated})
+			mounttest.AssertFields(t, fmt.Sprint(sent), m.Put("retire/gl", sent).Data, fields{"result": result, "invalidated": invalidated})
 			for user, password := range map[string]string{mounttest.User: mounttest.Password, mounttest.StandbyUser: mounttest.StandbyPassword} {
 				if m.Sim.Pod().HasPassword(user, password) == invalidated {
 					t.Errorf("%v: the password of %s logs in: %t", sent, user, invalidated)
@@ -61,9 +61,9 @@ func TestRetirePair(t *testing.T) {
 		if !maps.Equal(stored, m.Stored()) {
 			t.Error("storage changed")
 		}
-		m.Ok(patch, "signers/fin", fields{"disabled": true})
+		m.Patch("signers/fin", fields{"disabled": true})
 		m.RefusedAs(usererror.PasswordNeeded, write, "retire/gl", fields{"force": true})
-		m.Ok(patch, "signers/fin", fields{"disabled": false})
+		m.Patch("signers/fin", fields{"disabled": false})
 
 		both := fields{"force": true, "invalidate": true}
 		for _, method := range []string{"PUT", "PATCH"} {
@@ -86,14 +86,14 @@ func TestReaderIsNamedByRoleAfterRestart(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
-		m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
+		m.Patch("integrations/gl", fields{"signer": "fin"})
 		m.Config.System.(*logical.StaticSystemView).EntityVal = &logical.Entity{
 			Aliases: []*logical.Alias{{Metadata: map[string]string{"role_name": "billing"}}},
 		}
 		m.As(logical.Request{DisplayName: "approle", EntityID: "e1"}, read, "creds/gl", nil)
 		m.Advance(time.Second)
 		m.Restart()
-		if answer := m.Ok(patch, "integrations/gl", fields{"password": nil}); !strings.Contains(fmt.Sprint(answer.Warnings), "approle-billing") {
+		if answer := m.Patch("integrations/gl", fields{"password": nil}); !strings.Contains(fmt.Sprint(answer.Warnings), "approle-billing") {
 			t.Errorf("the warnings do not name the reader: %q", answer.Warnings)
 		}
 	})

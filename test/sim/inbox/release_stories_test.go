@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
@@ -40,7 +38,7 @@ func lockedAfterRelease(longer time.Duration, locked ...int) func(*site) {
 
 		s.pass(95 * time.Minute)
 		for _, n := range locked {
-			status := s.Ok(logical.UpdateOperation, "check/"+nameOf(n), nil).Data // as that mail says
+			status := s.Put("check/"+nameOf(n), nil).Data // as that mail says
 			s.changePassword(receiver.Message{Action: status["action"].(string)}, n, false)
 		}
 		s.pass(2 * time.Hour)

@@ -29,7 +29,7 @@ func (s *site) installScheduled(count int, directory string, schedule fields) {
 		s.add(n, n, time.Duration(n)*19*time.Hour, fields{"directory": directory})
 		s.pass(83 * time.Minute)
 	}
-	s.Ok(logical.UpdateOperation, "policies/default", schedule)
+	s.Put("policies/default", schedule)
 }
 
 // setMinimumAge makes Oracle's rules reject the change of a younger password.
@@ -41,7 +41,7 @@ func (s *site) setMinimumAge(age time.Duration) {
 
 func (s *site) rotate(first, last int) {
 	for n := first; n <= last; n++ {
-		s.Ok(logical.UpdateOperation, "rotate/"+nameOf(n), nil)
+		s.Put("rotate/"+nameOf(n), nil)
 	}
 }
 
@@ -126,7 +126,7 @@ func TestRotationsThatNeedNobodySendNothing(t *testing.T) {
 		"a requested rotation fails after the window of a new schedule": func(s *site) {
 			s.installScheduled(1, "fusion", fields{"check_period": "1h"})
 			s.pass(time.Until(firstWindow.Add(9 * time.Hour)))
-			s.Ok(logical.UpdateOperation, "policies/default", fields{"rotation_schedule": "0 2 3 * *", "rotation_window": "4h"})
+			s.Put("policies/default", fields{"rotation_schedule": "0 2 3 * *", "rotation_window": "4h"})
 
 			s.setMinimumAge(40 * day)
 			s.Refused(http.StatusBadRequest, logical.UpdateOperation, "rotate/"+nameOf(1), nil)

@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -51,14 +49,14 @@ var (
 	fusionDirectory = part{
 		fault: oraclesim.Fault{Path: usersPath},
 		install: func(s *site, count int) {
-			s.Ok(logical.UpdateOperation, "directories/fusion", s.FusionFields(nil))
+			s.Put("directories/fusion", s.FusionFields(nil))
 			s.add(1, count, 11*day, fields{"directory": "fusion"})
 		},
 	}
 	domainDirectory = part{
 		fault: oraclesim.Fault{Domain: true},
 		install: func(s *site, count int) {
-			s.Ok(logical.UpdateOperation, "directories/domain", s.DomainFields(nil))
+			s.Put("directories/domain", s.DomainFields(nil))
 			s.add(1, count, 23*day, fields{"directory": "domain"})
 		},
 	}

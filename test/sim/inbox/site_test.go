@@ -105,7 +105,7 @@ func (s *site) add(first, last int, age time.Duration, more fields) {
 	set := time.Now().Add(-age)
 	for n := first; n <= last; n++ {
 		s.must(s.pod.AddUser(oraclesim.User{Name: userOf(n), Password: mounttest.Password, PasswordSet: set}))
-		s.Ok(logical.UpdateOperation, "integrations/"+nameOf(n), mounttest.Merge(fields{
+		s.Put("integrations/"+nameOf(n), mounttest.Merge(fields{
 			"server_url":        s.Sim.URL(),
 			"username":          userOf(n),
 			"password":          mounttest.Password,
@@ -122,7 +122,7 @@ func (s *site) install(more fields) {
 
 // installWithDomain is like install, for a pod with an identity domain.
 func (s *site) installWithDomain() {
-	s.Ok(logical.UpdateOperation, "directories/domain", s.DomainFields(nil))
+	s.Put("directories/domain", s.DomainFields(nil))
 	s.install(fields{"directory": "domain"})
 }
 

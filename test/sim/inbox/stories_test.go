@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -152,7 +150,7 @@ func podDown(s *site) {
 }
 
 func podDownWithDirectory(s *site) {
-	s.Ok(logical.UpdateOperation, "directories/fusion", s.FusionFields(nil))
+	s.Put("directories/fusion", s.FusionFields(nil))
 	s.install(fields{"directory": "fusion"})
 	s.failFor(3*time.Hour, mounttest.Unavailable)
 	s.pass(6 * time.Hour)
@@ -249,7 +247,7 @@ func lockedEachHour(s *site) {
 
 func directoryExpires(s *site) {
 	set := time.Now().Add(-59 * day)
-	s.Ok(logical.UpdateOperation, "directories/fusion", s.FusionFields(fields{"password_set_time": clock.Stamp(set)}))
+	s.Put("directories/fusion", s.FusionFields(fields{"password_set_time": clock.Stamp(set)}))
 	s.add(1, integrations, 0, fields{"directory": "fusion"})
 	s.pass(30*day - time.Hour)
 	s.paste(s.awaitMail(2 * time.Hour))
@@ -307,7 +305,7 @@ func fourLocks(s *site) {
 }
 
 func pairWithCopies(s *site) {
-	s.Ok(logical.UpdateOperation, "directories/fusion", s.FusionFields(nil))
+	s.Put("directories/fusion", s.FusionFields(nil))
 	s.add(1, 1, 59*day, fields{
 		"directory":        "fusion",
 		"auto_rotate":      false,
@@ -376,7 +374,7 @@ func deletedUser(s *site) {
 func lockedStandby(delay time.Duration) func(*site) {
 	return func(s *site) {
 		s.keepLocks()
-		s.Ok(logical.UpdateOperation, "directories/fusion", s.FusionFields(nil))
+		s.Put("directories/fusion", s.FusionFields(nil))
 		s.add(1, 1, 9*day, fields{"directory": "fusion", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 		s.FailLogins(mounttest.StandbyUser, oraclesim.DefaultLockThreshold)
 		s.awaitMail(2 * time.Hour)

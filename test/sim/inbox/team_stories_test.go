@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -82,12 +80,12 @@ func podRejectsTwoTeams(c *company) {
 // ownerChangesDuringLock hands Treasury's last integration over to Payables, who repair it.
 func ownerChangesDuringLock(c *company) {
 	c.keepLocks()
-	c.Ok(logical.UpdateOperation, "directories/domain", c.DomainFields(nil))
+	c.Put("directories/domain", c.DomainFields(nil))
 	c.addOwned(1, integrations, fields{"directory": "domain"}, 4)
 	c.lockVisibly(4)
 	c.pass(47 * time.Minute)
 
-	c.Ok(logical.PatchOperation, "integrations/"+nameOf(4), fields{"owner": payables})
+	c.Patch("integrations/"+nameOf(4), fields{"owner": payables})
 	c.pass(time.Minute)
 	if told := c.treasury.received(); told[len(told)-1].Outcome != receiver.Closed {
 		c.T.Errorf("Treasury's last message has the outcome %q, want closed", told[len(told)-1].Outcome)
@@ -114,7 +112,7 @@ func teamLockedAfterRelease(c *company) {
 
 // podDownForTeams ends the outage before the checks of Treasury's integration have failed often enough to show it.
 func podDownForTeams(c *company) {
-	c.Ok(logical.UpdateOperation, "directories/fusion", c.FusionFields(nil))
+	c.Put("directories/fusion", c.FusionFields(nil))
 	c.addOwned(1, integrations, fields{"directory": "fusion"}, 13)
 	c.failFor(2*time.Hour+28*time.Minute, mounttest.Unavailable)
 	c.pass(3 * time.Hour)

@@ -6,8 +6,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -22,7 +20,7 @@ func (s *site) addSigner(more fields) {
 func (s *site) addTokens(count int, more fields) {
 	for n := 1; n <= count; n++ {
 		s.must(s.pod.AddUser(oraclesim.User{Name: userOf(n), Password: mounttest.Password}))
-		s.Ok(logical.UpdateOperation, "integrations/"+nameOf(n), mounttest.Merge(fields{
+		s.Put("integrations/"+nameOf(n), mounttest.Merge(fields{
 			"server_url": s.Sim.URL(),
 			"username":   userOf(n),
 			"signer":     "fin",
@@ -57,7 +55,7 @@ func podReturnsDuringCheck(s *site) {
 	s.must(s.pod.Inject(hangs))
 	s.pass(4 * time.Hour)
 	s.Mount.Client.After(func(*mounttest.Call) { s.pod.ClearFaults() }, mounttest.CallSurveyByToken)
-	s.Ok(logical.UpdateOperation, "check/"+nameOf(1), nil)
+	s.Put("check/"+nameOf(1), nil)
 	s.pass(3 * time.Hour)
 }
 

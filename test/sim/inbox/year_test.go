@@ -12,8 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
@@ -118,8 +116,8 @@ func (y *year) changedByHand() {
 }
 
 func (y *year) rotated() {
-	y.Ok(logical.UpdateOperation, "directories/domain", y.DomainFields(nil))
-	y.Ok(logical.UpdateOperation, "policies/default", fields{"rotation_period": "30d"})
+	y.Put("directories/domain", y.DomainFields(nil))
+	y.Put("policies/default", fields{"rotation_period": "30d"})
 	for n := 1; n <= yearIntegrations; n++ {
 		y.add(n, n, y.between(0, 25*day), fields{"modules": "GL,AP", "directory": "domain"})
 		y.pass(y.between(time.Minute, time.Hour))
@@ -175,8 +173,8 @@ func (y *year) idleUntil(end time.Time) {
 }
 
 func (y *year) setPeriods(checks, lookups string) {
-	y.Ok(logical.PatchOperation, "policies/default", fields{"check_period": checks})
-	y.Ok(logical.UpdateOperation, "config", fields{"lookup_period": lookups})
+	y.Patch("policies/default", fields{"check_period": checks})
+	y.Put("config", fields{"lookup_period": lookups})
 }
 
 func (y *year) restartVault() {

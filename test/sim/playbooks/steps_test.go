@@ -118,7 +118,7 @@ func (s *story) storeValid(path, user string, data fields) {
 		s.T.Fatalf("cannot store: the errors led to no write that stores the valid password of %s", user)
 	}
 	if data["disabled"] != nil {
-		s.Ok(logical.PatchOperation, path, fields{"disabled": false})
+		s.Patch(path, fields{"disabled": false})
 	}
 }
 
@@ -165,7 +165,7 @@ func (s *story) addPolicy() {
 	before := s.logins()
 
 	policy := s.unique("policy")
-	s.Ok(logical.UpdateOperation, "policies/"+policy, fields{"check_period": "7h", "expiry_warning": "21d"})
+	s.Put("policies/"+policy, fields{"check_period": "7h", "expiry_warning": "21d"})
 	s.sendRoutine(logical.PatchOperation, s.path(), fields{"policy": policy})
 
 	if hadDefault {
@@ -176,12 +176,12 @@ func (s *story) addPolicy() {
 // changeLifetime makes a request that may give passwords another lifetime, without stating it.
 func (s *story) changeLifetime() {
 	other := s.unique("policy")
-	s.Ok(logical.UpdateOperation, "policies/"+other, fields{"check_period": "1d", "password_max_age": oneOf(s, "0", "120d")})
+	s.Put("policies/"+other, fields{"check_period": "1d", "password_max_age": oneOf(s, "0", "120d")})
 
 	switch choice := s.random.IntN(5); {
 	case choice == 0:
 		s.sendRoutine(logical.DeleteOperation, "policies/default", nil)
-		s.Ok(logical.UpdateOperation, "policies/default", fields{"check_period": "11h"})
+		s.Put("policies/default", fields{"check_period": "11h"})
 	case choice == 1:
 		s.sendRoutine(logical.PatchOperation, "policies/"+s.Read(s.path())["policy"].(string), fields{"password_max_age": nil})
 	case choice == 2 && s.directory == "fusion":
@@ -212,7 +212,7 @@ func (s *story) rename() {
 		}
 	}
 
-	s.Ok(logical.DeleteOperation, s.path(), nil)
+	s.Delete(s.path())
 	s.name = s.unique("gl")
 	s.create(data)
 	s.check()
@@ -225,6 +225,6 @@ func (s *story) create(data fields) {
 	data["verify_connection"] = oneOf(s, true, false)
 	if _, err := s.send(logical.UpdateOperation, s.path(), data); err != nil {
 		data["verify_connection"] = false
-		s.Ok(logical.UpdateOperation, s.path(), data)
+		s.Put(s.path(), data)
 	}
 }

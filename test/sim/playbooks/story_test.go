@@ -54,16 +54,16 @@ func newStory(t *testing.T, seed int) *story {
 	lifetime := oneOf(s, 45*day, 60*day, 90*day)
 	switches := oraclesim.Switches{PasswordMaxAge: lifetime, LockDuration: oneOf(s, time.Hour, 3*day)}
 	s.Mount = mounttest.NewRunningMount(t, switches, &logical.InmemStorage{})
-	s.Ok(logical.UpdateOperation, "config", fields{"lookup_period": "13h"})
-	s.Ok(logical.UpdateOperation, "policies/default", fields{"check_period": "11h", "password_max_age": lifetime.String()})
+	s.Put("config", fields{"lookup_period": "13h"})
+	s.Put("policies/default", fields{"check_period": "11h", "password_max_age": lifetime.String()})
 
 	integration := s.Fields(s.firstLogins(), fields{"password_set_time": mounttest.FormatTime(time.Now())})
 	s.Advance(s.minutes(30 * 24 * 60))
 	if s.directory != "" {
-		s.Ok(logical.UpdateOperation, directoryPath, s.DirectoryKinds()[s.directory])
+		s.Put(directoryPath, s.DirectoryKinds()[s.directory])
 		integration["directory"] = "d"
 	}
-	s.Ok(logical.UpdateOperation, s.path(), integration)
+	s.Put(s.path(), integration)
 
 	t.Logf("directory %q, pair %t, lifetime %v", s.directory, s.pair, lifetime)
 	return s

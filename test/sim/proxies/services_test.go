@@ -11,7 +11,6 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/api"
-	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
@@ -31,7 +30,7 @@ func TestProxyReachesServicesWithAPasswordAndWithAToken(t *testing.T) {
 	m := mounttest.NewTLSMount(t)
 	m.Write()
 	m.AddSigner(nil)
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(m.Sim.CACertPEM())
 	envelope := func(body string) string {

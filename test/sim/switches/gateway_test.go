@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -36,7 +34,7 @@ var gatewaySwitches = map[string]switchCase{
 	"RetryAfter": {
 		on:   oraclesim.Switches{Maintenance: oraclesim.MaintenanceUnavailable, RetryAfter: "7200"},
 		late: true, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"retry_attempts": 3})
+			m.Patch("integrations/gl", map[string]any{"retry_attempts": 3})
 			began := time.Now()
 			m.CheckAndAssert("asked to wait two hours", map[string]any{"state": "unreachable", "reason": "unavailable", "held": false})
 			if took := time.Since(began); took > 40*time.Second {
@@ -54,7 +52,7 @@ var gatewaySwitches = map[string]switchCase{
 				m.T.Errorf("in ten days the password was sent %d times", n)
 			}
 			mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{LocationAccess: oraclesim.LocationForbidden}))
-			status := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data
+			status := m.Put("reconcile/gl", map[string]any{"action": "release"}).Data
 			mounttest.AssertFields(m.T, "403", status, map[string]any{"state": "limited", "reason": "all_modules_forbidden"})
 			m.AssertLogins(0)
 		},
@@ -79,7 +77,7 @@ var gatewaySwitches = map[string]switchCase{
 	}},
 	"RateLimit": {on: oraclesim.Switches{RateLimit: 1}, late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP,AR,FA,CM,PA", "retry_attempts": 0})
+		m.Patch("integrations/gl", map[string]any{"modules": "GL,AP,AR,FA,CM,PA", "retry_attempts": 0})
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{RateLimit: 1}))
 		status := m.Check() // six requests, within at most two seconds on the pod's clock
 		switch fmt.Sprint(status["state"], " ", status["reason"]) {
@@ -93,7 +91,7 @@ var gatewaySwitches = map[string]switchCase{
 		m.CheckAndAssert("all of them", map[string]any{"state": "unreachable", "reason": "throttled", "refused_logins": 0, "held": false})
 		m.AssertLogins(0)
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{RateLimitEvery: 2}))
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"retry_attempts": 2})
+		m.Patch("integrations/gl", map[string]any{"retry_attempts": 2})
 		m.CheckAndAssert("every second one, tried again", map[string]any{"state": "ok"})
 	}},
 }

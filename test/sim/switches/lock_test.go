@@ -5,8 +5,6 @@ package switches_test
 import (
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -18,7 +16,7 @@ var lockSwitches = map[string]switchCase{
 		m.FailLogins(mounttest.User, 2)
 		m.Sim.Pod().ResetLogs()
 		m.CheckAndAssert("two refused", map[string]any{"state": "ok", "severity": "warning", "attempts_left": 1, "held": true})
-		m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
+		m.Put("check/gl", map[string]any{"force": true})
 		m.AssertLogins(0)
 	}},
 	"LockDuration": {on: oraclesim.Switches{LockDuration: 10 * time.Minute}, directory: "domain", run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
@@ -42,7 +40,7 @@ var lockSwitches = map[string]switchCase{
 		m.CheckAndAssert("after the hold", map[string]any{"state": "ok"})
 	}},
 	"NoAPILockLag": {on: oraclesim.Switches{NoAPILockLag: true}, directory: "domain", run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"unlock_delay": 0})
+		m.Put("policies/default", map[string]any{"unlock_delay": 0})
 		mounttest.Must(m.T, m.Sim.Pod().Lock(mounttest.User))
 		m.CheckAndAssert("locked", map[string]any{"state": "locked"})
 		mounttest.Must(m.T, m.Sim.Pod().Unlock(mounttest.User))
@@ -80,7 +78,7 @@ var lockSwitches = map[string]switchCase{
 		m.Sim.Pod().ResetLogs()
 		for range 5 {
 			m.CheckAndAssert("locked", map[string]any{"state": "locked"})
-			m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
+			m.Put("reconcile/gl", map[string]any{"action": "release"})
 		}
 		if after, err := p.State(mounttest.User); err != nil || !after.LockedUntil.Equal(before.LockedUntil) {
 			m.T.Errorf("the engine extended the lock from %v to %v (%v)", before.LockedUntil, after.LockedUntil, err)
@@ -96,7 +94,7 @@ var lockSwitches = map[string]switchCase{
 	}},
 	"LockedLoginsUncounted": {on: oraclesim.Switches{LockedLoginsUncounted: true}, directory: "domain", run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
 		m.LockAndUnlock()
-		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
+		m.Put("reconcile/gl", map[string]any{"action": "release"})
 		// The directory counts no failure, so the status does not claim that the password is wrong.
 		mounttest.AssertFields(m.T, "in the lag", m.Read("status/gl"),
 			map[string]any{"state": "rejected", "reason": "unlocked_waiting", "refused_logins": 1, "attempts_left": 5})
@@ -132,7 +130,7 @@ var lockSwitches = map[string]switchCase{
 		m.CheckAndAssert("another password unlocked it", map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
 		m.SkipTime(61 * time.Minute)
 		m.CheckAndAssert("the stored one is not the new one", map[string]any{"state": "rejected", "refused_logins": 1})
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
+		m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9"})
 		m.CheckAndAssert("the new one", map[string]any{"state": "ok"})
 	}},
 }

@@ -16,7 +16,7 @@ import (
 func checkIgnoresRule(on oraclesim.Switches) switchCase {
 	return switchCase{on: on, directory: "fusion", run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		m.CheckAndAssert("checked", map[string]any{"state": "ok", "reason": "logged_in"})
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+		m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 		m.CheckAndAssert("checked by the other", map[string]any{"state": "ok"})
 		if changes := p.PasswordChanges(mounttest.User); len(changes) != 0 {
 			m.T.Errorf("a check changed the password: %v", changes)
@@ -65,7 +65,7 @@ var passwordSwitches = map[string]switchCase{
 			mounttest.Must(m.T, p.Expire(mounttest.User))
 			m.SetPasswordAge(91)
 			m.CheckAndAssert("past its age", map[string]any{"state": "expiring", "severity": "critical", "reason": "password_past_expiry"})
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+			m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 			m.CheckAndAssert("the domain knows", map[string]any{"state": "expired", "confidence": "confirmed", "refused_logins": 0})
 			p.RunExpiryReport()
 			m.CheckAndAssert("the report replaced it", map[string]any{"state": "rejected", "refused_logins": 1})
@@ -88,7 +88,7 @@ var passwordSwitches = map[string]switchCase{
 			m.CheckAndAssert("before midnight", map[string]any{"state": "expiring", "reason": "password_past_expiry"})
 			m.SkipTime(25 * time.Hour)
 			m.CheckAndAssert("after midnight", map[string]any{"state": "expired", "reason": "login_refused_past_age", "confidence": "inferred"})
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+			m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 			m.CheckAndAssert("the domain knows who", map[string]any{"state": "rejected", "reason": "password_set_elsewhere"})
 			mounttest.AssertFields(m.T, "ten days later", m.CheckDaily(10), map[string]any{"state": "rejected"})
 			m.AssertLogins(3)

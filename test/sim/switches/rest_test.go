@@ -67,7 +67,7 @@ var restSwitches = map[string]switchCase{
 		}
 	}},
 	"PageLimit": {on: oraclesim.Switches{PageLimit: 1}, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"probes": map[string]any{"GL": "11.13.18.05/ledgersLOV?limit=500"}})
+		m.Patch("integrations/gl", map[string]any{"probes": map[string]any{"GL": "11.13.18.05/ledgersLOV?limit=500"}})
 		m.CheckAndAssert("one row a page", map[string]any{"state": "ok", "reason": "logged_in"})
 	}},
 }

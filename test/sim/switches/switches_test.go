@@ -7,8 +7,6 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -39,7 +37,7 @@ func TestPodSwitches(t *testing.T) {
 				early = oraclesim.Switches{}
 			}
 			m := mounttest.NewDirectoryMount(t, early, "")
-			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"failure_threshold": 1})
+			m.Put("policies/default", map[string]any{"failure_threshold": 1})
 			if s.directory == "" {
 				m.Write()
 			} else {

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -16,7 +14,7 @@ import (
 func addSigner(m *mounttest.Mount, more map[string]any) {
 	m.T.Helper()
 	m.AddSigner(more)
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	m.Sim.Pod().ResetLogs()
 }
 
@@ -24,13 +22,13 @@ func addSigner(m *mounttest.Mount, more map[string]any) {
 func tokenOnly(m *mounttest.Mount) {
 	m.T.Helper()
 	addSigner(m, nil)
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+	m.Patch("integrations/gl", map[string]any{"password": nil})
 }
 
 // assertSignerRefused checks the signer fin, which must fail with a message that contains each of places.
 func assertSignerRefused(m *mounttest.Mount, places ...string) {
 	m.T.Helper()
-	signer := m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data
+	signer := m.Put("signers/fin/check", nil).Data
 	if signer["state"] == "ok" {
 		m.T.Errorf("the signer is ok: %v", signer["message"])
 	}
@@ -48,7 +46,7 @@ var tokenSwitches = map[string]switchCase{
 		m.CheckAndAssert("the password is refused",
 			map[string]any{"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false})
 		m.AssertLogins(1)
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+		m.Patch("integrations/gl", map[string]any{"password": nil})
 		m.CheckAndAssert("without it", map[string]any{"state": "ok", "access": "token"})
 	}},
 	"BearerRefusalsCount": {
@@ -63,7 +61,7 @@ var tokenSwitches = map[string]switchCase{
 				m.T.Errorf("refused tokens locked the user %d times (%v)", state.Locks, err)
 			}
 			mounttest.Must(m.T, p.Enable(mounttest.User))
-			m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
+			m.Put("reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 			m.CheckAndAssert("enabled", map[string]any{"state": "ok"})
 		},
 	},
@@ -91,10 +89,10 @@ var tokenSwitches = map[string]switchCase{
 	}},
 	"DomainAudience": {on: oraclesim.Switches{DomainAudience: oraclesim.AudienceDomain}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		addSigner(m, map[string]any{"audience": m.Sim.DomainURL()})
-		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"audience": nil})
+		m.Patch("signers/fin", map[string]any{"audience": nil})
 		assertSignerRefused(m, "audience")
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{DomainAudience: oraclesim.AudienceGeneric}))
-		mounttest.AssertFields(m.T, "the usual one", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
+		mounttest.AssertFields(m.T, "the usual one", m.Put("signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 	}},
 	"DomainLockedUserGetsToken": {on: oraclesim.Switches{DomainLockedUserGetsToken: true}, late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
@@ -126,8 +124,8 @@ var tokenSwitches = map[string]switchCase{
 	}},
 	"DomainTokensPerMinute": {on: oraclesim.Switches{DomainTokensPerMinute: 3, RetryAfter: "60"}, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
 		addSigner(m, nil)
-		m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
-		checked := m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
+		m.Put("signers/fin/check", nil)
+		checked := m.Put("signers/fin/check", nil)
 		if checked.Data["state"] != "ok" || len(checked.Warnings) != 1 {
 			m.T.Errorf("a throttled signer is %v, with the warnings %q", checked.Data["state"], checked.Warnings)
 		}
@@ -135,7 +133,7 @@ var tokenSwitches = map[string]switchCase{
 	}},
 	"PartnerCertificateLimit": {on: oraclesim.Switches{PartnerCertificateLimit: 1}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		addSigner(m, nil)
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Put("signers/fin/rotate", nil)
 		next := m.Read("signers/fin/certificate")
 		if p.Domain.ImportCertificate(next["alias"].(string), []byte(next["certificate"].(string))) == nil {
 			m.T.Error("a full domain accepted a certificate")
@@ -145,8 +143,8 @@ var tokenSwitches = map[string]switchCase{
 	}},
 	"ConsoleReplacesCertificate": {on: oraclesim.Switches{ConsoleReplacesCertificate: true}, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
 		addSigner(m, nil)
-		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
-		m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
+		m.Put("signers/fin/rotate", nil)
+		m.Put("signers/fin/check", nil)
 		m.TrustSigner("fin")
 		m.Restart()
 		m.Read("token/gl")
@@ -156,7 +154,7 @@ var tokenSwitches = map[string]switchCase{
 		addSigner(m, nil)
 		alias := m.Read("signers/fin/certificate")["alias"].(string)
 		mounttest.Must(m.T, p.Domain.UnassignCertificate(mounttest.Application, alias))
-		mounttest.AssertFields(m.T, "at one place", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
+		mounttest.AssertFields(m.T, "at one place", m.Put("signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
 		assertSignerRefused(m, "the application", "both in the application")
 	}},
