@@ -62,6 +62,7 @@ func TestDisabledIntegrationWithRefusedPasswordIsNotJustEnabled(t *testing.T) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
+
 		s.Integration.Disabled = true
 		v := account.Judge(s.At("erp/"), accounttest.Start.Add(tt.age))
 		checkAdvice(t, v)
@@ -78,6 +79,7 @@ func TestEveryProblemHasShortMessageAndAction(t *testing.T) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
+
 		v := account.Judge(s.At("erp/"), accounttest.Start.Add(tt.age))
 		checkAdvice(t, v)
 		if v.Severity != account.SeverityOK && !s.Integration.Rotation.Standby && !effect.MatchString(v.Message) {

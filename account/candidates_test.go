@@ -25,6 +25,7 @@ func TestCandidateLifetime(t *testing.T) {
 		"acknowledged, second login after a day": {true, []time.Duration{1000 * time.Hour, 1024 * time.Hour}, true},
 		"acknowledged, second login later":       {true, []time.Duration{1000 * time.Hour, 1025 * time.Hour}, false},
 	}
+
 	for name, tt := range tests {
 		p := account.Passwords{Candidates: []account.Candidate{{Deadline: accounttest.Start, Acknowledged: tt.acknowledged}}}
 		for _, after := range tt.logins {
@@ -50,6 +51,7 @@ func TestFullUntil(t *testing.T) {
 		"six":             {[]int{1, 2, 3, 4, 5, 6}, hour(26)},
 		"five, unordered": {[]int{9, 2, 3, 4, 5}, hour(33)},
 	}
+
 	for name, tt := range tests {
 		var candidates []account.Candidate
 		for _, n := range tt.deadlines {
@@ -59,6 +61,7 @@ func TestFullUntil(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
 		}
 	}
+
 	acknowledged := slices.Repeat([]account.Candidate{{Deadline: accounttest.Start, Acknowledged: true}}, 5)
 	if got := account.FullUntil(acknowledged); got.Before(accounttest.Start.Add(50 * 365 * account.Day)) {
 		t.Errorf("an acknowledged candidate expires at %v", got)
@@ -86,12 +89,14 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		"verified, old was set":      {own: true, verified: true, want: account.Candidate{Password: oldPassword, Own: true}},
 		"confirmed, old was set":     {own: true, want: account.Candidate{Password: oldPassword, Own: true, Acknowledged: true}},
 	}
+
 	for name, tt := range tests {
 		c := account.Credential{
 			Current:   account.Passwords{Stored: oldPassword, Previous: secret.New("older"), LoggedIn: tt.loggedIn, Own: tt.own},
 			Progress:  account.Progress{Phase: account.PhaseSent, Password: newPassword, Lost: tt.lost, Deadline: now},
 			Rotations: account.Rotations{VerifiedBy: "idm"}, SetBy: "idm",
 		}
+
 		p := c.Unverified(false, now).Current
 		if tt.verified {
 			p = c.Promoted(newPassword, now, now).Current
@@ -99,10 +104,12 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		if !p.Stored.Equal(newPassword) || p.LoggedIn != tt.verified || p.Previous.Equal(oldPassword) != tt.loggedIn || p.Previous.IsZero() {
 			t.Errorf("%s: stored %q, logged in %v, previous %q", name, p.Stored.Reveal(), p.LoggedIn, p.Previous.Reveal())
 		}
+
 		var got account.Candidate
 		if len(p.Candidates) > 0 {
 			got = p.Candidates[0]
 		}
+
 		if len(p.Candidates) > 1 || !got.Password.Equal(tt.want.Password) || got.Own != tt.want.Own || got.Acknowledged != tt.want.Acknowledged {
 			t.Errorf("%s: candidates %+v, the first is %q", name, p.Candidates, got.Password.Reveal())
 		}
@@ -116,6 +123,7 @@ func TestRebasedCorrectsFutureTimestamps(t *testing.T) {
 		p.Candidates = append(p.Candidates, account.Candidate{})
 		return &p.Candidates[0].Deadline
 	}
+
 	tests := map[string]struct {
 		field func(*account.Credential) *time.Time
 		want  time.Time
@@ -126,12 +134,14 @@ func TestRebasedCorrectsFutureTimestamps(t *testing.T) {
 		"candidate":         {func(c *account.Credential) *time.Time { return candidate(&c.Current) }, now},
 		"standby candidate": {func(c *account.Credential) *time.Time { return candidate(c.Standby) }, now},
 	}
+
 	for name, tt := range tests {
 		c := account.Credential{Standby: &account.Passwords{}}
 		*tt.field(&c) = tt.want.Add(5 * time.Minute)
 		if c.HasFutureTimestamps(now) {
 			t.Errorf("%s: a clock that is five minutes ahead is not tolerated", name)
 		}
+
 		*tt.field(&c) = now.Add(365 * account.Day)
 		rebased := c.Rebased(now)
 		if got := *tt.field(&rebased); !c.HasFutureTimestamps(now) || !got.Equal(tt.want) {

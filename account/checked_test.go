@@ -27,6 +27,7 @@ func TestAcceptedElsewhere(t *testing.T) {
 	accounttest.WithFailures(3, account.ReasonTimeout)(&s)
 	before := s.Record
 	s.Record = account.AcceptedElsewhere(s, now)
+
 	if !s.DueAt(now).Equal(now) {
 		t.Errorf("due at %v", s.DueAt(now))
 	}
@@ -58,10 +59,12 @@ func TestLookupDropsOnlyContradictedSuccess(t *testing.T) {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}
+
 	alone := accounttest.Snapshot()
 	if r := account.Checked(alone, account.Verification{Findings: oracle.Findings{Login: oracle.LoginAccepted}}, false, accounttest.Start); r.DirectorySilent {
 		t.Error("an integration without a directory waits for one's answer")
 	}
+
 	accounttest.WithDirectory(&alone)
 	if r := account.Checked(alone, account.Verification{Findings: oracle.Findings{Login: oracle.LoginAccepted}}, false, accounttest.Start); !r.DirectorySilent {
 		t.Error("nobody is told that the directory does not answer")
@@ -73,11 +76,13 @@ func TestLookupMovesScheduleOnlyIfCheckWasDue(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithView(accounttest.LockedView())(&s)
 	lookup := account.Verification{Ledger: s.Ledger, DirectoryAnswered: true}
+
 	now := accounttest.Start.Add(3 * time.Hour)
 	r := account.RecordAfterLookup(s, lookup, now)
 	if !r.SlotBase.Equal(now) || !r.Slot.After(now) || !r.LastCheck.Equal(s.Record.LastCheck) {
 		t.Errorf("recorded as %+v", r)
 	}
+
 	s.Record = r
 	if again := account.RecordAfterLookup(s, lookup, now.Add(time.Second)); !again.Slot.Equal(r.Slot) || !again.SlotBase.Equal(now) {
 		t.Errorf("a lookup between two checks is recorded as %+v", again)

@@ -23,6 +23,7 @@ func TestChecklistOf(t *testing.T) {
 	withRoles := func(known bool, roles ...string) oracle.UserStatus {
 		return accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.RolesKnown, v.Roles = known, roles })
 	}
+
 	tests := map[string]struct {
 		changes []accounttest.Change
 		want    string
@@ -71,6 +72,7 @@ func TestChecklistOf(t *testing.T) {
 			"??????",
 		},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		for _, alter := range tt.changes {

@@ -24,6 +24,7 @@ func TestPermits(t *testing.T) {
 	everybody.AllowedUsernames = []string{"*"}
 	nobody := fusion
 	nobody.AllowedUsernames = nil
+
 	tests := map[string]struct {
 		directory account.Directory
 		user, url string
@@ -101,6 +102,7 @@ func TestHealthAfter(t *testing.T) {
 	ok := account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start}
 	later := accounttest.Start.Add(time.Minute)
 	noUser := oracle.LookUp{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.NoRows, Delivery: oracle.Answered, HTTPStatus: 200}}
+
 	down := oracle.LookUp{Login: oracle.LoginUnproved, Answer: oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "no such host"}}
 	rejected := account.Health{LoginRevision: 1, State: account.DirectoryRejected, Since: accounttest.Start, LastSuccess: accounttest.Start, Detail: "HTTP 401"}
 	tests := map[string]struct {
@@ -199,6 +201,7 @@ func TestHealthAfter(t *testing.T) {
 			true,
 		},
 	}
+
 	for name, tt := range tests {
 		got, worth := tt.before.After(d, tt.answer, tt.at)
 		tt.want.Checked = tt.at
@@ -219,6 +222,7 @@ func TestDirectoryStatusOf(t *testing.T) {
 	byDefault := account.DefaultPolicy()
 	noSecondTry := byDefault
 	noSecondTry.HoldPeriod = 0
+
 	tests := map[string]struct {
 		directory account.Directory
 		health    account.Health
@@ -265,6 +269,7 @@ func TestDirectoryStatusOf(t *testing.T) {
 		"forbidden by the domain": {domain, of(account.DirectoryForbidden), lockout.Ledger{}, byDefault, account.DirectoryForbidden, "User Administrator"},
 		"not reached":             {domain, of(account.DirectoryUnreachable), lockout.Ledger{}, byDefault, account.DirectoryUnreachable, "pod.example"},
 	}
+
 	for name, tt := range tests {
 		got := account.DirectoryStatusOf(tt.directory, tt.health, tt.ledger, tt.policy, accounttest.Start.Add(time.Minute))
 		if got.State != tt.state || !strings.Contains(got.Message, tt.says) || !strings.HasSuffix(got.Message, ".") {

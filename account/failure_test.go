@@ -20,6 +20,7 @@ func TestMayBegin(t *testing.T) {
 		heldBack = account.LoginHeldBack
 		charged  = account.LoginsCharged
 	)
+
 	now := accounttest.Start.Add(time.Hour)
 	known := account.Passwords{Stored: secret.New("old"), LoggedIn: true, KnownUser: true}
 	withCandidates := func(n int, age time.Duration) account.Passwords {
@@ -27,6 +28,7 @@ func TestMayBegin(t *testing.T) {
 		p.Candidates = slices.Repeat([]account.Candidate{{Password: secret.New("kept"), Deadline: now.Add(-age)}}, n)
 		return p
 	}
+
 	single := func(p account.Passwords) account.Credential {
 		return account.Credential{Method: account.MethodDirectory, Current: p}
 	}
@@ -36,6 +38,7 @@ func TestMayBegin(t *testing.T) {
 	counted := func(attempts int) lockout.Ledger {
 		return accounttest.See(lockout.Ledger{DirectorySeesLogins: true}, accounttest.Counted(attempts), now)
 	}
+
 	var (
 		directory = single(known)
 		self      = account.Credential{Method: account.MethodSelf, Current: known}
@@ -46,6 +49,7 @@ func TestMayBegin(t *testing.T) {
 		abandoned = clean.Charged(accounttest.Login("x", accounttest.Start))
 		locked    = accounttest.See(clean, accounttest.LockedView(), now)
 	)
+
 	tests := map[string]struct {
 		credential       account.Credential
 		ledger           lockout.Ledger
@@ -82,6 +86,7 @@ func TestMayBegin(t *testing.T) {
 		"locked":                      {directory, locked, heldBack, allowed},
 		"locked, self-managed":        {self, locked, heldBack, heldBack},
 	}
+
 	for name, tt := range tests {
 		if got := tt.credential.MayBegin(tt.ledger, lockout.ByEngine, now); got != tt.engine {
 			t.Errorf("%s: the engine gets %q, want %q", name, got, tt.engine)
@@ -110,6 +115,7 @@ func TestWaitForValidPasswordBacksOff(t *testing.T) {
 	t.Parallel()
 	c := account.Credential{Policy: account.DefaultPolicy()}
 	c.Policy.CheckPeriod = 6 * time.Minute
+
 	now := accounttest.Start
 	untilCheck := c.Policy.NextSlot("", now).Sub(now)
 	for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute, untilCheck} {

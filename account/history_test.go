@@ -179,21 +179,25 @@ func TestEventsOf(t *testing.T) {
 			for _, alter := range tt.before {
 				alter(&before)
 			}
+
 			if len(tt.before) > 0 && before.Policy.Modified.IsZero() && before.ConfigModified.IsZero() || !before.Integration.PausedUntil.IsZero() {
 				before.Record.Reported = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(time.Hour)) // the state stored at that time
 				if before.Record.Login == account.LoginRefused {
 					before.Record.Reported = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(account.Day))
 				}
 			}
+
 			after := before
 			for _, alter := range tt.after {
 				alter(&after)
 			}
+
 			at := accounttest.Start.Add(time.Duration(tt.day) * account.Day)
 			shown := account.StateAfter(before, after, at)
 			if tt.act {
 				shown = shown.Counted(before, at)
 			}
+
 			events := account.EventsOf(before, after, shown, account.Change{At: at, Kind: tt.kind, Actor: "someone"})
 			var got []string
 			for i, e := range events {
@@ -202,6 +206,7 @@ func TestEventsOf(t *testing.T) {
 					t.Errorf("number %d after %d", e.Seq, before.Record.Reported.Seq)
 				}
 			}
+
 			if !slices.Equal(got, tt.want) {
 				t.Errorf("got  %q\nwant %q", got, tt.want)
 			}
@@ -247,6 +252,7 @@ func TestCreationEmitsOneEvent(t *testing.T) {
 	predecessor.Integration.ID = "older"
 	predecessor.Record.Of.IntegrationID = "older"
 	predecessor.Record.Reported.Seq = 40
+
 	for name, before := range map[string]account.Snapshot{"none before": {}, "one of the same name": predecessor} {
 		events := account.EventsOf(before, created, account.FirstState(created, at), change)
 		if len(events) != 1 || brief(events[0]) != "1 day 0 write >ok logged_in v1 someone" {
@@ -282,12 +288,14 @@ func TestHistoryWith(t *testing.T) {
 		"a hundred are kept":          {full, "id", numbered(101, 103), 4, 103},
 		"a hundred at once":           {five, "id", numbered(6, 300), 201, 300},
 	}
+
 	for name, tt := range tests {
 		got := tt.history.With(tt.id, tt.add...)
 		if !slices.Equal(got.Events, numbered(tt.from, tt.to)) || got.IntegrationID != tt.id {
 			t.Errorf("%s: %d events of %s: %+v", name, len(got.Events), got.IntegrationID, got.Events)
 		}
 	}
+
 	if changed := five.With("id", account.Event{Seq: 5, Actor: "other"}); changed.Events[4].Actor != "other" || five.Events[4].Actor != "" {
 		t.Error("an event that never happened stays, or the history before was changed")
 	}
@@ -298,6 +306,7 @@ func TestRecently(t *testing.T) {
 	recent := func(from, to int64) account.History {
 		return account.History{IntegrationID: "id", Events: numbered(from, to)}
 	}
+
 	none := account.History{}
 	const full = account.MaxRecent
 	tests := map[string]struct {
@@ -323,6 +332,7 @@ func TestRecently(t *testing.T) {
 		"of another integration":               {recent(4, 6), "new", numbered(1, 1), numbered(1, 1), nil},
 		"of another integration, full":         {recent(1, full), "new", nil, nil, nil},
 	}
+
 	for name, tt := range tests {
 		before := slices.Clone(tt.recent.Events)
 		kept, leaving := tt.recent.Recently(tt.id, tt.added...)
@@ -355,10 +365,12 @@ func TestRecordAndHistoryKeepCommittedEvents(t *testing.T) {
 			for i := range added {
 				added[i].CredentialVersion = attempt // makes the events of different attempts distinct
 			}
+
 			kept, leaving := record.Recently("id", added...)
 			if len(kept.Events) > max(account.MaxRecent, len(added)) {
 				t.Fatalf("%d events are stored with the record", len(kept.Events))
 			}
+
 			if len(leaving) > 0 {
 				if rapid.Bool().Draw(t, "the history is written") {
 					history = history.With("id", leaving...)
@@ -368,9 +380,11 @@ func TestRecordAndHistoryKeepCommittedEvents(t *testing.T) {
 				}
 				history = history.With("id", leaving...)
 			}
+
 			if rapid.Bool().Draw(t, "the record is written") {
 				record, want = kept, append(want, added...)
 			}
+
 			told := history.With("id", record.Of("id")...).Events
 			if last := want[max(0, len(want)-account.MaxEvents):]; !slices.Equal(told, last) {
 				t.Fatalf("told are %+v, not %+v", told, last)

@@ -15,10 +15,12 @@ func TestVerdictChangesWhenLockExpires(t *testing.T) {
 	end := accounttest.Start.Add(2 * time.Hour)
 	s := accounttest.Snapshot()
 	accounttest.WithView(accounttest.LockEndingAfter(2 * time.Hour))(&s)
+
 	v := account.Judge(s.At("erp"), end.Add(-time.Hour))
 	if v.State != account.StateLocked || !v.ChangesAt.Equal(end) || !strings.Contains(adviceText(t, v), "the lock ends on 2026-03-02T08:00:00Z") {
 		t.Errorf("before the end: %+v", v)
 	}
+
 	v = account.Judge(s, end)
 	if v.Reason != account.ReasonUnlockedWaiting || !strings.Contains(v.Message, "tries at 2026-03-02T09:00:00Z") {
 		t.Errorf("at the end: %+v", v)

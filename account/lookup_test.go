@@ -31,6 +31,7 @@ func TestRoundSkipsStandbyWhoseRotationIsUnfinished(t *testing.T) {
 	if got := s.AccountsToLookUp(now, now); len(got) != 2 {
 		t.Fatalf("%d accounts of a pair are looked up", len(got))
 	}
+
 	s.Standby.Integration.Rotation.Phase = account.PhaseUnverified
 	if got := s.AccountsToLookUp(now, now); len(got) != 1 || got[0].Standby == nil {
 		t.Errorf("%d accounts are looked up, want only the current one", len(got))

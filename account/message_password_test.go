@@ -38,6 +38,7 @@ func TestActionForBadPassword(t *testing.T) {
 	t.Parallel()
 	const rotate, store, release, adopt = "erp/rotate/gl", "erp/integrations/gl password=-", "action=release", "action=adopt"
 	const guided = changePassword
+
 	const single, pair, unmanaged, pairWithCopies = 0, 1, 2, 3
 	setups := map[string]struct {
 		changes changes
@@ -51,6 +52,7 @@ func TestActionForBadPassword(t *testing.T) {
 		"auto_rotate is off":  {changes{rotatesMonthly, rotatedBefore, imported}, unmanaged},
 		"imported, as a pair": {changes{rotatesMonthly, imported, accounttest.BesideStandby()}, pairWithCopies},
 	}
+
 	for problem, tt := range map[string]struct {
 		changes changes
 		actions [4]string

@@ -33,6 +33,7 @@ func checkMessages(t *testing.T, tests map[string]messageCase) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
+
 		got := adviceText(t, account.Judge(s.At("erp"), accounttest.Start.Add(accounttest.Shortly)))
 		for _, says := range tt.says {
 			if !strings.Contains(got, says) {
@@ -54,6 +55,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 			v.LockReason, v.LockedSince = why, accounttest.Start.Add(time.Minute)
 		}))
 	}
+
 	checkMessages(t, map[string]messageCase{
 		"locked after failed logins": {
 			[]accounttest.Change{withRefusals(2), lockedBy(oracle.LockedByPassword)},
@@ -267,6 +269,7 @@ func TestDenied(t *testing.T) {
 			t.Errorf("%s: the text for storage has a command: %q", denial, got)
 		}
 	}
+
 	if got := account.Denied(lockout.Decision{}); got != "" {
 		t.Errorf("allowed: %q", got)
 	}
@@ -294,6 +297,7 @@ func TestRotationMessages(t *testing.T) {
 	kept := withRotation(func(r *account.RotationStatus) { r.Candidates = 1 })
 	served := withRotation(func(r *account.RotationStatus) { r.Served = true })
 	refusedOnce := withRotation(func(r *account.RotationStatus) { r.Refusals, r.RefusedAt = 1, accounttest.Start.Add(150*time.Minute) })
+
 	refused := accounttest.WithLogin(account.LoginRefused)
 	unlockedNow := accounttest.WithLedger(lockout.Ledger{Lifted: accounttest.Start.Add(170 * time.Minute)})
 	checkMessages(t, map[string]messageCase{
@@ -421,6 +425,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 		rotatesMonthly(s)
 		s.Integration.BecameCurrent = accounttest.Start.Add(55 * account.Day)
 	}
+
 	tests := map[string]struct {
 		changes []accounttest.Change
 		says    string
@@ -443,6 +448,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 			"Solve that, then rotate the password. <vault write -f erp/rotate/gl>",
 		},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		for _, alter := range tt.changes {
@@ -472,6 +478,7 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 			if directory == "" && why == account.DirectoryForbids {
 				continue // this failure cannot occur without a directory
 			}
+
 			words := account.RefusedToRotate(account.Integration{Name: "gl", Directory: directory}, why)
 			first := []rune(words + " ")[0]
 			switch {
@@ -481,9 +488,11 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 				strings.HasSuffix(words, "/"), unicode.IsUpper(first) && first != 'O':
 				t.Errorf("%s is not said in the middle of a sentence: %q", why, words)
 			}
+
 			if other, taken := seen[words]; taken && other != why {
 				t.Errorf("%s and %s say the same", why, other)
 			}
+
 			seen[words] = why
 			words += account.Owner{Kind: account.OwnerIntegration, Name: "gl"}.FailureAdvice(why, directory)
 			if directory != "" && !strings.Contains(words, expectedAdvice[why]) {
@@ -491,9 +500,11 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 			}
 		}
 	}
+
 	if words := account.RotationErrorText(account.Integration{}); words != "" {
 		t.Errorf("nothing failed: %q", words)
 	}
+
 	failed := account.Integration{Directory: "idm", Rotation: account.RotationStatus{Error: account.NotDone, Detail: "HTTP 404: no such user."}}
 	if words := account.RotationErrorText(failed); !strings.HasSuffix(words, " (HTTP 404: no such user)") {
 		t.Errorf("with Oracle's words: %q", words)

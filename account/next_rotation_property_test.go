@@ -38,6 +38,7 @@ func anyRotation(rt *rapid.T) account.Policy {
 			p.RotationWindow = drawDuration(rt, "window", time.Hour, max(2*time.Hour, longest))
 		}
 	}
+
 	if rapid.Bool().Draw(rt, "before expiry") {
 		p.ExpiryWarning, p.PasswordMaxAge = 0, drawDuration(rt, "age", 2*account.MinPeriod, account.MaxPeriod)
 		p.RotateBeforeExpiry = drawDuration(rt, "ahead", account.MinPeriod, p.PasswordMaxAge-account.MinPeriod)
@@ -59,6 +60,7 @@ func anyBasis(rt *rapid.T) (account.RotationBasis, time.Time) {
 		b.Set = b.Last.Add(-drawDuration(rt, "set", 0, 400*account.Day))
 		b.Expiry = b.Set.Add(drawDuration(rt, "life", 0, account.MaxPeriod))
 	}
+
 	if rapid.Bool().Draw(rt, "is held back") {
 		b.NotBefore = now.Add(drawDuration(rt, "not before", -account.Day, 30*account.Day))
 	}
@@ -77,17 +79,20 @@ func TestNextRotationProperties(t *testing.T) {
 		if p.RotationKey() == "" && !next.IsZero() {
 			rt.Fatalf("without a schedule it is %v", next)
 		}
+
 		off := p
 		off.DisableAutomatedRotation = true
 		if got := off.NextRotation(b, now); !got.IsZero() {
 			rt.Fatalf("disabled, it is %v", got)
 		}
+
 		if next.IsZero() {
 			return
 		}
 		if next.Before(b.Last) || next.Before(b.NotBefore) || next.Year() > 9999 || next.Location() != time.UTC {
 			rt.Fatalf("next is %v", next)
 		}
+
 		if _, err := next.MarshalJSON(); err != nil {
 			rt.Fatalf("%v cannot be stored: %v", next, err)
 		}
@@ -101,6 +106,7 @@ func checkBounds(rt *rapid.T, p account.Policy, b account.RotationBasis, now, ne
 	if b.NotBefore.After(from) {
 		from = b.NotBefore
 	}
+
 	if p.RotationPeriod > 0 && p.RotateBeforeExpiry == 0 {
 		ideal := b.Last.Add(p.RotationPeriod)
 		earliest := ideal.Add(-p.RotationPeriod / 10)
@@ -109,13 +115,16 @@ func checkBounds(rt *rapid.T, p account.Policy, b account.RotationBasis, now, ne
 			ideal = clock.Earlier(ideal, latest)
 			earliest = clock.Earlier(earliest, latest.Add(-lead/10))
 		}
+
 		if next.Before(earliest) || next.After(ideal) && next.After(from) {
 			rt.Fatalf("%v is not from %v to %v", next, earliest, ideal)
 		}
 	}
+
 	if p.RotationSchedule == "" || p.RotateBeforeExpiry != 0 {
 		return
 	}
+
 	slot := slotOf(next, slotsOf(rt, p.RotationSchedule))
 	if p.RotationWindow > 0 && next.Sub(slot) >= p.RotationWindow {
 		rt.Fatalf("%v is past the window of %v", next, slot)
@@ -148,6 +157,7 @@ func nextByWalking(rt *rapid.T, p account.Policy, b account.RotationBasis, now t
 	}
 	bare := p
 	bare.RotationWindow = 0
+
 	for slot := after(b.Last); ; slot = after(slot) {
 		if p.RotationWindow > 0 && !slot.Add(p.RotationWindow).After(from) {
 			continue
@@ -174,6 +184,7 @@ func TestNextRotationMatchesSlotBySlotSearch(t *testing.T) {
 		if rapid.Bool().Draw(rt, "is held back") {
 			b.NotBefore = now.Add(drawDuration(rt, "not before", -account.Day, 5*account.Day))
 		}
+
 		if got, want := p.NextRotation(b, now), nextByWalking(rt, p, b, now); !got.Equal(want) {
 			rt.Fatalf("%v, and by walking %v", got, want)
 		}
@@ -191,6 +202,7 @@ func TestNextRotationNeverMovesBack(t *testing.T) {
 		}
 		next := p.NextRotation(b, now)
 		due := rotationDue(p, b, now)
+
 		later := now.Add(drawDuration(rt, "later", 0, 100*account.Day))
 		moved := p.NextRotation(b, later)
 		if !moved.IsZero() && (next.IsZero() || moved.Before(next)) {
@@ -218,10 +230,12 @@ func TestRotationsAreNeverBackToBack(t *testing.T) {
 		if rapid.Bool().Draw(rt, "the directory shows it") && !b.Set.IsZero() {
 			b.Set, b.Expiry = b.Last, b.Last.Add(life)
 		}
+
 		shortest := account.MinPeriod * 9 / 10
 		if !b.Expiry.IsZero() {
 			shortest = min(shortest, life*9/20)
 		}
+
 		if again := p.NextRotation(b, next); !again.IsZero() && again.Sub(next) < shortest {
 			rt.Fatalf("rotated at %v, and again at %v, of a life of %v", next, again, life)
 		}
@@ -237,10 +251,12 @@ func TestRotationGapProperties(t *testing.T) {
 		if (gap == 0) != (p.RotationKey() == "") || gap != 0 && gap < account.MinPeriod {
 			rt.Fatalf("the gap is %v", gap)
 		}
+
 		if p.RotationSchedule == "" {
 			return
 		}
 		after := slotsOf(rt, p.RotationSchedule)
+
 		next := after(b.Last)
 		before := next.Add(-gap)
 		if before.After(b.Last) || !after(before.Add(-time.Second)).Equal(before) || !after(before).Equal(next) {
@@ -260,6 +276,7 @@ func TestRotationsSpreadEvenly(t *testing.T) {
 				next := rotatingEvery(period).NextRotation(account.RotationBasis{Name: name, Last: accounttest.Start}, accounttest.Start)
 				counts[int64(accounttest.Start.Add(period).Sub(next))/(int64(period)/10/parts+1)]++
 			}
+
 			for _, count := range counts {
 				if count < n/parts/2 || count > n/parts*3/2 {
 					t.Errorf("%s over a period of %v: %v", form, period, counts)

@@ -63,6 +63,7 @@ func (p rotationCase) check(t *testing.T) {
 		if next.Location() != time.UTC {
 			t.Errorf("%q: next is in %v", name, next.Location())
 		}
+
 		if earliest.IsZero() || next.Before(earliest) {
 			earliest = next
 		}
@@ -70,6 +71,7 @@ func (p rotationCase) check(t *testing.T) {
 			latest = next
 		}
 	}
+
 	if width := p.end.Sub(p.first); !p.end.IsZero() && latest.Sub(earliest) < width*9/10 {
 		t.Errorf("spread from %v to %v, want about all of %v", earliest, latest, width)
 	}
@@ -91,6 +93,7 @@ func TestNextRotation(t *testing.T) {
 	weekdays := rotatingBy("0 2 * * 1-5", 0)
 	disabled := rotatingEvery(account.Day)
 	disabled.DisableAutomatedRotation = true
+
 	const quarter = 15 * time.Minute
 	tests := map[string]rotationCase{
 		"nothing is scheduled":           {policy: account.DefaultPolicy(), basis: at(accounttest.Start), now: accounttest.Start},
@@ -165,6 +168,7 @@ func TestNextRotation(t *testing.T) {
 			accounttest.Start.AddDate(7973, 9, 29).Add(-6*time.Hour + quarter),
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -176,6 +180,7 @@ func TestNextRotation(t *testing.T) {
 func TestNextRotationBeforeExpiry(t *testing.T) {
 	t.Parallel()
 	const day, fortnight = account.Day, 14 * account.Day
+
 	// lives returns the basis for a password that was set the given time before Start and has the given lifetime.
 	lives := func(before, life time.Duration) account.RotationBasis {
 		return account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start.Add(-before), Expiry: accounttest.Start.Add(life - before)}
@@ -184,15 +189,18 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 		b.Rotated = true
 		return b
 	}
+
 	withPeriod := func(d time.Duration) account.Policy {
 		p := rotatingBefore(fortnight)
 		p.RotationPeriod = d
 		return p
 	}
+
 	withWindow := rotatingBy("0 2 1 1 *", time.Hour)
 	withWindow.RotateBeforeExpiry = fortnight
 	disabled := rotatingBefore(fortnight)
 	disabled.DisableAutomatedRotation = true
+
 	before := rotatingBefore(fortnight)
 	tests := map[string]rotationCase{
 		"a password that expires": early(rotationCase{policy: before, basis: lives(0, 90*day), now: accounttest.Start},
@@ -284,6 +292,7 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 			now: accounttest.Start,
 		}, accounttest.Start.Add(76*day), fortnight),
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -304,6 +313,7 @@ func TestNextRotationAfterFutureTimestamp(t *testing.T) {
 	bitMore := account.RotationBasis{Last: accounttest.Start.Add(5*time.Minute + 1)}
 	disabled := rotatingEvery(account.Day)
 	disabled.DisableAutomatedRotation = true
+
 	tests := map[string]rotationCase{
 		"a period":                 {policy: rotatingEvery(account.Day), basis: ahead, now: accounttest.Start, first: accounttest.Start},
 		"the longest period":       {policy: rotatingEvery(account.MaxPeriod), basis: ahead, now: accounttest.Start, first: accounttest.Start},
@@ -320,6 +330,7 @@ func TestNextRotationAfterFutureTimestamp(t *testing.T) {
 		"a password that never expires":  {policy: rotatingBefore(account.Day), basis: bitMore, now: accounttest.Start},
 		"a bit, and a slot between both": {rotatingBy("3 6 * * *", 0), bit, accounttest.Start, on(3, 6, 3), on(3, 6, 18)},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -334,6 +345,7 @@ func TestRotationGap(t *testing.T) {
 	both.RotationPeriod = 30 * account.Day
 	disabled := both
 	disabled.DisableAutomatedRotation = true
+
 	const day = account.Day
 	tests := map[string]struct {
 		policy account.Policy

@@ -31,6 +31,7 @@ func TestOwnsPassword(t *testing.T) {
 		"expired, no dates, recent check":   {stored, time.Time{}, time.Time{}, oracle.Yes, 6 * account.Day, true},
 		"expired, no dates, old check":      {stored, time.Time{}, time.Time{}, oracle.Yes, 8 * account.Day, false},
 	}
+
 	for name, test := range tests {
 		s := accounttest.Snapshot()
 		s.Ledger.AcceptedPassword, s.Ledger.AcceptedPasswordSet = test.loggedIn, test.then

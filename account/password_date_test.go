@@ -18,6 +18,7 @@ func TestDateOfAPassword(t *testing.T) {
 	now := accounttest.Start
 	ago := func(days time.Duration) time.Time { return now.Add(-days * account.Day) }
 	stated := func(days time.Duration) date { return date{Set: ago(days), Source: account.SetByOperator} }
+
 	assumed := func(days time.Duration) date { return date{Set: ago(days), Source: account.SetAssumed} }
 	rotated := date{Set: ago(10).Add(time.Millisecond), Source: account.SetByEngine}
 	for name, row := range map[string]struct {

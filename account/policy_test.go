@@ -24,6 +24,7 @@ func TestDefaultPolicy(t *testing.T) {
 	if got := account.DefaultPolicy(); got != want {
 		t.Errorf("default = %+v, want %+v", got, want)
 	}
+
 	if err := account.DefaultPolicy().Validate(); err != nil {
 		t.Error(err)
 	}
@@ -46,6 +47,7 @@ func checkValidation(t *testing.T, tests map[string]validation) {
 			if err := p.Validate(); err != nil {
 				got = err.Error()
 			}
+
 			if got != test.want {
 				t.Errorf("Validate = %q, want %q", got, test.want)
 			}
@@ -71,6 +73,7 @@ func TestValidate(t *testing.T) {
 		engine   = "login_failure_budget must be 1 or 2, because Oracle locks an account after about five failed logins"
 		people   = "operator_login_budget must be 1 or 2, because Oracle locks an account after about five failed logins"
 	)
+
 	type policy = account.Policy
 	checkValidation(t, map[string]validation{
 		"the shortest period":                {func(p *policy) { p.CheckPeriod = time.Minute }, ""},
@@ -149,6 +152,7 @@ func TestExpiry(t *testing.T) {
 		"a password that stays": {0, accounttest.Start, time.Time{}},
 		"a date nobody knows":   {90 * account.Day, time.Time{}, time.Time{}},
 	}
+
 	for name, test := range tests {
 		one := accounttest.Snapshot()
 		one.Policy.PasswordMaxAge, one.Integration.PasswordSet = test.age, test.set
@@ -171,6 +175,7 @@ func TestScheduleKey(t *testing.T) {
 		}
 		seen[p.ScheduleKey()] = true
 	}
+
 	same := checkingEvery(time.Hour)
 	same.FailureThreshold, same.ExpiryWarning = 9, 0
 	if same.ScheduleKey() != checkingEvery(time.Hour).ScheduleKey() {
@@ -194,6 +199,7 @@ func TestValidateRotation(t *testing.T) {
 		name   = `password_policy must be the name of a Vault password policy: letters, digits, "_", "-", "." and "/", at most 128 characters`
 		length = "password_length must be from 16 to 64"
 	)
+
 	type policy = account.Policy
 	checkValidation(t, map[string]validation{
 		"the shortest period":                   {func(p *policy) { p.RotationPeriod = time.Minute }, ""},
@@ -279,6 +285,7 @@ func TestRotationFieldsKeepStoredNames(t *testing.T) {
 	want.RotationWindow = 2
 	want.RotateBeforeExpiry = 3
 	want.DisableAutomatedRotation, want.PasswordPolicy, want.PasswordLength = true, "p", 4
+
 	if p != want {
 		t.Errorf("read as %+v, want %+v", p, want)
 	}
@@ -291,6 +298,7 @@ func TestRotationKey(t *testing.T) {
 		change(&p)
 		return p
 	}
+
 	seen := map[string]string{}
 	for name, p := range map[string]account.Policy{
 		"nothing":                   account.DefaultPolicy(),
@@ -309,13 +317,16 @@ func TestRotationKey(t *testing.T) {
 		}
 		seen[p.RotationKey()] = name
 	}
+
 	if seen[""] != "nothing" {
 		t.Errorf("the empty key is that of %q", seen[""])
 	}
+
 	disabled := change(func(p *account.Policy) { p.RotationPeriod, p.DisableAutomatedRotation = time.Hour, true })
 	if disabled.RotationKey() != "" {
 		t.Errorf("disabled, the key is %q", disabled.RotationKey())
 	}
+
 	same := change(func(p *account.Policy) {
 		p.RotationPeriod, p.PasswordLength, p.PasswordMaxAge = time.Hour, 40, 30*account.Day
 	})

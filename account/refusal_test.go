@@ -14,6 +14,7 @@ func TestRefusal(t *testing.T) {
 	stored := accounttest.Start
 	now := stored.Add(time.Hour)
 	current, earlier := lockout.Subject{IntegrationID: "gl", LoginRevision: 2}, lockout.Subject{IntegrationID: "gl", LoginRevision: 1}
+
 	refused := func(subject lockout.Subject, at time.Time) lockout.Ledger {
 		return lockout.Ledger{}.Failed(lockout.Charge{For: subject, Other: subject == lockout.Subject{}}, lockout.ChargeRefused, at)
 	}
@@ -42,6 +43,7 @@ func TestRefusal(t *testing.T) {
 		if got := s.Refusal(); got.Refused != tt.refused || got.Charged != tt.charged {
 			t.Errorf("%s: got %+v", name, got)
 		}
+
 		status, creds := account.Judge(s, now).State, s.PasswordState(now)
 		if (status == account.StateRejected) != tt.refused || (creds == account.PasswordRefused) != tt.refused {
 			t.Errorf("%s: the status is %s, and the password %s", name, status, creds)

@@ -18,6 +18,7 @@ func TestResumeAt(t *testing.T) {
 		slot  = day + 17*time.Minute // the next check
 		never = time.Duration(-1)
 	)
+
 	at := accounttest.Start.Add
 	now := at(day)
 	waiting := func(r rotation, until time.Duration) rotation {
@@ -27,6 +28,7 @@ func TestResumeAt(t *testing.T) {
 	sentUntil := func(deadline time.Duration) rotation {
 		return rotation{Phase: account.PhaseSent, Deadline: at(deadline)}
 	}
+
 	refusedAt := func(d time.Duration) rotation {
 		return rotation{Phase: account.PhaseUnverified, Refusals: 1, RefusedAt: at(d)}
 	}
@@ -43,10 +45,12 @@ func TestResumeAt(t *testing.T) {
 		oneRefused  = accounttest.Spent(accounttest.PersonRefused).Rejected("a", accounttest.Start)
 		bothRefused = oneRefused.Rejected("b", accounttest.Start)
 	)
+
 	backedOff := sent
 	for range 50 {
 		backedOff.Wait = backedOff.Wait.Failed(at(day-time.Hour), 1)
 	}
+
 	tests := map[string]struct {
 		rotation  rotation
 		ledger    lockout.Ledger
@@ -94,6 +98,7 @@ func TestResumeAt(t *testing.T) {
 		"backoff far in the future":   {waiting(unverified, 30*day), clean, false, begun},
 		"deadline five minutes ahead": {sentUntil(day + 5*time.Minute), clean, false, day + 5*time.Minute + 5*time.Second},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		s.Ledger = tt.ledger
@@ -103,6 +108,7 @@ func TestResumeAt(t *testing.T) {
 		if r.Begun.IsZero() {
 			r.Begun = at(begun)
 		}
+
 		s.Integration.Rotation = r
 		if tt.directory {
 			accounttest.WithDirectory(&s)
@@ -114,6 +120,7 @@ func TestResumeAt(t *testing.T) {
 		if got := s.ResumeAt(now); !got.Equal(want) {
 			t.Errorf("%s: ResumeAt = %v, want %v", name, got, want)
 		}
+
 		if r.Phase == account.PhaseIdle {
 			continue
 		}
@@ -123,6 +130,7 @@ func TestResumeAt(t *testing.T) {
 		if got := s.DirectoryDue(now); !got.Equal(want) {
 			t.Errorf("%s: DirectoryDue = %v, want %v", name, got, want)
 		}
+
 		accounttest.WithPause(3 * day)(&s)
 		if action, got := s.Due(now); r.Phase == account.PhaseSent && (action != account.ActionRotate || !got.Equal(want)) {
 			t.Errorf("%s: in a pause, Due = %s, %v, want a rotation at %v", name, action, got, want)
@@ -142,6 +150,7 @@ func TestResumeAtUsesStandbyLedger(t *testing.T) {
 			}
 			s.Record.Slot = now.Add(17 * time.Minute)
 		}
+
 		s := accounttest.Snapshot()
 		rotating(&s)
 		s.Ledger = current
@@ -151,6 +160,7 @@ func TestResumeAtUsesStandbyLedger(t *testing.T) {
 	if got := pair(account.PhaseUnresolved, accounttest.HeldTwice, lockout.Ledger{}).ResumeAt(now); !got.Equal(begun) {
 		t.Errorf("current account held: ResumeAt = %v, want %v", got, begun)
 	}
+
 	s := pair(account.PhaseUnresolved, lockout.Ledger{}, accounttest.HeldTwice)
 	if got := s.ResumeAt(now); !got.IsZero() {
 		t.Errorf("standby held: ResumeAt = %v, want zero", got)
@@ -158,10 +168,12 @@ func TestResumeAtUsesStandbyLedger(t *testing.T) {
 	if action, got := s.Due(now); action != account.ActionCheck || !got.Equal(s.Record.Slot) {
 		t.Errorf("standby held: Due = %s, %v, want a check at %v", action, got, s.Record.Slot)
 	}
+
 	s = pair(account.PhaseSent, lockout.Ledger{}, lockout.Ledger{})
 	if action, got := s.Due(now); action != account.ActionRotate || !got.Equal(begun.Add(5*time.Second)) {
 		t.Errorf("sent: Due = %s, %v", action, got)
 	}
+
 	accounttest.WithPause(3 * account.Day)(&s)
 	if action, _ := s.Due(now); action != account.ActionRotate {
 		t.Errorf("paused: Due = %s, want a rotation", action)
@@ -189,6 +201,7 @@ func TestCheckIsRetriedSoonAfterRotation(t *testing.T) {
 		// The check of a locked user only asks the directory, and leaves the record as it is. It would be due again at once, forever.
 		"locked": {true, account.LoginNever, 1, true, slot},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		s.Integration.Rotation.LoggedIn = tt.loggedIn
@@ -201,6 +214,7 @@ func TestCheckIsRetriedSoonAfterRotation(t *testing.T) {
 			accounttest.WithDirectory(&s)
 			s.Ledger = accounttest.See(s.Ledger, accounttest.LockedView(), accounttest.Start)
 		}
+
 		if got := s.DueAt(accounttest.Start.Add(time.Second)).Sub(accounttest.Start); got != tt.want {
 			t.Errorf("%s: due after %v, want %v", name, got, tt.want)
 		}

@@ -24,6 +24,7 @@ func TestRetryBacksOffAndStops(t *testing.T) {
 		}
 		now = at
 	}
+
 	r = r.Failed(now, 1)
 	if at, ok := r.Due(now); ok || !at.IsZero() || !r.Stopped || r.Failures != account.MaxRotationRetries {
 		t.Errorf("after the last failure: %v, %v, %+v", at, ok, r)

@@ -35,18 +35,22 @@ func TestRules(t *testing.T) {
 		"never locks":                          {oracle.Rules{LockAfter: new(0)}, oracle.NotKnown, 90, 14, new(0), 90, 76, false},
 		"everything is shown":                  {oracle.Rules{MaxAge: days(60), Warning: days(10), LockAfter: new(5)}, oracle.No, 60, 14, new(5), 60, 46, true},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		accounttest.WithView(oracle.UserStatus{Found: oracle.Yes, CannotExpire: tt.cannotExpire, Rules: tt.rules})(&s)
+
 		for _, stale := range []bool{false, true} { // the password policy still applies when the user's status is outdated
 			if stale {
 				s.Ledger = s.Ledger.PasswordWritten("new", s.Policy.Limits, accounttest.Start)
 			}
+
 			got := s.Rules()
 			if got.MaxAge != *days(tt.age) || got.Warning != *days(tt.warning) || got.FromDirectory != tt.byDirectory ||
 				(got.LockAfter == nil) != (tt.lockAfter == nil) || got.LockAfter != nil && *got.LockAfter != *tt.lockAfter {
 				t.Errorf("%s: %+v", name, got)
 			}
+
 			on := func(days int) time.Time {
 				if days == 0 {
 					return time.Time{}
@@ -90,10 +94,12 @@ func TestPasswordSet(t *testing.T) {
 			accounttest.WithView(accounttest.PasswordSetAt(time.Hour))(s)
 		}, true},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		accounttest.WithView(accounttest.PasswordSetAt(-20 * account.Day))(&s)
 		tt.alter(&s)
+
 		at, byDirectory := s.PasswordSet()
 		if byDirectory != tt.byDirectory {
 			t.Errorf("%s: by the directory: %v", name, byDirectory)
@@ -109,6 +115,7 @@ func TestDueAtWithDirectory(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(90 * time.Minute)
 	slot := accounttest.Snapshot().Record.Slot
+
 	lifted := func(at time.Duration) accounttest.Change {
 		return func(s *account.Snapshot) { s.Ledger.Lifted = accounttest.Start.Add(at) }
 	}
@@ -139,6 +146,7 @@ func TestDueAtWithDirectory(t *testing.T) {
 			accounttest.Start.Add(5 * time.Hour),
 		},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		accounttest.WithDirectory(&s)
@@ -166,6 +174,7 @@ func TestPolicyWarning(t *testing.T) {
 		"not asked yet":        {oracle.IdentityDomain, nil, false},
 		"Fusion has no policy": {oracle.FusionDirectory, []accounttest.Change{withoutPolicy}, false},
 	}
+
 	for name, test := range tests {
 		s := accounttest.Snapshot()
 		s.Integration.DirectoryKind = test.kind
@@ -185,6 +194,7 @@ func TestLifetimeWarning(t *testing.T) {
 		return accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = &age }))
 	}
 	exempt := accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.CannotExpire = oracle.Yes }))
+
 	policy := func(maxAge, before, period time.Duration) accounttest.Change {
 		return func(s *account.Snapshot) {
 			s.Policy.PasswordMaxAge = maxAge
@@ -193,6 +203,7 @@ func TestLifetimeWarning(t *testing.T) {
 			s.Policy.Modified = accounttest.Start
 		}
 	}
+
 	limit := policy(90*day, 0, 0)
 	for name, row := range map[string]struct {
 		changes []accounttest.Change

@@ -31,6 +31,7 @@ func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
 		policy := account.Policy{RotationPeriod: 60 * account.Day, RotateBeforeExpiry: test.lead}
 		basis := test.basis
 		basis.Last = day(0)
+
 		for _, integration := range names("int-%d", 20) {
 			basis.Name = integration
 			if next := policy.NextRotation(basis, day(0)); next.Before(day(test.from)) || next.After(day(test.to)) {

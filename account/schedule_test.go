@@ -47,12 +47,14 @@ func TestNextSlotByPeriod(t *testing.T) {
 			if again := checkingEvery(period).NextSlot(name, accounttest.Start); !again.Equal(next) {
 				t.Errorf("%q: %v, and asked again %v", name, next, again)
 			}
+
 			moved := checkingEvery(period).NextSlot(name, accounttest.Start.Add(12345*time.Second))
 			if moved.Sub(accounttest.Start) != next.Sub(accounttest.Start)+12345*time.Second {
 				t.Errorf("%q: the distance depends on the base", name)
 			}
 		}
 	}
+
 	if next := checkingEvery(time.Hour).NextSlot("a", accounttest.Start.In(time.FixedZone("", 3600))); next.Location() != time.UTC {
 		t.Errorf("next is in %v", next.Location())
 	}
@@ -64,6 +66,7 @@ func TestNextSlotByCron(t *testing.T) {
 	for i := range 100 { // irregular steps over some days, so that bases fall before, inside and after spreads
 		bases = append(bases, accounttest.Start.Add(time.Duration(i)*(47*time.Minute+13*time.Second+17)))
 	}
+
 	for _, text := range []string{
 		"* * * * *", "*/5 * * * *", "7,8,59 * * * *", "0 * * * *", "30 6 * * *", "0 6 * * 1-5", "0 0 1 * *", "0 0 1 1 *",
 		"0 0 29 2 *", "59 23 31 12 *", "0 6 13 * 5",
@@ -74,12 +77,14 @@ func TestNextSlotByCron(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			for _, name := range names("int-%d", 8) {
 				for _, base := range bases {
 					at := checkingBy(text).NextSlot(name, base)
 					if !at.After(base) || at.Location() != time.UTC {
 						t.Fatalf("%q from %v: %v", name, base, at)
 					}
+
 					slot := slotOf(at, schedule.Next)
 					late := at.Sub(slot)
 					if widest := min(schedule.Next(slot).Sub(slot)/10, maxCronSpread); late < 0 || late >= widest {
@@ -114,6 +119,7 @@ func TestNextSlotServesEachSlotOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, name := range names("int-%d", 8) {
 			at, slot := accounttest.Start, slotOf(checkingBy(text).NextSlot(name, accounttest.Start), schedule.Next)
 			for range 100 {
@@ -198,6 +204,7 @@ func FuzzParseCron(f *testing.F) {
 		f.Add(seed, int64(0))
 		f.Add(seed, int64(86_399_999_999_999))
 	}
+
 	f.Fuzz(func(t *testing.T, text string, after int64) {
 		base := accounttest.Start.Add(time.Duration(uint64(after) % uint64(40*365*account.Day)))
 		schedule, err := account.ParseCron(text)
@@ -207,6 +214,7 @@ func FuzzParseCron(f *testing.F) {
 		if err != nil {
 			return
 		}
+
 		slot := base
 		for range 5 {
 			next := schedule.Next(slot)
@@ -215,6 +223,7 @@ func FuzzParseCron(f *testing.F) {
 			}
 			slot = next
 		}
+
 		if at := checkingBy(text).NextSlot("a", base); !at.After(base) {
 			t.Errorf("%q: the slot after %v is %v", text, base, at)
 		}
@@ -235,6 +244,7 @@ func TestParseCronAcceptsSevenAsSunday(t *testing.T) {
 			t.Errorf("%q: %v", text, err)
 			continue
 		}
+
 		got := ""
 		at := time.Date(2026, 2, 28, 12, 0, 0, 0, time.UTC) // a Saturday
 		for range 7 {
@@ -243,10 +253,12 @@ func TestParseCronAcceptsSevenAsSunday(t *testing.T) {
 				got += " " + at.Weekday().String()[:3]
 			}
 		}
+
 		if got != " "+days {
 			t.Errorf("%q comes on%s, want %s", text, got, days)
 		}
 	}
+
 	for _, text := range []string{"0 2 * * 8", "0 2 * * 7-8", "0 2 * * 7-5", "0 2 * * 1-7/0", "0 2 * * 7-", "0 2 7 * 7x", "0 2 * * -7"} {
 		if _, err := account.ParseCron(text); err == nil {
 			t.Errorf("%q is taken", text)
@@ -262,6 +274,7 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 		rotatesMonthly(s)
 		s.Integration.BecameCurrent = accounttest.Start.Add(-40 * day)
 	}
+
 	full := func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = accounttest.Start.Add(2 * day) }
 	tests := map[string]struct {
 		changes []accounttest.Change
@@ -298,6 +311,7 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 			account.ActionCheck,
 		},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		s.Record.Slot = accounttest.Start.Add(day + 17*time.Minute)
@@ -305,6 +319,7 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
+
 		now := accounttest.Start.Add(day)
 		action, at := s.Due(now)
 		if action != tt.action {
@@ -322,6 +337,7 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 	failed := func(s *account.Snapshot) {
 		s.Integration.Rotation.Retry = account.Retry{}.Failed(now.Add(-time.Second), 1)
 	}
+
 	for name, tt := range map[string]struct {
 		changes []accounttest.Change
 		want    time.Duration
@@ -343,6 +359,7 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
+
 		action, at := s.Due(now)
 		if late := max(at.Sub(now), 0); action != account.ActionRotate || late != tt.want {
 			t.Errorf("%s: %s in %v", name, action, at.Sub(now))
@@ -355,6 +372,7 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(account.Day)
 	stored := lockout.Subject{IntegrationID: "id", LoginRevision: 1}
+
 	refused := func(by lockout.Initiator, of lockout.Subject) lockout.Charge {
 		return lockout.Charge{By: by, State: lockout.ChargeRefused, For: of}
 	}
@@ -386,11 +404,13 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 		"a budget of one":                     {1, accounttest.Spent(engines).Rejected("a", accounttest.Start), 1, false},
 		"unlocked, so that no login is right": {1, lockout.Ledger{Charges: accounttest.Spent(engines).Charges, Lifted: now.Add(-time.Minute)}, 2, false},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		s.Record.Slot = now.Add(time.Hour)
 		s.Ledger, s.Policy.LoginFailureBudget, s.Integration.Rotation.Candidates = tt.ledger, tt.budget, tt.kept
 		s.Integration.Rotation.Phase = account.PhaseIdle
+
 		action, at := s.Due(now)
 		if due := !at.IsZero() && !at.After(now); due != tt.due || action != account.ActionCheck {
 			t.Errorf("%s: due to %s at %v after start", name, action, at.Sub(accounttest.Start))
@@ -398,6 +418,7 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 		if due := !s.DirectoryDue(now).IsZero(); due != tt.due {
 			t.Errorf("%s: of a directory: %v", name, due)
 		}
+
 		whole := accounttest.Snapshot()
 		whole.Record.Slot = now.Add(time.Hour)
 		accounttest.BesideStandby(func(other *account.Snapshot) { *other = s })(&whole)

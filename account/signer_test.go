@@ -19,6 +19,7 @@ func TestSignerNext(t *testing.T) {
 	ahead := next
 	ahead.Tried = now.Add(account.Day)
 	retired := account.SigningKey{Alias: "zero", Phase: account.KeyRetired, Over: now.Add(time.Hour)}
+
 	withDirectory := func(s *account.Signer) { s.Directory = "domain" }
 	bare := func(s *account.Signer) { s.ClientID = "" }
 	tests := map[string]struct {
@@ -39,6 +40,7 @@ func TestSignerNext(t *testing.T) {
 		}, account.TryKey, now.Add(59 * time.Minute)},
 		"a retired one": {[]account.SigningKey{retired, current}, nil, account.DestroyKey, now.Add(time.Hour)},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -47,6 +49,7 @@ func TestSignerNext(t *testing.T) {
 			if tt.change != nil {
 				tt.change(&s)
 			}
+
 			step, at := s.Next(now)
 			if step != tt.step || tt.at.IsZero() && at.After(now) || !tt.at.IsZero() && !at.Equal(tt.at) {
 				t.Errorf("%s at %v", step, at)
@@ -60,6 +63,7 @@ func TestPromotionRetiresPreviousKey(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Signer(), accounttest.Start
 	s.Keys = append(s.Keys, account.SigningKey{Alias: "two", Phase: account.KeyNext, Tried: now})
+
 	after := s.Promoted("two", now)
 	if current, _ := after.Key(account.KeyCurrent); current.Alias != "two" || !current.Tried.IsZero() {
 		t.Errorf("current is %+v", current)
@@ -93,6 +97,7 @@ func TestSignerHealthAfter(t *testing.T) {
 		"the scope refused":             {well, oracle.ScopeRefused, refused, hour, account.SignerRefused, true},
 		"the domain could not be asked": {well, "", oracle.Answer{Outcome: oracle.Timeout}, hour, account.SignerUnreachable, true},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -37,11 +37,13 @@ func TestNextSlotSpreadsEvenly(t *testing.T) {
 						last = slot
 					}
 				}
+
 				width := last.Sub(first) + 1
 				var counts [parts]int
 				for _, slot := range slots {
 					counts[int64(slot.Sub(first))*parts/int64(width)]++
 				}
+
 				const share = n / parts
 				for _, count := range counts {
 					if count < share*7/10 || count > share*13/10 {

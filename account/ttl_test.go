@@ -15,6 +15,7 @@ func TestCredentialTTL(t *testing.T) {
 	scheduled := accounttest.Snapshot()
 	rotatesMonthly(&scheduled)
 	inPhase(account.PhaseIdle)(&scheduled)
+
 	due := scheduled.NextRotation(accounttest.Start)
 	running := func(phase account.Phase, served bool) accounttest.Change {
 		return func(s *account.Snapshot) {
@@ -22,6 +23,7 @@ func TestCredentialTTL(t *testing.T) {
 			r.Phase, r.Served, r.Begun = phase, served, due.Add(time.Hour)
 		}
 	}
+
 	unchanged, pair := func(*account.Snapshot) {}, accounttest.BesideStandby()
 	paused := func(s *account.Snapshot) { s.Integration.PausedUntil = due.Add(account.Day) }
 	tests := map[string]struct {
@@ -50,6 +52,7 @@ func TestCredentialTTL(t *testing.T) {
 		"pair, due in ten seconds":     {pair, -10 * time.Second, time.Minute},
 		"pair, due":                    {pair, 0, time.Minute},
 	}
+
 	for name, test := range tests {
 		s := scheduled
 		test.change(&s)
@@ -66,11 +69,13 @@ func TestCredentialTTLEndsByNextRotation(t *testing.T) {
 		rotatesMonthly(&s)
 		inPhase(account.PhaseIdle)(&s)
 		s.Policy.RotationPeriod = time.Duration(rapid.Int64Range(int64(time.Minute), int64(account.MaxPeriod)).Draw(rt, "period"))
+
 		if rapid.Bool().Draw(rt, "by cron") {
 			s.Policy.RotationPeriod = 0
 			s.Policy.RotationSchedule = rapid.SampledFrom([]string{"*/5 * * * *", "0 2 * * 1-5", "0 0 1 * *", "0 0 29 2 *"}).Draw(rt, "cron")
 			s.Policy.RotationWindow = rapid.SampledFrom([]time.Duration{0, time.Hour}).Draw(rt, "window")
 		}
+
 		offset := time.Duration(rapid.Int64Range(-7200, 3*86400).Draw(rt, "seconds after the due time")) * time.Second
 		now := s.NextRotation(accounttest.Start).Add(offset)
 		ttl, left := s.CredentialTTL(now), s.NextRotation(now).Sub(now)

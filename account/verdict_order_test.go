@@ -19,6 +19,7 @@ func TestEarlierOfTwoProblemsIsShown(t *testing.T) {
 			change(&s.Token.Record)
 		}
 	}
+
 	refuse := func(r *account.Record) { r.Login = account.LoginRefused }
 	problems := []struct {
 		reason account.Reason
@@ -43,6 +44,7 @@ func TestEarlierOfTwoProblemsIsShown(t *testing.T) {
 		}},
 		{"storage_failing", withFailingStorage},
 	}
+
 	for i, earlier := range problems {
 		for _, later := range problems[i:] {
 			s := accounttest.Snapshot()

@@ -181,17 +181,20 @@ func TestStandbyExpiryChangesStateAtFixedTime(t *testing.T) {
 	if want := accounttest.Start.Add(76 * account.Day); !s.Record.Reported.ChangesAt.Equal(want) {
 		t.Errorf("it changes at %v, want %v: the warning for the standby", s.Record.Reported.ChangesAt, want)
 	}
+
 	late := accounttest.Start.Add(100 * account.Day)
 	once, verdict := account.StateAt(s, late)
 	if verdict.Reason != account.ReasonStandby || once.State != account.StateOK || once.Seq != s.Record.Reported.Seq+1 {
 		t.Errorf("got %+v, %s", once, verdict.Reason)
 	}
+
 	for at := accounttest.Start.Add(61 * account.Day); at.Before(late); at = at.Add(7 * time.Hour) {
 		s.Record.Reported, _ = account.StateAt(s, at)
 	}
 	if often, _ := account.StateAt(s, late); often != once {
 		t.Errorf("asked once: %+v\nasked often: %+v", once, often)
 	}
+
 	after := s
 	events := account.EventsOf(s, after, account.StateAfter(s, after, late), account.Change{At: late, Kind: account.EventCheck})
 	if len(events) != 0 {
@@ -226,11 +229,13 @@ func TestPairAccountsHaveSeparateVerdicts(t *testing.T) {
 			account.StateOK, account.StateExpiring,
 		},
 	}
+
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		for _, alter := range tt.current {
 			alter(&s)
 		}
+
 		accounttest.BesideStandby(tt.other...)(&s)
 		now := accounttest.Start.Add(account.Day)
 		if got := account.Judge(s, now).State; got != tt.state {

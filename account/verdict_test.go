@@ -226,6 +226,7 @@ func TestJudge(t *testing.T) {
 			for _, alter := range tt.changes {
 				alter(&s)
 			}
+
 			v := account.Judge(s, accounttest.Start.Add(tt.age))
 			if v.State != tt.state || v.Severity != tt.severity || v.Reason != tt.reason || v.Confidence != tt.confidence {
 				t.Errorf("got %s %s %s %s", v.State, v.Severity, v.Reason, v.Confidence)
@@ -243,6 +244,7 @@ func TestEveryStateAndReasonHasTestCase(t *testing.T) {
 	for _, tt := range allVerdicts() {
 		states[tt.state], reasons[tt.reason] = true, true
 	}
+
 	for _, s := range account.States() {
 		if !states[s] {
 			t.Errorf("no row reaches the state %s", s)
@@ -266,10 +268,12 @@ func TestStateAtDoesNotDependOnCallFrequency(t *testing.T) {
 	for at := accounttest.Start.Add(time.Hour); at.Before(late); at = at.Add(17 * time.Hour) {
 		s.Record.Reported, _ = account.StateAt(s, at)
 	}
+
 	often, _ := account.StateAt(s, late)
 	if once != often {
 		t.Errorf("asked once: %+v\nasked often: %+v", once, often)
 	}
+
 	// The four states are paused, ok, expiring, and past the expiry date, which is a separate reason.
 	if once.Seq != 4 || !once.Since.Equal(accounttest.Start.Add(76*account.Day)) || once.State != account.StateExpiring {
 		t.Errorf("got %+v", once)
@@ -307,22 +311,26 @@ func TestDueAt(t *testing.T) {
 	if due := s.DueAt(now); !due.Equal(s.Record.Slot) {
 		t.Errorf("due at %v, want the stored slot", due)
 	}
+
 	paused := accounttest.Snapshot()
 	accounttest.WithPause(2 * account.Day)(&paused)
 	if due := paused.DueAt(now); !due.Equal(paused.Integration.PausedUntil) {
 		t.Errorf("paused: due at %v", due)
 	}
+
 	held := accounttest.Snapshot()
 	held.Ledger = accounttest.Spent(lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused})
 	if due := held.DueAt(now); !due.Equal(accounttest.Start.Add(24 * time.Hour)) {
 		t.Errorf("held: due at %v", due)
 	}
+
 	waits := accounttest.Snapshot()
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	waits.Ledger = accounttest.Spent(refused, refused)
 	if due := waits.DueAt(now); !due.IsZero() {
 		t.Errorf("waiting for a person: due at %v", due)
 	}
+
 	changed := accounttest.Snapshot()
 	changed.Policy.CheckPeriod = 2 * time.Hour
 	if due := changed.DueAt(now); !due.After(changed.Record.Slot) || due.After(accounttest.Start.Add(3*time.Hour)) {
@@ -750,6 +758,7 @@ func TestUnknownFactsDoNotChangeVerdict(t *testing.T) {
 		withRefusals(1)(&refused)
 		accounttest.WithView(accounttest.With(accounttest.Counted(1), forget))(&refused)
 		accounttest.WithView(accounttest.With(accounttest.Counted(0), forget))(&healthy)
+
 		v := account.Judge(refused, accounttest.Start.Add(accounttest.Shortly))
 		if v.State != account.StateRejected || v.Reason != account.ReasonRefused || v.Confidence != account.Confirmed {
 			t.Errorf("refused, and not known: %s: %s %s %s", name, v.State, v.Reason, v.Confidence)

@@ -134,21 +134,25 @@ func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 	if s.NextRotation(now).IsZero() {
 		t.Fatal("before, nothing would be rotated")
 	}
+
 	accounttest.WithToken()(&s)
 	passwordRefused(&s)
 	if at, over := s.PasswordDueAt(now), accounttest.Start.Add(25*time.Hour+5*time.Minute); !at.Equal(over) {
 		t.Errorf("the password is tried again at %v, and a lock would be over at %v", at, over)
 	}
+
 	locked := s
 	accounttest.WithToken(tokenDenied, func(t *account.TokenAccess) { t.Record.LastSuccess = accounttest.Start.Add(time.Hour) })(&locked)
 	if at := locked.PasswordDueAt(now); !locked.PasswordLoginsEnded() || !at.IsZero() {
 		t.Errorf("while a lock may go on, it is tried at %v", at)
 	}
+
 	seen := s
 	accounttest.WithView(accounttest.LockedView())(&seen)
 	if v := account.Judge(seen, now); seen.PasswordLoginsEnded() || v.Reason != account.ReasonLocked {
 		t.Errorf("while a directory shows a lock, it is %s", v.Reason)
 	}
+
 	again := s
 	again.Integration.Directory = ""
 	again.Ledger.Charges = append(again.Ledger.Charges, again.Ledger.Charges...)
@@ -191,14 +195,17 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 		charge := lockout.Charge{ID: string(rune('t' + n)), Other: true, Token: true, By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Minute)}
 		ledger = ledger.Charged(charge).WithTokenOutcome(charge, oracle.LoginRefused, now)
 	}
+
 	now = now.Add(time.Hour)
 	if got := lockout.AllowToken(ledger, now); got.Denial != lockout.DenyInARow {
 		t.Errorf("after four refusals: %q", got.Denial)
 	}
+
 	last := lockout.Charge{ID: "last", Token: true, Time: now, Deadline: now}
 	if kept := accounttest.ChargeIDs(ledger.Charged(last).WithTokenOutcome(last, oracle.LoginAccepted, now)); kept != "a" {
 		t.Errorf("after an accepted token %q is charged", kept)
 	}
+
 	two := accounttest.Spent()
 	for range 2 {
 		two.Charges = append(two.Charges, lockout.Charge{
@@ -206,6 +213,7 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 			Deadline: accounttest.Start,
 		})
 	}
+
 	if got := lockout.Allow(two, p.Limits, lockout.ByEngine, now); got.Denial != lockout.Allowed {
 		t.Errorf("two refused tokens keep the password from being checked: %s", got.Denial)
 	}
@@ -221,9 +229,11 @@ func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 			By: lockout.ByPerson, State: lockout.ChargeRefused, Time: accounttest.Start, Deadline: accounttest.Start,
 		})
 	}
+
 	if got := lockout.AllowToken(four, now); got.Denial != lockout.DenyInARow {
 		t.Errorf("before a token was accepted: %q", got.Denial)
 	}
+
 	accepted := four.WithTokenOutcome(lockout.Charge{ID: "t", Token: true}, oracle.LoginAccepted, now)
 	if got := lockout.AllowToken(accepted, now); got.Denial != lockout.Allowed {
 		t.Errorf("after it: %q", got.Denial)
@@ -244,6 +254,7 @@ func TestRecoveredSignerAdvancesTokenCheck(t *testing.T) {
 	if due := s.TokenDueAt(checked.Add(time.Minute)); !due.Equal(checked.Add(25 * time.Hour)) {
 		t.Errorf("after three refusals it is due at %v", due)
 	}
+
 	s.Token.Signer.Health = account.SignerHealth{State: account.SignerOK, Since: checked.Add(2 * time.Minute)}
 	if due := s.TokenDueAt(checked.Add(3 * time.Minute)); !due.Equal(checked.Add(time.Hour)) {
 		t.Errorf("with a signer that is well again it is due at %v", due)

@@ -92,16 +92,19 @@ func (m *mount) page(since, after string, size int) estate.Report {
 	if partial {
 		_, _ = fmt.Sscan(count, &from)
 	}
+
 	page := estate.Report{
 		Revision: fmt.Sprintf("%s-%d", m.process, m.count), Full: !partial, Version: m.version, Generated: time.Now(),
 		Counts: map[account.State]int{account.StateOK: len(m.names)},
 		Sweep:  m.backlog,
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(m.names)) {
 		if name > after && len(page.Statuses) < size && (!partial || m.names[name] > from) {
 			page.Statuses = append(page.Statuses, estate.Status{Name: name, Seq: int64(m.names[name]), State: account.StateOK})
 		}
 	}
+
 	for name, at := range m.deleted {
 		if partial && at > from {
 			page.Deleted = append(page.Deleted, name)
@@ -160,17 +163,21 @@ func (v *fakeVault) request(ctx context.Context, path string, answer func(*mount
 	}
 	v.mu.Unlock()
 	defer v.change(func() { v.running-- })
+
 	if hangs {
 		<-ctx.Done()
 		return &engine.Fault{Kind: engine.Unreachable, Text: "Vault did not answer in time: look whether it is up."}
 	}
+
 	select {
 	case <-clocktest.After(slow):
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	v.mu.Lock()
 	defer v.mu.Unlock()
+
 	switch {
 	case !v.loggedIn:
 		return errNoLogin
@@ -191,10 +198,12 @@ func (v *fakeVault) Report(ctx context.Context, path, since, after string) (page
 		if m.pagesLeft == 0 {
 			return errors.New("the connection was reset")
 		}
+
 		m.pagesLeft--
 		page = m.page(since, after, agent.PageSize)
 		return nil
 	})
+
 	return page, err
 }
 
@@ -242,6 +251,7 @@ func (l *log) take(t *testing.T, keys ...string) []string {
 	t.Helper()
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	lines := []string{}
 	for _, raw := range strings.Split(strings.TrimSpace(l.text.String()), "\n") {
 		if raw == "" {
@@ -251,14 +261,17 @@ func (l *log) take(t *testing.T, keys ...string) []string {
 		if err := json.Unmarshal([]byte(raw), &line); err != nil {
 			t.Fatal(err)
 		}
+
 		text := fmt.Sprintf("%s: %s", line["@level"], line["@message"])
 		for _, key := range keys {
 			if value, found := line[key]; found {
 				text += fmt.Sprintf(" %s=%v", key, value)
 			}
 		}
+
 		lines = append(lines, text)
 	}
+
 	l.text.Reset()
 	return lines
 }
@@ -318,6 +331,7 @@ func (s *fixture) start(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- s.Run(ctx) }()
+
 	s.stop = sync.OnceFunc(func() {
 		s.vault.change(func() {})
 		cancel()

@@ -29,6 +29,7 @@ func TestFirstTickIsImmediateAndLaterOnesFollowInterval(t *testing.T) {
 		s := run(t, map[string]*mount{"m": m})
 		s.advance(10 * time.Minute)
 		s.stop()
+
 		if m.polls[0] != began {
 			t.Errorf("the first tick came after %s", m.polls[0].Sub(began))
 		}
@@ -58,6 +59,7 @@ func TestAgentsStartedTogetherTickAtDifferentTimes(t *testing.T) {
 			s.stop()
 			seconds[m.polls[1].Sub(began)] = true
 		}
+
 		if len(seconds) < 2 {
 			t.Errorf("five agents tick at the same moment: %v", seconds)
 		}
@@ -75,6 +77,7 @@ func TestFullReportIsReadOnceThenOnlyChanges(t *testing.T) {
 		if diff := cmp.Diff(numberedNames(1200), names(s.mount(t, "m"))); diff != "" {
 			t.Errorf("known (-want +got):\n%s", diff)
 		}
+
 		m.requests = nil
 		s.vault.change(func() {
 			m.set("new")
@@ -85,10 +88,12 @@ func TestFullReportIsReadOnceThenOnlyChanges(t *testing.T) {
 		if diff := cmp.Diff([]string{"p-1200 ", "p-1202 "}, m.requests); diff != "" {
 			t.Errorf("the later ones (-want +got):\n%s", diff)
 		}
+
 		want := append(slices.Delete(numberedNames(1200), 7, 8), "new")
 		if diff := cmp.Diff(want, names(s.mount(t, "m"))); diff != "" {
 			t.Errorf("known (-want +got):\n%s", diff)
 		}
+
 		s.stop()
 		want = []string{"info: first report read integrations=1200 directories=0 states=ok=1200 version=v1 mount=m"}
 		if diff := cmp.Diff(want, s.log.take(t, "integrations", "directories", "states", "version", "mount")); diff != "" {
@@ -105,12 +110,14 @@ func TestSealedVaultIsLoggedOnceAndKeepsLastReport(t *testing.T) {
 		readAt := s.mount(t, "m").ReadAt
 		s.log.take(t)
 		s.vault.change(func() { m.fault = errSealed })
+
 		for range 60 {
 			s.advance(time.Minute)
 			if !s.Healthy() || !s.Ready() {
 				t.Fatalf("healthy %t, ready %t while Vault is sealed", s.Healthy(), s.Ready())
 			}
 		}
+
 		got := s.mount(t, "m")
 		if got.Up || got.Fault != errSealed.Text || len(got.Statuses) != 2 || got.ReadAt != readAt || got.Revision != "p-2" {
 			t.Errorf("after an hour: %+v", got)
@@ -118,11 +125,13 @@ func TestSealedVaultIsLoggedOnceAndKeepsLastReport(t *testing.T) {
 		if requests := len(m.requests); requests != 1 {
 			t.Errorf("got %d reports, want only the one from before the seal", requests)
 		}
+
 		s.vault.change(func() { m.fault = nil })
 		s.advance(minuteAndPhase)
 		if got := s.mount(t, "m"); !got.Up || got.Fault != "" || !got.ReadAt.After(readAt.Add(time.Hour)) {
 			t.Errorf("after it was unsealed: %+v", got)
 		}
+
 		s.stop()
 		want := []string{"error: mount cannot be read fault=" + errSealed.Text + " mount=m", "info: mount can be read again mount=m"}
 		if diff := cmp.Diff(want, s.log.take(t, "fault", "mount")); diff != "" {
@@ -138,6 +147,7 @@ func TestHangingMountDoesNotDelayOthers(t *testing.T) {
 		s := run(t, map[string]*mount{"hung": hung, "well": well})
 		s.vault.change(func() { hung.hangs = true })
 		well.polls = nil
+
 		for range 10 {
 			s.advance(time.Minute)
 			if !s.Healthy() || !s.mount(t, "well").Up {
@@ -147,12 +157,14 @@ func TestHangingMountDoesNotDelayOthers(t *testing.T) {
 				t.Fatalf("%d requests run, want one that hangs", s.vault.running)
 			}
 		}
+
 		if got := s.mount(t, "hung"); got.Up || len(got.Statuses) != 1 {
 			t.Errorf("the one that hangs: %+v", got)
 		}
 		if len(well.polls) < 9 {
 			t.Errorf("the other mount had %d ticks in ten minutes", len(well.polls))
 		}
+
 		s.vault.change(func() { hung.hangs = false })
 		s.advance(2 * minuteAndPhase)
 		if got := s.mount(t, "hung"); !got.Up {
@@ -172,6 +184,7 @@ func TestHangingMountIsDownAfterRequestTimeout(t *testing.T) {
 		if got := s.mount(t, "m").Fault; got != "the mount has not been read yet" {
 			t.Errorf("before: %q", got)
 		}
+
 		s.advance(time.Second)
 		if got := s.mount(t, "m").Fault; got != "Vault did not answer in time: look whether it is up." {
 			t.Errorf("after: %q", got)
@@ -191,6 +204,7 @@ func TestSlowPollDoesNotOverlapNextPoll(t *testing.T) {
 		if s.vault.maxRunning != 1 || s.Ready() {
 			t.Errorf("%d requests ran at once, ready %t", s.vault.maxRunning, s.Ready())
 		}
+
 		s.advance(2 * time.Second)
 		if got := s.mount(t, "m"); !got.Up || len(got.Statuses) != 1200 || len(m.sweeps) != 1 {
 			t.Errorf("after it ended: up %t with %d, %d sweeps", got.Up, len(got.Statuses), len(m.sweeps))
@@ -207,6 +221,7 @@ func TestConcurrentPollsAreLimited(t *testing.T) {
 			mounts[name] = newMount("a")
 			mounts[name].slow = time.Second
 		}
+
 		s := run(t, mounts)
 		s.advance(6 * time.Second)
 		if !s.Ready() || s.vault.maxRunning != agent.MaxConcurrentPolls {
@@ -225,6 +240,7 @@ func TestHangingMountsReleaseTheirPollSlots(t *testing.T) {
 			mounts[name] = newMount("a")
 			mounts[name].hangs = true
 		}
+
 		s := run(t, mounts)
 		s.advance(agent.SlotTimeout)
 		for _, name := range []string{"a-well", "y-well", "z-well"} {
@@ -241,15 +257,18 @@ func TestReadyWaitsForEveryMountAndStaysTrue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		one, two := newMount("a"), newMount("b")
 		two.fault = errSealed
+
 		s := run(t, map[string]*mount{"one": one, "two": two})
 		if s.Ready() || !s.Healthy() {
 			t.Errorf("one of two is read: ready %t, healthy %t", s.Ready(), s.Healthy())
 		}
+
 		s.vault.change(func() { two.fault = nil })
 		s.advance(minuteAndPhase)
 		if !s.Ready() {
 			t.Error("both are read, and it is not ready")
 		}
+
 		s.vault.change(func() { one.fault, two.fault = errSealed, errSealed })
 		s.advance(time.Hour)
 		if !s.Ready() {
@@ -267,6 +286,7 @@ func TestStalledLoopIsUnhealthy(t *testing.T) {
 		if !s.Healthy() {
 			t.Error("it is not healthy before its loop had time to begin")
 		}
+
 		s.advance(1)
 		if s.Healthy() {
 			t.Error("nobody runs it, and it is healthy")
@@ -281,11 +301,13 @@ func TestSnapshotIsImmutable(t *testing.T) {
 		s := run(t, map[string]*mount{"m": m, "n": newMount()})
 		before := s.Snapshot()
 		taken := before.Taken
+
 		s.vault.change(func() {
 			m.set("c", "b")
 			m.remove("a")
 			m.version = "v2"
 		})
+
 		s.advance(minuteAndPhase)
 		s.vault.change(func() { m.fault = errSealed })
 		s.advance(time.Minute)
@@ -293,6 +315,7 @@ func TestSnapshotIsImmutable(t *testing.T) {
 			got.Version != "v1" || got.Counts[account.StateOK] != 2 || before.Taken != taken {
 			t.Errorf("it became %+v", got)
 		}
+
 		mine := s.Snapshot()
 		mine.Mounts[0].Path, mine.Mounts[1] = "mine", mine.Mounts[0]
 		if got := s.Snapshot(); got.Mounts[0].Path != "m" || got.Mounts[1].Path != "n" || !got.Taken.After(taken) {
@@ -321,6 +344,7 @@ func TestTicksLeakNoGoroutinesAndLogNothing(t *testing.T) {
 		for _, name := range numberedNames(12) {
 			mounts[name] = newMount("a", "b")
 		}
+
 		s := run(t, mounts)
 		s.config.Interval = time.Second
 		if err := s.Reload(); err != nil {
@@ -336,12 +360,14 @@ func TestTicksLeakNoGoroutinesAndLogNothing(t *testing.T) {
 		if got := countGoroutines(t); got != running {
 			t.Errorf("%d goroutines ran at first, and %d after a thousand ticks", running, got)
 		}
+
 		if got := len(mounts["i-00001"].polls); got < 1000 {
 			t.Errorf("got %d ticks", got)
 		}
 		if got := len(s.mount(t, "i-00000").Statuses); got != 5 {
 			t.Errorf("got %d integrations, want 5", got)
 		}
+
 		s.stop()
 		if lines := s.log.take(t); len(lines) > 0 {
 			t.Errorf("a thousand ticks on which nothing happened are %d lines of the log: %v", len(lines), lines)
@@ -354,10 +380,12 @@ func TestStopCancelsRequestsWithoutLoggingErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount("a")
 		m.hangs = true
+
 		s := run(t, map[string]*mount{"m": m})
 		if s.vault.sessions != 1 {
 			t.Errorf("%d sessions run, want 1", s.vault.sessions)
 		}
+
 		began := time.Now()
 		s.stop()
 		if took := time.Since(began); took > 0 || s.vault.sessions != 0 || s.vault.running != 0 {
@@ -378,6 +406,7 @@ func TestAccessorsBeforeFirstPoll(t *testing.T) {
 	if !s.ReloadedOK() {
 		t.Error("there was no reload, and it was bad")
 	}
+
 	given := s.Config()
 	given.Mounts[0] = "mine"
 	if got := s.Config(); got.Mounts[0] != "m" || got.Interval != time.Minute {

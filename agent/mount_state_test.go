@@ -21,6 +21,7 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 	page := []estate.Report{{Revision: "p-2", Version: "v1"}}
 	newer := []estate.Report{{Revision: "q-2", Full: true, Version: "v2"}}
 	denied := &engine.Fault{Kind: engine.Denied, Text: "Vault denies it."}
+
 	unreachable := func(text string) error { return &engine.Fault{Kind: engine.Unreachable, Text: text} }
 	reset := agent.NewMountState(read.Down("read tcp 10.0.0.1:41002: connection reset"), engine.Unreachable, "")
 	for name, row := range map[string]struct {

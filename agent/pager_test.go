@@ -25,11 +25,13 @@ func TestReportIsReadPageByPage(t *testing.T) {
 		}
 		return page
 	}
+
 	changed := func(n int, last string) estate.Report {
 		page := whole(n, last)
 		page.Full = false
 		return page
 	}
+
 	const size = agent.PageSize
 	for name, row := range map[string]struct {
 		since    string
@@ -65,6 +67,7 @@ func TestReportIsReadPageByPage(t *testing.T) {
 				}
 				return row.give[len(requests)-1], nil
 			})
+
 			var fault *engine.Fault
 			if row.fault != (errors.As(err, &fault) && fault.Kind == engine.Broken) || !row.fault && err != nil {
 				t.Errorf("got %v", err)
@@ -86,6 +89,7 @@ func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		truth := newMount(numberedNames(rapid.IntRange(0, 1100).Draw(t, "integrations"))...)
 		known := estate.Mount{Path: "m"}
+
 		happen := func() {
 			for range rapid.IntRange(0, 3).Draw(t, "events") {
 				name := fmt.Sprintf("i-%05d", rapid.IntRange(0, 1200).Draw(t, "integration"))
@@ -103,6 +107,7 @@ func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 				}
 			}
 		}
+
 		look := func(meanwhile func()) {
 			pages, err := agent.Read(known.Revision, func(since, after string) (estate.Report, error) {
 				if rapid.IntRange(0, 9).Draw(t, "luck") == 0 {
@@ -112,14 +117,17 @@ func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 				meanwhile()
 				return page, nil
 			})
+
 			if err == nil {
 				known = known.With(pages...)
 			}
 		}
+
 		for range rapid.IntRange(1, 6).Draw(t, "looks") {
 			happen()
 			look(happen)
 		}
+
 		for known.Up = false; !known.Up; {
 			look(func() {})
 		}
@@ -127,10 +135,12 @@ func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 		for name, seq := range truth.names {
 			want[name] = int64(seq)
 		}
+
 		got := map[string]int64{}
 		for _, status := range known.Statuses {
 			got[status.Name] = status.Seq
 		}
+
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("(-truth +known):\n%s", diff)
 		}

@@ -67,6 +67,7 @@ func TestFailedReloadChangesNothing(t *testing.T) {
 				good, before := s.config, s.Snapshot()
 				s.log.take(t)
 				row.change(s)
+
 				err := s.Reload()
 				if err == nil || !strings.Contains(err.Error(), row.says) || !strings.Contains(err.Error(), "the previous one stays active") {
 					t.Errorf("got %v, want an error that says %q", err, row.says)
@@ -78,14 +79,17 @@ func TestFailedReloadChangesNothing(t *testing.T) {
 				if diff := cmp.Diff(before, s.Snapshot()); diff != "" || s.Config().Interval != time.Minute || s.Config().Mounts[0] != "m" {
 					t.Errorf("config %+v, known:\n%s", s.Config(), diff)
 				}
+
 				s.advance(minuteAndPhase)
 				if len(m.polls) != 2 {
 					t.Errorf("got %d ticks, want 2", len(m.polls))
 				}
+
 				s.config, s.loadErr, s.connectErr = good, nil, nil
 				if err := s.Reload(); err != nil || !s.ReloadedOK() {
 					t.Errorf("a good one after it: %v, %t", err, s.ReloadedOK())
 				}
+
 				s.stop()
 				lines := s.log.take(t)
 				want := []string{"error: configuration not reloaded, the previous one stays active", "info: configuration reloaded"}
@@ -105,11 +109,13 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		s.advance(10 * time.Second)
 		before := s.mount(t, "stays")
 		s.log.take(t)
+
 		s.vault.change(func() {
 			s.vault.mounts["comes"] = comes
 			comes.fault = errSealed
 			stays.fault = errSealed
 		})
+
 		s.vault.change(func() { stays.slow = time.Second }) // the first poll after the reload must not race with the snapshot below
 		s.config.Mounts = []string{"comes", "stays"}
 		s.config.Interval = 10 * time.Minute
@@ -123,9 +129,11 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		} else if diff := cmp.Diff(before, got.Mounts[1]); diff != "" {
 			t.Errorf("the mount that stays (-before +after):\n%s", diff)
 		}
+
 		if at, known := s.TokenExpiry(); !known || at != s.expiry {
 			t.Errorf("the token's expiry is the old session's: %s, %t", at, known)
 		}
+
 		s.advance(time.Second)
 		if s.vault.sessions != 1 || s.vault.sessionsStarted != 2 {
 			t.Errorf("%d sessions run of %d, want the second of two", s.vault.sessions, s.vault.sessionsStarted)
@@ -136,12 +144,14 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		if got := s.mount(t, "stays"); got.Up || len(got.Statuses) != 2 {
 			t.Errorf("the first tick under the new one: %+v", got)
 		}
+
 		s.vault.change(func() { comes.fault, stays.fault, stays.slow = nil, nil, 0 })
 		s.advance(11 * time.Minute)
 		if len(goes.polls) != 1 || len(comes.polls) != 1 || stays.requests[1] != "p-2 " {
 			t.Errorf("polls of the one that went %d, of the one that came %d, asked of the one that stays %q",
 				len(goes.polls), len(comes.polls), stays.requests)
 		}
+
 		s.stop()
 		want := []string{
 			"info: configuration reloaded mounts=[comes stays] interval=10m0s", "error: mount cannot be read mount=comes",
@@ -174,6 +184,7 @@ func TestReloadCancelsRunningPoll(t *testing.T) {
 		if got := s.mount(t, "m"); !got.Up || s.vault.running != 0 {
 			t.Errorf("%d requests run, the mount: %+v", s.vault.running, got)
 		}
+
 		s.stop()
 		if diff := cmp.Diff([]string{"info: configuration reloaded", "info: first report read"}, s.log.take(t)); diff != "" {
 			t.Errorf("log (-want +got):\n%s", diff)
@@ -192,6 +203,7 @@ func TestResultsFromBeforeReloadAreDropped(t *testing.T) {
 	if got := agent.TickAfter(s.Agent, reload); got != 0 {
 		t.Errorf("a tick under the old configuration begins %d visits", got)
 	}
+
 	agent.RecordAfter(s.Agent, "m", newMount("old").page("", "", agent.PageSize), reload)
 	if got := s.mount(t, "m"); got.Up || got.Revision != "" || s.Ready() {
 		t.Errorf("a visit under the old configuration is taken over: %+v", got)
@@ -199,6 +211,7 @@ func TestResultsFromBeforeReloadAreDropped(t *testing.T) {
 	if got := agent.TickAfter(s.Agent, func() {}); got != 1 {
 		t.Errorf("a tick under the new one begins %d visits, want 1", got)
 	}
+
 	agent.RecordAfter(s.Agent, "m", newMount("new").page("", "", agent.PageSize), func() {})
 	if !s.mount(t, "m").Up || !s.Ready() {
 		t.Error("a visit under the new one is not taken over")
@@ -237,6 +250,7 @@ func TestReloadKeepsSessionUnlessVaultSettingsChange(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewTLSServer(nil)
 	server.Close()
+
 	certificate := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
 	synctest.Test(t, func(t *testing.T) {
 		s := run(t, map[string]*mount{"m": newMount("a")})
@@ -250,6 +264,7 @@ func TestReloadKeepsSessionUnlessVaultSettingsChange(t *testing.T) {
 				t.Errorf("%d sessions run of %d, want %d", s.vault.sessions, s.vault.sessionsStarted, want)
 			}
 		}
+
 		for range 100 { // reloads must not flood Vault with logins
 			reloads(1)
 		}
@@ -268,6 +283,7 @@ func TestReloadKeepsSessionUnlessVaultSettingsChange(t *testing.T) {
 		if err := os.WriteFile(s.config.Vault.CACert, []byte(certificate+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
+
 		reloads(5)
 		s.stop()
 	})
@@ -285,6 +301,7 @@ func TestReloadNoticesCertificateThatTheEnvironmentNames(t *testing.T) {
 			if err := os.WriteFile(file, []byte("another"), 0o600); err != nil {
 				t.Fatal(err)
 			}
+
 			if agent.CertStamp(config.Vault{}) == before {
 				t.Error("a reload would keep the connection")
 			}
@@ -326,10 +343,12 @@ func TestReloadNamesKeysThatNeedRestart(t *testing.T) {
 	if got := agent.WaitsForRestart(before, after); len(got) > 0 {
 		t.Errorf("nothing changed: %v", got)
 	}
+
 	after.Interval, after.LogLevel, after.Mounts = time.Hour, "debug", []string{"x"}
 	if got := agent.WaitsForRestart(before, after); len(got) > 0 {
 		t.Errorf("what a reload brings into force: %v", got)
 	}
+
 	after.Listen = "a"
 	after.WebConfigFile = "b"
 	after.StateDir = "c"
@@ -337,6 +356,7 @@ func TestReloadNamesKeysThatNeedRestart(t *testing.T) {
 	if diff := cmp.Diff([]string{"listen", "web_config_file", "state_dir", "log_format"}, agent.WaitsForRestart(before, after)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
+
 	synctest.Test(t, func(t *testing.T) {
 		s := run(t, map[string]*mount{"m": newMount("a")})
 		s.log.take(t)
@@ -350,6 +370,7 @@ func TestReloadNamesKeysThatNeedRestart(t *testing.T) {
 		if err := s.Reload(); err != nil || len(s.log.take(t)) > 0 {
 			t.Errorf("%v, and a line of a level that is not logged any more", err)
 		}
+
 		s.stop()
 	})
 }

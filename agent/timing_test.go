@@ -59,6 +59,7 @@ func TestNextTickIsWithinOneIntervalPlusPhase(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		interval := time.Duration(rapid.Int64Range(int64(time.Second), int64(48*time.Hour)).Draw(t, "interval"))
 		phase := rapid.Float64Range(0, 1).Draw(t, "phase")
+
 		now := noon.Add(time.Duration(rapid.Int64Range(0, int64(1000*time.Hour)).Draw(t, "since")))
 		next := agent.NextTick(noon, interval, phase, now)
 		if ahead := next.Sub(now); ahead <= 0 || ahead > interval+interval/10 {

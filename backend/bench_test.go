@@ -35,6 +35,7 @@ func newBenchMount(b *testing.B, size int) (*mounttest.Mount, context.Context) {
 	if err := made.Initialize(ctx, &logical.InitializationRequest{Storage: m.Storage}); err != nil {
 		b.Fatal(err)
 	}
+
 	for n := range size {
 		m.Bench(ctx, b, logical.CreateOperation, fmt.Sprintf("integrations/i-%06d", n), map[string]any{
 			"server_url": fmt.Sprintf("https://pod-%02d.fa.us2.oraclecloud.com", n%50), "username": fmt.Sprintf("API_USER_%06d", n),
@@ -89,12 +90,14 @@ func BenchmarkIntegrationWrite(b *testing.B) {
 func BenchmarkReport(b *testing.B) {
 	m, ctx := newBenchMount(b, benchSize)
 	revision := m.Bench(ctx, b, logical.ReadOperation, "report", map[string]any{"limit": 1}).Data["revision"]
+
 	b.Run("page", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
 			m.Bench(ctx, b, logical.ReadOperation, "report", map[string]any{"limit": 500, "after": "i-005000"})
 		}
 	})
+
 	b.Run("unchanged", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {

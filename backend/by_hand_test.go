@@ -37,6 +37,7 @@ func TestDeniedPasswordCanBeStoredAsTheAnswerSays(t *testing.T) {
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": password})
 		}
 	}
+
 	for name, prepare := range map[string]func(*mounttest.Mount){
 		"two typos":             func(m *mounttest.Mount) { refuse(m, "password.txt", "typo") },
 		"entered before Fusion": func(m *mounttest.Mount) { refuse(m, passwordByHand) },
@@ -53,6 +54,7 @@ func TestDeniedPasswordCanBeStoredAsTheAnswerSays(t *testing.T) {
 				way = "retry_refused=true"
 			}
 			m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": passwordByHand}, way)
+
 			answer := m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "reconcile/gl",
 				map[string]any{"action": "adopt", "password": passwordByHand}, way)
 			paste(m, mounttest.CommandsIn(answer)[0].Line)
@@ -81,11 +83,13 @@ func TestActionAfterUnlockSendsNoLogin(t *testing.T) {
 				if end != nil {
 					mounttest.Must(t, end(pod))
 				}
+
 				m.FailLogins(mounttest.User, 5)
 				pod.ResetLogs()
 				if message := mounttest.AdviceOf(m.Check()); !strings.Contains(message, cause) {
 					t.Errorf("the message is %q", message)
 				}
+
 				mounttest.Must(t, pod.Unlock(mounttest.User))
 				if end != nil {
 					mounttest.Must(t, pod.SetPassword(mounttest.User, passwordByHand))
@@ -94,6 +98,7 @@ func TestActionAfterUnlockSendsNoLogin(t *testing.T) {
 					paste(m, vaultAction(m))
 				}
 				m.AssertLogins(0)
+
 				m.Advance(61 * time.Minute)
 				mounttest.AssertFields(t, "after unlock_delay", m.Read("status/gl"), map[string]any{"state": "ok"})
 			})

@@ -43,6 +43,7 @@ func TestStaleCheckResultIsNotStored(t *testing.T) {
 			m.Write(map[string]any{"verify_connection": false})
 		},
 	}
+
 	for name, change := range changes {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -57,6 +58,7 @@ func TestStaleCheckResultIsNotStored(t *testing.T) {
 				t.Error("the result of a check was stored for another password")
 				return account.Record{}
 			}}))
+
 			if after := m.Stored(); !cmp.Equal(before, after) {
 				t.Errorf("storage changed:\n%s", cmp.Diff(before, after))
 			}
@@ -75,6 +77,7 @@ func TestNewPasswordIsTriedOnceWhileEngineIsHeld(t *testing.T) {
 		if m.Logins() != 2 {
 			t.Fatalf("the engine spent %d logins", m.Logins())
 		}
+
 		m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 		time.Sleep(time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" || m.Logins() != 3 {

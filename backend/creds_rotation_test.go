@@ -24,6 +24,7 @@ func TestRotationPeriod(t *testing.T) {
 	neverExpires := withRotation(func(p *account.Policy) { p.PasswordMaxAge = 0 })
 	disabled := period
 	disabled.DisableAutomatedRotation = true
+
 	tests := map[string]struct {
 		policy account.Policy
 		last   time.Time

@@ -15,6 +15,7 @@ func TestMissingPrivilegeNamesTheModule(t *testing.T) {
 	m := mounttest.NewMount(t)
 	mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.User, "GL", "denied"))
 	m.RefusedAs(usererror.NoPrivilege, logical.UpdateOperation, "integrations/gl", m.Fields(), "GL (General Ledger)", "modules=AP", "default")
+
 	for _, modules := range []string{"GL", "GL,AP"} {
 		fields := m.Fields(map[string]any{"modules": modules})
 		text := m.RefusedAs(usererror.NoPrivilege, logical.UpdateOperation, "integrations/gl", fields, "GL (General Ledger)")
@@ -22,5 +23,6 @@ func TestMissingPrivilegeNamesTheModule(t *testing.T) {
 			t.Errorf("%q calls modules=%s the default", text, modules)
 		}
 	}
+
 	m.Write(map[string]any{"modules": "AP"})
 }

@@ -35,11 +35,13 @@ func TestRefusedWriteIncludesDirectoryDiagnosis(t *testing.T) {
 		},
 		"unknown": {func(p *oraclesim.Pod) error { return p.RemoveUser(mounttest.User) }, "The directory does not know this user", 0},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 			mounttest.Must(t, tt.arrange(m.Sim.Pod()))
+
 			text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"directory": "domain"}))
 			if !strings.Contains(text, tt.says) || !strings.Contains(text, "nothing was stored") {
 				t.Errorf("it says %q, not %q", text, tt.says)
@@ -73,6 +75,7 @@ func TestIntegrationAndDirectoryShareLoginBudget(t *testing.T) {
 	for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/fusion", map[string]any{"password": wrong})
 	}
+
 	m.Sim.Pod().ResetLogs()
 	text := m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-3"}, "operator_login_budget")
 	if len(m.Sim.Pod().Logins(mounttest.AdminUser)) != 0 {
@@ -80,6 +83,7 @@ func TestIntegrationAndDirectoryShareLoginBudget(t *testing.T) {
 	}
 	mounttest.AssertFields(t, "the stored one is good", m.Read("directories/fusion"), map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "both count", m.Read("status/gl"), map[string]any{"held": false, "refused_logins": 2})
+
 	for _, path := range []string{"directories/fusion", "integrations/gl"} {
 		m.Delete(path)
 	}
@@ -125,6 +129,7 @@ func TestStaleDirectoryHealthIsNotStored(t *testing.T) {
 			before, shown := m.Stored(), m.Read("report")["directories"]
 			look := oracle.LookUp{Answer: oracle.Answer{Outcome: oracle.NoConnection}}
 			mounttest.Must(t, store.SaveHealth(t.Context(), seen, look, time.Now()))
+
 			if after := m.Stored(); !cmp.Equal(before, after) {
 				t.Errorf("storage changed:\n%s", cmp.Diff(before, after))
 			}

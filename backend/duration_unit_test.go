@@ -42,6 +42,7 @@ func TestDurationThatLooksLikeDaysWarns(t *testing.T) {
 			path := fmt.Sprintf("policies/%d", n)
 			m.Delete(path)
 			m.Put(path, nil)
+
 			answer := m.Ok(operation, path, test.sent)
 			text := strings.Join(answer.Warnings, " ")
 			if test.says == nil && text != "" {

@@ -33,6 +33,7 @@ func FuzzPolicyWrite(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
+
 	f.Fuzz(func(t *testing.T, text string) {
 		decoder := json.NewDecoder(bytes.NewBufferString(text))
 		decoder.UseNumber() // as Vault decodes a request
@@ -49,10 +50,12 @@ func FuzzPolicyWrite(f *testing.F) {
 		if !answer.IsError() {
 			return
 		}
+
 		message := answer.Error().Error()
 		if strings.Contains(message, "Canary") {
 			t.Errorf("error repeats a secret: %q", message)
 		}
+
 		rest := explainedName.ReplaceAllString(message, "")
 		for name, value := range data {
 			for _, said := range []any{name, value} {

@@ -20,6 +20,7 @@ func TestInvisibleCharacterInSecretIsRefusedWithoutLogin(t *testing.T) {
 	m.Put("directories/domain", m.DomainFields(nil))
 	m.Write(map[string]any{"directory": "fusion"})
 	m.Sim.Pod().ResetLogs()
+
 	for char, name := range map[string]string{
 		"\u00A0": "U+00A0", "\u200B": "U+200B", "\uFEFF": "U+FEFF", "\uFFFD": "U+FFFD", "\nx": "a line break",
 	} {
@@ -51,6 +52,7 @@ func TestInvisibleCharacterInSecretIsRefusedWithoutLogin(t *testing.T) {
 			}
 		}
 	}
+
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("Oracle was asked: %v", requests)
 	}
@@ -90,6 +92,7 @@ func TestInvisibleCharacterInUsernameIsRefused(t *testing.T) {
 	} {
 		m.RefusedAs(usererror.Invalid, logical.UpdateOperation, path, fields, "(U+")
 	}
+
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("Oracle was asked: %v", requests)
 	}

@@ -16,6 +16,7 @@ func TestCommandsNameTheRequestsMount(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Config.System.(*logical.StaticSystemView).PluginEnvironment = &logical.PluginEnvironment{} // the mount's help needs it
 	m.Put("signers/fin", m.SignerFields(nil))
+
 	for _, req := range []*logical.Request{
 		{Operation: logical.CreateOperation, Path: "integrations/gl", Data: m.Fields()}, // a warning
 		{Operation: logical.ReadOperation, Path: "creds/none"},                          // an error with the status 404
@@ -31,6 +32,7 @@ func TestCommandsNameTheRequestsMount(t *testing.T) {
 			delete(answer.Data, "openapi")
 			text = fmt.Sprint(answer.Data, answer.Warnings)
 		}
+
 		if !strings.Contains(text, " erp/test/") || strings.Contains(text, "MOUNT") || strings.Contains(text, "oracle-financials/") {
 			t.Errorf("%s %s: %s", req.Operation, req.Path, text)
 		}

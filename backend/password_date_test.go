@@ -28,6 +28,7 @@ func forEachDatedEntry(t *testing.T, test func(*testing.T, datedEntry)) {
 		fields := func(more map[string]any) map[string]any { return m.Fields(more) }
 		test(t, datedEntry{m, mounttest.User, "integrations/gl", "rotate/gl", "reconcile/gl", fields})
 	})
+
 	t.Run("directory", func(t *testing.T) {
 		t.Parallel()
 		m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
@@ -55,12 +56,14 @@ func TestRepeatedWriteGivesNoNewPasswordAnOldDate(t *testing.T) {
 	forEachDatedEntry(t, func(t *testing.T, e datedEntry) {
 		job := e.fields(map[string]any{"password_set_time": daysAgo(88)})
 		e.want("the first write", e.Put(e.path, job), 88, "")
+
 		for _, password := range []string{"Second-Horse-2", "Third-Horse-3", "Fourth-Horse-4"} {
 			mounttest.Must(t, e.Sim.Pod().SetPassword(e.user, password))
 			job["password"] = password
 			e.want(password, e.Put(e.path, job), 0, "ignored")
 			e.want(password+" again", e.Put(e.path, job), 0, "ignored")
 		}
+
 		e.want("only the date", e.Patch(e.path, map[string]any{"password_set_time": daysAgo(84)}), 84, "refresh")
 	})
 }
@@ -111,6 +114,7 @@ func TestAssumedAgeIsSaidUnlessADomainShowsTheDate(t *testing.T) {
 				t.Errorf("%s, %s: the warnings are %q", mode, what, answer.Warnings)
 			}
 		}
+
 		check("a standby", m.Write(map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword}))
 		for side, user := range map[string]string{"current": mounttest.User, "standby": mounttest.StandbyUser} {
 			mounttest.Must(t, m.Sim.Pod().SetPassword(user, "Second-Horse-2"))

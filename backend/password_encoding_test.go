@@ -74,6 +74,7 @@ func TestRefusedNonASCIIPasswordMentionsEncoding(t *testing.T) {
 			t.Errorf("%s says %q", path, text)
 		}
 	}
+
 	text := m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "integrations/gl",
 		m.Fields(map[string]any{"password": umlauts, "timeout": 0}))
 	if strings.Contains(text, "UTF-8") {

@@ -32,6 +32,7 @@ func TestUnsuitablePasswordPolicyIsReportedOnWrite(t *testing.T) {
 			next++
 			return test.generated[(next-1)%len(test.generated)], nil
 		})
+
 		sent := map[string]any{"password_policy": name}
 		if test.refused {
 			text := m.RefusedAs(usererror.BadPasswordPolicy, logical.UpdateOperation, "policies/"+name, sent, "password_policy")
@@ -40,6 +41,7 @@ func TestUnsuitablePasswordPolicyIsReportedOnWrite(t *testing.T) {
 			}
 			continue
 		}
+
 		text := strings.Join(m.Put("policies/"+name, sent).Warnings, " ")
 		if (text == "") != (test.warns == "") || !strings.Contains(text, test.warns) || strings.Contains(text, test.generated[0]) {
 			t.Errorf("%s: it warns %q, want %q", name, text, test.warns)

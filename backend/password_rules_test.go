@@ -38,6 +38,7 @@ func TestRotationFollowsDomainPasswordRules(t *testing.T) {
 				if test.policy != nil {
 					m.Put("policies/default", test.policy)
 				}
+
 				m.Sim.Pod().Domain.SetDomainRules(test.checked)
 				m.Check()
 				if test.rotated != nil {

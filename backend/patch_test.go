@@ -17,6 +17,7 @@ func TestProbesArePatchedKeyByKey(t *testing.T) {
 	m := mounttest.NewMount(t)
 	const gl, ap, other = "11.13.18.05/ledgersLOV?limit=1", "11.13.18.05/invoices?limit=1", "11.13.18.05/payablesPayments?limit=1"
 	m.Write(map[string]any{"probes": map[string]any{"GL": gl}, "modules": "GL,AP"})
+
 	for _, step := range []struct {
 		operation logical.Operation
 		sent      any
@@ -37,5 +38,6 @@ func TestProbesArePatchedKeyByKey(t *testing.T) {
 			t.Errorf("after %s %v the probes are %v, want %v", step.operation, step.sent, got, step.want)
 		}
 	}
+
 	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "integrations/gl", map[string]any{"probes": map[string]any{"GL": nil}}, "probes")
 }

@@ -19,6 +19,7 @@ func TestWriteVerifiesThenStores(t *testing.T) {
 	if answer.Data["state"] != "ok" || answer.Data["credential_version"] != 1 {
 		t.Errorf("the write answered %v", answer.Data)
 	}
+
 	creds := m.Read("creds/gl")
 	if creds["password"] != mounttest.Password || creds["username"] != mounttest.User || creds["server_url"] != m.Sim.URL() {
 		t.Errorf("creds answered %v", creds)
@@ -26,6 +27,7 @@ func TestWriteVerifiesThenStores(t *testing.T) {
 	if got := creds["rest_api_url"]; got != m.Sim.URL()+"/fscmRestApi/resources/latest/" {
 		t.Errorf("rest_api_url is %v", got)
 	}
+
 	status := m.Read("status/gl")
 	if status["state"] != "ok" || status["reason"] != "logged_in" || status["confidence"] != "confirmed" {
 		t.Errorf("status answered %v", status)
@@ -100,6 +102,7 @@ func TestWriteRefusedByEachCause(t *testing.T) {
 			[]string{"503"},
 		},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -116,6 +119,7 @@ func TestWriteWarnings(t *testing.T) {
 	m := mounttest.NewMount(t)
 	mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.User, "AP", "no_data"))
 	mounttest.Must(t, m.Sim.Pod().RemoveModule("FA"))
+
 	answer := m.Write(map[string]any{"modules": "fixed assets, General Ledger,accounts payable"})
 	warnings := strings.Join(answer.Warnings, "\n")
 	for _, part := range []string{"no REST resource for FA", "AP returned no row", "the audit needs that date"} {
@@ -139,6 +143,7 @@ func TestWriteWithoutLoginChangeDoesNotLogIn(t *testing.T) {
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("it asked Oracle: %v", requests)
 	}
+
 	after := m.Read("status/gl")
 	if after["last_check_time"] != before["last_check_time"] || after["state"] != "ok" || after["credential_version"] != 1 {
 		t.Errorf("before %v\nafter %v", before, after)
@@ -157,6 +162,7 @@ func TestPasswordUpdateIsVerifiedAndVersioned(t *testing.T) {
 	if creds := m.Read("creds/gl"); creds["password"] != mounttest.Password || creds["credential_version"] != 1 {
 		t.Errorf("after a refusal creds answered %v", creds)
 	}
+
 	answer := m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "cas": 1})
 	if answer.Data["credential_version"] != 2 || answer.Data["state"] != "ok" {
 		t.Errorf("the write answered %v", answer.Data)
@@ -209,9 +215,11 @@ func TestReadResponseCanBeWrittenBack(t *testing.T) {
 	if after := m.Read("integrations/gl"); !cmp.Equal(before, after) {
 		t.Errorf("written back it changed:\n%s", cmp.Diff(before, after))
 	}
+
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("it asked Oracle: %v", requests)
 	}
+
 	for _, path := range []string{"config", "policies/default"} {
 		before := m.Read(path)
 		m.Put(path, mounttest.AsJSON(t, before))
@@ -228,6 +236,7 @@ func TestPatchNullRestoresDefault(t *testing.T) {
 	if status := m.Read("status/gl"); status["state"] != "paused" {
 		t.Errorf("paused, status answered %v", status["state"])
 	}
+
 	m.Patch("integrations/gl", map[string]any{"timeout": nil, "retry_attempts": nil, "paused_until": nil})
 	got := m.Read("integrations/gl")
 	if got["timeout"] != int64(30) || got["retry_attempts"] != 3 || got["paused_until"] != nil || got["pause_reason"] != nil {
@@ -245,6 +254,7 @@ func TestConnectorFieldNames(t *testing.T) {
 		"oracle-financials-server-url": m.Sim.URL(), "oracle-financials-username": mounttest.User, "oracle-financials-password": mounttest.Password,
 		"oracle-financials-timeout": "20", "oracle-financials-retry-attempts": "2", "ca_cert": string(m.Sim.CACertPEM()),
 	})
+
 	want := map[string]any{
 		"oracle-financials-server-url": m.Sim.URL(), "oracle-financials-username": mounttest.User, "oracle-financials-password": mounttest.Password,
 		"oracle-financials-timeout": int64(20), "oracle-financials-retry-attempts": 2,
@@ -276,6 +286,7 @@ func TestOnlyStoredUserIsReserved(t *testing.T) {
 	to := func(name, password string) map[string]any {
 		return map[string]any{"username": name, "password": password, "replace_user": true}
 	}
+
 	for name, test := range map[string]struct {
 		write      func(*mounttest.Mount)
 		held, free []string
@@ -302,6 +313,7 @@ func TestOnlyStoredUserIsReserved(t *testing.T) {
 			for _, held := range test.held {
 				m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/other", m.Fields(to(held, mounttest.Password), unverified))
 			}
+
 			for _, free := range test.free {
 				m.Put("integrations/other-"+free, m.Fields(to(free, mounttest.Password), unverified))
 			}

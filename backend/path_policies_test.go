@@ -101,6 +101,7 @@ func TestPolicyRotationFieldUpdates(t *testing.T) {
 			map[string]any{"rotate_before_expiry": int64(0), "disable_automated_rotation": false, "password_length": 24, "password_policy": nil},
 		},
 	}
+
 	m := mounttest.NewMount(t)
 	for _, step := range steps {
 		m.Ok(step.operation, "policies/p", step.sent)
@@ -117,6 +118,7 @@ func TestPolicyCanBeWrittenBack(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.VaultPolicy("oracle", func() (string, error) { return "Drawn-Canary-9", nil })
+
 	for name, sent := range map[string]map[string]any{
 		"nothing":  {},
 		"period":   {"rotation_period": "30d", "rotate_before_expiry": "14d", "password_policy": "oracle"},
@@ -124,6 +126,7 @@ func TestPolicyCanBeWrittenBack(t *testing.T) {
 	} {
 		path := "policies/" + name
 		m.Put(path, sent)
+
 		before := m.Read(path)
 		for _, operation := range []logical.Operation{logical.UpdateOperation, logical.PatchOperation} {
 			m.Ok(operation, path, mounttest.AsJSON(t, before))
@@ -143,6 +146,7 @@ func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 	m.Put("policies/p", map[string]any{"rotation_schedule": "0 2 * * *", "rotation_window": "1h", "password_policy": "works"})
 	m.Put("policies/never", map[string]any{"password_max_age": 0, "expiry_warning": 0})
 	stored := m.Stored()
+
 	tests := map[string]struct {
 		sent  map[string]any
 		code  usererror.Code
@@ -175,6 +179,7 @@ func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 			usererror.BadPasswordPolicy, "password_policy",
 		},
 	}
+
 	for name, test := range tests {
 		for _, path := range []string{"policies/p", "policies/new"} {
 			if name == "a window too short" && path == "policies/new" {
@@ -186,6 +191,7 @@ func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 			}
 		}
 	}
+
 	m.RefusedAs(usererror.Invalid, logical.PatchOperation, "policies/never", map[string]any{"rotate_before_expiry": "14d"}, "password_max_age")
 	if after := m.Stored(); !maps.Equal(after, stored) {
 		t.Errorf("a refusal changed what is stored: %v, was %v", after, stored)
@@ -201,6 +207,7 @@ func TestPasswordPolicyIsTriedOnlyWhenSent(t *testing.T) {
 		generated++
 		return "Drawn-Canary-9", nil
 	})
+
 	for n, step := range []struct {
 		operation logical.Operation
 		sent      map[string]any
@@ -219,6 +226,7 @@ func TestPasswordPolicyIsTriedOnlyWhenSent(t *testing.T) {
 			t.Errorf("step %d: drawn %d times, want %d; the policy is %v, want %v", n, generated, step.generated, got, step.shown)
 		}
 	}
+
 	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{"password_policy": "oracle", "password_length": 1})
 	if generated != 3 {
 		t.Error("a password was drawn for a write that is refused anyway")
@@ -248,6 +256,7 @@ func TestCancelledPasswordPolicyTrialReturnsCancellation(t *testing.T) {
 	config := logical.TestBackendConfig()
 	config.StorageView = &logical.InmemStorage{}
 	config.System = slowSystem{logical.TestSystemView(), cancel}
+
 	b, err := backend.New(backend.Options{})(t.Context(), config)
 	mounttest.Must(t, err)
 	answer, err := b.HandleRequest(ctx, &logical.Request{

@@ -17,12 +17,14 @@ func TestConfig(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Delete("config")
+
 	config := m.Read("config")
 	hosts := config["allowed_hosts"].([]string)
 	if len(hosts) != 1 || hosts[0] != "*.oraclecloud.com" || config["max_concurrent_checks"] != 16 ||
 		config["max_concurrent_checks_per_host"] != 4 || config["disable_automated_sweep"] != false {
 		t.Errorf("the defaults are %v", config)
 	}
+
 	m.Put("config", map[string]any{"max_concurrent_checks": 3})
 	if config := m.Read("config"); config["max_concurrent_checks"] != 3 || config["max_concurrent_checks_per_host"] != 4 {
 		t.Errorf("what was left out was not kept: %v", config)
@@ -49,6 +51,7 @@ func TestRemovedHostGetsNoRequests(t *testing.T) {
 	if status := m.Read("status/gl"); status["state"] != "unreachable" || status["reason"] != "host_not_allowed" {
 		t.Errorf("status answered %v", status)
 	}
+
 	m.Put("check/gl", map[string]any{"force": true})
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("the password left for a host that is not allowed: %v", requests)
@@ -107,6 +110,7 @@ func TestLeastPrivilegeReportsExcessModules(t *testing.T) {
 	m := mounttest.NewMount(t)
 	mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.User, "CM", "denied"))
 	m.Write()
+
 	status := m.Put("check/gl", map[string]any{"least_privilege": true}).Data
 	if got := fmt.Sprint(status["excess_modules"]); got != "[AP AR FA PA]" {
 		t.Errorf("the excess is %v", got)
@@ -131,6 +135,7 @@ func TestForceIgnoresHoldButNotBudget(t *testing.T) {
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 1 {
 		t.Errorf("20 checks spent %d logins", n)
 	}
+
 	var last *logical.Response
 	for range 20 {
 		last = m.Put("check/gl", map[string]any{"force": true})
@@ -141,6 +146,7 @@ func TestForceIgnoresHoldButNotBudget(t *testing.T) {
 	if warnings := strings.Join(last.Warnings, " "); !strings.Contains(warnings, "operator_login_budget") {
 		t.Errorf("the last answer warns %q", warnings)
 	}
+
 	text := m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Third-Horse-9"})
 	if len(m.Sim.Pod().Logins(mounttest.User)) != 3 {
 		t.Errorf("a verified write beyond the budget says %q", text)
@@ -151,12 +157,14 @@ func TestUsageCountsReaders(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
+
 	for _, entity := range []string{"a", "a", "b"} {
 		req := &logical.Request{Operation: logical.ReadOperation, Path: "creds/gl", Storage: m.Storage, EntityID: entity}
 		if _, err := m.Backend.HandleRequest(t.Context(), req); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	got := m.Read("status/gl")["usage"].(map[string]any)
 	if got["reads_24h"] != int64(3) || got["readers_24h"] != 2 || got["last_read_time"] == nil || got["since"] == nil {
 		t.Errorf("usage is %v", got)
@@ -169,26 +177,31 @@ func TestReportPagesAndChanges(t *testing.T) {
 	for i := range 5 {
 		m.Put(fmt.Sprintf("integrations/i%d", i), m.Fields(map[string]any{"username": fmt.Sprintf("API_%d", i)}))
 	}
+
 	first := m.ReadWith("report", map[string]any{"limit": "2"})
 	second := m.ReadWith("report", map[string]any{"limit": "2", "after": "i1"})
 	if mounttest.ReportNames(first) != "i0 i1" || mounttest.ReportNames(second) != "i2 i3" ||
 		first["full"] != true || first["counts"].(map[string]any)["ok"] != 5 {
 		t.Errorf("pages: %s | %s, counts %v", mounttest.ReportNames(first), mounttest.ReportNames(second), first["counts"])
 	}
+
 	row := first["integrations"].([]any)[0].(map[string]any)
 	if row["username"] != "API_0" || row["policy"] != "default" || fmt.Sprint(row["modules_selected"]) != "[GL]" {
 		t.Errorf("a row is %v", row)
 	}
+
 	m.Delete("integrations/i4")
 	m.Put("check/i2", nil)
 	changed := m.ReadSince(first["revision"])
 	if mounttest.ReportNames(changed) != "i2" || fmt.Sprint(changed["deleted"]) != "[i4]" || changed["full"] != false {
 		t.Errorf("changed: %s, deleted %v", mounttest.ReportNames(changed), changed["deleted"])
 	}
+
 	m.Restart()
 	if after := m.ReadSince(first["revision"]); after["full"] != true || mounttest.ReportNames(after) != "i0 i1 i2 i3" {
 		t.Errorf("after a restart: full %v, %s", after["full"], mounttest.ReportNames(after))
 	}
+
 	for range 20 { // more changes than the first process made: its revision must still count as foreign
 		m.Put("check/i2", nil)
 	}
@@ -214,6 +227,7 @@ func TestPathsHaveHelpAndSchemas(t *testing.T) {
 			t.Errorf("%s has no help with an example", path)
 			continue
 		}
+
 		for operation, handler := range p.Operations {
 			properties := handler.Properties()
 			if properties.Summary == "" || len(properties.Responses) == 0 || properties.DisplayAttrs == nil {
@@ -223,6 +237,7 @@ func TestPathsHaveHelpAndSchemas(t *testing.T) {
 				t.Errorf("%s %s is not forwarded to the active node", operation, path)
 			}
 		}
+
 		for name, field := range p.Fields {
 			if field.Description == "" {
 				t.Errorf("%s: %s has no description", path, name)

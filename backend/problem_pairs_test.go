@@ -81,12 +81,14 @@ func TestNoProblemHidesAWorseOne(t *testing.T) {
 					excepted = true
 				}
 			}
+
 			if !excepted {
 				text := fmt.Sprintf("%q hides %q: %s", h.hider, h.hidden, h.loss)
 				found[text] = append(found[text], fmt.Sprintf("%s: %s becomes %s", kind, h.alone.Reason, h.both.Reason))
 			}
 		}
 	}
+
 	for _, text := range slices.Sorted(maps.Keys(found)) {
 		t.Errorf("%s (%s)", text, found[text][0])
 	}
@@ -118,6 +120,7 @@ func (j judge) hidings(kind string, all []problem) (found []hiding) {
 			if hider.part == hidden.part {
 				continue
 			}
+
 			for _, setting := range [][]problem{nil, {pause}} {
 				with := func(more ...problem) sight { return j.see(kind, slices.Concat(setting, more)) }
 				alone, both := with(hidden), with(hidden, hider)
@@ -127,6 +130,7 @@ func (j judge) hidings(kind string, all []problem) (found []hiding) {
 			}
 		}
 	}
+
 	return found
 }
 
@@ -135,6 +139,7 @@ func losses(alone, other, both sight) (lost []loss) {
 	if estate.CompareSeverities(both.status.Severity, alone.status.Severity) < 0 {
 		lost = append(lost, lowerSeverity)
 	}
+
 	for severity, silence := range map[account.Severity]loss{account.SeverityCritical: noPage, account.SeverityWarning: noMail} {
 		want := notified(severity, alone)
 		for _, first := range []sight{alone, other} {
@@ -147,6 +152,7 @@ func losses(alone, other, both sight) (lost []loss) {
 			}
 		}
 	}
+
 	return lost
 }
 
@@ -175,6 +181,7 @@ func notified(severity account.Severity, sights ...sight) inbox {
 			}
 		}
 	}
+
 	return got
 }
 
@@ -185,6 +192,7 @@ func (j judge) see(kind string, with []problem) sight {
 	for _, p := range with {
 		key += ", " + p.name
 	}
+
 	if known, found := j.seen[key]; found {
 		return known
 	}
@@ -192,6 +200,7 @@ func (j judge) see(kind string, with []problem) sight {
 	for _, p := range with {
 		p.apply(&s)
 	}
+
 	data, err := json.Marshal(backend.StatusOf(j.mount.Backend, s, judged))
 	mounttest.Must(j.t, err)
 	status, err := estate.ReadStatus("m", "gl", data)
@@ -199,6 +208,7 @@ func (j judge) see(kind string, with []problem) sight {
 	if status.Reason == account.ReasonModuleError { // a sight lasts for half an hour, so the engine's retry has failed too
 		status.LastSuccess = new(status.Since.Add(account.ShortFault))
 	}
+
 	mount := estate.Mount{Path: "m", Revision: "r", Up: true, Statuses: []estate.Status{status}}
 	if s.Token != nil {
 		signer := s.Token.Signer
@@ -208,6 +218,7 @@ func (j judge) see(kind string, with []problem) sight {
 			Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: new(signer.CertificateEnds())}},
 		}}
 	}
+
 	j.seen[key] = sight{status, notify.Look(estate.Snapshot{Mounts: []estate.Mount{mount}}, nil, judged)}
 	return j.seen[key]
 }

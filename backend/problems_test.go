@@ -39,6 +39,7 @@ func kindsOfIntegration() map[string]account.Snapshot {
 		s.Integration.Rotation = account.RotationStatus{Method: account.MethodDirectory, Phase: account.PhaseIdle, KnownUser: true, LoggedIn: true}
 		s.Integration.BecameCurrent = accounttest.Start
 	}
+
 	reads := func(usage account.Usage) accounttest.Change { return func(s *account.Snapshot) { s.Usage = usage } }
 	schedule := func(s *account.Snapshot) { s.Policy.RotateBeforeExpiry = 5 * account.Day }
 	kinds := map[string]account.Snapshot{}
@@ -58,6 +59,7 @@ func kindsOfIntegration() map[string]account.Snapshot {
 		}
 		kinds[name] = s
 	}
+
 	return kinds
 }
 

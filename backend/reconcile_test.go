@@ -18,6 +18,7 @@ func TestReconcileRejectsInvalidAction(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.Sim.Pod().ResetLogs()
+
 	for _, data := range []map[string]any{
 		nil,
 		{},
@@ -34,6 +35,7 @@ func TestReconcileRejectsInvalidAction(t *testing.T) {
 			t.Errorf("%v is told %q", data, text)
 		}
 	}
+
 	m.Refused(404, logical.UpdateOperation, "reconcile/no", map[string]any{"action": "release"})
 	if n := len(m.Sim.Pod().Requests()); n != 0 {
 		t.Errorf("%d requests were made", n)
@@ -51,17 +53,20 @@ func TestReleaseSpendsOneOperatorLogin(t *testing.T) {
 	pod.AdvanceClock(2 * time.Hour)
 	pod.ResetLogs()
 	mounttest.AssertFields(t, "a check is held back", m.Check(), map[string]any{"state": "rejected", "held": true})
+
 	answer := m.As(logical.Request{DisplayName: "token-ada", EntityID: "e-1"}, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
 	mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "held": false, "refused_logins": 0})
 	if n := len(pod.Logins(mounttest.User)); n != 1 || len(answer.Warnings) != 0 {
 		t.Errorf("%d logins, warnings %v", n, answer.Warnings)
 	}
+
 	events := m.Events()
 	last := events[len(events)-1]
 	mounttest.AssertFields(t, "its event", last, map[string]any{
 		"kind": "release", "from_state": "rejected", "to_state": "ok",
 		"reason": "logged_in", "actor": "token-ada", "seq": m.Read("status/gl")["event_seq"], "credential_version": 1,
 	})
+
 	// A release that changes nothing is still an event, because somebody spent a login.
 	m.As(logical.Request{EntityID: "e-1"}, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
 	events = m.Events()
@@ -80,6 +85,7 @@ func TestStoredPasswordIsRetriedAfterUnlockDelay(t *testing.T) {
 		if action == "adopt" {
 			data["password"] = mounttest.Password
 		}
+
 		if _, err := m.Do(logical.UpdateOperation, "reconcile/gl", data); err != nil {
 			t.Fatal(err)
 		}
@@ -98,6 +104,7 @@ func TestStoredPasswordCanBeAdoptedAfterUnlock(t *testing.T) {
 	action.Fields[action.Secret] = mounttest.Password
 	mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 	m.Ok(action.Operation, action.Path, action.Fields)
+
 	mounttest.AssertFields(t, "adopted", m.Read("status/gl"), map[string]any{
 		"state": "ok", "credential_version": 1, "password_expiry_time": before["password_expiry_time"],
 	})
@@ -129,11 +136,13 @@ func TestOperatorLoginsStayWithinBudget(t *testing.T) {
 			if n := m.Sim.Pod().FailedInARow(mounttest.User); n != 3 {
 				t.Errorf("%d failed logins in a row, want the engine's and two of operators", n)
 			}
+
 			before := fmt.Sprint(m.Events())
 			ask(m)
 			if after := fmt.Sprint(m.Events()); before != after {
 				t.Errorf("what was denied is in history:\n%s\n%s", before, after)
 			}
+
 			m.SkipTime(61 * time.Minute)
 			ask(m)
 			if n := m.Sim.Pod().FailedInARow(mounttest.User); n != 4 {
@@ -164,6 +173,7 @@ func TestUsePreviousIsSuggestedOnlyForChangedAccount(t *testing.T) {
 		m.Patch("integrations/gl", map[string]any{field: "Other-Horse-5", "verify_connection": false})
 		m.Put("check/gl", nil)
 		status := m.Read("status/gl")
+
 		standby := status["standby"].(map[string]any)
 		told := map[string]string{mounttest.User: mounttest.AdviceOf(status), mounttest.StandbyUser: mounttest.AdviceOf(standby)}
 		for name, message := range told {
@@ -171,11 +181,13 @@ func TestUsePreviousIsSuggestedOnlyForChangedAccount(t *testing.T) {
 				t.Errorf("the %s was written, and %s is told %q", field, name, message)
 			}
 		}
+
 		side := map[string]any{"action": "use_previous"}
 		if written == mounttest.StandbyUser {
 			side["account"] = "standby"
 		}
 		m.Put("reconcile/gl", side)
+
 		status = m.Read("status/gl")
 		standby = status["standby"].(map[string]any)
 		if status["state"] != "ok" || standby["state"] != "ok" {

@@ -114,12 +114,14 @@ func TestRefusals(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	before := m.Stored()
+
 	for name, tt := range refusals {
 		t.Run(name, func(t *testing.T) {
 			data := tt.data
 			if strings.HasPrefix(tt.path, "integrations/") {
 				data = m.Fields(tt.data)
 			}
+
 			text := m.RefusedAs(tt.code, logical.UpdateOperation, tt.path, data, tt.field)
 			for _, value := range []string{mounttest.Canary, strings.ToLower(mounttest.Canary), "7799551133", mounttest.Password} {
 				if strings.Contains(text, value) {
@@ -128,6 +130,7 @@ func TestRefusals(t *testing.T) {
 			}
 		})
 	}
+
 	if after := m.Stored(); !cmp.Equal(before, after) {
 		t.Errorf("a refused write changed storage:\n%s", cmp.Diff(before, after))
 	}

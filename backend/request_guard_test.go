@@ -18,6 +18,7 @@ func TestDeletionWithUnknownFieldDeletesNothing(t *testing.T) {
 	m.Put("directories/idm", m.DomainFields(nil))
 	m.Put("policies/p", nil)
 	m.Write()
+
 	for _, path := range []string{"integrations/gl", "signers/fin", "directories/idm", "policies/p", "moves/none", "config"} {
 		before := m.Stored()
 		for _, name := range []string{"dry_run", "dry-run", "cas"} {
@@ -37,6 +38,7 @@ func TestEachGuessOfPasswordIsLogged(t *testing.T) {
 	log := &logBuffer{}
 	m.Log = log
 	m.Restart()
+
 	guesses := 0
 	for _, field := range []string{"password", "standby_password"} {
 		for range 4 { // the later ones do not reach Oracle
@@ -44,7 +46,9 @@ func TestEachGuessOfPasswordIsLogged(t *testing.T) {
 			guesses++
 		}
 	}
+
 	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 0})
+
 	m.Ok(logical.CreateOperation, "integrations/new", m.Fields(map[string]any{"username": "API_OTHER", "password": guess, "dry_run": true}))
 	text := log.String()
 	if strings.Count(text, "a write with a password was refused") != guesses || strings.Count(text, "a dry run tests") != 1 || strings.Contains(text, guess) {
@@ -57,6 +61,7 @@ func TestErrorsNameTheMistake(t *testing.T) {
 	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "FILES", Password: mounttest.Password, Access: map[oraclesim.Module]oraclesim.Access{}}))
 	m.Rotate()
+
 	for _, tt := range []struct {
 		path   string
 		fields map[string]any
@@ -72,10 +77,12 @@ func TestErrorsNameTheMistake(t *testing.T) {
 			t.Errorf("%q does not say %q", text, tt.says)
 		}
 	}
+
 	m.Ok(logical.CreateOperation, "integrations/files", m.Fields(map[string]any{"username": "FILES", "probes": "GL=11.13.18.05/erpintegrations?limit=1"}))
 	if text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"user": "A"}); strings.Contains(text, "server_url") {
 		t.Errorf("the error names the wrong field, and still lists all others: %s", text)
 	}
+
 	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: "status", Status: 400, Body: oraclesim.BodyADF, Path: "/fscmRestApi", AfterLogin: true}))
 	text := m.Refused(400, logical.PatchOperation, "integrations/files", map[string]any{"probes": "GL=latest/ledgerBalances?limit=1"})
 	if !strings.Contains(text, "correct probes") {

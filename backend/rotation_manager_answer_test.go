@@ -61,6 +61,7 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 		if got != tt.want {
 			t.Errorf("%s: read as %q, want %q", name, got, tt.want)
 		}
+
 		for registers, want := range map[bool]string{true: tt.written, false: tt.dropped} {
 			warning := got.warning(registers, tt.err)
 			if !strings.Contains(warning, want) || (want == "") != (warning == "") {
@@ -74,6 +75,7 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 			}
 		}
 	}
+
 	for _, answer := range []managerAnswer{managerOK, managerAbsent, managerSilent, managerRefused} {
 		if !reached[answer] {
 			t.Errorf("nothing is read as %q", answer)

@@ -95,6 +95,7 @@ func TestManagerReceivesStoredSchedule(t *testing.T) {
 	const period = "register {" + p + "RotationSchedule: RotationWindow:0s RotationPeriod:720h0m0s" + rest
 	const schedule = "register {" + p + "RotationSchedule:0 2 1 * * RotationWindow:2h0m0s RotationPeriod:0s" + rest
 	const drop = "drop {MountPoint:oracle-financials/ ReqPath:policies/p}"
+
 	v := enterprise(nil)
 	m := newMountIn(t, v)
 	for _, step := range []struct {
@@ -118,6 +119,7 @@ func TestManagerReceivesStoredSchedule(t *testing.T) {
 		if step.sent == nil {
 			operation = logical.DeleteOperation
 		}
+
 		answer := m.Ok(operation, "policies/p", step.sent)
 		if got := v.takeCalls(); !slices.Equal(got, step.want) {
 			t.Errorf("%s: it was asked\n%q, want\n%q", step.name, got, step.want)
@@ -126,14 +128,17 @@ func TestManagerReceivesStoredSchedule(t *testing.T) {
 			t.Errorf("%s warned of %q", step.name, answer.Warnings)
 		}
 	}
+
 	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": 1})
 	m.Refused(404, logical.PatchOperation, "policies/p", map[string]any{"rotation_period": "30d"})
+
 	m.Put("policies/p", nil)
 	m.Write(map[string]any{"policy": "p"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "policies/p", nil)
 	if got := v.takeCalls(); len(got) != 0 {
 		t.Errorf("for what was not stored it was asked %q", got)
 	}
+
 	m.Delete("policies/default")
 	if got := v.takeCalls(); !slices.Equal(got, []string{strings.ReplaceAll(drop, "policies/p", "policies/default")}) {
 		t.Errorf("when the default was restored it was asked %q", got)
@@ -159,6 +164,7 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 			m := newMountIn(t, v)
 			m.Log = &logged
 			m.Restart()
+
 			answer := m.Put("policies/p", map[string]any{"rotation_period": "30d"})
 			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], tt.want) || !strings.Contains(answer.Warnings[0], "own schedule rotates") {
 				t.Errorf("it warned with %q", answer.Warnings)
@@ -166,15 +172,19 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 			if n := strings.Count(logged.String(), "[WARN]"); n != 1 || !strings.Contains(logged.String(), tt.want) {
 				t.Errorf("the log holds %d warnings: %s", n, logged.String())
 			}
+
 			mounttest.AssertExactFields(t, m.Read("policies/p"), map[string]any{"rotation_period": int64(30 * 24 * 3600)})
+
 			answer = m.Patch("policies/p", map[string]any{"check_period": "2h"})
 			if len(answer.Warnings) != 0 || len(v.takeCalls()) != 1 {
 				t.Errorf("the next write, which says nothing of rotation, warned with %q", answer.Warnings)
 			}
+
 			answer = m.Write(map[string]any{"policy": "p", "password_set_time": time.Now().Format(time.RFC3339)})
 			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "no directory") || len(v.takeCalls()) != 0 {
 				t.Errorf("the write of an integration without a directory warned with %q", answer.Warnings)
 			}
+
 			m.Delete("integrations/gl")
 			m.Delete("policies/p")
 			m.Refused(404, logical.ReadOperation, "policies/p", nil)
@@ -210,6 +220,7 @@ func TestManagerIsNotCalledOutsideEnterprise(t *testing.T) {
 	} {
 		v := enterprise(failsWith(status.Error(codes.Internal, "rotation manager capabilities not supported in Vault community edition")))
 		v.PluginEnvironment = environment
+
 		m := newMountIn(t, v)
 		for _, period := range []any{"30d", "60d", 0} {
 			answer, err := m.Do(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": period})
@@ -217,6 +228,7 @@ func TestManagerIsNotCalledOutsideEnterprise(t *testing.T) {
 				t.Errorf("%s: a period of %v was responded with %v, %v", name, period, answer, err)
 			}
 		}
+
 		m.Delete("policies/p")
 		if got := v.takeCalls(); len(got) != 0 {
 			t.Errorf("%s was asked %q", name, got)
@@ -244,11 +256,13 @@ func TestHangingManagerDelaysOnlyScheduleWrites(t *testing.T) {
 					written <- m.Put("policies/p", map[string]any{"rotation_period": "30d"})
 				}()
 				synctest.Wait()
+
 				m.Put("policies/p", map[string]any{"check_period": "2h"})
 				m.Write(map[string]any{"policy": "p"})
 				if took := time.Since(began); took != 0 {
 					t.Errorf("another write waited for %v", took)
 				}
+
 				answer := <-written
 				if took := time.Since(began); took != 3*time.Second {
 					t.Errorf("the write took %v", took)
@@ -273,6 +287,7 @@ func TestManagerGetsLastOfConcurrentSchedules(t *testing.T) {
 			}
 			return nil
 		})
+
 		m := newMountIn(t, v)
 		var writes sync.WaitGroup
 		for n, period := range []string{"30d", "60d", "0"} {
@@ -280,6 +295,7 @@ func TestManagerGetsLastOfConcurrentSchedules(t *testing.T) {
 			writes.Go(func() { m.Put("policies/p", map[string]any{"rotation_period": period}) })
 		}
 		writes.Wait()
+
 		takeCalls := v.takeCalls()
 		if len(takeCalls) != 3 || !strings.Contains(takeCalls[0], "720h") || !strings.HasPrefix(takeCalls[2], "drop") {
 			t.Errorf("it was told %q", takeCalls)
@@ -294,11 +310,13 @@ func TestFailedJobRemovalIsWarning(t *testing.T) {
 	m := newMountIn(t, v)
 	m.Put("policies/p", map[string]any{"rotation_period": "30d"})
 	v.answer = failsWith(errors.New("sealed"))
+
 	for _, operation := range []logical.Operation{logical.UpdateOperation, logical.DeleteOperation} {
 		answer := m.Ok(operation, "policies/p", map[logical.Operation]map[string]any{logical.UpdateOperation: {"rotation_period": 0}}[operation])
 		if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "did not delete its job for this policy (sealed)") {
 			t.Errorf("%s warned with %q", operation, answer.Warnings)
 		}
 	}
+
 	m.Refused(404, logical.ReadOperation, "policies/p", nil)
 }

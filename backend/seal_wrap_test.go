@@ -19,6 +19,7 @@ func TestEntriesWithSecretsAreSealWrapped(t *testing.T) {
 			m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
 			secrets := []string{mounttest.Password, mounttest.StandbyPassword, mounttest.AdminSecret, mounttest.ClientKey}
 			m.Put("rotate/gl", nil)
+
 			secrets = append(secrets, m.Read("creds/gl")["password"].(string))
 			wrapped, found := m.Backend.SpecialPaths().SealWrapStorage, 0
 			for key, value := range m.Stored() {
@@ -30,6 +31,7 @@ func TestEntriesWithSecretsAreSealWrapped(t *testing.T) {
 					t.Errorf("%s holds a secret and is not wrapped: wrapped are %q", key, wrapped)
 				}
 			}
+
 			if found == 0 || !slices.Contains(wrapped, "fingerprint_key") {
 				t.Errorf("%d entries hold a secret; wrapped are %q", found, wrapped)
 			}

@@ -65,6 +65,7 @@ func TestSecretFromFileIsNormalizedOrRefused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		read := get(sent, "client_secret", "")
 		err = input.CheckSecret("client_secret", read)
 		switch {
@@ -74,6 +75,7 @@ func TestSecretFromFileIsNormalizedOrRefused(t *testing.T) {
 			}
 		case err == nil:
 			t.Errorf("%s: it is taken, want %q", name, test.says)
+
 		default:
 			for _, words := range append(test.says, "client_secret") {
 				if !strings.Contains(err.Error(), words) {

@@ -92,6 +92,7 @@ func TestWritesOfBankVaultsAreAccepted(t *testing.T) {
 			maps.Copy(extra, fields)
 			m.RefusedAs(usererror.UnknownField, logical.UpdateOperation, at, extra)
 		}
+
 		fields["name"], fields["allowed_domains"] = path.Base(at), []any{}
 		m.Put(at, fields)
 		if m.Ok(logical.ReadOperation, at, nil) == nil {

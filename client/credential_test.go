@@ -35,6 +35,7 @@ func TestPasswordCredentialIsParsed(t *testing.T) {
 	t.Parallel()
 	v := newPasswordVault(7)
 	v.serve(7, map[string]any{"ttl": json.Number("3600"), "rotation_period": json.Number("7776000"), "timeout": json.Number("45")})
+
 	got, err := newClient(t, v, newPasswordPod(7), nil).Credential(t.Context())
 	want := client.Credential{
 		ServerURL: server, RESTAPIURL: server + "/fscmRestApi/resources/latest/", Username: "API", Password: got.Password,
@@ -94,8 +95,10 @@ func TestCredentialIsReadAgainBeforeItsTTLEnds(t *testing.T) {
 				if tc.ttl != nil {
 					v.serve(1, map[string]any{"ttl": tc.ttl})
 				}
+
 				c := newClient(t, v, o, func(options *client.Options) { options.MaxAge = tc.maxAge })
 				wantStatus(t, c, 200)
+
 				time.Sleep(after)
 				wantStatus(t, c, 200)
 				synctest.Wait()
@@ -121,18 +124,22 @@ func TestRefreshFollowsLatestTTL(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			v, o := newPasswordVault(1), newPasswordPod(1)
 			v.serve(1, map[string]any{"ttl": json.Number("3600")})
+
 			c := newClient(t, v, o, func(options *client.Options) { options.MaxAge = tc.maxAge })
 			wantStatus(t, c, 200)
+
 			v.serve(1, map[string]any{"ttl": json.Number(tc.ttl)})
 			time.Sleep(45 * time.Minute)
 			wantStatus(t, c, 200)
 			synctest.Wait()
+
 			before := v.count()
 			for range 3 * 3600 {
 				time.Sleep(time.Second)
 				wantStatus(t, c, 200)
 			}
 			synctest.Wait()
+
 			if got := v.count() - before; got < tc.want*99/100 || got > tc.want {
 				t.Errorf("%s: %d readings in three hours, want %d", name, got, tc.want)
 			}
@@ -155,14 +162,17 @@ func TestRequestsWaitForVaultOnlyAfterTheTTL(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			v, o := newPasswordVault(1), newPasswordPod(1)
 			v.serve(1, map[string]any{"ttl": json.Number("3600")})
+
 			c := newClient(t, v, o, nil)
 			wantStatus(t, c, 200)
+
 			v.delay = 2 * time.Second
 			v.serve(2, nil)
 			if tc.logins[1] == 2 {
 				o.set(password(2))
 			}
 			time.Sleep(tc.after)
+
 			begun := time.Now()
 			wantStatus(t, c, 200)
 			if got := o.logins(); time.Since(begun) != tc.wait || !slices.Equal(got, tc.logins) {
@@ -180,6 +190,7 @@ func TestPasswordIsUsedDuringVaultOutage(t *testing.T) {
 		v, o := newPasswordVault(1), newPasswordPod(1)
 		c := newClient(t, v, o, nil)
 		wantStatus(t, c, 200)
+
 		v.fail(errors.New("sealed"))
 		time.Sleep(time.Hour)
 		before := v.count()
@@ -190,6 +201,7 @@ func TestPasswordIsUsedDuringVaultOutage(t *testing.T) {
 		if n := v.count() - before; n < 2 || n > 3 {
 			t.Errorf("in ten seconds Vault was asked %d times, want each five", n)
 		}
+
 		v.serve(2, nil)
 		o.set(password(2))
 		time.Sleep(5 * time.Second)
@@ -203,6 +215,7 @@ func TestFirstReadReturnsVaultError(t *testing.T) {
 		v, o := newPasswordVault(1), newPasswordPod(1)
 		sealed := errors.New("sealed")
 		v.fail(sealed)
+
 		c := newClient(t, v, o, nil)
 		for range 10 {
 			if _, err := get(t, c, server+"/x"); !errors.Is(err, sealed) {
@@ -212,6 +225,7 @@ func TestFirstReadReturnsVaultError(t *testing.T) {
 		if v.count() != 1 {
 			t.Errorf("%d readings in no time, want one", v.count())
 		}
+
 		v.serve(1, nil)
 		time.Sleep(time.Second)
 		wantStatus(t, c, 200)
@@ -223,6 +237,7 @@ func TestCanceledCallerDoesNotCancelRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v, o := newPasswordVault(1), newPasswordPod(1)
 		v.delay = 3 * time.Second
+
 		c := newClient(t, v, o, nil)
 		impatient, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -232,6 +247,7 @@ func TestCanceledCallerDoesNotCancelRead(t *testing.T) {
 		if _, err := c.Credential(t.Context()); err != nil || v.count() != 1 {
 			t.Errorf("got %v after %d readings, want the same reading's answer", err, v.count())
 		}
+
 		v.delay = time.Hour
 		time.Sleep(time.Hour)
 		begun := time.Now()
@@ -248,12 +264,15 @@ func TestFormattingNeverShowsSecrets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	refused := newClient(t, newPasswordVault(1), newPasswordPod(2), func(o *client.Options) { o.RotationWait = -1 })
 	wantStatus(t, refused, 401)
+
 	_, refusal := get(t, refused, server+"/x")
 	if !errors.Is(refusal, client.ErrRefused) {
 		t.Error(refusal)
 	}
+
 	tokens, _, pod := newTokenClient(t, nil)
 	byToken, err := tokens.Credential(t.Context())
 	if err != nil {
@@ -261,6 +280,7 @@ func TestFormattingNeverShowsSecrets(t *testing.T) {
 	}
 	pod.refuses = always
 	wantStatus(t, tokens, 401)
+
 	_, tokenRefusal := get(t, tokens, server+"/x")
 	var out bytes.Buffer
 	values := []any{refused, credential, &credential, credential.Password, map[string]any{"k": credential}, refusal}
@@ -276,6 +296,7 @@ func TestFormattingNeverShowsSecrets(t *testing.T) {
 		slog.New(slog.NewJSONHandler(&out, nil)).Error("x", "value", value)
 		slog.New(slog.NewTextHandler(&out, nil)).Error("x", "value", value)
 	}
+
 	if strings.Contains(out.String(), canary) || strings.Contains(out.String(), fmt.Sprintf("%x", canary)) {
 		t.Errorf("the password was printed:\n%s", &out)
 	}

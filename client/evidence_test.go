@@ -71,10 +71,12 @@ func TestOnlyFusionsAnswerClearsFailedLogins(t *testing.T) {
 					_, _ = get(t, c, server+"/other")
 					time.Sleep(2 * time.Hour)
 				}
+
 				want := int32(3)
 				if tc.proves {
 					want = 10
 				}
+
 				if got := pod.refused.Load(); got != want {
 					t.Errorf("%d logins failed, want %d", got, want)
 				}
@@ -101,6 +103,7 @@ func TestFirewallBlocksAreNoFailedLogins(t *testing.T) {
 		}
 		body, _ := io.ReadAll(response.Body)
 		_ = response.Body.Close()
+
 		if response.StatusCode != http.StatusForbidden || string(body) != block {
 			t.Fatalf("got %d %q, want the firewall's answer", response.StatusCode, body)
 		}
@@ -121,10 +124,12 @@ func TestShortestTTLLimitsReads(t *testing.T) {
 		if reads := v.count(); reads < 10 || reads > 15 {
 			t.Errorf("Vault was read %d times in 10 seconds, want 10 to 15", reads)
 		}
+
 		v.mu.Lock()
 		v.delay = 3 * time.Second // the answer is stale when it arrives
 		v.mu.Unlock()
 		time.Sleep(time.Second)
+
 		began := time.Now()
 		wantStatus(t, c, 200)
 		if took := time.Since(began); took > 7*time.Second {

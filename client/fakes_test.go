@@ -79,14 +79,17 @@ func (v *passwordVault) ReadWithContext(ctx context.Context, path string) (*api.
 		defer v.mu.Unlock()
 		v.inFlight--
 	}()
+
 	if path != credsPath {
 		return nil, errors.New("the path is " + path)
 	}
+
 	select {
 	case <-clocktest.After(delay):
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
+
 	if err != nil || data == nil {
 		return nil, err
 	}
@@ -139,11 +142,13 @@ func (o *passwordPod) RoundTrip(r *http.Request) (*http.Response, error) {
 		defer o.mu.Unlock()
 		o.inFlight--
 	}()
+
 	select {
 	case <-clocktest.After(o.delay):
 	case <-r.Context().Done():
 		return nil, r.Context().Err()
 	}
+
 	return &http.Response{
 		StatusCode: status, Header: http.Header{"Location": {server + "/login"}}, Request: r,
 		Body: &trackedBody{Reader: strings.NewReader(`{"items": []}`), of: o},

@@ -72,13 +72,17 @@ func TestFallbackIsUsedUntilTokensAreAvailable(t *testing.T) {
 			}
 		}
 		wantSent(0, 1)
+
 		v.tokens.set(func(s *tokenVault) { s.err = nil })
 		wantSent(0, 2) // the cached password is not due for a refresh
+
 		time.Sleep(time.Hour)
 		wantSent(1, 2)
+
 		v.tokens.set(func(s *tokenVault) { s.err = noSigner() })
 		time.Sleep(time.Hour)
 		wantSent(1, 3)
+
 		// When Oracle ends password logins, the first refusal makes the client switch to the token.
 		v.tokens.set(func(s *tokenVault) { s.err = nil })
 		d.byPassword.set("")
@@ -107,6 +111,7 @@ func TestFallbackIsUsedOnlyForMissingCredential(t *testing.T) {
 			t.Errorf("%s: %v after the logins %v, want the password to be used: %t", name, err, d.byPassword.logins(), tc.falls)
 		}
 	}
+
 	c, v, _ := newFallbackClient(t)
 	v.passwords.fail(errors.New("no password either"))
 	if _, err := get(t, c, server+"/x"); err == nil || !strings.Contains(err.Error(), "no access tokens") ||
@@ -122,6 +127,7 @@ func TestFallbackIsNotUsedDuringVaultOutage(t *testing.T) {
 		c, v, d := newFallbackClient(t)
 		v.tokens.err = nil
 		wantStatus(t, c, 200)
+
 		v.tokens.set(func(s *tokenVault) { s.err = errors.New("sealed") })
 		time.Sleep(tokenLife - time.Minute)
 		wantStatus(t, c, 200)

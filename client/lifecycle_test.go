@@ -38,12 +38,14 @@ func TestPanicInBaseFreesItsPlace(t *testing.T) {
 		pod := &panickyPod{passwordPod: newPasswordPod(1)}
 		c := newClient(t, newPasswordVault(1), pod, nil)
 		wantStatus(t, c, http.StatusOK)
+
 		pod.broken.Store(true)
 		for i := range 5 {
 			if !panics(t, c) {
 				t.Fatalf("the panic of request %d did not reach its caller", i)
 			}
 		}
+
 		pod.broken.Store(false)
 		wantStatus(t, c, http.StatusOK)
 	})
@@ -66,6 +68,7 @@ func TestPanicAfterTheAnswerStopsNothing(t *testing.T) {
 		if !panics(t, c) {
 			t.Fatal("the panic did not reach its caller")
 		}
+
 		time.Sleep(time.Minute)
 		pod.broken.Store(false)
 		wantStatus(t, c, http.StatusOK)
@@ -107,6 +110,7 @@ func TestCloseEndsReadsAndRequests(t *testing.T) {
 		synctest.Wait()
 		reads := vault.count()
 		time.Sleep(time.Hour)
+
 		if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrClosed) || vault.count() != reads {
 			t.Errorf("got %v and %d more reads, want ErrClosed and none", err, vault.count()-reads)
 		}
@@ -122,6 +126,7 @@ func TestCloseEndsWaitingRequest(t *testing.T) {
 		go wantStatus(t, c, http.StatusOK)
 		synctest.Wait()
 		time.AfterFunc(time.Second, func() { _ = c.Close() })
+
 		began := time.Now()
 		if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrClosed) || time.Since(began) != time.Second {
 			t.Errorf("got %v after %v", err, time.Since(began))

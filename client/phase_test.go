@@ -72,6 +72,7 @@ func TestPhaseTransitions(t *testing.T) {
 			case "-":
 				want = names[from]
 			}
+
 			t.Run(tc.name+"/"+names[from], func(t *testing.T) {
 				c := clientIn(t, phase(from))
 				for _, happen := range tc.events {

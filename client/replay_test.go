@@ -18,12 +18,14 @@ func TestIdempotencyKeyDoesNotRepeatARequest(t *testing.T) {
 			}
 		}))
 		defer pod.Close()
+
 		v := newPasswordVault(1)
 		v.serve(1, map[string]any{"server_url": pod.URL})
 		c := newClient(t, v, pod.Client().Transport, nil)
 		if status, err := get(t, c, pod.URL); status != 200 {
 			t.Fatal(err)
 		}
+
 		request, _ := http.NewRequest(http.MethodPost, pod.URL, strings.NewReader(body))
 		request.Header.Set("Idempotency-Key", "42")
 		if _, err := c.RoundTrip(request); err == nil || posts.Load() != 1 { //nolint:bodyclose // there is none

@@ -186,6 +186,7 @@ func TestClaimsInTheQuery(t *testing.T) {
 			if tc.token {
 				cc.Token = NewPassword("token")
 			}
+
 			for _, kind := range tc.logins {
 				c := &charge{testsCredential: kind&byTest != 0, kind: kind &^ byTest, failedAt: failedAt}
 				if c.kind&failed == 0 {
@@ -193,12 +194,14 @@ func TestClaimsInTheQuery(t *testing.T) {
 				}
 				cc.charges = append(cc.charges, c)
 			}
+
 			want, err := url.ParseQuery(tc.want)
 			if err != nil {
 				t.Fatal(err)
 			}
 			got := url.Values{}
 			cc.addReport(got, now)
+
 			if got.Encode() != want.Encode() {
 				t.Errorf("the query is %q, want %q", got.Encode(), want.Encode())
 			}

@@ -22,6 +22,7 @@ func TestTokenCredentialIsParsed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s, _ := newTokenClient(t, nil)
 		s.other = map[string]any{"ttl": json.Number("600"), "rotation_period": json.Number("900"), "timeout": json.Number("45")}
+
 		got, err := c.Credential(t.Context())
 		if err != nil {
 			t.Fatal(err)
@@ -49,6 +50,7 @@ func TestBasicAuthNeedsPassword(t *testing.T) {
 	if username, password, err := byToken.BasicAuth(); !errors.Is(err, client.ErrNoPassword) || username+password != "" {
 		t.Errorf("with a token BasicAuth gives %q and %v, want ErrNoPassword", username, err)
 	}
+
 	byPassword, err := newClient(t, newPasswordVault(1), newPasswordPod(1), nil).Credential(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -90,6 +92,7 @@ func TestTokenIsReadAgainWhenItsTTLIsOver(t *testing.T) {
 			wantStatus(t, c, 200)
 			time.Sleep(10 * time.Second)
 		}
+
 		if n := s.count(); n < 140 || n > 144 || s.number != n {
 			t.Errorf("%d readings brought %d tokens in a day, want 144, each another one", n, s.number)
 		}
@@ -110,6 +113,7 @@ func TestVaultWithoutArgumentsServesTokensToo(t *testing.T) {
 			wantStatus(t, c, 200)
 			time.Sleep(10 * time.Second)
 		}
+
 		if g.expired > 0 {
 			t.Errorf("%d requests had a token that had ended", g.expired)
 		}
@@ -138,10 +142,12 @@ func TestTokenThatExpiresInQueueIsNotSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s, g := newTokenClient(t, func(options *client.Options) { options.MaxInFlight = 1 })
 		wantStatus(t, c, 200)
+
 		s.set(func(s *tokenVault) { s.down = true })
 		g.delay = 20 * time.Second
 		time.Sleep(tokenLife - 15*time.Second)
 		concurrently(t, 2, func() { _, _ = get(t, c, server+"/x") })
+
 		if got := g.sent(); len(got) != 2 || g.expired > 0 {
 			t.Errorf("%d requests were sent, %d with a token that had ended, want two and none", len(got), g.expired)
 		}
@@ -161,6 +167,7 @@ func TestCachedTokenIsUsedDuringOutage(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c, s, g := newTokenClient(t, nil)
 				wantStatus(t, c, 200)
+
 				s.set(away)
 				for range int(tokenLife/time.Second) - 6 {
 					time.Sleep(time.Second)
@@ -170,14 +177,17 @@ func TestCachedTokenIsUsedDuringOutage(t *testing.T) {
 						t.Fatalf("a request waited %s for Vault", time.Since(begun))
 					}
 				}
+
 				if n := s.count(); n > 62 {
 					t.Errorf("Vault was asked %d times, want each five seconds at most", n)
 				}
+
 				time.Sleep(10 * time.Second)
 				_, err := get(t, c, server+"/x")
 				if err == nil || errors.Is(err, client.ErrRefused) || s.err != nil && !errors.Is(err, sealed) || g.expired > 0 {
 					t.Errorf("after the end of the token: %v, want what Vault says, and nothing sent", err)
 				}
+
 				s.set(func(s *tokenVault) { s.err, s.down, s.delay = nil, false, 0 })
 				time.Sleep(30 * time.Second)
 				wantStatus(t, c, 200)
@@ -192,8 +202,10 @@ func TestTokenRefreshDoesNotBlockConcurrentRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s, g := newTokenClient(t, func(options *client.Options) { options.MaxInFlight = 100 })
 		wantStatus(t, c, 200)
+
 		s.delay, g.delay = time.Second, 3*time.Second
 		time.Sleep(10 * time.Minute)
+
 		for range 2 { // before and after the read has finished
 			begun := time.Now()
 			concurrently(t, 100, func() { wantStatus(t, c, 200) })
@@ -201,6 +213,7 @@ func TestTokenRefreshDoesNotBlockConcurrentRequests(t *testing.T) {
 				t.Errorf("a hundred requests took %s, %d at once, want 3s and all", time.Since(begun), g.maxInFlight)
 			}
 		}
+
 		if got := slices.Compact(g.sent()); !slices.Equal(got, []int{1, 2}) || s.count() != 2 || s.maxInFlight != 1 {
 			t.Errorf("the tokens were %v, want the second from its reading on, by %d readings, %d at once", got, s.count(), s.maxInFlight)
 		}

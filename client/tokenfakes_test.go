@@ -62,6 +62,7 @@ func (s *tokenVault) ReadWithDataWithContext(ctx context.Context, path string, a
 	s.reads++
 	s.inFlight++
 	s.maxInFlight = max(s.maxInFlight, s.inFlight)
+
 	delay := s.delay
 	s.mu.Unlock()
 	defer s.set(func(s *tokenVault) { s.inFlight-- })
@@ -70,6 +71,7 @@ func (s *tokenVault) ReadWithDataWithContext(ctx context.Context, path string, a
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if path != tokenPath {
@@ -89,6 +91,7 @@ func (s *tokenVault) serve(asked []string) (*api.Secret, error) {
 			return nil, fmt.Errorf("min_ttl is %q", asked)
 		}
 	}
+
 	if minTTL == 3600 {
 		s.fresh++
 	}
@@ -96,16 +99,19 @@ func (s *tokenVault) serve(asked []string) (*api.Secret, error) {
 		s.number++
 		s.ends = append(s.ends, time.Now().Add(tokenLife))
 	}
+
 	left := time.Until(s.ends[s.number-1])
 	if left <= 0 {
 		return nil, fmt.Errorf("the identity domain is away")
 	}
+
 	data := map[string]any{
 		"token": token(s.number), "token_type": "Bearer", "expires_time": s.ends[s.number-1].UTC().Format(time.RFC3339),
 		"ttl": max(1, int((left * 2 / 3).Seconds())), "rotation_period": int(tokenLife.Seconds()), "username": "API",
 		"server_url": server, "rest_api_url": server + "/fscmRestApi/resources/latest/", "timeout": 30, "retry_attempts": 3,
 		"modules": []any{"GL"},
 	}
+
 	maps.Copy(data, s.other)
 	return &api.Secret{Data: data}, nil
 }
@@ -166,6 +172,7 @@ func (g *tokenPod) authenticate(r *http.Request) int {
 		g.expired++
 		return http.StatusUnauthorized
 	}
+
 	if g.refuses != nil && g.refuses(number, r.URL.Path) {
 		return http.StatusUnauthorized
 	}

@@ -43,6 +43,7 @@ func startServers(t *testing.T) *servers {
 	s.client = newClient(t, vault.Logical(), s.oracle.Client().Transport, func(options *client.Options) {
 		options.Path, options.RotationWait = tokenPath, -1
 	})
+
 	return s
 }
 
@@ -112,10 +113,12 @@ func TestTokensOverHTTP(t *testing.T) {
 			t.Parallel()
 			s := startServers(t)
 			s.vaultFault, s.oracleFault = tc.vault, tc.oracle
+
 			status, err := post(t, s.client, s.oracle.URL+"/x", "hello")
 			if status != tc.status || err != nil && strings.Contains(err.Error(), canary) {
 				t.Errorf("status %d (%v), want %d", status, err, tc.status)
 			}
+
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			if !slices.Equal(s.got, tc.got) || !slices.Equal(s.minTTLs, tc.minTTLs) {

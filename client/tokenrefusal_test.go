@@ -45,10 +45,12 @@ func TestRefusedTokenIsReplacedByAFreshOneOnce(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c, s, g := newTokenClient(t, nil)
 				wantStatus(t, c, 200)
+
 				g.refuses = tc.refuses
 				if tc.change != nil {
 					s.set(tc.change)
 				}
+
 				begun := time.Now()
 				wantStatus(t, c, tc.status)
 				if got := g.sent()[1:]; !slices.Equal(got, tc.tokens) || s.fresh != tc.fresh {
@@ -69,6 +71,7 @@ func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 		c, s, g := newTokenClient(t, nil)
 		g.refuses = always
 		wantStatus(t, c, 401)
+
 		const hours = 24
 		for range hours * 360 {
 			time.Sleep(10 * time.Second)
@@ -76,6 +79,7 @@ func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 				t.Fatalf("got %v, want ErrRefused and whose token it is", err)
 			}
 		}
+
 		sent := g.sent()
 		if len(sent) < hours || len(sent) > hours+2 {
 			t.Errorf("%d tokens were sent in a day, want two at first and one an hour", len(sent))
@@ -83,6 +87,7 @@ func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 		if len(slices.Compact(sent)) != len(sent) || s.fresh > hours+1 {
 			t.Errorf("the tokens were %v, by %d readings for a fresh one, want each token once, and a reading for each", sent, s.fresh)
 		}
+
 		g.set(func(g *tokenPod) { g.refuses = never })
 		time.Sleep(time.Hour)
 		wantStatus(t, c, 200)
@@ -94,20 +99,24 @@ func TestPathThatRefusesTokensIsHeldAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, _, g := newTokenClient(t, nil)
 		g.refuses = func(_ int, path string) bool { return path == "/closed" }
+
 		refused := 0
 		for range 360 {
 			if _, err := c.Credential(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			wantStatus(t, c, 200)
+
 			var held *client.PathHeldError
 			if status, err := get(t, c, server+"/closed"); status == 401 {
 				refused++
 			} else if !errors.As(err, &held) || !errors.Is(err, client.ErrRefused) {
 				t.Fatalf("got %d, %v, want a PathHeldError", status, err)
 			}
+
 			time.Sleep(10 * time.Second)
 		}
+
 		if refused != 6 {
 			t.Errorf("%d requests were refused in an hour, want one before each hold of 1, 2, 4, 8, 16 and 32 minutes", refused)
 		}
@@ -140,9 +149,11 @@ func TestTokenOfAnotherUserIsTriedAtOnce(t *testing.T) {
 			c, s, g := newTokenClient(t, nil)
 			g.refuses = always
 			wantStatus(t, c, 401)
+
 			g.refuses = never
 			s.set(func(s *tokenVault) { s.other = other })
 			time.Sleep(time.Minute)
+
 			status, err := get(t, c, server+"/x")
 			if other != nil && status != 200 || other == nil && !errors.Is(err, client.ErrRefused) {
 				t.Errorf("%s: status %d (%v)", name, status, err)
@@ -158,6 +169,7 @@ func TestForgiveLetsOneTokenTryAgain(t *testing.T) {
 			c, _, g := newTokenClient(t, nil)
 			g.refuses = always
 			wantStatus(t, c, 401)
+
 			time.Sleep(after)
 			if asked {
 				_, _ = get(t, c, server+"/x")
@@ -167,6 +179,7 @@ func TestForgiveLetsOneTokenTryAgain(t *testing.T) {
 			if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) || len(g.sent()) != 3 {
 				t.Errorf("after %s: %v, and the tokens %v, want one more and then ErrRefused", after, err, g.sent())
 			}
+
 			g.refuses = never
 			c.Forgive()
 			wantStatus(t, c, 200)
@@ -205,6 +218,7 @@ func TestTokenRequestWithoutGetBodyIsNotRepeated(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = response.Body.Close()
+
 		if got := g.sent(); response.StatusCode != 401 || !slices.Equal(got, []int{1}) {
 			t.Errorf("status %d with the tokens %v, want the refusal of the first", response.StatusCode, got)
 		}
@@ -219,11 +233,13 @@ func TestRefusedTokenIsIgnoredWhenServedAgain(t *testing.T) {
 		c, s, g := newTokenClient(t, nil)
 		g.refuses = only(1)
 		wantStatus(t, c, 200)
+
 		s.set(func(s *tokenVault) { s.number, s.down = 1, true })
 		for range 14 * 60 {
 			time.Sleep(time.Second)
 			wantStatus(t, c, 200)
 		}
+
 		if got := slices.Compact(g.sent()); !slices.Equal(got, []int{1, 2}) {
 			t.Errorf("the tokens were %v, want the first no second time", got)
 		}

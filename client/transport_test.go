@@ -109,6 +109,7 @@ func TestRefusedRequestIsRepeatedOnceWithNewCredential(t *testing.T) {
 				v, o := newPasswordVault(1), newPasswordPod(1)
 				c := newClient(t, v, o, nil)
 				wantStatus(t, c, 200)
+
 				tc.meanwhile(v, o)
 				begun := time.Now()
 				wantStatus(t, c, tc.status)
@@ -134,11 +135,13 @@ func TestWaitingRequestKeepsItsRetry(t *testing.T) {
 		v, o := newPasswordVault(1), newPasswordPod(1)
 		c := newClient(t, v, o, nil)
 		wantStatus(t, c, 200)
+
 		o.delay = time.Second / 10
 		o.set(password(3))
 		v.serve(2, nil)
 		time.AfterFunc(time.Second, func() { v.serve(3, nil) })
 		var mu sync.Mutex
+
 		statuses := map[int]int{}
 		var running sync.WaitGroup
 		for range 3 {
@@ -150,6 +153,7 @@ func TestWaitingRequestKeepsItsRetry(t *testing.T) {
 			})
 		}
 		running.Wait()
+
 		if got := o.logins()[1:]; statuses[200] != 2 || statuses[401] != 1 || !slices.Equal(got, []int{1, 1, 1, 2, 3, 3}) {
 			t.Errorf("statuses %v after logins with the versions %v", statuses, got)
 		}
@@ -163,21 +167,25 @@ func TestRefusedCredentialIsNeverSentAgain(t *testing.T) {
 		v, o := newPasswordVault(1), newPasswordPod(2)
 		c := newClient(t, v, o, nil)
 		wantStatus(t, c, 401)
+
 		for range 1000 {
 			if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) {
 				t.Fatalf("got %v, want ErrRefused", err)
 			}
 			time.Sleep(time.Minute)
 		}
+
 		if _, err := c.Credential(t.Context()); !errors.Is(err, client.ErrRefused) || !strings.Contains(err.Error(), credsPath) {
 			t.Errorf("Credential: %v, want ErrRefused and where it was read", err)
 		}
 		if got := o.logins(); !slices.Equal(got, []int{1}) {
 			t.Errorf("logins %v, want one", got)
 		}
+
 		v.serve(2, nil)
 		time.Sleep(time.Minute)
 		wantStatus(t, c, 200)
+
 		// Vault serves the first password again, as after a restore or with a node that lags far behind.
 		v.serve(1, map[string]any{"last_vault_rotation": "2026-06-01T00:00:00Z"})
 		time.Sleep(time.Hour)
@@ -215,9 +223,11 @@ func TestForgiveLetsOneRequestTryAgain(t *testing.T) {
 		"Vault goes back to an older one": {func(t *testing.T, c *client.Client, v *passwordVault, o *passwordPod) {
 			o.set("")
 			wantStatus(t, c, 401)
+
 			v.serve(2, nil)
 			time.Sleep(time.Minute)
 			wantStatus(t, c, 401)
+
 			c.Forgive()
 			o.set(password(1))
 			v.serve(1, map[string]any{"last_vault_rotation": "2026-06-01T00:00:00Z"})
@@ -256,6 +266,7 @@ func TestQueuedRequestUsesLatestCredential(t *testing.T) {
 			v.serve(2, nil)
 			o.set(password(2))
 		})
+
 		var all sync.WaitGroup
 		all.Go(func() { wantStatus(t, c, 200) })
 		time.Sleep(time.Second)
@@ -263,6 +274,7 @@ func TestQueuedRequestUsesLatestCredential(t *testing.T) {
 		time.Sleep(4 * time.Second)
 		all.Go(func() { wantStatus(t, c, 200) }) // triggers a read of Vault
 		all.Wait()
+
 		if got := o.logins(); !slices.Equal(got, []int{1, 2, 2}) {
 			t.Errorf("logins %v, want the first with version 1 and the others with 2", got)
 		}
@@ -276,10 +288,12 @@ func TestRefusalAsksVaultAtOnce(t *testing.T) {
 		v, o := newPasswordVault(1), newPasswordPod(1)
 		c := newClient(t, v, o, nil)
 		wantStatus(t, c, 200)
+
 		v.fail(errors.New("sealed"))
 		time.Sleep(time.Hour)
 		wantStatus(t, c, 200)
 		synctest.Wait()
+
 		v.serve(2, nil)
 		o.set(password(2))
 		begun := time.Now()
@@ -312,8 +326,10 @@ func TestConcurrentRequestsSurviveRotation(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				v, o := newPasswordVault(1), newPasswordPod(1)
 				v.delay, o.delay = 100*time.Millisecond, 200*time.Millisecond
+
 				c := newClient(t, v, o, func(options *client.Options) { options.MaxInFlight = maxInFlight })
 				wantStatus(t, c, 200)
+
 				o.set(password(2))
 				time.AfterFunc(time.Second, func() { v.serve(2, nil) })
 				concurrently(t, 100, func() { wantStatus(t, c, 200) })
@@ -321,6 +337,7 @@ func TestConcurrentRequestsSurviveRotation(t *testing.T) {
 				if maxInFlight == 0 {
 					want = 3
 				}
+
 				if got := o.refused[password(1)]; got != want || o.refused[password(2)] != 0 {
 					t.Errorf("%d logins were refused, want %d; and %d with the new one", got, want, o.refused[password(2)])
 				}
@@ -339,6 +356,7 @@ func TestUnverifiedCredentialAllowsOneRequestAtATime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v, o := newPasswordVault(1), newPasswordPod(2)
 		o.delay = time.Second
+
 		c := newClient(t, v, o, nil)
 		var refused, withheld atomic.Int32
 		concurrently(t, 50, func() {
@@ -349,6 +367,7 @@ func TestUnverifiedCredentialAllowsOneRequestAtATime(t *testing.T) {
 				withheld.Add(1)
 			}
 		})
+
 		if refused.Load() != 1 || withheld.Load() != 49 || len(o.logins()) != 1 {
 			t.Errorf("%d refused, %d withheld, logins %v, want 1, 49 and 1", refused.Load(), withheld.Load(), o.logins())
 		}
@@ -422,12 +441,14 @@ func TestBodyIsResentOnlyWithGetBody(t *testing.T) {
 		if !tc.again {
 			request.GetBody = nil
 		}
+
 		request.Header.Set("Authorization", "Bearer mine")
 		response, err := c.HTTP().Do(request)
 		if err != nil {
 			t.Fatal(err)
 		}
 		_ = response.Body.Close()
+
 		if response.StatusCode != tc.status || !slices.Equal(o.bodies, tc.bodies) {
 			t.Errorf("%s: status %d after %q, want %d after %q", name, response.StatusCode, o.bodies, tc.status, tc.bodies)
 		}
@@ -443,11 +464,13 @@ func TestRequestEndsWithItsTimeoutAndWithItsContext(t *testing.T) {
 		v, o := newPasswordVault(1), newPasswordPod(1)
 		o.delay = time.Hour
 		c := newClient(t, v, o, nil)
+
 		begun := time.Now()
 		_, err := get(t, c, server+"/x")
 		if !errors.Is(err, context.DeadlineExceeded) || time.Since(begun) != 30*time.Second || !strings.Contains(err.Error(), "timeout of 30s") {
 			t.Errorf("after %s: %v, want the credential's timeout of 30s", time.Since(begun), err)
 		}
+
 		mine := errors.New("mine")
 		ctx, cancel := context.WithTimeoutCause(t.Context(), time.Second, mine)
 		defer cancel()
@@ -458,8 +481,10 @@ func TestRequestEndsWithItsTimeoutAndWithItsContext(t *testing.T) {
 		if _, err := c.RoundTrip(request); !errors.Is(err, mine) { //nolint:bodyclose // there is none
 			t.Errorf("got %v, want the caller's cause", err)
 		}
+
 		wantStatus(t, newClient(t, v, o, func(options *client.Options) { options.NoTimeout = true }), 200)
 		synctest.Wait()
+
 		o.mu.Lock()
 		o.delay = 0
 		o.mu.Unlock()

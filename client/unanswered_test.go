@@ -42,6 +42,7 @@ func overHTTPWith(t *testing.T, change func(*client.Options), handler http.Handl
 		pod.Close()
 		time.Sleep(time.Hour)
 	})
+
 	return newClient(t, newPasswordVault(1), &http.Transport{DialTLSContext: pod.Dial, MaxIdleConnsPerHost: 10}, change), logins
 }
 
@@ -54,6 +55,7 @@ func TestStatusIsAwaitedAfterTheCallerGivesUp(t *testing.T) {
 		})
 		impatient := c.HTTP()
 		impatient.Timeout = time.Second
+
 		for range 20 {
 			began := time.Now()
 			if _, err := impatient.Get(server + "/x"); err == nil || time.Since(began) > time.Second { //nolint:bodyclose // there is none
@@ -61,6 +63,7 @@ func TestStatusIsAwaitedAfterTheCallerGivesUp(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 		}
+
 		if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) || logins.Load() != 1 {
 			t.Errorf("got %v after %d logins, want ErrRefused after 1", err, logins.Load())
 		}
@@ -90,26 +93,31 @@ func TestUnansweredTestsRepeatWhileRequestsWait(t *testing.T) {
 					fmt.Fprint(w, `{"items": []}`)
 					return
 				}
+
 				if r.Method == http.MethodGet && r.ContentLength == 0 {
 					tests <- int(time.Since(began).Seconds())
 					if tc.hangs {
 						<-r.Context().Done()
 					}
 				}
+
 				panic(http.ErrAbortHandler)
 			})
+
 			sendOnce(c, "/x")
 			for time.Since(began) < time.Hour {
 				if _, err := get(t, c, server+"/x"); err == nil || errors.Is(err, client.ErrRefused) {
 					t.Fatalf("%s: got %v, want an error that is no refusal", name, err)
 				}
 			}
+
 			for i, want := range tc.want {
 				if got := <-tests; got != want {
 					t.Errorf("%s: test %d began after %d s, want %d s", name, i, got, want)
 				}
 			}
 			synctest.Wait()
+
 			logins.Store(0)
 			time.Sleep(2 * time.Hour)
 			if logins.Load() != 0 {
@@ -132,6 +140,7 @@ func TestLostAnswersNeedNoForgiveAtAnyLimit(t *testing.T) {
 				}
 				fmt.Fprint(w, `{"items": []}`)
 			})
+
 			sendOnce(c, "/x")
 			wantStatus(t, c, 200)
 		})
@@ -150,6 +159,7 @@ func TestLostAnswersLeaveRoomForOneRequest(t *testing.T) {
 				w.WriteHeader(http.StatusForbidden)
 			}
 		})
+
 		for range 10 {
 			sendOnce(c, "/lost")
 			wantStatus(t, c, 200)
@@ -169,6 +179,7 @@ func TestLostTestsAfterARefusalStopUntilForgive(t *testing.T) {
 				panic(http.ErrAbortHandler)
 			}
 		})
+
 		_, _ = get(t, c, server+"/closed")
 		for range 3 {
 			if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) || logins.Load() != 4 {
@@ -176,6 +187,7 @@ func TestLostTestsAfterARefusalStopUntilForgive(t *testing.T) {
 			}
 			time.Sleep(time.Hour)
 		}
+
 		c.Forgive()
 		wantStatus(t, c, 200)
 	})
@@ -189,6 +201,7 @@ func TestSOAPRefusalIsReturnedWholeAndNotRepeated(t *testing.T) {
 			w.WriteHeader(http.StatusInternalServerError)
 			fmt.Fprint(w, fault)
 		})
+
 		response, err := c.HTTP().Post(server+"/service", "text/xml", strings.NewReader("<Envelope/>"))
 		if err != nil {
 			t.Fatal(err)
@@ -215,10 +228,12 @@ func TestOldSuccessClearsNoLaterFailure(t *testing.T) {
 				failed.Add(1)
 				w.WriteHeader(http.StatusInternalServerError)
 				fmt.Fprint(w, `<Envelope><Body><Fault><faultcode>w:FailedCheck</faultcode></Fault></Body></Envelope>`)
+
 			default: // a firewall blocks the client's test of the password
 				w.WriteHeader(http.StatusForbidden)
 			}
 		})
+
 		sendOnce(c, "/unclear")
 		go func() { _, _ = get(t, c, server+"/report") }()
 		time.Sleep(10 * time.Second)
@@ -227,6 +242,7 @@ func TestOldSuccessClearsNoLaterFailure(t *testing.T) {
 			sendOnce(c, "/unclear")
 			time.Sleep(time.Minute)
 		}
+
 		if failed.Load() != 3 {
 			t.Errorf("%d logins failed after the report began, want 3", failed.Load())
 		}
@@ -287,10 +303,12 @@ func TestOldSuccessDoesNotOutweighARefusal(t *testing.T) {
 				w.WriteHeader(http.StatusForbidden)
 			}
 		})
+
 		sendOnce(c, "/lost") // the client looks for proof only after a failed login
 		go func() { _, _ = get(t, c, server+"/report") }()
 		time.Sleep(5 * time.Second)
 		wantStatus(t, c, 401)
+
 		logins.Store(0)
 		time.Sleep(time.Hour)
 		if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) || logins.Load() != 0 {

@@ -42,11 +42,13 @@ func (v *httpVault) RoundTrip(r *http.Request) (*http.Response, error) {
 		response := w.Result()
 		response.Request = r
 		return response, nil
+
 	case path == tokenPath:
 		if secret, err = v.tokens.ReadWithContext(r.Context(), path); err != nil {
 			return nil, err
 		}
 	}
+
 	err = json.NewEncoder(w).Encode(secret)
 	return w.Result(), err
 }
@@ -91,6 +93,7 @@ func TestOutageKeepsThePassword(t *testing.T) {
 			v := &httpVault{}
 			c := newClient(t, v.logical(t), newPasswordPod(1), func(o *client.Options) { o.Watch = true })
 			wantStatus(t, c, 200)
+
 			v.failure.Store(&answer)
 			time.Sleep(time.Minute)
 			if status, err := get(t, c, server+"/x"); status != 200 {

@@ -26,6 +26,7 @@ func readUnit(t *testing.T, name string) unit {
 			t.Fatalf("%s: %q is neither a section nor a setting", name, line)
 		}
 	}
+
 	return found
 }
 
@@ -70,6 +71,7 @@ func TestServiceLoadsEveryConfiguredSecret(t *testing.T) {
 			}
 		}
 	}
+
 	settings := hereDocument(t, "/etc/oracle-financials-agent/agent.yaml") + hereDocument(t, heartbeatDropIn)
 	named := regexp.MustCompile(`(?m)(?:_file: |_FILE=)(\S+)$`).FindAllStringSubmatch(settings, -1)
 	if len(named) < 4 {
@@ -153,6 +155,7 @@ func TestServicesHaveSameSandbox(t *testing.T) {
 		"Service.SuccessExitStatus": true, "Service.Environment": true, "Service.StateDirectory": true, "Service.StateDirectoryMode": true,
 		"Service.RuntimeDirectory": true, "Service.LoadCredential": true, "Service.MemoryMax": true,
 	}
+
 	sweep := readUnit(t, "oracle-financials-sweep.service")
 	proxy := readUnit(t, "oracle-financials-proxy@.service")
 	compared := 0
@@ -167,6 +170,7 @@ func TestServicesHaveSameSandbox(t *testing.T) {
 			}
 		}
 	}
+
 	if compared < 40 {
 		t.Errorf("only %d settings compared", compared)
 	}

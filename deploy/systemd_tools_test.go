@@ -23,6 +23,7 @@ func analyze(t *testing.T, args ...string) {
 	if err := os.WriteFile(agent, []byte("#!/bin/sh\n"), 0o755); err != nil {
 		t.Fatal(err)
 	}
+
 	var units []string
 	for _, name := range []string{
 		"oracle-financials-agent.service", "oracle-financials-sweep.service",
@@ -33,6 +34,7 @@ func analyze(t *testing.T, args ...string) {
 		if err := os.WriteFile(unit, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
+
 		if name == "oracle-financials-agent.service" {
 			if err := os.Mkdir(unit+".d", 0o755); err != nil {
 				t.Fatal(err)
@@ -41,16 +43,19 @@ func analyze(t *testing.T, args ...string) {
 				t.Fatal(err)
 			}
 		}
+
 		if args[0] == "verify" || strings.HasSuffix(name, ".service") {
 			units = append(units, unit)
 		}
 	}
+
 	output, err := exec.CommandContext(t.Context(), program, append(args, units...)...).CombinedOutput()
 	switch text := string(output); {
 	case strings.Contains(text, "unrecognized option") || strings.Contains(text, "Unknown command"):
 		t.Skipf("this systemd-analyze is older than the units' systemd 250: %s", text)
 	case err != nil:
 		t.Errorf("systemd-analyze %s: %v\n%s", strings.Join(args, " "), err, text)
+
 	case args[0] == "verify":
 		for line := range strings.Lines(text) { // systemd-analyze prints the settings that it ignores, but still exits with 0
 			if strings.Contains(line, "oracle-financials") {
@@ -75,15 +80,18 @@ func TestReadmeCommandDisablesEveryUnit(t *testing.T) {
 	if err != nil {
 		t.Skip("systemctl is not installed")
 	}
+
 	disable := regexp.MustCompile(`(?m)^systemctl (disable .*)$`).FindStringSubmatch(read(t, "README.md"))
 	if disable == nil {
 		t.Fatal("README.md disables no unit")
 	}
+
 	root := t.TempDir()
 	units := filepath.Join(root, "etc/systemd/system")
 	if err := os.CopyFS(units, os.DirFS("systemd")); err != nil {
 		t.Fatal(err)
 	}
+
 	enabled := func() int {
 		links, err := filepath.Glob(filepath.Join(units, "*.wants", "*"))
 		if err != nil {
@@ -91,6 +99,7 @@ func TestReadmeCommandDisablesEveryUnit(t *testing.T) {
 		}
 		return len(links)
 	}
+
 	for _, arguments := range []string{
 		"enable oracle-financials-agent.service oracle-financials-sweep.timer oracle-financials-copies@gl-prod.timer " +
 			"oracle-financials-proxy@gl-prod.service oracle-financials-proxy@ap-prod.service",

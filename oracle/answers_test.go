@@ -21,10 +21,12 @@ func TestAnswers(t *testing.T) {
 		html     = "<!DOCTYPE html><html><head><title>Sign In</title></head></html>"
 		denied   = `{"title":"Forbidden","status":"403","o:errorDetails":[{"detail":"You may not have the roles."}]}`
 	)
+
 	status := func(f oraclesim.Fault) source {
 		f.Kind = oraclesim.FaultStatus
 		return simulated(f)
 	}
+
 	fault := func(kind oraclesim.FaultKind) source { return simulated(oraclesim.Fault{Kind: kind}) }
 	answer := func(outcome oracle.Outcome, status int, words string) oracle.Answer {
 		return oracle.Answer{Outcome: outcome, Delivery: oracle.Answered, HTTPStatus: status, Detail: words}
@@ -162,6 +164,7 @@ func TestAnswers(t *testing.T) {
 			want: answer(oracle.UnexpectedContent, 200, "larger than 1 MiB"), logins: 1,
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

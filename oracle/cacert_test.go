@@ -24,9 +24,11 @@ func TestParseCACert(t *testing.T) {
 			t.Errorf("%s: %v, %v", name, pool, err)
 		}
 	}
+
 	if pool, err := oracle.ParseCACert(""); pool != nil || err != nil {
 		t.Errorf("none: %v, %v, want the system's roots", pool, err)
 	}
+
 	for name, text := range map[string]string{
 		"white space":           " \n",
 		"words":                 password,
@@ -59,6 +61,7 @@ func TestCACertAddsToSystemRoots(t *testing.T) {
 	if pool.Equal(want) {
 		t.Error("the authority was not added")
 	}
+
 	want.AppendCertsFromPEM(ca)
 	if !pool.Equal(want) {
 		t.Error("the pool is not the system's roots and the authority")
@@ -77,6 +80,7 @@ func TestRootsAreNotShared(t *testing.T) {
 			}
 		}
 	}
+
 	for p, other := range map[*pod]string{&a: b.endpoint.CACert, &b: a.endpoint.CACert} {
 		for _, p.endpoint.CACert = range []string{other, ""} {
 			if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.TLSFailure || p.logins() != 2 {

@@ -35,6 +35,7 @@ func TestFiltersOwn401IsNoRefusal(t *testing.T) {
 			if tt.named != "" { // the login stays charged, and the failed ping keeps the next one back
 				want, pinged = oracle.LoginUnanswered, oracle.Unanswered
 			}
+
 			if found.Login != want || !strings.Contains(found.Cause.Detail, tt.named) || p.logins() != 1 {
 				t.Errorf("got %+v after %d logins", found, p.logins())
 			}

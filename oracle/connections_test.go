@@ -35,6 +35,7 @@ func TestConnectionFailures(t *testing.T) {
 	unanswered := func(outcome oracle.Outcome, words string) oracle.Answer {
 		return oracle.Answer{Outcome: outcome, Delivery: oracle.Unanswered, Detail: words}
 	}
+
 	const again = 2 // the first attempt and one retry
 	tests := map[string]struct {
 		pod     source
@@ -109,6 +110,7 @@ func TestConnectionFailures(t *testing.T) {
 		"plain HTTP on the port": {pod: plainHTTP, want: notSent(oracle.TLSFailure, "HTTP response")},
 		"SSH on the port":        {pod: raw("SSH-2.0-OpenSSH_9.9\r\n"), want: notSent(oracle.TLSFailure, "tls"), dialled: 1},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -118,6 +120,7 @@ func TestConnectionFailures(t *testing.T) {
 			if p.logins() != test.logins {
 				t.Errorf("%d requests with the password reached the pod, want %d", p.logins(), test.logins)
 			}
+
 			for i := range test.dialled {
 				select {
 				case <-p.accepted:
@@ -125,6 +128,7 @@ func TestConnectionFailures(t *testing.T) {
 					t.Fatalf("%d connections, want %d", i, test.dialled)
 				}
 			}
+
 			if len(p.accepted) > 0 {
 				t.Errorf("more than %d connections", test.dialled)
 			}
@@ -143,6 +147,7 @@ func TestStalledHandshakeClosesConnection(t *testing.T) {
 	})
 	endpoint := endpointAt("https://"+address, "")
 	endpoint.RetryAttempts = 0
+
 	withShortestTimeout(t, func(timeout time.Duration) bool {
 		var connected atomic.Bool
 		ctx := httptrace.WithClientTrace(within(t, patience), beforeTLS(func() { connected.Store(true) }))
@@ -150,6 +155,7 @@ func TestStalledHandshakeClosesConnection(t *testing.T) {
 		wantAnswer(t, ask(ctx, newClient(t), endpoint, login()), notSent(oracle.Timeout, "no response in time"))
 		return connected.Load()
 	})
+
 	select {
 	case <-gone:
 	case <-time.After(patience):
@@ -221,6 +227,7 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 	must(t, err)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
+
 	open := 0
 	ended := make(chan struct{})
 	go func() {
@@ -231,6 +238,7 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 				break
 			}
 			open++
+
 			stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 			go func() {
 				defer func() { ended <- struct{}{} }()
@@ -239,6 +247,7 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 				serve(conn)
 			}()
 		}
+
 		for ; open > 0; open-- {
 			<-ended
 		}
@@ -248,6 +257,7 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 		cancel()
 		<-done
 	})
+
 	return listener.Addr().String()
 }
 
@@ -282,6 +292,7 @@ func TestTLSSessionsAreResumed(t *testing.T) {
 			t.Fatalf("the response is %+v", answer)
 		}
 	}
+
 	var resumed []bool
 	addresses := map[string]bool{}
 	for _, r := range p.requests() {
@@ -294,6 +305,7 @@ func TestTLSSessionsAreResumed(t *testing.T) {
 	if len(addresses) != 3 {
 		t.Errorf("three requests came over %d connections", len(addresses))
 	}
+
 	// An endpoint with another CA must not resume the session.
 	stranger := p.endpoint
 	stranger.CACert = string(startSim(t).sim.CACertPEM())

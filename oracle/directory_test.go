@@ -55,6 +55,7 @@ func (d domain) start(t *testing.T) pod {
 		case r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, policyPlace) && d.policy != nil:
 			play = d.policy
 		}
+
 		play(w, r)
 	})
 }
@@ -116,6 +117,7 @@ func TestUnsafeUserNameIsNotSent(t *testing.T) {
 	p := domain{token: body(200, "application/json", tokenAnswer), users: body(200, "application/json", counted())}.start(t)
 	client := newClient(t)
 	client.KeepToken(domainAt(p), accessToken, time.Hour)
+
 	for name, username := range map[string]string{
 		"nothing":                 "",
 		"a quote":                 `x" or userName pr or userName eq "y`,
@@ -141,6 +143,7 @@ func TestUnsafeUserNameIsNotSent(t *testing.T) {
 			}
 		}
 	}
+
 	if got := asked(p); got != "" {
 		t.Errorf("asked %s", got)
 	}
@@ -170,16 +173,19 @@ func TestUserNameIsEscapedInFilter(t *testing.T) {
 				}
 				body(200, "application/json", counted())(w, r)
 			})
+
 			client := newClient(t)
 			for _, directory := range []oracle.Directory{fusionAt(p), domainAt(p)} {
 				if look := client.LookUp(within(t, patience), directory, username); look.Answer.Outcome != oracle.NoRows {
 					t.Errorf("%s: %+v", directory.Kind, look)
 				}
 			}
+
 			for _, r := range p.requests() {
 				if r.URL.Path == tokenPlace {
 					continue
 				}
+
 				query := r.URL.Query()
 				if got, want := query["filter"], []string{`userName eq "` + username + `"`}; !cmp.Equal(got, want) {
 					t.Errorf("filter = %q, want %q", got, want)
@@ -202,6 +208,7 @@ func TestInvalidDirectoryIsNotQueried(t *testing.T) {
 		elsewhere.Endpoint.AllowedHosts = []string{"*.oraclecloud.com"}
 		untrusted.Endpoint.CACert = ""
 		other.Kind = "ldap"
+
 		for _, test := range []struct {
 			directory oracle.Directory
 			want      oracle.Answer
@@ -214,6 +221,7 @@ func TestInvalidDirectoryIsNotQueried(t *testing.T) {
 			wantLookUp(t, got, oracle.LookUp{Login: oracle.LoginUnproved, Answer: test.want})
 		}
 	}
+
 	if got := asked(p); got != "" {
 		t.Errorf("asked %s", got)
 	}
@@ -226,6 +234,7 @@ func TestHostIsCheckedBeforeEveryRequest(t *testing.T) {
 	client, directory := newClient(t), domainAt(p)
 	client.LookUp(within(t, patience), directory, someone)
 	directory.Endpoint.AllowedHosts = nil
+
 	look, ok := client.LookUpByToken(within(t, patience), directory, someone)
 	if !ok || look.Answer.Outcome != oracle.HostNotAllowed {
 		t.Errorf("look = %+v, %v", look, ok)

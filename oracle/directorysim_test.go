@@ -31,6 +31,7 @@ func startDirectories(t *testing.T, switches oraclesim.Switches, faults ...oracl
 	})
 	must(t, err)
 	t.Cleanup(sim.Close)
+
 	for _, fault := range faults {
 		must(t, sim.Pod().Inject(fault))
 	}
@@ -182,6 +183,7 @@ func TestLookUpFailuresOnSimulator(t *testing.T) {
 			login: "accepted", outcome: "unexpected_content", delivery: "answered", requests: "token Users",
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -189,6 +191,7 @@ func TestLookUpFailuresOnSimulator(t *testing.T) {
 			if test.setUp != nil {
 				must(t, test.setUp(p.sim.Pod()))
 			}
+
 			directory := map[oracle.DirectoryKind]oracle.Directory{"fusion": fusion, "identity_domain": domain}[test.kind]
 			look := newClient(t).LookUp(within(t, patience), directory, user)
 			if look.Login != test.login || look.Answer.Outcome != test.outcome || look.Answer.Delivery != test.delivery || simRequests(p) != test.requests {
@@ -240,6 +243,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
 	simple := &oracle.PasswordRules{MinLength: 8, MaxLength: 500, MinDigits: 1}
+
 	rules := oracle.Rules{MaxAge: pointer(90 * day), Warning: pointer(10 * day), LockAfter: pointer(5), LockDuration: pointer(time.Hour), Password: simple}
 	healthy := oracle.UserStatus{
 		Found: oracle.Yes, Active: oracle.Yes, Locked: oracle.No, Expired: oracle.No, MustChange: oracle.No, CannotExpire: oracle.No,
@@ -250,9 +254,11 @@ func TestUserStatusOnSimulator(t *testing.T) {
 		change(&view)
 		return view
 	}
+
 	fusion := oracle.UserStatus{Found: oracle.Yes, Active: oracle.Yes, Roles: []string{"Financial Integration Specialist"}, RolesKnown: true}
 	suspended := fusion
 	suspended.Active = oracle.No
+
 	refuse := func(t *testing.T, p pod, n int) {
 		t.Helper()
 		for range n {
@@ -262,6 +268,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			}
 		}
 	}
+
 	tests := map[string]struct {
 		switches       oraclesim.Switches
 		setUp          func(*testing.T, pod)
@@ -418,6 +425,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			fusion: oracle.UserStatus{Found: oracle.No}, domain: oracle.UserStatus{Found: oracle.No},
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -430,6 +438,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			if test.setUp != nil {
 				test.setUp(t, p)
 			}
+
 			p.sim.Pod().ResetLogs()
 			client := newClient(t)
 			for _, row := range []struct {
@@ -441,10 +450,12 @@ func TestUserStatusOnSimulator(t *testing.T) {
 					t.Errorf("%s: %s, %+v: %s", row.directory.Kind, look.Login, look.Answer, diff)
 				}
 			}
+
 			want := "Users token Users policy"
 			if test.fusion.Found == oracle.No {
 				want = "Users token Users"
 			}
+
 			if got := simRequests(p); got != want {
 				t.Errorf("asked %s, want %s", got, want)
 			}

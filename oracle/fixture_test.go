@@ -49,6 +49,7 @@ func (p pod) logins() int {
 		}
 		return n
 	}
+
 	for _, r := range p.requests() {
 		if r.Header.Get("Authorization") != "" {
 			n++
@@ -89,6 +90,7 @@ func startServer(t *testing.T, handler http.HandlerFunc, adjust ...func(*httptes
 	for _, change := range adjust {
 		change(server)
 	}
+
 	server.StartTLS()
 	t.Cleanup(server.Close)
 	p.endpoint = endpointAt(server.URL, certificateOf(server))

@@ -35,6 +35,7 @@ func TestOnlyFusions403ProvesLogin(t *testing.T) {
 		"ADF's format as text":       {"text/plain", `{"title":"Forbidden","status":"403"}`, oracle.Blocked},
 		"HTML":                       {"text/html", "<title>Forbidden</title>", oracle.UnexpectedContent},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -45,6 +46,7 @@ func TestOnlyFusions403ProvesLogin(t *testing.T) {
 			if test.want == oracle.Forbidden {
 				login, requests = oracle.LoginAccepted, 1
 			}
+
 			if got.Cause.Outcome != test.want || got.Login != login || p.logins() != requests {
 				t.Errorf("got %s and login %s after %d requests, want %s and %s after %d",
 					got.Cause.Outcome, got.Login, p.logins(), test.want, login, requests)

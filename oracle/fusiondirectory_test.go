@@ -23,11 +23,13 @@ func TestFusionAnswers(t *testing.T) {
 		whole                       = `{"id":"` + guid + `","userName":"` + someone + `","active":true,"name":{"familyName":"GL"},"roles":[` +
 			`{"id":"1","value":"ORA_FUN_FSI","displayName":"Financial Integration Specialist"},{"value":"ORA_X"}],"schemas":["urn:scim:schemas:core:2.0:User"]}`
 	)
+
 	found := func(change func(*oracle.UserStatus)) oracle.UserStatus {
 		view := oracle.UserStatus{Found: oracle.Yes, ID: guid, Active: oracle.Yes}
 		change(&view)
 		return view
 	}
+
 	as := func(l oracle.LoginResult, a oracle.Answer, v oracle.UserStatus) oracle.LookUp {
 		return oracle.LookUp{Login: l, Answer: a, Status: v}
 	}
@@ -36,6 +38,7 @@ func TestFusionAnswers(t *testing.T) {
 	user := func(members string) http.HandlerFunc {
 		return body(200, "application/json", list(`{"userName":"`+someone+`"`+members+`}`))
 	}
+
 	json := func(status int, text string) http.HandlerFunc { return body(status, "application/json", text) }
 	tests := map[string]struct {
 		handler http.HandlerFunc
@@ -121,6 +124,7 @@ func TestFusionAnswers(t *testing.T) {
 		}, oracle.UserStatus{}), 1},
 		"a body that breaks off": {breakInBody(200), as(unproved, odd("broke during the response"), oracle.UserStatus{}), 1},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -156,6 +160,7 @@ func TestUserNameMatchRejectsUnicodeLookalike(t *testing.T) {
 			t.Errorf("%q: %+v", answer, look)
 		}
 	}
+
 	p := startServer(t, body(200, "application/json", list(`{"userName":"ZOË"}`)))
 	if look := newClient(t).LookUp(within(t, patience), fusionAt(p), "zoë"); look.Answer.Outcome != oracle.OK {
 		t.Errorf("ZOË: %+v", look)
@@ -169,12 +174,14 @@ func TestRolesAreBounded(t *testing.T) {
 	for i := range oracle.MaxRoles + 50 {
 		roles = append(roles, fmt.Sprintf(`{"displayName":"Role %d\n%s"}`, i, strings.Repeat("x", 300)))
 	}
+
 	roles[1] = `{"displayName":"my ` + password + `"}`
 	p := startServer(t, body(200, "application/json", list(`{"userName":"`+someone+`","id":"`+password[:10]+`","roles":[`+strings.Join(roles, ",")+`]}`)))
 	view := newClient(t).LookUp(within(t, patience), fusionAt(p), someone).Status
 	if len(view.Roles) != oracle.MaxRoles || !view.RolesKnown {
 		t.Errorf("%d roles, known %v", len(view.Roles), view.RolesKnown)
 	}
+
 	for _, role := range view.Roles {
 		wantPresentable(t, "role", role)
 		wantNoCanary(t, "role", role)
@@ -190,10 +197,12 @@ func TestFusionLookUpRequestFormat(t *testing.T) {
 	if look, ok := client.LookUpByToken(within(t, patience), fusionAt(p), someone); ok || look.Answered() {
 		t.Errorf("by token: %+v, %v", look, ok)
 	}
+
 	requests := p.requests()
 	if len(requests) != 1 {
 		t.Fatalf("%d requests, want 1", len(requests))
 	}
+
 	r := requests[0]
 	name, word, _ := r.BasicAuth()
 	got := []string{r.Method, r.RequestURI, name, word, r.Header.Get("Accept"), r.Header.Get("Content-Type")}

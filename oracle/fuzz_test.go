@@ -24,6 +24,7 @@ func FuzzUsers(f *testing.F) {
 		`"locked":{"on":true,"expired":false,"reason":0,"lockDate":"2026-11-22T10:00:00.5Z"},"loginAttempts":5,`+
 			`"lastSuccessfulLoginDate":"2026-11-21T22:23:24Z"`,
 		`"expired":false,"mustChange":true,"cantExpire":false,"lastSuccessfulSetDate":"2026-11-01T08:09:10Z",`+inForce)
+
 	for _, text := range []string{
 		counted(whole), list(whole), counted(), list(), counted(whole, whole), `{"totalResults":1,"Resources":[null]}`, `{"Resources":null}`, "null", "[]", "",
 		strings.ToUpper(counted(whole)), `{"totalResults":0,"Resources":[],"Resources":[` + whole + `]}`,
@@ -37,6 +38,7 @@ func FuzzUsers(f *testing.F) {
 		}
 		f.Add(200, "text/html", []byte(text), strings.ToUpper(someone))
 	}
+
 	f.Fuzz(func(t *testing.T, status int, contentType string, body []byte, username string) {
 		said := oracle.Response{Status: status, ContentType: contentType, Body: body}
 		fusion := oracle.ReadFusionUsers(said, login(), username)
@@ -45,6 +47,7 @@ func FuzzUsers(f *testing.F) {
 		if fusion.Login == oracle.LoginAccepted && status != 200 && status != 403 {
 			t.Errorf("login accepted by %d", status)
 		}
+
 		switch fusion.Status.Found {
 		case oracle.No:
 			if answer.Outcome == oracle.OK {
@@ -70,6 +73,7 @@ func wantStatusInBody(
 			t.Errorf("%s or %q holds %q", stored, answer.Detail, canary)
 		}
 	}
+
 	media, _, _ := mime.ParseMediaType(contentType)
 	var said map[string]any
 	_ = json.Unmarshal(body, &said)
@@ -78,6 +82,7 @@ func wantStatusInBody(
 	if !hasTotal {
 		count = said["itemsPerPage"]
 	}
+
 	omitsEmptyList := said["Resources"] == nil && count == 0.0
 	told := status == 200 && strings.HasSuffix(media, "json") && (isList || omitsEmptyList)
 	switch answer.Outcome {
@@ -86,16 +91,19 @@ func wantStatusInBody(
 			t.Errorf("nobody found in %q", body)
 		}
 		return
+
 	case oracle.OK:
 		if !told || len(resources) != 1 || view.Found != oracle.Yes {
 			t.Fatalf("found in %q", body)
 		}
+
 	default:
 		if string(stored) != "{}" {
 			t.Errorf("%s with the view %s", answer.Outcome, stored)
 		}
 		return
 	}
+
 	user, _ := resources[0].(map[string]any)
 	if name, _ := user["userName"].(string); !strings.EqualFold(name, username) || len(name) != len(username) {
 		t.Errorf("%q found as %q", username, name)
@@ -123,6 +131,7 @@ func wantFacts(t *testing.T, user map[string]any, view oracle.UserStatus) {
 			t.Errorf("%s = %q of %v", name, fact.got, fact.said)
 		}
 	}
+
 	if n, ok := state["loginAttempts"].(float64); view.LoginAttempts != nil && (!ok || n != float64(*view.LoginAttempts) || n < 0 || n > 1e6) {
 		t.Errorf("attempts = %d of %v", *view.LoginAttempts, state["loginAttempts"])
 	}
@@ -132,6 +141,7 @@ func wantFacts(t *testing.T, user map[string]any, view oracle.UserStatus) {
 	if id, _ := user["id"].(string); view.ID != "" && (view.ID != id || len(id) > 128 || !pathSegment.MatchString(id)) {
 		t.Errorf("id = %q of %v", view.ID, user["id"])
 	}
+
 	roles, isList := user["roles"].([]any)
 	if len(view.Roles) > oracle.MaxRoles || len(view.Roles) > len(roles) || (view.RolesKnown && !isList) {
 		t.Errorf("roles = %q of %v", view.Roles, user["roles"])
@@ -161,6 +171,7 @@ func FuzzToken(f *testing.F) {
 		}
 		f.Add(200, "text/plain", []byte(text))
 	}
+
 	f.Fuzz(func(t *testing.T, status int, contentType string, body []byte) {
 		token, life, answer := oracle.ReadToken(oracle.Response{Status: status, ContentType: contentType, Body: body}, domainAt(pod{}).Login)
 		var said struct {
@@ -168,6 +179,7 @@ func FuzzToken(f *testing.F) {
 			Life  float64 `json:"expires_in"`
 			Error string  `json:"error"`
 		}
+
 		_ = json.Unmarshal(body, &said)
 		if (token != "") != (answer.Outcome == oracle.OK) || answer.Outcome == oracle.NoRows {
 			t.Errorf("token %q with %s", token, answer.Outcome)
@@ -181,10 +193,12 @@ func FuzzToken(f *testing.F) {
 		if answer.Outcome == oracle.Refused && status != 401 && (status != 400 || said.Error == "") {
 			t.Errorf("refused by %d with %q", status, body)
 		}
+
 		wantPresentable(t, "detail", answer.Detail)
 		if hidden := revealed(answer.Detail, domainAt(pod{}).Login); hidden != "" {
 			t.Errorf("detail %q holds %q", answer.Detail, hidden)
 		}
+
 		page := bytes.HasPrefix(bytes.TrimSpace(body), []byte("<")) || strings.Contains(contentType, "html")
 		if status == 200 && !page && strings.Contains(answer.Detail, accessToken) {
 			t.Errorf("detail %q holds the token", answer.Detail)
@@ -201,10 +215,12 @@ func FuzzRules(f *testing.F) {
 	} {
 		f.Add([]byte(text))
 	}
+
 	f.Fuzz(func(t *testing.T, body []byte) {
 		rules := oracle.RulesFrom(body)
 		var said map[string]any
 		_ = json.Unmarshal(body, &said)
+
 		const century = 36_500 * 24 * time.Hour
 		for name, rule := range map[string]struct {
 			got  *time.Duration
@@ -218,6 +234,7 @@ func FuzzRules(f *testing.F) {
 				t.Errorf("%s = %v of %v", name, *rule.got, said[name])
 			}
 		}
+
 		if n, ok := said["maxIncorrectAttempts"].(float64); rules.LockAfter != nil && (!ok || float64(*rules.LockAfter) != n || n < 0 || n > 1e6) {
 			t.Errorf("lock after %d of %v", *rules.LockAfter, said["maxIncorrectAttempts"])
 		}
@@ -230,6 +247,7 @@ func FuzzNames(f *testing.F) {
 	for _, name := range []string{someone, `x" or "y`, `x\`, "x\n", "a&count=9", "100%22", "Zoë", "x＂", "\u0085", " ", "'", "a#b?c=d;e"} {
 		f.Add(name)
 	}
+
 	f.Fuzz(func(t *testing.T, username string) {
 		query, askable := oracle.UserQuery(username)
 		if !askable {
@@ -240,6 +258,7 @@ func FuzzNames(f *testing.F) {
 			t.Fatalf("%q makes %q: %v", username, query, err)
 		}
 		values := request.URL.Query()
+
 		filter := values.Get("filter")
 		inner := strings.TrimSuffix(strings.TrimPrefix(filter, `userName eq "`), `"`)
 		if inner != username || strings.ContainsAny(inner, `"\`) || len(values) != 2 || len(values["filter"]) != 1 ||
@@ -265,6 +284,7 @@ func FuzzAnswer(f *testing.F) {
 			}
 		}
 	}
+
 	f.Fuzz(func(t *testing.T, status int, contentType string, body []byte) {
 		response := &http.Response{
 			StatusCode: status, Header: http.Header{"Content-Type": {contentType}}, Body: io.NopCloser(bytes.NewReader(body)),
@@ -276,6 +296,7 @@ func FuzzAnswer(f *testing.F) {
 		if fixed, ok := outcomeOf(status); ok && answer.Outcome != fixed {
 			t.Errorf("outcome of %d = %s", status, answer.Outcome)
 		}
+
 		rows := answer.Outcome == oracle.OK || answer.Outcome == oracle.NoRows
 		switch count, envelope := itemsOf(contentType, body); {
 		case rows && (!envelope || status != http.StatusOK):
@@ -285,6 +306,7 @@ func FuzzAnswer(f *testing.F) {
 		case answer.Outcome == oracle.Forbidden && (status != http.StatusForbidden || bytes.HasPrefix(body, []byte("<"))):
 			t.Errorf("forbidden by %d with %q", status, body)
 		}
+
 		wantPresentable(t, "detail", answer.Detail)
 		if hidden := revealed(answer.Detail, login()); hidden != "" {
 			t.Errorf("detail %q holds %q", answer.Detail, hidden)
@@ -306,6 +328,7 @@ func outcomeOf(status int) (oracle.Outcome, bool) {
 	case status == 200 || status == 403:
 		return "", false
 	}
+
 	return oracle.UnexpectedContent, true
 }
 
@@ -344,6 +367,7 @@ func FuzzSetting(f *testing.F) {
 		f.Add(400, "text/plain", []byte(text))
 		f.Add(201, "application/scim+json; charset=utf-8", []byte(text))
 	}
+
 	f.Fuzz(func(t *testing.T, status int, contentType string, body []byte) {
 		said := oracle.Response{Status: status, ContentType: contentType, Body: body}
 		fusion := oracle.ReadFusionSetting(said, login(), guid, fresh)
@@ -351,7 +375,9 @@ func FuzzSetting(f *testing.F) {
 		if fusion.Result != inDomain.Result || fusion.Answer.Outcome != inDomain.Answer.Outcome {
 			t.Errorf("%+v at Fusion, and %+v at a domain", fusion, inDomain)
 		}
+
 		wantResult(t, said, fusion)
+
 		for _, got := range []oracle.Setting{fusion, inDomain} {
 			wantPresentable(t, "detail", got.Answer.Detail)
 			for _, canary := range []string{fresh, "Canary-New-9Kx"} {
@@ -360,6 +386,7 @@ func FuzzSetting(f *testing.F) {
 				}
 			}
 		}
+
 		wantNoCanary(t, "detail", strings.ReplaceAll(inDomain.Answer.Detail, password, "")) // the domain never received that password
 		if strings.Contains(fusion.Answer.Detail, password) {
 			t.Errorf("detail %q holds the login's password", fusion.Answer.Detail)
@@ -377,6 +404,7 @@ func wantResult(t *testing.T, said oracle.Response, got oracle.Setting) {
 		named.ID = object["id"]
 	}
 	id, _ := named.ID.(string)
+
 	confirmed := (said.Status == 204 && len(said.Body) == 0) ||
 		((said.Status == 200 || said.Status == 201) && len(id) == len(guid) && strings.EqualFold(id, guid))
 	allowed := []oracle.SetResult{oracle.SetUnknown}
@@ -393,6 +421,7 @@ func wantResult(t *testing.T, said oracle.Response, got oracle.Setting) {
 	case said.Status > 400 && said.Status < 500:
 		allowed = []oracle.SetResult{oracle.SetNotDone}
 	}
+
 	if !slices.Contains(allowed, got.Result) {
 		t.Errorf("%s by %d in %q with %q, want %s", got.Result, said.Status, said.ContentType, said.Body, allowed)
 	}

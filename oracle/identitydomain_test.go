@@ -93,6 +93,7 @@ func TestDomainFacts(t *testing.T) {
 			view{},
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -198,6 +199,7 @@ func TestDomainPolicies(t *testing.T) {
 		"a name with a query":     {`"applicablePasswordPolicy":{"value":"x?y"}`, policy(``), oracle.Rules{}, ""},
 		"a name that is too long": {`"applicablePasswordPolicy":{"value":"` + strings.Repeat("x", 129) + `"}`, policy(``), oracle.Rules{}, ""},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -206,10 +208,12 @@ func TestDomainPolicies(t *testing.T) {
 			wantLookUp(t, got, oracle.LookUp{
 				Login: oracle.LoginAccepted, Answer: answered(oracle.OK, 200, ""), Status: oracle.UserStatus{Found: oracle.Yes, Rules: test.want},
 			})
+
 			want := "token Basic, Users Bearer"
 			if test.asked != "" {
 				want += ", " + test.asked + " Bearer"
 			}
+
 			if got := asked(p); got != want {
 				t.Errorf("asked %s, want %s", got, want)
 			}
@@ -223,6 +227,7 @@ func TestDomainAnswers(t *testing.T) {
 	t.Parallel()
 	json := func(status int, text string) http.HandlerFunc { return body(status, "application/json", text) }
 	known := domainUser(`,"active":true`, "", "")
+
 	rows, none := answered(oracle.OK, 200, ""), answered(oracle.NoRows, 200, "")
 	odd := func(words string) oracle.Answer { return answered(oracle.UnexpectedContent, 200, words) }
 	tests := map[string]struct {
@@ -270,6 +275,7 @@ func TestDomainAnswers(t *testing.T) {
 		"no response": {hijacked(""), oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"}, oracle.UserStatus{}, 2},
 		"broken":      {breakInBody(200), odd("broke during the response"), oracle.UserStatus{}, 1},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -295,6 +301,7 @@ func TestDomainRequestFormat(t *testing.T) {
 		},
 		users: okJSON(counted(domainUser("", "", inForce))), policy: okJSON(`{}`),
 	}.start(t)
+
 	newClient(t).LookUp(within(t, patience), domainAt(p), someone)
 	requests := p.requests()
 	if len(requests) != 3 {
@@ -303,12 +310,14 @@ func TestDomainRequestFormat(t *testing.T) {
 	if diff := cmp.Diff(url.Values{"grant_type": {"client_credentials"}, "scope": {"urn:opc:idm:__myscopes__"}}, <-forms); diff != "" {
 		t.Error(diff)
 	}
+
 	id, word, _ := requests[0].BasicAuth()
 	got := []string{id, word, requests[0].Header.Get("Content-Type"), requests[0].URL.RawQuery, requests[1].Header.Get("Authorization"), requests[2].RequestURI}
 	want := []string{clientID, url.QueryEscape(clientSecret), "application/x-www-form-urlencoded", "", "Bearer " + accessToken, policyPlace + policyID}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
+
 	named := strings.Split(requests[1].URL.Query().Get("attributes"), ",")
 	for _, attribute := range []string{
 		"userName", "active", "userState:User:locked", "userState:User:locked.expired", "userState:User:loginAttempts",
@@ -323,6 +332,7 @@ func TestDomainRequestFormat(t *testing.T) {
 			t.Errorf("%s is not asked for in %q", attribute, named)
 		}
 	}
+
 	for _, r := range requests {
 		if r.Header.Get("Accept") != "application/json" || !r.Close || r.ProtoMajor != 1 {
 			t.Errorf("%s: header %v, close %v, protocol %s", r.URL.Path, r.Header, r.Close, r.Proto)
@@ -342,6 +352,7 @@ func TestClientCredentialsAreFormEncoded(t *testing.T) {
 		must(t, p.sim.Pod().Domain.RemoveClient(domain.Login.Username))
 		must(t, p.sim.Pod().Domain.AddClient(oraclesim.Client{ID: id, Secret: word}))
 		domain.Login = oracle.Login{Username: id, Password: secret.New(word)}
+
 		if look := newClient(t).LookUp(within(t, patience), domain, user); look.Login != oracle.LoginAccepted || !look.Answered() {
 			t.Errorf("%s: %+v", id, look)
 		}
@@ -371,6 +382,7 @@ func TestPlainCredentialsAreSentUnchanged(t *testing.T) {
 		name, password, _ := requests[at].BasicAuth()
 		got = append(got, name, password)
 	}
+
 	if sent, want := strings.Join(got, "|"), id+"|"+word+"|a+b c%|d+e f%"; sent != want {
 		t.Errorf("sent %s, want %s", sent, want)
 	}

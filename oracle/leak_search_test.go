@@ -36,6 +36,7 @@ func TestLookUpsHoldNoCredential(t *testing.T) {
 			token := okJSON(`{"access_token":` + string(quotedToken) + `}`)
 			whole := domain{token: echo}.start(t)
 			giving := domain{token: token, users: echo}.start(t)
+
 			fusion := startServer(t, echo)
 			client := newClient(t)
 			for form = range echoes(basicRequest(t, awkward)) {
@@ -46,11 +47,13 @@ func TestLookUpsHoldNoCredential(t *testing.T) {
 					directory := test.directory
 					directory.Endpoint.RetryAttempts = 0
 					directory.Login.Password = secret.New(awkward)
+
 					look := client.LookUp(within(t, patience), directory, someone)
 					if look.Answer.Delivery == oracle.NotSent || look.Answered() {
 						t.Fatalf("%s: %+v, so nothing was tried", form, look)
 					}
 					wantPresentable(t, form, look.Answer.Detail)
+
 					key := oracle.Login{Username: directory.Login.Username, Password: secret.New(test.word)}
 					if hidden := revealed(look.Answer.Detail, key); hidden != "" {
 						t.Errorf("%s at %s: detail %q holds %q", form, directory.Kind, look.Answer.Detail, hidden)
@@ -77,9 +80,11 @@ func TestSetPasswordAnswerHoldsNoSecret(t *testing.T) {
 				}
 				carry(w, said)
 			})
+
 			client := newClient(t)
 			keyed := fusionAt(p)
 			keyed.Login.Password = secret.New(awkward)
+
 			for form := range echoes(basicRequest(t, awkward)) {
 				for name, test := range map[string]struct {
 					directory oracle.Directory
@@ -96,11 +101,13 @@ func TestSetPasswordAnswerHoldsNoSecret(t *testing.T) {
 						request.Header.Set("Authorization", "Bearer "+test.told)
 					}
 					said = echoes(request)[form]
+
 					got := client.SetPassword(within(t, patience), test.directory, guid, someone, secret.New(test.set))
 					if got.Answer.Delivery == oracle.NotSent || got.Result == oracle.SetAccepted {
 						t.Fatalf("%s: %+v, so nothing was tried", form, got)
 					}
 					wantPresentable(t, form, got.Answer.Detail)
+
 					key := oracle.Login{Username: test.directory.Login.Username, Password: secret.New(test.told)}
 					if hidden := revealed(got.Answer.Detail, key); hidden != "" {
 						t.Errorf("%s, %s: detail %q holds %q", name, form, got.Answer.Detail, hidden)

@@ -28,6 +28,7 @@ func TestParseModule(t *testing.T) {
 			t.Errorf("ParseModule of its own title %q = %q, %v", want.Title(), got, err)
 		}
 	}
+
 	for _, text := range []string{
 		"", " ", "G L", "GeneralLedger", "Accounts", "Accounts GL", "Accounts Fixed Assets", "PO", "GL,AP", "GL\x00",
 		"ＧＬ", password,

@@ -21,6 +21,7 @@ func TestPasswordRules(t *testing.T) {
 	for i := range keyboard {
 		keyboard[i] = rune('a' + i)
 	}
+
 	for policy, want := range map[string]rules{
 		`"minLength":12`:                                  {MinLength: 12},
 		`"maxLength":500`:                                 {MaxLength: 500},
@@ -59,6 +60,7 @@ func TestPasswordRules(t *testing.T) {
 			}
 			continue
 		}
+
 		if diff := cmp.Diff(&want, got.Password); diff != "" {
 			t.Errorf("%s: %s", policy, diff)
 		}
@@ -76,12 +78,14 @@ func TestPasswordRulesInStorage(t *testing.T) {
 			t.Errorf("%s is not read", field.Name)
 		}
 	}
+
 	for rules, want := range map[oracle.Rules]string{{}: `{}`, oracle.RulesFrom([]byte(`{"minLength":12}`)): `{"password":{"min_length":12}}`, whole: ""} {
 		stored, err := json.Marshal(rules)
 		must(t, err)
 		if want != "" && string(stored) != want || len(stored) > 500 {
 			t.Errorf("stored %s, want %s", stored, want)
 		}
+
 		var back oracle.Rules
 		must(t, json.Unmarshal(stored, &back))
 		if diff := cmp.Diff(rules, back); diff != "" {
@@ -100,10 +104,12 @@ func TestPasswordRulesHoldNoCredential(t *testing.T) {
 		for _, name := range []string{"allowedChars", "disallowedChars", "requiredChars", "disallowedSubstrings", "name", "minLength"} {
 			members = append(members, `"`+name+`":`+string(quoted))
 		}
+
 		rules := oracle.RulesFrom([]byte(`{` + strings.Join(members, ",") + `}`))
 		if rules.Password == nil || rules.Password.Required == "" {
 			t.Fatal("nothing is read, so nothing is tried")
 		}
+
 		stored, err := json.Marshal(rules)
 		must(t, err)
 		wantNoCanary(t, "rules", string(stored))
@@ -119,6 +125,7 @@ func wantRulesInPolicy(t *testing.T, rules *oracle.PasswordRules, said map[strin
 	if *rules == (oracle.PasswordRules{}) {
 		t.Error("rules that ask nothing")
 	}
+
 	for name, got := range map[string]int{
 		"minLength": rules.MinLength, "maxLength": rules.MaxLength, "minLowerCase": rules.MinLower,
 		"minUpperCase": rules.MinUpper, "minNumerals": rules.MinDigits,
@@ -129,6 +136,7 @@ func wantRulesInPolicy(t *testing.T, rules *oracle.PasswordRules, said map[strin
 			t.Errorf("%s = %d of %v", name, got, said[name])
 		}
 	}
+
 	for name, got := range map[string]string{"allowedChars": rules.Allowed, "disallowedChars": rules.Forbidden, "requiredChars": rules.Required} {
 		text, _ := said[name].(string)
 		set := []rune(got)
@@ -146,6 +154,7 @@ func wantRulesInPolicy(t *testing.T, rules *oracle.PasswordRules, said map[strin
 			}
 		}
 	}
+
 	for names, got := range map[string]bool{
 		"startsWithAlphabet": rules.StartsWithLetter, "userNameDisallowed": rules.NoUsername, "firstNameDisallowed lastNameDisallowed": rules.NoNames,
 	} {

@@ -128,6 +128,7 @@ func TestDocumentedProbes(t *testing.T) {
 		if plan.Module != m || len(plan.Candidates) == 0 {
 			t.Errorf("plan of %s = %+v", m, plan)
 		}
+
 		for i, candidate := range plan.Candidates {
 			if got, err := oracle.ParseProbe(candidate); err != nil || got != candidate {
 				t.Errorf("%s: ParseProbe(%q) = %q, %v", m, candidate, got, err)
@@ -143,6 +144,7 @@ func TestDocumentedProbes(t *testing.T) {
 			}
 		}
 	}
+
 	if diff := cmp.Diff(oracle.Plan{Module: "GL", Candidates: []string{"latest/x"}}, oracle.PlanFor("GL", "latest/x")); diff != "" {
 		t.Error(diff)
 	}
@@ -158,8 +160,10 @@ func TestProbesWorkOnPodThatRejectsFields(t *testing.T) {
 		}
 		body(200, "application/json", `{"items":[{"Id":1}],"count":1}`)(w, r)
 	})
+
 	endpoint := p.endpoint
 	endpoint.RetryAttempts = 0
+
 	for _, m := range oracle.Modules() {
 		findings := newClient(t).Survey(within(t, patience), endpoint, login(), []oracle.Plan{oracle.PlanFor(m, "")})
 		if findings.Login != oracle.LoginAccepted {
@@ -176,6 +180,7 @@ func FuzzParseProbe(f *testing.F) {
 			f.Add(candidate)
 		}
 	}
+
 	for _, seed := range []string{
 		"?", ".", "./x", "%2e%2e/x", "%252e%252e/x", "%25252e%25252e/x", "a%2f%2fb", "a%5cb", "a%40b", "%c0%ae%c0%ae/x", "%ef%bc%8e%ef%bc%8e/x",
 		"a\nb", "https://evil.com", "//evil.com", "a;..;/b", "a/.;x/.;y/b", "a?b#c", "a%23b", "a%3fb/..", "a?b?c", "a:b", "x%",
@@ -183,6 +188,7 @@ func FuzzParseProbe(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
+
 	const pod = "https://abcd.oraclecloud.com"
 	f.Fuzz(func(t *testing.T, text string) {
 		probe, err := oracle.ParseProbe(text)
@@ -195,6 +201,7 @@ func FuzzParseProbe(f *testing.F) {
 		if again, err := oracle.ParseProbe(probe); err != nil || again != probe {
 			t.Errorf("%q becomes %q, which becomes %q, %v", text, probe, again, err)
 		}
+
 		request, err := http.NewRequest(http.MethodGet, pod+oracle.ResourcesPath+probe, nil)
 		if err != nil {
 			t.Fatalf("%q is accepted and no URL: %v", probe, err)
@@ -202,6 +209,7 @@ func FuzzParseProbe(f *testing.F) {
 		if request.URL.Host != "abcd.oraclecloud.com" || request.Host != request.URL.Host || request.URL.User != nil || request.URL.Fragment != "" {
 			t.Errorf("%q leads to %+v", probe, request.URL)
 		}
+
 		sent, _, _ := strings.Cut(request.URL.RequestURI(), "?")
 		for range 8 {
 			for _, reading := range []string{sent, strings.ReplaceAll(sent, `\`, "/"), withoutParameters(sent)} {
@@ -212,6 +220,7 @@ func FuzzParseProbe(f *testing.F) {
 			if strings.Contains(sent, "//") {
 				t.Fatalf("%q can be read as %q", probe, sent)
 			}
+
 			plain, err := url.PathUnescape(sent)
 			if err != nil || plain == sent {
 				break

@@ -78,6 +78,7 @@ func TestProxyFromEnvironment(t *testing.T) {
 			want: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, logins: 1,
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -86,20 +87,24 @@ func TestProxyFromEnvironment(t *testing.T) {
 			proxy := startProxy(t, address, test.reply)
 			endpoint := p.endpoint
 			endpoint.RetryAttempts = 0
+
 			if test.host == "" {
 				_, port, err := net.SplitHostPort(address)
 				must(t, err)
 				endpoint.ServerURL = "https://" + net.JoinHostPort(proxiedHost, port)
 				endpoint.AllowedHosts = []string{proxiedHost}
 			}
+
 			wantAnswer(t, askInChild(t, endpoint, "HTTPS_PROXY=http://egress:proxy-secret@"+proxy.address, "NO_PROXY="+test.noProxy), test.want)
 			if p.logins() != test.logins {
 				t.Errorf("%d requests with the password reached the pod, want %d", p.logins(), test.logins)
 			}
+
 			want := make([]connect, test.asked)
 			for i := range want {
 				want[i] = connect{Target: strings.TrimPrefix(endpoint.ServerURL, "https://"), ProxyLogin: proxyLogin}
 			}
+
 			if diff := cmp.Diff(want, proxy.asked(), cmpEmpty); diff != "" {
 				t.Error(diff)
 			}
@@ -130,6 +135,7 @@ func askInChild(t *testing.T, endpoint oracle.Endpoint, environment ...string) o
 	if err != nil {
 		t.Fatalf("%v: %s", err, &stderr)
 	}
+
 	var answer oracle.Answer
 	if err := json.Unmarshal(out, &answer); err != nil {
 		t.Fatalf("%v in %q; %s", err, out, &stderr)
@@ -171,6 +177,7 @@ func startProxy(t *testing.T, target, reply string) *proxy {
 			Target: request.Host, ProxyLogin: request.Header.Get("Proxy-Authorization"), Login: request.Header.Get("Authorization"),
 		})
 		p.mu.Unlock()
+
 		if reply != "" {
 			_, _ = io.WriteString(conn, reply)
 			return
@@ -181,6 +188,7 @@ func startProxy(t *testing.T, target, reply string) *proxy {
 			return
 		}
 		defer pod.Close()
+
 		_, _ = io.WriteString(conn, "HTTP/1.1 200 Connection established\r\n\r\n")
 		back := make(chan struct{})
 		go func() {
@@ -188,9 +196,11 @@ func startProxy(t *testing.T, target, reply string) *proxy {
 			_, _ = io.Copy(conn, pod)
 			_ = conn.Close()
 		}()
+
 		_, _ = io.Copy(pod, in)
 		_ = pod.Close()
 		<-back
 	})
+
 	return p
 }

@@ -29,6 +29,7 @@ func TestNoHiddenResend(t *testing.T) {
 		}
 		body(200, "application/json", envelope)(w, r)
 	})
+
 	client := newClient(t)
 	if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.OK {
 		t.Fatalf("first answer = %+v", got)
@@ -52,6 +53,7 @@ func TestEachRequestHasItsOwnConnection(t *testing.T) {
 			}
 		}
 	})
+
 	client := newClient(t)
 	const n = 3
 	for range n {
@@ -84,6 +86,7 @@ func TestRedirectsAreNotFollowed(t *testing.T) {
 					}
 					http.Redirect(w, r, target, status)
 				})
+
 				p.endpoint.CACert += other.endpoint.CACert // so that following the redirect would succeed
 				wantAnswer(t, ask(within(t, patience), newClient(t), p.endpoint, login()), oracle.Answer{
 					Outcome: oracle.UnexpectedContent, Delivery: oracle.Answered, HTTPStatus: status, Detail: "redirect, which the engine does not follow",
@@ -102,10 +105,12 @@ func TestRedirectsAreNotFollowed(t *testing.T) {
 func TestProbeRequestFormat(t *testing.T) {
 	t.Parallel()
 	p := startServer(t, body(200, "application/json", envelope))
+
 	// Oracle answers 401 to a Basic header that is wrapped or uses the URL alphabet of base64.
 	long := oracle.Login{Username: strings.Repeat("u", 200), Password: secret.New(awkward)}
 	ask(within(t, patience), newClient(t), p.endpoint, long)
 	newClient(t).Ping(within(t, patience), p.endpoint)
+
 	requests := p.requests()
 	if len(requests) != 2 {
 		t.Fatalf("%d requests, want 2", len(requests))
@@ -113,6 +118,7 @@ func TestProbeRequestFormat(t *testing.T) {
 	if header, found := requests[1].Header["Authorization"]; found {
 		t.Errorf("a ping carries %q", header)
 	}
+
 	r := requests[0]
 	if name, word, ok := r.BasicAuth(); !ok || name != long.Username || word != awkward {
 		t.Errorf("Basic header of %q with %q, %v", name, word, ok)
@@ -165,6 +171,7 @@ func TestNothingIsWrittenAfterDeadline(t *testing.T) {
 		"stopped before the request":                          {beforeRequest, false},
 		"stopped before the request, with a timer that fires": {beforeRequest, true},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -174,6 +181,7 @@ func TestNothingIsWrittenAfterDeadline(t *testing.T) {
 			sendSuspended(t, test.hook, test.timely, func(ctx context.Context) {
 				got = ask(ctx, newClient(t), p.endpoint, login())
 			})
+
 			// After the handshake, the request may also count as unanswered: net/http reports either the failed write or the
 			// closed connection, whichever it sees first.
 			if got.Delivery == oracle.Answered || (strings.HasSuffix(name, "TLS") && got.Delivery != oracle.NotSent) {
@@ -205,6 +213,7 @@ func TestDeadlineConnRefusesLateWrites(t *testing.T) {
 		line, _ := bufio.NewReader(far).ReadString('\n')
 		lines <- line
 	}()
+
 	for name, deadline := range map[string]time.Time{
 		"past": time.Now().Add(-time.Nanosecond), "past, without a monotonic clock": time.Now().Round(0).Add(-time.Second),
 	} {
@@ -213,12 +222,14 @@ func TestDeadlineConnRefusesLateWrites(t *testing.T) {
 			t.Errorf("%s: wrote %d bytes with %v", name, n, err)
 		}
 	}
+
 	if _, err := oracle.DeadlineConn(near, time.Now().Add(time.Hour)).Write([]byte("in ")); err != nil {
 		t.Error(err)
 	}
 	if _, err := oracle.DeadlineConn(near, time.Time{}).Write([]byte("time\n")); err != nil {
 		t.Error(err)
 	}
+
 	if line := <-lines; line != "in time\n" {
 		t.Errorf("the other side read %q", line)
 	}

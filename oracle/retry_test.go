@@ -22,6 +22,7 @@ func TestRetries(t *testing.T) {
 	answered := func(outcome oracle.Outcome, status int) oracle.Answer {
 		return oracle.Answer{Outcome: outcome, Delivery: oracle.Answered, HTTPStatus: status, Detail: anything}
 	}
+
 	unanswered := oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: anything}
 	notSent := oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: anything}
 	tests := map[string]struct {
@@ -53,6 +54,7 @@ func TestRetries(t *testing.T) {
 			answered(oracle.OK, 200), 2,
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -76,6 +78,7 @@ func TestCancelInFlightIsUnanswered(t *testing.T) {
 		_, _ = p.sim.Pod().AwaitRequest(ctx, func(r oraclesim.Request) bool { return r.HadPassword })
 		cancel()
 	}()
+
 	wantAnswer(t, ask(ctx, newClient(t), p.endpoint, login()),
 		oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "cancelled"})
 	if p.logins() != 1 {
@@ -92,6 +95,7 @@ func TestPing(t *testing.T) {
 		Status   int
 		Requests int
 	}
+
 	tests := map[string]struct {
 		fault oraclesim.Fault
 		want  digest
@@ -102,6 +106,7 @@ func TestPing(t *testing.T) {
 		"resets":                       {oraclesim.Fault{Kind: "reset"}, digest{oracle.NoConnection, oracle.Unanswered, 0, 2}},
 		"a lost reply, then an answer": {oraclesim.Fault{Kind: "lost_reply", Count: 1}, digest{oracle.Refused, oracle.Answered, 401, 2}},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -63,6 +63,7 @@ func TestSearchAcceptsOnlyRequestedUsers(t *testing.T) {
 			if want == nil {
 				want = make([]string, len(test.names))
 			}
+
 			if got := foundIDs(found); found.Answered() != (test.want != nil) || !slices.Equal(got, want) {
 				t.Errorf("got %q with %+v, want %q", got, found.Answer, test.want)
 			}
@@ -105,6 +106,7 @@ func TestSearchKeepsURLUnderFourKilobytes(t *testing.T) {
 		for next := fmt.Sprintf(pattern, 0); oracle.FitsSearch(append(names, next)); next = fmt.Sprintf(pattern, len(names)) {
 			names = append(names, next)
 		}
+
 		_, p := search(t, okJSON(counted()), names...)
 		const longHost = "https://idcs-0123456789abcdef0123456789abcdef.identity.oraclecloud.com:443"
 		if size := len(longHost + p.requests()[2].RequestURI); len(names) != want || size >= 4000 {

@@ -30,6 +30,7 @@ func echoes(r *http.Request) map[string]string {
 	if word == "" {
 		word = token
 	}
+
 	asJSON, _ := json.Marshal(word)
 	upper := regexp.MustCompile(`%[0-9A-F]{2}`)
 	return map[string]string{
@@ -76,11 +77,13 @@ func carriers() map[string]func(w http.ResponseWriter, text string) {
 			_, _ = fmt.Fprintf(w, form, escape(text))
 		}
 	}
+
 	plain := func(text string) string { return text }
 	quoted := func(text string) string {
 		b, _ := json.Marshal(text)
 		return string(b)
 	}
+
 	return map[string]func(http.ResponseWriter, string){
 		"ADF detail":   answer(403, "application/vnd.oracle.adf.error+json", `{"title":"Forbidden","o:errorDetails":[{"detail":%s}]}`, quoted),
 		"JSON detail":  answer(400, "application/json", `{"detail":%s}`, quoted),
@@ -121,6 +124,7 @@ func TestDetailsHoldNoPassword(t *testing.T) {
 			request, err := http.NewRequest(http.MethodGet, p.endpoint.ServerURL, nil)
 			must(t, err)
 			request.SetBasicAuth(login.Username, awkward)
+
 			for form = range echoes(request) {
 				answer := ask(within(t, patience), client, p.endpoint, login)
 				if answer.Outcome == oracle.Timeout || answer.Delivery == oracle.NotSent {
@@ -180,6 +184,7 @@ func TestDetails(t *testing.T) {
 		"spaces after what is kept":               {"text/plain", strings.Repeat("é", oracle.MaxDetail) + " \n ", strings.Repeat("é", oracle.MaxDetail)},
 		"text that only begins like the password": {"text/plain", "Canary-7Zq? is not it", "Canary-7Zq? is not it"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -211,6 +216,7 @@ func revealed(text string, login oracle.Login) string {
 		word, strings.ReplaceAll(word, " ", "+"), base64.RawStdEncoding.EncodeToString(both), base64.RawURLEncoding.EncodeToString(both),
 		base64.RawStdEncoding.EncodeToString([]byte(word)), base64.RawURLEncoding.EncodeToString([]byte(word)),
 	}
+
 	for _, reading := range readings(readings([]string{text})) {
 		for _, s := range secrets {
 			if strings.Contains(squeezed(reading), squeezed(s)) {
@@ -241,6 +247,7 @@ func readings(texts []string) []string {
 			}),
 		)
 	}
+
 	return all
 }
 
@@ -281,6 +288,7 @@ func TestUserStatusHoldsNoCredential(t *testing.T) {
 	user := `{"userName":"` + someone + `","id":"` + word + `","roles":[{"displayName":"` + word + `"},{"value":"x ` + word + `"}],"` +
 		extension + `passwordState:User":{"applicablePasswordPolicy":{"value":"` + word + `"}}}`
 	fusion := startServer(t, body(200, "application/json", list(user)))
+
 	own := domain{token: okJSON(tokenAnswer), users: okJSON(counted(user)), policy: okJSON(`{}`)}.start(t)
 	tokens := domain{token: okJSON(`{"access_token":"` + word + `"}`), users: okJSON(counted(user)), policy: okJSON(`{}`)}.start(t)
 	for name, d := range map[string]oracle.Directory{
@@ -293,6 +301,7 @@ func TestUserStatusHoldsNoCredential(t *testing.T) {
 			t.Errorf("%s: %s", name, stored)
 		}
 	}
+
 	if strings.Contains(asked(own)+asked(tokens), word) {
 		t.Errorf("asked %s and %s", asked(own), asked(tokens))
 	}
@@ -309,6 +318,7 @@ func TestNoValuePrintsSecret(t *testing.T) {
 	if idle.CachedToken(directory) != accessToken {
 		t.Fatal("no token is kept, so nothing is tried")
 	}
+
 	fusion := fusionAt(startServer(t, body(200, "application/json", list())))
 	for name, value := range map[string]any{
 		"client": idle, "directory": directory, "fusion": fusion, "login": directory.Login, "look-up": look,
@@ -321,6 +331,7 @@ func TestNoValuePrintsSecret(t *testing.T) {
 				t.Errorf("%s with %s holds a secret in hexadecimal", name, verb)
 			}
 		}
+
 		if stored, err := json.Marshal(value); err == nil {
 			wantNoCanary(t, name, string(stored))
 		}
@@ -337,6 +348,7 @@ func TestSecretAndTokenAreSentOnlyWhereNeeded(t *testing.T) {
 	if look, ok := client.LookUpByToken(within(t, patience), directory, someone); !ok || !look.Answered() {
 		t.Fatalf("look = %+v, %v", look, ok)
 	}
+
 	for i, r := range p.requests() {
 		dump := fmt.Sprintf("%s %s %v", r.Method, r.RequestURI, r.Header)
 		_, word, basic := r.BasicAuth()

@@ -171,6 +171,7 @@ func TestHostAllowed(t *testing.T) {
 				patterns[i], err = oracle.ParseHostPattern(text)
 				must(t, err)
 			}
+
 			if got := oracle.HostAllowed(patterns, test.serverURL); got != test.want {
 				t.Errorf("HostAllowed(%q, %q) = %v", test.patterns, test.serverURL, got)
 			}
@@ -194,6 +195,7 @@ func TestParseHostPattern(t *testing.T) {
 			t.Errorf("ParseHostPattern(%q) = %q, %v, want %q", text, got, err, want)
 		}
 	}
+
 	for _, text := range []string{
 		"", " ", "https://abcd.oraclecloud.com", "abcd.oraclecloud.com:443", "abcd.oraclecloud.com/", "evil.com/.oraclecloud.com",
 		"x@abcd.oraclecloud.com", "[::1]", "a?c.com", "[a-z].com", `a\*.com`, "a b.com", "a\nb.com", "bücher.example", "\u212a.com",
@@ -220,6 +222,7 @@ func FuzzParseServerURL(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
+
 	f.Add("abcd.oraclecloud.com:8443/")
 	f.Fuzz(func(t *testing.T, text string) {
 		got, err := oracle.ParseServerURL(text)
@@ -232,6 +235,7 @@ func FuzzParseServerURL(f *testing.F) {
 		if again, err := oracle.ParseServerURL(got); err != nil || again != got {
 			t.Errorf("%q becomes %q, which becomes %q, %v", text, got, again, err)
 		}
+
 		u, err := url.Parse(got)
 		if err != nil {
 			t.Fatal(err)
@@ -245,6 +249,7 @@ func FuzzParseServerURL(f *testing.F) {
 		if u.Port() == "443" || u.Port() == "0" || strings.HasPrefix(u.Port(), "0") {
 			t.Errorf("%q becomes %q, whose port is not in its one form", text, got)
 		}
+
 		if !strings.Contains(text, "://") {
 			text = "https://" + strings.TrimSpace(text)
 		}

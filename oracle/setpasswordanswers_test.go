@@ -61,6 +61,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 		page                             = "<!DOCTYPE html><title>Blocked</title>"
 		other                            = "F9E8D7C6B5A49382716F5E4D3C2B1A00"
 	)
+
 	json := func(status int, text string) http.HandlerFunc { return body(status, "application/json", text) }
 	tests := map[string]struct {
 		handler http.HandlerFunc
@@ -183,6 +184,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 			oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "malformed"},
 		},
 	}
+
 	for name, test := range tests {
 		for _, kind := range bothKinds() {
 			t.Run(name+" at "+string(kind), func(t *testing.T) {
@@ -190,6 +192,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 				p, directory := setterAt(t, kind, test.handler)
 				directory.Endpoint.RetryAttempts = 2
 				got := newClient(t).SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
+
 				login, answer := test.login, test.answer
 				if kind == oracle.IdentityDomain {
 					login = accepted
@@ -197,6 +200,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 						answer.Outcome = oracle.Forbidden
 					}
 				}
+
 				if got.Result != test.result || got.Login != login {
 					t.Errorf("setting = %+v, want %s, login %s", got, test.result, login)
 				}

@@ -43,11 +43,13 @@ func TestSetPasswordRequestFormat(t *testing.T) {
 				text = string(sent)
 				okJSON(`{"id":"`+guid+`"}`)(w, r)
 			})
+
 			directory := map[oracle.DirectoryKind]oracle.Directory{oracle.FusionDirectory: fusionAt(p), oracle.IdentityDomain: domainAt(p)}[kind]
 			got := newClient(t).SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
 			if got.Result != oracle.SetAccepted || got.Login != oracle.LoginAccepted {
 				t.Fatalf("setting = %+v", got)
 			}
+
 			requests := p.requests()
 			r := requests[len(requests)-1]
 			sent := []string{r.Method, r.RequestURI, r.Header.Get("Accept"), r.Header.Get("Content-Type"), r.Header.Get("Authorization"), text}
@@ -83,6 +85,7 @@ func TestSetPasswordPreservesSpecialCharacters(t *testing.T) {
 				if got.Result != oracle.SetAccepted || changedBy(p) == "" {
 					t.Fatalf("setting = %+v", got)
 				}
+
 				answer := ask(within(t, patience), newClient(t), p.endpoint, oracle.Login{Username: user, Password: secret.New(word)})
 				if answer.Outcome != oracle.OK {
 					t.Errorf("login: %+v", answer)
@@ -107,6 +110,7 @@ func TestInvalidPasswordChangeIsNotSent(t *testing.T) {
 		untrusted.Endpoint.CACert = ""
 		other.Kind = "ldap"
 		repeating.Login.Password = secret.New("0A1B2C3D4E5F6071")
+
 		tests := map[string]struct {
 			directory          oracle.Directory
 			id, username, word string
@@ -131,12 +135,14 @@ func TestInvalidPasswordChangeIsNotSent(t *testing.T) {
 			"a host that is not allowed":   {elsewhere, guid, someone, fresh, oracle.HostNotAllowed, "allowed_hosts"},
 			"a host that is not trusted":   {untrusted, guid, someone, fresh, oracle.TLSFailure, "certificate"},
 		}
+
 		for name, test := range tests {
 			got := client.SetPassword(within(t, patience), test.directory, test.id, test.username, secret.New(test.word))
 			wantAnswer(t, got.Answer, notSent(test.outcome, test.words))
 			if got.Result != oracle.SetNotDone || got.Login != oracle.LoginUnproved || strings.Contains(got.Answer.Detail, fresh) {
 				t.Errorf("%s at %s: %+v", name, kind, got)
 			}
+
 			if test.outcome == oracle.UnexpectedContent {
 				got, done := client.SetPasswordByToken(within(t, patience), test.directory, test.id, test.username, secret.New(test.word))
 				if done || got.Result != oracle.SetNotDone {
@@ -144,10 +150,12 @@ func TestInvalidPasswordChangeIsNotSent(t *testing.T) {
 				}
 			}
 		}
+
 		if got := asked(p); got != "" {
 			t.Errorf("asked %s", got)
 		}
 	}
+
 	p, directory := setterAt(t, oracle.FusionDirectory, okJSON(`{"id":"`+guid+`"}`))
 	if got, done := newClient(t).SetPasswordByToken(within(t, patience), directory, guid, someone, secret.New(fresh)); done || asked(p) != "" {
 		t.Errorf("Fusion by token: %+v, %v after %s", got, done, asked(p))
@@ -180,9 +188,11 @@ func TestPasswordChangeIsNeverResent(t *testing.T) {
 					}
 				}
 			})
+
 			directory := map[oracle.DirectoryKind]oracle.Directory{oracle.FusionDirectory: fusionAt(p), oracle.IdentityDomain: domainAt(p)}[kind]
 			directory.Endpoint.RetryAttempts = 5
 			client := newClient(t)
+
 			first := client.SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
 			second := client.SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
 			if first.Result != oracle.SetAccepted || second.Result != oracle.SetUnknown || second.Answer.Delivery != oracle.Unanswered {
@@ -214,6 +224,7 @@ func TestNoPasswordIsSetAfterDeadline(t *testing.T) {
 				sendSuspended(t, hook, false, func(ctx context.Context) {
 					got = client.SetPassword(ctx, directory, guid, someone, secret.New(fresh))
 				})
+
 				if (got.Result != oracle.SetNotDone && got.Result != oracle.SetUnknown) || got.Answer.Delivery == oracle.Answered {
 					t.Errorf("setting = %+v", got)
 				}
@@ -239,6 +250,7 @@ func TestNoConnectionIsOpenedAfterDeadline(t *testing.T) {
 			}
 		}
 	})
+
 	past := time.Now().Add(-time.Millisecond)
 	for name, ctx := range map[string]context.Context{
 		"aware": within(t, -time.Second), "unaware": lateContext{Context: t.Context(), deadline: past},
@@ -256,12 +268,14 @@ func TestNoConnectionIsOpenedAfterDeadline(t *testing.T) {
 					t.Errorf("%s, %s at %s: %+v", name, what, directory.Kind, answer)
 				}
 			}
+
 			client.KeepToken(directory, accessToken, time.Hour)
 			if got := client.SetPassword(ctx, directory, guid, someone, secret.New(fresh)); got.Result != oracle.SetNotDone {
 				t.Errorf("%s at %s: %+v", name, directory.Kind, got)
 			}
 		}
 	}
+
 	if connections.Load() != 0 || len(p.requests()) != 0 {
 		t.Errorf("%d connections, %d requests", connections.Load(), len(p.requests()))
 	}
@@ -271,6 +285,7 @@ func TestEndedRequestDoesNotReachTransport(t *testing.T) {
 	t.Parallel()
 	over, cancel := context.WithCancel(t.Context())
 	cancel()
+
 	for name, test := range map[string]struct {
 		ctx    context.Context
 		want   error
@@ -293,6 +308,7 @@ func TestEndedRequestDoesNotReachTransport(t *testing.T) {
 		if err == nil {
 			response.Body.Close()
 		}
+
 		if !errors.Is(err, test.want) || handed != test.handed || sent.closed == handed {
 			t.Errorf("%s: %v, handed over %v, body closed %v", name, err, handed, sent.closed)
 		}
@@ -315,6 +331,7 @@ func TestCancelledPasswordChange(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
+
 	p, directory := setterAt(t, oracle.FusionDirectory, func(_ http.ResponseWriter, r *http.Request) {
 		cancel()
 		<-r.Context().Done()
@@ -324,6 +341,7 @@ func TestCancelledPasswordChange(t *testing.T) {
 	if got.Result != oracle.SetUnknown || got.Login != oracle.LoginUnanswered {
 		t.Errorf("setting = %+v", got)
 	}
+
 	got = newClient(t).SetPassword(ctx, directory, guid, someone, secret.New(fresh))
 	wantAnswer(t, got.Answer, notSent(oracle.NoConnection, "cancelled"))
 	if got.Result != oracle.SetNotDone || changeRequests(p) != 1 {

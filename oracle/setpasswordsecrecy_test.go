@@ -28,6 +28,7 @@ func TestEchoedRequestDoesNotLeakPassword(t *testing.T) {
 					sent, _ := io.ReadAll(r.Body)
 					carry(w, string(bytes.ReplaceAll(sent, []byte(`"schemas"`), []byte(`"s"`))))
 				})
+
 				directory := map[oracle.DirectoryKind]oracle.Directory{oracle.FusionDirectory: fusionAt(p), oracle.IdentityDomain: domainAt(p)}[kind]
 				for _, word := range []string{fresh, awkward, `Zq7-"\<` + "\u2028\n\x01"} {
 					got := newClient(t).SetPassword(within(t, patience), directory, guid, someone, secret.New(word))
@@ -76,6 +77,7 @@ func TestNewPasswordIsSentOnlyInRequestBody(t *testing.T) {
 			}
 			okJSON(`{"id":"`+guid+`"}`)(w, r)
 		})
+
 		directory := map[oracle.DirectoryKind]oracle.Directory{oracle.FusionDirectory: fusionAt(p), oracle.IdentityDomain: domainAt(p)}[kind]
 		client := newClient(t)
 		got := client.SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
@@ -87,6 +89,7 @@ func TestNewPasswordIsSentOnlyInRequestBody(t *testing.T) {
 		if strings.Contains(bodies[tokenPlace], fresh) || strings.Count(fmt.Sprint(bodies), fresh) != 1 {
 			t.Errorf("bodies = %q", bodies)
 		}
+
 		for _, verb := range []string{"%v", "%+v", "%#v", "%x"} {
 			printed := fmt.Sprintf(verb, got)
 			wantNoCanary(t, "setting", printed)

@@ -48,10 +48,12 @@ func (row settingRow) run(t *testing.T, kind oracle.DirectoryKind) {
 	if row.as.Username != "" {
 		directory.Login = row.as
 	}
+
 	word := row.password
 	if word == "" {
 		word = fresh
 	}
+
 	got := newClient(t).SetPassword(within(t, patience), directory, id, user, secret.New(word))
 	if came := (setOutcome{got.Result, got.Login, got.Answer.Outcome, got.Answer.HTTPStatus}); came != row.want {
 		t.Errorf("setting = %+v, want %+v", got, row.want)
@@ -59,6 +61,7 @@ func (row settingRow) run(t *testing.T, kind oracle.DirectoryKind) {
 	if !strings.Contains(got.Answer.Detail, row.words) || (got.Result == oracle.SetAccepted && got.Answer.Detail != "") {
 		t.Errorf("detail = %q, want %q in it", got.Answer.Detail, row.words)
 	}
+
 	wantNoCanary(t, "detail", got.Answer.Detail)
 	if n := sets(p); (n != 1 || row.unsent) && (n != 0 || !row.unsent) {
 		t.Errorf("%d requests to set: %s", n, simRequests(p))
@@ -118,6 +121,7 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		return []oraclesim.Fault{f}
 	}
 	const rotated = "scim:" + rotator
+
 	var (
 		set       = setOutcome{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
 		policy    = setOutcome{oracle.SetPolicy, oracle.LoginUnproved, oracle.UnexpectedContent, 400}
@@ -129,6 +133,7 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		broken    = setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.Unavailable, 503}
 		notSent   = setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.NoConnection, 0}
 	)
+
 	const rule = "Invalid Password: does not meet password policy"
 	tests := map[string]settingRow{
 		"a rotator":                               {want: set, by: rotated},
@@ -193,6 +198,7 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		"a connection that is ended": {want: notSent, unsent: true, faults: []oraclesim.Fault{{Kind: "drop"}}},
 		"a pod that is down":         {want: notSent, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.SetDown(true) }},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -238,6 +244,7 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 		return []oraclesim.Fault{f}
 	}
 	const changed = "domain:" + clientID
+
 	var (
 		set    = setOutcome{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
 		policy = setOutcome{oracle.SetPolicy, oracle.LoginAccepted, oracle.UnexpectedContent, 400}
@@ -249,6 +256,7 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 			return setOutcome{oracle.SetNotDone, login, outcome, status}
 		}
 	)
+
 	tests := map[string]settingRow{
 		"a client":                           {want: set, by: changed},
 		"a client with this right alone":     {want: set, by: changed, setUp: rights(oraclesim.RightChangePasswords)},
@@ -313,6 +321,7 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 			setUp: func(p *oraclesim.Pod) error { return p.SetDomainDown(true) },
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

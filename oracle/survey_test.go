@@ -31,6 +31,7 @@ func TestSurvey(t *testing.T) {
 		skipped    = "error 0"
 	)
 	type fault = oraclesim.Fault
+
 	tests := map[string]struct {
 		modules []oracle.Module
 		own     map[oracle.Module]string
@@ -162,6 +163,7 @@ func TestSurvey(t *testing.T) {
 			want: surveyResult{"accepted", false, "rows", "GL not_found 404, AP accessible 200", "none invoices"},
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -173,10 +175,12 @@ func TestSurvey(t *testing.T) {
 			for i, m := range test.modules {
 				plans[i] = oracle.PlanFor(m, test.own[m])
 			}
+
 			key := login()
 			if test.wrong {
 				key.Password = secret.New("wrong")
 			}
+
 			findings := newClient(t).Survey(within(t, patience), p.endpoint, key, plans)
 			if diff := cmp.Diff(test.want, resultOf(findings, p)); diff != "" {
 				t.Error(diff)
@@ -207,6 +211,7 @@ func wantProbes(t *testing.T, f oracle.Findings, plans []oracle.Plan) {
 		for _, candidate := range plans[i].Candidates {
 			asked = asked || m.Probe == candidate
 		}
+
 		switch {
 		case !asked && m.Probe != "":
 			t.Errorf("%s: probe %q is none of %q", m.Module, m.Probe, plans[i].Candidates)
@@ -229,6 +234,7 @@ func BenchmarkSurvey(b *testing.B) {
 	b.Cleanup(client.Close)
 	endpoint := endpointAt(server.URL, certificateOf(server))
 	b.ReportAllocs()
+
 	for b.Loop() {
 		if answer := ask(b.Context(), client, endpoint, login()); answer.Outcome != oracle.OK {
 			b.Fatalf("the answer is %+v", answer)

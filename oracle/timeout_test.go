@@ -93,6 +93,7 @@ func TestStalledHandshakeIsRetried(t *testing.T) {
 			return nil, t.Context().Err()
 		})
 		defer client.Close()
+
 		endpoint := endpointAt("https://localhost", "")
 		endpoint.Timeout = attemptTimeout
 		wantAnswer(t, ask(within(t, patience), client, endpoint, login()), notSent(oracle.Timeout, "no response in time"))
@@ -166,10 +167,12 @@ func TestRetryDelays(t *testing.T) {
 				okJSON(envelope)(w, r)
 			}
 		})
+
 		p.endpoint.RetryAttempts = 2
 		if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.OK {
 			t.Fatalf("answer = %+v", got)
 		}
+
 		last := <-arrived
 		for i, atLeast := range []time.Duration{time.Second, 2 * oracle.RetryWaitMin} {
 			next := <-arrived

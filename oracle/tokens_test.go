@@ -81,6 +81,7 @@ func TestTokenAnswers(t *testing.T) {
 		"503":         {retryAfter("0", 503), oracle.LoginUnproved, answered(oracle.Unavailable, 503, ""), 2},
 		"no response": {hijacked(""), oracle.LoginUnanswered, oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"}, 1},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -91,10 +92,12 @@ func TestTokenAnswers(t *testing.T) {
 				want.Status.Found = oracle.No
 			}
 			wantLookUp(t, look, want)
+
 			wantAsked := strings.TrimPrefix(strings.Repeat(", token Basic", test.logins), ", ")
 			if test.login == oracle.LoginAccepted {
 				wantAsked += ", Users Bearer"
 			}
+
 			if got := asked(p); got != wantAsked {
 				t.Errorf("asked %s, want %s", got, wantAsked)
 			}
@@ -204,6 +207,7 @@ func TestTokensHaveOneOwner(t *testing.T) {
 	p := domain{token: okJSON(tokenAnswer), users: okJSON(counted())}.start(t)
 	client, owner := newClient(t), domainAt(p)
 	client.LookUp(within(t, patience), owner, someone)
+
 	others := map[string]func(*oracle.Directory){
 		"another host": func(d *oracle.Directory) {
 			d.Endpoint.ServerURL = strings.Replace(d.Endpoint.ServerURL, "127.0.0.1", "localhost", 1)
@@ -214,6 +218,7 @@ func TestTokensHaveOneOwner(t *testing.T) {
 		"another root":   func(d *oracle.Directory) { d.Endpoint.CACert += "\n" },
 		"another kind":   func(d *oracle.Directory) { d.Kind = oracle.FusionDirectory },
 	}
+
 	for name, change := range others {
 		other := owner
 		change(&other)
@@ -221,6 +226,7 @@ func TestTokensHaveOneOwner(t *testing.T) {
 			t.Errorf("%s: %+v", name, look)
 		}
 	}
+
 	if _, ok := client.LookUpByToken(within(t, patience), owner, someone); !ok || asked(p) != "token Basic, Users Bearer, Users Bearer" {
 		t.Errorf("the owner: %v after %s", ok, asked(p))
 	}
@@ -230,6 +236,7 @@ func TestConcurrentLookUpsShareOneLogin(t *testing.T) {
 	t.Parallel()
 	d := &revokingDomain{}
 	p := d.start(t)
+
 	client, directory := newClient(t), domainAt(p)
 	logins := func() int { return strings.Count(asked(p), "token") }
 	for round := 1; round <= 2; round++ {
@@ -247,6 +254,7 @@ func TestConcurrentLookUpsShareOneLogin(t *testing.T) {
 			})
 		}
 		all.Wait()
+
 		if logins() != round || accepted.Load() != 1 {
 			t.Errorf("round %d: %d logins, %d accepted", round, logins(), accepted.Load())
 		}
@@ -266,12 +274,15 @@ func TestWaitForTokenEndsAtDeadline(t *testing.T) {
 		},
 		users: okJSON(counted()),
 	}.start(t)
+
 	client, directory := newClient(t), domainAt(p)
 	first := make(chan oracle.LookUp)
 	go func() { first <- client.LookUp(within(t, patience), directory, someone) }()
 	<-arrived
+
 	look := client.LookUp(within(t, 50*time.Millisecond), directory, someone)
 	wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginUnproved, Answer: notSent(oracle.Timeout, "another request for a token")})
+
 	close(leave)
 	if look := <-first; look.Login != oracle.LoginAccepted || !look.Answered() {
 		t.Errorf("the first = %+v", look)
@@ -303,6 +314,7 @@ func TestCachedTokenExpires(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c, owner := oracle.NewClient(), client(clientID)
 				c.KeepToken(owner, accessToken, test.life)
+
 				if test.used > 0 {
 					time.Sleep(test.used - time.Nanosecond)
 					if c.CachedToken(owner) != accessToken {
@@ -310,6 +322,7 @@ func TestCachedTokenExpires(t *testing.T) {
 					}
 					time.Sleep(time.Nanosecond)
 				}
+
 				if token := c.CachedToken(owner); token != "" {
 					t.Error("still used")
 				}
@@ -329,6 +342,7 @@ func TestTokensAreReplaced(t *testing.T) {
 	if c.CachedToken(owner) != "two" || c.CachedToken(changed) != "" {
 		t.Errorf("%q, and with another secret %q", c.CachedToken(owner), c.CachedToken(changed))
 	}
+
 	c.KeepToken(changed, "three", time.Hour)
 	if c.CachedToken(owner) != "" || c.CachedToken(changed) != "three" {
 		t.Errorf("after a change %q, and with the old secret %q", c.CachedToken(changed), c.CachedToken(owner))
@@ -364,10 +378,12 @@ func TestForgetToken(t *testing.T) {
 	if c.CachedToken(owner) != accessToken {
 		t.Error("forgotten for a secret that the token was not got with")
 	}
+
 	c.ForgetToken(owner)
 	if c.CachedToken(owner) != "" || c.CachedToken(other) != "theirs" {
 		t.Errorf("after forgetting one, %q and %q", c.CachedToken(owner), c.CachedToken(other))
 	}
+
 	look := c.LookUp(within(t, patience), owner, someone)
 	if look.Login != oracle.LoginAccepted || asked(p) != "token Basic, Users Bearer, token Basic, Users Bearer" {
 		t.Errorf("%+v after %s", look, asked(p))
@@ -386,9 +402,11 @@ func TestTokensAreBounded(t *testing.T) {
 			t.Fatalf("token %d is not kept", i)
 		}
 	}
+
 	if kept := c.TokensKept(); kept == 0 || kept > oracle.MaxTokens {
 		t.Errorf("%d tokens kept, want at most %d", kept, oracle.MaxTokens)
 	}
+
 	c.Close()
 	if kept := c.TokensKept(); kept != 0 {
 		t.Errorf("%d tokens kept by a client that is closed", kept)

@@ -26,9 +26,11 @@ func TestAssertions(t *testing.T) {
 		tooBig  = "holds a time out of range: seconds are meant"
 		future  = "is from the future"
 	)
+
 	x5t := thumbprint(certificateOf(t, signingKey(), 0))
 	other := base64.RawURLEncoding.EncodeToString([]byte(strings.Repeat("x", 20)))
 	in := func(d time.Duration) int64 { return newFakeClock().Now().Add(d).Unix() }
+
 	byDomain := oraclesim.Switches{DomainAudience: oraclesim.AudienceDomain}
 	byGeneric := oraclesim.Switches{DomainAudience: oraclesim.AudienceGeneric}
 	tests := map[string]struct {
@@ -81,6 +83,7 @@ func TestAssertions(t *testing.T) {
 		"in its last second":       {claims: object{"exp": in(time.Second)}},
 		"ended":                    {claims: object{"exp": in(0)}, want: "has ended"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -88,6 +91,7 @@ func TestAssertions(t *testing.T) {
 			if aud, ok := test.claims["aud"].(string); ok {
 				test.claims["aud"] = strings.Replace(aud, "DOMAIN", sim.DomainURL(), 1)
 			}
+
 			signed := func(subject string) string {
 				text := assertionFor(sim, subject).under(test.header).with(test.claims).sign(t)
 				if test.spoil != nil {
@@ -95,8 +99,10 @@ func TestAssertions(t *testing.T) {
 				}
 				return text
 			}
+
 			got := requestToken(t, sim, app, appSecret, userGrant(signed(user)))
 			wantGrant(t, got, http.StatusBadRequest, "invalid_grant", "The assertion ", test.want)
+
 			got = requestToken(t, sim, "", "", withClientAssertion(userGrant(signed(user)), signed(app)))
 			wantGrant(t, got, http.StatusUnauthorized, "invalid_client", "The client assertion ", test.want)
 		})
@@ -124,6 +130,7 @@ func TestCertificateMustBeInDomainAndApplication(t *testing.T) {
 		notHad  = "names a certificate that its application does not have"
 	)
 	ending := 365*day - time.Hour // makes the certificate expire an hour after the clock starts
+
 	tests := map[string]struct {
 		change   func(t *testing.T, pod *oraclesim.Pod) error
 		switches oraclesim.Switches
@@ -158,6 +165,7 @@ func TestCertificateMustBeInDomainAndApplication(t *testing.T) {
 			return nil
 		}, want: "names a certificate that has ended"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -19,16 +19,19 @@ func TestAttachmentsContainPodURLAndSupportRanges(t *testing.T) {
 	if len(list.Items) != 2 {
 		t.Fatalf("got %d attachments, want 2", len(list.Items))
 	}
+
 	for i, contentType := range []string{"application/xml", "application/json"} {
 		links := list.Items[i].Links
 		if item := get(linkPath(sim, links, "self")).do(t, sim); !strings.Contains(item.body, `"Url":"`+sim.URL()) {
 			t.Errorf("Url does not name the pod: %s", item.body)
 		}
+
 		download := get(linkPath(sim, links, "enclosure"))
 		file := download.do(t, sim)
 		if file.header.Get("Content-Type") != contentType || !strings.Contains(file.body, sim.URL()) {
 			t.Fatalf("file = %v, want %s that names the pod", file, contentType)
 		}
+
 		download.header = map[string]string{"Range": "bytes=10-49", "If-Range": file.header.Get("ETag")}
 		if got := download.do(t, sim); got.status != http.StatusPartialContent || got.body != file.body[10:50] {
 			t.Errorf("range = %v, want 206 with %q", got, file.body[10:50])

@@ -16,12 +16,14 @@ func TestBearerTokenValidity(t *testing.T) {
 	t.Parallel()
 	type pod = *oraclesim.Pod
 	type switches = oraclesim.Switches
+
 	ownToken := func(t *testing.T, sim *oraclesim.Server, grantScope string) string {
 		t.Helper()
 		got := tokenCall(clientSecret, "grant_type=client_credentials&scope="+grantScope).do(t, sim)
 		wantStatus(t, got, http.StatusOK)
 		return decodeJSON(t, got.body)["access_token"].(string)
 	}
+
 	tests := map[string]struct {
 		token    func(*testing.T, *oraclesim.Server) string // nil for a token of the test's user
 		change   func(pod) error
@@ -99,6 +101,7 @@ func TestBearerTokenValidity(t *testing.T) {
 			return ownToken(t, sim, scope)
 		}, switches: switches{ClientCredentialsForFusion: true}, want: oraclesim.BearerAccepted, whose: client},
 	}
+
 	reached := map[oraclesim.BearerReason]bool{}
 	for _, test := range tests {
 		reached[test.want] = true
@@ -108,6 +111,7 @@ func TestBearerTokenValidity(t *testing.T) {
 			t.Errorf("no test reaches %s", reason)
 		}
 	}
+
 	for name, test := range tests {
 		for _, counts := range []bool{false, true} {
 			t.Run(name, func(t *testing.T) {
@@ -116,6 +120,7 @@ func TestBearerTokenValidity(t *testing.T) {
 				switches.BearerRefusalsCount = counts
 				sim := startTokens(t, switches)
 				pod := sim.Pod()
+
 				present := userToken
 				if test.token != nil {
 					present = func(t *testing.T, sim *oraclesim.Server, _ string) string {
@@ -123,10 +128,12 @@ func TestBearerTokenValidity(t *testing.T) {
 						return test.token(t, sim)
 					}
 				}
+
 				value := present(t, sim, user)
 				if test.change != nil {
 					must(t, test.change(pod))
 				}
+
 				got := call{path: ledgers, header: map[string]string{"Authorization": "bearer " + value}}.do(t, sim)
 				accepted := test.want == oraclesim.BearerAccepted
 				if accepted != (got.status == http.StatusOK) {
@@ -135,6 +142,7 @@ func TestBearerTokenValidity(t *testing.T) {
 				if !accepted && (got.status != 401 || got.body != "" || got.header.Get("Www-Authenticate") != `Basic realm="owsm", Bearer, oit`) {
 					t.Errorf("refused by %d %q %v", got.status, got.body, got.header)
 				}
+
 				log := pod.BearerRequests(test.whose)
 				if len(log) != 1 || log[0].Reason != test.want || log[0].Accepted != accepted || log[0].Path != ledgers ||
 					log[0].Method != "GET" || !log[0].Time.Equal(pod.Now()) {
@@ -146,10 +154,12 @@ func TestBearerTokenValidity(t *testing.T) {
 				if len(pod.Logins(user)) != 0 {
 					t.Error("a request with a token is no login")
 				}
+
 				want := 0
 				if counts && !accepted && test.whose == user && test.want != oraclesim.BearerUnknownUser {
 					want = 1
 				}
+
 				if failed := pod.FailedInARow(user); failed != want {
 					t.Errorf("%d failed logins, want %d", failed, want)
 				}
@@ -164,6 +174,7 @@ func TestTokenHasPrivilegesOfUser(t *testing.T) {
 	sim := startTokens(t, oraclesim.Switches{})
 	must(t, sim.Pod().SetPrivilege(user, oraclesim.Payables, oraclesim.AccessDenied))
 	must(t, sim.Pod().SetPrivilege(user, oraclesim.Receivables, oraclesim.AccessNoData))
+
 	mine, admins := userToken(t, sim, user), userToken(t, sim, admin)
 	for path, want := range map[string]int{
 		ledgers: 200, root + "/invoices": 403, root + "/receivablesInvoices": 200, root + "/nothing": 404, scimUsers: 403,
@@ -175,6 +186,7 @@ func TestTokenHasPrivilegesOfUser(t *testing.T) {
 		t.Errorf("without data access there are %v rows", body["count"])
 	}
 	wantStatus(t, withToken(scimUsers, admins).do(t, sim), http.StatusOK)
+
 	// The domain does not accept a token for the pod.
 	wantStatus(t, call{path: domainUsers, domain: true, token: admins}.do(t, sim), http.StatusUnauthorized)
 }
@@ -199,6 +211,7 @@ func TestPasswordLoginsEnded(t *testing.T) {
 	sim := startTokens(t, oraclesim.Switches{PasswordLoginsEnded: true})
 	wrong := get(ledgers)
 	wrong.password = "wrong"
+
 	for range 3 {
 		for _, c := range []call{get(ledgers), wrong, asAdmin("GET", scimUsers, "")} {
 			got := c.do(t, sim)
@@ -207,6 +220,7 @@ func TestPasswordLoginsEnded(t *testing.T) {
 			}
 		}
 	}
+
 	if s := state(t, sim, user); s.Locked || s.FailedInARow != 0 || s.RefusedInARowMax != 0 {
 		t.Errorf("state = %+v, want nothing counted", s)
 	}
@@ -218,6 +232,7 @@ func TestPasswordLoginsEnded(t *testing.T) {
 	if len(reasons(sim)) != 6 {
 		t.Errorf("%d logins", len(reasons(sim)))
 	}
+
 	must(t, sim.Pod().SetSwitches(oraclesim.Switches{}))
 	wantStatus(t, get(ledgers).do(t, sim), http.StatusOK)
 }
@@ -231,10 +246,12 @@ func TestUserTokens(t *testing.T) {
 	pod.AdvanceClock(time.Minute)
 	value := userToken(t, sim, admin)
 	withToken(ledgers, value).do(t, sim)
+
 	tokens := pod.Domain.UserTokens()
 	if len(tokens) != 2 || tokens[0].ID == "" || tokens[1].ID != pod.BearerRequests(admin)[0].TokenID {
 		t.Fatalf("tokens = %+v", tokens)
 	}
+
 	want := []oraclesim.UserToken{
 		{ID: tokens[0].ID, User: user, Application: app, Issued: began, Expires: began.Add(5 * time.Minute)},
 		{ID: tokens[1].ID, User: admin, Application: app, Issued: began.Add(time.Minute), Expires: began.Add(6 * time.Minute)},
@@ -245,10 +262,12 @@ func TestUserTokens(t *testing.T) {
 	if last := pod.Requests()[len(pod.Requests())-1]; last.User != admin || last.HadPassword {
 		t.Errorf("request = %+v, want the user whom its token names", last)
 	}
+
 	pod.AdvanceClock(4 * time.Minute)
 	if revoked := pod.Domain.RevokeUserTokens(); revoked != 1 || len(pod.Domain.UserTokens()) != 0 {
 		t.Errorf("%d revoked, want the one that was good", revoked)
 	}
+
 	pod.ResetLogs()
 	if pod.BearerRequests(admin) != nil {
 		t.Error("ResetLogs must forget requests with tokens")
@@ -286,6 +305,7 @@ func TestConcurrentTokens(t *testing.T) {
 			})
 		}
 	})
+
 	if got := len(pod.BearerRequests(user)); got != workers*each {
 		t.Errorf("%d requests in the log, want %d", got, workers*each)
 	}

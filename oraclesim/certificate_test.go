@@ -17,6 +17,7 @@ func TestCertificates(t *testing.T) {
 	sim := startTokens(t, oraclesim.Switches{})
 	pod := sim.Pod()
 	one, two := certificateOf(t, signingKey(), 0), certificateOf(t, otherKey(), 0)
+
 	known := func(name string, der []byte, partner bool, applications ...string) oraclesim.CertificateState {
 		sum := sha256.Sum256(der)
 		return oraclesim.CertificateState{
@@ -24,18 +25,21 @@ func TestCertificates(t *testing.T) {
 			Partner: partner, Applications: append([]string{}, applications...),
 		}
 	}
+
 	check := func(want ...oraclesim.CertificateState) {
 		t.Helper()
 		if diff := cmp.Diff(want, pod.Domain.Certificates()); diff != "" {
 			t.Errorf("certificates (-want +got):\n%s", diff)
 		}
 	}
+
 	check(known(alias, one, true, app))
 	must(t, pod.Domain.AddApplication(oraclesim.Application{ID: "b", Inactive: true}))
 	must(t, pod.Domain.AssignCertificate("b", alias, one)) // two applications share a certificate
 	must(t, pod.Domain.AssignCertificate("b", "A", two))
 	must(t, pod.Domain.ImportCertificate("a", asPEM(one))) // another certificate with the same alias
 	check(known("a", one, true), known("A", two, false, "b"), known(alias, one, true, "b", app))
+
 	wantApplications := []oraclesim.ApplicationState{
 		{ID: "b", Certificates: []string{alias, "A"}},
 		{ID: app, Active: true, HasSecret: true, Certificates: []string{alias}},
@@ -43,6 +47,7 @@ func TestCertificates(t *testing.T) {
 	if diff := cmp.Diff(wantApplications, pod.Domain.Applications()); diff != "" {
 		t.Errorf("applications (-want +got):\n%s", diff)
 	}
+
 	must(t, pod.Domain.UnassignCertificate("b", "a"))
 	must(t, pod.Domain.RemoveCertificate("A"))
 	must(t, pod.Domain.RemoveCertificate(alias))
@@ -56,6 +61,7 @@ func TestInvalidApplicationsAndCertificatesAreRejected(t *testing.T) {
 	t.Parallel()
 	pod := startTokens(t, oraclesim.Switches{}).Pod()
 	must(t, pod.Domain.AddApplication(oraclesim.Application{ID: "b"}))
+
 	good, other := certificateOf(t, signingKey(), 0), certificateOf(t, otherKey(), 0)
 	const noX509 = `certificate "x" is not one X.509 certificate, as PEM or DER`
 	tests := map[string]struct {
@@ -96,6 +102,7 @@ func TestInvalidApplicationsAndCertificatesAreRejected(t *testing.T) {
 		},
 		"negative life": {pod.SetSwitches(oraclesim.Switches{DomainTokenLife: -1}), "domain token life must not be negative"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -104,6 +111,7 @@ func TestInvalidApplicationsAndCertificatesAreRejected(t *testing.T) {
 			}
 		})
 	}
+
 	if _, err := oraclesim.Start(oraclesim.Config{Applications: []oraclesim.Application{{}}}); err == nil {
 		t.Error("a simulator started with an application that has no id")
 	}

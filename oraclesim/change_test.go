@@ -74,6 +74,7 @@ func TestCountsOfRefusalsAndLocks(t *testing.T) {
 		"a run in a lock goes on":      {steps: "rrrrrrr", run: 7, locks: 1},
 		"the lag is a refusal as well": {steps: "LUr", run: 1, locks: 1},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -95,6 +96,7 @@ func TestCountsOfRefusalsAndLocks(t *testing.T) {
 					pod.ResetLogs()
 				}
 			}
+
 			if s := state(t, sim, user); s.RefusedInARowMax != test.run || s.Locks != test.locks {
 				t.Errorf("RefusedInARowMax = %d, Locks = %d; want %d, %d", s.RefusedInARowMax, s.Locks, test.run, test.locks)
 			}
@@ -112,6 +114,7 @@ func TestMustChange(t *testing.T) {
 		"refused":  {reason: oraclesim.ReasonMustChange},
 		"accepted": {switches: oraclesim.Switches{MustChangeAccepted: true}, reason: oraclesim.ReasonAccepted},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -121,11 +124,13 @@ func TestMustChange(t *testing.T) {
 			loginStatus(t, sim, password)
 			must(t, sim.Pod().SetMustChange(user, false))
 			loginStatus(t, sim, password)
+
 			if diff := cmp.Diff([]oraclesim.Reason{test.reason, oraclesim.ReasonAccepted}, reasons(sim)); diff != "" {
 				t.Errorf("logins (-want +got):\n%s", diff)
 			}
 		})
 	}
+
 	sim := start(t, oraclesim.Config{Users: []oraclesim.User{{Name: user, Password: password, MustChange: true}}})
 	must(t, sim.Pod().SetPassword(user, newPassword))
 	if state(t, sim, user).MustChange {
@@ -141,6 +146,7 @@ func TestUserRoles(t *testing.T) {
 	must(t, pod.AddRole(user, oraclesim.Role{Code: "X", Name: "first"}))
 	must(t, pod.AddRole(user, oraclesim.Role{Code: "X", Name: "second"}))
 	must(t, pod.RemoveRole(user, oraclesim.RoleFinancialIntegrationSpecialist))
+
 	want := []oraclesim.Role{{Code: "ORA_FND_IT_SECURITY_MANAGER_JOB", Name: "IT Security Manager"}, {Code: "X", Name: "second"}}
 	if diff := cmp.Diff(want, state(t, sim, user).Roles); diff != "" {
 		t.Errorf("roles (-want +got):\n%s", diff)
@@ -148,6 +154,7 @@ func TestUserRoles(t *testing.T) {
 	if roles := state(t, sim, `O"NEIL\X`).Roles; len(roles) != 0 {
 		t.Errorf("a user without roles has %v", roles)
 	}
+
 	for want, err := range map[string]error{
 		"a role needs a code":                              pod.AddRole(user, oraclesim.Role{Name: "X"}),
 		`user "INT_GL" has no role "Y"`:                    pod.RemoveRole(user, "Y"),
@@ -193,12 +200,14 @@ func TestTryPasswordLeavesNoTrace(t *testing.T) {
 			t.Errorf("TryPassword = %s, %v, want %s", got, err, want)
 		}
 	}
+
 	for range oraclesim.DefaultLockThreshold {
 		try("Wrong-Horse-1", oraclesim.ReasonWrongPassword)
 	}
 	if failed, logins := pod.FailedInARow(user), pod.Logins(user); failed != 0 || len(logins) != 0 {
 		t.Errorf("the pod counts %d failed logins, and logged %v", failed, logins)
 	}
+
 	try(password, oraclesim.ReasonAccepted)
 	must(t, pod.Lock(user))
 	try(password, oraclesim.ReasonLocked)

@@ -38,6 +38,7 @@ func TestControlOfTokensRefusesBadInput(t *testing.T) {
 			`domain audience "all" is unknown: use domain or generic, or leave it empty for either`,
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -54,15 +55,18 @@ func TestTokensAreNotLeaked(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{})
 	pod := sim.Pod()
+
 	var said strings.Builder
 	say := func(v any) {
 		text, err := json.Marshal(v)
 		must(t, err)
 		fmt.Fprintf(&said, "%s %+v %#v\n", text, v, v)
 	}
+
 	good := userToken(t, sim, user)
 	withToken(ledgers, good).do(t, sim)
 	pod.AdvanceClock(time.Minute)
+
 	secrets := []string{appSecret, good}
 	for _, a := range []assertion{
 		assertionFor(sim, user), assertionFor(sim, "NOBODY"), assertionFor(sim, user).with(object{"iss": "x"}),
@@ -78,6 +82,7 @@ func TestTokensAreNotLeaked(t *testing.T) {
 		say(requestToken(t, sim, "", "", withClientAssertion(userGrant(signed), own+"?")).body)
 		say(requestToken(t, sim, "", "", withClientAssertion(userGrant(signed), own)).body)
 	}
+
 	misplaced := userGrant(assertionFor(sim, user).sign(t))
 	secrets = append(secrets, misplaced.Get("assertion"))
 	say(call{method: "POST", path: "/oauth2/v1/token?" + misplaced.Encode(), domain: true, user: app, password: appSecret}.do(t, sim).body)
@@ -85,6 +90,7 @@ func TestTokensAreNotLeaked(t *testing.T) {
 		withToken(ledgers, value).do(t, sim)
 		say(call{path: domainUsers, domain: true, token: value}.do(t, sim).body)
 	}
+
 	say(fmt.Sprint(pod.Domain.AddApplication(oraclesim.Application{ID: app, Secret: appSecret})))
 	say(fmt.Sprint(pod.Domain.ImportCertificate("x", []byte(good))))
 	say(pod.Domain.Applications())
@@ -93,18 +99,21 @@ func TestTokensAreNotLeaked(t *testing.T) {
 	say(pod.BearerRequests(user))
 	say(pod.BearerRequests(""))
 	say(pod.Requests())
+
 	for _, line := range []string{
 		"GET /applications", "GET /certificates", "GET /user-tokens", "GET /users/INT_GL/bearer-requests", "GET /requests", "GET /pod",
 	} {
 		_, answer := control(t, sim, line, "")
 		say(answer)
 	}
+
 	for _, form := range []string{`{"id": "c", "secret": "%s", "x": 1}`, `{"id": "c", "secret": ["%s"]}`, `{"secret": "%s`, `{"id": "c", "secret": "%s"}`} {
 		_, answer := control(t, sim, "POST /applications", fmt.Sprintf(form, appSecret))
 		say(answer)
 		_, answer = control(t, sim, "POST /certificates", fmt.Sprintf(strings.ReplaceAll(form, "secret", "certificate"), good))
 		say(answer)
 	}
+
 	for _, secret := range secrets {
 		signature := secret[strings.LastIndex(secret, ".")+1:]
 		if said.Len() < 5000 || strings.Contains(said.String(), signature) {

@@ -38,6 +38,7 @@ func TestControlOfDirectoriesRefusesBadInput(t *testing.T) {
 		"odd max age":      {"PATCH /switches", `{"password_max_age": "always"}`, 400, `"always" is not a duration: use one such as 90m, 2h30m or 80d`},
 		"inner wrong type": {"PATCH /switches", `{"rate_limit": "1"}`, 400, `field "rate_limit" has the wrong type`},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -54,17 +55,20 @@ func TestDirectorySecretsAreNotLeaked(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	pod := sim.Pod()
+
 	var said strings.Builder
 	say := func(v any) {
 		text, err := json.Marshal(v)
 		must(t, err)
 		fmt.Fprintf(&said, "%s %+v %#v\n", text, v, v)
 	}
+
 	good := token(t, sim)
 	say(setByAdmin(t, sim, newPassword).do(t, sim).body)
 	say(setByAdmin(t, sim, newPassword+strings.Repeat("x", 10)).do(t, sim).body)
 	say(asAdmin("PATCH", scimUsers+"/"+state(t, sim, user).ID, `{"schemas":["`+scimURN+`"],"password":["`+newPassword+`"]}`).do(t, sim).body)
 	say(asAdmin("PATCH", scimUsers+"/"+state(t, sim, user).ID, `{"password":"`+newPassword).do(t, sim).body)
+
 	method, path, body := changer(t, sim, "UserPasswordChanger", setNew)
 	for _, c := range []call{
 		{method: method, path: path, body: body, domain: true, token: good},
@@ -76,6 +80,7 @@ func TestDirectorySecretsAreNotLeaked(t *testing.T) {
 	} {
 		say(c.do(t, sim).body)
 	}
+
 	say(tokenCall(clientSecret, "grant_type=x").do(t, sim).body)
 	say(act(t, sim, "updatePassword", `{"password":"`+newPassword+`"}`).do(t, sim).body)
 	say(fmt.Sprint(pod.Domain.AddClient(oraclesim.Client{ID: client, Secret: clientSecret})))
@@ -87,10 +92,12 @@ func TestDirectorySecretsAreNotLeaked(t *testing.T) {
 		_, answer := control(t, sim, line, "")
 		say(answer)
 	}
+
 	for _, form := range []string{`{"id": "c", "secret": "%s", "x": 1}`, `{"id": "c", "secret": ["%s"]}`, `{"secret": "%s`} {
 		_, answer := control(t, sim, "POST /clients", fmt.Sprintf(form, clientSecret))
 		say(answer)
 	}
+
 	for _, secret := range []string{newPassword, password, clientSecret, good} {
 		if said.Len() < 1000 || strings.Contains(said.String(), secret) {
 			t.Errorf("a secret got out, or nothing was said:\n%s", said.String())

@@ -74,6 +74,7 @@ func TestControlListsUsersByName(t *testing.T) {
 	for _, u := range mustControl(t, sim, "GET /users", "")["users"].([]any) {
 		names = append(names, u.(map[string]any)["name"])
 	}
+
 	if diff := cmp.Diff([]any{"INT AP/1", user}, names); diff != "" {
 		t.Errorf("users (-want +got):\n%s", diff)
 	}
@@ -90,11 +91,13 @@ func TestControlOfResources(t *testing.T) {
 		}
 		return names
 	}
+
 	for _, m := range []string{"GL", "AR", "CM", "PO", "PA", "COMMON"} {
 		mustControl(t, sim, "DELETE /modules/"+m, "")
 	}
 	mustControl(t, sim, "DELETE /resources/invoices", "")
 	mustControl(t, sim, "POST /resources", `{"name": "chartOfAccounts", "module": "GL", "attributes": ["Key"], "needs_finder": true}`)
+
 	if diff := cmp.Diff([]string{"chartOfAccounts", "fixedAssetBooksLOV", "payablesPayments"}, served()); diff != "" {
 		t.Errorf("resources (-want +got):\n%s", diff)
 	}
@@ -125,6 +128,7 @@ func TestControlOfSwitches(t *testing.T) {
 		`"lag_after_timed_unlock":true,"locked_logins_extend_lock":true,"lock_ends_at_login":true,"password_delay":"8s","expired_accepted_until_report":true,` +
 		`"expiry_report_off":true,"daily_expiry_report":true,"forbidden_body":"html","resource_before_login":true,` +
 		`"catalogue_without_login":true,"describe_without_privilege":true,"bare_finder_empty":true,"page_limit":499}`
+
 	want := oraclesim.Switches{
 		LockThreshold: 3, LockDuration: 2 * time.Hour, APILockLag: 24 * time.Hour, NoAPILockLag: true,
 		LagAfterTimedUnlock: true, LockedLoginsExtendLock: true, LockEndsAtLogin: true, PasswordDelay: 8 * time.Second, ExpiredAcceptedUntilReport: true,
@@ -150,16 +154,19 @@ func TestControlOfSwitches(t *testing.T) {
 			t.Errorf("%s is not sent", i.Name)
 		}
 	}
+
 	if diff := cmp.Diff(decodeJSON(t, body), mustControl(t, sim, "PATCH /switches", body)); diff != "" {
 		t.Errorf("answer (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(want, sim.Pod().Switches()); diff != "" {
 		t.Errorf("switches (-want +got):\n%s", diff)
 	}
+
 	mustControl(t, sim, "PATCH /switches", `{"lock_threshold": 0}`)
 	want.LockThreshold = oraclesim.DefaultLockThreshold
 	mustControl(t, sim, "PATCH /switches", `{"password_max_age": "never"}`)
 	want.PasswordMaxAge = oraclesim.NeverExpires
+
 	if diff := cmp.Diff(want, sim.Pod().Switches()); diff != "" {
 		t.Errorf("after a patch of one, switches (-want +got):\n%s", diff)
 	}
@@ -224,6 +231,7 @@ func TestControlRefusesBadInput(t *testing.T) {
 		"unknown path":   {"GET /nothing", "", 404, "there is no GET /nothing here: GET / lists what there is"},
 		"wrong method":   {"GET /report", "", 404, "there is no GET /report here: GET / lists what there is"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -256,12 +264,14 @@ func TestPasswordIsNotLeaked(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	pod := sim.Pod()
+
 	var said strings.Builder
 	say := func(v any) {
 		text, err := json.Marshal(v)
 		must(t, err)
 		fmt.Fprintf(&said, "%s %+v %#v\n", text, v, v)
 	}
+
 	wrong := get(ledgers)
 	wrong.password = password + "?"
 	say(get(ledgers).do(t, sim).body)
@@ -276,12 +286,14 @@ func TestPasswordIsNotLeaked(t *testing.T) {
 		_, answer := control(t, sim, line, "")
 		say(answer)
 	}
+
 	for _, body := range []string{
 		`{"password": "%s"}`, `{"password": "%s", "x": 1}`, `{"password": ["%s"]}`, `{"password": "%s`, `{"password": "%s"} 1`, "%s",
 	} {
 		_, answer := control(t, sim, "POST /users/INT_GL/password", fmt.Sprintf(body, password))
 		say(answer)
 	}
+
 	if said.Len() < 1000 || strings.Contains(said.String(), password) {
 		t.Errorf("a password got out, or nothing was said:\n%s", said.String())
 	}

@@ -65,12 +65,14 @@ func TestTokens(t *testing.T) {
 		"odd scope": {call: tokenCall(clientSecret, "grant_type=client_credentials&scope=all"), status: 400, error: "invalid_scope"},
 		"GET":       {call: call{path: "/oauth2/v1/token", domain: true, user: client, password: clientSecret}, status: 405, error: "invalid_request"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sim := startSCIM(t, oraclesim.Switches{})
 			got := test.call.do(t, sim)
 			wantStatus(t, got, test.status)
+
 			body := decodeJSON(t, got.body)
 			if test.error != "" && (body["error"] != test.error || body["error_description"] == "" || len(body) != 2) {
 				t.Errorf("body = %v, want error %q", body, test.error)
@@ -121,6 +123,7 @@ func TestClientTokenValidity(t *testing.T) {
 			return p.SetDomainDown(false)
 		}, status: 200},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -129,12 +132,15 @@ func TestClientTokenValidity(t *testing.T) {
 			if test.end != nil {
 				must(t, test.end(sim.Pod()))
 			}
+
 			got := c.do(t, sim)
 			wantStatus(t, got, test.status)
+
 			contentType := "application/scim+json"
 			if test.status == 401 {
 				contentType = "text/html;charset=UTF-8"
 			}
+
 			if got.header.Get("Content-Type") != contentType || got.header.Get("X-Oracle-Dms-Ecid") == "" || got.header.Get("Www-Authenticate") != "" {
 				t.Errorf("header = %v", got.header)
 			}
@@ -157,9 +163,11 @@ func TestDomainRequiresToken(t *testing.T) {
 			t.Errorf("%s: %d %q", name, got.status, got.body)
 		}
 	}
+
 	if got := state(t, sim, user).FailedInARow; got != 0 || len(sim.Pod().Logins(user)) != 0 {
 		t.Errorf("%d failed logins: the domain's API takes no user's login", got)
 	}
+
 	// The pod does not accept the domain's token.
 	wantStatus(t, call{path: scimUsers, token: token(t, sim)}.do(t, sim), http.StatusUnauthorized)
 }
@@ -183,15 +191,18 @@ func TestDomainRights(t *testing.T) {
 		"GET /admin/v1/Apps":                         "manage_certificates",
 		"PATCH /admin/v1/Apps/1":                     "manage_certificates",
 	}
+
 	for _, right := range oraclesim.Rights() {
 		must(t, sim.Pod().Domain.RemoveClient(client))
 		must(t, sim.Pod().Domain.AddClient(oraclesim.Client{ID: client, Secret: clientSecret, Rights: []oraclesim.Right{right}}))
+
 		for line, needed := range resources {
 			method, path, _ := strings.Cut(line, " ")
 			body := ""
 			if method != "GET" {
 				body = "{}"
 			}
+
 			got := inDomain(t, sim, method, path, body)
 			if forbidden := got.status == http.StatusForbidden; forbidden != (right != needed) {
 				t.Errorf("%s with %s: %d %s", line, right, got.status, got.body)
@@ -204,6 +215,7 @@ func TestDomainErrors(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{DomainPolicyUnreadable: true})
 	id := state(t, sim, user).DomainID
+
 	const changer = "/admin/v1/UserPasswordChanger/"
 	schemas := `"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:UserPasswordChanger"]`
 	tests := map[string]struct {
@@ -252,6 +264,7 @@ func TestDomainErrors(t *testing.T) {
 			"400", "Missing required attribute(s): active.", "error.common.validation.missingReqAttributes",
 		},
 	}
+
 	const extension = "urn:ietf:params:scim:api:oracle:idcs:extension:messages:Error"
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -263,12 +276,14 @@ func TestDomainErrors(t *testing.T) {
 			if test.messageID != "" {
 				want[extension] = map[string]any{"messageId": test.messageID}
 			}
+
 			diff := cmp.Diff(want, decodeJSON(t, got.body))
 			if diff != "" || http.StatusText(got.status) == "" || got.header.Get("Content-Type") != "application/scim+json" {
 				t.Errorf("%d (-want +got):\n%s", got.status, diff)
 			}
 		})
 	}
+
 	if len(sim.Pod().PasswordChanges(user)) != 0 {
 		t.Error("a refused request changed the password")
 	}
@@ -294,12 +309,14 @@ func TestDomainList(t *testing.T) {
 		},
 		"or in a value": {"?filter=" + url.QueryEscape(`userName eq "NOBODY\" or userName eq \"INT_GL"`), listed(0, 0, 1), []string{}},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			got := inDomain(t, sim, "GET", domainUsers+test.query, "")
 			if diff := cmp.Diff(test.names, userNames(t, got)); diff != "" {
 				t.Errorf("users (-want +got):\n%s", diff)
 			}
+
 			body := decodeJSON(t, got.body)
 			delete(body, "Resources")
 			if diff := cmp.Diff(test.want, body); diff != "" {

@@ -111,10 +111,12 @@ func TestDomainShowsCertificatesAndApplications(t *testing.T) {
 		if diff := cmp.Diff(want, shown); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", kind, diff)
 		}
+
 		if diff := cmp.Diff(want, decodeJSON(t, inDomain(t, sim, "GET", path+"/"+id, "").body)); diff != "" {
 			t.Errorf("%s by its id (-want +got):\n%s", kind, diff)
 		}
 	}
+
 	shown := found(t, sim, apps, `name eq "signer-app"`)
 	want := object{
 		"id": shown["id"], "schemas": []any{"urn:ietf:params:scim:schemas:oracle:idcs:App"},
@@ -137,6 +139,7 @@ func TestCertificateAPIRefusesBadInput(t *testing.T) {
 	sim := startTokens(t, oraclesim.Switches{})
 	id := found(t, sim, apps, `name eq "signer-app"`)["id"].(string)
 	der := certificateOf(t, otherKey(), 0)
+
 	patch := func(operation string) string { return `{` + patchOp + `,"Operations":[` + operation + `]}` }
 	const only = `Invalid request: the simulator adds to certificates, and removes certificates[certAlias eq "value"], only.`
 	tests := map[string]struct {
@@ -187,6 +190,7 @@ func TestCertificateAPIRefusesBadInput(t *testing.T) {
 		},
 		"deleting application": {"DELETE " + apps + "/" + id, "", 405, "The simulator does not serve DELETE here."},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			method, path, _ := strings.Cut(test.line, " ")
@@ -196,6 +200,7 @@ func TestCertificateAPIRefusesBadInput(t *testing.T) {
 			}
 		})
 	}
+
 	if diff := cmp.Diff([]string{alias}, sim.Pod().Domain.Applications()[0].Certificates); diff != "" {
 		t.Errorf("a refused change had an effect (-want +got):\n%s", diff)
 	}

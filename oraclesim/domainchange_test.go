@@ -91,6 +91,7 @@ func TestDomainChanges(t *testing.T) {
 			changes:  [][2]string{{"UserStatusChanger", `"active":false`}, {"UserLockedStateChanger", `"locked":true`}}, old: 200, now: 401, by: []string{},
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -101,6 +102,7 @@ func TestDomainChanges(t *testing.T) {
 			for _, c := range test.changes {
 				change(t, sim, c[0], c[1])
 			}
+
 			if old, now := loginStatus(t, sim, password), loginStatus(t, sim, newPassword); old != test.old || now != test.now {
 				t.Errorf("old password %d, new one %d; want %d, %d", old, now, test.old, test.now)
 			}
@@ -129,6 +131,7 @@ func TestDomainChangeResponses(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
+
 	if s := state(t, sim, user); !s.Locked || !s.Disabled || s.Locks != 1 {
 		t.Errorf("state = %+v", s)
 	}
@@ -142,9 +145,11 @@ func TestDomainKeepsOwnStateIfNotLoginStore(t *testing.T) {
 	for range 5 {
 		loginStatus(t, sim, "wrong")
 	}
+
 	pod.AdvanceClock(day)
 	must(t, pod.SetPassword(user, newPassword))
 	must(t, pod.Disable(user))
+
 	view := func() [4]any {
 		u := domainUser(t, sim, "active", stateURN, passwordURN)
 		inState := u[stateURN].(map[string]any)
@@ -156,14 +161,17 @@ func TestDomainKeepsOwnStateIfNotLoginStore(t *testing.T) {
 	if got, want := view(), [4]any{true, false, 0.0, "2026-01-01T12:00:00.000Z"}; got != want {
 		t.Errorf("the domain sees %v, want %v", got, want)
 	}
+
 	change(t, sim, "UserPasswordChanger", setNew)
 	if got := view()[3]; got != "2026-01-02T12:00:00.000Z" {
 		t.Errorf("set date in the domain = %v", got)
 	}
+
 	change(t, sim, "UserLockedStateChanger", `"locked":true`)
 	if got := view()[1]; got != true || state(t, sim, user).Locked {
 		t.Errorf("locked in the domain = %v", got)
 	}
+
 	pod.AdvanceClock(time.Hour)
 	if got := view()[1]; got != false {
 		t.Errorf("locked in the domain = %v after an hour", got)
@@ -172,6 +180,7 @@ func TestDomainKeepsOwnStateIfNotLoginStore(t *testing.T) {
 	if got := view()[2]; got != 1.0 {
 		t.Errorf("%v failed logins in the domain, want 1: its password is another", got)
 	}
+
 	must(t, pod.SetSwitches(oraclesim.Switches{}))
 	if got, want := view(), [4]any{false, false, 5.0, "2026-01-02T12:00:00.000Z"}; got[0] != want[0] || got[3] != want[3] {
 		t.Errorf("as the login store the domain sees %v, want %v", got, want)
@@ -201,6 +210,7 @@ func TestAuthenticationCodes(t *testing.T) {
 		"federated":   {change: func(p *oraclesim.Pod) error { return p.SetFederated(user, true) }, value: password, want: "AUTH-3012"},
 		"must change": {change: func(p *oraclesim.Pod) error { return p.SetMustChange(user, true) }, value: password, want: "AUTH-3005"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -211,6 +221,7 @@ func TestAuthenticationCodes(t *testing.T) {
 			if test.user == "" {
 				test.user = user
 			}
+
 			got := inDomain(t, sim, "POST", "/sso/v1/sdk/authenticate", credentials(test.user, test.value))
 			answer := decodeJSON(t, got.body)
 			if test.want == "" {

@@ -42,16 +42,19 @@ func TestDomainRules(t *testing.T) {
 		},
 		"userNameDisallowed": {oraclesim.DomainRules{UserNameDisallowed: true}, true, "int_g1l-", []string{"xint_gl1", "INT_GL12"}},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sim := startSCIM(t, oraclesim.Switches{})
 			before := policyOf(t, sim)
 			sim.Pod().Domain.SetDomainRules(test.rules)
+
 			told := policyOf(t, sim)
 			if !reflect.DeepEqual(told[name], test.told) {
 				t.Errorf("told %v, want %v", told[name], test.told)
 			}
+
 			told[name] = before[name]
 			if before[name] == nil {
 				delete(told, name)
@@ -59,6 +62,7 @@ func TestDomainRules(t *testing.T) {
 			if !reflect.DeepEqual(told, before) {
 				t.Errorf("told besides: %v, want %v", told, before)
 			}
+
 			for _, word := range test.refused {
 				method, path, body := changer(t, sim, "UserPasswordChanger", `"password":"`+word+`"`)
 				got := inDomain(t, sim, method, path, body)
@@ -68,9 +72,11 @@ func TestDomainRules(t *testing.T) {
 					t.Errorf("%s: %v, %s", word, err, got.body)
 				}
 			}
+
 			if loginStatus(t, sim, password) != 200 {
 				t.Error("a refused password was set")
 			}
+
 			must(t, sim.Pod().Domain.JudgePassword(user, test.good))
 			change(t, sim, "UserPasswordChanger", `"password":"`+test.good+`"`)
 			if loginStatus(t, sim, test.good) != 200 {
@@ -78,6 +84,7 @@ func TestDomainRules(t *testing.T) {
 			}
 		})
 	}
+
 	if rules := reflect.TypeFor[oraclesim.DomainRules](); len(tests) != rules.NumField() {
 		t.Errorf("%d cases for %d rules", len(tests), rules.NumField())
 	}
@@ -103,10 +110,12 @@ func TestJudgePassword(t *testing.T) {
 			t.Errorf("%s: %v", word, err)
 		}
 	}
+
 	pod.Domain.SetDomainRules(oraclesim.DomainRules{UserNameDisallowed: true, MinLength: 9})
 	if err := pod.Domain.JudgePassword(user, "Abcdef1#"); err == nil {
 		t.Error("the domain's rules are not asked")
 	}
+
 	pod.Domain.SetDomainRules(oraclesim.DomainRules{})
 	must(t, pod.Domain.JudgePassword(user, "Abcdef1#"))
 	if n := len(pod.PasswordChanges(user)); n != 0 {

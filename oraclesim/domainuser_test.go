@@ -20,8 +20,10 @@ func domainUser(t *testing.T, sim *oraclesim.Server, attributes ...string) map[s
 	if len(attributes) > 0 {
 		query.Set("attributes", strings.Join(attributes, ","))
 	}
+
 	got := inDomain(t, sim, "GET", domainUsers+"?"+query.Encode(), "")
 	wantStatus(t, got, http.StatusOK)
+
 	users := decodeJSON(t, got.body)["Resources"].([]any)
 	if len(users) != 1 {
 		t.Fatalf("%d users", len(users))
@@ -43,6 +45,7 @@ func paths(object map[string]any, prefix string) []string {
 			list = append(list, prefix+name)
 		}
 	}
+
 	slices.Sort(list)
 	return list
 }
@@ -52,16 +55,20 @@ func TestDomainReturnsRequestedAttributes(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	wantStatus(t, get(ledgers).do(t, sim), 200)
+
 	loginStatus(t, sim, "wrong")
 	wantStatus(t, get(ledgers).do(t, sim), 200)
+
 	must(t, sim.Pod().Lock(user))
 	const state, pass = "userState:User:", "passwordState:User:"
+
 	always := []string{"id", "schemas"}
 	with := func(more ...string) []string {
 		list := append(more, always...)
 		slices.Sort(list)
 		return list
 	}
+
 	tests := map[string]struct {
 		attributes []string
 		want       []string
@@ -89,6 +96,7 @@ func TestDomainReturnsRequestedAttributes(t *testing.T) {
 			with("active", state+"locked.on", state+"locked.lockDate", state+"locked.reason", state+"loginAttempts", pass+"lastSuccessfulSetDate"),
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(test.want, paths(domainUser(t, sim, test.attributes...), "")); diff != "" {
@@ -108,12 +116,14 @@ func TestDomainShowsAccountState(t *testing.T) {
 			}
 		}
 	}
+
 	pod := func(f func(*oraclesim.Pod) error) func(*testing.T, *oraclesim.Server) {
 		return func(t *testing.T, sim *oraclesim.Server) {
 			t.Helper()
 			must(t, f(sim.Pod()))
 		}
 	}
+
 	tests := map[string]struct {
 		change func(*testing.T, *oraclesim.Server)
 		want   map[string]any // differences from a new account
@@ -169,6 +179,7 @@ func TestDomainShowsAccountState(t *testing.T) {
 			loginStatus(t, sim, password)
 		}, map[string]any{"lastSuccessfulLoginDate": "2026-01-01T13:00:00.000Z", "previousSuccessfulLoginDate": "2026-01-01T12:00:00.000Z"}},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -183,23 +194,27 @@ func TestDomainShowsAccountState(t *testing.T) {
 			for key, value := range test.want {
 				want[key] = value
 			}
+
 			u := domainUser(t, sim, "active", stateURN, passwordURN)
 			inState, inPassword := u[stateURN].(map[string]any), u[passwordURN].(map[string]any)
 			got := map[string]any{"active": u["active"]}
 			locked := inState["locked"].(map[string]any)
 			got["locked.expired"] = locked["expired"]
 			delete(locked, "expired")
+
 			for _, object := range []map[string]any{locked, inState, inPassword} {
 				for key, value := range object {
 					got[key] = value
 				}
 			}
+
 			for _, key := range []string{
 				"locked", "maxConcurrentSessions", "cantExpire", "cantChange", "applicablePasswordPolicy",
 				"lastSuccessfulValidationDate", "lastFailedValidationDate",
 			} {
 				delete(got, key)
 			}
+
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("user (-want +got):\n%s", diff)
 			}
@@ -228,6 +243,7 @@ func TestDomainPolicy(t *testing.T) {
 		"never expires": {oraclesim.Switches{PasswordMaxAge: oraclesim.NeverExpires}, map[string]any{"passwordExpiresAfter": 0.0}},
 		"very complex":  {oraclesim.Switches{PasswordPolicy: "very_complex"}, map[string]any{"minUpperCase": 1.0, "minSpecialChars": 1.0}},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -241,12 +257,14 @@ func TestDomainPolicy(t *testing.T) {
 				"minPasswordAge": 0.0, "minLength": 8.0, "maxLength": 500.0, "minUpperCase": 0.0, "minNumerals": 1.0,
 				"minSpecialChars": 0.0, "disallowedChars": "",
 			}
+
 			for key, value := range test.want {
 				want[key] = value
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("policy (-want +got):\n%s", diff)
 			}
+
 			list := decodeJSON(t, inDomain(t, sim, "GET", "/admin/v1/PasswordPolicies", "").body)
 			if diff := cmp.Diff([]any{got}, list["Resources"]); diff != "" {
 				t.Errorf("list (-want +got):\n%s", diff)

@@ -23,6 +23,7 @@ func TestUnansweredPasswordChange(t *testing.T) {
 		"answer lost":     {kind: oraclesim.FaultLostReply, changed: true},
 		"late":            {kind: oraclesim.FaultLate, release: 1},
 	}
+
 	for name, test := range tests {
 		for _, domain := range []bool{false, true} {
 			t.Run(map[bool]string{false: "SCIM, ", true: "domain, "}[domain]+name, func(t *testing.T) {
@@ -35,6 +36,7 @@ func TestUnansweredPasswordChange(t *testing.T) {
 					set = call{method: method, path: path, body: body, domain: true, token: token(t, sim)}
 					fault = oraclesim.Fault{Kind: test.kind, Domain: true, Path: "/admin/v1/UserPasswordChanger/", User: client, Count: 1}
 				}
+
 				must(t, sim.Pod().Inject(fault))
 				wantStatus(t, asAdmin("GET", scimUsers, "").do(t, sim), 200) // the fault does not match this request
 				if got, err := set.try(t, sim); err == nil {
@@ -46,6 +48,7 @@ func TestUnansweredPasswordChange(t *testing.T) {
 				if got := sim.Pod().ReleaseLate(); got != test.release {
 					t.Errorf("%d late requests, want %d", got, test.release)
 				}
+
 				wantChanged := test.changed || test.release > 0
 				if now := loginStatus(t, sim, newPassword); (now == 200) != wantChanged {
 					t.Errorf("new password %d", now)
@@ -70,17 +73,21 @@ func TestLateRequestAuthenticatesOnArrival(t *testing.T) {
 		if got := len(pod.Logins(admin)); got != 0 {
 			t.Errorf("%d logins before it arrived", got)
 		}
+
 		pod.AdvanceClock(day)
 		must(t, pod.SetPassword(admin, meanwhile))
 		pod.ReleaseLate()
+
 		logins := pod.Logins(admin)
 		if len(logins) != 1 || logins[0].Accepted != (meanwhile == password) || !logins[0].Time.Equal(pod.Now()) {
 			t.Errorf("%s: logins = %+v", name, logins)
 		}
+
 		var want []oraclesim.PasswordChange
 		if meanwhile == password {
 			want = []oraclesim.PasswordChange{{Time: pod.Now(), By: "scim:ROTATOR"}}
 		}
+
 		if diff := cmp.Diff(want, pod.PasswordChanges(user)); diff != "" {
 			t.Errorf("%s: changes (-want +got):\n%s", name, diff)
 		}
@@ -95,6 +102,7 @@ func TestDomainAndPodFaultsAreIndependent(t *testing.T) {
 	sim := startSCIM(t, oraclesim.Switches{})
 	pod := sim.Pod()
 	good := call{path: domainUsers, domain: true, token: token(t, sim)}
+
 	outcome := func(c call) int {
 		t.Helper()
 		got, err := c.try(t, sim)
@@ -103,6 +111,7 @@ func TestDomainAndPodFaultsAreIndependent(t *testing.T) {
 		}
 		return got.status
 	}
+
 	bad := call{path: domainUsers, domain: true, token: "x"}
 	for name, test := range map[string]struct {
 		fault            oraclesim.Fault
@@ -133,18 +142,22 @@ func TestDomainAndPodGoDownIndependently(t *testing.T) {
 	if _, err := get(ledgers).try(t, sim); err == nil {
 		t.Error("the pod is not down")
 	}
+
 	wantStatus(t, good.do(t, sim), 200)
+
 	must(t, pod.SetDown(false))
 	must(t, pod.SetDomainDown(true))
 	if _, err := good.try(t, sim); err == nil {
 		t.Error("the domain is not down")
 	}
 	wantStatus(t, get(ledgers).do(t, sim), 200)
+
 	must(t, pod.SetDomainDown(false))
 	wantStatus(t, good.do(t, sim), 200)
 	if sim.URL() != podURL || sim.DomainURL() != domainURL || podURL == domainURL {
 		t.Errorf("addresses %s, %s", sim.URL(), sim.DomainURL())
 	}
+
 	without := start(t, oraclesim.Config{})
 	if err := without.Pod().SetDomainDown(true); err == nil || without.DomainURL() != "" {
 		t.Error("there is a domain without one")
@@ -161,6 +174,7 @@ func TestDomainRequestsAreLogged(t *testing.T) {
 	} {
 		c.do(t, sim)
 	}
+
 	now := newFakeClock().Now()
 	want := []oraclesim.Request{
 		{Time: now, Method: "POST", Path: "/oauth2/v1/token", Status: 200, User: client, HadPassword: true, Domain: true},
@@ -171,6 +185,7 @@ func TestDomainRequestsAreLogged(t *testing.T) {
 	if diff := cmp.Diff(want, sim.Pod().Requests()); diff != "" {
 		t.Errorf("requests (-want +got):\n%s", diff)
 	}
+
 	sim.Pod().AdvanceClock(time.Hour)
 	wantClients := []oraclesim.ClientState{{ID: client, Rights: oraclesim.Rights()}}
 	if diff := cmp.Diff(wantClients, sim.Pod().Domain.Clients()); diff != "" {

@@ -19,6 +19,7 @@ func TestFaultMatching(t *testing.T) {
 		return f
 	}
 	requests := []call{get(ledgers), get(root + "/invoices"), get(ledgers), {path: ledgers}, get(ledgers)}
+
 	tests := map[string]struct {
 		faults []oraclesim.Fault
 		want   []int
@@ -44,6 +45,7 @@ func TestFaultMatching(t *testing.T) {
 			want:   []int{500, 503, 503, 503, 503}, left: 1,
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -51,6 +53,7 @@ func TestFaultMatching(t *testing.T) {
 			for _, f := range test.faults {
 				must(t, sim.Pod().Inject(f))
 			}
+
 			var got []int
 			for _, c := range requests {
 				got = append(got, c.do(t, sim).status)
@@ -61,6 +64,7 @@ func TestFaultMatching(t *testing.T) {
 			if left := len(sim.Pod().Faults()); left != test.left {
 				t.Errorf("%d faults are left, want %d", left, test.left)
 			}
+
 			sim.Pod().ClearFaults()
 			if get(ledgers).do(t, sim).status != http.StatusOK {
 				t.Error("ClearFaults left a fault")
@@ -123,6 +127,7 @@ func TestInvalidFaultsAreRejected(t *testing.T) {
 			t.Errorf("%s: error = %q, want %q", name, got, test.want)
 		}
 	}
+
 	if faults := pod.Faults(); faults != nil {
 		t.Errorf("armed all the same: %+v", faults)
 	}

@@ -67,11 +67,13 @@ func TestFaultResponses(t *testing.T) {
 			status: 307, header: map[string]string{"Location": "/elsewhere"},
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sim := start(t, oraclesim.Config{})
 			must(t, sim.Pod().Inject(test.fault))
+
 			got := get(ledgers).do(t, sim)
 			wantStatus(t, got, test.status)
 			if contentType := got.header.Get("Content-Type"); contentType != test.contentType {
@@ -85,6 +87,7 @@ func TestFaultResponses(t *testing.T) {
 					t.Errorf("%s = %q, want %q", key, value, want)
 				}
 			}
+
 			if logins := sim.Pod().Logins(user); logins != nil {
 				t.Errorf("the fault spent logins: %v", logins)
 			}
@@ -123,12 +126,14 @@ func TestConnectionFaults(t *testing.T) {
 			is:    func(err error) bool { return errors.Is(err, io.EOF) || isReset(err) },
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sim := start(t, oraclesim.Config{})
 			test.fault.Count = 1
 			must(t, sim.Pod().Inject(test.fault))
+
 			_, err := get(ledgers).send(t, newClient(t, sim, false), sim.URL())
 			if !test.is(err) {
 				t.Fatalf("error = %v", err)
@@ -136,6 +141,7 @@ func TestConnectionFaults(t *testing.T) {
 			if diff := cmp.Diff(test.logins, reasons(sim)); diff != "" {
 				t.Errorf("logins (-want +got):\n%s", diff)
 			}
+
 			requests := sim.Pod().Requests()
 			if len(requests) != test.requests || test.requests > 0 && requests[0].Status != test.status {
 				t.Errorf("requests = %+v, want %d with status %d", requests, test.requests, test.status)
@@ -166,11 +172,13 @@ func TestReusedConnectionRepeatsLostLogin(t *testing.T) {
 	sim := start(t, oraclesim.Config{})
 	client := newClient(t, sim, true)
 	must(t, sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Skip: 1, Count: 1}))
+
 	for range 2 {
 		if _, err := get(ledgers).send(t, client, sim.URL()); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	if got := len(sim.Pod().Logins(user)); got != 3 {
 		t.Errorf("two calls spent %d logins, want 3", got)
 	}
@@ -188,13 +196,16 @@ func TestHangLastsUntilClientCancels(t *testing.T) {
 		_, err := c.send(t, newClient(t, sim, false), sim.URL())
 		failed <- err
 	}()
+
 	awaitAny(t, sim)
 	wantStatus(t, get(ledgers).do(t, sim), http.StatusOK) // other requests succeed; meanwhile the first must not end
+
 	select {
 	case err := <-failed:
 		t.Fatalf("the request ended: %v", err)
 	default:
 	}
+
 	leave()
 	if err := <-failed; !errors.Is(err, context.Canceled) {
 		t.Errorf("error = %v, want the client's own", err)
@@ -230,6 +241,7 @@ func TestCloseAbortsDelayedRequests(t *testing.T) {
 					_, err := get(ledgers).send(t, newClient(t, sim, false), sim.URL())
 					failed <- err
 				}()
+
 				awaitAny(t, sim)
 				must(t, end(sim))
 				if err := <-failed; err == nil {
@@ -268,12 +280,15 @@ func TestSlowLoginCountsAfterClientCancels(t *testing.T) {
 		_, err := c.send(t, newClient(t, sim, false), sim.URL())
 		failed <- err
 	}()
+
 	awaitAny(t, sim)
 	leave()
+
 	// On a busy machine the response can arrive before the client cancels.
 	if err := <-failed; err != nil && !errors.Is(err, context.Canceled) {
 		t.Fatalf("error = %v, want the client's own", err)
 	}
+
 	_, err := sim.Pod().AwaitRequest(t.Context(), func(r oraclesim.Request) bool { return r.Status == http.StatusOK })
 	must(t, err)
 	if diff := cmp.Diff([]oraclesim.Reason{"accepted"}, reasons(sim)); diff != "" {
@@ -337,6 +352,7 @@ func TestDropAffectsOnlyNewConnections(t *testing.T) {
 		}
 		must(t, sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultDrop}))
 	}
+
 	if _, err := get(ledgers).send(t, newClient(t, sim, false), sim.URL()); err == nil {
 		t.Error("a new connection was served")
 	}

@@ -45,20 +45,24 @@ func TestFiltersSelectRowsOnEveryPage(t *testing.T) {
 		for path := root + "/" + target + "&limit=2&totalResults=true"; path != ""; {
 			got := get(path).do(t, sim)
 			wantStatus(t, got, http.StatusOK)
+
 			var page struct {
 				Items        []struct{ InvoiceID, LedgerID int }
 				TotalResults int
 				Links        []restLink
 			}
+
 			must(t, json.Unmarshal([]byte(got.body), &page))
 			if page.TotalResults != len(want) {
 				t.Errorf("%s: totalResults = %d, want %d", path, page.TotalResults, len(want))
 			}
+
 			for _, item := range page.Items {
 				rows = append(rows, max(item.InvoiceID, item.LedgerID)%100)
 			}
 			path = linkPath(sim, page.Links, "next")
 		}
+
 		if !slices.Equal(rows, want) {
 			t.Errorf("%s: rows = %v, want %v", target, rows, want)
 		}

@@ -106,6 +106,7 @@ func (c call) send(t *testing.T, client *http.Client, base string) (reply, error
 	if method == "" {
 		method = http.MethodGet
 	}
+
 	request, err := http.NewRequestWithContext(ctx, method, base+c.path, strings.NewReader(c.body))
 	must(t, err)
 	if c.body != "" {
@@ -114,12 +115,14 @@ func (c call) send(t *testing.T, client *http.Client, base string) (reply, error
 	if c.token != "" {
 		request.Header.Set("Authorization", "Bearer "+c.token)
 	}
+
 	if c.user != "" {
 		request.SetBasicAuth(c.user, c.password)
 	}
 	for name, value := range c.header {
 		request.Header.Set(name, value)
 	}
+
 	response, err := client.Do(request)
 	if err != nil {
 		return reply{}, err

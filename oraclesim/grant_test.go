@@ -13,6 +13,7 @@ func TestGrants(t *testing.T) {
 	t.Parallel()
 	const notActive = "The assertion names a user who is not active."
 	type pod = *oraclesim.Pod
+
 	without := func(names ...string) func(url.Values) {
 		return func(form url.Values) {
 			for _, name := range names {
@@ -20,6 +21,7 @@ func TestGrants(t *testing.T) {
 			}
 		}
 	}
+
 	set := func(name, value string) func(url.Values) { return func(form url.Values) { form.Set(name, value) } }
 	withSecret := without("client_assertion", "client_assertion_type")
 	tests := map[string]struct {
@@ -108,6 +110,7 @@ func TestGrants(t *testing.T) {
 		"passwords have ended":  {switches: oraclesim.Switches{PasswordLoginsEnded: true}, status: 200},
 		"a user without logins": {change: func(p pod) error { return p.SetFederated(user, true) }, status: 200},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -119,6 +122,7 @@ func TestGrants(t *testing.T) {
 			if test.subject != "" {
 				subject = test.subject
 			}
+
 			form := func() url.Values {
 				f := withClientAssertion(userGrant(assertionFor(sim, subject).sign(t)), assertionFor(sim, app).sign(t))
 				if test.form != nil {
@@ -126,6 +130,7 @@ func TestGrants(t *testing.T) {
 				}
 				return f
 			}
+
 			got := requestToken(t, sim, test.id, test.secret, form())
 			body := decodeJSON(t, got.body)
 			if got.status != test.status || test.code != "" && (body["error"] != test.code || body["error_description"] != test.description) {
@@ -134,13 +139,16 @@ func TestGrants(t *testing.T) {
 			if test.status == 200 && (body["token_type"] != "Bearer" || body["expires_in"] != 300.0 || len(body) != 3) {
 				t.Errorf("body = %v", body)
 			}
+
 			if test.status == 200 {
 				return
 			}
+
 			// With ErrorFormBare, a refused assertion grant gets a 400 without a body.
 			switches := sim.Pod().Switches()
 			switches.DomainErrorForm = oraclesim.ErrorFormBare
 			must(t, sim.Pod().SetSwitches(switches))
+
 			sent := form()
 			got = requestToken(t, sim, test.id, test.secret, sent)
 			if bare := got.status == http.StatusBadRequest && got.body == ""; bare != (sent.Get("grant_type") == userGrant("").Get("grant_type")) {
@@ -162,6 +170,7 @@ func TestTokenLife(t *testing.T) {
 		"not longer":       {assertion: 2 * time.Hour, life: time.Hour},
 		"by the switch":    {assertion: 5 * time.Minute, life: 2 * time.Hour, switches: oraclesim.Switches{DomainTokenLife: 2 * time.Hour}},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -171,9 +180,11 @@ func TestTokenLife(t *testing.T) {
 			if body["expires_in"] != test.life.Seconds() {
 				t.Fatalf("body = %v, want a life of %v", body, test.life)
 			}
+
 			c := withToken(ledgers, body["access_token"].(string))
 			sim.Pod().AdvanceClock(test.life - time.Second)
 			wantStatus(t, c.do(t, sim), http.StatusOK)
+
 			sim.Pod().AdvanceClock(time.Second)
 			wantStatus(t, c.do(t, sim), http.StatusUnauthorized)
 		})

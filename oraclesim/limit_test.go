@@ -41,11 +41,13 @@ func TestRequestsBlockedBeforeLogin(t *testing.T) {
 		"location, 401, with a login": {oraclesim.Switches{LocationAccess: "unauthorized", LocationAccessCountsLogin: true}, 401, "", nil, 1},
 		"off":                         {oraclesim.Switches{Maintenance: "off", LocationAccess: "off"}, 200, adfCollection, nil, 1},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sim := startSCIM(t, test.switches)
 			must(t, sim.Pod().SetIdentityAdmin(user, true))
+
 			for _, path := range []string{ledgers, scimUsers} {
 				got := get(path).do(t, sim)
 				contentType := got.header.Get("Content-Type")
@@ -58,6 +60,7 @@ func TestRequestsBlockedBeforeLogin(t *testing.T) {
 					}
 				}
 			}
+
 			if got := len(sim.Pod().Logins(user)); got != 2*test.logins {
 				t.Errorf("%d logins, want %d", got, 2*test.logins)
 			}
@@ -87,6 +90,7 @@ func TestRateLimits(t *testing.T) {
 			want:     []int{200, 429, 429, 429, 429, 200}, domain: []int{429, 429, 429, 429, 429, 200},
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -97,6 +101,7 @@ func TestRateLimits(t *testing.T) {
 				if i == 5 {
 					sim.Pod().AdvanceClock(time.Second)
 				}
+
 				for _, c := range []call{get(ledgers), onDomain} {
 					r := c.do(t, sim)
 					if c.domain {
@@ -104,23 +109,27 @@ func TestRateLimits(t *testing.T) {
 					} else {
 						got = append(got, r.status)
 					}
+
 					if want := test.switches.RetryAfter; r.status == 429 && r.header.Get("Retry-After") != want {
 						t.Errorf("Retry-After = %q, want %q", r.header.Get("Retry-After"), want)
 					}
 				}
 			}
+
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("pod (-want +got):\n%s", diff)
 			}
 			if diff := cmp.Diff(test.domain, domain); diff != "" {
 				t.Errorf("domain (-want +got):\n%s", diff)
 			}
+
 			accepted := 0
 			for _, status := range got {
 				if status == 200 {
 					accepted++
 				}
 			}
+
 			if logins := len(sim.Pod().Logins(user)); logins != accepted {
 				t.Errorf("%d logins, want %d: 429 spends none", logins, accepted)
 			}

@@ -26,23 +26,28 @@ func TestLockAndUnlockOverREST(t *testing.T) {
 	for range 5 {
 		wantStatus(t, wrong.do(t, sim), http.StatusUnauthorized)
 	}
+
 	state, err := pod.State("int_gl")
 	must(t, err)
 	if !state.Locked || state.FailedInARow != 5 || !state.LockedUntil.Equal(clock.Now().Add(time.Hour)) {
 		t.Fatalf("after five refused logins the state is %+v", state)
 	}
+
 	must(t, pod.Unlock(user))
 	wantStatus(t, get(ledgers).do(t, sim), http.StatusUnauthorized)
+
 	state, err = pod.State(user)
 	must(t, err)
 	if state.Locked || !state.APILockedUntil.Equal(clock.Now().Add(time.Hour)) {
 		t.Fatalf("after the unlock the state is %+v", state)
 	}
+
 	pod.AdvanceClock(time.Hour)
 	wantStatus(t, get(ledgers).do(t, sim), http.StatusOK)
 	if got := pod.FailedInARow(user); got != 0 {
 		t.Errorf("FailedInARow = %d after an accepted login", got)
 	}
+
 	want := []oraclesim.Reason{
 		"wrong_password", "wrong_password", "wrong_password", "wrong_password", "wrong_password", "lock_lag", "accepted",
 	}
@@ -163,6 +168,7 @@ func TestUserStates(t *testing.T) {
 			want: oraclesim.ReasonWrongPassword,
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -173,6 +179,7 @@ func TestUserStates(t *testing.T) {
 			if test.change != nil {
 				must(t, test.change(sim.Pod()))
 			}
+
 			got := get(ledgers).do(t, sim)
 			if diff := cmp.Diff([]oraclesim.Reason{test.want}, reasons(sim)); diff != "" {
 				t.Errorf("logins (-want +got):\n%s", diff)
@@ -191,6 +198,7 @@ func TestExpiryReportReplacesOnlyExpiredPasswords(t *testing.T) {
 		{Name: "A_OLD", Password: password, PasswordMaxAge: 20 * day},
 		{Name: "C_YOUNG", Password: password},
 	}})
+
 	pod := sim.Pod()
 	pod.AdvanceClock(20 * day)
 	if diff := cmp.Diff([]string{"A_OLD", "B_OLD"}, pod.RunExpiryReport()); diff != "" {
@@ -199,6 +207,7 @@ func TestExpiryReportReplacesOnlyExpiredPasswords(t *testing.T) {
 	if again := pod.RunExpiryReport(); again != nil {
 		t.Errorf("a second report replaced %v", again)
 	}
+
 	state, err := pod.State("A_OLD")
 	must(t, err)
 	if state.Expired || !state.PasswordSet.Equal(pod.Now()) {
@@ -244,6 +253,7 @@ func TestBadInputIsRefused(t *testing.T) {
 			`forbidden body: body form "xml" is unknown: use empty, adf_json, plain or html`,
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -252,6 +262,7 @@ func TestBadInputIsRefused(t *testing.T) {
 			}
 		})
 	}
+
 	for _, call := range []func(string) error{pod.Lock, pod.Unlock, pod.Disable, pod.Enable, pod.Expire} {
 		if err := call("NOBODY"); !errors.Is(err, oraclesim.ErrUnknownUser) {
 			t.Errorf("error of an unknown user = %v", err)
@@ -320,6 +331,7 @@ func TestConcurrentUse(t *testing.T) {
 	client := newClient(t, sim, true)
 	wrong := get(ledgers)
 	wrong.password = "wrong"
+
 	const workers, each = 4, 10
 	var group sync.WaitGroup
 	for i := range workers {
@@ -341,6 +353,7 @@ func TestConcurrentUse(t *testing.T) {
 		})
 	}
 	group.Wait()
+
 	if got := pod.FailedInARow(user); got != workers*each {
 		t.Errorf("FailedInARow = %d, want %d", got, workers*each)
 	}

@@ -42,12 +42,14 @@ func TestRefusedLoginsAreIndistinguishable(t *testing.T) {
 			return p.Unlock(user)
 		}, get(ledgers)},
 	}
+
 	clock := newFakeClock()
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sim := start(t, oraclesim.Config{Now: clock.Now})
 			must(t, test.change(sim.Pod()))
+
 			want := reply{status: 401, header: http.Header{
 				"Www-Authenticate": {`Basic realm="owsm", Bearer, oit`},
 				"Content-Length":   {"0"},
@@ -169,6 +171,7 @@ func TestResources(t *testing.T) {
 		"fields with expand":               {path: ledgers + "?fields=Name&expand=all", status: 400, contentType: plainText},
 		"unknown resource, wrong password": {path: root + "/customers", change: func(p *oraclesim.Pod) error { return p.Lock(user) }, status: 401},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -180,6 +183,7 @@ func TestResources(t *testing.T) {
 			if test.accept != "" {
 				c.header = map[string]string{"Accept": test.accept}
 			}
+
 			got := c.do(t, sim)
 			wantStatus(t, got, test.status)
 			if contentType := got.header.Get("Content-Type"); contentType != test.contentType {
@@ -223,6 +227,7 @@ func TestOrderOfAuthenticationAndExistence(t *testing.T) {
 		"the catalogue needs one":   {call: catalogue, status: 401},
 		"the catalogue is open":     {switches: other, call: catalogue, status: 200},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -256,6 +261,7 @@ func TestEnvelope(t *testing.T) {
 			want: map[string]any{"count": 1.0, "limit": 1.0, "offset": 0.0, "hasMore": true, "totalResults": 30.0},
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -267,15 +273,18 @@ func TestEnvelope(t *testing.T) {
 			if len(items) > 0 && items[0].(map[string]any)["LedgerId"] != test.first {
 				t.Errorf("first item = %v, want key %v", items[0], test.first)
 			}
+
 			wantLinks := []any{map[string]any{"rel": "self", "href": sim.URL() + ledgers, "name": "ledgersLOV", "kind": "collection"}}
 			if test.next != "" {
 				wantLinks = append(wantLinks, map[string]any{
 					"rel": "next", "href": sim.URL() + ledgers + test.next, "name": "ledgersLOV", "kind": "collection",
 				})
 			}
+
 			if diff := cmp.Diff(wantLinks, got["links"]); diff != "" {
 				t.Errorf("links (-want +got):\n%s", diff)
 			}
+
 			delete(got, "items")
 			delete(got, "links")
 			if diff := cmp.Diff(test.want, got); diff != "" {
@@ -296,6 +305,7 @@ func TestItems(t *testing.T) {
 	links := []any{map[string]any{
 		"rel": "self", "href": sim.URL() + ledgers + "/300000000000001", "name": "ledgersLOV", "kind": "item",
 	}}
+
 	for query, want := range map[string]map[string]any{
 		"":                               {"LedgerId": key, "Name": name, "links": links},
 		"?onlyData=true":                 {"LedgerId": key, "Name": name},

@@ -39,6 +39,7 @@ func TestAppRoles(t *testing.T) {
 			r.SetBasicAuth("roles", "secret")
 			w := httptest.NewRecorder()
 			domain.NewAPI(d).Serve(w, r)
+
 			var token struct {
 				Value string `json:"access_token"`
 			}
@@ -48,6 +49,7 @@ func TestAppRoles(t *testing.T) {
 				w = httptest.NewRecorder()
 				domain.NewAPI(d).Serve(w, r)
 			}
+
 			if w.Code != tt.status || !strings.Contains(w.Body.String(), tt.body) {
 				t.Errorf("got %d %s, want %d with %s", w.Code, w.Body, tt.status, tt.body)
 			}

@@ -78,6 +78,7 @@ func TestSCIMFilters(t *testing.T) {
 			t.Errorf("filter %q: %s, want %s", filter, got, want)
 		}
 	}
+
 	for _, filter := range []string{
 		`username eq INT_GL`, `username "INT_GL"`, `username co "INT"`, `active eq "true"`, `username eq "INT_GL`,
 		`username eq "INT_GL" and active eq "true"`, `username eq "a"b"`, `username eq "\q"`, `"INT_GL"`,
@@ -107,6 +108,7 @@ func TestSCIMList(t *testing.T) {
 		"odd count":      {query: "?count=many", status: 400},
 		"odd startIndex": {query: "?startIndex=-1", status: 400},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -118,6 +120,7 @@ func TestSCIMList(t *testing.T) {
 			if diff := cmp.Diff(test.names, userNames(t, got)); diff != "" {
 				t.Errorf("users (-want +got):\n%s", diff)
 			}
+
 			body := decodeJSON(t, got.body)
 			if len(body) != 3 || body["startIndex"] != test.start || body["itemsPerPage"] != float64(len(test.names)) {
 				t.Errorf("envelope = %v", body)
@@ -130,19 +133,23 @@ func TestSCIMUser(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	must(t, sim.Pod().AddRole(user, oraclesim.Role{Code: "CUSTOM"}))
+
 	id := state(t, sim, user).ID
 	if !regexp.MustCompile(`^[0-9A-F]{32}$`).MatchString(id) {
 		t.Errorf("id = %q", id)
 	}
+
 	got := asAdmin("GET", scimUsers+"/"+id, "").do(t, sim)
 	wantStatus(t, got, http.StatusOK)
 	if contentType := got.header.Get("Content-Type"); contentType != "application/json" {
 		t.Errorf("Content-Type = %q", contentType)
 	}
+
 	body := decodeJSON(t, got.body)
 	for _, role := range body["roles"].([]any) {
 		delete(role.(map[string]any), "id")
 	}
+
 	want := map[string]any{
 		"id": id, "schemas": []any{scimURN}, "userName": user, "displayName": "Integration INT_GL", "active": true,
 		"meta": map[string]any{
@@ -162,6 +169,7 @@ func TestSCIMUser(t *testing.T) {
 	if diff := cmp.Diff(want, body); diff != "" {
 		t.Errorf("user (-want +got):\n%s", diff)
 	}
+
 	picked := decodeJSON(t, asAdmin("GET", scimUsers+"/"+id+"?attributes=USERNAME,name.familyName", "").do(t, sim).body)
 	wantPicked := map[string]any{"id": id, "schemas": want["schemas"], "userName": user, "name": want["name"]}
 	if diff := cmp.Diff(wantPicked, picked); diff != "" {
@@ -204,6 +212,7 @@ func TestSCIMAccess(t *testing.T) {
 		"below a user":     {path: scimUsers + "/X/roles", status: 404, body: "Not Found\n", reason: "accepted"},
 		"another service":  {path: "/hcmRestApi/other", status: 401, reason: "locked", change: func(p *oraclesim.Pod) error { return p.Lock(user) }},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -214,6 +223,7 @@ func TestSCIMAccess(t *testing.T) {
 			if test.path == "" {
 				test.path = scimUsers
 			}
+
 			got := get(test.path).do(t, sim)
 			if got.status != test.status || got.body != test.body {
 				t.Errorf("%d %q, want %d %q", got.status, got.body, test.status, test.body)
@@ -253,11 +263,13 @@ func TestIDsAreStableAndDiffer(t *testing.T) {
 	if state(t, one, user).ID != state(t, other, user).ID {
 		t.Error("a pod that is started anew knows its users by other ids")
 	}
+
 	first := state(t, one, user)
 	must(t, one.Pod().RemoveUser(user))
 	must(t, one.Pod().AddUser(oraclesim.User{Name: user, Password: password}))
 	ids := []string{first.ID, first.DomainID, state(t, one, user).ID, state(t, one, user).DomainID, state(t, one, admin).ID}
 	slices.Sort(ids)
+
 	if len(slices.Compact(ids)) != 5 {
 		t.Errorf("some users share an id: %v", ids)
 	}

@@ -45,8 +45,10 @@ func TestSCIMPasswordIsSet(t *testing.T) {
 	pod := sim.Pod()
 	pod.AdvanceClock(91 * day)
 	must(t, pod.SetPassword(admin, password)) // the administrator's own password has expired too
+
 	got := setByAdmin(t, sim, newPassword).do(t, sim)
 	wantStatus(t, got, http.StatusOK)
+
 	body := decodeJSON(t, got.body)
 	if body["id"] != state(t, sim, user).ID || body["userName"] != user || body["meta"].(map[string]any)["lastModified"] != "2026-04-02 12:00:00.000" {
 		t.Errorf("answer = %v, want the whole user", body)
@@ -57,10 +59,12 @@ func TestSCIMPasswordIsSet(t *testing.T) {
 	if old, now := loginStatus(t, sim, password), loginStatus(t, sim, newPassword); old != 401 || now != 200 {
 		t.Errorf("old password %d, new one %d", old, now)
 	}
+
 	s := state(t, sim, user)
 	if s.Expired || !s.PasswordSet.Equal(pod.Now()) || !s.PasswordExpiry.Equal(pod.Now().Add(90*day)) || s.MustChange {
 		t.Errorf("state = %+v, want an age that starts anew", s)
 	}
+
 	want := []oraclesim.PasswordChange{{Time: pod.Now(), By: "scim:ROTATOR"}}
 	if diff := cmp.Diff(want, pod.PasswordChanges("int_gl")); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
@@ -74,6 +78,7 @@ func TestSCIMPatchRefused(t *testing.T) {
 	invalid := func(why string) string {
 		return `{"Errors":[{"description":"Invalid request: ` + why + `","code":"400"}]}` + "\n"
 	}
+
 	tests := map[string]struct {
 		id, body, contentType string
 		status                int
@@ -111,6 +116,7 @@ func TestSCIMPatchRefused(t *testing.T) {
 			want: `{"Errors":[{"description":"User \"` + state(t, sim, user).DomainID + `\" not found","code":"404"}]}` + "\n",
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			if test.id == "" {
@@ -120,12 +126,14 @@ func TestSCIMPatchRefused(t *testing.T) {
 			if test.contentType != "" {
 				c.header = map[string]string{"Content-Type": test.contentType}
 			}
+
 			got := c.do(t, sim)
 			if got.status != test.status || got.body != test.want {
 				t.Errorf("%d %q, want %d %q", got.status, got.body, test.status, test.want)
 			}
 		})
 	}
+
 	if s := state(t, sim, user); s.Disabled || len(sim.Pod().PasswordChanges(user)) != 0 {
 		t.Errorf("a refused request changed something: %+v", s)
 	}
@@ -161,6 +169,7 @@ func TestPasswordChangeSideEffects(t *testing.T) {
 		},
 		"ignored": {switches: oraclesim.Switches{ScimPasswordIgnored: true}, login: 401, changes: []string{}},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -170,11 +179,13 @@ func TestPasswordChangeSideEffects(t *testing.T) {
 				must(t, test.change(sim.Pod()))
 			}
 			wantStatus(t, setByAdmin(t, sim, newPassword).do(t, sim), http.StatusOK)
+
 			s := state(t, sim, user)
 			wantFailed := 1
 			if test.switches.PatchUnlocks {
 				wantFailed = 0
 			}
+
 			if s.Locked != test.locked || s.MustChange != test.must || s.FailedInARow != wantFailed {
 				t.Errorf("state = %+v", s)
 			}
@@ -194,6 +205,7 @@ func TestSelfChange(t *testing.T) {
 	self := func(sim *oraclesim.Server, body string) call {
 		return call{method: "PATCH", path: scimUsers + "/" + state(t, sim, user).ID, body: body, user: user, password: password}
 	}
+
 	set := fmt.Sprintf(`{"schemas":[%q],"password":%q}`, scimURN, newPassword)
 	tests := map[string]struct {
 		switches   oraclesim.Switches
@@ -211,6 +223,7 @@ func TestSelfChange(t *testing.T) {
 			status: 403, login: 401,
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -225,6 +238,7 @@ func TestSelfChange(t *testing.T) {
 			}
 		})
 	}
+
 	sim := startSCIM(t, oraclesim.Switches{SelfChangeWithoutPrivilege: true})
 	if diff := cmp.Diff([]string{user}, userNames(t, get(scimUsers).do(t, sim))); diff != "" {
 		t.Errorf("without the privilege others are seen (-want +got):\n%s", diff)
@@ -242,10 +256,12 @@ func TestSCIMActive(t *testing.T) {
 			wantStatus(t, asAdmin("PATCH", scimUsers+"/"+state(t, sim, user).ID, body).do(t, sim), http.StatusOK)
 		}
 	}
+
 	lock := func(t *testing.T, sim *oraclesim.Server) {
 		t.Helper()
 		must(t, sim.Pod().Lock(user))
 	}
+
 	tests := map[string]struct {
 		switches         oraclesim.Switches
 		steps            []func(*testing.T, *oraclesim.Server)
@@ -262,6 +278,7 @@ func TestSCIMActive(t *testing.T) {
 		"locked, flips, unlocked":  {switches: flips, steps: []func(*testing.T, *oraclesim.Server){lock, patch("true")}, active: true},
 		"locked, flips, suspended": {switches: flips, steps: []func(*testing.T, *oraclesim.Server){lock, patch("false")}, locked: true, disabled: true},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -269,6 +286,7 @@ func TestSCIMActive(t *testing.T) {
 			for _, step := range test.steps {
 				step(t, sim)
 			}
+
 			s := state(t, sim, user)
 			shown := decodeJSON(t, asAdmin("GET", scimUsers+"/"+s.ID, "").do(t, sim).body)["active"]
 			if shown != test.active || s.Disabled != test.disabled || s.Locked != test.locked {
@@ -313,6 +331,7 @@ func TestPasswordRules(t *testing.T) {
 		"minimum age":         {switches: oraclesim.Switches{PasswordMinAge: 2 * time.Hour}, refused: []string{"abcdefg1"}},
 		"minimum age reached": {switches: oraclesim.Switches{PasswordMinAge: time.Hour}, set: []string{"abcdefg1", "abcdefg2"}},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -326,6 +345,7 @@ func TestPasswordRules(t *testing.T) {
 					t.Errorf("password %d: %d %s", i, got.status, got.body)
 				}
 			}
+
 			if got := len(sim.Pod().PasswordChanges(user)); got != len(test.set) {
 				t.Errorf("%d changes, want %d", got, len(test.set))
 			}

@@ -21,6 +21,7 @@ func TestCertificate(t *testing.T) {
 	sim := start(t, oraclesim.Config{})
 	pool := x509.NewCertPool()
 	pool.AppendCertsFromPEM(sim.CACertPEM())
+
 	for _, name := range []string{"localhost", "127.0.0.1", "::1"} {
 		conn, err := tls.Dial("tcp", sim.HostPort(), &tls.Config{RootCAs: pool, ServerName: name})
 		if err != nil {
@@ -29,6 +30,7 @@ func TestCertificate(t *testing.T) {
 		}
 		conn.Close()
 	}
+
 	for name, config := range map[string]*tls.Config{
 		"another name":    {RootCAs: pool, ServerName: "example.com"},
 		"the system's CA": {ServerName: "localhost"},
@@ -72,18 +74,21 @@ func TestDownAndUp(t *testing.T) {
 	if _, err := get(ledgers).send(t, client, url); err != nil {
 		t.Fatal(err)
 	}
+
 	for range 2 { // the second time changes nothing
 		must(t, sim.Pod().SetDown(true))
 		if _, err := get(ledgers).send(t, client, url); !errors.Is(err, syscall.ECONNREFUSED) {
 			t.Fatalf("error = %v, want connection refused", err)
 		}
 	}
+
 	for range 2 {
 		must(t, sim.Pod().SetDown(false))
 		if _, err := get(ledgers).send(t, client, url); err != nil || sim.URL() != url {
 			t.Fatalf("after coming back on %s: %v", sim.URL(), err)
 		}
 	}
+
 	if got := len(sim.Pod().Logins(user)); got != 3 {
 		t.Errorf("%d logins, want 3: what a pod knows survives", got)
 	}
@@ -97,6 +102,7 @@ func TestDownKeepsPortReserved(t *testing.T) {
 	}
 	sim := start(t, oraclesim.Config{})
 	must(t, sim.Pod().SetDown(true))
+
 	alone := net.ListenConfig{Control: func(_, _ string, socket syscall.RawConn) error { // without SO_REUSEADDR, a reserved port cannot be bound
 		var refused error
 		err := socket.Control(func(descriptor uintptr) {
@@ -104,10 +110,12 @@ func TestDownKeepsPortReserved(t *testing.T) {
 		})
 		return errors.Join(err, refused)
 	}}
+
 	listener, err := alone.Listen(t.Context(), "tcp", strings.Replace(sim.HostPort(), "localhost", "127.0.0.1", 1))
 	if !errors.Is(err, syscall.EADDRINUSE) {
 		t.Errorf("listening on it: %v, want it in use", err)
 	}
+
 	if err == nil {
 		listener.Close()
 	}
@@ -121,6 +129,7 @@ func TestCloseIsFinal(t *testing.T) {
 	sim := start(t, oraclesim.Config{Listen: port.Address()})
 	sim.Close()
 	sim.Close() // a test's cleanup may close it again
+
 	if _, err := get(ledgers).send(t, newClient(t, sim, false), sim.URL()); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("error = %v, want connection refused", err)
 	}
@@ -142,6 +151,7 @@ func TestStartRefusesBadConfig(t *testing.T) {
 		"taken port":   {oraclesim.Config{Listen: strings.Replace(taken.HostPort(), "localhost", "127.0.0.1", 1)}, "open the pod's port: "},
 		"open control": {oraclesim.Config{Control: "0.0.0.0:0"}, `control address "0.0.0.0:0" is not on the loopback interface: use 127.0.0.1`},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -161,6 +171,7 @@ func TestPodSpeaksHTTP1Only(t *testing.T) {
 	sim := start(t, oraclesim.Config{})
 	client := newClient(t, sim, false)
 	client.Transport.(*http.Transport).ForceAttemptHTTP2 = true
+
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, sim.URL(), nil)
 	must(t, err)
 	response, err := client.Do(request)

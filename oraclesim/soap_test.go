@@ -67,12 +67,14 @@ func TestSOAPAuthentication(t *testing.T) {
 			t.Parallel()
 			sim := start(t, oraclesim.Config{Switches: oraclesim.Switches{PasswordLoginsEnded: row.ended}})
 			status, answer := send(t, sim, row.basic, message(row.token, row.tokenPassword, 10))
+
 			logins, refused := sim.Pod().Logins(user), 0
 			for _, login := range logins {
 				if !login.Accepted {
 					refused++
 				}
 			}
+
 			if status != row.status || len(logins) != row.logins || refused != row.refused {
 				t.Errorf("%d after %v: %s", status, logins, answer)
 			}
@@ -104,6 +106,7 @@ func TestWSDLContainsPodURL(t *testing.T) {
 		text, err := io.ReadAll(response.Body)
 		must(t, err)
 		must(t, response.Body.Close())
+
 		if response.StatusCode != want || strings.Contains(string(text), `location="`+sim.URL()+service+`"`) != (want == 200) {
 			t.Errorf("%s: %d %s", path, response.StatusCode, text)
 		}
@@ -123,6 +126,7 @@ func TestDescriptionsNeedNoLogin(t *testing.T) {
 		got = call{path: m[1]}.do(t, sim)
 		wantStatus(t, got, http.StatusOK)
 	}
+
 	wantStatus(t, call{path: service + "?XSD=other"}.do(t, sim), http.StatusUnauthorized)
 	wantStatus(t, call{path: service + "?WSDL", user: user, password: "wrong"}.do(t, sim), http.StatusUnauthorized)
 }
@@ -144,10 +148,12 @@ func TestUploadAndDownload(t *testing.T) {
 		mtom    = `multipart/related; type="application/xop+xml"; boundary=b`
 		include = `<Include xmlns="http://www.w3.org/2004/08/xop/include" href="cid:file%40test"/>`
 	)
+
 	upload := func(password, content string) string {
 		return tokenMessage(password, "<uploadFileToUcm><document><Content>"+content+"</Content></document></uploadFileToUcm>")
 	}
 	part := func(id, body string) string { return "--b\r\nContent-ID: <" + id + "@test>\r\n\r\n" + body + "\r\n" }
+
 	rootPart, filePart := part("root", upload(password, include)), part("file", file)
 	sum := fmt.Sprintf("%x", sha256.Sum256([]byte(file)))
 	for name, test := range map[string]struct{ contentType, body, want string }{
@@ -165,6 +171,7 @@ func TestUploadAndDownload(t *testing.T) {
 			if got := soapCall(service, test.contentType, test.body).do(t, sim); !strings.Contains(got.body, test.want) || len(reasons(sim)) != 1 {
 				t.Fatalf("upload = %v after logins %v, want %s after one login", got, reasons(sim), test.want)
 			}
+
 			download := tokenMessage(password, "<getDocumentForDocumentId><documentId>"+sum+"</documentId></getDocumentForDocumentId>")
 			got := soapCall(service, "text/xml", download).do(t, sim)
 			if test.want != sum {
@@ -201,11 +208,13 @@ func TestPublisherLoginCountsTowardsLock(t *testing.T) {
 	if got := report(user, password).do(t, sim); !strings.Contains(got.body, base64.StdEncoding.EncodeToString([]byte("USER\n"+user+"\n"))) {
 		t.Errorf("report = %v, want one that names the user", got)
 	}
+
 	headerOnly := report("", "")
 	headerOnly.user, headerOnly.password = user, password
 	for _, c := range []call{headerOnly, report(user, "wrong"), report(user, "wrong"), report(user, password)} {
 		wantStatus(t, c.do(t, sim), http.StatusInternalServerError)
 	}
+
 	want := []oraclesim.Reason{
 		oraclesim.ReasonAccepted, oraclesim.ReasonAccepted, oraclesim.ReasonWrongPassword, oraclesim.ReasonWrongPassword, oraclesim.ReasonLocked,
 	}

@@ -35,14 +35,17 @@ func TestUserAccountsList(t *testing.T) {
 	} {
 		got := asAdmin("GET", userAccounts+query, "").do(t, sim)
 		wantStatus(t, got, 200)
+
 		var names []string
 		for _, item := range decodeJSON(t, got.body)["items"].([]any) {
 			names = append(names, item.(map[string]any)["Username"].(string))
 		}
+
 		if got := strings.Join(names, " "); got != want {
 			t.Errorf("%q: %s, want %s", query, got, want)
 		}
 	}
+
 	wantStatus(t, asAdmin("GET", userAccounts+"?q=PersonId=1", "").do(t, sim), 400)
 }
 
@@ -50,6 +53,7 @@ func TestUserAccount(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	s := state(t, sim, user)
+
 	path := "/hcmRestApi/resources/latest/userAccounts/" + s.ID
 	want := map[string]any{
 		"UserId": 300000000000002.0, "Username": user, "GUID": s.ID, "SuspendedFlag": false, "PersonId": nil, "PersonNumber": nil,
@@ -59,6 +63,7 @@ func TestUserAccount(t *testing.T) {
 	if diff := cmp.Diff(want, decodeJSON(t, asAdmin("GET", path, "").do(t, sim).body)); diff != "" {
 		t.Errorf("account (-want +got):\n%s", diff)
 	}
+
 	want["SuspendedFlag"] = true
 	if diff := cmp.Diff(want, decodeJSON(t, asAdmin("PATCH", path, `{"SuspendedFlag":true}`).do(t, sim).body)); diff != "" {
 		t.Errorf("suspended account (-want +got):\n%s", diff)
@@ -95,11 +100,13 @@ func TestUserAccountsErrors(t *testing.T) {
 		"another resource": {asAdmin("GET", "/hcmRestApi/resources/latest/workers", ""), 404},
 		"another version":  {asAdmin("GET", "/hcmRestApi/resources/v1/userAccounts", ""), 404},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			wantStatus(t, test.call.do(t, sim), test.status)
 		})
 	}
+
 	if got := changeAuthors(sim, user); len(got) != 0 {
 		t.Errorf("changes = %v", got)
 	}

@@ -29,16 +29,19 @@ func TestLinkerValuesOverrideBuildInfo(t *testing.T) {
 		Deps:     []*debug.Module{{Path: "other", Version: "v7"}, {Path: sdkModule, Version: "v0.25.1"}},
 		Settings: []debug.BuildSetting{{Key: "vcs.revision", Value: "abc"}, {Key: "vcs.time", Value: "2026-01-31T06:00:00Z"}},
 	}
+
 	said := backend.Version{Version: "v1.2.3", Commit: "def"}
 	fill(&said, info)
 	if want := (backend.Version{Version: "v1.2.3", Commit: "def", BuildTime: "2026-01-31T06:00:00Z", SDKVersion: "v0.25.1"}); said != want {
 		t.Errorf("got %+v", said)
 	}
+
 	silent := backend.Version{}
 	fill(&silent, info)
 	if silent.Version != "v9.9.9" || silent.Commit != "abc" {
 		t.Errorf("got %+v", silent)
 	}
+
 	devel := backend.Version{}
 	fill(&devel, &debug.BuildInfo{Main: debug.Module{Version: "(devel)"}})
 	if devel.Version != "" {

@@ -40,6 +40,7 @@ func TestRefusedPasswordEndsRun(t *testing.T) {
 		"admin":         {func(p *oraclesim.Pod) error { return p.Lock(admin) }, nil, "scim-user"},
 		"client":        {func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") }, nil, "domain-token"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -50,16 +51,19 @@ func TestRefusedPasswordEndsRun(t *testing.T) {
 			for name, value := range test.env {
 				p.env[name] = value
 			}
+
 			got := p.run(t)
 			if !got.ended() || !strings.Contains(got.message(), "was refused") {
 				t.Errorf("error %v", got.err)
 			}
+
 			refused := 0
 			for _, r := range p.sim.Pod().Requests() {
 				if r.HadPassword && r.Status == 401 {
 					refused++
 				}
 			}
+
 			if refused != 1 {
 				t.Errorf("%d logins were refused, want the one that ended the run", refused)
 			}
@@ -94,6 +98,7 @@ func TestRunWithoutDirectories(t *testing.T) {
 			delete(p.env, name)
 		}
 	}
+
 	got := p.run(t)
 	if got.err != nil {
 		t.Errorf("error %v", got.err)

@@ -25,6 +25,7 @@ func TestNoPasswordAfterFailedLogin(t *testing.T) {
 	} {
 		fault := test.fault
 		fault.Count = 1
+
 		for _, way := range []struct {
 			domain   bool
 			requests int // more than a run sends to this server
@@ -62,6 +63,7 @@ func TestTokenOnlyRunStopsAfterRefusal(t *testing.T) {
 					fault.Status = 401
 				}
 				must(t, p.sim.Pod().Inject(fault))
+
 				if got := p.run(t); !got.ended() || !strings.Contains(got.written, "refused logins: 1.") {
 					t.Errorf("error %v:\n%s", got.err, got.shown)
 				}

@@ -18,6 +18,7 @@ func TestLockAndUnlock(t *testing.T) {
 	unlockFails := func(status, skip int) *oraclesim.Fault {
 		return &oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: status, Domain: true, Path: "/admin/v1/UserLocked", Skip: skip, Count: 1}
 	}
+
 	for name, test := range map[string]struct {
 		switches switches
 		fault    *oraclesim.Fault
@@ -42,10 +43,12 @@ func TestLockAndUnlock(t *testing.T) {
 			if test.fault != nil {
 				must(t, p.sim.Pod().Inject(*test.fault))
 			}
+
 			got := p.run(t)
 			if verdicts := got.verdicts()["lock-shown"] + " " + got.verdicts()["unlock-shown"]; verdicts != test.verdicts {
 				t.Errorf("verdicts are %q, want %q: %s; %s", verdicts, test.verdicts, got.said("lock-shown"), got.said("unlock-shown"))
 			}
+
 			state, err := p.sim.Pod().State(user)
 			must(t, err)
 			if state.Locked != test.locked || p.refusedLogins() != test.refused {
@@ -82,6 +85,7 @@ func TestSearchForLockedUser(t *testing.T) {
 			askSurvey(t.Context(), s)
 			askToken(t.Context(), s)
 			askLock(t.Context(), s)
+
 			searcher := *s
 			if test.status != 0 {
 				domain := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -92,6 +96,7 @@ func TestSearchForLockedUser(t *testing.T) {
 				searcher.domain = domain.URL
 				searcher.transport = domain.Client().Transport.(*http.Transport)
 			}
+
 			if f := askLockSearch(t.Context(), &searcher); f.verdict != test.verdict {
 				t.Errorf("got %s (%s), want %s", f.verdict, f.said, test.verdict)
 			}

@@ -32,6 +32,7 @@ func TestLoginWithNewPassword(t *testing.T) {
 			p.env["ENDED_TOKEN_FILE"] = ""
 			got := p.run(t)
 			p.knownPasswords(t, got)
+
 			verdict := got.verdicts()["new-password"]
 			said := got.said("new-password")
 			if verdict != test.verdict || !strings.Contains(said, test.said) {

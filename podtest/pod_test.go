@@ -39,6 +39,7 @@ func start(t *testing.T, switches oraclesim.Switches) pod {
 	})
 	must(t, err)
 	t.Cleanup(sim.Close)
+
 	good, ended := tokensOf(t, sim)
 	return pod{sim: sim, env: map[string]string{
 		"TOKEN": good, "ENDED_TOKEN_FILE": write(t, ended+"\n"),

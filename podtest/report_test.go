@@ -43,6 +43,7 @@ func TestUserWithOnlyIntegrationsTestsFormOfAnswers(t *testing.T) {
 	p := start(t, oraclesim.Switches{})
 	must(t, p.sim.Pod().AddUser(oraclesim.User{Name: "OTHER", Password: password, Access: map[oraclesim.Module]oraclesim.Access{}}))
 	p.env = map[string]string{"SERVER_URL": p.env["SERVER_URL"], "CA_CERT": p.env["CA_CERT"], "USERNAME": "OTHER", "PASSWORD": password}
+
 	got := p.run(t)
 	for _, name := range []string{"erpintegrations", "survey", "describe", "error-asked", "error-unasked", "envelope", "total-results"} {
 		if v := got.verdicts()[name]; v != "agrees" {

@@ -45,6 +45,7 @@ func TestEchoedSecretsAreRedacted(t *testing.T) {
 			w.WriteHeader(http.StatusUnauthorized)
 			return
 		}
+
 		if strings.HasSuffix(r.URL.Path, "/token") {
 			_, _ = io.WriteString(w, `{"access_token":"`+echoedToken+`","expires_in":3600}`)
 			return
@@ -52,6 +53,7 @@ func TestEchoedSecretsAreRedacted(t *testing.T) {
 		_, _ = io.WriteString(w, `{"items":[{"version":"`+secret+`"}],"count":1,"`+secret+`":1,"limit":1,"Resources":[{"userName":"`+user+
 			`","`+sent+`":1,"id":"1","`+user+`":1}],"attributes":[{"name":"lock`+secret+`"}]}`)
 	}
+
 	server := httptest.NewUnstartedServer(http.HandlerFunc(echo))
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	server.StartTLS()
@@ -76,6 +78,7 @@ func wantNoSecrets(t *testing.T, got result, names ...string) {
 			}
 		}
 	}
+
 	for _, name := range names {
 		if strings.Contains(got.written, name) {
 			t.Errorf("what is written holds the name %q:\n%s", name, got.written)
@@ -112,6 +115,7 @@ func TestRedirectIsNotFollowed(t *testing.T) {
 	p := start(t, oraclesim.Switches{})
 	p.env["CA_CERT"] = write(t, string(p.sim.CACertPEM())+trust)
 	must(t, p.sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultRedirect, Location: elsewhere, Skip: 4, Count: 9}))
+
 	got := p.run(t)
 	if got.verdicts()["redirects"] != "**DIFFERS**" || !strings.Contains(got.written, "Location: (another host)") {
 		t.Errorf("redirects are %q:\n%s", got.verdicts()["redirects"], got.written)
@@ -187,16 +191,20 @@ func TestReportNamesNoGateway(t *testing.T) {
 			if r.Header.Get("Authorization") == "" {
 				w.WriteHeader(http.StatusUnauthorized)
 			}
+
 			_, _ = io.WriteString(w, strings.ReplaceAll(`{"items":[{"version":"HOST"}],"count":1,"HOST":1,"access_token":"`+echoedToken+
 				`","Resources":[{"active":true,"urn:HOST:locked":1}],"attributes":[{"name":"HOST:passwordAge"}]}`, "HOST", host))
 		}))
 		t.Cleanup(server.Close)
+
 		p := start(t, oraclesim.Switches{})
 		p.env["SERVER_URL"], p.env["DIRECTORY_DOMAIN_URL"], p.env["CA_CERT"] = server.URL, server.URL, write(t, trustOf(server))
+
 		got := p.run(t)
 		if strings.Contains(strings.ToLower(got.written), host) {
 			t.Errorf("the report names %s:\n%s", host, got.written)
 		}
+
 		for _, want := range []string{
 			"WWW-Authenticate: Basic, Bearer, 1 not shown;", "active, 1 not shown; names contain lock", "names contain passw", "another rate header",
 		} {
@@ -216,6 +224,7 @@ func TestNewPasswordIsScrubbed(t *testing.T) {
 	must(t, err)
 	askSurvey(t.Context(), s)
 	s.runTrialsOnce(t.Context())
+
 	known := p.knownPasswords(t, result{shown: s.saved.close()})
 	if len(known) != 5 {
 		t.Errorf("%d passwords were set, want 4", len(known)-1)

@@ -40,9 +40,11 @@ func TestNoLoginAfterWrongPassword(t *testing.T) {
 			for _, fault := range faults {
 				must(t, p.sim.Pod().Inject(fault))
 			}
+
 			s := p.session(t)
 			askRefusedLogin(t.Context(), s)
 			p.sim.Pod().ClearFaults()
+
 			for _, again := range []func() finding{
 				func() finding { return askRefusedLogin(t.Context(), s) },
 				func() finding { return askCatalogue(t.Context(), s) },
@@ -57,6 +59,7 @@ func TestNoLoginAfterWrongPassword(t *testing.T) {
 					t.Errorf("asked again: %+v", f)
 				}
 			}
+
 			if n := len(p.sim.Pod().Requests()); n != 1 {
 				t.Errorf("%d requests, want the one", n)
 			}
@@ -80,6 +83,7 @@ func TestLoginIsCountedBeforeItIsSent(t *testing.T) {
 		"throttled":   {oracle.LoginUnproved, oracle.Answer{Outcome: oracle.Throttled, Delivery: oracle.Answered}, true},
 		"unavailable": {oracle.LoginUnproved, oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered}, true},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -90,6 +94,7 @@ func TestLoginIsCountedBeforeItIsSent(t *testing.T) {
 				}
 				return test.login, test.answer
 			}))
+
 			if err := s.mayAsk(true); (err != nil) != test.over {
 				t.Errorf("afterwards: %v", err)
 			}
@@ -108,6 +113,7 @@ func TestClientRefusedBy400(t *testing.T) {
 	p := start(t, oraclesim.Switches{})
 	p.env["DIRECTORY_DOMAIN_URL"] = domain.URL
 	p.env["CA_CERT"] = write(t, string(p.sim.CACertPEM())+trustOf(domain))
+
 	got := p.run(t)
 	if !got.ended() || !strings.Contains(got.message(), "was refused") || got.verdicts()["refused-login"] != "untested" {
 		t.Errorf("error %v:\n%s", got.err, got.shown)
@@ -143,6 +149,7 @@ func TestWebFilterEndsTheRunBeforeAnyLogin(t *testing.T) {
 		w.WriteHeader(http.StatusUnauthorized)
 	}))
 	defer filter.Close()
+
 	roots := write(t, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: filter.Certificate().Raw})))
 	got := runWith(t, map[string]string{"SERVER_URL": filter.URL, "USERNAME": user, "PASSWORD": password, "CA_CERT": roots})
 	if !got.ended() || !strings.Contains(got.message(), "NTLM") || strings.Contains(got.message(), "login was refused") {

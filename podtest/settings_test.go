@@ -53,6 +53,7 @@ func TestBadSettingsAreRejected(t *testing.T) {
 		"client without secret": {given("DIRECTORY_CLIENT_ID", "d"), "set DIRECTORY_CLIENT_ID and"},
 		"no certificates":       {given("CA_CERT", write(t, "x")), "CA_CERT must name a file of PEM certificates"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

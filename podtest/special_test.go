@@ -30,6 +30,7 @@ func (p pod) knownPasswords(t *testing.T, got result) []string {
 	if !os.IsNotExist(err) && len(text) == 0 {
 		t.Errorf("a file without passwords was left: %v", err)
 	}
+
 	known := append([]string{password}, strings.Fields(string(text))...)
 	for _, secret := range known {
 		if strings.Contains(strings.Join(strings.Fields(got.shown+got.message()+got.written), ""), secret) {
@@ -44,6 +45,7 @@ func TestSpecialCharacters(t *testing.T) {
 	const counts, allowed, refused, unknown = "it counts", "it is allowed, but", "it is forbidden", "no evidence"
 	const strict, day = oraclesim.PolicyVeryComplex, 24 * time.Hour
 	type switches = oraclesim.Switches
+
 	for name, test := range map[string]struct {
 		switches switches
 		age      time.Duration // of the given password
@@ -63,6 +65,7 @@ func TestSpecialCharacters(t *testing.T) {
 				p := startSetting(t, test.switches, domain)
 				p.env["TOKEN"], p.env["ENDED_TOKEN_FILE"] = "", ""
 				p.sim.Pod().AdvanceClock(test.age)
+
 				got := p.run(t)
 				for i, c := range specialChecks()[1:] {
 					verdict := map[string]string{counts: "agrees", allowed: "untested", refused: "**DIFFERS**", unknown: "untested"}[test.said[i]]
@@ -71,6 +74,7 @@ func TestSpecialCharacters(t *testing.T) {
 						t.Errorf("%s is %s with %q, want %s with %q", c.name, got.verdicts()[c.name], said, verdict, test.said[i])
 					}
 				}
+
 				known := p.knownPasswords(t, got)
 				if !p.sim.Pod().HasPassword(user, known[len(known)-1]) || p.refusedLogins() > 0 {
 					t.Errorf("the last known password is not the user's, or %d logins were refused", p.refusedLogins())
@@ -93,6 +97,7 @@ func TestUnansweredPasswordStaysKnown(t *testing.T) {
 		fault.Count = 1
 		must(t, p.sim.Pod().Inject(fault))
 		got := p.run(t)
+
 		known := p.knownPasswords(t, got)
 		works := func(text string) bool { return p.sim.Pod().HasPassword(user, text) }
 		if len(known) != 3 || !slices.ContainsFunc(known[1:], works) || !got.ended() || !strings.Contains(got.shown, "may have changed") {

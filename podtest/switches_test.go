@@ -67,6 +67,7 @@ func TestEndsEarly(t *testing.T) {
 		},
 		"SCIM by 401": {switches{ScimWithoutPrivilege401: true}, []string{"own-scim"}, "401, empty body", false},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -84,6 +85,7 @@ func TestEndsEarly(t *testing.T) {
 			if test.silent && len(p.sim.Pod().Logins(user)) > 0 {
 				t.Error("a password was sent to what is no REST API")
 			}
+
 			if refused := p.refusedLogins(); refused > 1 {
 				t.Errorf("%d logins were refused", refused)
 			}

@@ -34,6 +34,7 @@ func TestTable(t *testing.T) {
 		check: check{name: "page-limit", assumes: "500 rows"}, verdict: differs,
 		said: "what is longer than the column is wide", status: "200",
 	})
+
 	want := `result    check               the engine assumes              the pod answered                  HTTP
 DIFFERS   page-limit          500 rows                        what is longer than the column    200
                                                               is wide
@@ -57,6 +58,7 @@ func TestTableOfFullRun(t *testing.T) {
 			wantNarrow(t, line)
 		}
 	}
+
 	rows := 0
 	for line := range strings.Lines(got.written) {
 		if !strings.HasPrefix(line, "|") {
@@ -67,6 +69,7 @@ func TestTableOfFullRun(t *testing.T) {
 			t.Errorf("%d bars in %s", cells, line)
 		}
 	}
+
 	if rows != countChecks()+2 {
 		t.Errorf("%d rows, want one for each of %d checks and two of the heading:\n%s", rows, countChecks(), got.written)
 	}
@@ -98,6 +101,7 @@ func TestStateNames(t *testing.T) {
 		map[string]any{"name": "password"},
 		map[string]any{"name": "state", "subAttributes": []any{map[string]any{"name": "locked"}, map[string]any{"name": "passwordExpiry"}}},
 	}}}}
+
 	names := attributeNames(body)
 	if want := []string{"active", "locked", "password", "passwordExpiry", "state"}; !slices.Equal(names, want) {
 		t.Errorf("attributes are %q, want %q", names, want)

@@ -32,6 +32,7 @@ func TestTokenOnlyRunSendsNoPassword(t *testing.T) {
 			if got.err != nil {
 				t.Errorf("error %v:\n%s", got.err, got.shown)
 			}
+
 			want := "scim-user scim-form scim-schemas scim-engine domain-store own-scim refused-login domain-counts " + changing
 			if left := strings.Join(got.marked("untested"), " "); left != want {
 				t.Errorf("untested are %q, want %q\n%s", left, want, got.shown)

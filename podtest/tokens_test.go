@@ -43,6 +43,7 @@ func tokensOf(t *testing.T, sim *oraclesim.Server) (good, ended string) {
 	must(t, sim.Pod().Domain.AddApplication(oraclesim.Application{ID: signer}))
 	must(t, sim.Pod().Domain.ImportCertificate(signer, der))
 	must(t, sim.Pod().Domain.AssignCertificate(signer, signer, der))
+
 	client := oracle.NewClient()
 	defer client.Close()
 	give := func(username string) string {
@@ -59,6 +60,7 @@ func tokensOf(t *testing.T, sim *oraclesim.Server) (good, ended string) {
 		}
 		return token.Token.Reveal()
 	}
+
 	ended = give(nobody)
 	sim.Pod().Domain.RevokeUserTokens()
 	good = give(user)
@@ -71,10 +73,12 @@ func TestTokenChecksNeedTheirTokens(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{BearerRefusalsCount: true})
 	delete(p.env, "ENDED_TOKEN_FILE")
+
 	got := p.run(t)
 	if left := strings.Join(got.marked("untested"), " "); left != "refused-token token-counts "+changing || got.err != nil {
 		t.Errorf("error %v, untested are %q", got.err, left)
 	}
+
 	for _, name := range []string{user, nobody} {
 		for _, r := range p.sim.Pod().BearerRequests(name) {
 			if !r.Accepted {
@@ -82,6 +86,7 @@ func TestTokenChecksNeedTheirTokens(t *testing.T) {
 			}
 		}
 	}
+
 	delete(p.env, "TOKEN")
 	if left := strings.Join(p.run(t).marked("untested"), " "); left != "token-modules refused-token token-counts "+changing {
 		t.Errorf("without any token untested are %q", left)

@@ -49,6 +49,7 @@ func TestSwitchesChangeVerdicts(t *testing.T) {
 		"refused tokens count":    {switches{BearerRefusalsCount: true}, "token-counts", "loginAttempts was 0 and is 1"},
 		"address blocked":         {switches{LocationAccess: oraclesim.LocationForbidden}, "answering", "403, "},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -15,6 +15,7 @@ func TestSettledRotationMarksOldPasswordAsReplaced(t *testing.T) {
 		f.rotateOnSchedule()
 		f.run(time.Minute)
 		f.expectInOracle(f.name(f.stored().Password))
+
 		f.setInOracle("manual")
 		f.Patch("integrations/gl", fields{"password": f.password("manual")})
 		f.pod.ResetLogs()

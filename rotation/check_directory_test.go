@@ -28,6 +28,7 @@ func TestDirectoryLoginIsChargedAndItsOutcomeStored(t *testing.T) {
 		charges []lockout.ChargeState
 		state   string
 	}
+
 	each(t, map[string]test{
 		"accepted":  {func(*fixture) {}, nil, "ok"},
 		"forbidden": {func(f *fixture) { f.must(f.pod.SetIdentityAdmin(mounttest.AdminUser, false)) }, nil, "forbidden"},
@@ -46,6 +47,7 @@ func TestDirectoryLoginIsChargedAndItsOutcomeStored(t *testing.T) {
 					t.Errorf("the login is sent with the charges %+v", charges)
 				}
 			})
+
 			f.CheckAndAssert("the integration", fields{"state": "ok", "no_result": nil})
 			f.assertCharges(mounttest.AdminUser, tt.charges...)
 			f.assertDirectory(tt.state)
@@ -86,11 +88,13 @@ func TestSlowDirectoryDelaysCheckOnlyBriefly(t *testing.T) {
 				f.Client.Hang(mounttest.CallLookUpByToken)
 				state = "unreachable"
 			}
+
 			began := time.Now()
 			f.CheckAndAssert("after the check", fields{"state": "ok", "no_result": nil})
 			if took := time.Since(began); took != 8*time.Second {
 				t.Errorf("the check took %v", took)
 			}
+
 			f.Advance(time.Minute)
 			f.assertDirectory(state)
 			f.assertCharges(mounttest.AdminUser)
@@ -114,6 +118,7 @@ func TestParallelChecksLogInToDirectoryOneAtATime(t *testing.T) {
 			time.Sleep(time.Second)
 			running.Add(-1)
 		})
+
 		began := time.Now()
 		var checks sync.WaitGroup
 		for _, name := range names {
@@ -122,9 +127,11 @@ func TestParallelChecksLogInToDirectoryOneAtATime(t *testing.T) {
 			})
 		}
 		checks.Wait()
+
 		if took := time.Since(began); took > 10*time.Second {
 			t.Errorf("the checks took %v", took)
 		}
+
 		f.Advance(time.Minute)
 		if n := logins.Load(); n < 7 || n > 9 {
 			t.Errorf("%d logins, want about 8: none for a check that has stopped waiting", n)
@@ -138,14 +145,17 @@ func TestDirectoryOutageCostsOneLogin(t *testing.T) {
 	runCheck(t, domain, func(t *testing.T, f *fixture) {
 		f.Advance(2 * time.Hour) // the cached token expires
 		f.must(f.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset, Domain: true}))
+
 		for range 3 {
 			f.Check()
 			f.assertDirectory("unreachable")
 			f.Advance(time.Hour)
 		}
+
 		if n := f.passwordsSent(mounttest.ClientID); n != 1 {
 			t.Errorf("the secret was sent %d times, want 1", n)
 		}
+
 		f.pod.ClearFaults()
 		f.Check()
 		f.assertDirectory("ok")

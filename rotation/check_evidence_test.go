@@ -23,6 +23,7 @@ func TestFirewallDoesNotClearFailedLogins(t *testing.T) {
 				m.Advance(2 * time.Hour)
 			}
 		}
+
 		if state, _ := m.Sim.Pod().State(mounttest.User); state.Locks > 0 {
 			t.Error("the engine locked the account")
 		}
@@ -87,12 +88,15 @@ func TestTokenRefusedToReaderChangesStatus(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Advance(20 * time.Minute)
 		m.Refused(http.StatusBadGateway, logical.ReadOperation, "token/gl", nil)
+
 		m.Advance(time.Second)
 		checked := wantStatus(m, "after the refusal", fields{"severity": "critical", "reason": "token_denied"})["last_check_time"]
 		m.Advance(time.Minute)
 		m.Refused(http.StatusBadGateway, logical.ReadOperation, "token/gl", nil)
+
 		m.Advance(time.Second)
 		wantStatus(m, "after another refusal", fields{"last_check_time": checked})
+
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 		m.Advance(time.Minute)
 		m.Read("token/gl")
@@ -108,8 +112,10 @@ func TestUnwritableStorageIsWarning(t *testing.T) {
 		revision := m.Read("report")["revision"]
 		storage.SetHook(mounttest.FailPuts(""))
 		m.Refused(http.StatusInternalServerError, write, "check/gl", nil)
+
 		m.Advance(time.Hour)
 		wantStatus(m, "while writes fail", fields{"severity": "warning", "reason": "storage_failing"})
+
 		mentions(t, fmt.Sprint(m.ReadSince(revision)["integrations"]), "storage_failing")
 		storage.SetHook(nil)
 		m.Advance(2 * time.Minute)
@@ -126,8 +132,10 @@ func TestUnknownOutcomeOfRotationIsWarning(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Domain: true, Method: http.MethodPut}))
 		m.Client.Before(func(*mounttest.Call) { time.Sleep(10 * time.Second) }, mounttest.CallLogin)
 		mounttest.AssertFields(t, "the answer", m.Put("rotate/gl", nil).Data, fields{"severity": "warning"})
+
 		m.Advance(9 * time.Second)
 		wantStatus(m, "after a lost answer", fields{"severity": "warning", "reason": "rotation_unconfirmed"})
+
 		mentions(t, fmt.Sprint(m.ReadSince(revision)["integrations"]), "rotation_unconfirmed")
 		m.Advance(time.Minute)
 		wantStatus(m, "after the login", fields{"state": "ok", "credential_version": 2})
@@ -141,6 +149,7 @@ func TestRotateWarnsOnlyOfRunningTTL(t *testing.T) {
 		m.Put("policies/default", fields{"rotation_period": "30d"})
 		m.Patch("integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 		m.Read("creds/gl")
+
 		for i, want := range []int{0, 1, 0} { // only the second rotation ends the password that was read
 			if warnings := m.Put("rotate/gl", nil).Warnings; len(warnings) != want {
 				t.Errorf("rotation %d: warnings %s, want %d", i+1, fmt.Sprint(warnings), want)
@@ -158,6 +167,7 @@ func TestScheduleDoesNotSwapToStandbyWithoutPrivilege(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.StandbyUser, oraclesim.GeneralLedger, oraclesim.AccessDenied))
 		m.Advance(4 * day)
 		wantStatus(m, "without the privilege", fields{"reason": "standby_trouble", "credential_version": 1})
+
 		mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.StandbyUser, oraclesim.GeneralLedger, oraclesim.AccessGranted))
 		m.Advance(day)
 		wantStatus(m, "with the privilege", fields{"reason": "logged_in", "credential_version": 2})
@@ -174,6 +184,7 @@ func TestFirstScheduledRotationWaitsForFirewall(t *testing.T) {
 		if !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
 			t.Error("the served password was replaced by one that no login could verify")
 		}
+
 		setSwitches(m, oraclesim.Switches{})
 		m.Advance(day)
 		wantStatus(m, "without the firewall", fields{"state": "ok", "credential_version": 2})

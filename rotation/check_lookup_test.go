@@ -23,6 +23,7 @@ func TestLookupsAroundLogin(t *testing.T) {
 		foreign        any  // failed logins of other clients; nil if unknown
 		counted        bool // the directory's count rose with the engine's refused login
 	}
+
 	others := func(n int) func(*fixture) { return func(f *fixture) { f.FailLogins(mounttest.User, n) } }
 	refused := (*fixture).changePassword
 	each(t, map[string]test{
@@ -47,11 +48,13 @@ func TestLookupsAroundLogin(t *testing.T) {
 			if tt.before != nil {
 				tt.before(f)
 			}
+
 			logins, lookups := 0, 0
 			f.Client.Before(func(call *mounttest.Call) {
 				if call.Is(mounttest.CallLookUpByToken) {
 					lookups++
 				}
+
 				if call.Is(mounttest.CallLogin) {
 					logins++
 					if tt.during != nil {
@@ -59,6 +62,7 @@ func TestLookupsAroundLogin(t *testing.T) {
 					}
 				}
 			})
+
 			status := f.Put("check/gl", fields{"force": tt.force}).Data
 			mounttest.AssertFields(t, "after the check", status, fields{"foreign_failed_logins": tt.foreign})
 			if logins != tt.logins || lookups != tt.lookups {
@@ -127,6 +131,7 @@ func TestDirectoryWithoutPermissionIsNotAsked(t *testing.T) {
 		"deleted and recreated": change(fields{"id": "another"}),
 		"unreadable":            func(f *fixture) { f.storage.SetHook(mounttest.On(mounttest.Get, "directory/", mounttest.Fail)) },
 	}
+
 	test := func(t *testing.T, directory mounttest.RotationMode, arrange func(*fixture)) {
 		runCheck(t, directory, func(t *testing.T, f *fixture) {
 			arrange(f)
@@ -138,6 +143,7 @@ func TestDirectoryWithoutPermissionIsNotAsked(t *testing.T) {
 			f.assertErrorsLogged(1)
 		})
 	}
+
 	each(t, cases, func(t *testing.T, arrange func(*fixture)) {
 		test(t, fusion, arrange)
 		test(t, domain, arrange)

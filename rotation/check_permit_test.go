@@ -49,6 +49,7 @@ func TestCheckWithoutPermitSendsAndRecordsNothing(t *testing.T) {
 					}
 				})
 			})
+
 			f.Advance(10 * time.Second)
 			untouched := 0
 			for _, user := range mounttest.SomeUsers(3) {
@@ -58,6 +59,7 @@ func TestCheckWithoutPermitSendsAndRecordsNothing(t *testing.T) {
 					untouched++
 				}
 			}
+
 			if logins.Load() != 2 || untouched != 1 {
 				t.Errorf("%d logins and %d untouched integrations, want 2 and 1", logins.Load(), untouched)
 			}
@@ -75,6 +77,7 @@ func TestPermitIsReleasedAfterLastRequest(t *testing.T) {
 		fault     oraclesim.Fault
 		early     bool
 	}
+
 	each(t, map[string]test{
 		"accepted":              {directory: none, early: true},
 		"refused":               {directory: none, fault: oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401}},
@@ -90,6 +93,7 @@ func TestPermitIsReleasedAfterLastRequest(t *testing.T) {
 					f.must(f.pod.Inject(tt.fault))
 				}
 				f.before(mounttest.CallLogin, func() { logins.Add(1) })
+
 				f.storage.SetHook(mounttest.On(mounttest.Get, "ledger/", func(op *mounttest.Op) error {
 					if logins.Load() == 1 && delayed.CompareAndSwap(false, true) {
 						time.Sleep(2 * time.Second)
@@ -97,10 +101,12 @@ func TestPermitIsReleasedAfterLastRequest(t *testing.T) {
 					return op.Do()
 				}))
 			})
+
 			f.Advance(time.Second)
 			if early := logins.Load() == 2; early != tt.early {
 				t.Errorf("%d logins before the first result was stored", logins.Load())
 			}
+
 			f.Advance(time.Minute)
 			if logins.Load() != 2 {
 				t.Errorf("%d logins in all, want 2", logins.Load())

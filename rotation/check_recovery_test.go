@@ -59,10 +59,12 @@ func TestPasswordWrittenDuringLockWaitsForUnlockDelay(t *testing.T) {
 		f.Patch("integrations/gl", fields{"password": "Another-Horse-4", "verify_connection": false})
 		f.Advance(2 * time.Hour)
 		wantStatus(f.Mount, "during the lock", fields{"state": "locked"})
+
 		f.must(f.pod.Unlock(mounttest.User))
 		f.Advance(59 * time.Minute)
 		wantStatus(f.Mount, "after the unlock", fields{"state": "rejected", "reason": "unlocked_waiting"})
 		f.AssertLogins(1)
+
 		f.Advance(2 * time.Hour)
 		wantStatus(f.Mount, "after unlock_delay", fields{"state": "ok", "refused_logins": 0})
 	})
@@ -81,10 +83,12 @@ func TestOutageAfterUnlockIsRetriedWithBackoff(t *testing.T) {
 			before := f.Client.Count(mounttest.CallLogin)
 			f.enableSweep()
 			f.Advance(10 * time.Hour)
+
 			// One login, six retries after 1 to 32 minutes, and then hourly checks, whose number depends on the time of day.
 			if n := f.Client.Count(mounttest.CallLogin) - before; n < 13 || n > 15 {
 				t.Errorf("%d attempts in ten hours, want 13 to 15", n)
 			}
+
 			f.pod.ClearFaults()
 			f.Advance(2 * time.Hour)
 			wantStatus(f.Mount, "after the outage", fields{"state": "ok"})
@@ -112,6 +116,7 @@ func TestLastAnswerOfUnreachableDirectoryBlocksNoLogin(t *testing.T) {
 				f.Advance(wait)
 				wantStatus(f.Mount, fmt.Sprint("after ", wait), fields{"state": "ok", "held": false, "directory_view": view})
 			}
+
 			if message := fmt.Sprint(f.Read("status/gl")["message"]); !strings.Contains(message, "did not respond") {
 				t.Errorf("the message does not mention the directory: %s", message)
 			}

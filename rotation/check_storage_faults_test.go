@@ -22,6 +22,7 @@ func TestStorageFailureLeavesNoLoginUncounted(t *testing.T) {
 		directory mounttest.RotationMode
 		arrange   func(*fixture) // makes the directory's own login fail
 	}
+
 	each(t, map[string]test{
 		"no directory":         {none, nil},
 		"fusion":               {fusion, nil},
@@ -41,20 +42,24 @@ func TestStorageFailureLeavesNoLoginUncounted(t *testing.T) {
 				if tt.directory == domain {
 					users[mounttest.CallLookUp] = mounttest.ClientID
 				}
+
 				f.Client.Before(func(call *mounttest.Call) {
 					user, isLogin := users[call.Kind]
 					if isLogin && !slices.Contains(f.charges(user), lockout.ChargePending) {
 						t.Errorf("operation %d: a login of %s is sent without a stored charge", n, user)
 					}
 				})
+
 				fail := &mounttest.FailNth{N: n, Reads: true}
 				f.storage.SetHook(fail.Hook)
 				_, err := f.Do(logical.UpdateOperation, "check/gl", nil)
 				f.storage.SetHook(nil)
+
 				reached = fail.Reached()
 				if tt.directory == none && reached && err == nil {
 					t.Errorf("operation %d: the check hides the failure", n)
 				}
+
 				for range 2 {
 					f.Advance(time.Hour)
 					logins, charges := len(f.pod.Logins(mounttest.User)), f.charges(mounttest.User)
@@ -68,6 +73,7 @@ func TestStorageFailureLeavesNoLoginUncounted(t *testing.T) {
 				}
 			})
 		}
+
 		if n < 6 {
 			t.Errorf("a check makes only %d storage operations", n-1)
 		}

@@ -52,6 +52,7 @@ func TestRecentWriteProvesNodeIsActive(t *testing.T) {
 				}
 				return op.Do()
 			})
+
 			_, _ = f.Do(logical.UpdateOperation, "rotate/gl", nil)
 			if requests := f.pod.Requests(); !deposed.Load() || (len(requests) > 0) != (age <= 5*time.Second) {
 				t.Errorf("the rotation sent %v", requests)
@@ -75,6 +76,7 @@ func TestRefusalIsKeptIfSecondLookupFails(t *testing.T) {
 			})
 			status := f.CheckAndAssert("after the check", fields{"state": "rejected"})
 			f.assertCharges(mounttest.User, lockout.ChargeRefused)
+
 			events := f.Events()
 			mounttest.AssertFields(t, "the last event", events[len(events)-1], fields{"reason": status["reason"]})
 		})
@@ -96,6 +98,7 @@ func TestLockIsObeyedIfDirectoryHealthIsNotStored(t *testing.T) {
 				time.Sleep(wait)
 				return mounttest.ErrStorage
 			}))
+
 			f.CheckAndAssert("after the check", fields{"state": "locked"})
 			f.AssertLogins(0)
 			f.assertErrorsLogged(1)

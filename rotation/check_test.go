@@ -24,12 +24,14 @@ func TestCheckSettlesItsCharge(t *testing.T) {
 		ping    bool // the next check must start with a request without the password
 		state   string
 	}
+
 	refused := []lockout.ChargeState{lockout.ChargeRefused}
 	unanswered := []lockout.ChargeState{lockout.ChargeUnanswered}
 	loseSecondModule := func(f *fixture) {
 		f.Patch("integrations/gl", fields{"modules": "GL,AP"})
 		f.must(f.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset, Skip: 1}))
 	}
+
 	each(t, map[string]test{
 		"accepted":                 {func(*fixture) {}, nil, false, "ok"},
 		"refused":                  {(*fixture).changePassword, refused, false, "rejected"},
@@ -77,6 +79,7 @@ func TestOutageCostsOneLogin(t *testing.T) {
 		if n := f.passwordsSent(mounttest.User); n != 1 {
 			t.Errorf("the password was sent %d times, want 1", n)
 		}
+
 		f.pod.ClearFaults()
 		f.CheckAndAssert("after the outage", fields{"state": "ok"})
 		f.assertCharges(mounttest.User)
@@ -105,12 +108,14 @@ func TestCheckAfterAnotherProcessReplacedUser(t *testing.T) {
 			f.OtherProcess(f.storage.Inner).Patch("integrations/gl", fields{
 				"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true, "verify_connection": false,
 			})
+
 			if force {
 				f.RefusedAs(usererror.Conflict, logical.UpdateOperation, "check/gl", fields{"force": true})
 				if requests := f.pod.Requests(); len(requests) != 0 {
 					t.Errorf("the failed check sent %v", requests)
 				}
 			}
+
 			status := f.Put("check/gl", fields{"force": force}).Data
 			mounttest.AssertFields(t, "after the check", status, fields{"state": "ok"})
 			if n := f.passwordsSent(mounttest.StandbyUser); n != 1 {
@@ -132,6 +137,7 @@ func TestCheckGivesUpIfUserKeepsChanging(t *testing.T) {
 			}
 			return op.Do()
 		}))
+
 		f.RefusedAs(usererror.Conflict, logical.UpdateOperation, "check/gl", nil)
 		if requests := f.pod.Requests(); len(requests) != 0 {
 			t.Errorf("the check sent %v", requests)
@@ -180,6 +186,7 @@ func TestCorrectionOfFutureTimestampsIsStored(t *testing.T) {
 			f.CheckAndAssert("during the hold", fields{"held": true, "held_until": end, "next_check_time": end})
 			f.Advance(wait)
 		}
+
 		f.AssertLogins(0)
 		f.CheckAndAssert("after the hold", fields{"held": false, "no_result": nil})
 	})
@@ -205,6 +212,7 @@ func TestCheckBehindSlowLoginHasNoResult(t *testing.T) {
 		defer slow.Wait()
 		slow.Go(func() { _, _ = f.Do(logical.UpdateOperation, "check/gl", nil) })
 		f.Advance(time.Second)
+
 		if status := f.Check(); status["no_result"] == nil {
 			t.Errorf("the second check answered %v", status)
 		}
@@ -222,6 +230,7 @@ func TestCheckDoesNotOvertakeWriteOfNewPassword(t *testing.T) {
 		f.Client.BeforeNext(mounttest.CallLogin, func() { waiting.Go(func() { f.Check() }) })
 		f.Patch("integrations/gl", fields{"password": otherPassword})
 		waiting.Wait()
+
 		if logins := f.pod.Logins(mounttest.User); slices.ContainsFunc(logins, func(l oraclesim.Login) bool { return !l.Accepted }) {
 			t.Errorf("the logins were %v", logins)
 		}

@@ -72,29 +72,35 @@ func TestSweepRecoversAfterUnlock(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 		time.Sleep(2 * time.Hour)
 		mounttest.AssertFields(t, "locked", m.Read("status/gl"), map[string]any{"state": "locked", "held": true})
+
 		lookUpCount := m.Client.Count(mounttest.CallLookUpByToken)
 		time.Sleep(10 * time.Hour)
 		if m.Logins() != 0 || m.Client.Count(mounttest.CallLookUpByToken) < lookUpCount+10 {
 			t.Errorf("while it was locked: %d logins, %d look-ups", m.Logins(), m.Client.Count(mounttest.CallLookUpByToken)-lookUpCount)
 		}
+
 		mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
 		time.Sleep(6 * time.Minute)
 		status := m.Read("status/gl")
 		mounttest.AssertFields(t, "unlocked", status, map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
+
 		due, err := time.Parse(time.RFC3339, fmt.Sprint(status["next_check_time"]))
 		mounttest.Must(t, err)
 		if m.Logins() != 0 || time.Until(due) > time.Hour {
 			t.Errorf("after %d logins the next check is due at %v", m.Logins(), due)
 		}
+
 		time.Sleep(time.Hour)
 		mounttest.AssertFields(t, "recovered", m.Read("status/gl"), map[string]any{"state": "ok", "held": false})
 		if m.Logins() != 1 {
 			t.Errorf("the recovery took %d logins", m.Logins())
 		}
+
 		var kinds []string
 		for _, event := range m.ConsistentEvents("its end") {
 			kinds = append(kinds, fmt.Sprint(event["kind"], " ", event["to_state"], " ", event["actor"]))
 		}
+
 		if text := strings.Join(kinds, ", "); text != "write ok unknown, check locked engine, check rejected engine, check ok engine" {
 			t.Errorf("history tells %s", text)
 		}
@@ -110,6 +116,7 @@ func TestUnreachableDomainDoesNotStopChecks(t *testing.T) {
 		if n := m.Logins(); n < 45 {
 			t.Errorf("in two days the user logged in %d times", n)
 		}
+
 		mounttest.Must(t, m.Sim.Pod().SetDomainDown(false))
 		time.Sleep(2 * time.Hour)
 		mounttest.AssertFields(t, "the directory", m.Read("directories/d"), map[string]any{"state": "ok"})
@@ -132,6 +139,7 @@ func TestDirectoryIsNotDeletedDuringWriteThatUsesIt(t *testing.T) {
 			}
 			return op.Do()
 		}))
+
 		m.Patch("integrations/gl", map[string]any{"directory": "d"})
 		disk.SetHook(nil)
 		text := m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/d", nil, "gl")

@@ -16,6 +16,7 @@ func TestRemovingHostWarnsOfAffectedEntries(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Put("directories/d", m.FusionFields(nil))
 	m.Write()
+
 	for _, step := range []struct {
 		operation logical.Operation
 		sent      map[string]any

@@ -22,6 +22,7 @@ func TestDirectoryServesOnlyAllowedUsersAndHosts(t *testing.T) {
 	sends := func(fields map[string]any) func(*mounttest.Mount) map[string]any {
 		return func(*mounttest.Mount) map[string]any { return fields }
 	}
+
 	tests := map[string]struct {
 		directory map[string]any
 		send      func(*mounttest.Mount) map[string]any
@@ -50,6 +51,7 @@ func TestDirectoryServesOnlyAllowedUsersAndHosts(t *testing.T) {
 		"another host":      {nil, elsewhere, usererror.NotPermitted, "host"},
 		"no such directory": {nil, sends(map[string]any{"directory": mounttest.Canary}), usererror.MissingReference, "directory"},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -61,6 +63,7 @@ func TestDirectoryServesOnlyAllowedUsersAndHosts(t *testing.T) {
 				m.Put("directories/d-"+kind, mounttest.Merge(fields, tt.directory))
 				before := m.Stored()
 				m.Sim.Pod().ResetLogs()
+
 				send := mounttest.Merge(m.Fields(map[string]any{"directory": "d-" + kind}), tt.send(m))
 				if tt.code == "" {
 					m.Put("integrations/gl", send)
@@ -71,12 +74,14 @@ func TestDirectoryServesOnlyAllowedUsersAndHosts(t *testing.T) {
 					m.Delete("integrations/gl")
 					continue
 				}
+
 				for _, more := range []map[string]any{nil, {"verify_connection": false}} {
 					text := m.RefusedAs(tt.code, logical.UpdateOperation, "integrations/gl", mounttest.Merge(send, more), tt.says)
 					if strings.Contains(text, mounttest.Canary) {
 						t.Errorf("%s: it repeats a value: %q", kind, text)
 					}
 				}
+
 				if after := m.Stored(); !cmp.Equal(before, after) || len(m.Sim.Pod().Requests()) != 0 {
 					t.Errorf("%s: after %d requests storage changed:\n%s", kind, len(m.Sim.Pod().Requests()), cmp.Diff(before, after))
 				}
@@ -95,6 +100,7 @@ func TestRemovingDirectoryFromIntegrationClearsItsView(t *testing.T) {
 			m.Write(map[string]any{"directory": "d"})
 			mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 			mounttest.AssertFields(t, "locked", m.Check(), map[string]any{"state": "locked"})
+
 			m.Sim.Pod().ResetLogs()
 			m.Patch("integrations/gl", map[string]any{"directory": empty})
 			status := m.Read("status/gl")
@@ -118,6 +124,7 @@ func TestForeignFailuresAreClearedWhenDirectoryChanges(t *testing.T) {
 	m.Put("directories/domain", m.DomainFields(nil))
 	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "domain"})
+
 	for _, next := range []any{"fusion", nil} {
 		m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 		m.FailLogins(mounttest.User, 2)
@@ -136,13 +143,16 @@ func TestWithdrawnPermissionStopsLookUps(t *testing.T) {
 			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 			m.Put("directories/d", m.DirectoryKinds()[kind])
 			m.Write(map[string]any{"directory": "d"})
+
 			answer := m.Patch("directories/d", map[string]any{"allowed_usernames": "INT_*"})
 			if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "no longer serves gl") {
 				t.Errorf("the write warns %q", text)
 			}
+
 			observed := m.Read("status/gl")["directory_view"]
 			mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 			m.Sim.Pod().ResetLogs()
+
 			status := m.Check()
 			if n := m.CountRequests(lookUps); n != 0 {
 				t.Errorf("%d look-ups of a user who is not permitted", n)
@@ -154,7 +164,9 @@ func TestWithdrawnPermissionStopsLookUps(t *testing.T) {
 			if view := status["directory_view"]; view != nil && !cmp.Equal(view, observed) {
 				t.Errorf("the directory was not asked and status shows %v", view)
 			}
+
 			m.RefusedAs(usererror.NotPermitted, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 5}, "allowed_usernames")
+
 			m.Patch("directories/d", map[string]any{"allowed_usernames": "API_*"})
 			mounttest.AssertFields(t, "permitted again", m.Check(), map[string]any{"state": "disabled", "reason": "inactive"})
 		})
@@ -169,13 +181,16 @@ func TestSwitchingDirectoryDiscardsPreviousView(t *testing.T) {
 	m.Write(map[string]any{"directory": "domain"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 	mounttest.AssertFields(t, "over the domain", m.Check(), map[string]any{"state": "locked"})
+
 	m.Patch("integrations/gl", map[string]any{"directory": "fusion"})
 	mounttest.AssertFields(t, "switched", m.Read("status/gl"), map[string]any{"state": "unchecked", "attempts_left": nil})
+
 	status := m.Check()
 	mounttest.AssertFields(t, "over fusion", status, map[string]any{"state": "rejected", "reason": "login_refused", "attempts_left": nil})
 	if view := status["directory_view"].(map[string]any); view["locked"] != nil || view["active"] != true {
 		t.Errorf("fusion is reported to have said %v", view)
 	}
+
 	mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
 	m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 	if status := m.Check(); status["state"] == "locked" || status["directory_view"].(map[string]any)["locked"] != false {
@@ -191,6 +206,7 @@ func TestDirectoryWithNewIDDiscardsPreviousView(t *testing.T) {
 	m.Write(map[string]any{"directory": "d"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 	mounttest.AssertFields(t, "before", m.Check(), map[string]any{"state": "locked"})
+
 	renamed := regexp.MustCompile(`"id":"[^"]*"`).ReplaceAllString(m.Stored()["directory/d"], `"id":"another"`)
 	mounttest.Must(t, m.Storage.Put(t.Context(), &logical.StorageEntry{Key: "directory/d", Value: []byte(renamed)}))
 	m.Restart()
@@ -203,12 +219,14 @@ func TestDirectoryChangeReportsAffectedIntegrations(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Put("directories/d", m.DomainFields(nil))
+
 	for i := range 12 {
 		name := fmt.Sprintf("API_%d", i)
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))
 		m.Put(fmt.Sprintf("integrations/i%02d", i),
 			m.Fields(map[string]any{"username": name, "directory": "d", "verify_connection": false}))
 	}
+
 	revision := m.Read("report")["revision"]
 	answer := m.Patch("directories/d", map[string]any{"allowed_server_hosts": "elsewhere.oraclecloud.com"})
 	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "i00, i01") || !strings.Contains(text, "and 2 more") {

@@ -81,6 +81,7 @@ func TestDirectoryInvalidatesNothingForSecondServer(t *testing.T) {
 	for _, server := range []*oraclesim.Server{m.Sim, second} {
 		mounttest.Must(t, server.Pod().AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: madeUpPassword}))
 	}
+
 	m.Write(fields, map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": madeUpPassword})
 	m.Patch("integrations/gl", map[string]any{"standby_username": nil, "standby_password": nil})
 	answer := m.Put("retire/gl/invalidate", nil)

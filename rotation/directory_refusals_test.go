@@ -89,13 +89,16 @@ func TestDirectoryRefusals(t *testing.T) {
 	for kind := range m.DirectoryKinds() {
 		m.Put("directories/"+kind, m.DirectoryKinds()[kind])
 	}
+
 	m.Sim.Pod().ResetLogs()
 	before := m.Stored()
+
 	for name, tt := range directoryRefusals {
 		for kind := range m.DirectoryKinds() {
 			if tt.kind != "" && tt.kind != kind {
 				continue
 			}
+
 			t.Run(fmt.Sprintf("%s, %s", name, kind), func(t *testing.T) {
 				for _, path := range []string{"directories/new", "directories/" + kind} {
 					text := m.RefusedAs(tt.code, logical.UpdateOperation, path, mounttest.Merge(m.DirectoryKinds()[kind], tt.data), tt.field)
@@ -111,6 +114,7 @@ func TestDirectoryRefusals(t *testing.T) {
 			})
 		}
 	}
+
 	if after := m.Stored(); !cmp.Equal(before, after) {
 		t.Errorf("a refused write changed storage:\n%s", cmp.Diff(before, after))
 	}
@@ -126,6 +130,7 @@ func TestNewDirectoryRequiresFields(t *testing.T) {
 		"fusion":          {"type", "url", "username", "password", "allowed_usernames"},
 		"identity_domain": {"type", "url", "client_id", "client_secret", "allowed_usernames", "allowed_server_hosts"},
 	}
+
 	for kind, list := range needs {
 		for _, field := range list {
 			fields := m.DirectoryKinds()[kind]
@@ -146,6 +151,7 @@ func TestNullIsRefusedForRequiredDirectoryFields(t *testing.T) {
 	} {
 		m.Put("directories/"+kind, m.DirectoryKinds()[kind])
 		m.Sim.Pod().ResetLogs()
+
 		before := m.Stored()
 		for _, field := range list {
 			for _, more := range []map[string]any{nil, {"timeout": 5}, {"verify_connection": false}} {
@@ -176,6 +182,7 @@ func TestChangingDirectoryDestinationRequiresSecret(t *testing.T) {
 	} {
 		m.Put("directories/"+kind, m.DirectoryKinds()[kind])
 		m.Sim.Pod().ResetLogs()
+
 		secret := map[string]string{"fusion": "password", "identity_domain": "client_secret"}[kind]
 		for field, value := range ways {
 			for _, more := range []map[string]any{nil, {"verify_connection": false}} {
@@ -183,6 +190,7 @@ func TestChangingDirectoryDestinationRequiresSecret(t *testing.T) {
 			}
 			m.RefusedAs(usererror.Invalid, logical.PatchOperation, "directories/"+kind, map[string]any{field: value, secret: nil}, secret)
 		}
+
 		if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 			t.Errorf("%s: the stored secret left: %v", kind, requests)
 		}

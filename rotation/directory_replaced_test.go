@@ -25,6 +25,7 @@ func TestRefusedSecretDoesNotBlockStoredSecret(t *testing.T) {
 				m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation,
 					"directories/"+written, mounttest.Merge(m.DirectoryKinds()[kind], map[string]any{secret: typo}))
 				mounttest.AssertFields(t, "the good one", m.Read("directories/idm"), map[string]any{"state": "ok", "held_since": nil})
+
 				m.Sim.Pod().Domain.RevokeTokens()
 				m.SkipTime(2 * time.Hour)
 				answer := m.Put("rotate/gl", nil)
@@ -39,6 +40,7 @@ func TestReplacedDirectoryPasswordIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 		m.Put("directories/idm/rotate", nil)
+
 		for range 4 {
 			m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret}, "password", "directories/idm/reconcile action=adopt")
 			m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret, "verify_connection": false})
@@ -47,6 +49,7 @@ func TestReplacedDirectoryPasswordIsRefused(t *testing.T) {
 			answer := m.Put("rotate/gl", nil)
 			mounttest.AssertFields(t, "rotated", answer.Data, map[string]any{"state": "ok", "last_rotation_error": nil})
 		}
+
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, mounttest.AdminSecret))
 		m.Put("directories/idm/reconcile", map[string]any{"action": "adopt", "password": mounttest.AdminSecret})
 		mounttest.AssertFields(t, "adopted", m.Read("directories/idm"), map[string]any{"state": "ok"})
@@ -69,10 +72,12 @@ func TestHeldDirectoryCanBeReleased(t *testing.T) {
 			if answer, err := m.Do(logical.UpdateOperation, "rotate/gl", nil); err != nil || !answer.IsError() {
 				t.Fatalf("the directory's stored secret was refused, and rotate answered %v, %v", answer, err)
 			}
+
 			held := m.Read("directories/idm")
 			if message := mounttest.AdviceOf(held); held["state"] != "held" || !strings.Contains(message, "directories/idm/reconcile action=release") {
 				t.Fatalf("held it reads %v", held)
 			}
+
 			answer := m.Put("directories/idm/reconcile", map[string]any{"action": "release"})
 			mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "held_since": nil})
 			mounttest.AssertFields(t, "rotated",

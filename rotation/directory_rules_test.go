@@ -18,6 +18,7 @@ func TestNoLoginWhenOneMoreFailureWouldLock(t *testing.T) {
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	m.FailLogins(mounttest.User, 4)
 	m.Sim.Pod().ResetLogs()
+
 	for what, ask := range map[string]func() []string{
 		"check": func() []string { return m.Put("check/gl", nil).Warnings },
 		"force": func() []string {
@@ -36,6 +37,7 @@ func TestNoLoginWhenOneMoreFailureWouldLock(t *testing.T) {
 			t.Errorf("%s is told %q", what, text)
 		}
 	}
+
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 0 {
 		t.Errorf("%d logins were spent though one more refusal would lock", n)
 	}
@@ -53,11 +55,13 @@ func TestPasswordAgeComesFromDirectory(t *testing.T) {
 			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 			mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_OLD", Password: mounttest.Password, PasswordSet: time.Now().AddDate(0, 0, -age)}))
 			m.Write(map[string]any{"username": "API_OLD", "directory": "domain", "verify_connection": false, "replace_user": true})
+
 			status := m.Check()
 			mounttest.AssertFields(t, "status", status, want)
 			if age < 90 {
 				mounttest.AssertFields(t, "its age", status, map[string]any{"password_set_source": "directory", "days_until_expiry": 89 - age})
 			}
+
 			m.Sim.Pod().ResetLogs()
 			m.Patch("integrations/gl", map[string]any{"timeout": 7})
 			if n := len(m.Sim.Pod().Requests()); n != 0 {

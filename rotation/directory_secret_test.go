@@ -23,8 +23,10 @@ func TestRefusedSecretIsNotSentAgain(t *testing.T) {
 			path, wrong := "directories/"+kind, map[string]any{secret: "Wrong-Horse-9"}
 			m.Put(path, m.DirectoryKinds()[kind])
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, wrong)
+
 			m.Sim.Pod().ResetLogs()
 			m.Restart()
+
 			for _, again := range []func() string{
 				func() string { return m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, path, wrong) },
 				func() string {
@@ -36,10 +38,12 @@ func TestRefusedSecretIsNotSentAgain(t *testing.T) {
 					t.Errorf("it says %q", text)
 				}
 			}
+
 			answer := m.Patch(path, mounttest.Merge(map[string]any{"verify_connection": false}, wrong))
 			if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, secretRefused) || !strings.Contains(text, "send it once more") {
 				t.Errorf("stored all the same, it warns %q", text)
 			}
+
 			m.Write(map[string]any{"directory": kind})
 			for range 3 {
 				mounttest.AssertFields(t, "nothing tries it", m.Check(), map[string]any{"state": "ok"})
@@ -47,13 +51,16 @@ func TestRefusedSecretIsNotSentAgain(t *testing.T) {
 			if n := m.CountRequests(lookUps); n != 0 {
 				t.Errorf("a secret that was refused was sent %d times", n)
 			}
+
 			mounttest.AssertFields(t, "held", m.Read(path), map[string]any{"state": "held"})
+
 			// The secret turns out to be right. Sending the stored secret again spends a login of the operator budget.
 			if kind == "fusion" {
 				mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, "Wrong-Horse-9"))
 			} else {
 				mounttest.Must(t, m.Sim.Pod().Domain.SetClientSecret(mounttest.ClientID, "Wrong-Horse-9"))
 			}
+
 			if answer := m.Patch(path, wrong); answer.Data["state"] != "ok" || len(answer.Warnings) != 0 {
 				t.Errorf("sent once more it responded %v %v", answer.Data, answer.Warnings)
 			}
@@ -68,6 +75,7 @@ func TestDirectoryRecoversAfterItsUserIsUnlocked(t *testing.T) {
 	mounttest.Must(t, pod.Lock(mounttest.AdminUser))
 	m.CheckAndAssert("its user is well", map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "locked", m.Read("directories/fusion"), map[string]any{"state": "held"})
+
 	mounttest.Must(t, pod.Unlock(mounttest.AdminUser))
 	pod.AdvanceClock(2 * time.Hour)
 	answer := m.Patch("directories/fusion", map[string]any{"password": mounttest.AdminSecret})

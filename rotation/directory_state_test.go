@@ -53,6 +53,7 @@ func TestDirectoryStates(t *testing.T) {
 			m.Patch("directories/d", map[string]any{"password": "Another-Horse-7", "verify_connection": false})
 		}, map[string]any{"state": "unchecked", "last_success_time": nil}, ""},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -113,10 +114,12 @@ func TestDirectoryHasItsOwnLoginBudget(t *testing.T) {
 	if n := len(pod.Logins(mounttest.AdminUser)); n != 2 {
 		t.Errorf("in ten days of checks the directory's user was refused %d times", n)
 	}
+
 	if n := len(pod.Logins(mounttest.User)); n != 10 {
 		t.Errorf("the integration logged in %d times", n)
 	}
 	mounttest.AssertFields(t, "after ten days", m.Read("directories/d"), map[string]any{"state": "held"})
+
 	m.Patch("directories/d", map[string]any{"password": "Another-Horse-7"})
 	mounttest.AssertFields(t, "with the right password", m.Read("directories/d"), map[string]any{"state": "ok"})
 }

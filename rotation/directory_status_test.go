@@ -199,8 +199,10 @@ func TestStatusReflectsDirectory(t *testing.T) {
 				tt.arrange(m, m.Sim.Pod())
 			}
 			m.Sim.Pod().ResetLogs()
+
 			status := m.Check()
 			mounttest.AssertFields(t, name, status, tt.want)
+
 			view, _ := status["directory_view"].(map[string]any)
 			mounttest.AssertFields(t, "its view", view, tt.view)
 			for _, part := range tt.says {
@@ -211,11 +213,13 @@ func TestStatusReflectsDirectory(t *testing.T) {
 			if n := len(m.Sim.Pod().Logins(mounttest.User)); n != tt.logins {
 				t.Errorf("the check cost %d logins, not %d", n, tt.logins)
 			}
+
 			failed, refused := m.Sim.Pod().FailedInARow(mounttest.User), m.Sim.Pod().Logins(mounttest.User)
 			mounttest.AssertFields(t, "asked again", m.Check(), map[string]any{"state": tt.want["state"]})
 			if after := m.Sim.Pod().FailedInARow(mounttest.User); after > failed {
 				t.Errorf("a second check failed another login: %d, then %d (%v)", failed, after, refused)
 			}
+
 			m.Restart()
 			mounttest.AssertFields(t, "after a restart", m.Read("status/gl"), map[string]any{
 				"state": tt.want["state"],

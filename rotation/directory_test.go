@@ -23,22 +23,27 @@ func TestDirectoryReadOmitsSecret(t *testing.T) {
 		if answer.Data["state"] != "ok" || len(answer.Warnings) != undated {
 			t.Errorf("%s: the write answered %v %v", kind, answer.Data, answer.Warnings)
 		}
+
 		got := maps.Clone(m.Read("directories/" + kind))
 		if got["last_success_time"] == nil || got["message"] != "The directory works." {
 			t.Errorf("%s: read %v", kind, got)
 		}
+
 		delete(got, "last_success_time")
 		delete(got, "message")
+
 		for _, field := range []string{"password_set_time", "password_expiry_time"} {
 			if (got[field] != nil) != (kind == "fusion") {
 				t.Errorf("%s: %s is %v", kind, field, got[field])
 			}
 			delete(got, field)
 		}
+
 		want := map[string]any{
 			"type": kind, "url": m.Sim.URL(), "username": mounttest.AdminUser, "allowed_usernames": []string{"API_*"},
 			"ca_cert": strings.TrimSpace(string(m.Sim.CACertPEM())), "timeout": int64(30), "secret_set": true, "state": "ok", "rotation_phase": "idle",
 		}
+
 		if kind == "identity_domain" {
 			want["url"] = m.Sim.DomainURL()
 			want["client_id"] = mounttest.ClientID
@@ -46,13 +51,16 @@ func TestDirectoryReadOmitsSecret(t *testing.T) {
 			want["own_pods"] = []string{}
 			delete(want, "username")
 		}
+
 		if !cmp.Equal(got, want) {
 			t.Errorf("%s: read\n%s", kind, cmp.Diff(want, got))
 		}
 	}
+
 	if keys := m.List("directories/")["keys"]; fmt.Sprint(keys) != "[fusion identity_domain]" {
 		t.Errorf("listed %v", keys)
 	}
+
 	for _, answer := range []any{
 		m.Read("directories/fusion"), m.Read("directories/identity_domain"), m.Read("report"), m.List("directories/"),
 	} {
@@ -74,6 +82,7 @@ func TestDirectoryCanBeWrittenBack(t *testing.T) {
 			m.Ok(operation, path, mounttest.AsJSON(t, before))
 			m.Ok(operation, path, mounttest.Merge(mounttest.AsJSON(t, before), map[string]any{"warnings": []any{"from an earlier read"}}))
 		}
+
 		if after := m.Read(path); !cmp.Equal(before, after) {
 			t.Errorf("%s: written back it changed:\n%s", kind, cmp.Diff(before, after))
 		}
@@ -91,15 +100,18 @@ func TestDirectoryWriteKeepsOmittedFields(t *testing.T) {
 		m.Ok(operation, "directories/d", map[string]any{"timeout": 9})
 		m.Ok(operation, "directories/d", map[string]any{"allowed_usernames": "INT_*, API_*"})
 	}
+
 	got := m.Read("directories/d")
 	if got["timeout"] != int64(9) || fmt.Sprint(got["allowed_usernames"]) != "[INT_* API_*]" ||
 		fmt.Sprint(got["allowed_server_hosts"]) != "[localhost]" || got["state"] != "ok" {
 		t.Errorf("read %v", got)
 	}
+
 	m.Patch("directories/d", map[string]any{"timeout": nil, "verify_connection": nil})
 	if got := m.Read("directories/d")["timeout"]; got != int64(30) {
 		t.Errorf("null gave a timeout of %v", got)
 	}
+
 	m.Restart()
 	if after := m.Read("directories/d"); after["timeout"] != int64(30) || after["state"] != "ok" || after["client_id"] != mounttest.ClientID {
 		t.Errorf("after a restart read %v", after)
@@ -111,6 +123,7 @@ func TestUnknownDirectoryNames(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.RefusedAs(usererror.NotFound, logical.ReadOperation, "directories/no", nil, `"no"`)
 	m.Refused(404, logical.PatchOperation, "directories/no", map[string]any{"timeout": 5})
+
 	m.Delete("directories/no")
 	for path, want := range map[string]bool{"directories/d": true, "directories/no": false} {
 		if want {
@@ -129,6 +142,7 @@ func TestDirectoryInUseIsNotDeleted(t *testing.T) {
 	m.Put("directories/d", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "d"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/d", nil, "gl")
+
 	m.Patch("integrations/gl", map[string]any{"directory": nil})
 	m.Delete("directories/d")
 	m.Refused(404, logical.ReadOperation, "directories/d", nil)
@@ -137,6 +151,7 @@ func TestDirectoryInUseIsNotDeleted(t *testing.T) {
 			t.Errorf("left in storage: %s", key)
 		}
 	}
+
 	m.Restart()
 	if keys := m.List("directories/")["keys"]; keys != nil {
 		t.Errorf("listed %v", keys)
@@ -154,10 +169,12 @@ func TestCorruptDirectoryCanBeDeleted(t *testing.T) {
 	if got := m.Read("directories/good"); got["state"] != "unchecked" {
 		t.Errorf("with a corrupt health entry the other one reads %v", got)
 	}
+
 	m.Refused(404, logical.ReadOperation, "directories/bad", nil)
 	if text := m.Refused(500, logical.UpdateOperation, "directories/bad", m.FusionFields(nil)); !strings.Contains(text, "delete the name") {
 		t.Errorf("a write says %q", text)
 	}
+
 	m.Delete("directories/bad")
 	m.Put("directories/bad", m.FusionFields(nil))
 	m.Put("check/gl", nil)

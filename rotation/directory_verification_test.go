@@ -94,6 +94,7 @@ func TestDirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 			false,
 		},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -104,6 +105,7 @@ func TestDirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 			if tt.arrange != nil {
 				tt.arrange(m)
 			}
+
 			for _, path := range []string{"directories/old", "directories/new"} {
 				code, names := tt.code, tt.names
 				if path == "directories/new" && tt.held {
@@ -114,6 +116,7 @@ func TestDirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 					t.Errorf("%s: it repeats the secret: %q", path, text)
 				}
 			}
+
 			m.Refused(404, logical.ReadOperation, "directories/new", nil)
 			if after := m.StoredWithoutLedgers(); !cmp.Equal(before, after) {
 				t.Errorf("storage changed:\n%s", cmp.Diff(before, after))
@@ -134,11 +137,13 @@ func TestUnverifiedDirectoryIsStoredUnchecked(t *testing.T) {
 		if n := len(m.Sim.Pod().Requests()); n != 0 {
 			t.Errorf("%s: it made %d requests", kind, n)
 		}
+
 		m.Write(map[string]any{"directory": kind})
 		m.Put("check/gl", nil)
 		if got := m.Read("directories/" + kind); got["state"] != "ok" {
 			t.Errorf("%s: after a check it reads %v", kind, got)
 		}
+
 		// Writing the same secret again without verification keeps the known state.
 		m.Sim.Pod().ResetLogs()
 		m.Put("directories/"+kind, mounttest.Merge(fields, map[string]any{"verify_connection": false}))
@@ -163,6 +168,7 @@ func TestDirectoryLoginsStayWithinOperatorBudget(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
+
 	for kind, secret := range map[string]string{"fusion": "password", "identity_domain": "client_secret"} {
 		path := "directories/" + kind
 		m.Put(path, m.DirectoryKinds()[kind])
@@ -170,10 +176,12 @@ func TestDirectoryLoginsStayWithinOperatorBudget(t *testing.T) {
 		for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, map[string]any{secret: wrong})
 		}
+
 		m.Sim.Pod().ResetLogs()
 		for _, fields := range []map[string]any{{secret: "Wrong-Horse-3"}, m.DirectoryKinds()[kind]} {
 			m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, path, fields, "operator_login_budget")
 		}
+
 		m.Patch("integrations/gl", map[string]any{"directory": nil})
 		m.Delete(path)
 		m.Restart()
@@ -196,10 +204,12 @@ func TestCorrectSecretLiftsHold(t *testing.T) {
 		}
 		mounttest.Must(t, m.Sim.Pod().Inject(refuses))
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, map[string]any{secret: m.DirectoryKinds()[kind][secret]})
+
 		held := m.Read(path)
 		if held["state"] != "held" || held["held_since"] == nil || !strings.Contains(held["action"].(string), path) {
 			t.Errorf("%s: held it reads %v", kind, held)
 		}
+
 		// Sending the stored secret again spends a login, which succeeds.
 		if answer := m.Patch(path, map[string]any{secret: m.DirectoryKinds()[kind][secret]}); answer.Data["state"] != "ok" {
 			t.Errorf("%s: the write answered %v", kind, answer.Data)

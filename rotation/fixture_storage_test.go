@@ -123,6 +123,7 @@ func (f *fixture) state() string {
 	if pending := e.Rotation.Turn.Password; pending != "" {
 		parts[0] += " " + f.name(pending)
 	}
+
 	for _, p := range []*storedPasswords{&e.storedPasswords, e.Standby} {
 		if p == nil {
 			continue
@@ -131,6 +132,7 @@ func (f *fixture) state() string {
 		if !p.LoggedIn {
 			text += "?"
 		}
+
 		if p.Previous != "" {
 			text += " previous=" + f.name(p.Previous)
 		}
@@ -139,6 +141,7 @@ func (f *fixture) state() string {
 		}
 		parts = append(parts, text)
 	}
+
 	if e.Rotation.Error != "" {
 		parts = append(parts, e.Rotation.Error)
 	}

@@ -66,6 +66,7 @@ func newFixture(t *testing.T, mode mounttest.RotationMode, switches oraclesim.Sw
 	if isPair(mode) {
 		f.user = mounttest.StandbyUser
 	}
+
 	if mode == directoryUser {
 		f.user = mounttest.AdminUser
 		f.key = "directory/idm"
@@ -85,6 +86,7 @@ func (f *fixture) configure() {
 		entry["standby_username"] = mounttest.StandbyUser
 		entry["standby_password"] = mounttest.StandbyPassword
 	}
+
 	switch f.mode {
 	case none:
 		f.Write(entry)

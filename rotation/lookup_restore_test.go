@@ -59,11 +59,13 @@ func TestStartIsPacedAndChangesNothing(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		const more = 299
 		withDirectory(m, "identity_domain")
+
 		for i := range more {
 			user := fmt.Sprintf("API_%d", i)
 			mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: user, Password: mounttest.Password}))
 			m.Put("integrations/"+user, m.Fields(fields{"username": user, "directory": "idm"}))
 		}
+
 		lookups := func() int {
 			return m.CountRequests(func(r oraclesim.Request) bool { return strings.HasPrefix(r.Path, "/admin/") })
 		}
@@ -76,6 +78,7 @@ func TestStartIsPacedAndChangesNothing(t *testing.T) {
 		if lookups() != 10 {
 			t.Errorf("%d requests in the first second, want 10", lookups())
 		}
+
 		m.Advance(time.Hour)
 		if lookups() != 1+12 {
 			t.Errorf("%d requests, want one with the login, and 12 searches for %d accounts", lookups(), more+1)

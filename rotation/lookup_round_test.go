@@ -72,6 +72,7 @@ func TestRoundFindsEachChangeOnce(t *testing.T) {
 			return nil
 		}, "foreign_failed_logins", 3},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -79,6 +80,7 @@ func TestRoundFindsEachChangeOnce(t *testing.T) {
 				mounttest.Must(t, tt.change(m))
 				m.Advance(round)
 				wantStatus(m, "after one round", fields{"reason": tt.reason})
+
 				before := checks(m)
 				m.Advance(6 * round)
 				if checks(m) != before {
@@ -170,12 +172,15 @@ func TestExpiryThatRotationWillPreventHidesNoWarning(t *testing.T) {
 		m.Advance(78 * day)
 		m.Put("config", fields{"lookup_period": "1m"})
 		wantStatus(m, "in the warning period", fields{"reason": "password_expiring"})
+
 		m.FailLogins(mounttest.User, 2)
 		m.Advance(round)
 		wantStatus(m, "after failed logins", fields{"reason": "foreign_failed_logins"})
+
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.StandbyUser))
 		m.Advance(round)
 		wantStatus(m, "without the standby", fields{"reason": "standby_trouble"})
+
 		m.Put("config", fields{"lookup_period": 0})
 		m.Advance(6 * day)
 		wantStatus(m, "after the time of the rotation", fields{"reason": "password_expiring"})
@@ -205,8 +210,10 @@ func TestRoundRepeatsCheckThatTheDomainDidNotAnswer(t *testing.T) {
 				mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 500, Domain: true}))
 			}
 		})
+
 		m.Advance(round)
 		wantStatus(m, "without the domain's answer", fields{"state": "rejected"})
+
 		m.Sim.Pod().ClearFaults()
 		m.Advance(round)
 		wantStatus(m, "after the next round", fields{"state": "locked"})
@@ -224,6 +231,7 @@ func TestChangeMakesWaitingCheckDueOnlyOnce(t *testing.T) {
 		m.Put("integrations/new", entry)
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized, Path: "/fscmRestApi"}))
 		mounttest.AssertFields(t, "after a 401", m.Put("check/new", nil).Data, fields{"reason": "token_refused"})
+
 		var writes atomic.Int32
 		m.WrapStorage(mounttest.On(mounttest.Put, "record/new", func(op *mounttest.Op) error {
 			writes.Add(1)
@@ -232,6 +240,7 @@ func TestChangeMakesWaitingCheckDueOnlyOnce(t *testing.T) {
 		m.Advance(time.Minute)
 		mounttest.Must(t, m.Sim.Pod().Disable("API_NEW"))
 		m.Advance(6 * round)
+
 		if writes.Load() != 1 {
 			t.Errorf("the record was written %d times", writes.Load())
 		}
@@ -243,6 +252,7 @@ func TestQuietRoundsStoreNothingForIntegrations(t *testing.T) {
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_NEW", Password: mounttest.Password}))
 		m.Put("integrations/new", m.Fields(fields{"username": "API_NEW", "directory": "idm", "verify_connection": false}))
+
 		var writes atomic.Int32
 		m.WrapStorage(func(op *mounttest.Op) error {
 			if op.IsWrite() {
@@ -250,11 +260,13 @@ func TestQuietRoundsStoreNothingForIntegrations(t *testing.T) {
 			}
 			return op.Do()
 		})
+
 		m.Put("check/new", nil)
 		m.Advance(time.Hour + time.Minute) // the first pruning of the audit record writes too
 		m.Sim.Pod().ResetLogs()
 		writes.Store(0)
 		m.Advance(2 * time.Hour)
+
 		if lookups(m) != 120+2 || clientLogins(m) != 2 || writes.Load() != 2*2 {
 			t.Errorf("%d lookups, %d logins of the client and %d writes; want a search each minute, and each hour a login, its lookup and two writes",
 				lookups(m), clientLogins(m), writes.Load())
@@ -272,6 +284,7 @@ func TestRoundLeavesUnverifiedWriteAlone(t *testing.T) {
 		if n := requestsTo(m, "/fscmRestApi"); n != 0 {
 			t.Errorf("%d requests to the pod", n)
 		}
+
 		mounttest.Must(t, m.Sim.Pod().Lock("API_NEW"))
 		m.Advance(round)
 		mounttest.AssertFields(t, "after a lock", m.Read("status/new"), fields{"state": "locked"})
@@ -285,6 +298,7 @@ func TestLookupPeriodAppliesAtOnce(t *testing.T) {
 		for _, bad := range []string{"59s", "5", "-1m"} {
 			m.Refused(http.StatusBadRequest, write, "config", fields{"lookup_period": bad})
 		}
+
 		for _, step := range []struct {
 			config  fields
 			lookups int // in ten and a half minutes
@@ -326,6 +340,7 @@ func TestRefusedClientIsHeldAfterOneLogin(t *testing.T) {
 		m.Sim.Pod().Domain.RevokeTokens()
 		m.Advance(round)
 		mounttest.AssertFields(t, "after a round", m.Read("directories/idm"), fields{"state": "held"})
+
 		before := lookups(m)
 		m.Advance(6 * round)
 		if clientLogins(m) != 1 || lookups(m) != before {
@@ -344,7 +359,9 @@ func TestLostAnswersDoNotHoldDirectory(t *testing.T) {
 		if clientLogins(m) != 7 {
 			t.Errorf("%d logins of the client in 7 rounds", clientLogins(m))
 		}
+
 		mounttest.AssertFields(t, "during the outage", m.Read("directories/idm"), fields{"state": "unreachable"})
+
 		m.Sim.Pod().ClearFaults()
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 		m.Advance(round)

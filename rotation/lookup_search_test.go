@@ -86,6 +86,7 @@ func TestPermissionThatEndsDuringRoundStopsSearch(t *testing.T) {
 		m.Put("directories/idm", fields{"allowed_usernames": "API_0," + mounttest.User})
 		m.Sim.Pod().ResetLogs()
 		m.Advance(round)
+
 		if n := m.CountRequests(func(r oraclesim.Request) bool { return strings.Contains(r.Query, "API_1") }); n != 0 || searches(m) == 0 {
 			t.Errorf("%d of %d searches asked for a user whom the directory may not look up", n, searches(m))
 		}
@@ -260,6 +261,7 @@ func TestShortOutageLeavesRoundsAtFullPace(t *testing.T) {
 					m.Advance(time.Second)
 					mounttest.AssertFields(t, fmt.Sprint(fault.Kind, failures), m.Read("directories/idm"), fields{"state": "ok"})
 				}
+
 				m.Advance(30 * time.Second)
 				if lookups(m) > failures+3 {
 					t.Errorf("%d requests in two rounds with %d failures of the kind %s", lookups(m), failures, fault.Kind)
@@ -279,6 +281,7 @@ func TestOneFailingUserHidesNoOther(t *testing.T) {
 				*search = oracle.Search{Answer: oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered, HTTPStatus: 500}}
 			}
 		})
+
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 		m.Advance(20 * time.Minute)
 		wantState(m, "gl", "locked")
@@ -293,6 +296,7 @@ func TestPeriodCountsFromStartOfRoundAndRoundsDoNotOverlap(t *testing.T) {
 			var begun, running atomic.Int32
 			beginRound(m)
 			m.Advance(time.Minute - time.Second)
+
 			m.Client.After(func(*mounttest.Call) {
 				begun.Add(1)
 				if running.Add(1) > 1 {
@@ -301,10 +305,12 @@ func TestPeriodCountsFromStartOfRoundAndRoundsDoNotOverlap(t *testing.T) {
 				time.Sleep(delay)
 				running.Add(-1)
 			}, mounttest.CallSearch)
+
 			m.Advance(10 * time.Minute)
 			if int(begun.Load()) != want {
 				t.Errorf("%d rounds of %s began in ten minutes, want %d", begun.Load(), delay, want)
 			}
+
 			m.Client.SetHook(nil)
 			m.Advance(delay)
 		})
@@ -320,10 +326,12 @@ func TestChecksOfManyChangesKeepThePace(t *testing.T) {
 		for n := range 24 {
 			mounttest.Must(t, m.Sim.Pod().Lock(fmt.Sprint("API_", n)))
 		}
+
 		m.Advance(2 * time.Second)
 		if checks(m) == 0 || checks(m) > 4 {
 			t.Errorf("%d checks in the first second", checks(m))
 		}
+
 		m.Advance(15 * time.Second)
 		wantState(m, "API_9", "locked")
 	})

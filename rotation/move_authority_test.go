@@ -15,6 +15,7 @@ func TestMoveNamesWhatKeepsTheOldAuthority(t *testing.T) {
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	second, _ := secondServer(t)
 	authorities := string(second.CACertPEM()) + string(m.Sim.CACertPEM())
+
 	// move permits and carries out a move, and returns the commands that both answers name.
 	move := func(address string) []mounttest.Command {
 		permitted := m.Put("moves/ca", map[string]any{"server_url": address, "new_ca_cert": authorities})
@@ -29,6 +30,7 @@ func TestMoveNamesWhatKeepsTheOldAuthority(t *testing.T) {
 	if commands := move(m.Sim.DomainURL()); len(commands) != 2 {
 		t.Errorf("a move of the domain's address names %v", commands)
 	}
+
 	for _, command := range move(m.Sim.URL()) {
 		data := map[string]any{command.Secret: authorities}
 		for name := range command.Fields {
@@ -36,6 +38,7 @@ func TestMoveNamesWhatKeepsTheOldAuthority(t *testing.T) {
 		}
 		m.Ok(command.Operation, command.Path, data)
 	}
+
 	for _, path := range []string{"integrations/gl", "directories/fusion", "directories/domain", "signers/fin"} {
 		mounttest.AssertFields(t, path, m.Read(path), map[string]any{"ca_cert": strings.TrimSpace(authorities)})
 	}

@@ -83,6 +83,7 @@ func TestReconcileWithoutLoginChangesNothing(t *testing.T) {
 			f.expect("", before)
 		})
 	}
+
 	runRotation(t, "operator budget spent", self, func(f *fixture) {
 		f.rotateOnce()
 		f.setInOracle("older")
@@ -93,6 +94,7 @@ func TestReconcileWithoutLoginChangesNothing(t *testing.T) {
 		f.expect("--", "idle | old previous=older")
 		mounttest.AssertFields(f.T, "status", f.Read("status/gl"), fields{"password_refused": true})
 	})
+
 	runRotation(t, "another login does not end", self, func(f *fixture) {
 		proceed := f.blockLogins()
 		f.start("check/gl", nil)
@@ -125,12 +127,14 @@ func TestReconcileDatesPassword(t *testing.T) {
 			if tt.action != "use_previous" {
 				set = f.statusTime("password_set_time")
 			}
+
 			seq := f.Read("status/gl")["event_seq"]
 			f.setInOracle(tt.password)
 			status := f.Put("reconcile/gl", f.choose(tt.action, tt.password)).Data
 			if tt.age >= 0 {
 				set = time.Now().Add(-tt.age)
 			}
+
 			mounttest.AssertFields(f.T, "status", status, fields{
 				"password_set_time": mounttest.FormatTime(set), "password_set_source": tt.source,
 				"state": "ok", "rotation_phase": idle, "last_success_time": mounttest.FormatTime(time.Now()),

@@ -16,12 +16,14 @@ func TestCandidatesAreTriedAfterRefusal(t *testing.T) {
 	t.Parallel()
 	one, two := []string{"k1"}, []string{"k1", "k2"}
 	check := func(f *fixture) { f.Check() }
+
 	// The first login of a release counts against the operator's budget, so the engine has both of its own left.
 	release := func(f *fixture) { f.Put("reconcile/gl", fields{"action": "release"}) }
 	usePending := func(f *fixture) { f.RefusedAs(usererror.LoginRefused, write, "reconcile/gl", f.action("use_pending")) }
 	endlessHold := func(f *fixture) { f.setPolicy(fields{"hold_period": 0}) }
 	unverifyStored := func(f *fixture) { f.edit(func(entry fields) { delete(entry, "logged_in") }) }
 	aMonthLater := func(f *fixture) { f.Advance(30 * account.Day) }
+
 	aMinuteLater := func(f *fixture) { f.Advance(time.Minute) }
 	prepare := func(f *fixture) { f.prepare(lockout.ByEngine) }
 	for name, tt := range map[string]struct {
@@ -60,6 +62,7 @@ func TestCandidatesAreTriedAfterRefusal(t *testing.T) {
 			f.expect(tt.logins, tt.state)
 		})
 	}
+
 	runRotation(t, "current account", pair, func(f *fixture) {
 		f.keep("k2")
 		f.user = mounttest.User
@@ -68,6 +71,7 @@ func TestCandidatesAreTriedAfterRefusal(t *testing.T) {
 		f.Check()
 		f.expect("-+", "idle | k1 previous=old kept=k1 | old2 kept=k2")
 	})
+
 	runRotation(t, "sweep", directoryUser, func(f *fixture) {
 		f.keep("k1")
 		f.setInOracle("k1")
@@ -130,9 +134,11 @@ func TestConfirmedCandidateIsKeptForDayAfterLogin(t *testing.T) {
 		f.rotateOnSchedule()
 		f.run(time.Hour + time.Second)
 		f.expect("+--", kept)
+
 		f.Advance(30 * account.Day)
 		f.Put("check/gl", fields{"force": true})
 		f.expect("+", kept)
+
 		f.Advance(account.Day + time.Minute)
 		f.Check()
 		f.expect("+", "idle | old | not_proved")

@@ -20,6 +20,7 @@ func TestPolicyWithoutExpiryOnlyWarns(t *testing.T) {
 		mentions(t, fmt.Sprint(wantStatus(m, "after 85 days", fields{"reason": "password_expiring"})["message"]), "does not expire")
 		m.Advance(115 * day)
 		wantStatus(m, "after 200 days", fields{"severity": "warning", "reason": "password_past_max_age"})
+
 		m.Put("policies/default", fields{"rotate_before_expiry": "21d"})
 		m.Advance(time.Minute)
 		wantStatus(m, "with a schedule", fields{"state": "ok", "credential_version": 2})

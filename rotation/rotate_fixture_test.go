@@ -77,6 +77,7 @@ func (f *fixture) rotateOnce() {
 		f.names[stored.Standby.Password] = "old2"
 		f.names[stored.Standby.Previous] = "older2"
 	}
+
 	f.Advance(time.Minute)
 	f.pod.ResetLogs()
 }
@@ -170,6 +171,7 @@ func (f *fixture) reach(state string) {
 		f.ignoreChanges()
 		f.rotateOnSchedule()
 		setSwitches(f.Mount, oraclesim.Switches{})
+
 	case sent, unresolved:
 		f.failChanges(lostRequest)
 		f.rotateOnSchedule()
@@ -179,6 +181,7 @@ func (f *fixture) reach(state string) {
 		}
 		f.pod.ClearFaults()
 	}
+
 	f.Advance(10 * time.Second)
 	f.pod.ResetLogs()
 	if got := f.state(); !strings.HasPrefix(got, strings.Replace(state, served, unverified, 1)) {

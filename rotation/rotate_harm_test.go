@@ -41,6 +41,7 @@ func TestPairDoesNotSwapToStandbyWithLess(t *testing.T) {
 			f.rotateOnSchedule()
 			f.expectServed(mounttest.StandbyUser, "logged_in")
 		})
+
 		runRotation(t, name+", requested, and verified later", pair, func(f *fixture) {
 			f.failLogin(1, mounttest.Unavailable)
 			f.rotate()
@@ -49,6 +50,7 @@ func TestPairDoesNotSwapToStandbyWithLess(t *testing.T) {
 			f.expectServed(mounttest.User, "standby_trouble")
 			f.expect("+", "idle | old | new1 previous=old2")
 		})
+
 		runRotation(t, name+", requested twice", pair, func(f *fixture) {
 			f.setAccess(oraclesim.GeneralLedger, access)
 			for _, swaps := range []bool{false, true} {
@@ -57,6 +59,7 @@ func TestPairDoesNotSwapToStandbyWithLess(t *testing.T) {
 				}
 			}
 		})
+
 		runRotation(t, name+", hidden by a wrong password", pair, func(f *fixture) {
 			f.setPolicy(fields{"rotation_period": "30d"})
 			f.setAccess(oraclesim.GeneralLedger, access)
@@ -66,6 +69,7 @@ func TestPairDoesNotSwapToStandbyWithLess(t *testing.T) {
 			f.runAction()
 			f.expectServed(mounttest.User, "standby_trouble")
 		})
+
 		runRotation(t, name+", after a stray 401", pair, func(f *fixture) {
 			f.setPolicy(fields{"rotation_period": "30d"})
 			f.setAccess(oraclesim.GeneralLedger, access)
@@ -110,6 +114,7 @@ func TestNewModuleIsVerifiedForStandby(t *testing.T) {
 		}
 		f.expectServed(mounttest.User, "standby_trouble")
 	})
+
 	runRotation(t, "refused before", pair, func(f *fixture) {
 		f.setInOracle("other")
 		f.Check()
@@ -173,6 +178,7 @@ func TestWiderAlphabetOnlyAfterRefusal(t *testing.T) {
 			}
 			return regexp.MustCompile(`^[\w.-]+$`).MatchString(f.stored().Password)
 		}
+
 		for _, forbidden := range []string{"", "-_.", ""} {
 			setSwitches(f.Mount, oraclesim.Switches{ForbiddenCharacters: forbidden})
 			if plain := rotatesToPlain(); plain != (forbidden == "") {
@@ -188,6 +194,7 @@ func TestMessageNamesRotationOnlyAfterReleaseHasFailed(t *testing.T) {
 		f.setPolicy(fields{"rotation_period": "30d"})
 		f.setInOracle("other")
 		f.Check()
+
 		for i, names := range []bool{false, true, true} {
 			f.Put("reconcile/gl", fields{"action": "release", "count_reset": i == 2})
 			f.Advance(2 * time.Hour) // longer than unlock_delay

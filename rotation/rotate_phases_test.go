@@ -23,6 +23,7 @@ func TestReconcileInEveryPhase(t *testing.T) {
 		stopped = " kept=new1 | stopped_by_person"
 		current = "idle | old previous=older | " // of a pair
 	)
+
 	cases := []reconcileCase{
 		{fusion, sent, "use_pending", "new1", "idle | new1 previous=old kept=new1"},
 		{fusion, sent, "adopt", "new1", "idle | new1 previous=old kept=new1"},
@@ -37,12 +38,14 @@ func TestReconcileInEveryPhase(t *testing.T) {
 		{pair, sent, "use_pending", "new1", "idle | new1 previous=old2 kept=new1 | old previous=older"},
 		{pair, unverified, "use_pending", "new1", "idle | new1 previous=old2 | old previous=older"},
 	}
+
 	for state, rest := range map[string]string{idle: "", prepared: "", sent: stopped, unverified: stopped, unresolved: stopped} {
 		cases = append(cases,
 			reconcileCase{pair, state, "use_current", "old2", current + "old2 previous=older2" + rest},
 			reconcileCase{pair, state, "use_previous", "older2", current + "older2 previous=old2" + rest},
 			reconcileCase{pair, state, "adopt", "manual", current + "manual previous=old2" + rest},
 		)
+
 		if state != unresolved {
 			cases = append(cases,
 				reconcileCase{fusion, state, "use_current", "old", "idle | old previous=older" + rest},
@@ -51,12 +54,14 @@ func TestReconcileInEveryPhase(t *testing.T) {
 			)
 		}
 	}
+
 	for _, mode := range []mounttest.RotationMode{domain, self, directoryUser} {
 		cases = append(cases,
 			reconcileCase{mode, unresolved, "use_current", "old", "idle | old previous=older" + stopped},
 			reconcileCase{mode, unresolved, "use_pending", "new1", "idle | new1 previous=old kept=new1"},
 		)
 	}
+
 	for _, tt := range cases {
 		tt.run(t)
 	}
@@ -72,11 +77,14 @@ func TestReconcileOfCurrentAccountKeepsRotation(t *testing.T) {
 			before := f.state()
 			with := func(current string) string { return strings.Replace(before, "old previous=older", current, 1) }
 			f.RefusedAs(usererror.NoPassword, write, "reconcile/gl", f.action("use_pending"))
+
 			f.Put("reconcile/gl", f.action("use_current"))
 			f.expect("+", before)
+
 			f.setInOracle("manual")
 			f.Put("reconcile/gl", f.choose("adopt", "manual"))
 			f.expect("+", with("manual previous=old"))
+
 			f.keep("k1")
 			f.setInOracle("k1")
 			f.Put("reconcile/gl", f.action("use_pending"))
@@ -98,6 +106,7 @@ func TestSweepLeavesNothingDue(t *testing.T) {
 	engineLogin := func(f *fixture) { f.Check() }
 	changed := func(f *fixture) { f.setInOracle("other") }
 	restored := func(f *fixture) { f.setInOracle("old") }
+
 	keep := func(f *fixture) { f.keep("k1") }
 	lock := func(f *fixture) { mounttest.Must(f.T, f.pod.Lock(f.user)) }
 	problems := map[string][]step{
@@ -129,6 +138,7 @@ func TestSweepLeavesNothingDue(t *testing.T) {
 			f.edit(func(entry fields) { entry["paused_until"] = time.Now().Add(account.Day) })
 		}},
 	}
+
 	for _, mode := range append(mounttest.RotationModes(), directoryUser) {
 		for _, state := range []string{idle, prepared, sent, unverified, served, unresolved} {
 			for name, problem := range problems {
@@ -137,6 +147,7 @@ func TestSweepLeavesNothingDue(t *testing.T) {
 					for _, step := range problem {
 						step(f)
 					}
+
 					f.setPolicy(fields{"rotation_period": "1h", "check_period": "1h"})
 					for wait := 5 * time.Second; wait < 4*time.Hour; wait *= 3 {
 						f.Advance(wait)

@@ -36,6 +36,7 @@ func TestReadersDuringTheWaitForThePod(t *testing.T) {
 				mounttest.AssertFields(f.T, "status", status, fields{"severity": "ok"})
 				seq = status["event_seq"]
 			})
+
 			later := f.Read("creds/gl")
 			for _, field := range []string{"password", "credential_version", "last_vault_rotation"} {
 				if early[field] != later[field] {
@@ -66,9 +67,11 @@ func TestInterruptedWaitKeepsThePasswordThatWasRead(t *testing.T) {
 			f.RestoreSnapshot(snapshot)
 			delete(early, "ttl")
 			mounttest.AssertFields(f.T, "after the crash", f.Read("creds/gl"), early)
+
 			f.Advance(20 * time.Second)
 			status := f.Read("status/gl")
 			mounttest.AssertFields(f.T, fmt.Sprint(status["message"]), status, fields{"severity": "warning", "reason": "rotation_unconfirmed"})
+
 			next(f)
 			mounttest.AssertFields(f.T, "afterwards", f.Read("creds/gl"), early)
 			mounttest.AssertFields(f.T, "afterwards", f.Read("status/gl"), fields{"state": "ok", "rotation_phase": idle})

@@ -57,6 +57,7 @@ func TestFailedRotationIsError(t *testing.T) {
 			before := m.Read("creds/gl")["password"]
 			mounttest.Must(t, tt.arrange(m))
 			m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil, tt.role)
+
 			status := m.Read("status/gl")
 			if stored, _ := status["last_rotation_error"].(string); !strings.HasPrefix(stored, tt.stored) || status["rotation_phase"] != "idle" {
 				t.Errorf("stored are %v and %v", stored, status["rotation_phase"])

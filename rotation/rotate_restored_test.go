@@ -24,6 +24,7 @@ func TestRestoredCopyDoesNotRotateNewerPassword(t *testing.T) {
 						if user == mounttest.StandbyUser {
 							m.Patch("integrations/gl", fields{"standby_username": user, "standby_password": mounttest.StandbyPassword})
 						}
+
 						// Without a retry after the hold, a login remains for the rotation of an expired password.
 						m.Put("policies/default", fields{"rotation_period": "30d", "check_period": "6d", "hold_period": 0})
 						restoreAfter(m, user, age)
@@ -31,6 +32,7 @@ func TestRestoredCopyDoesNotRotateNewerPassword(t *testing.T) {
 						if state, _ := m.Sim.Pod().State(user); !m.Sim.Pod().HasPassword(user, otherPassword) || state.Locks > 0 {
 							t.Fatalf("the copy replaced the password or locked the account (%d locks)", state.Locks)
 						}
+
 						mentions(t, fmt.Sprint(m.Read("status/gl")["warnings"]), "rotate/gl")
 						if answer := m.Put("rotate/gl", nil); answer.Data["credential_version"] != 2 {
 							t.Errorf("the advised rotation answered %v", answer.Data["message"])

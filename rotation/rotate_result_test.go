@@ -54,8 +54,10 @@ func TestSuccessfulRotationIsRecorded(t *testing.T) {
 			f.expect(want.logins, want.state)
 			f.expectInOracle("new1")
 			f.expectNoRetries()
+
 			now := mounttest.FormatTime(time.Now())
 			mounttest.AssertFields(f.T, "answer", answer, fields{"last_rotation_time": now, "last_success_time": now, "password_set_time": now})
+
 			if mode == directoryUser {
 				return
 			}
@@ -87,6 +89,7 @@ func TestFailedRotationIsRecorded(t *testing.T) {
 		f.rotateOnSchedule()
 		f.expect("+", "idle | old | directory_refused")
 		mounttest.AssertFields(f.T, "event", f.lastEvent(before["event_seq"]), fields{"kind": "rotation", "actor": account.ActorEngine})
+
 		f.setPolicy(fields{"rotation_period": "1h"})
 		status := f.Read("status/gl")
 		mounttest.AssertFields(f.T, "status", status, fields{"last_rotation_time": nil, "last_success_time": before["last_success_time"]})
@@ -107,6 +110,7 @@ func TestRotationResultIsSentToEventBus(t *testing.T) {
 		f.setInOracle("k1")
 		f.Check()
 	}
+
 	useCurrent := func(f *fixture) { f.Put("reconcile/gl", f.action("use_current")) }
 	for name, tt := range map[string]struct {
 		steps []step
@@ -122,12 +126,14 @@ func TestRotationResultIsSentToEventBus(t *testing.T) {
 			for _, step := range tt.steps {
 				step(f)
 			}
+
 			var got []string
 			for _, event := range bus.Take() {
 				if kind := strings.TrimPrefix(event.Kind, "oracle-financials/"); strings.HasPrefix(kind, "rotate") {
 					got = append(got, kind)
 				}
 			}
+
 			if strings.Join(got, " ") != tt.want {
 				f.T.Errorf("got the events %q, want %q", got, tt.want)
 			}
@@ -146,6 +152,7 @@ func TestUnverifiedRotationIsRecordedOnce(t *testing.T) {
 		mounttest.Must(f.T, f.pod.Inject(outage))
 		f.rotate()
 		f.run(10 * time.Minute)
+
 		f.expect("", "unverified new1 | old")
 		mounttest.AssertFields(f.T, "event", f.lastEvent(seq), fields{"kind": "rotation"})
 	})

@@ -36,6 +36,7 @@ func TestScheduledRotationReplacesOnlyOwnPassword(t *testing.T) {
 			f.expect(tt.logins, tt.state)
 		})
 	}
+
 	runRotation(t, "pod unavailable", pair, func(f *fixture) {
 		f.failLogin(1, mounttest.Unavailable)
 		f.rotateOnSchedule()
@@ -45,6 +46,7 @@ func TestScheduledRotationReplacesOnlyOwnPassword(t *testing.T) {
 			f.T.Errorf("the current account is checked at %v, want at once", next)
 		}
 	})
+
 	runRotation(t, "new date, no login allowed", domain, func(f *fixture) {
 		f.setPolicy(fields{"unlock_delay": "3h"})
 		f.lockAndCheck()
@@ -55,6 +57,7 @@ func TestScheduledRotationReplacesOnlyOwnPassword(t *testing.T) {
 		f.expect("", "idle | old | login_held_back")
 		f.expectInOracle("other")
 	})
+
 	runRotation(t, "requested rotation replaces any password", domain, func(f *fixture) {
 		f.setInOracle("other")
 		f.rotate()
@@ -89,16 +92,19 @@ func TestPreparedRotationIsSentOnlyIfStillAllowed(t *testing.T) {
 		until := mounttest.FormatTime(time.Now().Add(time.Hour))
 		f.Patch("integrations/gl", fields{"paused_until": until, "pause_reason": "month end"})
 	}
+
 	refuseLogin := func(f *fixture) {
 		f.setInOracle("other")
 		f.Check()
 		f.setInOracle("old")
 	}
+
 	shareUser := func(f *fixture) {
 		mounttest.Must(f.T, f.pod.SetIdentityAdmin(f.user, true))
 		f.Put("directories/other", f.FusionFields(fields{"username": f.user, "password": f.password("old")}))
 		f.pod.ResetLogs()
 	}
+
 	forgetUser := func(f *fixture) { f.edit(func(entry fields) { delete(entry, "known_user") }) }
 	for name, tt := range map[string]struct {
 		by                      lockout.Initiator
@@ -130,16 +136,19 @@ func TestHeldDirectorySetsNoPassword(t *testing.T) {
 		release(f)
 		mounttest.Must(f.T, f.pod.SetPassword(mounttest.AdminUser, mounttest.AdminSecret))
 	}
+
 	disconnect := func(f *fixture) {
 		mounttest.Must(f.T, f.pod.Inject(lostRequest))
 		release(f)
 		time.Sleep(time.Minute) // until the unanswered login cannot arrive any more, so that the next one begins with a ping
 	}
+
 	runRotation(t, "held before the lookup", fusion, func(f *fixture) {
 		hold(f)
 		f.rotate()
 		f.expect("", "idle | old | directory_unanswered")
 	})
+
 	for name, fail := range map[string]func(*fixture){"held after the lookup": hold, "ping unanswered": disconnect} {
 		runRotation(t, name, fusion, func(f *fixture) {
 			// A scheduled rotation logs in with the stored password between its lookup and its request.
@@ -173,6 +182,7 @@ func TestRotationWaitsForRunningLogin(t *testing.T) {
 			entry[field], standby[field] = standby[field], entry[field]
 		}
 	}
+
 	for name, tt := range map[string]struct {
 		mode          mounttest.RotationMode
 		meanwhile     func(*fixture)
@@ -207,6 +217,7 @@ func TestRotationCorrectsFutureDeadline(t *testing.T) {
 		f.run(account.SetTime) // the request may just have been sent, so not even an operator may settle it
 		f.rotate()
 		f.expect("", "sent new1 | old previous=older | answer_lost")
+
 		f.run(10 * time.Second)
 		f.expect("", "idle | old previous=older kept=new1 | not_applied")
 	})

@@ -31,6 +31,7 @@ func TestUnverifiedRotation(t *testing.T) {
 		afterLag  = time.Hour + time.Second
 		muchLater = 3 * time.Hour
 	)
+
 	proven, ignored, unavailable := (*fixture).rotateOnce, (*fixture).ignoreChanges, mounttest.Unavailable
 	for name, tt := range map[string]struct {
 		mode                    mounttest.RotationMode
@@ -68,8 +69,10 @@ func TestUnverifiedRotation(t *testing.T) {
 			}
 			f.rotateOnSchedule()
 			f.expect(tt.logins, tt.state)
+
 			f.run(tt.wait / 2)
 			f.expect("", tt.state)
+
 			f.run(tt.wait / 2)
 			f.expect(tt.laterLogins, tt.laterState)
 		})
@@ -83,6 +86,7 @@ func TestVerificationUsesEngineBudgetIfOperatorsHaveNone(t *testing.T) {
 			f.RefusedAs(usererror.LoginRefused, write, "reconcile/gl", fields{"action": "adopt", "password": f.password(name)})
 		}
 	}
+
 	runRotation(t, "engine has logins left", fusion, func(f *fixture) {
 		spend(f)
 		f.rotate()
@@ -90,6 +94,7 @@ func TestVerificationUsesEngineBudgetIfOperatorsHaveNone(t *testing.T) {
 		f.run(80 * time.Second)
 		f.expect("+", "idle | new1 previous=old")
 	})
+
 	runRotation(t, "engine has none either", fusion, func(f *fixture) {
 		f.setInOracle("other")
 		f.run(75 * time.Hour)
@@ -109,6 +114,7 @@ func TestVerificationWaitsAfterUnlock(t *testing.T) {
 		secondLookup := oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Domain: true, Path: "/admin/v1/Users", Skip: 1}
 		mounttest.Must(f.T, f.pod.Inject(secondLookup))
 	}
+
 	runRotation(t, "confirmed change", domain, func(f *fixture) {
 		f.lockAndCheck()
 		unlock(f)
@@ -118,6 +124,7 @@ func TestVerificationWaitsAfterUnlock(t *testing.T) {
 		f.run(2 * time.Minute)
 		f.expect("+", "idle | new1 previous=old")
 	})
+
 	runRotation(t, "lost reply", domain, func(f *fixture) {
 		f.lockAndCheck()
 		f.failChanges(lostReply)
@@ -146,6 +153,7 @@ func TestEarlyReleaseDoesNotEndRotation(t *testing.T) {
 				f.Advance(10 * time.Minute)
 				f.Put("reconcile/gl", f.action("release"))
 				f.expect("-", before)
+
 				f.run(time.Hour)
 				mounttest.AssertFields(f.T, "after the delay", f.Read("status/gl"), fields{"state": "ok", "rotation_phase": idle})
 				f.expectInOracle(f.name(f.Read("creds/gl")["password"].(string)))
@@ -180,6 +188,7 @@ func TestVerificationAllowsForPropagation(t *testing.T) {
 				step(f)
 			}
 			f.expect(tt.logins, tt.state)
+
 			f.run(time.Hour + time.Second)
 			if got := f.state(); got != rotated {
 				f.T.Errorf("an hour later: %s", got)

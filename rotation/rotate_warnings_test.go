@@ -46,6 +46,7 @@ func TestPolicyWriteWarnsIfItRotatesAtOnce(t *testing.T) {
 				moved := mounttest.Merge(fields{"rotation_schedule": monthlyAt(time.Now().Add(tt.slot))}, tt.more)
 				warned := f.warns("rotates the passwords of gl", "policies/default", moved)
 				f.run(16 * time.Minute)
+
 				if rotated := f.Read("creds/gl")["credential_version"] != version; rotated != tt.rotates || warned != tt.rotates {
 					f.T.Errorf("rotated: %t, warned: %t", rotated, warned)
 				}

@@ -67,6 +67,7 @@ func TestRefusedChange(t *testing.T) {
 		mounttest.Must(f.t, f.pod.SetIdentityAdmin(mounttest.AdminUser, false))
 		mounttest.Must(f.t, f.pod.SetIdentityAdmin(f.user, false))
 	}
+
 	runScenarios(t, []scenario{
 		{
 			name: "by the rules, once", mode: fusion, given: given(failChanges(breaksRules)),
@@ -137,6 +138,7 @@ func TestRotationFailsBeforeChange(t *testing.T) {
 	noConnection := failRequests(oraclesim.Fault{Kind: oraclesim.FaultDrop})
 	forbidden := oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 403, Body: oraclesim.BodyADF, AfterLogin: true}
 	hideUser := editStatus(func(status *oracle.UserStatus) { status.Found = oracle.No })
+
 	hideID := editStatus(func(status *oracle.UserStatus) { status.ID = "" })
 	needPing := func(f *tracer) {
 		f.editLedger(f.user, func(ledger *lockout.Ledger) { ledger.Ping = true })
@@ -272,6 +274,7 @@ func TestChangedPasswordRules(t *testing.T) {
 		return func(f *tracer) { f.pod.Domain.SetDomainRules(oraclesim.DomainRules{MinNumerals: digits}) }
 	}
 	hideRules := editStatus(func(status *oracle.UserStatus) { status.Rules.Password = nil })
+
 	const tooMany = 200 // more digits than a password has characters
 	check := func(f *tracer) {
 		f.write("check/gl", nil)
@@ -321,6 +324,7 @@ func breakGeneratorAfter(n int) action {
 		const password = "Generated-Horse-5"
 		f.VaultPolicy("vault", func() (string, error) { return password, nil })
 		f.setPolicy(fields{"password_policy": "vault"})
+
 		f.VaultPolicy("vault", func() (string, error) {
 			if n == 0 {
 				return "", errors.New("no such policy")
@@ -341,12 +345,14 @@ func keep(age time.Duration, names ...string) action {
 			candidates = append(candidates, fields{"password": keptPassword(name), "deadline": time.Now().Add(-age), "own": true})
 			f.setName(keptPassword(name), name)
 		}
+
 		f.overwrite(f.key, func(stored fields) {
 			if standby, isPair := stored["standby"].(fields); isPair {
 				stored = standby
 			}
 			stored["candidates"] = candidates
 		})
+
 		f.Backend.InvalidateKey(f.t.Context(), f.key)
 	}
 }
@@ -362,6 +368,7 @@ func TestSweepStoresNoStateDuringRotation(t *testing.T) {
 				t.Errorf("the history gained %v", events)
 			}
 		})(f)
+
 		f.write("rotate/gl", nil)
 		time.Sleep(time.Minute)
 		if state := f.state(); state != "idle | new1 previous=old" {

@@ -31,12 +31,14 @@ func atEveryPoint(t *testing.T, m mounttest.RotationMode, setup action, test fun
 				resume()
 				return
 			}
+
 			test(t, f, point, resume)
 			if t.Failed() {
 				t.Logf("the process was suspended at point %d, %q", n, point)
 			}
 		})
 	}
+
 	if n < 5 && !t.Failed() {
 		t.Errorf("the rotation has only %d points", n)
 	}
@@ -62,11 +64,13 @@ func TestNoLoginAfterTakeover(t *testing.T) {
 			if !tookOver {
 				return
 			}
+
 			takeovers++
 			if trace := f.takeTrace(); strings.Contains(trace, "login ") || strings.Contains(trace, "set ") {
 				t.Errorf("the resumed process sent %s", trace)
 			}
 		})
+
 		if takeovers < 2 {
 			t.Errorf("the successor took over only %d times", takeovers)
 		}
@@ -114,6 +118,7 @@ func TestStorageFailsAtEveryPoint(t *testing.T) {
 			f.startProcess()
 		}
 	}
+
 	inModes(t, []mounttest.RotationMode{fusion, domainPair, self}, func(t *testing.T, m mounttest.RotationMode) {
 		for name, setup := range map[string]action{
 			"refused by the rules": failChanges(breaksRules),
@@ -141,6 +146,7 @@ func (f *tracer) assertRecovers() {
 	f.setPolicy(fields{"rotation_period": 0})
 	time.Sleep(150 * time.Minute)
 	synctest.Wait()
+
 	for _, statement := range []account.Statement{account.UsePending, account.UseCurrent, account.UsePrevious} {
 		if f.isSettled() {
 			break
@@ -152,6 +158,7 @@ func (f *tracer) assertRecovers() {
 		}
 		_, _ = f.Do(logical.UpdateOperation, f.path("reconcile"), data) // the operator may be wrong
 	}
+
 	user, err := f.pod.State(f.user)
 	mounttest.Must(f.t, err)
 	if !f.isSettled() || user.Locks > 0 {

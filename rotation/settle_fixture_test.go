@@ -126,6 +126,7 @@ func (f *tracer) assertLivePasswordStored() {
 	for _, candidate := range passwords.Candidates {
 		known = append(known, candidate.Password.Reveal())
 	}
+
 	if progress := entry.Rotation.Progress; progress != nil {
 		known = append(known, progress.Password.Reveal())
 	}

@@ -65,6 +65,7 @@ func (p *process) useStorage(op *mounttest.Op) error {
 		return p.useLedger(op)
 	}
 	err := op.Do()
+
 	if op.Key == p.f.key && op.IsWrite() {
 		rotation := p.f.entry().Rotation
 		if rotation.Progress != nil && !rotation.Progress.Password.IsZero() {
@@ -88,6 +89,7 @@ func (p *process) useLedger(op *mounttest.Op) error {
 		f.writes[op.Key]++
 		point = "ledger written"
 	}
+
 	p.ledgerSeen[op.Key] = f.writes[op.Key]
 	err := op.Do()
 	f.mu.Unlock()
@@ -102,26 +104,32 @@ func (p *process) useOracle(call *mounttest.Call) {
 	switch {
 	case call.NeverSent():
 		call.Do()
+
 	case call.Is(mounttest.CallPing):
 		p.between("ping", func() {
 			call.Do()
 			f.record("ping")
 		})
+
 	case call.Is(mounttest.CallSet, mounttest.CallSetByToken):
 		p.between("set", func() { f.sendChange(call) })
+
 	case call.Is(mounttest.CallLogin) && call.Username == f.user:
 		p.between("login", func() {
 			call.Do()
 			f.recordLogin(call.Password, call.Findings.Login, call.Findings.Cause)
 		})
+
 	case call.Is(mounttest.CallLookUp) && call.Directory.Login.Username == f.user:
 		p.between("login", func() {
 			call.Do()
 			f.recordLogin(call.Directory.Login.Password, call.LookUp.Login, call.LookUp.Answer)
 		})
+
 	default:
 		p.between("lookup", call.Do)
 	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.editStatus != nil {

@@ -51,6 +51,7 @@ func (f *tracer) suspendRotation(matches func(point string) bool) (suspendedAt s
 	suspended, resumed := make(chan struct{}), make(chan struct{})
 	release := sync.OnceFunc(func() { close(resumed) })
 	f.t.Cleanup(release)
+
 	p.onPoint(func(point string) {
 		mu.Lock()
 		if first == "" && matches(point) {
@@ -63,6 +64,7 @@ func (f *tracer) suspendRotation(matches func(point string) bool) (suspendedAt s
 			<-resumed
 		}
 	})
+
 	p.write("sweep", nil)
 	select {
 	case <-suspended:
@@ -70,6 +72,7 @@ func (f *tracer) suspendRotation(matches func(point string) bool) (suspendedAt s
 	case <-time.After(jobTime):
 	}
 	synctest.Wait()
+
 	return suspendedAt, func() {
 		release()
 		time.Sleep(jobTime)
@@ -116,12 +119,14 @@ func TestSuccessorWaitsForDeadlineOfChange(t *testing.T) {
 				if answer := f.write(f.path("rotate"), nil); answer.Data["rotation_phase"] != "sent" || len(answer.Warnings) == 0 {
 					t.Errorf("rotate answered the phase %v with the warnings %q", answer.Data["rotation_phase"], answer.Warnings)
 				}
+
 				if m != directoryUser && !isPair(m) {
 					warnings := strings.Join(f.write("check/gl", nil).Warnings, " ")
 					if !strings.Contains(warnings, clock.Stamp(settlesAt)) {
 						t.Errorf("a check does not name the time %v: %q", settlesAt, warnings)
 					}
 				}
+
 				for _, statement := range account.Statements() {
 					data := fields{"action": string(statement)}
 					if isPair(m) {
@@ -132,6 +137,7 @@ func TestSuccessorWaitsForDeadlineOfChange(t *testing.T) {
 					}
 					f.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, f.path("reconcile"), data)
 				}
+
 				if requests := f.pod.Requests(); len(requests) > 0 {
 					t.Errorf("%v before the time, Oracle got %+v", time.Until(settlesAt), requests)
 				}
@@ -164,6 +170,7 @@ func TestOldRequestedRotationFollowsRulesOfSchedule(t *testing.T) {
 			setForeignPassword(f)
 			time.Sleep(age)
 			f.startProcess().sweep()
+
 			if state := f.state(); state != want {
 				t.Errorf("after %v, got %s, want %s", age, state, want)
 			}
@@ -181,6 +188,7 @@ func TestSuccessorSendsNothingIfLedgerIsUnreadable(t *testing.T) {
 			f.startProcess().Storage.(*mounttest.Storage).SetHook(mounttest.On(mounttest.Get, "ledger/", mounttest.Fail))
 			f.pod.ResetLogs()
 			f.sweep()
+
 			if requests := f.pod.Requests(); len(requests) > 0 || f.state() != before {
 				t.Errorf("%s became %s, and Oracle got %+v", before, f.state(), requests)
 			}
@@ -225,6 +233,7 @@ func (f *tracer) assertStopsIfOvertaken(point string, resume func()) {
 	f.takeTrace()
 	resume()
 	trace := f.takeTrace()
+
 	mayLogIn := slices.Contains([]string{"before login", "before ping", "after ping"}, point)
 	maySet := before.Phase() == account.PhaseSent && point != "after set"
 	if strings.Contains(trace, "login ") && !mayLogIn || strings.Contains(trace, "set ") && !maySet {
@@ -245,6 +254,7 @@ func TestOwnPasswordIsNotChangedDuringLoginOfOtherProcess(t *testing.T) {
 				*ledger = ledger.Charged(lockout.Charge{ID: "other", By: lockout.ByEngine, Time: now, Deadline: now.Add(20 * time.Second)})
 			})
 			resume()
+
 			if trace, state := f.takeTrace(), f.state(); trace != "login old accepted" || state != "idle | old | not_done" {
 				t.Errorf("sent %q, and stored %s", trace, state)
 			}
@@ -265,10 +275,12 @@ func TestLookupFromBeforeLoginIsNoEvidence(t *testing.T) {
 					return r.Time.Equal(time.Now()) && r.Method == http.MethodGet
 				})
 			})
+
 			time.Sleep(time.Second)
 			mounttest.Must(t, f.pod.Enable(f.user))
 			f.startProcess().write("check/gl", nil)
 			resume()
+
 			if trace := f.takeTrace(); trace != "login old accepted" {
 				t.Fatalf("sent %q", trace)
 			}
@@ -290,6 +302,7 @@ func TestLookupAfterSlowChangeStartsWithWrite(t *testing.T) {
 			f.process.onPoint(func(point string) { points = append(points, point) })
 			f.write("rotate/gl", nil)
 			synctest.Wait()
+
 			_, afterChange, _ := strings.Cut(strings.Join(points, ", "), "after set")
 			between, _, lookedUp := strings.Cut(afterChange, "before lookup")
 			if !lookedUp || strings.Contains(between, "ledger written") != wantWrite || f.state() != "idle | new1 previous=old | other" {
@@ -314,6 +327,7 @@ func TestFailedWriteEndsRotation(t *testing.T) {
 					}
 					return f.process.useStorage(op)
 				})
+
 				f.write("config", fields{"disable_automated_sweep": true})
 				status, text := f.StatusOf(logical.UpdateOperation, f.path("rotate"), nil)
 				_, name, _ := strings.Cut(f.key, "/")
@@ -336,6 +350,7 @@ func TestOneRotationAtATime(t *testing.T) {
 		time.Sleep(time.Second)
 		synctest.Wait()
 		f.pod.ResetLogs()
+
 		started := time.Now()
 		if warnings := f.write("rotate/gl", nil).Warnings; !strings.Contains(strings.Join(warnings, " "), "already running") {
 			t.Errorf("a second rotation warned %q", warnings)
@@ -344,6 +359,7 @@ func TestOneRotationAtATime(t *testing.T) {
 		if waited, requests := time.Since(started), f.pod.Requests(); waited > 0 || len(requests) > 0 {
 			t.Errorf("the requests took %v, and Oracle got %+v", waited, requests)
 		}
+
 		f.write("check/gl", nil)
 		time.Sleep(2 * time.Minute)
 		f.write("rotate/gl", nil)

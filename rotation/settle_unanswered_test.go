@@ -19,6 +19,7 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 		once  = "login old accepted, set new1 unknown, 5s, ping, "
 		twice = once + "set new1 unknown, 5s, ping, ping, "
 	)
+
 	lostTwice := failChanges(lostRequest, lostRequest)
 	appliedButHangs := at("before set", 1, func(f *tracer) {
 		mounttest.Must(f.t, f.pod.SetPassword(f.user, f.entry().Rotation.Progress.Password.Reveal()))
@@ -151,11 +152,13 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 func TestUnansweredChangeInDomain(t *testing.T) {
 	const lost = "login old accepted, set new1 unknown, 5s, ping, "
 	lock := func(f *tracer) { mounttest.Must(f.t, f.pod.Lock(f.user)) }
+
 	failFourLogins := func(f *tracer) {
 		for range 4 {
 			f.pod.LoginWith(f.user, foreignPassword, httptest.NewRequest("GET", "/", nil))
 		}
 	}
+
 	unlockedHalfAnHourAgo := func(f *tracer) {
 		lock(f)
 		f.write("check/gl", nil)
@@ -163,6 +166,7 @@ func TestUnansweredChangeInDomain(t *testing.T) {
 		f.write("check/gl", nil)
 		time.Sleep(30 * time.Minute)
 	}
+
 	runScenarios(t, []scenario{
 		{
 			name: "request lost", mode: domain, given: given(failChanges(lostRequest)),
@@ -295,6 +299,7 @@ func TestDirectoryIsNotUsedWhileItsChangeIsUnanswered(t *testing.T) {
 		f.write("directories/idm/rotate", nil)
 		f.pod.ResetLogs()
 		f.write("check/gl", nil)
+
 		if admin, user := f.pod.Logins(mounttest.AdminUser), f.pod.Logins(mounttest.User); len(admin) > 0 || len(user) == 0 {
 			t.Errorf("the check logged in %d times as the directory's user, and %d times as its own", len(admin), len(user))
 		}
@@ -317,16 +322,19 @@ func TestUnsuccessfulSettlingIsReported(t *testing.T) {
 			}
 			f.scheduleRotation()
 			time.Sleep(30 * time.Second)
+
 			var results []string
 			for _, event := range f.Events() {
 				if event["kind"] == "rotation" {
 					results = append(results, fmt.Sprint(event["result"]))
 				}
 			}
+
 			if got := strings.Join(results, ", "); got != tt.want {
 				t.Errorf("%s: the history shows %q, want %q", name, got, tt.want)
 			}
 			synctest.Wait()
+
 			sent := f.events.Take()
 			if !slices.ContainsFunc(sent, func(e mounttest.SentEvent) bool { return e.Kind == "oracle-financials/rotate-fail" }) {
 				t.Errorf("%s: Vault got no event about the failure: %v", name, sent)
@@ -343,6 +351,7 @@ func TestSettlingBacksOffDuringLock(t *testing.T) {
 		at("after set", 1, func(f *tracer) { mounttest.Must(t, f.pod.Lock(f.user)) })(f)
 		f.scheduleRotation()
 		time.Sleep(5 * time.Second)
+
 		for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute} {
 			synctest.Wait()
 			if wait := time.Until(f.entry().Rotation.Progress.Wait.NotBefore); wait != want {
@@ -351,6 +360,7 @@ func TestSettlingBacksOffDuringLock(t *testing.T) {
 			time.Sleep(want)
 		}
 		synctest.Wait()
+
 		warnings := strings.Join(f.write("rotate/gl", nil).Warnings, " ")
 		if !strings.Contains(warnings, "no login was sent: the directory shows that the account is locked") {
 			t.Errorf("rotate warned %q", warnings)

@@ -54,6 +54,7 @@ func TestAllCertificatesOfChainAreTrusted(t *testing.T) {
 			m.Delete(path)
 		}
 	}
+
 	broken := strings.Replace(other, "\nMI", "\nMJ", 1)
 	for path, fields := range map[string]map[string]any{"integrations/gl": m.Fields(), "directories/d": m.FusionFields(nil)} {
 		answer := m.Put(path, mounttest.Merge(fields, map[string]any{"ca_cert": pod + broken + other}))

@@ -29,6 +29,7 @@ func assertDryRunAgrees(m *mounttest.Mount, code usererror.Code, operation logic
 			m.RefusedAs(code, operation, path, request)
 		}
 	}
+
 	stored, requests := m.Stored(), len(m.Sim.Pod().Requests())
 	send(mounttest.Merge(fields{"dry_run": true}, request))
 	if !maps.Equal(stored, m.Stored()) {
@@ -45,6 +46,7 @@ func TestDryRunAgreesWithPatch(t *testing.T) {
 	m := newMountWithEachKind(t)
 	m.Put("directories/narrow", m.FusionFields(fields{"allowed_usernames": "API_X"}))
 	m.Put("signers/empty", m.SignerFields(fields{"client_id": ""}))
+
 	for _, c := range []struct {
 		code    usererror.Code
 		request fields
@@ -63,6 +65,7 @@ func TestDryRunAgreesWithPatch(t *testing.T) {
 	} {
 		assertDryRunAgrees(m, c.code, patch, "integrations/single", c.request)
 	}
+
 	assertDryRunAgrees(m, usererror.NotFound, patch, "integrations/missing", fields{"owner": "Treasury"})
 	assertDryRunAgrees(m, usererror.UserTaken, write, "integrations/second", m.Fields(fields{"username": "API_B"}))
 	assertDryRunAgrees(m, usererror.HostNotAllowed, write, "integrations/second", m.Fields(fields{"server_url": "https://pod.invalid"}))
@@ -93,6 +96,7 @@ func compareGuesses(m *mounttest.Mount, field, right string, options fields) {
 		Text     string
 		Warnings []string
 	}
+
 	for i, guess := range []string{right, "Guessed-Horse-1"} {
 		request := mounttest.Merge(fields{field: guess, "dry_run": true}, options)
 		answers[i].Status, answers[i].Text = m.StatusOf(patch, "integrations/gl", request)
@@ -100,6 +104,7 @@ func compareGuesses(m *mounttest.Mount, field, right string, options fields) {
 			answers[i].Warnings = m.Patch("integrations/gl", request).Warnings
 		}
 	}
+
 	if diff := cmp.Diff(answers[0], answers[1]); diff != "" {
 		m.T.Errorf("%s with %v: a right and a wrong guess get different answers:\n%s", field, options, diff)
 	}
@@ -130,6 +135,7 @@ func TestDryRunDoesNotRevealStoredPassword(t *testing.T) {
 		for _, wrong := range []string{wrongPassword, wrongPassword + "2"} { // use up the operator's budget
 			m.RefusedAs(usererror.LoginRefused, patch, "integrations/gl", fields{field: wrong})
 		}
+
 		compare(nil)
 	}
 }
@@ -140,6 +146,7 @@ func TestDryRunAgreesWithRotation(t *testing.T) {
 		m.SetPasswordAsAdmin(mounttest.User, "Changed-Horse-4")
 		m.Put("check/gl", nil)
 	}
+
 	for name, c := range map[string]struct {
 		mode    mounttest.RotationMode
 		code    usererror.Code

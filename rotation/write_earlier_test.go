@@ -64,12 +64,14 @@ func TestRepeatedWriteTriesEarlierPasswordOnce(t *testing.T) {
 			f.changeByHand("third")
 			f.storeFails(usererror.PasswordReplaced, "old", noLogin, "action=adopt")
 			f.storeFails(usererror.LoginRefused, "old", nil)
+
 			for range 5 {
 				f.run(25 * time.Hour) // a check clears the failed login
 				f.Restart()
 				f.storeFails(usererror.PasswordReplaced, "old", nil, "action=adopt")
 				f.storeFails(usererror.PasswordReplaced, "old", noLogin)
 			}
+
 			if n := f.refusedLogins(); n != 1 {
 				f.T.Errorf("%d failed logins, want 1", n)
 			}

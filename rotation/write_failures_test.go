@@ -82,6 +82,7 @@ func TestStorageFailureAtEachWrite(t *testing.T) {
 			func(m *mounttest.Mount) bool { return m.Read("status/gl")["state"] != "ok" },
 		},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -98,6 +99,7 @@ func TestStorageFailureAtEachWrite(t *testing.T) {
 					if !failure.Reached() {
 						continue
 					}
+
 					reached = true
 					points++
 					point := fmt.Sprintf("write %d, made %v", n, applied)
@@ -110,16 +112,19 @@ func TestStorageFailureAtEachWrite(t *testing.T) {
 						name != "an integration is deleted" && !strings.HasPrefix(name, "a check") && tt.done(m) {
 						t.Errorf("%s: it said that it failed (%v), and was made", point, err)
 					}
+
 					for path, secret := range map[string]string{"integrations/gl": mounttest.Password, "directories/domain": mounttest.ClientKey} {
 						if err != nil && strings.Contains(err.Error(), secret) {
 							t.Errorf("%s: the error holds the secret of %s: %v", point, path, err)
 						}
 					}
 				}
+
 				if !reached {
 					break
 				}
 			}
+
 			if points == 0 {
 				t.Error("no point of failure was met")
 			}

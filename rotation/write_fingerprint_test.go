@@ -51,11 +51,13 @@ func TestRefusedPasswordIsNotSentAgain(t *testing.T) {
 			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 		},
 	}
+
 	for name, again := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 			m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
+
 			text := again(m)
 			if !strings.Contains(text, knownRefused) || strings.Contains(text, "Wrong-Horse-9") {
 				t.Errorf("it says %q", text)
@@ -78,11 +80,14 @@ func TestRepeatedPatchWithRefusedPasswordSpendsOneLogin(t *testing.T) {
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 1 {
 		t.Errorf("%d logins were spent", n)
 	}
+
 	mounttest.AssertFields(t, "the stored one", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 1})
+
 	// A password that was refused in a check is remembered too.
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	m.Put("check/gl", map[string]any{"force": true})
 	m.Delete("integrations/gl")
+
 	if text := m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields()); !strings.Contains(text, knownRefused) {
 		t.Errorf("it says %q", text)
 	}
@@ -101,6 +106,7 @@ func TestRefusedPasswordCanBeRetriedLater(t *testing.T) {
 			m.Check()
 		},
 	}
+
 	for name, arrange := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -134,12 +140,14 @@ func TestRefusedPasswordStoredUnverifiedIsNotTried(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9"})
+
 	m.Sim.Pod().ResetLogs()
 	answer := m.Patch("integrations/gl", map[string]any{"password": "Wrong-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, knownRefused) || !strings.Contains(text, "action=release") {
 		t.Errorf("it warns %q", text)
 	}
 	mounttest.AssertFields(t, "stored", m.Read("creds/gl"), map[string]any{"password": "Wrong-Horse-9", "credential_version": 2})
+
 	for range 3 {
 		m.CheckAndAssert("held", map[string]any{"state": "rejected", "password_refused": true, "held": true, "refused_logins": 1})
 		m.SkipTime(10 * time.Minute)
@@ -147,15 +155,19 @@ func TestRefusedPasswordStoredUnverifiedIsNotTried(t *testing.T) {
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 0 {
 		t.Errorf("%d logins tried it by themselves", n)
 	}
+
 	events := m.ConsistentEvents("held")
 	mounttest.AssertFields(t, "the last event", events[len(events)-1], map[string]any{"kind": "write", "to_state": "rejected"})
+
 	// A different password is tried, on the budget of the operator who wrote it.
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	answer = m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); strings.Contains(text, knownRefused) {
 		t.Errorf("another password is told %q", text)
 	}
+
 	mounttest.AssertFields(t, "before its check", m.Read("status/gl"), map[string]any{"state": "unchecked"})
+
 	m.ConsistentEvents("before its check")
 	mounttest.AssertFields(t, "another", m.Check(), map[string]any{"state": "ok"})
 }
@@ -170,6 +182,7 @@ func TestFingerprintsRevealNothing(t *testing.T) {
 		}
 		return m, m.RejectedFingerprints()
 	}
+
 	m, first := prints()
 	_, second := prints()
 	all := append(first, second...)
@@ -180,19 +193,23 @@ func TestFingerprintsRevealNothing(t *testing.T) {
 			}
 		}
 	}
+
 	if len(all) != 4 {
 		t.Fatalf("%d fingerprints were kept", len(all))
 	}
+
 	key := m.Stored()["fingerprint_key"]
 	if key == "" {
 		t.Fatal("there is no key")
 	}
+
 	m.Write(map[string]any{"username": "API_0", "verify_connection": false, "replace_user": true})
 	for _, path := range []string{"status/gl", "history/gl", "report", "integrations/gl", "creds/gl", "config", "info"} {
 		if text := fmt.Sprint(m.Read(path)); strings.Contains(text, key) || strings.Contains(text, all[0]) {
 			t.Errorf("%s shows the key or a fingerprint: %s", path, text)
 		}
 	}
+
 	special := m.Backend.SpecialPaths().SealWrapStorage
 	if !strings.Contains(fmt.Sprint(special), "fingerprint_key") ||
 		!strings.Contains(fmt.Sprint(special), "directory/") {

@@ -19,16 +19,19 @@ func TestWriteSendsOnlyPlannedLogins(t *testing.T) {
 		status int
 		calls  string // each call and its user; a cached token is not requested again
 	}
+
 	addSigner := func(f *fixture) { f.AddSigner(nil) }
 	useSigner := func(f *fixture) { f.Patch("integrations/gl", fields{"signer": "fin"}) }
 	addDirectory := func(f *fixture) { f.Put("directories/idm", f.FusionFields(nil)) }
 	changeStandby := func(f *fixture) { f.setInOracle("second") }
+
 	refuseOnce := func(f *fixture) { // Oracle refuses the stored password of the user who rotates, and later accepts it again
 		stored := map[string]string{mounttest.User: "old", mounttest.StandbyUser: "old2"}[f.user]
 		f.setInOracle("other")
 		f.Check()
 		f.setInOracle(stored)
 	}
+
 	retry := func(field, password string) fields {
 		return fields{field: password, "if_refused": true, "retry_refused": true}
 	}
@@ -65,11 +68,13 @@ func TestWriteSendsOnlyPlannedLogins(t *testing.T) {
 			for _, step := range tt.given {
 				step(f)
 			}
+
 			var calls []string
 			f.Client.Before(func(call *mounttest.Call) {
 				calls = append(calls, strings.TrimSpace(string(call.Kind)+" "+call.Username))
 			},
 				mounttest.CallLogin, mounttest.CallLookUp, mounttest.CallToken, mounttest.CallSurveyByToken)
+
 			status, text := f.StatusOf(patch, "integrations/gl", tt.sent)
 			if got := strings.Join(calls, ", "); got != tt.calls || status != max(tt.status, 200) {
 				t.Errorf("sent %q and answered %d %s, want %q", got, status, text, tt.calls)

@@ -24,8 +24,10 @@ func TestPlanWrite(t *testing.T) {
 		modules   = `"modules": ["AR"],`
 		directory = `"directory": "idm",`
 	)
+
 	const none, later, deferred, required, optional = NoLogin, LoginAfterRotation, LoginDeferred, LoginRequired, LoginOptional
 	type request = patch.IntegrationChange
+
 	locked := accounttest.WithView(accounttest.LockedView())
 	tests := map[string]struct {
 		old, change string
@@ -75,6 +77,7 @@ func TestPlanWrite(t *testing.T) {
 			old: single + standby, change: url, req: request{Moves: true}, state: accounttest.BesideStandby(locked), want: WritePlan{Current: required},
 		},
 	}
+
 	for name, tt := range tests {
 		old := decodeEntry(t, tt.old)
 		tt.req.Entry = decodeEntry(t, tt.old+tt.change)

@@ -50,10 +50,12 @@ func TestRefusedWriteDoesNotBlockStoredPassword(t *testing.T) {
 				m.Put("policies/default", map[string]any{"rotation_period": "1d"})
 				tt.write(m)
 				mounttest.AssertFields(t, "after the typo", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "held": false})
+
 				m.SkipTime(25 * time.Hour)
 				for range 2 { // the first check resets Oracle's count, and makes the rotation due
 					m.Sweep()
 				}
+
 				mounttest.AssertFields(t, "a day later", m.Read("status/gl"),
 					map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0, "last_rotation_error": nil})
 			})
@@ -66,6 +68,7 @@ func TestSecondRefusedWriteBringsCheckForward(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
+
 	before := m.Read("status/gl")["next_check_time"]
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo + "1"})
 	mounttest.AssertFields(t, "after one", m.Read("status/gl"), map[string]any{"next_check_time": before, "refused_logins": 1})
@@ -73,6 +76,7 @@ func TestSecondRefusedWriteBringsCheckForward(t *testing.T) {
 	if after := m.Read("status/gl")["next_check_time"].(string); after >= before.(string) {
 		t.Errorf("the next check stays at %s", after)
 	}
+
 	m.Sweep()
 	mounttest.AssertFields(t, "after the sweep", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
 	if state, _ := m.Sim.Pod().State(mounttest.User); state.FailedInARow != 0 {
@@ -99,12 +103,15 @@ func TestPasswordStoredUnverifiedEndsNoOutage(t *testing.T) {
 	m.Write()
 	m.Patch("policies/default", map[string]any{"failure_threshold": 1})
 	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Path: "/fscmRestApi"}))
+
 	down := map[string]any{"state": "unreachable", "severity": "critical"}
 	m.CheckAndAssert("during the outage", down)
+
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, next))
 	m.Patch("integrations/gl", map[string]any{"password": next, "verify_connection": false})
 	mounttest.AssertFields(t, "after the write", m.Read("status/gl"), down)
 	m.AssertSameAfterRestart("after the write")
+
 	m.Sim.Pod().ClearFaults()
 	m.CheckAndAssert("after the outage", map[string]any{"state": "ok"})
 }
@@ -125,9 +132,11 @@ func TestWrongPasswordsNeverLockAccount(t *testing.T) {
 	if state, _ := m.Sim.Pod().State(mounttest.User); state.Locked || state.FailedInARow > 4 {
 		t.Fatalf("in Oracle it is %+v", state)
 	}
+
 	m.Patch("integrations/gl", map[string]any{"paused_until": nil})
 	status := m.Read("status/gl")
 	mounttest.AssertFields(t, "it is said", status, map[string]any{"state": "ok", "severity": "warning", "reason": "logins_held", "held": true})
+
 	listed := m.List("status/")["key_info"].(map[string]any)["gl"].(map[string]any)
 	mounttest.AssertFields(t, "in the list, too", listed, map[string]any{"severity": "warning", "reason": "logins_held", "held": true})
 	for _, said := range []string{text, status["action"].(string)} {
@@ -135,8 +144,10 @@ func TestWrongPasswordsNeverLockAccount(t *testing.T) {
 			t.Errorf("no way out in %q", said)
 		}
 	}
+
 	// The remedy that the message names works.
 	m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
+
 	m.PodRequest("GET", "/fscmRestApi/resources/11.13.18.05/ledgersLOV", mounttest.User, mounttest.Password, "")
 	answer := m.Put("reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 	mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "severity": "ok", "held": false, "refused_logins": 0})

@@ -41,10 +41,12 @@ func TestReplacingUserNeedsConfirmation(t *testing.T) {
 			if test.operation == logical.UpdateOperation {
 				sent = m.Fields(sent)
 			}
+
 			if !test.refused {
 				m.Ok(test.operation, "integrations/gl", sent)
 				return
 			}
+
 			m.RefusedAs(usererror.ReplacesUser, test.operation, "integrations/gl", sent, mounttest.User, "cas=1", "replace_user=true")
 			if got := m.Read("creds/gl"); got["username"] != mounttest.User || len(m.Sim.Pod().Requests()) != 0 {
 				t.Errorf("creds has %v after %d requests", got["username"], len(m.Sim.Pod().Requests()))
@@ -60,10 +62,12 @@ func TestReplacingStandbyOrDirectoryUserNeedsConfirmation(t *testing.T) {
 	for _, name := range []string{"API_B", "API_C"} {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))
 	}
+
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "ADMIN_2", Password: mounttest.AdminSecret, IdentityAdmin: true}))
 	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "fusion", "standby_username": "API_B", "standby_password": mounttest.Password})
 	m.Sim.Pod().ResetLogs()
+
 	for path, step := range map[string]struct {
 		sent map[string]any
 		says string
@@ -73,9 +77,11 @@ func TestReplacingStandbyOrDirectoryUserNeedsConfirmation(t *testing.T) {
 	} {
 		m.RefusedAs(usererror.ReplacesUser, logical.UpdateOperation, path, step.sent, step.says, "replace_user=true")
 	}
+
 	if n := len(m.Sim.Pod().Requests()); n != 0 {
 		t.Errorf("%d requests were made", n)
 	}
+
 	m.Put("directories/fusion", m.FusionFields(map[string]any{"username": "ADMIN_2", "replace_user": true}))
 	m.Patch("integrations/gl", map[string]any{"standby_username": "API_C", "standby_password": mounttest.Password, "replace_user": true})
 	m.Patch("integrations/gl", map[string]any{"standby_username": nil, "standby_password": nil})
@@ -93,6 +99,7 @@ func TestOriginalFieldsOfRotatedPairAreRefused(t *testing.T) {
 	if got := m.Read("creds/gl")["username"]; got != "API_B" {
 		t.Fatalf("after the rotation creds has %v", got)
 	}
+
 	m.Sim.Pod().ResetLogs()
 	m.RefusedAs(usererror.ReplacesUser, logical.UpdateOperation, "integrations/gl", m.Fields(pair), "standby")
 	if n := len(m.Sim.Pod().Requests()); n != 0 {

@@ -24,10 +24,12 @@ func TestReplacedPasswordIsAlwaysRefused(t *testing.T) {
 						t.Fatalf("not rotated: %v", answer.Data)
 					}
 				}
+
 				rotates()
 				if w == mounttest.AsPair {
 					rotates() // so that both accounts have a new password
 				}
+
 				for run := range 6 {
 					m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.InitialPassword("gl")}, "password", "action=adopt", "cas=")
 					m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.InitialPassword("gl"), "verify_connection": false}, "password")
@@ -38,6 +40,7 @@ func TestReplacedPasswordIsAlwaysRefused(t *testing.T) {
 						rotates()
 					}
 				}
+
 				mounttest.AssertFields(t, "after it", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
 			})
 		})
@@ -91,6 +94,7 @@ func TestRestoredOldPasswordCanBeStored(t *testing.T) {
 				write(m)
 				mounttest.AssertFields(t, "stored", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 3})
 				mounttest.AssertFields(t, "stored", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
+
 				m.Patch("integrations/gl", map[string]any{"modules": "GL,AP"}) // the password does not count as replaced any more
 				m.Put("rotate/gl", nil)
 				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": mounttest.Password})

@@ -48,6 +48,7 @@ func newMountWithEachKind(t *testing.T) *mounttest.Mount {
 	for _, name := range []string{"API_A", "API_B", "API_T", "API_X"} {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))
 	}
+
 	hosts := fields{"allowed_server_hosts": "localhost,127.0.0.1"}
 	m.Put("integrations/single", m.Fields())
 	m.AddSigner(hosts)
@@ -99,10 +100,12 @@ func TestEachRuleHoldsForEachKind(t *testing.T) {
 func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 	pod := strings.TrimPrefix(mounttest.Alias(m.Sim.URL()), "https://")
 	m.Patch("signers/fin", fields{"allowed_server_hosts": "localhost," + pod})
+
 	alias := mounttest.Alias(fmt.Sprint(m.Read(k.path)[k.urlField]))
 	for field, value := range (fields{k.urlField: alias, "ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)}) {
 		sent := mounttest.Merge(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets) // a read that is written back
 		sent[field] = value
+
 		for omitted := range k.secrets {
 			partial := maps.Clone(sent)
 			delete(partial, omitted)
@@ -112,6 +115,7 @@ func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 				m.T.Errorf("%d requests with a new %s and no %s", n, field, omitted)
 			}
 		}
+
 		m.Put(k.path, sent)
 	}
 }
@@ -139,14 +143,17 @@ func usersArePermitted(m *mounttest.Mount, k kind) {
 		mentions(m.T, fmt.Sprint(m.Read(k.path)["allowed_integrations"]), "a-*")
 		return
 	}
+
 	stored, entry := m.Stored(), mounttest.Merge(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets)
 	for _, readOnly := range []string{"password_set", "password_set_source", "credential_version"} {
 		delete(entry, readOnly)
 	}
+
 	limits := [][2]string{{"allowed_integrations", "other-*"}, {"allowed_server_hosts", "127.0.0.1"}}
 	for _, user := range k.users {
 		limits = append(limits, [2]string{"allowed_usernames", strings.Replace("API_GL,API_A,API_B,API_T", user, "API_X", 1)})
 	}
+
 	for _, path := range []string{"signers/fin", "directories/iam"} {
 		for _, limit := range limits {
 			m.RestoreSnapshot(stored)
@@ -183,6 +190,7 @@ func TestDamagedSettingsCanBeDeleted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Put("policies/own", nil)
+
 	for _, name := range []string{"own", "default"} {
 		m.Write(fields{"policy": name})
 		m.PutEntry("policy/"+name, "damaged")
@@ -191,14 +199,17 @@ func TestDamagedSettingsCanBeDeleted(t *testing.T) {
 		wantWarning(t, m.Ok(read, "status/gl", nil), "policies/"+name)
 		m.Delete("policies/" + name)
 	}
+
 	if warnings := m.Ok(read, "status/gl", nil).Warnings; len(warnings) > 0 {
 		t.Errorf("after the repair: %v", warnings)
 	}
+
 	for key := range m.Stored() {
 		if strings.HasPrefix(key, "ledger/") {
 			damagedCanBeDeleted(m, kind{path: "integrations/gl", key: key})
 		}
 	}
+
 	m.Write()
 	m.PutEntry("config", "damaged")
 	m.Restart()
@@ -224,6 +235,7 @@ func TestSweepRemainingIncludesWorkBeyondLimit(t *testing.T) {
 		for _, name := range []string{"a", "b", "c"} {
 			m.Put("integrations/"+name, m.Fields(fields{"username": name, "verify_connection": false}))
 		}
+
 		time.Sleep(48 * time.Hour)
 		for due := 3; due > 0; due-- {
 			mounttest.AssertExactFields(t, m.Put("sweep", fields{"limit": 1, "dry_run": true}).Data, fields{"remaining": due})

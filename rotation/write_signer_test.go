@@ -18,10 +18,12 @@ func TestSignerServesEachUserInOneIntegration(t *testing.T) {
 	m := newMountWithEachKind(t)
 	listAlias(m)
 	m.Patch("integrations/single", fields{"signer": nil})
+
 	elsewhere := fields{"server_url": mounttest.Alias(m.Sim.URL()), "verify_connection": false}
 	for user, owner := range map[string]string{"api_t": "keyless", "API_B": "twins", "API_GL": "single"} {
 		m.RefusedAs(usererror.UserTaken, write, "integrations/second", tokenOnly(m, user, elsewhere), owner)
 	}
+
 	m.Delete("integrations/keyless")
 	m.Put("integrations/second", tokenOnly(m, "API_T", elsewhere))
 	m.Restart()
@@ -34,6 +36,7 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 	for _, name := range []string{"single", "twins", "keyless"} {
 		m.Delete("integrations/" + name)
 	}
+
 	m.Restart()
 	m.Sim.Pod().ResetLogs()
 	for _, address := range []string{mounttest.Alias(m.Sim.URL()), m.Sim.DomainURL()} {
@@ -42,6 +45,7 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 	if n := len(m.Sim.Pod().Requests()); n > 0 {
 		t.Errorf("%d requests were sent", n)
 	}
+
 	listAlias(m)
 	m.Put("integrations/x", tokenOnly(m, "API_X", fields{"server_url": mounttest.Alias(m.Sim.URL())}))
 	wantWarning(t, m.Patch("signers/fin", fields{"allowed_server_hosts": "localhost,127.*"}), "integrations x")
@@ -61,6 +65,7 @@ func TestEntriesOfEarlierReleasesAreServed(t *testing.T) {
 	for _, want := range []string{"keyless", "allowed_server_hosts", "proxy_url"} {
 		wantWarning(t, m.Ok(read, "status/old", nil), want)
 	}
+
 	listAlias(m)
 	m.Delete("integrations/keyless")
 	m.Patch("integrations/old", fields{"proxy_url": nil})
@@ -77,8 +82,10 @@ func TestNewSignerAddressReplacesKeys(t *testing.T) {
 	if m.Put("signers/fin/check", nil).Data["state"] == "ok" || strings.Contains(m.Stored()["signer/fin"], old) {
 		t.Error("the old key is still in use")
 	}
+
 	m.RefusedAs(usererror.SignerUntrusted, read, "token/keyless", nil)
 	m.RefusedAs(usererror.Invalid, patch, "signers/fin", fields{"directory": "iam"})
+
 	m.TrustSigner("fin")
 	m.Put("signers/fin/check", nil)
 	m.Read("token/keyless")
@@ -104,7 +111,9 @@ func TestAllowlistsApplyAtOnceAndKeepOtherTokens(t *testing.T) {
 	if answer.Data["state"] != "ok" || m.Read("token/keyless")["token"] != token {
 		t.Errorf("the permitted token did not survive; the signer is %v", answer.Data["state"])
 	}
+
 	m.RefusedAs(usererror.NotPermitted, read, "token/single", nil)
+
 	m.Patch("directories/iam", fields{"allowed_integrations": "key*"})
 	m.RefusedAs(usererror.RotationFailed, write, "rotate/single", nil)
 	if keys := fmt.Sprint(m.List("creds/")["keys"]); keys != "[single twins]" {

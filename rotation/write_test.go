@@ -31,6 +31,7 @@ func TestWriteNamesReplacedAddress(t *testing.T) {
 			if warnings := m.Ok(operation, path, entry).Warnings; strings.Contains(fmt.Sprint(warnings), first) {
 				t.Errorf("%s %s at the same address warns: %q", operation, path, warnings)
 			}
+
 			entry[field], entry["verify_connection"] = mounttest.Alias(first), false
 			wantWarning(t, m.Ok(operation, path, entry), first)
 		}
@@ -42,6 +43,7 @@ func TestLengthsCountCharacters(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
 	m.Put("directories/idm", m.FusionFields(nil))
+
 	integration := fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "password": mounttest.Password}
 	for _, c := range []struct {
 		path, field string

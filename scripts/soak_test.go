@@ -39,6 +39,7 @@ func TestSoakContinuesAfterFailureAndFitsInAnHour(t *testing.T) {
 	if err == nil || !strings.HasSuffix(out, "make -k soak-years SEED=7\n") || !strings.Contains(out, "\nsoak-vault ") {
 		t.Fatalf("it ends with %v, and prints:\n%s", err, out)
 	}
+
 	total := 0
 	for _, line := range summaryLine.FindAllStringSubmatch(out, -1) {
 		budget, _ := strconv.Atoi(line[2])
@@ -47,6 +48,7 @@ func TestSoakContinuesAfterFailureAndFitsInAnHour(t *testing.T) {
 			t.Errorf("the summary has %q", line[0])
 		}
 	}
+
 	if total == 0 || total > 3600 {
 		t.Errorf("the budgets add up to %d seconds", total)
 	}

@@ -25,6 +25,7 @@ func TestToolLookupOrder(t *testing.T) {
 	cached := file(t, folder, "home/"+cacheFolder+"/prometheus-package/usr/bin/promtool", 0o755)
 	release := file(t, folder, "home/"+cacheFolder+"/vault-1.19.0-release/vault", 0o755)
 	file(t, folder, "path/vault", 0o755)
+
 	for name, tc := range map[string]struct {
 		args, environ []string
 		path, home    string
@@ -66,6 +67,7 @@ func TestToolLookupOrder(t *testing.T) {
 			if errors.As(err, &failed) {
 				said = string(failed.Stderr)
 			}
+
 			if (err != nil) != (tc.err != "") || strings.TrimSpace(string(out)) != tc.out || !strings.Contains(said, tc.err) {
 				t.Errorf("it ends with %v, prints %q and says %q; want %q and %q", err, out, said, tc.out, tc.err)
 			}
@@ -95,6 +97,7 @@ func TestVaultIsDownloadedOrBuilt(t *testing.T) {
 		t.Fatal(err)
 	}
 	version := strings.TrimSpace(string(text))
+
 	for name, tc := range map[string]struct {
 		micromamba string
 		out        string
@@ -120,6 +123,7 @@ func TestVaultIsDownloadedOrBuilt(t *testing.T) {
 				"mktemp", "mv", "readlink", "rm", "sed", "sleep", "sort", "tail", "wc", "xargs")}
 			var said strings.Builder
 			cmd.Stderr = &said
+
 			out, err := cmd.Output()
 			got := strings.TrimSpace(string(out))
 			if (err == nil) != (tc.out != "") || !strings.HasSuffix(got, tc.out) || !strings.Contains(said.String(), tc.said) {

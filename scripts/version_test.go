@@ -18,6 +18,7 @@ func TestEachSourceHasItsOwnVersion(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir, seen := t.TempDir(), map[string]bool{}
 	const commit = "git add -A; git -c user.name=Test -c user.email=test@example.com commit -q --allow-empty -m next; "
 	for _, step := range []struct{ name, commands, want string }{
@@ -40,6 +41,7 @@ func TestEachSourceHasItsOwnVersion(t *testing.T) {
 		cmd.Dir = dir
 		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", "TZ=JST-9", "GIT_COMMITTER_DATE=2026-01-31T07:00:00+01:00"}
 		out, err := cmd.Output()
+
 		version, head, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
 		want := strings.NewReplacer("STAMP", "20260131060000-"+head, "SUM", "[0-9a-f]{8}").Replace(regexp.QuoteMeta(step.want))
 		if err != nil || seen[version] || !regexp.MustCompile("^"+want+"$").MatchString(version) {

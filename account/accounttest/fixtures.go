@@ -95,6 +95,7 @@ func Snapshot() account.Snapshot {
 			Modules: Findings(oracle.Accessible, oracle.Accessible), SlotBase: checked, SlotKey: p.ScheduleKey(), Slot: checked.Add(time.Hour),
 		},
 	}
+
 	s.Record.Reported = account.FirstState(s, checked)
 	return s
 }

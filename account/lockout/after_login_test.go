@@ -17,6 +17,7 @@ func TestAfterLogin(t *testing.T) {
 	lastLogin := func(d time.Duration) oracle.UserStatus {
 		return accounttest.With(count(0), func(v *oracle.UserStatus) { v.LastLogin = accounttest.Start.Add(d) })
 	}
+
 	for name, tt := range map[string]struct {
 		login         oracle.LoginResult
 		before, after oracle.UserStatus

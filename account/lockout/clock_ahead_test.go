@@ -15,6 +15,7 @@ func TestRebased(t *testing.T) {
 	at := func(state lockout.ChargeState, by lockout.Initiator, when time.Time) lockout.Ledger {
 		return lockout.Ledger{Charges: []lockout.Charge{{ID: "x", By: by, State: state, Time: when, Deadline: when.Add(30 * time.Second)}}}
 	}
+
 	tests := map[string]struct {
 		ledger lockout.Ledger
 		by     lockout.Initiator
@@ -52,6 +53,7 @@ func TestRebased(t *testing.T) {
 			lockout.Decision{Denial: lockout.DenyHeld, Until: accounttest.Start.Add(24 * time.Hour)},
 		},
 	}
+
 	for name, tt := range tests {
 		before := len(tt.ledger.Charges) > 0 && tt.ledger.Charges[0].Time.Equal(ahead)
 		if got := lockout.Allow(tt.ledger.Rebased(accounttest.Start), p, tt.by, accounttest.Start); got != tt.want {
@@ -61,6 +63,7 @@ func TestRebased(t *testing.T) {
 			t.Errorf("%s: the ledger before was changed", name)
 		}
 	}
+
 	l := lockout.Ledger{}.Rejected("p", ahead).Rejected("q", accounttest.Start)
 	if until, known := l.Rebased(accounttest.Start).KnowsRejected("p", p, accounttest.Start); !known || !until.Equal(accounttest.Start.Add(time.Hour)) {
 		t.Errorf("a password that was refused in the future is known until %v", until)

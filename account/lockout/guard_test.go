@@ -193,6 +193,7 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 	t.Parallel()
 	p := defaultLimits
 	p.HoldPeriod = time.Hour
+
 	steps := []func(lockout.Ledger, lockout.Charge) lockout.Ledger{
 		func(l lockout.Ledger, c lockout.Charge) lockout.Ledger {
 			return l.Failed(c, lockout.ChargeRefused, c.Time)
@@ -203,23 +204,28 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 		func(l lockout.Ledger, _ lockout.Charge) lockout.Ledger { return l }, // the process died
 		func(l lockout.Ledger, c lockout.Charge) lockout.Ledger { return l.Refunded(c.ID) },
 	}
+
 	var walk func(l lockout.Ledger, now time.Time, depth, engine int, people []time.Time)
 	walk = func(l lockout.Ledger, now time.Time, depth, engine int, people []time.Time) {
 		if engine > p.LoginFailureBudget {
 			t.Fatalf("the engine caused %d: %+v", engine, l)
 		}
+
 		recent := 0
 		for _, at := range people {
 			if at.After(now.Add(-p.OperatorLoginWindow)) {
 				recent++
 			}
 		}
+
 		if recent > p.OperatorLoginBudget {
 			t.Fatalf("people caused %d within a window: %+v", recent, l)
 		}
+
 		if depth == 0 {
 			return
 		}
+
 		for _, by := range []lockout.Initiator{lockout.ByEngine, lockout.ByPerson} {
 			for _, wait := range []time.Duration{40 * time.Second, 61 * time.Minute} {
 				at := now.Add(wait)
@@ -227,6 +233,7 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 				if decision.Denial != lockout.Allowed {
 					continue
 				}
+
 				for i, outcome := range steps {
 					c := lockout.Charge{ID: at.String(), By: decision.By, Time: at, Deadline: at.Add(30 * time.Second)}
 					next := outcome(l.Charged(c), c)
@@ -237,6 +244,7 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 					if i < 3 && decision.By == lockout.ByPerson {
 						spentByPeople = append(append([]time.Time{}, people...), at)
 					}
+
 					walk(next, at, depth-1, spentByEngine, spentByPeople)
 					if i < 3 {
 						walk(next.PasswordWritten("", p, at), at, depth-1, spentByEngine, spentByPeople)
@@ -245,6 +253,7 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 			}
 		}
 	}
+
 	walk(lockout.Ledger{}, accounttest.Start, 4, 0, nil)
 }
 
@@ -377,6 +386,7 @@ func TestLastAttemptBeforeLockIsDenied(t *testing.T) {
 				for i := range own {
 					l = l.Charged(lockout.Charge{ID: fmt.Sprint(i), By: lockout.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start})
 				}
+
 				bars := lockAfter > 0 && attempts+own+1 >= lockAfter
 				for _, by := range []lockout.Initiator{lockout.ByEngine, lockout.ByPerson} {
 					got := lockout.Allow(l, defaultLimits, by, accounttest.Start.Add(time.Hour))
@@ -384,6 +394,7 @@ func TestLastAttemptBeforeLockIsDenied(t *testing.T) {
 						t.Errorf("%d of %d and %d own: the guard tells the %s %q", attempts, lockAfter, own, by, got.Denial)
 					}
 				}
+
 				left, known := l.AttemptsLeft()
 				if known != (lockAfter > 0) || known && left != max(0, lockAfter-attempts-own) {
 					t.Errorf("%d of %d and %d own: %d left, known: %v", attempts, lockAfter, own, left, known)
@@ -400,6 +411,7 @@ func TestAttemptsLeftCountsOwnChargesOnce(t *testing.T) {
 	if left, _ := l.AttemptsLeft(); left != 3 {
 		t.Errorf("2 of 5, both the engine's own: %d left", left)
 	}
+
 	now := accounttest.Start.Add(time.Minute)
 	c := lockout.Charge{ID: "x", By: lockout.ByPerson, Time: now, Deadline: now.Add(time.Second)}
 	l = l.Charged(c)
@@ -421,6 +433,7 @@ func TestHoldOfLockedAndUnlockedAccount(t *testing.T) {
 	if !hold.Held || !hold.Until.IsZero() || !hold.Since.IsZero() {
 		t.Errorf("locked: %+v", hold)
 	}
+
 	locked := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start)
 	l := accounttest.See(locked, accounttest.Counted(1), now)
 	if hold := lockout.HoldOf(l, p, now); !hold.Held || !hold.Until.Equal(now.Add(p.UnlockDelay)) || !hold.Since.Equal(accounttest.Start) || hold.Refused != 1 {
@@ -436,6 +449,7 @@ func TestUnlockAllowsOneLogin(t *testing.T) {
 	t.Parallel()
 	p, now := defaultLimits, accounttest.Start.Add(3*time.Hour)
 	inactive := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), accounttest.Start)
+
 	active := accounttest.See(inactive, accounttest.Uncounted(oracle.Yes), accounttest.Start.Add(time.Hour))
 	c := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Second)}
 	for _, state := range []lockout.ChargeState{lockout.ChargeRefused, lockout.ChargeUnanswered} {
@@ -444,6 +458,7 @@ func TestUnlockAllowsOneLogin(t *testing.T) {
 			t.Errorf("%s: %+v", state, l)
 		}
 	}
+
 	if l := active.Charged(c).Refunded("x"); l.Lifted.IsZero() {
 		t.Error("a login that was never sent uses the unlock up")
 	}

@@ -19,8 +19,10 @@ func TestHoldIsShortenedIfRetryIsSafe(t *testing.T) {
 		status.Rules.LockAfter = lockAfter
 		return accounttest.See(l, status, accounttest.Start.Add(time.Minute))
 	}
+
 	uncounted := counted(1, new(5))
 	uncounted.DirectoryCountedRefusal = false
+
 	tests := map[string]struct {
 		ledger     lockout.Ledger
 		holdPeriod time.Duration
@@ -36,6 +38,7 @@ func TestHoldIsShortenedIfRetryIsSafe(t *testing.T) {
 		"shorter hold_period": {counted(1, new(5)), 10 * time.Minute, 10 * time.Minute},
 		"hold_period 0":       {counted(1, new(5)), 0, 0},
 	}
+
 	for name, tt := range tests {
 		p := defaultLimits
 		p.HoldPeriod = tt.holdPeriod
@@ -43,6 +46,7 @@ func TestHoldIsShortenedIfRetryIsSafe(t *testing.T) {
 		if tt.want > 0 {
 			want = accounttest.Start.Add(tt.want)
 		}
+
 		if hold := lockout.HoldOf(tt.ledger, p, accounttest.Start.Add(2*time.Minute)); !hold.Held || !hold.Until.Equal(want) {
 			t.Errorf("%s: held %v until %v, want until %v", name, hold.Held, hold.Until, want)
 		}

@@ -22,11 +22,13 @@ func TestFailedLoginShortensDeadline(t *testing.T) {
 		"at its end":           {30 * time.Second, 35 * time.Second},
 		"by one that was late": {time.Minute, 35 * time.Second},
 	}
+
 	for name, tt := range tests {
 		l := lockout.Ledger{}.Charged(c).Failed(c, lockout.ChargeUnanswered, accounttest.Start.Add(tt.settled))
 		if got := l.Charges[0]; !got.Time.Equal(accounttest.Start.Add(tt.settled)) || got.ID != "x" || len(l.Charges) != 1 {
 			t.Errorf("%s: kept as %+v", name, got)
 		}
+
 		free := accounttest.Start.Add(tt.free)
 		if got := lockout.Allow(l, defaultLimits, lockout.ByPerson, free.Add(-1)); got.Denial != lockout.DenyInFlight || !got.Until.Equal(free) {
 			t.Errorf("%s: before the margin has passed: %+v", name, got)
@@ -35,6 +37,7 @@ func TestFailedLoginShortensDeadline(t *testing.T) {
 			t.Errorf("%s: afterwards: %+v", name, got)
 		}
 	}
+
 	refused := lockout.Ledger{}.Charged(c).Failed(c, lockout.ChargeRefused, accounttest.Start)
 	if lockout.Allow(refused, defaultLimits, lockout.ByPerson, accounttest.Start).Denial != lockout.Allowed {
 		t.Error("a refused login, which was answered, bars the next")
@@ -47,6 +50,7 @@ func TestEveryLoginInFlightBlocksOthers(t *testing.T) {
 	long, short := accounttest.Login("x", accounttest.Start), accounttest.Login("y", accounttest.Start)
 	short.Deadline = accounttest.Start.Add(time.Second)
 	l := lockout.Ledger{}.Charged(long)
+
 	l = l.Charged(short)
 	got := lockout.Allow(l, defaultLimits, lockout.ByPerson, accounttest.Start.Add(10*time.Second))
 	if got.Denial != lockout.DenyInFlight || !got.Until.Equal(accounttest.Start.Add(35*time.Second)) {
@@ -61,6 +65,7 @@ func TestKnowsRejected(t *testing.T) {
 	t.Parallel()
 	short, long := defaultLimits, defaultLimits
 	short.OperatorLoginWindow, long.OperatorLoginWindow = time.Minute, 3*time.Hour
+
 	l := lockout.Ledger{}.Rejected("p", accounttest.Start)
 	tests := map[string]struct {
 		ledger lockout.Ledger
@@ -87,6 +92,7 @@ func TestKnowsRejected(t *testing.T) {
 			3 * time.Hour,
 		},
 	}
+
 	for name, tt := range tests {
 		until, known := tt.ledger.KnowsRejected(tt.print, tt.policy, accounttest.Start.Add(tt.after))
 		if known != (tt.until > 0) || known && !until.Equal(accounttest.Start.Add(tt.until)) {
@@ -115,9 +121,11 @@ func TestRejectionsAreBounded(t *testing.T) {
 			l = l.Rejected(lockout.Fingerprint(fmt.Sprint(i)), accounttest.Start)
 		}
 	}
+
 	if len(l.Rejections) != 8 || l.Rejections[0].Fingerprint != "12" || l.Rejections[7].Fingerprint != "19" {
 		t.Errorf("kept %v", l.Rejections)
 	}
+
 	before := l
 	_ = l.Rejected("19", accounttest.Start.Add(time.Hour))
 	if !before.Rejections[7].Time.Equal(accounttest.Start) {
@@ -141,6 +149,7 @@ func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 		"the refused one after another": {held.PasswordWritten("new", p, now), "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
 		"on a clean ledger":             {lockout.Ledger{}, "new", now, lockout.Decision{By: lockout.ByEngine}},
 	}
+
 	for name, tt := range tests {
 		l := tt.ledger.PasswordWritten(tt.print, p, tt.at)
 		if got := lockout.Allow(l, p, lockout.ByEngine, tt.at); got != tt.want {
@@ -160,11 +169,13 @@ func TestNewPasswordWaitsForHoldOrBudgetWindow(t *testing.T) {
 	t.Parallel()
 	p := defaultLimits
 	p.OperatorLoginWindow, p.HoldPeriod = 48*time.Hour, 24*time.Hour
+
 	l := accounttest.Spent(accounttest.PersonRefused, accounttest.PersonRefused).PasswordWritten("new", p, accounttest.Start)
 	got := lockout.Allow(l, p, lockout.ByEngine, accounttest.Start.Add(time.Minute))
 	if got.Denial != lockout.DenyHeld || !got.Until.Equal(accounttest.Start.Add(24*time.Hour)) {
 		t.Errorf("the hold ends first: %+v", got)
 	}
+
 	p.OperatorLoginWindow = 12 * time.Hour
 	got = lockout.Allow(l, p, lockout.ByEngine, accounttest.Start.Add(time.Minute))
 	if got.Denial != lockout.DenyPeopleBudget || !got.Until.Equal(accounttest.Start.Add(11*time.Hour)) {
@@ -177,12 +188,14 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	full := accounttest.Spent(accounttest.EngineRefused).Rejected("p", accounttest.Start)
 	full = accounttest.See(full, accounttest.LockedView(), accounttest.Start)
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
+
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
 	l := full.PasswordWritten("new", defaultLimits, accounttest.Start).Accepted()
 	if len(l.Charges)+len(l.Rejections) != 0 || l.NewPassword || !l.Lifted.IsZero() || l.SeenLocked ||
 		l.DirectoryCountedRefusal || !l.DirectorySeesLogins || l.Revision != 2 {
 		t.Errorf("left %+v", l)
 	}
+
 	clean := accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start)
 	if l := clean.Accepted().Accepted(); l.Observation == nil || l.Observation.LedgerRevision != 2 || clean.Observation.LedgerRevision != 0 {
 		t.Errorf("a view that an accepted login confirms: %+v", l.Observation)
@@ -190,6 +203,7 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	if left, known := clean.Accepted().AttemptsLeft(); !known || left != 5 {
 		t.Errorf("%d left, known: %v", left, known)
 	}
+
 	for name, view := range map[string]func() lockout.Ledger{
 		"one with failed logins": func() lockout.Ledger {
 			return accounttest.See(lockout.Ledger{}, accounttest.Counted(1), accounttest.Start)

@@ -221,6 +221,7 @@ func TestObservedDiscardsStaleLookup(t *testing.T) {
 			accounttest.Start.Add(time.Hour), true,
 		},
 	}
+
 	for name, tt := range tests {
 		l := tt.before.Observed(lockout.Observation{
 			Directory: accounttest.DirectoryID, Observed: tt.at, LedgerRevision: tt.before.Revision - tt.behind, Status: accounttest.LockedView(),
@@ -237,6 +238,7 @@ func TestUnlockForgetsRefusedPasswords(t *testing.T) {
 	if got := accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Second)); len(got.Rejections) != 1 {
 		t.Error("a view that shows no unlock forgets a refused password")
 	}
+
 	locked := accounttest.See(l, accounttest.LockedView(), accounttest.Start.Add(time.Second))
 	if len(locked.Rejections) != 1 {
 		t.Error("a lock forgets a refused password")
@@ -251,10 +253,12 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start)
 	l = accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Minute))
 	l.DirectoryCountedRefusal = true
+
 	same := l.ObservedBy(accounttest.DirectoryID)
 	if same.Observation == nil || same.Lifted.IsZero() || !same.DirectorySeesLogins || !same.DirectoryCountedRefusal {
 		t.Errorf("seen by the same directory: %+v", same)
 	}
+
 	l = accounttest.See(accounttest.See(l, accounttest.LockedView(), accounttest.Start.Add(time.Hour)),
 		accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.Active = oracle.No }),
 		accounttest.Start.Add(time.Hour))
@@ -265,6 +269,7 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 			t.Errorf("seen by %q: %+v", other, got)
 		}
 	}
+
 	lifted := accounttest.See(accounttest.See(accounttest.Spent(), accounttest.LockedView(), accounttest.Start), accounttest.Counted(0), accounttest.Start)
 	if got := lifted.ObservedBy("other"); !got.Lifted.IsZero() {
 		t.Error("an unlock that another directory showed is waited for")
@@ -281,6 +286,7 @@ func TestCountedRefusalIsClearedWithCharges(t *testing.T) {
 	if got := accounttest.See(l, accounttest.Counted(3), accounttest.Start); got.DirectoryCountedRefusal {
 		t.Error("a count shows that ours is in it")
 	}
+
 	l.DirectoryCountedRefusal = true
 	if got := accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Hour)); !got.DirectoryCountedRefusal {
 		t.Error("it is forgotten while the charge stands")
@@ -308,6 +314,7 @@ func TestDroppedPendingChargeStillRequiresPing(t *testing.T) {
 			t.Errorf("%s: left is %q, and the guard says %+v", name, accounttest.ChargeIDs(got), decision)
 		}
 	}
+
 	if got := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.Counted(0), later.Add(24*time.Hour)); got.Ping {
 		t.Error("an answered login leaves a ping")
 	}
@@ -324,10 +331,12 @@ func TestRulesSurviveLookupWithoutPolicy(t *testing.T) {
 	if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, accounttest.Start.Add(2*time.Hour)); got.Denial != lockout.DenyLastAttempt {
 		t.Errorf("the guard says %+v", got)
 	}
+
 	l = accounttest.See(l, withLockThreshold(4, 10), accounttest.Start.Add(2*time.Hour))
 	if left, _ := l.AttemptsLeft(); left != 6 {
 		t.Errorf("with another policy %d are left", left)
 	}
+
 	got := lockout.Allow(accounttest.See(lockout.Ledger{}, bare(accounttest.Counted(4)), accounttest.Start),
 		defaultLimits, lockout.ByEngine, accounttest.Start)
 	if got.Denial != lockout.Allowed {

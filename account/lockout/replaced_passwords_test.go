@@ -16,6 +16,7 @@ func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 	for n := range 40 {
 		many = append(many, fmt.Sprint("*", n))
 	}
+
 	for name, tt := range map[string]struct {
 		loggedIn      []string // in order; those with a star were set by a rotation
 		replaced, not []string
@@ -32,6 +33,7 @@ func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 		for _, password := range tt.loggedIn {
 			l = l.VerifiedBy(lockout.Fingerprint(password), strings.HasPrefix(password, "*"), accounttest.Start)
 		}
+
 		for _, password := range tt.replaced {
 			if _, replaced := l.ReplacedOn(lockout.Fingerprint(password)); !replaced {
 				t.Errorf("%s: %q is not known as replaced: %+v", name, password, l.Replaced)
@@ -59,6 +61,7 @@ func TestCountReset(t *testing.T) {
 			t.Errorf("after %v %d are left", after, len(got.Charges))
 		}
 	}
+
 	pending := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start.Add(-5 * time.Hour), Deadline: accounttest.Start}
 	if got := (lockout.Ledger{}).Charged(pending).CountReset(p, accounttest.Start); len(got.Charges) != 1 {
 		t.Error("a login under way is forgotten")

@@ -31,6 +31,7 @@ func TestLockExpiresByDomainRules(t *testing.T) {
 		"a lock after failed resets":         {halfHour, oracle.LockedByReset, 0},
 		"a lock after failed second factors": {halfHour, oracle.LockedByMFA, 0},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -39,6 +40,7 @@ func TestLockExpiresByDomainRules(t *testing.T) {
 			shown := accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) {
 				v.LockedSince, v.Rules, v.LockReason = accounttest.Start, tt.rules, tt.reason
 			})
+
 			ledger := accounttest.SeeUnder(lockout.Ledger{}, shown, p, accounttest.Start)
 			denied := func(after time.Duration) lockout.Denial {
 				return lockout.Allow(ledger, p, lockout.ByEngine, accounttest.Start.Add(after)).Denial
@@ -49,6 +51,7 @@ func TestLockExpiresByDomainRules(t *testing.T) {
 				}
 				return
 			}
+
 			if got := denied(tt.over - time.Second); got != lockout.DenyLocked {
 				t.Errorf("a second before its end: %q", got)
 			}
@@ -72,6 +75,7 @@ func TestRefusalAfterExpiredLockStaysCharged(t *testing.T) {
 		"it counted it":                   {true, 1, "b"},
 		"it counted it, and was set back": {true, 0, ""},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -83,6 +87,7 @@ func TestRefusalAfterExpiredLockStaysCharged(t *testing.T) {
 			tried := accounttest.Start.Add(35*time.Minute + p.UnlockDelay)
 			ledger.Charges = append(ledger.Charges, lockout.Charge{ID: "b", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: tried, Deadline: tried})
 			ledger.DirectorySeesLogins, ledger.DirectoryCountedRefusal = true, tt.counted
+
 			ledger = accounttest.SeeUnder(ledger, accounttest.Counted(tt.shown), p, tried.Add(time.Minute))
 			if got := accounttest.ChargeIDs(ledger); got != tt.kept || ledger.SeenLocked {
 				t.Errorf("kept %q, want %q; seen locked %v", got, tt.kept, ledger.SeenLocked)
@@ -98,11 +103,13 @@ func TestRefusalAfterReleaseIsHeldWithoutUnlockDelay(t *testing.T) {
 	p := defaultLimits
 	p.UnlockDelay, p.HoldPeriod = time.Hour, 10*time.Minute
 	ledger := accounttest.Spent(accounttest.EngineRefused)
+
 	ledger = ledger.WithUnlockDelay(lockout.Ledger{}, p, true, accounttest.Start)
 	now := accounttest.Start.Add(time.Second)
 	if got := lockout.Allow(ledger, p, lockout.ByEngine, now); got.Denial != lockout.DenyUnlocked {
 		t.Errorf("while it may lag: %q", got.Denial)
 	}
+
 	p.UnlockDelay = 0
 	got, until := lockout.Allow(ledger, p, lockout.ByEngine, now), accounttest.Start.Add(p.HoldPeriod)
 	if got.Denial != lockout.DenyHeld || !got.Until.Equal(until) {
@@ -121,6 +128,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 	}
 	noDuration := accounttest.LockEndingAfter(lasts)
 	noDuration.Rules = oracle.Rules{}
+
 	charge := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: at(2 * time.Hour), Deadline: at(2 * time.Hour)}
 	var (
 		shown      = observe(accounttest.Spent(), accounttest.LockEndingAfter(lasts))
@@ -135,6 +143,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		operator = lockout.Decision{By: lockout.ByPerson}
 		longest  = 25*time.Hour + clock.MaxStep // a lock of unknown duration, plus unlock_delay
 	)
+
 	tests := map[string]struct {
 		ledger           lockout.Ledger
 		after            time.Duration
@@ -152,6 +161,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		"unknown start":           {undated, 3000 * time.Hour, locked, locked},
 		"budget spent before":     {spent, 300 * time.Hour, lockout.Decision{Denial: lockout.DenyWaits}, operator},
 	}
+
 	for name, tt := range tests {
 		if got := lockout.Allow(tt.ledger, p, lockout.ByEngine, at(tt.after)); got != tt.engine {
 			t.Errorf("%s: the engine gets %+v, want %+v", name, got, tt.engine)
@@ -160,6 +170,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 			t.Errorf("%s: an operator gets %+v, want %+v", name, got, tt.operator)
 		}
 	}
+
 	// The refused login cleared the lock in the domain. That must not count as a new unlock, which would allow another login.
 	after := accounttest.See(refused, accounttest.Counted(1), charge.Time.Add(time.Minute))
 	if !after.Lifted.IsZero() || after.SeenLocked {
@@ -171,6 +182,7 @@ func TestNewPasswordWaitsForUnlockDelay(t *testing.T) {
 	t.Parallel()
 	l := accounttest.HeldTwice.PasswordWritten("new", defaultLimits, accounttest.Start)
 	l.Lifted = accounttest.Start
+
 	end := accounttest.Start.Add(defaultLimits.UnlockDelay)
 	for at, want := range map[time.Time]lockout.Decision{
 		end.Add(-1): {Denial: lockout.DenyUnlocked, Until: end},

@@ -196,10 +196,12 @@ func TestPasswordChangedDaysAgoKeepsItsDate(t *testing.T) {
 			for i := range typos {
 				f.Refused(400, logical.PatchOperation, "integrations/gl", fields{"password": fmt.Sprint("typo", i)})
 			}
+
 			if typos > 0 {
 				script += " store no test no yes"
 			}
 			f.Advance(72 * time.Hour)
+
 			f.wantExit(0, script)
 			f.wantServed()
 			mounttest.AssertFields(f.T, "status", f.Read("status/gl"), fields{"password_set_time": date + "T00:00:00Z"})
@@ -225,12 +227,14 @@ func TestChangeRespectsOthers(t *testing.T) {
 		f.wantExit(0, wholeChange)
 		mounttest.AssertFields(f.T, "the pause", f.Read("integrations/gl"), pause)
 	})
+
 	runTest(t, "a pause that ends sooner is replaced", func(f *fixture) {
 		pause := fields{"paused_until": time.Now().UTC().Add(time.Minute).Format(time.RFC3339), "pause_reason": "close"}
 		f.Patch("integrations/gl", pause)
 		f.wantExit(0, wholeChange)
 		f.wantFailedLogins(0)
 	})
+
 	runTest(t, "enabled during the wait", func(f *fixture) { f.wantExit(3, "yes COLLEAGUE-ENABLES wait") })
 	runTest(t, "a pair is left alone", func(f *fixture) {
 		f.addDomain(fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})

@@ -71,6 +71,7 @@ func (f *fixture) change(script string) int {
 	code := byhand.Change(f.T.Context(), enginetest.Client(f.request), f, estate.Status{Mount: "oracle-financials", Name: "gl"}, time.Now())
 	shown := strings.Join(f.screen, "\n")
 	f.T.Log(shown)
+
 	last := f.screen[len(f.screen)-1]
 	if strings.Contains(shown, "Horse") || !strings.Contains(last, "pplications get") {
 		f.T.Error("the output shows a password, or does not end with what applications get")
@@ -81,6 +82,7 @@ func (f *fixture) change(script string) int {
 	if disabled := f.Read("status/gl")["disabled"] == true; !strings.Contains(last, "not known") && strings.Contains(last, "get nothing") != disabled {
 		f.T.Errorf("disabled is %t, but the last line is %q", disabled, last)
 	}
+
 	f.pass(2 * time.Minute)
 	return code
 }
@@ -144,6 +146,7 @@ func (f *fixture) call() bool {
 		f.cached = fmt.Sprint(creds.Data["password"])
 		f.cachedUntil = time.Now().Add(ttl)
 	}
+
 	status := f.PodRequest(http.MethodGet, "/fscmRestApi/resources/latest/ledgersLOV?limit=1", user, f.cached, "")
 	if status != http.StatusOK {
 		f.refused++
@@ -163,6 +166,7 @@ func (f *fixture) next() (string, error) {
 	for len(f.script) > 0 {
 		word := f.script[0]
 		f.script = f.script[1:]
+
 		switch word {
 		case "SET":
 			mounttest.Must(f.T, f.pod.SetPassword(user, fresh))
@@ -179,6 +183,7 @@ func (f *fixture) next() (string, error) {
 			return word, nil
 		}
 	}
+
 	return "", io.EOF
 }
 

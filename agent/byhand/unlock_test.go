@@ -59,6 +59,7 @@ func TestUnlockThatStatusReportsCausesWait(t *testing.T) {
 		f.wantServed()
 		f.wantFailedLogins(0)
 	})
+
 	runTest(t, "the directory has shown the unlock", func(f *fixture) {
 		f.lock(true)
 		mounttest.Must(f.T, f.pod.Unlock(user))
@@ -111,6 +112,7 @@ func TestLaterRunContinuesWait(t *testing.T) {
 			f.wantServed()
 			f.wantFailedLogins(0)
 		})
+
 		runTest(t, fmt.Sprint("after the wait", domain), func(f *fixture) {
 			f.lock(domain)
 			f.wantExit(2, untilWait)
@@ -121,6 +123,7 @@ func TestLaterRunContinuesWait(t *testing.T) {
 			f.wantFailedLogins(0)
 		})
 	}
+
 	runTest(t, "begun by an earlier version", func(f *fixture) {
 		f.Patch("integrations/gl", fields{
 			"disabled":     true,

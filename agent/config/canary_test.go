@@ -36,6 +36,7 @@ func fileWith(key, value string) string {
 			indent += "  "
 		}
 	}
+
 	fmt.Fprintf(&text, "%s%s: %s\n", indent, parts[len(parts)-1], value)
 	return text.String()
 }
@@ -57,6 +58,7 @@ func TestErrorsNeverRepeatValues(t *testing.T) {
 			}
 		}
 	}
+
 	for _, name := range config.PlainKeys() {
 		for how, value := range pastedSecrets() {
 			_, err := config.Parse("", nil, environment(map[string]string{strings.ToUpper(name): value}))
@@ -66,6 +68,7 @@ func TestErrorsNeverRepeatValues(t *testing.T) {
 			}
 		}
 	}
+
 	if tried < 1000 {
 		t.Errorf("only %d files were tried", tried)
 	}

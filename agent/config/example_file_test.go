@@ -45,6 +45,7 @@ func TestExampleIsValidWithEachAuthMethod(t *testing.T) {
 		}
 		methods[c.Vault.Auth.Method] = true
 	}
+
 	methods[config.MethodToken] = true // has no keys to show
 	if len(methods) != len(config.Methods()) {
 		t.Errorf("the example shows only %v", slices.Sorted(maps.Keys(methods)))
@@ -60,11 +61,13 @@ func TestExampleHasEveryKeyAndReceiverType(t *testing.T) {
 			t.Errorf("the example does not show %s", key)
 		}
 	}
+
 	c := must(config.Load(exampleFile, noEnvironment))(t)
 	var types []config.ReceiverType
 	for _, receiver := range c.Receivers {
 		types = append(types, receiver.Type)
 	}
+
 	if !slices.Equal(types, config.ReceiverTypes()) {
 		t.Errorf("the example has receivers of the types %v", types)
 	}
@@ -81,6 +84,7 @@ func TestExampleUsesDefaultValues(t *testing.T) {
 	c.HeartbeatURLFile = ""
 	c.Receivers = nil
 	c.Proxies = nil
+
 	if !c.Equal(defaults) {
 		t.Errorf("got %+v, want %+v", c, defaults)
 	}

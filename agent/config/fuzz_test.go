@@ -16,6 +16,7 @@ func FuzzLoad(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
+
 	for _, file := range append(files, exampleFile) {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -23,6 +24,7 @@ func FuzzLoad(f *testing.F) {
 		}
 		f.Add(string(text), "")
 	}
+
 	f.Add("", "oracle-financials,a/b")
 	schema := compileSchema(f)
 	f.Fuzz(func(t *testing.T, text, variable string) {
@@ -36,6 +38,7 @@ func FuzzLoad(f *testing.F) {
 			}
 			return
 		}
+
 		var invalid *config.InvalidError
 		if !errors.As(err, &invalid) {
 			t.Fatalf("is no list of faults: %v", err)

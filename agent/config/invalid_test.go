@@ -33,12 +33,14 @@ func TestInvalidFilesGetExpectedMessages(t *testing.T) {
 			if err == nil {
 				t.Fatal("was taken")
 			}
+
 			got, wanted := err.Error()+"\n", strings.TrimSuffix(file, ".yaml")+".txt"
 			if *update {
 				if err := os.WriteFile(wanted, []byte(got), 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
+
 			want, err := os.ReadFile(wanted)
 			if err != nil {
 				t.Fatal(err)

@@ -35,6 +35,7 @@ func TestEmptyConfigurationYieldsDefaults(t *testing.T) {
 		Vault: config.Vault{Auth: config.Auth{Method: "token"}}, Mounts: []string{"oracle-financials"},
 		Interval: 30 * time.Second, Listen: "127.0.0.1:9720", LogLevel: "info", LogFormat: "standard",
 	}
+
 	for name, text := range map[string]string{
 		"an empty file": "", "nothing but comments": "# interval: 3s\n", "an empty document": "---\n...\n", "no keys": "{}\n",
 	} {
@@ -42,6 +43,7 @@ func TestEmptyConfigurationYieldsDefaults(t *testing.T) {
 			t.Errorf("%s: got %+v", name, got)
 		}
 	}
+
 	got := must(config.Load("", noEnvironment))(t)
 	if !got.Equal(want) || !got.Equal(config.Defaults()) || got.Check() != nil || got.Validate() != nil {
 		t.Errorf("without a file: got %+v, %v, %v", got, got.Check(), got.Validate())
@@ -79,6 +81,7 @@ receivers:
     type: pagerduty
     routing_key_file: /etc/key
 `
+
 	want := config.Config{
 		Vault: config.Vault{Address: "unix:///run/vault.sock", Namespace: "finance/eu", CACert: "/etc/ca.pem", Auth: config.Auth{
 			Method: config.MethodAppRole, Mount: "agents", RoleID: "123", SecretIDFile: "/etc/secret-id", SecretIDWrapped: true,
@@ -96,10 +99,12 @@ receivers:
 			MinSeverity: account.SeverityWarning, RepeatInterval: 24 * time.Hour, SendResolved: true,
 		}},
 	}
+
 	got := must(config.Load(writeConfig(t, text), noEnvironment))(t)
 	if !got.Equal(want) {
 		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
+
 	got.Interval = time.Second
 	if got.Equal(want) {
 		t.Error("two different configurations are equal")
@@ -154,6 +159,7 @@ func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 		"WEB_CONFIG_FILE": "/env/web.yaml", "STATE_DIR": "./state",
 		"LOG_LEVEL": "debug", "LOG_FORMAT": "json", "RECEIVERS": "nonsense", "VAULT": "nonsense",
 	}
+
 	want := config.Defaults()
 	want.Mounts, want.Interval, want.Listen = []string{"a", "team/b"}, 5*time.Minute, ":1"
 	want.ExternalURL = "http://a:1/agent"
@@ -165,6 +171,7 @@ func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 	if got := must(config.Load("", environment(variables)))(t); !got.Equal(want) {
 		t.Errorf("without a file: got %+v", got)
 	}
+
 	file := map[string]string{
 		"mounts": "[c]", "interval": "7s", "listen": ":2", "external_url": "https://c",
 		"web_config_file": "/file/web.yaml", "state_dir": "/file", "log_level": "warn", "log_format": "standard", "heartbeat_url_file": "/file/url",
@@ -173,10 +180,12 @@ func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 		Vault: want.Vault, Mounts: []string{"c"}, Interval: 7 * time.Second, Listen: ":2", ExternalURL: "https://c",
 		WebConfigFile: "/file/web.yaml", StateDir: "/file", LogLevel: "warn", LogFormat: "standard", HeartbeatURLFile: "/file/url",
 	}
+
 	var text strings.Builder
 	for key, value := range file {
 		text.WriteString(key + ": " + value + "\n")
 	}
+
 	if got := must(config.Load(writeConfig(t, text.String()), environment(variables)))(t); !got.Equal(fromFile) || len(file) != len(config.PlainKeys()) {
 		t.Errorf("with a file: got %+v", got)
 	}
@@ -192,12 +201,14 @@ func TestEmptyVariableIsIgnored(t *testing.T) {
 	if !got.Equal(config.Defaults()) {
 		t.Errorf("got %+v", got)
 	}
+
 	for _, key := range config.PlainKeys() {
 		if !asked[config.Variable(key)] {
 			t.Errorf("%s is not read", config.Variable(key))
 		}
 		delete(asked, config.Variable(key))
 	}
+
 	if len(asked) > 0 {
 		t.Errorf("reads %v as well", asked)
 	}
@@ -209,6 +220,7 @@ func TestEnvironmentErrorNamesVariable(t *testing.T) {
 		"INTERVAL": "60", "MOUNTS": "a,,b", "LISTEN": " ", "LOG_LEVEL": "not looked at", "WEB_CONFIG_FILE": "hvs.CANARY",
 	}))
 	_, got, _ := strings.Cut(err.Error(), "agent.yaml:")
+
 	want := `1: log_level: must be trace, debug, info, warn or error
 ORACLE_FINANCIALS_AGENT_INTERVAL: interval: is a number without a unit: write 60s for sixty seconds, or 24h for a day
 ORACLE_FINANCIALS_AGENT_LISTEN: listen: has no value: set one, or remove the setting
@@ -231,6 +243,7 @@ func TestUnreadableFileIsExplained(t *testing.T) {
 	if _, err = config.Load(folder, noEnvironment); err == nil || !strings.HasPrefix(err.Error(), "read the configuration: ") {
 		t.Errorf("a folder: got %v", err)
 	}
+
 	long := writeConfig(t, "#"+strings.Repeat(" ", config.MaxSize-2)+"\n")
 	if _, err = config.Load(long, noEnvironment); err != nil {
 		t.Errorf("as long as may be: got %v", err)
@@ -238,6 +251,7 @@ func TestUnreadableFileIsExplained(t *testing.T) {
 	if err := os.WriteFile(long, []byte("#"+strings.Repeat(" ", config.MaxSize)+"\nno: such key"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err = config.Load(long, noEnvironment); err == nil ||
 		err.Error() != long+": is longer than 256 KiB, so it is not a configuration of the agent: correct the path" {
 		t.Errorf("too long: got %v", err)

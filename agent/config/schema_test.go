@@ -69,6 +69,7 @@ func validateBySchema(schema *jsonschema.Schema, text []byte) error {
 	if document == nil { // a file without a document counts as an empty mapping
 		document = map[string]any{}
 	}
+
 	asJSON, err := json.Marshal(document)
 	if err != nil {
 		return err
@@ -92,11 +93,13 @@ func structKeys(section reflect.Type, path string) []string {
 		if below.Kind() == reflect.Slice {
 			below = below.Elem()
 		}
+
 		keys = append(keys, path+key)
 		if below.Kind() == reflect.Struct {
 			keys = append(keys, structKeys(below, path+key+".")...)
 		}
 	}
+
 	return keys
 }
 
@@ -148,10 +151,12 @@ func TestSchemaForbidsUnknownKeys(t *testing.T) {
 		if object["type"] == "object" && object["additionalProperties"] != false {
 			t.Errorf("%s takes keys that it does not name", path)
 		}
+
 		for key, below := range object {
 			walk(path+"/"+key, below)
 		}
 	}
+
 	walk("", rawSchema(t))
 }
 
@@ -165,6 +170,7 @@ func TestSchemaAndLoaderHaveSameDefaults(t *testing.T) {
 			text.WriteString(key + ": " + string(must(json.Marshal(value))(t)) + "\n")
 		}
 	}
+
 	got, err := config.Parse("schema.yaml", []byte(text.String()+receiver(keys, t)), noEnvironment)
 	if err != nil {
 		t.Fatal(err)

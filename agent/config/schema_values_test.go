@@ -14,6 +14,7 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 	const quiet = "state_dir: /s\nreceivers: [{name: a, type: slack, url_file: /a, quiet_hours: [{%s}]}]"
 	const hook = "state_dir: /s\nreceivers: [{name: a, type: webhook, secret_file: /s, url: %q}]"
 	const jwt = "vault: {auth: {method: jwt, jwt_file: /j, mount: %q}}"
+
 	const email = "state_dir: /s\nreceivers: [{name: a, type: email, %s}]"
 	schema := compileSchema(t)
 	for _, row := range []struct {

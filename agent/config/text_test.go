@@ -76,6 +76,7 @@ func TestValidateIgnoresByteOrderMarkInTokenFile(t *testing.T) {
 	if got := errorText(c.Validate()); got != "" {
 		t.Errorf("got %q", got)
 	}
+
 	c.Vault.Auth.TokenFile = f.at("only-a-mark")
 	if got := errorText(c.Validate()); !strings.Contains(got, "is an empty file") {
 		t.Errorf("got %q", got)
@@ -92,11 +93,13 @@ state_dir: /s
 receivers:
   - {name: Ops, type: %Slack%, url_file: /Path, min_severity: %Critical%, quiet_hours: [{from: "22:00", to: "07:00", time_zone: UTC, days: [%Mon%]}]}
 `
+
 	lower := regexp.MustCompile(`%\w+%`).ReplaceAllStringFunc(text, strings.ToLower)
 	want := must(config.Load(writeConfig(t, strings.ReplaceAll(lower, "%", "")), noEnvironment))(t)
 	if got, err := config.Load(writeConfig(t, strings.ReplaceAll(text, "%", "")), noEnvironment); err != nil || !got.Equal(want) {
 		t.Errorf("%v\ngot  %+v\nwant %+v", err, got, want)
 	}
+
 	got := must(config.Load("", environment(map[string]string{"LOG_LEVEL": "WARN"}), flagFor("log_format", "JSON")))(t)
 	if got.LogLevel != "warn" || got.LogFormat != "json" {
 		t.Errorf("from elsewhere: %s, %s", got.LogLevel, got.LogFormat)

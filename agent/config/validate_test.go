@@ -30,11 +30,13 @@ func newFolder(t *testing.T) folder {
 	f.file("empty", "")
 	f.file("url", "\uFEFFhttps://example.com/CANARY\r\n")
 	f.file("urls", "https://example.com/CANARY\nhttps://example.com/CANARY\n")
+
 	for _, name := range []string{"pair", "other"} {
 		certificate, key := newKeyPair(t)
 		f.file(name+".pem", certificate)
 		f.file(name+"-key.pem", key)
 	}
+
 	f.file("locked", "CANARY")
 	must(0, os.Chmod(f.at("locked"), 0))(t)
 	must(0, os.Mkdir(f.at("folder"), 0o700))(t)
@@ -81,6 +83,7 @@ func TestValidateChecksEveryFile(t *testing.T) {
 	f := newFolder(t)
 	tokenFile := "vault:\n  auth:\n    method: token_file\n    token_file: "
 	cert := "vault:\n  auth:\n    method: cert\n    client_cert: DIR/pair.pem\n    client_key: "
+
 	hook := "state_dir: DIR\nreceivers:\n  - name: a\n    type: webhook\n    url_file: DIR/token\n    secret_file: "
 	oauth := "state_dir: DIR\nreceivers:\n  - {name: a, type: email, smtp_server: 'a:587', from: a@b, to: [c@d], username: a@b,\n" +
 		"    token_url: 'https://a', client_id: c, scope: s, client_secret_file: "
@@ -175,6 +178,7 @@ func TestValidateChecksEveryFile(t *testing.T) {
 			if err == nil {
 				err = c.Validate()
 			}
+
 			if got := errorText(err); got != row.want || strings.Contains(got, "CANARY") || strings.Contains(got, f.path) {
 				t.Errorf("got  %s\nwant %s", got, row.want)
 			}
@@ -191,6 +195,7 @@ func TestValidateDoesNotOpenSpecialFiles(t *testing.T) {
 	defer listener.Close()
 	c := config.Defaults()
 	c.WebConfigFile, c.Vault.CACert = socket, socket
+
 	for _, auth := range []config.Auth{
 		{Method: config.MethodTokenFile, TokenFile: socket},
 		{Method: config.MethodCert, ClientCert: socket, ClientKey: newFolder(t).at("pair-key.pem")},

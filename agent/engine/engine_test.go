@@ -61,6 +61,7 @@ func serve(t *testing.T, answer http.HandlerFunc) (*engine.Engine, *fakeSession,
 		answer(w, r)
 	}))
 	t.Cleanup(server.Close)
+
 	vault := &fakeSession{client: client(t, server)}
 	return engine.New(vault), vault, requests
 }
@@ -77,6 +78,7 @@ func client(t *testing.T, server *httptest.Server) *api.Client {
 			t.Fatal(err)
 		}
 	}
+
 	handler := server.Config.Handler
 	server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"data":{"ttl":3600}}`) })
 	defer func() { server.Config.Handler = handler }()
@@ -88,6 +90,7 @@ func client(t *testing.T, server *httptest.Server) *api.Client {
 	if err := login.Login(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	client, err := login.Client()
 	if err != nil {
 		t.Fatal(err)
@@ -162,6 +165,7 @@ func TestRequestsAndResponses(t *testing.T) {
 			return err
 		}, request{method: "PUT", path: "/v1/m/rotate/gl-prod", body: map[string]any{}}},
 	}
+
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			e, vault, requests := serve(t, c.answer)
@@ -169,6 +173,7 @@ func TestRequestsAndResponses(t *testing.T) {
 				t.Fatal(err)
 			}
 			c.want.token = token
+
 			if diff := cmp.Diff([]request{c.want}, *requests, cmp.AllowUnexported(request{})); diff != "" {
 				t.Errorf("requests (-want +got):\n%s", diff)
 			}
@@ -192,6 +197,7 @@ func TestInvalidNameIsNotSent(t *testing.T) {
 			}
 		}
 	}
+
 	if len(*requests) != 0 {
 		t.Errorf("requests %v", *requests)
 	}
@@ -203,6 +209,7 @@ func TestUnansweredRequestTimesOut(t *testing.T) {
 			<-r.Context().Done()
 			return nil, r.Context().Err()
 		})
+
 		client, err := api.NewClient(&api.Config{Address: "http://vault.test", HttpClient: &http.Client{Transport: silent}, Timeout: time.Hour})
 		if err != nil {
 			t.Fatal(err)
@@ -227,6 +234,7 @@ func TestUnansweredRequestTimesOut(t *testing.T) {
 			if took := time.Since(began); took < 50*time.Second || took > time.Minute {
 				t.Errorf("it took %v", took)
 			}
+
 			ctx, cancel := context.WithCancel(t.Context())
 			cancel()
 			if err := ask(ctx); !errors.As(err, &fault) || fault.Kind != engine.Unreachable || !errors.Is(err, context.Canceled) {
@@ -260,6 +268,7 @@ func TestEndlessResponseIsCutOff(t *testing.T) {
 				}
 			}
 		})
+
 		var fault *engine.Fault
 		_, err := e.Report(t.Context(), "m", "", "")
 		if !errors.As(err, &fault) || fault.Kind != engine.Broken || !strings.Contains(fault.Text, "larger than 32 MiB") {

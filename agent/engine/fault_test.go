@@ -21,6 +21,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		_, err := e.Report(t.Context(), "oracle-financials", "", "")
 		return err
 	}
+
 	sweep := func(e *engine.Engine) error {
 		_, err := e.Sweep(t.Context(), "oracle-financials", engine.SweepRequest{})
 		return err
@@ -29,6 +30,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		_, err := e.Status(t.Context(), "oracle-financials", "gl-prod")
 		return err
 	}
+
 	check := func(e *engine.Engine) error {
 		_, _, err := e.Check(t.Context(), "oracle-financials", "gl-prod")
 		return err
@@ -37,6 +39,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		_, _, err := e.Rotate(t.Context(), "oracle-financials", "gl-prod")
 		return err
 	}
+
 	cases := map[string]struct {
 		answer   http.HandlerFunc
 		ask      func(*engine.Engine) error
@@ -151,6 +154,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		"no data":                           {respond(200, `{"data":null}`), report, engine.Broken, "it has no revision"},
 		"a response that repeats the token": {respond(400, `{"errors":["who sent `+token+`?"]}`), check, engine.Refused, "who sent [redacted]?"},
 	}
+
 	reached := map[engine.Kind]bool{}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -166,12 +170,14 @@ func TestFaultKindAndAdvice(t *testing.T) {
 			if len(*requests) != 1 {
 				t.Errorf("got %d requests", len(*requests))
 			}
+
 			if told := vault.rejected == 1; told != (c.kind == engine.Denied) || vault.rejected > 1 {
 				t.Errorf("the session was told of a 403 %d times", vault.rejected)
 			}
 			reached[fault.Kind] = true
 		})
 	}
+
 	for _, kind := range []engine.Kind{engine.Unreachable, engine.Sealed, engine.Standby, engine.Denied, engine.NotFound, engine.Refused, engine.Broken} {
 		if !reached[kind] {
 			t.Errorf("no case is of the kind %s", kind)
@@ -192,11 +198,13 @@ func TestLoginFailureBecomesFault(t *testing.T) {
 		"no file":              {&login.Failure{Reason: login.Unready, Text: "unready"}, engine.Denied, "unready"},
 		"other error":          {errors.New("else"), engine.Denied, "the agent is not logged in to Vault: else"},
 	}
+
 	seen := map[login.Reason]bool{}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			vault := &fakeSession{failure: c.failure}
 			e := engine.New(vault)
+
 			_, reportErr := e.Report(t.Context(), "m", "", "")
 			_, _, checkErr := e.Check(t.Context(), "m", "x")
 			for _, err := range []error{reportErr, checkErr} {
@@ -205,14 +213,17 @@ func TestLoginFailureBecomesFault(t *testing.T) {
 					t.Errorf("got %v, want %s and %q", err, c.kind, c.wantText)
 				}
 			}
+
 			if vault.rejected != 0 {
 				t.Error("a 403 was reported to the session, but Vault sent none")
 			}
+
 			if failure := (*login.Failure)(nil); errors.As(c.failure, &failure) {
 				seen[failure.Reason] = true
 			}
 		})
 	}
+
 	for _, reason := range []login.Reason{login.Unreachable, login.Sealed, login.Standby, login.Refused, login.Unready} {
 		if !seen[reason] {
 			t.Errorf("no case has the reason %s", reason)

@@ -12,6 +12,7 @@ import (
 func TestOnlyQuotaRefusalsAreRetried(t *testing.T) {
 	const quota = `{"errors":["request path \"m/x\": rate limit quota exceeded"]}`
 	read := func(e *engine.Engine) error { return e.Read(t.Context(), "m", "x", nil, &struct{}{}) }
+
 	list := func(e *engine.Engine) error {
 		_, err := e.ListSecrets(t.Context(), "m/x")
 		return err
@@ -46,11 +47,13 @@ func TestOnlyQuotaRefusalsAreRetried(t *testing.T) {
 					respond(test.status, test.body)(w, r)
 					return
 				}
+
 				if test.retryAfter != "" && time.Since(first) < time.Second {
 					t.Error("the request came before Retry-After")
 				}
 				respond(200, `{"data":{}}`)(w, r)
 			})
+
 			err := test.send(e.WaitForQuota(time.Minute, nil))
 			if test.repeated && (err != nil || len(*requests) != 2 || (*requests)[1].body["a"] != (*requests)[0].body["a"]) ||
 				!test.repeated && (engine.FaultOf(err).Status != test.status || len(*requests) != 1) {

@@ -36,11 +36,13 @@ func pagedReport(t *testing.T, integrations, most int) http.HandlerFunc {
 			t.Error(err)
 		}
 		var rows []string
+
 		for n := range integrations {
 			if name := fmt.Sprintf("i-%04d", n); name > r.URL.Query().Get("after") && len(rows) < limit {
 				rows = append(rows, fmt.Sprintf(`{"name":%q,"state":"ok"}`, name))
 			}
 		}
+
 		if len(rows) > most {
 			unaudited(w, r)
 			return
@@ -61,6 +63,7 @@ func TestUnauditableReportIsReadInSmallerPages(t *testing.T) {
 			t.Errorf("reading %d asked for pages of %v, want %v", n+1, got, want)
 		}
 	}
+
 	// The page size is kept for each mount separately.
 	*requests = nil
 	if _, err := e.Report(t.Context(), "other", "", ""); err != nil || limits(*requests)[0] != "500" {

@@ -27,39 +27,47 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 		}
 		return estate.Mount{Path: "m"}.With(read), read.Statuses[0].NextStep(time.Now().Add(after))
 	}
+
 	known, step := report(0)
 	signer := known.Signers[0]
 	if step != estate.StepSigner || known.Access[account.AccessPassword] != 1 || known.PasswordEnd == nil || !signer.Permits(known.Statuses[0]) {
 		t.Errorf("with a password only: %s, %+v", step, known)
 	}
+
 	ends := signer.CertificateEnds()
 	if signer.Standing(time.Now()) != account.SignerOK || ends == nil || signer.Standing(*ends) != estate.SignerCertificateExpired {
 		t.Errorf("the signer is %+v", signer)
 	}
+
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	_, step = report(0)
 	if step != estate.StepWait {
 		t.Errorf("with a token, and nobody who reads the password: %s", step)
 	}
+
 	m.Read("creds/gl")
 	known, step = report(0)
 	if step != estate.StepReaders || len(known.Statuses[0].Usage.Readers) != 1 {
 		t.Errorf("with a reader of the password: %s, %+v", step, known.Statuses[0].Usage)
 	}
+
 	_, step = report(account.UsageWindow + time.Hour)
 	if step != estate.StepRemove {
 		t.Errorf("35 days later: %s", step)
 	}
+
 	m.Patch("integrations/gl", map[string]any{"password": nil})
 	known, step = report(0)
 	if step != estate.StepDone || known.Access[account.AccessToken] != 1 || known.Statuses[0].Expiry != nil {
 		t.Errorf("without a password: %s, %+v", step, known)
 	}
+
 	m.Patch("signers/fin", map[string]any{"disabled": true})
 	known, step = report(0)
 	if step != estate.StepToken || known.Statuses[0].FaultySigner() != "fin" || !known.Signers[0].Disabled {
 		t.Errorf("with a disabled signer: %s, %+v", step, known)
 	}
+
 	m.Patch("integrations/gl", map[string]any{"disabled": true, "owner": "Treasury"})
 	known, step = report(0)
 	if step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ReadsSince == nil {

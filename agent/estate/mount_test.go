@@ -89,6 +89,7 @@ func TestLastPageSetsMountWideFields(t *testing.T) {
 		Directories: []estate.Directory{{Name: "idm"}}, Sweep: estate.Sweep{Lag: 7}, Generated: time.Unix(9, 0),
 		Signers: []estate.Signer{{Name: "fin"}}, Access: map[account.Access]int{account.AccessBoth: 1}, PasswordEnd: at("2027-03-31T00:00:00Z"),
 	}
+
 	got := estate.Mount{Path: "m", Fault: "sealed", Directories: []estate.Directory{{Name: "old"}}}.With(first, last)
 	want := estate.Mount{
 		Path: "m", Statuses: statuses("a"), Directories: last.Directories, Counts: last.Counts, Sweep: last.Sweep,
@@ -148,6 +149,7 @@ func TestWorst(t *testing.T) {
 		}
 		return all
 	}
+
 	for name, row := range map[string]struct {
 		of   []estate.Status
 		want account.Severity
@@ -179,6 +181,7 @@ func TestByUrgency(t *testing.T) {
 		{Mount: "b", Name: "b", Severity: account.SeverityUnknown},
 		{Mount: "a", Name: "fine", Severity: account.SeverityOK, Expiry: soon},
 	}
+
 	for offset := range want { // every rotation of the list, forwards and backwards
 		given := slices.Concat(want[offset:], want[:offset])
 		for range 2 {

@@ -21,6 +21,7 @@ func TestNextStep(t *testing.T) {
 	read := func(last time.Duration) estate.Usage {
 		return estate.Usage{Since: ago(time.Hour), LastRead: ago(last), Readers: []estate.Reader{{Name: "approle-gl", Time: *ago(last)}}}
 	}
+
 	reached := map[estate.Step]bool{}
 	for name, row := range map[string]struct {
 		status estate.Status
@@ -70,6 +71,7 @@ func TestNextStep(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", name, got, row.want)
 		}
 	}
+
 	for _, step := range estate.Steps() {
 		if !reached[step] {
 			t.Errorf("no row reaches the step %q", step)
@@ -98,6 +100,7 @@ func TestSignerStanding(t *testing.T) {
 			{Phase: account.KeyNext, NotAfter: at("2027-12-01T00:00:00Z")},
 		}}
 	}
+
 	for name, row := range map[string]struct {
 		signer   estate.Signer
 		want     account.SignerState

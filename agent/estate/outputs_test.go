@@ -60,8 +60,10 @@ func outputsOf(t *testing.T, mount estate.Mount) outputs {
 		}
 		return text.String()
 	}
+
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(metrics.New(agent, metrics.Version{}))
+
 	handler := web.New(agent, statuspage.New(agent, agent, log), registry, log)
 	get := func(path string) string {
 		w := httptest.NewRecorder()
@@ -71,6 +73,7 @@ func outputsOf(t *testing.T, mount estate.Mount) outputs {
 		}
 		return w.Body.String()
 	}
+
 	all := output.Estate{Statuses: mount.Statuses, Services: mount.ServicesInTrouble(now), CountServices: true, Now: now}
 	messages, _ := notify.Next(notify.Ledger{}, notify.Look(agent.Snapshot(), nil, now), config.Receiver{MinSeverity: warning}, now)
 	return outputs{
@@ -159,6 +162,7 @@ func (c statusCase) check(t *testing.T) {
 	gl := pagetest.OK("gl").With(pagetest.Because(c.reason)).With(fields{
 		"password_expiry_time": pagetest.In(77 * account.Day), "directory": "d", "next_rotation_time": pagetest.In(78 * account.Day),
 	})
+
 	o := outputsOf(t, pagetest.Mount(t, "m", nil, gl.With(c.more)))
 	_, severity := c.reason.ShownAs()
 	agree(t, "severity", severity, map[string]account.Severity{
@@ -168,22 +172,26 @@ func (c statusCase) check(t *testing.T) {
 		"report": severityIn(o.report, `"severity":"SEVERITY"`), "metric": severityIn(o.metrics, `credential_severity\{.*severity="SEVERITY"`),
 		"notification": o.notified(),
 	})
+
 	expires := map[string]bool{
 		"table": matches(o.table, `2027-02-08, in 77d`), "view": matches(o.view, `expires on 2027-02-08`),
 		"summary": matches(o.index, `next password to expire`), "list": matches(o.index, `\.com in 77 days`),
 		"chart": matches(o.index, `See them by date`) && !matches(o.index, `already past|without a known date|does not expire`),
 		"page":  matches(o.detail, `Expiry 8 Feb 2027|expires soon|life are left`),
 	}
+
 	if len(o.messages) > 0 {
 		expires["notification"] = o.messages[0].Expiry != nil && !o.messages[0].ExpiryMisleads
 	}
 	agree(t, "Oracle expires the password on that date", c.expires, expires)
+
 	agree(t, "the date is only the policy's", c.maxAge, map[string]bool{
 		"table": matches(o.table, `never \(max age in 77d\)`), "view": matches(o.view, `none in Oracle`),
 		"list": matches(o.index, `none; maximum age in 77 days`), "page": matches(o.detail, `Maximum age 8 Feb 2027`),
 		"JSON": matches(o.json, `"max_age_enforced":false`), "report": matches(o.report, `"max_age_enforced":false`),
 		"metric": matches(o.metrics, `max_age_unenforced\{.*\} 1`),
 	})
+
 	agree(t, "logins are held", c.held, map[string]bool{ // the JSON of a command is the engine's own fresh answer
 		"view": matches(o.view, `guard holds logins`), "index": matches(o.index, `stops the engine`), "page": matches(o.detail, `stops the engine`),
 		"report": matches(o.report, `"held":true`), "metric": matches(o.metrics, `credential_held\{.*\} 1`),
@@ -203,6 +211,7 @@ func serviceCases() []serviceCase {
 	ends := func(d time.Duration) fields {
 		return fields{"certificates": []fields{{"phase": "current", "not_after": pagetest.In(d)}}}
 	}
+
 	return []serviceCase{
 		{directory, nil, "ok", ok},
 		{directory, fields{"state": "unchecked"}, "unchecked", ok},
@@ -228,6 +237,7 @@ func (c serviceCase) check(t *testing.T) {
 	if c.kind == estate.KindSigner {
 		list, row = "signers", pagetest.Signer("x")
 	}
+
 	gl := pagetest.OK("gl").With(fields{"password_expiry_time": pagetest.In(77 * account.Day)})
 	o := outputsOf(t, pagetest.MountWith(t, "m", fields{list: []fields{row.With(c.more)}}, gl))
 	answers := map[string]account.Severity{
@@ -237,16 +247,19 @@ func (c serviceCase) check(t *testing.T) {
 		"exit code": o.exited(), "index": severityIn(o.index, `\(SEVERITY\) (?:Directory|Signer) x `), "notification": o.notified(),
 		"report": severityIn(o.report, `"name":"x",[^}]*?"severity":"SEVERITY"`),
 	}
+
 	if c.kind == estate.KindSigner {
 		answers["metric"] = severityIn(o.metrics, `signer_severity\{.*severity="SEVERITY"`)
 	} else if c.state != "of_a_newer_engine" && !matches(o.metrics, `directory_state\{.*state="`+c.state+`"\} 1`) {
 		t.Errorf("the metric lacks the state %s, from which the alerts take their severity", c.state)
 	}
+
 	for _, name := range []string{"report", "metric"} { // these also list what has not been used yet
 		if answers[name] == account.SeverityUnknown && c.severity == ok && c.state != "ok" {
 			delete(answers, name)
 		}
 	}
+
 	agree(t, "severity", c.severity, answers)
 }
 
@@ -257,9 +270,11 @@ func TestOutputsAgree(t *testing.T) {
 	for name, c := range statusCases() {
 		checks[name] = c.check
 	}
+
 	for _, c := range serviceCases() {
 		checks[fmt.Sprint(c.kind, " ", c.state)] = c.check
 	}
+
 	for name, check := range checks {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

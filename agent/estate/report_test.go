@@ -96,6 +96,7 @@ func TestReadReport(t *testing.T) {
 	if !strings.Contains(string(got.Directories[0].Raw), `"allowed_usernames"`) {
 		t.Errorf("the directory's Raw lacks a field that the agent does not know: %s", got.Directories[0].Raw)
 	}
+
 	want := estate.Status{
 		Mount: "team/oracle-financials", Name: "gl-prod", State: account.StateLocked, Severity: account.SeverityCritical,
 		Reason: account.ReasonLocked, Message: "Unlock it.", Confidence: account.Confirmed, Since: at("2026-11-22T08:00:00Z"),
@@ -118,6 +119,7 @@ func TestReadReport(t *testing.T) {
 	if diff := cmp.Diff(want, got.Statuses[0]); diff != "" {
 		t.Errorf("a status with everything (-want +got):\n%s", diff)
 	}
+
 	want = estate.Status{
 		Mount: "team/oracle-financials", Name: "ok-one", State: account.StateOK, Severity: account.SeverityOK,
 		Raw: got.Statuses[1].Raw,
@@ -125,6 +127,7 @@ func TestReadReport(t *testing.T) {
 	if diff := cmp.Diff(want, got.Statuses[1]); diff != "" {
 		t.Errorf("absent fields must stay zero (-want +got):\n%s", diff)
 	}
+
 	directory := estate.Directory{
 		Mount: "team/oracle-financials", Name: "idm", Type: "fusion", URL: "https://pod.example.com", State: "ok", Phase: "idle",
 		Raw: got.Directories[0].Raw,
@@ -132,6 +135,7 @@ func TestReadReport(t *testing.T) {
 	if diff := cmp.Diff([]estate.Directory{directory}, got.Directories); diff != "" {
 		t.Errorf("directories (-want +got):\n%s", diff)
 	}
+
 	signer := estate.Signer{
 		Mount: "team/oracle-financials", Name: "fin", URL: "https://domain.example.com", State: account.SignerOK,
 		StateSince: at("2026-11-20T08:00:00Z"), Message: "Gets tokens.",
@@ -145,6 +149,7 @@ func TestReadReport(t *testing.T) {
 	if !got.Signers[0].Permits(got.Statuses[0]) || got.Signers[0].Permits(got.Statuses[1]) {
 		t.Error("the signer permits API_USER on its pod, and nobody else")
 	}
+
 	got.Statuses, got.Directories, got.Signers = nil, nil, nil
 	rest := estate.Report{
 		Generated: *at("2026-11-23T08:00:00Z"), Revision: "4FQZ7K2M-17", Full: true, Version: "v1.2.3", Deleted: []string{"gone"},
@@ -193,6 +198,7 @@ func TestReadStatusDefaultsToRequestedName(t *testing.T) {
 			}
 		})
 	}
+
 	if _, err := estate.ReadStatus("m", "asked", []byte(`[]`)); err == nil || !strings.Contains(err.Error(), "m/asked") {
 		t.Errorf("got %v, want an error that names mount and integration", err)
 	}
@@ -203,6 +209,7 @@ func TestReadProgress(t *testing.T) {
 	got, err := estate.ReadProgress("m", []byte(`{"due": 5, "checked": 1, "rotated": 1, "skipped": 2, "failed": 1, "remaining": 3,
 		"results": [{"name": "directory/idm", "action": "rotate", "due_since": "2026-11-23T08:00:00Z"},
 			{"name": "a", "action": "skip", "state": "paused", "reason": "it is paused"}]}`))
+
 	want := estate.Progress{
 		Mount: "m", Due: 5, Checked: 1, Rotated: 1, Skipped: 2, Failed: 1, Remaining: 3,
 		Results: []estate.SweepResult{

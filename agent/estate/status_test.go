@@ -38,6 +38,7 @@ func TestSeveritiesAreOrderedWorstFirst(t *testing.T) {
 			}
 		}
 	}
+
 	if got := estate.KnownSeverity("of tomorrow"); got != account.SeverityUnknown {
 		t.Errorf("an unrecognized severity counts as %s", got)
 	}

@@ -44,6 +44,7 @@ func (f fakeEngine) Read(_ context.Context, _, _ string, query url.Values, out a
 	switch out := out.(type) {
 	case *schedule:
 		*out = f.schedule
+
 	case *page:
 		i, _ := strconv.Atoi(query.Get("after"))
 		*out = page{CompleteSince: day(0), Damaged: f.damaged}
@@ -54,6 +55,7 @@ func (f fakeEngine) Read(_ context.Context, _, _ string, query url.Values, out a
 			return f.fail(query)
 		}
 	}
+
 	return nil
 }
 
@@ -113,6 +115,7 @@ func TestCompliance(t *testing.T) {
 	invalidated.Before.SetTime = time.Time{}
 	replaced := rotated(160, 150)
 	replaced.Before = corrected.Before
+
 	inTime, late := []Event{rotated(70, -10), rotated(150, 70)}, []Event{rotated(150, 0)}
 	monthly := schedule{Period: 30 * daySeconds}
 	for name, c := range map[string]struct {
@@ -181,6 +184,7 @@ func TestCompliance(t *testing.T) {
 					e.Before.RotationSchedule = c.schedule
 				}
 			}
+
 			f := fakeEngine{events: c.events, schedule: c.schedule, damaged: c.damaged}
 			d, _ := write(t, exportOf(t, f, Period{day(c.from), day(cmp.Or(c.to, 365))}, 150, c.status))
 			rows := 1 + strings.Count(c.status, "standby")
@@ -213,6 +217,7 @@ func TestInventoryListsUsersOfPeriod(t *testing.T) {
 func TestUnexplainedVersionIsReportedAsGap(t *testing.T) {
 	created, rotated := event("create", 150, 0), event("rotation", 170, 150)
 	created.Version = "1"
+
 	for _, c := range []struct {
 		event, status int
 		want          string

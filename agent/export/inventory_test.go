@@ -11,6 +11,7 @@ func TestSummaryCountsEachVerdict(t *testing.T) {
 	created := event("create", 150, 0)
 	undated := event("rotation", 160, 150)
 	undated.Before.SetSource = "assumed"
+
 	for want, events := range map[[3]int][]Event{
 		{1, 0, 0}: {created},
 		{0, 1, 0}: {event("rotation", 150, 0)},

@@ -28,6 +28,7 @@ func TestOnlyNewEnginePasswordsCountAsRotations(t *testing.T) {
 		return estate.Event{Kind: kind, Seq: second, Time: time.Unix(second, 0), CredentialVersion: version}
 	}
 	const rotation, write = account.EventRotation, account.EventWrite
+
 	for name, test := range map[string]struct {
 		events []estate.Event
 		want   int

@@ -20,6 +20,7 @@ func TestDryRunWarnsOfOlderEngine(t *testing.T) {
 			}
 			return nil, &engine.Fault{Kind: engine.Refused, Text: refusal}
 		}
+
 		warnings, err := DryRun(send)(t.Context(), "mount", "integrations/gl", engine.Fields{"retry_attempts": 99}, nil)
 		if (err == nil) != older || slices.Contains(warnings, noDryRunWarning) != older {
 			t.Errorf("%s: got warnings %q and error %v", refusal, warnings, err)

@@ -15,6 +15,7 @@ func TestMoveChecksTheNamedTarget(t *testing.T) {
 	defer server.Close()
 	raw := server.Certificate().Raw
 	sum := sha256.Sum256(raw)
+
 	move := Move{To: "https://new.example", CACert: new(string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: raw})))}
 	_, shown, _ := strings.Cut(move.Target(), "CA ")
 	for _, test := range []struct {

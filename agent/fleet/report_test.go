@@ -18,10 +18,12 @@ func TestWarningsThatDifferByNameArePrintedOnce(t *testing.T) {
 			warning := "run `vault patch m/integrations/" + name + " a=b` or `vault read m/status/" + name + "`"
 			report.Results = append(report.Results, fleet.Result{Name: name, Outcome: fleet.Done, Warnings: []string{warning}})
 		}
+
 		var text strings.Builder
 		if err := report.WriteText(&text, false); err != nil {
 			t.Fatal(err)
 		}
+
 		if got := text.String(); !strings.Contains(got, want) || strings.Count(got, "vault patch") != 1 {
 			t.Errorf("want only %q in:\n%s", want, got)
 		}

@@ -58,6 +58,7 @@ func TestRunnerRetriesOnlyAfterRateLimit(t *testing.T) {
 	t.Parallel()
 	var throttled engine.Fault
 	throttled.Throttled = true
+
 	for _, test := range []struct {
 		fault    engine.Fault
 		lasts    time.Duration
@@ -98,6 +99,7 @@ func TestRerunStartsWithUnfinishedTasks(t *testing.T) {
 			}))
 			cancel()
 		}
+
 		if i := slices.IndexFunc(statuses, func(s estate.Status) bool { return s.LastRotation == nil }); i >= 0 {
 			t.Errorf("three runs with time for one rotation each never reached %s", statuses[i].Name)
 		}

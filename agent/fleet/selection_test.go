@@ -15,6 +15,7 @@ func TestSelect(t *testing.T) {
 		{Mount: "eu", Name: "gl-test", ServerURL: "https://a.example:8443", State: account.StateRejected, Token: &estate.Token{Signer: "fin"}},
 		{Mount: "ns/us", Name: "gl", ServerURL: "https://b.example", Owner: "tax", State: account.StateOK},
 	}
+
 	list := func(values ...string) []string { return values }
 	for _, test := range []struct {
 		selection Selection
@@ -69,6 +70,7 @@ func TestExactNameSelectsOneIntegration(t *testing.T) {
 			t.Errorf("%s selects %q (%v), want %q", name, got, err, want)
 		}
 	}
+
 	if selected, _ := (Selection{Directories: []string{"Prod"}}).Select(all); len(selected) != 1 || selected[0].Name != "GL" {
 		t.Errorf("--directory Prod selects %v", selected)
 	}

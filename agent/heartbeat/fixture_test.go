@@ -54,6 +54,7 @@ func run(t *testing.T, test func(*fixture)) {
 		f.mu.Lock() // until the first call of wait
 		go heartbeat.Run(ctx, f, client, hclog.New(&hclog.LoggerOptions{Output: f, Level: hclog.Trace}))
 		test(f)
+
 		if strings.Contains(f.log.String(), "canary") {
 			t.Errorf("the log shows the address:\n%s", &f.log)
 		}

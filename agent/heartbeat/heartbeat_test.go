@@ -21,6 +21,7 @@ func TestCallsOnceEveryMountIsReadAndThenEachMinute(t *testing.T) {
 		f.wait(180)
 		f.wantCalls(4, 64, 124)
 		f.wantLog(accepted)
+
 		user, password, _ := f.last.BasicAuth()
 		if got := "https://" + user + ":" + password + "@" + f.last.Host + f.last.RequestURI; got != address || f.last.Method != http.MethodGet {
 			f.t.Errorf("the request was %s %s", f.last.Method, got)
@@ -99,6 +100,7 @@ func TestFailureIsLoggedOnceWithoutAddress(t *testing.T) {
 			conn.Close()
 		}
 	}
+
 	for name, row := range map[string]struct {
 		answer http.HandlerFunc
 		want   string
@@ -137,6 +139,7 @@ func TestFileIsReadForEachCall(t *testing.T) {
 		}
 		f.wantCalls()
 		f.wantLog("cannot read", "is empty", "is not a URL")
+
 		for path, text := range map[string]string{
 			"/bom":   "\uFEFF https://example.com/bom\r\n\r\n",
 			"/utf16": "\xff\xfe" + strings.Join(strings.Split("https://example.com/utf16\r\n", ""), "\x00") + "\x00",

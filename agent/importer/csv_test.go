@@ -40,6 +40,7 @@ func values(source Source, fields ...string) (rows []string) {
 		for _, field := range fields {
 			row = append(row, u.get(field))
 		}
+
 		if u.Err != nil {
 			place, _, _ := strings.Cut(u.Err.Error(), ":")
 			row = []string{"error", u.Where, place}
@@ -71,6 +72,7 @@ func TestCSVDialectsAndEncodingsGiveSameUsers(t *testing.T) {
 		"total":      clean + "Total,,2\n",
 		"decomposed": replace("ü", "u\u0308"), "spaces": replace("GL", "\u00a0GL "), "line break": replace("Jürgen", "\"Jürgen\n\""),
 	}
+
 	for name, e := range map[string]encoding.Encoding{
 		"UTF-8 with mark": unicode.UTF8BOM, "Windows-1252": charmap.Windows1252, "UTF-32": utf32.UTF32(utf32.LittleEndian, utf32.UseBOM),
 		"UTF-16LE": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "UTF-16LE with mark": unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
@@ -78,6 +80,7 @@ func TestCSVDialectsAndEncodingsGiveSameUsers(t *testing.T) {
 	} {
 		files[name], _ = e.NewEncoder().String(clean)
 	}
+
 	for name, text := range files {
 		t.Run(name, func(t *testing.T) {
 			equal(t, values(read(t, text, options()), "name", "username", "password", "owner"), `gl GL a"b€1 Jürgen`, "ap AP 0012e3 ")
@@ -192,6 +195,7 @@ func FuzzPasswordIsUnchanged(f *testing.F) {
 	for _, password := range []string{`"a"`, `a,b;c`, "=1+1", "'007", "1.23E+11", "u\u0308", " a", `\"`, "#", "N/A", "{REF:P@I:1}"} {
 		f.Add(password)
 	}
+
 	f.Fuzz(func(t *testing.T, password string) {
 		if !utf8.ValidString(password) || strings.ContainsFunc(password, isInvisible) {
 			return
@@ -200,6 +204,7 @@ func FuzzPasswordIsUnchanged(f *testing.F) {
 		if err := csv.NewWriter(&file).WriteAll([][]string{{"user", "password"}, {"A", password}}); err != nil {
 			t.Fatal(err)
 		}
+
 		u := read(t, file.String(), options()).Users[0]
 		placeholder := mask.MatchString(password) || spreadsheetError.MatchString(password) || keePassReference.MatchString(password)
 		valid := password != "" && password == strings.TrimSpace(password) && !placeholder

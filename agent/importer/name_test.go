@@ -16,12 +16,14 @@ func claims(source Source, stored ...estate.Status) (names []string) {
 		if err == nil {
 			err = list.claim(u)
 		}
+
 		if err != nil {
 			names = append(names, "error: "+err.Error())
 		} else {
 			names = append(names, u.name())
 		}
 	}
+
 	return names
 }
 

@@ -31,11 +31,13 @@ func TestPasswordManagerExportsNeedNoMapFlag(t *testing.T) {
 	if len(files) == 0 {
 		t.Fatal("no sample files")
 	}
+
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for name, o := range map[string]Options{
 			"no flags":       {AllowedHosts: []string{"*.oraclecloud.com"}},
 			"set":            {AllowedHosts: []string{"*.oraclecloud.com"}, Set: map[string]string{"server_url": fusion}},
@@ -70,6 +72,7 @@ func TestQuirksOfExports(t *testing.T) {
 		keePass  = `"Account","Login Name","Password","Web Site","Comments"` + "\n"
 		lastPass = "url,username,password,extra,name,grouping,fav\n"
 	)
+
 	for name, c := range map[string]struct{ text, want string }{
 		"standard quotes under KeePass's header": {keePass + `"","A","a""b\c\\","",""`, `A a"b\c\\`},
 		"backslash before a closing quote":       {keePass + `"","A","a\","a.example.com","x"`, `A a\`},
@@ -138,6 +141,7 @@ func TestPasswordOfAnotherSiteIsNotSent(t *testing.T) {
 			equal(t, logins(read(t, "user,password,"+c.label+"\nA,1,"+c.value, options()), "server_url"), want)
 		})
 	}
+
 	const text = "server_url,user,password,url,sftp_host\n" + pod + ",A,1,bank.example.com,\n" + pod + ",B,2,,files.example.com\n"
 	equal(t, logins(read(t, text, options()), "username"), "row 2 skipped", "B")
 }
@@ -157,6 +161,7 @@ func TestPodIsChosenAmongSeveralAddresses(t *testing.T) {
 		if c.set != "" {
 			o.Set["server_url"] = c.set
 		}
+
 		source := read(t, "login_uri,login_username,login_password\n\""+c.addresses+"\",A,1", o)
 		equal(t, logins(source, "server_url"), c.want)
 		if got := source.Users[0].Warnings; len(got) != c.warnings {
@@ -184,6 +189,7 @@ func TestQuotedLinesStayInTheirCell(t *testing.T) {
 		for _, label := range []string{"remark", "description"} {
 			source := read(t, "name,url,user,password,"+label+"\ngl,,GL,1,\""+note+"\"\nar,,AR,2,\n", options())
 			equal(t, logins(source, "username"), "GL", "AR")
+
 			u := source.Users[0]
 			if stored := u.get("description") != ""; stored != (label == "description" && note != oldLogin) {
 				t.Errorf("%s %q: stored is %v", label, note, stored)
@@ -222,6 +228,7 @@ func TestConflictingPasswordsAreNotTried(t *testing.T) {
 			equal(t, logins(read(t, header+good+row, options())), "row 2 failed", "row 3 failed")
 		})
 	}
+
 	for _, row := range []string{"x,,GL,new,03/11/2026,,", "x,,GL,,,,", "x,http://bank.example.com,GL,old,,,"} {
 		equal(t, logins(read(t, header+row+"\n"+good, options()), "password"), "row 2 failed", "new")
 	}

@@ -15,6 +15,7 @@ func TestWrappedSecretIDIsUnwrappedOnceAndReused(t *testing.T) {
 		v.wrappings["wrap-1"] = "secret-id-1"
 		auth := approle(t, "wrap-1\n")
 		auth.SecretIDWrapped = true
+
 		session, _ := newSession(t, v, auth)
 		whileRunning(t, session, func() {
 			if failed := failedPolls(t, session, 12*time.Hour); failed != 0 {
@@ -26,6 +27,7 @@ func TestWrappedSecretIDIsUnwrappedOnceAndReused(t *testing.T) {
 			if token := v.last(t, "/login").header.Get("X-Vault-Token"); token != "" {
 				t.Errorf("the login carried a token, %q", token)
 			}
+
 			// A new wrapping token in the file is unwrapped too.
 			v.set(func(v *fakeVault) { v.wrappings["wrap-2"], v.secretID = "secret-id-2", "secret-id-2" })
 			writeFile(t, auth.SecretIDFile, "wrap-2")
@@ -45,6 +47,7 @@ func TestFailedUnwrapIsExplained(t *testing.T) {
 		"it wraps something else":    {func(v *fakeVault) { v.wrappings["wrap-1"] = "" }, "is not an AppRole secret ID"},
 		"Vault is sealed":            {func(v *fakeVault) { v.sealed = true }, "unseal it"},
 	}
+
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -69,10 +72,12 @@ func TestRoleIDIsReadFromFile(t *testing.T) {
 		if err := session.Login(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+
 		sent := v.last(t, "/login")
 		if sent.path != "/v1/auth/team/approle/login" || sent.body["role_id"] != "from-file" || sent.body["secret_id"] != "secret-id-1" {
 			t.Errorf("sent %s %s", sent.path, sent.raw)
 		}
+
 		auth.RoleIDFile += "-not"
 		session, _ = newSession(t, v, auth)
 		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "no such file") {

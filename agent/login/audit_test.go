@@ -25,6 +25,7 @@ func startUnaudited(t *testing.T) *api.Client {
 	t.Cleanup(func() { _ = server.Close() })
 	client := server.Client()
 	client.SetMaxRetries(0)
+
 	device, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -38,6 +39,7 @@ func startUnaudited(t *testing.T) *api.Client {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	return client
 }
 
@@ -48,12 +50,14 @@ func TestFailedAuditDeviceIsNamed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var failure *login.Failure
 		err = session.Login(t.Context())
 		if !errors.As(err, &failure) || failure.Reason != login.Unreachable || !strings.Contains(failure.Text, "audit device") {
 			t.Errorf("login with %s: got %v, want an outage that names the audit device", auth.Method, err)
 		}
 	}
+
 	if _, err := client.Auth().Token().RenewSelfWithContext(t.Context(), 0); !login.MayBeUnaudited(err) {
 		t.Errorf("renewal: %v is not recognized", err)
 	}

@@ -26,6 +26,7 @@ func TestBackoffGrowsToLimitWithJitter(t *testing.T) {
 		"the limit for refusals holds after many failures": {login.Refused, 50_000, 1, 450 * time.Second},
 		"the sixth failure is below the limit":             {login.Sealed, 6, 0, 32 * time.Second},
 	}
+
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			if got := login.Backoff(c.reason, c.failures, c.draw); got != c.want {

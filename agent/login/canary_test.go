@@ -36,6 +36,7 @@ func TestNoSecretInLogsOrErrors(t *testing.T) {
 		"jwt":                {Method: config.MethodJWT, Role: "agent", JWTFile: file(t, "jwt-canary")},
 		"approle, a new one": {Method: config.MethodAppRole, RoleID: "role", SecretIDFile: file(t, "other-canary")},
 	}
+
 	t.Setenv("VAULT_TOKEN", "hvs.canary-of-environment")
 	for name, auth := range methods {
 		t.Run(name, func(t *testing.T) {
@@ -48,6 +49,7 @@ func TestNoSecretInLogsOrErrors(t *testing.T) {
 				for _, token := range []string{"hvs.canary-of-environment", "hvs.canary-file"} {
 					v.addToken(token, time.Hour, true)
 				}
+
 				session, log := newSession(t, v, auth)
 				var errors strings.Builder
 				whileRunning(t, session, func() {
@@ -56,13 +58,16 @@ func TestNoSecretInLogsOrErrors(t *testing.T) {
 						clear(v.tokens)
 						v.loginError = "no"
 					})
+
 					for range 3 {
 						failedPolls(t, session, time.Hour)
 						_, err := session.Client()
 						fmt.Fprintf(&errors, "%v %+v %#v", err, err, err)
 					}
+
 					fmt.Fprintf(&errors, "%v %+v", session, session)
 				})
+
 				if text := log.String() + errors.String(); strings.Contains(text, canary) {
 					t.Errorf("a secret is in what was said:\n%s", text)
 				}

@@ -70,6 +70,7 @@ func testTokenSources(t *testing.T, cases map[string]tokenSource) {
 			for _, token := range []string{loginToken, helperToken, envToken, ""} { // with "", a Vault Agent or Proxy adds its own token
 				v.addToken(token, time.Hour, true)
 			}
+
 			session := newCLISession(t, v)
 			if err := session.Login(t.Context()); err != nil {
 				t.Fatal(err)
@@ -77,6 +78,7 @@ func testTokenSources(t *testing.T, cases map[string]tokenSource) {
 			if err := readReport(t, session); err != nil {
 				t.Error(err)
 			}
+
 			if got := v.last(t, "/report").header.Get("X-Vault-Token"); got != c.want {
 				t.Errorf("it asks with the token %q, want %q", got, c.want)
 			}
@@ -90,12 +92,14 @@ func TestTokenAddedByVaultAgentIsNotRenewed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.addToken("", 24*time.Hour, true)
+
 		session := newCLISession(t, v)
 		whileRunning(t, session, func() {
 			failedPolls(t, session, 20*time.Hour)
 			if v.count("renew-self") != 0 {
 				t.Error("it was renewed")
 			}
+
 			v.addToken("second", time.Hour, true)
 			writeFile(t, left, "second")
 			time.Sleep(login.PollEvery)
@@ -103,6 +107,7 @@ func TestTokenAddedByVaultAgentIsNotRenewed(t *testing.T) {
 			if err := readReport(t, session); err != nil {
 				t.Error(err)
 			}
+
 			if got := v.last(t, "/report").header.Get("X-Vault-Token"); got != "second" {
 				t.Errorf("after vault login it asks with the token %q", got)
 			}
@@ -141,6 +146,7 @@ func testMissingTokens(t *testing.T, cases map[string]missingToken) {
 			c.set(t)
 			v := newFakeVault()
 			v.sealed = name == "Vault is sealed"
+
 			err := newCLISession(t, v).Login(t.Context())
 			for _, words := range c.says {
 				if err == nil || !strings.Contains(err.Error(), words) {

@@ -45,6 +45,7 @@ func TestVaultEnvironmentVariablesApply(t *testing.T) {
 	if err := session.Login(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	for header, want := range map[string]string{
 		"X-Vault-Namespace": "of/environment", "X-House": "ours", "X-Vault-Request": "true",
 		"X-Vault-Token": "", "X-Vault-Wrap-Ttl": "",
@@ -53,6 +54,7 @@ func TestVaultEnvironmentVariablesApply(t *testing.T) {
 			t.Errorf("%s is %q, want %q", header, value, want)
 		}
 	}
+
 	client, err := session.Client()
 	if err != nil {
 		t.Fatal(err)
@@ -79,6 +81,7 @@ func TestConfigurationOverridesEnvironment(t *testing.T) {
 	if err := session.Login(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+
 	if namespace := got.Header.Get("X-Vault-Namespace"); namespace != "of/file" {
 		t.Errorf("the namespace is %q", namespace)
 	}
@@ -90,6 +93,7 @@ func TestNewRejectsInvalidSettings(t *testing.T) {
 		"invalid headers":   {"VAULT_HEADERS", "none"},
 		"a missing CA file": {"VAULT_CACERT", "/nowhere/ca.pem"},
 	}
+
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv(c.name, c.value)
@@ -98,6 +102,7 @@ func TestNewRejectsInvalidSettings(t *testing.T) {
 			}
 		})
 	}
+
 	if _, err := login.New(config.Vault{CACert: "/nowhere/ca.pem", Auth: approle(t, "x")}, (&logBuffer{}).logger()); err == nil ||
 		!strings.Contains(err.Error(), "vault.ca_cert") {
 		t.Errorf("vault.ca_cert: %v", err)
@@ -137,6 +142,7 @@ func TestOversizedResponseIsCutOff(t *testing.T) {
 				}
 			}
 		})
+
 		session, err := login.New(cfg, (&logBuffer{}).logger())
 		if err != nil {
 			t.Fatal(err)

@@ -83,6 +83,7 @@ func TestFailedLoginIsExplained(t *testing.T) {
 			fmt.Fprint(w, `{"auth":`)
 		}, nil, login.Unreachable, "unexpected EOF"},
 	}
+
 	reached := map[login.Reason]bool{}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -90,6 +91,7 @@ func TestFailedLoginIsExplained(t *testing.T) {
 			if c.change != nil {
 				c.change(&cfg)
 			}
+
 			session, err := login.New(cfg, (&logBuffer{}).logger())
 			if err != nil {
 				t.Fatal(err)
@@ -101,12 +103,14 @@ func TestFailedLoginIsExplained(t *testing.T) {
 			if strings.ContainsAny(failure.Text, "\n\t") || strings.Contains(failure.Text, "canary") || len(failure.Text) > 800 {
 				t.Errorf("it is no sentence: %q", failure.Text)
 			}
+
 			reached[failure.Reason] = true
 			if _, err := session.Client(); err == nil || err.Error() != failure.Text {
 				t.Errorf("the client's error is %v", err)
 			}
 		})
 	}
+
 	for _, reason := range []login.Reason{login.Unreachable, login.Sealed, login.Standby, login.Refused, login.Unready} {
 		if !reached[reason] {
 			t.Errorf("no case has the reason %s", reason)

@@ -28,6 +28,7 @@ func TestNextStepForToken(t *testing.T) {
 		"expired token is replaced at once":            {login.TokenFacts{Left: -time.Second}, 0, "login", -800 * time.Millisecond},
 		"expired token renewed elsewhere is looked up": {login.TokenFacts{Left: -time.Hour, RenewedElsewhere: true}, 0, "look", time.Minute},
 	}
+
 	now := time.Date(2026, 11, 23, 0, 0, 0, 0, time.UTC)
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -48,6 +49,7 @@ func TestTokenAfterRenewal(t *testing.T) {
 		"less than half, at the maximum": {1799, login.TokenFacts{Left: 1799 * time.Second, Lifetime: 3600}},
 		"nothing":                        {0, login.TokenFacts{Left: time.Minute, Lifetime: 3600}},
 	}
+
 	now := time.Date(2026, 11, 23, 0, 0, 0, 0, time.UTC)
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -70,6 +72,7 @@ func TestTokenAfterLookup(t *testing.T) {
 		"no expiry":                       {0, 0, 0},
 		"the expiry was unknown":          {0, 60, time.Minute},
 	}
+
 	now := time.Date(2026, 11, 23, 0, 0, 0, 0, time.UTC)
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -40,6 +40,7 @@ func TestTokenSurvivesOutageShorterThanTTL(t *testing.T) {
 				t.Errorf("%d turns failed", failed)
 			}
 		})
+
 		if v.count("/login") != 1 {
 			t.Errorf("%d logins:\n%s", v.count("/login"), log)
 		}
@@ -57,6 +58,7 @@ func TestRefusedRenewalLeadsToLogin(t *testing.T) {
 				t.Errorf("%d turns failed", failed)
 			}
 		})
+
 		if v.count("/login") != 2 || v.count("renew-self") != 1 {
 			t.Errorf("%d logins and %d renewals:\n%s", v.count("/login"), v.count("renew-self"), log)
 		}
@@ -74,6 +76,7 @@ func TestRevocationFoundByRenewalLeadsToLogin(t *testing.T) {
 				t.Error(err)
 			}
 		})
+
 		if !strings.Contains(log.String(), "has revoked it") {
 			t.Errorf("the log does not say it:\n%s", log)
 		}
@@ -93,6 +96,7 @@ func TestRenewalResumesAfterFailedAuditDevice(t *testing.T) {
 				t.Errorf("%d requests failed", failed)
 			}
 		})
+
 		if v.count("/login") != 1 || !strings.Contains(log.String(), "audit device") {
 			t.Errorf("%d logins, want one, and a log that names the audit device:\n%s", v.count("/login"), log)
 		}

@@ -27,6 +27,7 @@ func (q *quota) send() error {
 	if now.Sub(q.window) >= time.Second {
 		q.window, q.used = now, 0
 	}
+
 	if !now.Before(q.until) {
 		q.used++
 		if q.used <= 10 {
@@ -34,6 +35,7 @@ func (q *quota) send() error {
 		}
 		q.until = q.window.Add(time.Second + q.block)
 	}
+
 	q.refusals++
 	if q.retryAfter {
 		return &login.QuotaError{RetryAfter: time.Until(q.until)}
@@ -66,6 +68,7 @@ func TestWorkersShareAQuota(t *testing.T) {
 				})
 			}
 			workers.Wait()
+
 			if took := time.Since(start); took > test.limit || test.quota.refusals > test.refusals {
 				t.Errorf("block %s, Retry-After %t: 600 requests took %s, with %d refusals",
 					test.quota.block, test.quota.retryAfter, took, test.quota.refusals)

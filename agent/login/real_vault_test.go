@@ -50,6 +50,7 @@ func startReal(t *testing.T) realVault {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	extra, script := filepath.Join(dir, "tls.json"), filepath.Join(dir, "vault.sh")
 	writeFile(t, extra, string(settings))
 	writeFile(t, script, fmt.Sprintf("#!/bin/sh\nexec %q \"$@\" -config=%q\n", binary, extra))
@@ -110,6 +111,7 @@ func (r realVault) startSession(t *testing.T, cfg config.Vault) (*login.Session,
 		cancel()
 		<-ended
 	})
+
 	await(t, "a login", func() bool {
 		_, err := session.Client()
 		return err == nil
@@ -127,6 +129,7 @@ func await(t *testing.T, what string, done func() bool) {
 	defer limit.Stop()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
+
 	for !done() {
 		select {
 		case <-tick.C:
@@ -170,6 +173,7 @@ func TestSessionsWithRealVault(t *testing.T) {
 			"refusals are explained":                               realRefusals,
 			"a locked role is reported":                            realLockout,
 		}
+
 		for name, test := range tests {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -195,16 +199,19 @@ func role(t *testing.T, vault realVault, mount string, settings map[string]any, 
 	if wrap {
 		asking.SetWrappingLookupFunc(func(string, string) string { return "60s" })
 	}
+
 	made, err := asking.Logical().WriteWithContext(t.Context(), "auth/"+mount+"/role/agent/secret-id", map[string]any{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	secretID := ""
+
 	if wrap {
 		secretID = made.WrapInfo.Token
 	} else {
 		secretID = made.Data["secret_id"].(string)
 	}
+
 	return config.Vault{Address: vault.Address(), Auth: config.Auth{
 		Method: config.MethodAppRole, Mount: mount, RoleID: read.Data["role_id"].(string),
 		SecretIDFile: file(t, secretID+"\n"), SecretIDWrapped: wrap,
@@ -274,6 +281,7 @@ func realCertificate(t *testing.T, vault realVault) {
 	dir := t.TempDir()
 	certificate, key := writeCertificate(t, dir, 7)
 	vault.enableAuth(t, "certificates", "cert")
+
 	trust := func() {
 		raw, err := os.ReadFile(certificate)
 		if err != nil {
@@ -288,6 +296,7 @@ func realCertificate(t *testing.T, vault realVault) {
 			"certificate": string(raw), "token_ttl": "5s", "token_max_ttl": "8s",
 		})
 	}
+
 	trust()
 	session, log := vault.startSession(t, config.Vault{Address: vault.tls, CACert: vault.caFile, Auth: config.Auth{
 		Method: config.MethodCert, Mount: "certificates", ClientCert: certificate, ClientKey: key,
@@ -301,6 +310,7 @@ func realCertificate(t *testing.T, vault realVault) {
 	if currentToken(t, session) != first {
 		t.Errorf("it was replaced, not renewed:\n%s", log)
 	}
+
 	writeCertificate(t, dir, 8)
 	trust()
 	await(t, "a login with the other certificate", func() bool { return currentToken(t, session) != first && hasValidToken(t, session) })
@@ -313,6 +323,7 @@ func realRefusals(t *testing.T, vault realVault) {
 	good := role(t, vault, "refusing", map[string]any{"token_ttl": "1h", "secret_id_num_uses": 1}, false)
 	wrapped := role(t, vault, "refusing-wrapped", map[string]any{}, true)
 	writeFile(t, wrapped.Auth.SecretIDFile, "hvs.nonsense")
+
 	cases := map[string]struct {
 		cfg  config.Vault
 		says string
@@ -331,16 +342,19 @@ func realRefusals(t *testing.T, vault realVault) {
 			config.Vault{Address: strings.Replace(vault.tls, "https", "http", 1), Auth: good.Auth}, "including http or https",
 		},
 	}
+
 	for name, c := range cases {
 		session, err := login.New(c.cfg, (&logBuffer{}).logger())
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if strings.HasPrefix(name, "a secret id") {
 			if err := session.Login(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 		}
+
 		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v, want %q", name, err, c.says)
 		}
@@ -352,11 +366,13 @@ func realLockout(t *testing.T, vault realVault) {
 	good := role(t, vault, "locking", map[string]any{"token_ttl": "1h"}, false)
 	wrong := good
 	wrong.Auth.SecretIDFile = file(t, "nonsense")
+
 	for n := range 6 {
 		cfg, says := wrong, "400 invalid role or secret ID"
 		if n == 5 {
 			cfg, says = good, "(403 permission denied): after five failed logins Vault locks this role"
 		}
+
 		session, err := login.New(cfg, (&logBuffer{}).logger())
 		if err != nil {
 			t.Fatal(err)

@@ -21,8 +21,10 @@ func TestFourAgentsWithOutdatedSecretIDDoNotLockRole(t *testing.T) {
 			go session.Run(ctx)
 			time.Sleep(7 * time.Minute)
 		}
+
 		time.Sleep(24 * time.Hour)
 		assertRoleNotLocked(t, v, 4*15)
+
 		cancel()
 		synctest.Wait()
 	})
@@ -42,6 +44,7 @@ func TestSeriesOfWrongSecretIDsDoesNotLockRole(t *testing.T) {
 					t.Errorf("the session says %v", err)
 				}
 			}
+
 			assertRoleNotLocked(t, v, 100)
 			writeFile(t, auth.SecretIDFile, "secret-id-1")
 			time.Sleep(20 * time.Minute)

@@ -31,6 +31,7 @@ func TestOutdatedSecretIDDoesNotLockRole(t *testing.T) {
 		whileRunning(t, session, func() {
 			time.Sleep(24 * time.Hour)
 			assertRoleNotLocked(t, v, 15)
+
 			before := v.count("/login")
 			writeFile(t, auth.SecretIDFile, "secret-id-1\n")
 			time.Sleep(login.PollEvery)
@@ -38,6 +39,7 @@ func TestOutdatedSecretIDDoesNotLockRole(t *testing.T) {
 			if err := readReport(t, session); err != nil {
 				t.Errorf("after the secret id was mended: %v", err)
 			}
+
 			if tries := v.count("/login") - before; tries != 1 {
 				t.Errorf("%d logins with the mended secret id", tries)
 			}
@@ -65,6 +67,7 @@ func TestRestartsDoNotLockRole(t *testing.T) {
 			case n == 1:
 				second = err
 			}
+
 			time.Sleep(time.Minute)
 		}
 		assertRoleNotLocked(t, v, 20)
@@ -132,6 +135,7 @@ func TestRefusalThatCannotLockRoleIsRetriedSoon(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				v := newFakeVault()
 				v.loginError = c.words
+
 				session, _ := newSession(t, v, c.auth)
 				whileRunning(t, session, func() {
 					time.Sleep(time.Hour)
@@ -153,6 +157,7 @@ func TestLockedRoleIsReportedAndRetried(t *testing.T) {
 		for range 5 {
 			v.lockout.refuse(time.Now())
 		}
+
 		session, _ := newSession(t, v, approle(t, "secret-id-1"))
 		whileRunning(t, session, func() {
 			_, err := session.Client()
@@ -161,6 +166,7 @@ func TestLockedRoleIsReportedAndRetried(t *testing.T) {
 					t.Errorf("it does not say %q: %v", words, err)
 				}
 			}
+
 			time.Sleep(25 * time.Minute)
 			if err := readReport(t, session); err != nil {
 				t.Errorf("ten minutes after the lockout: %v", err)

@@ -68,6 +68,7 @@ func TestTokenIsRenewedAndReplacedBeforeExpiry(t *testing.T) {
 				t.Errorf("%d turns were without a token", failed)
 			}
 		})
+
 		// Each token lasts at most four hours, and each renewal grants one hour.
 		if logins := v.count("/login"); logins < 6 || logins > 8 {
 			t.Errorf("%d logins in a day", logins)
@@ -88,12 +89,14 @@ func TestBatchTokenIsReplacedBeforeExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.batch = true
+
 		session, _ := newSession(t, v, approle(t, "secret-id-1"))
 		whileRunning(t, session, func() {
 			if failed := failedPolls(t, session, 6*time.Hour); failed != 0 {
 				t.Errorf("%d turns were without a token", failed)
 			}
 		})
+
 		if logins := v.count("/login"); logins < 6 || logins > 9 || v.count("renew-self") != 0 {
 			t.Errorf("%d logins and %d renewals of tokens that last an hour", logins, v.count("renew-self"))
 		}
@@ -110,11 +113,13 @@ func TestSessionRecoversFromLongOutage(t *testing.T) {
 		"sealed":   {func(v *fakeVault, on bool) { v.sealed = on }, "unseal it"},
 		"refusing": {func(v *fakeVault, on bool) { v.loginError = map[bool]string{true: "invalid role"}[on] }, "invalid role"},
 	}
+
 	for name, way := range away {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				v := newFakeVault()
 				v.ttl, v.max = 10*time.Minute, 10*time.Minute
+
 				session, log := newSession(t, v, approle(t, "secret-id-1"))
 				whileRunning(t, session, func() {
 					failedPolls(t, session, 10*time.Minute)
@@ -130,12 +135,14 @@ func TestSessionRecoversFromLongOutage(t *testing.T) {
 					if tries := v.count("/login") - before; tries > 120 || name == "refusing" && tries > 20 {
 						t.Errorf("%d logins in an hour", tries)
 					}
+
 					v.set(func(v *fakeVault) { way.set(v, false) })
 					time.Sleep(login.MaxRefusedWait)
 					if err := readReport(t, session); err != nil {
 						t.Errorf("afterwards: %v", err)
 					}
 				})
+
 				if told := log.count(way.says); told != 1 {
 					t.Errorf("the log says it %d times:\n%s", told, log)
 				}
@@ -148,6 +155,7 @@ func TestSessionRecoversWithinMinuteOfOutageEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.down = true
+
 		session, _ := newSession(t, v, approle(t, "secret-id-1"))
 		whileRunning(t, session, func() {
 			time.Sleep(time.Hour)
@@ -164,6 +172,7 @@ func TestValidTokenIsKeptWhenNextLoginFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.batch = true
+
 		session, _ := newSession(t, v, approle(t, "secret-id-1"))
 		whileRunning(t, session, func() {
 			v.set(func(v *fakeVault) { v.loginError = "later" })
@@ -188,10 +197,12 @@ func TestRevokedTokenIsReplacedAtOnce(t *testing.T) {
 				t.Fatal("the token was not revoked")
 			}
 			synctest.Wait()
+
 			if err := readReport(t, session); err != nil {
 				t.Errorf("the turn after: %v", err)
 			}
 		})
+
 		if v.count("/login") != 2 || v.count("lookup-self") != 1 {
 			t.Errorf("%d logins and %d looks", v.count("/login"), v.count("lookup-self"))
 		}
@@ -205,6 +216,7 @@ func TestDeniedPathCausesNoLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.denies, v.max = true, 1000*time.Hour
+
 		session, log := newSession(t, v, approle(t, "secret-id-1"))
 		whileRunning(t, session, func() {
 			// Two reads a minute, as with two mounts.
@@ -212,6 +224,7 @@ func TestDeniedPathCausesNoLogin(t *testing.T) {
 			failedPolls(t, session, 24*time.Hour)
 			time.Sleep(time.Minute)
 		})
+
 		if logins := v.count("/login"); logins != 1 {
 			t.Errorf("%d logins in a day", logins)
 		}
@@ -258,18 +271,21 @@ func TestRunReusesTokenFromLogin(t *testing.T) {
 		if _, known := session.Expiry(); known {
 			t.Error("the end of no token is known")
 		}
+
 		if err := session.Login(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if at, known := session.Expiry(); !known || !at.Equal(time.Now().Add(time.Hour)) {
 			t.Errorf("the token ends at %v (%t)", at, known)
 		}
+
 		whileRunning(t, session, func() {
 			time.Sleep(30 * time.Minute)
 			if err := readReport(t, session); err != nil {
 				t.Error(err)
 			}
 		})
+
 		if logins := v.count("/login"); logins != 1 {
 			t.Errorf("%d logins", logins)
 		}
@@ -290,6 +306,7 @@ func TestLeaveRevokesOnlyOwnToken(t *testing.T) {
 		if len(v.tokens) != 0 || v.count("/revoke-self") != 1 {
 			t.Errorf("left behind: %d tokens, after %d requests", len(v.tokens), v.count("/revoke-self"))
 		}
+
 		v.addToken("given", time.Hour, true)
 		given, _ := newSession(t, v, config.Auth{Method: config.MethodTokenFile, TokenFile: file(t, "given")})
 		if err := given.Login(t.Context()); err != nil {
@@ -299,6 +316,7 @@ func TestLeaveRevokesOnlyOwnToken(t *testing.T) {
 		if len(v.tokens) != 1 {
 			t.Error("a token that somebody else made was taken from him")
 		}
+
 		v.set(func(v *fakeVault) { v.down = true })
 		session.Leave(t.Context())
 	})
@@ -308,6 +326,7 @@ func TestUnansweredLoginTimesOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.hangs = true
+
 		session, _ := newSession(t, v, approle(t, "secret-id-1"))
 		began := time.Now()
 		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "did not respond in time") {
@@ -334,6 +353,7 @@ func TestEachOutageIsLoggedOnce(t *testing.T) {
 				time.Sleep(8 * time.Hour)
 			}
 		})
+
 		if told := log.count("connection refused"); told != 3 {
 			t.Errorf("three outages, and the log says it %d times:\n%s", told, log)
 		}

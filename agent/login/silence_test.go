@@ -74,6 +74,7 @@ func TestSilentConnectionIsReplaced(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		read := func(timeout time.Duration) error {
 			ctx, cancel := context.WithTimeout(t.Context(), timeout)
 			defer cancel()
@@ -83,10 +84,12 @@ func TestSilentConnectionIsReplaced(t *testing.T) {
 			}
 			return err
 		}
+
 		if err := read(time.Second); err != nil {
 			t.Fatal(err)
 		}
 		wall.dropped.Store(wall.opened.Load())
+
 		// The Vault client closes idle connections after an error, but an agent always has another request in flight.
 		go func() { _ = read(time.Minute) }()
 		began := time.Now()
@@ -96,6 +99,7 @@ func TestSilentConnectionIsReplaced(t *testing.T) {
 		if waited := time.Since(began); waited == 0 || waited > 20*time.Second {
 			t.Errorf("reads failed for %v", waited)
 		}
+
 		server.CloseClientConnections()
 		time.Sleep(5 * time.Minute) // idle connections end
 	})

@@ -52,6 +52,7 @@ func TestTokenHelperRunsAgainAfterRevocation(t *testing.T) {
 		cancel()
 		<-ended
 	}()
+
 	await(t, "the first token", func() bool { return readReport(t, session) == nil })
 	v.addToken("second", time.Hour, true)
 	writeFile(t, kept, "second")

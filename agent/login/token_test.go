@@ -23,6 +23,7 @@ func TestTokenFileIsReloadedOnChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.addToken("first", time.Hour, true)
+
 		auth, path := tokenFileAuth(t, "first")
 		session, log := newSession(t, v, auth)
 		whileRunning(t, session, func() {
@@ -34,6 +35,7 @@ func TestTokenFileIsReloadedOnChange(t *testing.T) {
 			if err := readReport(t, session); err != nil {
 				t.Error(err)
 			}
+
 			// An empty or missing file, as during a write by Vault Agent, does not replace the token.
 			writeFile(t, path, "")
 			time.Sleep(time.Minute)
@@ -45,6 +47,7 @@ func TestTokenFileIsReloadedOnChange(t *testing.T) {
 				t.Error(err)
 			}
 		})
+
 		if told := log.count("its file has a new token"); told != 1 {
 			t.Errorf("the log says it %d times:\n%s", told, log)
 		}
@@ -58,6 +61,7 @@ func TestTokenFileIsReloadedAfter403(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.addToken("first", time.Hour, true)
+
 		auth, path := tokenFileAuth(t, "first")
 		session, log := newSession(t, v, auth)
 		whileRunning(t, session, func() {
@@ -69,10 +73,12 @@ func TestTokenFileIsReloadedAfter403(t *testing.T) {
 				t.Fatal("the token was not revoked")
 			}
 			synctest.Wait()
+
 			if err := readReport(t, session); err != nil {
 				t.Errorf("in the same instant: %v", err)
 			}
 		})
+
 		if looks := v.count("lookup-self"); looks != 2 || log.count("its file has a new token") != 1 {
 			t.Errorf("%d looks, want one at each token:\n%s", looks, log)
 		}
@@ -83,6 +89,7 @@ func TestRevokedTokenInFileWaitsForReplacement(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.addToken("first", time.Hour, true)
+
 		auth, path := tokenFileAuth(t, "first")
 		session, log := newSession(t, v, auth)
 		whileRunning(t, session, func() {
@@ -95,6 +102,7 @@ func TestRevokedTokenInFileWaitsForReplacement(t *testing.T) {
 			if looks := v.count("lookup-self"); looks > 12*8+8 {
 				t.Errorf("%d looks at a token that is gone", looks)
 			}
+
 			v.addToken("second", time.Hour, true)
 			writeFile(t, path, "second")
 			time.Sleep(login.PollEvery)
@@ -103,6 +111,7 @@ func TestRevokedTokenInFileWaitsForReplacement(t *testing.T) {
 				t.Error(err)
 			}
 		})
+
 		if told := log.count("rejected the token"); told != 1 {
 			t.Errorf("the log says it %d times:\n%s", told, log)
 		}
@@ -113,6 +122,7 @@ func TestExpiryFollowsExternalRenewals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.addToken("first", time.Hour, true)
+
 		auth, _ := tokenFileAuth(t, "first")
 		session, log := newSession(t, v, auth)
 		whileRunning(t, session, func() {
@@ -120,12 +130,14 @@ func TestExpiryFollowsExternalRenewals(t *testing.T) {
 				time.Sleep(20 * time.Minute)
 				v.addToken("first", time.Hour, true)
 			}
+
 			time.Sleep(15 * time.Minute)
 			at, known := session.Expiry()
 			if left := time.Until(at); !known || left < 20*time.Minute {
 				t.Errorf("the session believes in %v (%t), and it is 45 minutes", left, known)
 			}
 		})
+
 		if looks := v.count("lookup-self"); looks > 24*4 {
 			t.Errorf("%d looks in a day", looks)
 		}
@@ -143,6 +155,7 @@ func TestTokenIsKeptWhenLookupFails(t *testing.T) {
 		v := newFakeVault()
 		v.addToken("first", time.Hour, true)
 		v.down = true
+
 		auth, _ := tokenFileAuth(t, "first")
 		session, _ := newSession(t, v, auth)
 		whileRunning(t, session, func() {
@@ -181,12 +194,14 @@ func TestMissingTokenFileIsNamedOnlyIfConfigured(t *testing.T) {
 	if err := os.Remove(left); err != nil {
 		t.Fatal(err)
 	}
+
 	synctest.Test(t, func(t *testing.T) {
 		session, _ := newSession(t, newFakeVault(), config.Auth{Method: config.MethodToken})
 		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "there is no token: set VAULT_TOKEN") {
 			t.Errorf("it says %v", err)
 		}
 	})
+
 	synctest.Test(t, func(t *testing.T) {
 		session, _ := newSession(t, newFakeVault(), config.Auth{Method: config.MethodTokenFile, TokenFile: left})
 		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "create the file") {
@@ -200,6 +215,7 @@ func TestNonRenewableTokenExpiresUntilNextVaultLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.addToken("first", time.Hour, false)
+
 		session, log := newSession(t, v, config.Auth{Method: config.MethodToken})
 		whileRunning(t, session, func() {
 			time.Sleep(time.Second) // so that no poll coincides with the expiry
@@ -215,6 +231,7 @@ func TestNonRenewableTokenExpiresUntilNextVaultLogin(t *testing.T) {
 			if looks := v.count("lookup-self"); looks > 14 {
 				t.Errorf("%d looks at a token that has ended", looks)
 			}
+
 			v.addToken("second", time.Hour, false)
 			writeFile(t, path, "second")
 			time.Sleep(login.PollEvery)
@@ -223,6 +240,7 @@ func TestNonRenewableTokenExpiresUntilNextVaultLogin(t *testing.T) {
 				t.Error(err)
 			}
 		})
+
 		if v.count("renew-self") != 0 {
 			t.Error("it was renewed")
 		}
@@ -237,6 +255,7 @@ func TestEnvironmentTokenIsRenewedUpToMaxTTL(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.addToken("first", time.Hour, true)
+
 		session, log := newSession(t, v, config.Auth{Method: config.MethodToken})
 		whileRunning(t, session, func() {
 			if failed := failedPolls(t, session, v.max); failed != 0 {
@@ -247,6 +266,7 @@ func TestEnvironmentTokenIsRenewedUpToMaxTTL(t *testing.T) {
 				t.Errorf("the session says %v", err)
 			}
 		})
+
 		if renewals := v.count("renew-self"); renewals < 4 || renewals > 12 {
 			t.Errorf("%d renewals in four hours", renewals)
 		}
@@ -264,6 +284,7 @@ func TestTokenWithoutExpiryIsNotRenewed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		v.tokens["root"] = &lease{created: time.Now(), end: time.Now().Add(500 * time.Millisecond), renewable: true}
+
 		session, _ := newSession(t, v, config.Auth{Method: config.MethodToken})
 		whileRunning(t, session, func() {
 			v.set(func(v *fakeVault) { v.tokens["root"].end = time.Now().Add(10_000 * time.Hour) })
@@ -272,6 +293,7 @@ func TestTokenWithoutExpiryIsNotRenewed(t *testing.T) {
 				t.Error("the end of a token is known that has none")
 			}
 		})
+
 		if asked := v.count("renew-self") + v.count("lookup-self"); asked != 1 {
 			t.Errorf("it was asked about %d times", asked)
 		}
@@ -288,6 +310,7 @@ func TestTokenWithoutLookupSelfIsAccepted(t *testing.T) {
 		if err := session.Login(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := readReport(t, session); err != nil {
 			t.Error(err)
 		}
@@ -313,6 +336,7 @@ func TestUnreadableTokenFileIsExplained(t *testing.T) {
 		"too long": {strings.Repeat("x", 70_000), "name the right file"},
 		"missing":  {"", "no such file"},
 	}
+
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			auth, path := tokenFileAuth(t, "x")
@@ -320,6 +344,7 @@ func TestUnreadableTokenFileIsExplained(t *testing.T) {
 			if c.content == "" {
 				auth.TokenFile += "-not"
 			}
+
 			session, _ := newSession(t, newFakeVault(), auth)
 			if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("it says %v, want %q", err, c.says)

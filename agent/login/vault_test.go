@@ -133,22 +133,27 @@ func (v *fakeVault) RoundTrip(r *http.Request) (*http.Response, error) {
 		req.raw = string(raw)
 		_ = json.Unmarshal(raw, &req.body)
 	}
+
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.seen = append(v.seen, req)
+
 	switch {
 	case v.down:
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: errors.New("connection refused")}
+
 	case v.hangs:
 		v.mu.Unlock()
 		<-r.Context().Done()
 		v.mu.Lock()
 		return nil, r.Context().Err()
+
 	case v.sealed:
 		return v.answer(r, req, 503, "Vault is sealed"), nil
 	case v.unaudited:
 		return v.answer(r, req, 500, "internal error"), nil
 	}
+
 	return v.route(r, req), nil
 }
 
@@ -158,6 +163,7 @@ func (v *fakeVault) route(r *http.Request, req request) *http.Response {
 	if held != nil && !req.at.Before(held.end) {
 		held = nil
 	}
+
 	path := strings.TrimPrefix(r.URL.Path, "/v1/")
 	switch {
 	case path == "sys/wrapping/unwrap":
@@ -169,6 +175,7 @@ func (v *fakeVault) route(r *http.Request, req request) *http.Response {
 		}
 		delete(v.wrappings, wrapping)
 		return v.answer(r, req, 200, map[string]any{"data": map[string]any{"secret_id": secretID}})
+
 	case strings.HasSuffix(path, "/login"):
 		return v.login(r, req)
 	case held == nil:
@@ -177,17 +184,20 @@ func (v *fakeVault) route(r *http.Request, req request) *http.Response {
 		return v.answer(r, req, 200, map[string]any{"data": map[string]any{
 			"id": token, "ttl": seconds(held.end.Sub(req.at)), "renewable": held.renewable,
 		}})
+
 	case path == "auth/token/renew-self" && held.renewable:
 		held.end = req.at.Add(min(v.ttl, held.created.Add(v.max).Sub(req.at)))
 		return v.answer(r, req, 200, map[string]any{"auth": map[string]any{
 			"client_token": token, "renewable": true, "lease_duration": seconds(held.end.Sub(req.at)),
 		}})
+
 	case path == "auth/token/revoke-self":
 		delete(v.tokens, token)
 		return v.answer(r, req, 204, map[string]any{})
 	case strings.HasPrefix(path, "auth/"), v.denies:
 		return v.answer(r, req, 403, "1 error occurred:\n\t* permission denied\n\n")
 	}
+
 	return v.answer(r, req, 200, map[string]any{"data": map[string]any{"revision": "A-1"}})
 }
 
@@ -203,6 +213,7 @@ func (v *fakeVault) login(r *http.Request, req request) *http.Response {
 			v.lockout.inARow = 0
 		}
 	}
+
 	if v.loginError != "" {
 		return v.answer(r, req, 400, v.loginError)
 	}
@@ -222,6 +233,7 @@ func (v *fakeVault) answer(r *http.Request, req request, status int, body any) *
 		}
 		body = map[string]any{"errors": []string{words}}
 	}
+
 	raw, err := json.Marshal(body)
 	if err != nil {
 		panic(err)

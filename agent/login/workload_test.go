@@ -34,11 +34,13 @@ func TestJWTIsReadAtEveryLogin(t *testing.T) {
 		"jwt":                       {config.Auth{Method: config.MethodJWT, Mount: "oidc", Role: "agent"}, "/v1/auth/oidc/login", "agent"},
 		"jwt with the default role": {config.Auth{Method: config.MethodJWT}, "/v1/auth/jwt/login", nil},
 	}
+
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				v := newFakeVault()
 				c.auth.JWTFile = file(t, "jwt-0\n")
+
 				session, _ := newSession(t, v, c.auth)
 				for n := range 3 {
 					writeFile(t, c.auth.JWTFile, fmt.Sprintf("jwt-%d\n", n))
@@ -62,12 +64,14 @@ func writeCertificate(t *testing.T, dir string, serial int64, addresses ...net.I
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(serial), Subject: pkix.Name{CommonName: "agent"},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true,
 		KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign, IPAddresses: addresses,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth},
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, template, signer.Public(), signer)
 	if err != nil {
 		t.Fatal(err)
@@ -76,6 +80,7 @@ func writeCertificate(t *testing.T, dir string, serial int64, addresses ...net.I
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	certificate, key = filepath.Join(dir, "agent.crt"), filepath.Join(dir, "agent.key")
 	writeFile(t, certificate, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
 	writeFile(t, key, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})))

@@ -77,6 +77,7 @@ func scrape(t *testing.T, s metrics.Source) map[string]string {
 		t.Fatal(err)
 	}
 	series := map[string]string{}
+
 	for _, family := range families {
 		for _, metric := range family.GetMetric() {
 			var labels []string
@@ -121,18 +122,22 @@ func TestScrapeHasEverySeries(t *testing.T) {
 	t.Parallel()
 	mount := up("team/m", fullStatus("gl.prod"))
 	mount.Sweep.Lag = 90
+
 	mount.Directories = []estate.Directory{
 		{Name: "prod", State: account.DirectoryRejected},
 		{Name: "test", State: account.DirectoryOK, Phase: account.PhaseUnresolved},
 		{Name: "old", State: account.DirectoryOK, RotationError: "policy_refused: no"},
 	}
+
 	mount.Signers = []estate.Signer{signer("fin", account.SignerRefused, 2000), {Name: "new", State: account.SignerUnproven}}
 	mount.Access, mount.PasswordEnd = map[account.Access]int{account.AccessBoth: 1}, unixTime(8)
+
 	series := scrape(t, &fakeSource{
 		mounts: []estate.Mount{mount}, expiry: time.Unix(99, 0),
 		notifications: []metrics.Notification{{Receiver: "ops", Result: "delivered", Count: 7}, {Receiver: "ops", Result: "failed"}},
 		waiting:       []metrics.Waiting{{Receiver: "ops", Count: 3, Since: time.Unix(77, 0)}, {Receiver: "idle"}},
 	})
+
 	want := map[string]string{
 		"credential_password_expiry_timestamp_seconds{mount=team/m,name=gl.prod}":               "1",
 		"credential_last_check_timestamp_seconds{mount=team/m,name=gl.prod}":                    "2",
@@ -167,15 +172,18 @@ func TestScrapeHasEverySeries(t *testing.T) {
 		"config_last_reload_successful{}":                                                       "1",
 		fmt.Sprintf("build_info{commit=abcdef,goversion=%s,version=v1.2.3}", runtime.Version()): "1",
 	}
+
 	for _, state := range account.States() {
 		key := fmt.Sprintf("credential_state{mount=team/m,name=gl.prod,state=%s}", state)
 		want[key] = map[bool]string{true: "1", false: "0"}[state == account.StateExpiring]
 	}
+
 	for _, state := range estate.DirectoryStates() {
 		want[fmt.Sprintf("directory_state{directory=prod,mount=team/m,state=%s}", state)] = map[bool]string{true: "1", false: "0"}[state == "rejected"]
 		want[fmt.Sprintf("directory_state{directory=test,mount=team/m,state=%s}", state)] = map[bool]string{true: "1", false: "0"}[state == "unresolved"]
 		want[fmt.Sprintf("directory_state{directory=old,mount=team/m,state=%s}", state)] = map[bool]string{true: "1", false: "0"}[state == "rotation_failed"]
 	}
+
 	for _, state := range account.SignerStates() {
 		want[fmt.Sprintf("signer_state{mount=team/m,signer=fin,state=%s}", state)] = map[bool]string{true: "1", false: "0"}[state == account.SignerRefused]
 		want[fmt.Sprintf("signer_state{mount=team/m,signer=new,state=%s}", state)] = map[bool]string{true: "1", false: "0"}[state == account.SignerUnproven]
@@ -241,6 +249,7 @@ func TestDownMountKeepsLastSeries(t *testing.T) {
 	before := scrape(t, s)
 	s.mounts[0] = s.mounts[0].Down("gone")
 	s.mounts[0].ReadAt = time.Now()
+
 	after := scrape(t, s)
 	expect(t, after, "source_up", map[string]string{"source_up{mount=m}": "0"})
 	for name, value := range before {
@@ -274,11 +283,13 @@ func TestUnusualLabelValuesDoNotBreakScrape(t *testing.T) {
 		"a", // a duplicate: the engine sends none, but a scrape must not depend on that
 	}
 	var statuses []estate.Status
+
 	for _, text := range odd {
 		status := fullStatus(text)
 		status.Modules = map[string]estate.Module{text: {}}
 		statuses = append(statuses, status)
 	}
+
 	s := &fakeSource{
 		mounts:        []estate.Mount{up("odd", statuses...), up("odd", statuses...), up("other", statuses...)},
 		notifications: []metrics.Notification{{Receiver: "r", Result: "x", Count: 2}, {Receiver: "r", Result: "x", Count: 3}},
@@ -287,12 +298,14 @@ func TestUnusualLabelValuesDoNotBreakScrape(t *testing.T) {
 	if got := series[`notifications_total{receiver=r,result=x}`]; got != "5" {
 		t.Errorf("two counts of one receiver: got %q", got)
 	}
+
 	held := map[string]string{}
 	for _, mount := range []string{"odd", "other"} {
 		for _, name := range odd {
 			held[fmt.Sprintf("credential_held{mount=%s,name=%s}", mount, name)] = "1"
 		}
 	}
+
 	expect(t, series, "credential_held", held)
 }
 
@@ -310,6 +323,7 @@ func TestMetricsPassPrometheusLint(t *testing.T) {
 		notifications: []metrics.Notification{{Receiver: "ops", Result: "delivered"}},
 		waiting:       []metrics.Waiting{{Receiver: "ops", Count: 1, Since: time.Unix(9, 0)}},
 	}
+
 	registry := register(t, s)
 	problems, err := testutil.GatherAndLint(registry)
 	if err != nil || len(problems) > 0 {
@@ -322,9 +336,11 @@ func BenchmarkScrapeOfTenThousand(b *testing.B) {
 	for i := range 10_000 {
 		statuses = append(statuses, fullStatus(fmt.Sprintf("integration-%05d", i)))
 	}
+
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(metrics.New(&fakeSource{mounts: []estate.Mount{up("oracle-financials", statuses...)}}, build))
 	b.ReportAllocs()
+
 	for b.Loop() {
 		if _, err := registry.Gather(); err != nil {
 			b.Fatal(err)

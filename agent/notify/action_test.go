@@ -99,10 +99,12 @@ func TestIncidentsOfSignersDirectoriesAndMountsHaveActions(t *testing.T) {
 		{Mount: "m", Name: "a", State: account.DirectoryRejected, Action: "the directory's"},
 		{Mount: "m", Name: "b", State: account.DirectoryOK, RotationError: "rejected: no"},
 	}
+
 	var got []string
 	for _, incident := range notify.Look(snapshot, nil, start).Incidents {
 		got = append(got, incident.Action)
 	}
+
 	if strings.Join(got, ", ") != "the directory's, vault write -f m/directories/b/rotate, the signer's, vault write -f m/sweep" {
 		t.Errorf("got %q", got)
 	}

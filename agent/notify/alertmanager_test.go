@@ -42,6 +42,7 @@ func (a *alertmanager) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := json.NewDecoder(r.Body).Decode(&alerts); err != nil {
 		return nil, err
 	}
+
 	now := time.Now().Add(-a.behind)
 	for _, alert := range alerts {
 		key := strings.TrimPrefix(alert.Labels["alertname"], "OracleFinancials") + " " + alert.Labels["name"] + " " + alert.Labels["severity"]
@@ -52,6 +53,7 @@ func (a *alertmanager) RoundTrip(r *http.Request) (*http.Response, error) {
 			a.said[key] = alert.EndsAt
 			a.heard++
 		}
+
 		switch {
 		case !alert.EndsAt.After(now):
 			a.ends[key] = alert.EndsAt
@@ -59,11 +61,13 @@ func (a *alertmanager) RoundTrip(r *http.Request) (*http.Response, error) {
 				a.never = append(a.never, key)
 			}
 			a.over[key] = a.told[key]
+
 		case alert.EndsAt.After(a.ends[key]):
 			a.ends[key], a.told[key], a.over[key] = alert.EndsAt, true, false
 			delete(a.said, key)
 		}
 	}
+
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader("")), Header: http.Header{}, Request: r}, nil
 }
 
@@ -100,6 +104,7 @@ func TestAlertmanagerResolvesDespiteRestartsAndClockSkew(t *testing.T) {
 		s.Expiry = &at
 	}
 	lighter := func(s *estate.Status) { s.Severity = account.SeverityWarning }
+
 	for name, row := range map[string]struct {
 		behind    time.Duration
 		restarts  bool // Alertmanager restarts after it has received the resolution
@@ -140,16 +145,19 @@ func TestAlertmanagerResolvesDespiteRestartsAndClockSkew(t *testing.T) {
 				if row.restarts {
 					am.restart()
 				}
+
 				if row.restarted {
 					s.stop()
 					_, again := newAlertmanager(t)
 					again.Receiver, _ = receiver.New(again.Settings, &http.Client{Transport: am})
 					s = run(t, disk, from, again)
 				}
+
 				advance(3 * time.Minute)
 				if !am.isOver(row.over) {
 					t.Errorf("%s: that it is over is lost: %+v", row.over, am)
 				}
+
 				advance(15 * time.Minute)
 				heard := am.heard
 				advance(time.Hour)
@@ -169,6 +177,7 @@ func TestStateOfEarlierVersionIsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(61 * time.Minute) // the file was stored an hour after the start of synctest's clock
 		am, told := newAlertmanager(t)
@@ -183,6 +192,7 @@ func TestStateOfEarlierVersionIsRead(t *testing.T) {
 		if _, ended := am.said["Trouble b critical"]; !ended || am.told["Trouble b critical"] {
 			t.Errorf("the end that waited: %+v", am)
 		}
+
 		from.set(integration("a", ok, 4), integration("b", ok, 3), integration("c", limited, 2), integration("d", ok, 1, expires(date)))
 		advance(3 * time.Minute)
 		if ends := am.ends["Trouble a critical"]; ends.IsZero() || ends.After(time.Now()) || !am.told["Trouble c warning"] {

@@ -19,6 +19,7 @@ func TestEachMessageHasItsOwnBackoff(t *testing.T) {
 		q, _ = q.After("a", errNoAnswer, now, 0)
 		now = now.Add(5 * time.Minute)
 	}
+
 	q, _ = q.After("b", errNoAnswer, now, 0)
 	if m, found, wait := q.Next(pending[:2], now); found || wait != 5*time.Second {
 		t.Errorf("after its first failure it waits for %s (%q)", wait, m.ID)
@@ -26,6 +27,7 @@ func TestEachMessageHasItsOwnBackoff(t *testing.T) {
 	if m, found, wait := q.Next(pending, now.Add(5*time.Second)); !found || m.ID != "c" {
 		t.Errorf("what was never tried waits for %s (%q)", wait, m.ID)
 	}
+
 	tried := map[string]int{}
 	for end := now.Add(10 * time.Hour); now.Before(end); { // the receiver is down
 		m, found, wait := q.Next(pending, now)
@@ -36,6 +38,7 @@ func TestEachMessageHasItsOwnBackoff(t *testing.T) {
 		tried[m.ID]++
 		q, _ = q.After(m.ID, errors.New("no route"), now, 0.5)
 	}
+
 	if sum := tried["a"] + tried["b"] + tried["c"]; sum > 180 || min(tried["a"], tried["b"], tried["c"]) < sum/4 {
 		t.Errorf("in ten hours they are tried %v times", tried)
 	}

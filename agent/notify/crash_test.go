@@ -31,6 +31,7 @@ func applyPhase(from *source, phase int) bool {
 		func() { from.set(append(many(12, locked, 4), integration("x", ok, 4))...) },
 		func() { from.set(append(many(12, ok, 5), integration("z", locked, 9))...) },
 	}
+
 	if phase >= len(phases) {
 		return false
 	}
@@ -50,6 +51,7 @@ func runWithCrashes(t *testing.T, steps int) (got [2][]receiver.Message, killed 
 			}
 			return nil
 		}
+
 		applyPhase(from, 0)
 		var s *fixture
 		var now *process
@@ -61,6 +63,7 @@ func runWithCrashes(t *testing.T, steps int) (got [2][]receiver.Message, killed 
 			disk.process, reliable.process, flaky.process = now, now, now
 			s = run(t, disk, from, to("sure", reliable), to("flaky", flaky))
 		}
+
 		begin()
 		for phase := 1; ; phase++ {
 			for range 90 {
@@ -71,13 +74,16 @@ func runWithCrashes(t *testing.T, steps int) (got [2][]receiver.Message, killed 
 					begin()
 				}
 			}
+
 			if !applyPhase(from, phase) {
 				break
 			}
 		}
+
 		s.stop()
 		got = [2][]receiver.Message{reliable.messages(), flaky.messages()}
 	})
+
 	return got, killed
 }
 
@@ -104,6 +110,7 @@ func TestCrashLosesNoMessageAndRepeatsKeepTheirID(t *testing.T) {
 	if len(want) < 8 {
 		t.Fatalf("the story has only %d messages: %v", len(want), want)
 	}
+
 	repeats := 0
 	for steps := 0; ; steps++ {
 		got, killed := runWithCrashes(t, steps)
@@ -118,19 +125,23 @@ func TestCrashLosesNoMessageAndRepeatsKeepTheirID(t *testing.T) {
 					repeats += n - 1
 				}
 			}
+
 			if diff := cmp.Diff(want, told); diff != "" {
 				t.Errorf("killed after %d steps: what %s was told (-want +got):\n%s", steps, name, diff)
 			}
+
 			last := map[string]string{}
 			for _, m := range got[i] {
 				last[m.Key] = m.ID
 			}
+
 			for _, m := range whole[0] {
 				if m.Kind == receiver.Trouble && m.Name == "z" && last[m.Key] != m.ID {
 					t.Errorf("killed after %d steps: the last that %s heard of z is %s", steps, name, last[m.Key])
 				}
 			}
 		}
+
 		if t.Failed() {
 			return
 		}

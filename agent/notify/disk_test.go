@@ -24,6 +24,7 @@ func TestStateSurvivesRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	disk := notify.Dir(t.TempDir())
 	if err := disk.Write([]byte("old")); err != nil {
 		t.Fatal(err)
@@ -31,10 +32,12 @@ func TestStateSurvivesRoundTrip(t *testing.T) {
 	if err := disk.Write(data); err != nil {
 		t.Fatal(err)
 	}
+
 	got, warning := notify.Load(disk)
 	if diff := cmp.Diff(want, got); diff != "" || warning != "" {
 		t.Errorf("%q (-want +got):\n%s", warning, diff)
 	}
+
 	left, _ := os.ReadDir(string(disk))
 	if len(left) != 1 {
 		t.Errorf("%d files are left", len(left))
@@ -60,6 +63,7 @@ func TestInvalidStateIsSetAsideAndReported(t *testing.T) {
 			if err := disk.Write([]byte(data)); err != nil {
 				t.Fatal(err)
 			}
+
 			state, warning := notify.Load(disk)
 			aside := filepath.Join(string(disk), "notifications.json.bad")
 			if len(state.Receivers) != 0 || !strings.Contains(warning, aside) {
@@ -68,6 +72,7 @@ func TestInvalidStateIsSetAsideAndReported(t *testing.T) {
 			if kept, err := os.ReadFile(aside); err != nil || string(kept) != data {
 				t.Errorf("set aside is %q, %v", kept, err)
 			}
+
 			_, warning = notify.Load(disk)
 			if warning != "" {
 				t.Errorf("the next start says %q", warning)
@@ -90,11 +95,13 @@ func TestSetAsideKeepsUpToTenFiles(t *testing.T) {
 		}
 		names[name] = data
 	}
+
 	for name, data := range names {
 		if kept, err := os.ReadFile(name); err != nil || string(kept) != data {
 			t.Errorf("%s holds %q, %v", name, kept, err)
 		}
 	}
+
 	for range 20 {
 		if err := disk.Write([]byte("more")); err != nil {
 			t.Fatal(err)
@@ -103,6 +110,7 @@ func TestSetAsideKeepsUpToTenFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if left, _ := os.ReadDir(string(disk)); len(names) != 3 || len(left) != 10 {
 		t.Errorf("%d names, and %d files are left", len(names), len(left))
 	}
@@ -116,11 +124,13 @@ func TestUnreadableFileIsSetAside(t *testing.T) {
 	if err := os.MkdirAll(inside, 0o700); err != nil {
 		t.Fatal(err)
 	}
+
 	_, warning := notify.Load(disk)
 	aside := filepath.Join(string(disk), "notifications.json.bad")
 	if !strings.Contains(warning, aside) {
 		t.Errorf("said %q", warning)
 	}
+
 	if _, err := os.Stat(filepath.Join(aside, "precious")); err != nil {
 		t.Error(err)
 	}
@@ -135,6 +145,7 @@ func TestInterruptedWriteKeepsPreviousFile(t *testing.T) {
 	if err := disk.Write([]byte("whole")); err != nil {
 		t.Fatal(err)
 	}
+
 	// A crash before the rename leaves this file.
 	left := filepath.Join(string(disk), "notifications.json.123.tmp")
 	if err := os.WriteFile(left, []byte("a half that is longer than the next"), 0o600); err != nil {
@@ -143,12 +154,14 @@ func TestInterruptedWriteKeepsPreviousFile(t *testing.T) {
 	if data, err := disk.Read(); err != nil || string(data) != "whole" {
 		t.Errorf("got %q, %v", data, err)
 	}
+
 	if err := disk.Write([]byte("next")); err != nil {
 		t.Fatal(err)
 	}
 	if data, err := disk.Read(); err != nil || string(data) != "next" {
 		t.Errorf("got %q, %v", data, err)
 	}
+
 	if _, err := os.Stat(left); err != nil {
 		t.Errorf("what another may just be writing is gone: %v", err)
 	}
@@ -156,6 +169,7 @@ func TestInterruptedWriteKeepsPreviousFile(t *testing.T) {
 	if err := os.Chtimes(left, long, long); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := disk.Write([]byte("next")); err != nil {
 		t.Fatal(err)
 	}
@@ -198,6 +212,7 @@ func TestFailedWriteLeavesNoTemporaryFile(t *testing.T) {
 	if all, _ := os.ReadDir(string(disk)); len(all) != 1 {
 		t.Errorf("left is %v", all)
 	}
+
 	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
 	if err != nil {
 		t.Skip("no file here is full")
@@ -213,16 +228,19 @@ func TestStateDirIsCreatedOrReported(t *testing.T) {
 	if _, warning := notify.Load(gone); warning != "" {
 		t.Errorf("nothing was ever written there, and it says %q", warning)
 	}
+
 	if err := gone.Write([]byte("x")); err != nil {
 		t.Error(err)
 	}
 	if info, err := os.Stat(string(gone)); err != nil || info.Mode().Perm() != 0o700 {
 		t.Errorf("the folder that was made: %v, %v", info, err)
 	}
+
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := notify.Dir(file).Write([]byte("x")); err == nil {
 		t.Error("written into a file as if it were a folder")
 	}

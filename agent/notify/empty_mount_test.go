@@ -13,6 +13,7 @@ func TestEmptiedMountIsToldOnce(t *testing.T) {
 	t.Parallel()
 	empty := estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Revision: "r", Up: true}}}
 	unread := estate.Snapshot{Mounts: []estate.Mount{{Path: "m"}}}
+
 	filled := snapshotOf(integration("gl", ok, 1))
 	id := fmt.Sprintf("empty/m/%d", start.Add(time.Hour).Unix())
 	emptied := []step{
@@ -22,10 +23,12 @@ func TestEmptiedMountIsToldOnce(t *testing.T) {
 		{time.Hour, empty, []string{"trouble " + id}},
 		{3 * day, empty, nil},
 	}
+
 	_, ledger := runSteps(t, onlyCritical(), emptied)
 	if open := notify.Open(ledger, notify.Look(empty, nil, start), start); len(open) != 1 || open[0].Text == "" {
 		t.Errorf("Alertmanager is sent %+v", open)
 	}
+
 	for _, end := range []estate.Snapshot{filled, {}} {
 		runSteps(t, onlyCritical(), append(emptied, step{4 * day, end, []string{"resolved " + id + "/resolved"}}))
 	}

@@ -57,6 +57,7 @@ func wantSubjects(t *testing.T, messages []receiver.Message, want ...string) {
 		}
 		got = append(got, m.Time.Format("01-02 15:04 ")+tag+" "+m.Title)
 	}
+
 	if !slices.Equal(got, want) {
 		t.Errorf("got:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}

@@ -36,6 +36,7 @@ func countDown(to config.Receiver, n int, change func(s *estate.Status, left tim
 		messages, ledger = notify.Next(ledger, notify.Look(snapshotOf(statuses...), nil, now), to, now)
 		all = append(all, messages...)
 	}
+
 	return all
 }
 
@@ -145,6 +146,7 @@ func TestCriticalReminderReturnsAfterAnotherProblem(t *testing.T) {
 	expect := newRestartingPlanner(t, defaultReceiver())
 	first := expect(1, 0, integration("gl", expiring, 1, soon))[0]
 	expect(1, time.Minute, integration("gl", locked, 2, soon))
+
 	afterLock := expect(2, 2*time.Minute, integration("gl", expiring, 3, soon))[1]
 	afterWarning := expect(2, 3*time.Minute, integration("gl", limited, 4, soon))[1]
 	expect(0, 4*time.Minute, integration("gl", limited, 4, soon))
@@ -207,6 +209,7 @@ func TestCriticalRemindersJoinACriticalProblem(t *testing.T) {
 	soon := expires(start.Add(4 * day))
 	to := onlyCritical()
 	to.RepeatInterval = 0
+
 	expect := newRestartingPlanner(t, to)
 	refusal := expect(1, 0, integration("gl", rejected, 2, soon))
 	for _, left := range []time.Duration{3 * day, day} {
@@ -217,6 +220,7 @@ func TestCriticalRemindersJoinACriticalProblem(t *testing.T) {
 		}
 		expect(0, 4*day-left+time.Hour, integration("gl", rejected, 2, soon))
 	}
+
 	if after := expect(2, 3*day+2*time.Hour, integration("gl", expiring, 3, soon)); after[1].Kind != receiver.Expiry {
 		t.Errorf("the refusal's end leaves no alert open: %+v", after)
 	}
@@ -231,6 +235,7 @@ func TestCriticalReminderReturnsWithItsDate(t *testing.T) {
 			}
 			return all
 		}
+
 		soon := expiringOn(start.Add(2 * day))
 		expect := newRestartingPlanner(t, onlyCritical())
 		first := expect(1, 0, soon...)

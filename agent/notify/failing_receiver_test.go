@@ -43,6 +43,7 @@ func TestFailingReceiverShowsAtOnceAndIsToldAfterFiveMinutes(t *testing.T) {
 		from.set(integration("gl", limited, 2))
 		receivers := []notify.To{to("mail", mail), to("pager", pager)}
 		receivers[1].Settings.MinSeverity = account.SeverityCritical
+
 		s := run(t, disk, from, receivers...)
 		want := func(when string, failing bool, told string) {
 			t.Helper()
@@ -51,17 +52,22 @@ func TestFailingReceiverShowsAtOnceAndIsToldAfterFiveMinutes(t *testing.T) {
 				t.Errorf("%s: the receivers are %+v, and the pager was told %q", when, state, aboutReceivers(pager))
 			}
 		}
+
 		advance(time.Second)
 		want("at once", true, "")
+
 		advance(5*time.Minute - 2*time.Second)
 		want("just before five minutes", true, "")
+
 		advance(15 * time.Second)
 		want("after five minutes", true, "trouble")
+
 		s.stop()
 		s = run(t, disk, from, receivers...)
 		defer s.stop()
 		advance(time.Minute)
 		want("after a restart", true, "trouble")
+
 		advance(10 * time.Minute)
 		broken.Store(false)
 		advance(6 * time.Minute)
@@ -82,6 +88,7 @@ func TestRemovedReceiverIsNotCalledRepaired(t *testing.T) {
 		advance(10 * time.Minute)
 		s.Use([]notify.To{to("other", other)})
 		advance(time.Minute)
+
 		if told := aboutReceivers(other); told != "trouble, resolved "+string(receiver.Closed) {
 			t.Errorf("told %q", told)
 		}
@@ -98,12 +105,14 @@ func TestReceiverThatRefusesOneMessageKeepsFailing(t *testing.T) {
 			}
 			return nil
 		}}
+
 		from.set(integration("a", locked, 2), integration("b", locked, 2))
 		s := run(t, &fakeDisk{}, from, to("picky", struct{ receiver.Receiver }{picky})) // without Refresh
 		defer s.stop()
 		advance(3 * time.Minute)
 		from.set(integration("a", locked, 2), integration("b", ok, 3))
 		advance(3 * time.Minute)
+
 		if r := s.Snapshot().Notifications.Receivers[0]; !r.Down(time.Now()) || r.Waiting != 1 {
 			t.Errorf("got %+v", r)
 		}
@@ -121,6 +130,7 @@ func TestFailedResendingAndFailedWriteShow(t *testing.T) {
 		advance(time.Minute / 2)
 		broken.Store(true)
 		advance(time.Minute)
+
 		if state := s.Snapshot().Notifications; !state.Receivers[0].Failing() || state.Receivers[0].Fault == "" || state.StateFault == "" {
 			t.Errorf("got %+v", state)
 		}

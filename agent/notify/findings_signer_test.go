@@ -41,11 +41,13 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 	t.Parallel()
 	const year = 365 * day
 	own := integration("denied", account.StateRejected, 1, usesSigner("fin", account.ReasonTokenDenied, account.ReasonTokenDenied))
+
 	users := []estate.Status{
 		integration("gl", unreachable, 1, usesSigner("fin", account.ReasonSigner, account.ReasonSigner)),
 		integration("ap", ok, 1, usesSigner("fin", account.ReasonSigner, account.ReasonTokenTrouble)),
 		integration("ar", account.StateExpired, 1, usesSigner("fin", account.ReasonCertificateExpired, account.ReasonCertificateExpired)),
 	}
+
 	for name, row := range map[string]struct {
 		snapshot estate.Snapshot
 		want     map[string]string // title to severity
@@ -72,6 +74,7 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
+
 	refused := notify.Look(withSigner(account.SignerRefused, year, users...), nil, start).AllIncidents()[0]
 	if want := "Do this. Integrations that use it: 3."; refused.Text != want || refused.Name != "signers/fin" || refused.URL != domain {
 		t.Errorf("got %+v", refused)
@@ -115,6 +118,7 @@ func TestSignerIncidentIsSentOnceAndResolved(t *testing.T) {
 			got = append(got, string(m.Kind)+" "+m.Title+": "+m.Text)
 		}
 	}
+
 	want := []string{
 		"trouble signers/fin: refused: Do this. Integrations that use it: 0.",
 		"resolved signers/fin: refused: The problem (refused) is over.",

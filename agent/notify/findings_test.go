@@ -19,11 +19,13 @@ func TestLookFindsIncidents(t *testing.T) {
 		change(&m)
 		return estate.Snapshot{Mounts: []estate.Mount{m}}
 	}
+
 	directory := func(state account.DirectoryState, phase account.Phase) estate.Snapshot {
 		return mount(func(m *estate.Mount) {
 			m.Directories = []estate.Directory{{Mount: "m", Name: "idm", URL: pod, State: state, Phase: phase, Message: "Do this."}}
 		})
 	}
+
 	for name, row := range map[string]struct {
 		snapshot estate.Snapshot
 		down     time.Duration // how long the mount has been down
@@ -91,9 +93,11 @@ func TestLookFindsIncidents(t *testing.T) {
 				}
 				return
 			}
+
 			if len(seen.AllIncidents()) != 1 {
 				t.Fatalf("got %d incidents", len(seen.AllIncidents()))
 			}
+
 			got := seen.AllIncidents()[0]
 			if diff := cmp.Diff([]string{row.title, string(row.severity), row.text}, []string{got.Title, string(got.Severity), got.Text}); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
@@ -109,6 +113,7 @@ func TestOutageIsOneIncidentPerMountAndHost(t *testing.T) {
 		integration("c", unreachable, 1, on("https://pod.example.com:8443")),
 		integration("d", unreachable, 1, on("::no address")), integration("e", locked, 1),
 	)
+
 	snapshot.Mounts[0].Directories = []estate.Directory{{Mount: "m", Name: "idm", URL: pod, State: account.DirectoryUnreachable}}
 	snapshot.Mounts = append(snapshot.Mounts, estate.Mount{
 		Path: "n", Up: true, Revision: "r",
@@ -118,6 +123,7 @@ func TestOutageIsOneIncidentPerMountAndHost(t *testing.T) {
 	for _, i := range notify.Look(snapshot, nil, start).AllIncidents() {
 		got[i.Key] = len(i.Members)
 	}
+
 	want := map[string]int{
 		"host/m/pod.example.com": 3, "host/m/pod.example.com:8443": 1,
 		"host/m/::no address": 1, "integration/m/e": 0, "host/n/pod.example.com": 1,
@@ -147,14 +153,17 @@ func TestOutageStartsWhenFirstSeen(t *testing.T) {
 	t.Parallel()
 	up, away := snapshotOf(), snapshotOf()
 	away.Mounts[0].Up = false
+
 	o := notify.Outages{}.After(away, start).After(away, start.Add(time.Hour))
 	if !o["m"].Equal(start) {
 		t.Errorf("since %s", o["m"])
 	}
+
 	o = o.After(up, start)
 	if len(o) != 0 {
 		t.Errorf("an outage is left: %v", o)
 	}
+
 	o = (notify.Outages{"m": start.Add(day)}).After(away, start)
 	if !o["m"].Equal(start) {
 		t.Errorf("a clock that was put back makes it begin in the future, at %s", o["m"])

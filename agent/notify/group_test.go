@@ -134,6 +134,7 @@ func TestAlertsBeforeAGroupStayOpen(t *testing.T) {
 		_, ledger = notify.Next(ledger, seen, defaultReceiver(), now)
 		open = notify.Open(ledger, seen, now)
 	}
+
 	if len(open) != 3 {
 		t.Errorf("got %+v, want two integrations and their group", open)
 	}

@@ -49,6 +49,7 @@ func TestCriticalAlertStaysDuringAPlannedChange(t *testing.T) {
 			first := s.set(0, 1, state, changes...).sends(1)[0]
 			s.at(10).set(0, 1, account.StateDisabled, append(changes, disabledUntil(100))...).sends(0)
 			s.at(99).sends(0)
+
 			if end := s.set(0, 1, ok).sends(1)[0]; end.Kind != receiver.Resolved || end.Title != first.Title {
 				t.Errorf("%q ends as %+v", first.Title, end)
 			}
@@ -80,6 +81,7 @@ func TestForeignFailuresEndAfterADayWithoutOne(t *testing.T) {
 			s.at(minute).set(0, 1, between).sends(0)
 			s.at(minute+5*60).set(0, 1, ok, foreign).sends(0)
 		}
+
 		s.at(19*60).set(0, 1, between).sends(0)
 		s.at(43*60 - 1).sends(0)
 		s.at(43 * 60).sends(1)

@@ -51,6 +51,7 @@ func TestFailingMessageDoesNotDelayOthers(t *testing.T) {
 				from, all := &source{}, many(1, limited, 2)
 				from.set(integration("a", limited, 2))
 				s := run(t, &fakeDisk{}, from, to("r", r))
+
 				for n := range 20 { // one incident after another, over hours
 					advance(time.Duration(n) * 3 * time.Minute)
 					all = append(all, integration(fmt.Sprintf("b%02d", n), locked, 2))
@@ -60,6 +61,7 @@ func TestFailingMessageDoesNotDelayOthers(t *testing.T) {
 						t.Fatalf("of %d messages %d are told", n+2, len(got))
 					}
 				}
+
 				if r.tries < 3 || r.tries > 200 {
 					t.Errorf("the one that fails was tried %d times", r.tries)
 				}
@@ -82,11 +84,13 @@ func TestDeliveriesAreStoredInBatches(t *testing.T) {
 			time.Sleep(10 * time.Millisecond)
 			return nil
 		}
+
 		s := run(t, disk, from, to("a", r))
 		advance(31 * time.Second)
 		if n := len(r.messages()); n != 3000 || disk.writes > 10 {
 			t.Errorf("%d delivered in half a minute, with %d writes", n, disk.writes)
 		}
+
 		s.stop()
 		if state, err := notify.Decode(disk.data); err != nil || len(state.Receivers["a"].Pending) > 0 {
 			t.Errorf("at the end %d wait, %v", len(state.Receivers["a"].Pending), err)
@@ -106,6 +110,7 @@ func TestRefreshIsBatchedAndYieldsToNewMessages(t *testing.T) {
 			from.set(many(n, locked, 2)...)
 			advance(15 * time.Second)
 		}
+
 		advance(2 * time.Minute)
 		r.mu.Lock()
 		before := r.requests
@@ -115,6 +120,7 @@ func TestRefreshIsBatchedAndYieldsToNewMessages(t *testing.T) {
 		if n := r.requests - before; n != 30 {
 			t.Errorf("%d letters in ten rounds of 504 alerts", n)
 		}
+
 		r.slow = 20 * time.Second
 		before = r.requests
 		r.mu.Unlock()
@@ -124,15 +130,18 @@ func TestRefreshIsBatchedAndYieldsToNewMessages(t *testing.T) {
 			round = r.requests == before
 			r.mu.Unlock()
 		}
+
 		from.set(append(many(all-1, locked, 2), integration("new", rejected, 1))...)
 		advance(70 * time.Second) // time for the second batch, the resolution and the new incident
 		r.mu.Lock()
 		_, told := r.heard["new"]
+
 		_, over := r.heard["i503"]
 		r.mu.Unlock()
 		if !told || over {
 			t.Errorf("told of the new one: %t, of the end: %t", told, !over)
 		}
+
 		advance(3 * time.Minute)
 		r.mu.Lock()
 		if _, again := r.heard["i503"]; again || len(r.heard) != all {

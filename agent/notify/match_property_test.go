@@ -63,6 +63,7 @@ func (m *randomMount) change() {
 				m.setState(other, state)
 			}
 		}
+
 	case 1, 2:
 		s.Owner = drawFrom(m.draw, randomOwners)
 	case 3:

@@ -25,6 +25,7 @@ func TestFlappingGroupIsDampedAsOneIncident(t *testing.T) {
 			keys[m.Key] = true
 		}
 	}
+
 	if n > 8 || len(keys) != 1 {
 		t.Errorf("%d messages in a day, of %d keys", n, len(keys))
 	}
@@ -62,6 +63,7 @@ func TestExpiryReminderYieldsToMoreSevereIncident(t *testing.T) {
 				}
 			}
 		}
+
 		if reminders != row.want {
 			t.Errorf("%s: %d reminders, want %d", name, reminders, row.want)
 		}
@@ -89,6 +91,7 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 		s.PasswordSet = new(start.Add(6 * day))
 		s.Expiry = new(start.Add(97 * day))
 	}
+
 	soon := expires(start.Add(7 * day))
 	gone := estate.Snapshot{Mounts: []estate.Mount{{Path: "other", Up: true, Revision: "r"}}}
 	for name, row := range map[string]struct {
@@ -134,12 +137,14 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 			now = now.Add(2 * time.Minute)
 			messages, _ = notify.Next(told, notify.Look(row.after, nil, now), defaultReceiver(), now)
 		}
+
 		said := ""
 		for _, m := range messages {
 			if m.Kind == receiver.Resolved {
 				said = m.Text
 			}
 		}
+
 		if !strings.Contains(said, row.want) {
 			t.Errorf("%s: it says %q, want %q", name, said, row.want)
 		}

@@ -83,6 +83,7 @@ func (d *fakeDisk) Write(data []byte) error {
 	if d.fault != nil {
 		return d.fault
 	}
+
 	if !d.process.step() {
 		return errKilled
 	}
@@ -124,11 +125,13 @@ func (r *fakeReceiver) Send(ctx context.Context, m receiver.Message) error {
 	if r.sees != nil {
 		r.sees(m)
 	}
+
 	if r.answer != nil {
 		if err := r.answer(len(r.asked)); err != nil {
 			return err
 		}
 	}
+
 	r.got = append(r.got, m)
 	if !r.process.step() {
 		return errKilled
@@ -224,6 +227,7 @@ func run(t *testing.T, disk *fakeDisk, from *source, everyone ...notify.To) *fix
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
 	go func() {
@@ -263,12 +267,14 @@ func TestReceiverOutageDelaysNoOtherAndLosesNothing(t *testing.T) {
 			}
 			return nil
 		}
+
 		from := &source{}
 		from.set(integration("a", locked, 2))
 		s := run(t, &fakeDisk{}, from, to("bad", bad), to("hangs", hanging{}), to("good", good))
 		advance(time.Second)
 		from.set(integration("a", ok, 3), integration("b", locked, 2))
 		advance(time.Minute)
+
 		want := []string{"m/a/2", "m/b/2", "m/a/2/resolved"}
 		if diff := cmp.Diff(want, ids(good.messages())); diff != "" {
 			t.Errorf("the good one (-want +got):\n%s", diff)
@@ -276,6 +282,7 @@ func TestReceiverOutageDelaysNoOtherAndLosesNothing(t *testing.T) {
 		if len(bad.messages()) > 0 {
 			t.Error("the bad one got something")
 		}
+
 		advance(10 * time.Hour)
 		bad.mu.Lock()
 		tries := len(bad.asked)
@@ -284,7 +291,9 @@ func TestReceiverOutageDelaysNoOtherAndLosesNothing(t *testing.T) {
 		if tries < 120 || tries > 180 {
 			t.Errorf("%d tries in ten hours", tries)
 		}
+
 		advance(5 * time.Minute)
+
 		// Each message has its own backoff, so the order may change. But a resolution never comes before its incident.
 		late := ids(bad.messages())
 		want = append(want, fmt.Sprintf("receiver/hangs/%d", bad.began.Add(5*time.Minute+40*time.Second).Unix()))
@@ -297,6 +306,7 @@ func TestReceiverOutageDelaysNoOtherAndLosesNothing(t *testing.T) {
 		if got := s.counts("bad"); got[notify.Delivered] != 4 || got[notify.Failed] != int64(tries) || got[notify.Dropped] != 0 {
 			t.Errorf("counted %v for %d tries", got, tries)
 		}
+
 		if got := s.counts("good"); got[notify.Delivered] != 3+3 || len(got) != 1 { // two receivers failed, and one is back
 			t.Errorf("counted %v for the good one", got)
 		}
@@ -352,10 +362,12 @@ func TestRestartRepeatsNoMessage(t *testing.T) {
 		if disk.writes > writes+1 {
 			t.Errorf("%d writes in an hour in which nothing happened", disk.writes-writes)
 		}
+
 		disk.data = nil // state_dir is lost
 		s = run(t, disk, from, to("a", r))
 		advance(time.Hour)
 		s.stop()
+
 		if got := r.messages(); len(got) != 2*told || got[2].ID != got[0].ID {
 			t.Errorf("after the loss: %v", ids(got))
 		}
@@ -377,6 +389,7 @@ func TestFullDiskIsReportedAndDoesNotStopDelivery(t *testing.T) {
 		if got := s.counts("a"); got[notify.Unstored] != 1 || !strings.Contains(s.Fault(), "state_dir") || strings.Count(s.log.String(), "not stored") != 1 {
 			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.Fault(), s.log)
 		}
+
 		disk.mu.Lock()
 		disk.fault = nil
 		disk.mu.Unlock()
@@ -416,11 +429,13 @@ func TestUnreadableStateIsNotOverwritten(t *testing.T) {
 		if string(disk.data) != "precious" || len(r.messages()) != 1 {
 			t.Errorf("stored is %q, told was %v", disk.data, ids(r.messages()))
 		}
+
 		disk.setAsideErr = nil
 		disk.mu.Unlock()
 		if !strings.Contains(s.Fault(), "rename the unreadable record") {
 			t.Errorf("the fault is %q", s.Fault())
 		}
+
 		advance(time.Minute)
 		s.stop()
 		if disk.kept != "precious" || len(disk.data) == 0 || s.Fault() != "" {
@@ -436,6 +451,7 @@ func TestOnlyRefreshersGetOpenIncidentsAgain(t *testing.T) {
 		from.set(append(many(20, locked, 2), integration("x", rejected, 2))...)
 		s := run(t, &fakeDisk{}, from, to("a", refreshing{r}), to("b", once))
 		advance(3*time.Minute + time.Second)
+
 		got := r.messages()
 		if len(got) != 8 || got[0].ID != got[2].ID && got[0].ID != got[3].ID || len(once.messages()) != 2 {
 			t.Errorf("got %v, and %v", ids(got), ids(once.messages()))
@@ -445,8 +461,10 @@ func TestOnlyRefreshersGetOpenIncidentsAgain(t *testing.T) {
 				t.Errorf("%s has %d members", m.ID, m.MemberCount)
 			}
 		}
+
 		from.set(many(20, ok, 3)...)
 		advance(time.Hour)
+
 		ends := map[string]int{}
 		for _, m := range r.messages()[8:] {
 			if m.Kind != receiver.Resolved {
@@ -454,6 +472,7 @@ func TestOnlyRefreshersGetOpenIncidentsAgain(t *testing.T) {
 			}
 			ends[m.ID]++
 		}
+
 		for id, n := range ends { // once as a message, and then every minute for 15 minutes
 			if n < 15 || n > 16 {
 				t.Errorf("%s is sent %d times", id, n)
@@ -484,6 +503,7 @@ func TestDroppedMessagesAreLoggedOnce(t *testing.T) {
 			strings.Count(s.log.String(), "too many notifications") != 1 || !strings.Contains(s.log.String(), "lost=2") {
 			t.Errorf("%d dropped, the log:\n%s", got, s.log)
 		}
+
 		s.stop()
 	})
 }
@@ -503,6 +523,7 @@ func TestUseReplacesReceivers(t *testing.T) {
 		if strings.Contains(string(s.disk.data), `"gone"`) {
 			t.Error("what was told to who is gone is kept")
 		}
+
 		s.stop()
 	})
 }
@@ -535,14 +556,17 @@ func TestReloadDoesNotDisturbUnchangedReceivers(t *testing.T) {
 		if len(slow.asked) != 2 || len(slow.messages()) != 2 { // the lock, and that asks is failing
 			t.Errorf("one that is slow was sent %d times, and took %d", len(slow.asked), len(slow.messages()))
 		}
+
 		if stale := stands.stale(2*time.Minute + time.Second); len(stale) > 0 || len(stands.heard) != 2 {
 			t.Errorf("what stands lapses: %v", stale)
 		}
+
 		from.set(integration("a", locked, 2), integration("b", locked, 2))
 		advance(12 * time.Second)
 		if len(stands.heard) != 3 || len(other.messages()) != 3 {
 			t.Errorf("after the reloads %d and %d are told", len(stands.heard), len(other.messages()))
 		}
+
 		changed := to("asks", other)
 		changed.Settings.RepeatInterval++
 		s.Use([]notify.To{changed})
@@ -570,6 +594,7 @@ func TestPartlyDeliveredMessageIsReportedAndNotRepeated(t *testing.T) {
 		advance(time.Hour)
 		s.source.set(integration("gl", ok, 2))
 		advance(3 * time.Hour)
+
 		if diff := cmp.Diff(map[notify.Result]int64{notify.Failed: 2}, s.counts("mail")); diff != "" {
 			t.Errorf("the problem and its end (-want +got):\n%s", diff)
 		}

@@ -59,6 +59,7 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 		if row.outcome == receiver.Unchecked { // the agent waits for a check
 			minutes = append(minutes, row.after, row.after)
 		}
+
 		sent := sentFor(t, minutes...)
 		end := sent[len(sent)-1]
 		if end.Kind != receiver.Resolved || end.Outcome != row.outcome || !strings.Contains(end.Text, row.says) {

@@ -29,6 +29,7 @@ func TestEachCriticalProblemOpensAPagerDutyAlert(t *testing.T) {
 	if err = errors.Join(err, os.WriteFile(to.RoutingKeyFile, []byte(fake.RoutingKey), 0o600)); err != nil {
 		t.Fatal(err)
 	}
+
 	soon := expires(start.Add(2 * day))
 	var ledger notify.Ledger
 	open, read := map[string]bool{}, 0
@@ -54,6 +55,7 @@ func TestEachCriticalProblemOpensAPagerDutyAlert(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		var opened []string
 		for _, event := range fake.Delivered()[read:] {
 			if read++; event.Resolved {
@@ -62,6 +64,7 @@ func TestEachCriticalProblemOpensAPagerDutyAlert(t *testing.T) {
 				open[event.Key], opened = true, append(opened, event.Severity)
 			}
 		}
+
 		if strings.Join(opened, " ") != step.opens || len(open) > 1 || (len(open) == 0) != (step.status.Severity == account.SeverityOK) {
 			t.Errorf("step %d, %s: opened %q, want %q; %d alerts are open", i, step.status.State, opened, step.opens, len(open))
 		}

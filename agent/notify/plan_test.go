@@ -28,6 +28,7 @@ func TestNextPlansMessages(t *testing.T) {
 		return snapshotOf(integration("gl", state, seq, change...))
 	}
 	warning := func(s *estate.Status) { s.Severity = account.SeverityWarning }
+
 	readErr := estate.Snapshot{Mounts: []estate.Mount{{Path: "m"}}}
 	const minute = time.Minute
 	for name, row := range map[string]struct {
@@ -280,6 +281,7 @@ func TestSimilarIncidentsOfOneServerAreGrouped(t *testing.T) {
 		return fmt.Sprintf("together/m/pod.example.com/%s/%d", state, start.Unix())
 	}
 	mixed := append(many(200, locked, 3), many(2, rejected, 4)...)[2:] // i000 and i001 at the end
+
 	messages, told := runSteps(t, defaultReceiver(), []step{
 		{0, snapshotOf(many(200, locked, 3)...), []string{"trouble " + id("locked/account_locked/critical")}},
 		{time.Minute, snapshotOf(mixed...), []string{"trouble m/i000/4", "trouble m/i001/4"}},
@@ -296,6 +298,7 @@ func TestSimilarIncidentsOfOneServerAreGrouped(t *testing.T) {
 	if m := messages[0]; m.MemberCount != 200 || len(m.Members) != 50 || m.Title != "pod.example.com: 200 locked" || m.Name != "" {
 		t.Errorf("got %d of %d members, title %q, name %q", len(m.Members), m.MemberCount, m.Title, m.Name)
 	}
+
 	if m := messages[3]; m.MemberCount != 198 || m.Text == "" {
 		t.Errorf("the reminder has %d members and the text %q", m.MemberCount, m.Text)
 	}
@@ -312,10 +315,12 @@ func TestUpToTenIncidentsAreNotGrouped(t *testing.T) {
 			t.Errorf("%d alike: %d messages, want %d", row.alike, len(messages), row.want)
 		}
 	}
+
 	apart := append(many(6, locked, 1), many(6, account.StateExpired, 1)...)
 	for i := range apart {
 		apart[i].Name = fmt.Sprintf("n%d", i)
 	}
+
 	if messages, _ := notify.Next(notify.Ledger{}, notify.Look(snapshotOf(apart...), nil, start), defaultReceiver(), start); len(messages) != 12 {
 		t.Errorf("six of one kind and six of another: %d messages", len(messages))
 	}
@@ -328,6 +333,7 @@ func TestExpiriesOnSameDateAreGrouped(t *testing.T) {
 		return fmt.Sprintf("expiry/m/pod.example.com/2026-03-09/%d/%d", days, start.Add(at).Unix())
 	}
 	rotated := append(many(50, ok, 2, later)[:49], integration("i049", ok, 1, soon))
+
 	runSteps(t, defaultReceiver(), []step{
 		{0, snapshotOf(many(50, ok, 1, soon)...), []string{"expiry " + id(7, 0)}},
 		{time.Hour, snapshotOf(many(50, ok, 1, soon)...), nil},

@@ -40,6 +40,7 @@ func TestReceiverIsProbedAtTheStartAndDaily(t *testing.T) {
 		if r := s.Snapshot().Notifications.Receivers[0]; r.Failing() || mail.probes.Load() != 1 || len(mail.messages()) > 0 {
 			t.Errorf("after %d probes: %+v, %+v", mail.probes.Load(), r, mail.messages())
 		}
+
 		advance(time.Hour)
 		if r := s.Snapshot().Notifications.Receivers[0]; !r.Down(time.Now()) || r.Waiting > 0 || s.Waiting()[0].Since != r.FailingSince {
 			t.Errorf("got %+v and %+v", r, s.Waiting())
@@ -66,6 +67,7 @@ func TestFailedProbeIsToldUntilOnePasses(t *testing.T) {
 		if told := aboutReceivers(pager); told != "trouble" {
 			t.Errorf("after a restart, the pager was told %q", told)
 		}
+
 		mail.broken.Store(false)
 		advance(6 * time.Minute)
 		if told := aboutReceivers(pager); told != "trouble, resolved" || s.Snapshot().Notifications.Receivers[0].Fault != "" {

@@ -48,11 +48,13 @@ func (r *reader) read(m receiver.Message) {
 	if r.ids[m.ID] && !strings.Contains(m.ID, "/expiry/") { // an expiry date that returns keeps its ID
 		r.t.Errorf("the id %s was used for two messages", m.ID)
 	}
+
 	r.ids[m.ID] = true
 	before, told := r.last[m.Key]
 	if told && same(before, m) && m.Time.Sub(before.Time) < r.to.RepeatInterval {
 		r.t.Errorf("%s is told again after %s", m.ID, m.Time.Sub(before.Time))
 	}
+
 	_, open := r.open[m.Key]
 	switch {
 	case m.Kind == receiver.Resolved && !open:
@@ -60,9 +62,11 @@ func (r *reader) read(m receiver.Message) {
 	case m.Kind == receiver.Reminder && !open:
 		r.t.Errorf("%s reminds of what was not told", m.ID)
 	}
+
 	if quiet := notify.Quiet(r.to.QuietHours, m.Time); quiet && m.Severity != account.SeverityCritical && (m.Kind != receiver.Resolved || !r.critical[m.Key]) {
 		r.t.Errorf("%s disturbs at night", m.ID)
 	}
+
 	r.critical[m.Key] = m.Severity == account.SeverityCritical
 	if strings.HasPrefix(m.Key, "together/") && m.Kind != receiver.Resolved {
 		for _, member := range m.Members {
@@ -71,6 +75,7 @@ func (r *reader) read(m receiver.Message) {
 			delete(r.last, key) // the group's message is its last one
 		}
 	}
+
 	r.last[m.Key], r.open[m.Key] = m, m
 	if m.Kind == receiver.Resolved {
 		delete(r.open, m.Key)
@@ -110,6 +115,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 		if seed%5 == 2 {
 			to.MinSeverity = account.SeverityCritical
 		}
+
 		if seed >= 300 {
 			to.Type = config.ReceiverEmail
 		}
@@ -118,6 +124,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 		for i := range all {
 			all[i].ServerURL = []string{pod, "https://other.example.com"}[i%2]
 		}
+
 		var told notify.Ledger
 		now := start
 		look := func() {
@@ -127,6 +134,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 				r.read(m)
 			}
 		}
+
 		become := func(i int, state account.State) {
 			all[i] = integration(all[i].Name, state, all[i].Seq+1, on(all[i].ServerURL), expires(*all[i].Expiry))
 		}
@@ -138,15 +146,18 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 						become(i, state)
 					}
 				}
+
 			case 1, 2, 3, 4: // one integration
 				become(draw.IntN(len(all)), state)
 			case 5:
 				i := draw.IntN(len(all))
 				all[i].Expiry = new(now.Add(time.Duration(draw.IntN(50*24)) * time.Hour))
 			}
+
 			now = now.Add(time.Duration(1+draw.IntN(200)) * time.Minute)
 			look()
 		}
+
 		for range 30 { // nothing changes for more than a day, so that quiet hours end
 			now = now.Add(time.Hour)
 			look()
@@ -156,6 +167,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 				t.Errorf("seed %d: nobody knows that %s is %s", seed, s.Name, s.State)
 			}
 		}
+
 		for i := range all {
 			all[i] = integration(all[i].Name, ok, all[i].Seq+1, on(all[i].ServerURL))
 		}
@@ -163,6 +175,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 			now = now.Add(time.Hour)
 			look()
 		}
+
 		if len(r.open) > 0 || len(told.Entries) > 0 || len(told.Expiries) > len(all) {
 			t.Errorf("seed %d: all is well, and somebody believes %v; %d entries are left", seed, keys(r.open), len(told.Entries))
 		}

@@ -45,13 +45,16 @@ func TestFailingReceiverBacksOff(t *testing.T) {
 			t.Errorf("failure %d: found %t, wait %s, news %t", i+1, found, wait, news)
 		}
 	}
+
 	if _, found, _ := q.Next(pending, start.Add(5*time.Minute)); !found {
 		t.Error("after the wait nothing is sent")
 	}
+
 	q, news := q.After("1", nil, start, 0)
 	if !news {
 		t.Error("that messages arrive again is no news")
 	}
+
 	q, _ = q.After("1", errNoAnswer, start, 1)
 	if _, _, wait := q.Next(pending, start); wait != 3750*time.Millisecond {
 		t.Errorf("the shortest first wait is %s", wait)
@@ -76,22 +79,27 @@ func TestPermanentRefusalDelaysOnlyItsOwnKey(t *testing.T) {
 	if !news {
 		t.Error("a refusal is no news")
 	}
+
 	now := start.Add(5 * time.Second)
 	if m, found, _ := q.Next(pending, now); !found || m.ID != "3" {
 		t.Errorf("got %t %q, want the message of the other key", found, m.ID)
 	}
+
 	q, _ = q.After("3", nil, now, 0)
 	if m, found, _ := q.Next(pending[:2], now); !found || m.ID != "1" {
 		t.Errorf("got %t %q: the receiver takes messages again, and an end must not overtake its trouble", found, m.ID)
 	}
+
 	q, _ = q.After("1", errPermanent, now.Add(-5*time.Second), 0)
 	if m, found, wait := q.Next(pending[:2], now); found || wait != 5*time.Second {
 		t.Errorf("got %t %q and the wait %s: an end must not overtake its trouble", found, m.ID, wait)
 	}
+
 	now = start.Add(10 * time.Second)
 	if m, found, _ := q.Next(pending[:2], now); !found || m.ID != "1" {
 		t.Errorf("after the backoff got %t %q", found, m.ID)
 	}
+
 	_, news = q.After("1", errPermanent, now, 0)
 	if news {
 		t.Error("the same refusal is news again")
@@ -105,6 +113,7 @@ func TestPermanentRefusalsDoNotStarveOtherMessages(t *testing.T) {
 	for i := range 20 {
 		pending = append(pending, msg(fmt.Sprint("k", i), fmt.Sprint(i), receiver.Trouble))
 	}
+
 	pending = append(pending, msg("good", "good", receiver.Trouble))
 	var q notify.Queue
 	now, tried, said := start, map[string]int{}, 0
@@ -118,6 +127,7 @@ func TestPermanentRefusalsDoNotStarveOtherMessages(t *testing.T) {
 			now = now.Add(wait)
 			m, found, wait = q.Next(pending, now)
 		}
+
 		var err error
 		if m.ID != "good" {
 			err = errPermanent
@@ -127,14 +137,17 @@ func TestPermanentRefusalsDoNotStarveOtherMessages(t *testing.T) {
 		if news {
 			said++
 		}
+
 		tried[m.ID]++
 		return m.ID
 	}
+
 	for step() != "good" { //nolint:revive // that is all
 	}
 	if took := now.Sub(start); took > 2*time.Minute || said > 10 {
 		t.Errorf("the good one behind 20 that are refused went after %s, and the log has %d lines", took, said)
 	}
+
 	pending = pending[:20]
 	for range 20 { // after a success they are retried, because the cause may be fixed
 		step()
@@ -142,12 +155,14 @@ func TestPermanentRefusalsDoNotStarveOtherMessages(t *testing.T) {
 	if took := now.Sub(start); took > 4*time.Minute {
 		t.Errorf("after one was taken the others were tried after %s", took)
 	}
+
 	pending = append(pending, msg("good", "good", receiver.Trouble))
 	step()
 	pending = pending[:20]
 	if _, found, _ := q.Next(pending[19:], now); found {
 		t.Error("a second success has cancelled the backoff of the message that was refused last")
 	}
+
 	for now.Before(start.Add(10 * time.Hour)) {
 		step()
 	}
@@ -156,6 +171,7 @@ func TestPermanentRefusalsDoNotStarveOtherMessages(t *testing.T) {
 			t.Errorf("refused message %d was tried %d times in ten hours", i, n)
 		}
 	}
+
 	pending = append(pending, msg("late", "good", receiver.Trouble))
 	now = now.Add(2 * time.Hour) // all may be tried again
 	if id := step(); id != "good" {
@@ -232,6 +248,7 @@ func TestFullOutboxDropsOldestNonCriticalFirst(t *testing.T) {
 	ends := manyMessages(100, receiver.Resolved, account.SeverityOK, "told")
 	over := append(manyMessages(100, receiver.Trouble, account.SeverityCritical, "over"), manyMessages(100, receiver.Resolved, account.SeverityOK, "over")...)
 	old := manyMessages(half, receiver.Trouble, account.SeverityCritical, "old")
+
 	lesser := manyMessages(half-300, receiver.Trouble, account.SeverityWarning, "lesser")
 	box := notify.Outbox{Pending: slices.Concat(ends, over, old, lesser)}
 	for name, row := range map[string]struct {
@@ -250,11 +267,13 @@ func TestFullOutboxDropsOldestNonCriticalFirst(t *testing.T) {
 		} else {
 			want = slices.Concat(want, added)
 		}
+
 		after, replaced, lost := box.With(added...)
 		if replaced != 0 || lost != len(box.Pending)+row.adds-notify.MaxPending || !slices.Equal(ids(after.Pending), ids(want)) {
 			t.Errorf("%s: %d replaced, %d lost, %d wait", name, replaced, lost, len(after.Pending))
 		}
 	}
+
 	many := manyMessages(notify.MaxPending+7, receiver.Resolved, account.SeverityOK, "told")
 	if after, _, lost := (notify.Outbox{}).With(many...); lost != 0 || len(after.Pending) != len(many) {
 		t.Errorf("of ends alone %d are lost", lost)

@@ -12,6 +12,7 @@ func TestQuietHoursUseLocalTime(t *testing.T) {
 	t.Parallel()
 	night := config.QuietHours{From: 22 * 60, To: 7 * 60, TimeZone: "Europe/Berlin"}
 	small := config.QuietHours{From: 2 * 60, To: 3 * 60, TimeZone: "Europe/Berlin"} // the hour that daylight saving time skips or repeats
+
 	weekend := config.QuietHours{From: 0, To: 24 * 60, TimeZone: "America/New_York", Days: []config.Day{config.Day(time.Saturday), config.Day(time.Sunday)}}
 	friday := config.QuietHours{From: 20 * 60, To: 8 * 60, TimeZone: "UTC", Days: []config.Day{config.Day(time.Friday)}}
 	for name, row := range map[string]struct {
@@ -50,6 +51,7 @@ func TestQuietHoursUseLocalTime(t *testing.T) {
 			t.Errorf("%s: %t", name, got)
 		}
 	}
+
 	if notify.Quiet(nil, start) {
 		t.Error("quiet without quiet hours")
 	}

@@ -35,6 +35,7 @@ func (l *fakeRefresher) Refresh(_ context.Context, all []receiver.Message) error
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.requests++
+
 	for _, m := range all {
 		if l.refuse != nil {
 			if err := l.refuse(m); err != nil {
@@ -42,6 +43,7 @@ func (l *fakeRefresher) Refresh(_ context.Context, all []receiver.Message) error
 			}
 		}
 	}
+
 	for _, m := range all {
 		if m.Kind == receiver.Resolved {
 			delete(l.heard, m.Name)
@@ -71,6 +73,7 @@ func TestRefusedAlertDoesNotBlockRefreshOfOthers(t *testing.T) {
 		from.set(integration("a", locked, 2), integration("b", locked, 2), integration("c", rejected, 2))
 		s := run(t, &fakeDisk{}, from, to("am", r))
 		advance(time.Minute)
+
 		refuse := func(what error) {
 			r.mu.Lock()
 			defer r.mu.Unlock()
@@ -81,6 +84,7 @@ func TestRefusedAlertDoesNotBlockRefreshOfOthers(t *testing.T) {
 				return nil
 			}
 		}
+
 		refuse(errPermanent)
 		advance(time.Hour)
 		if stale := r.stale(3 * time.Minute); len(r.heard) != 3 || len(stale) != 1 || stale[0] != "a" {
@@ -92,6 +96,7 @@ func TestRefusedAlertDoesNotBlockRefreshOfOthers(t *testing.T) {
 		if n := s.counts("am")[notify.Failed]; n != 30 {
 			t.Errorf("%d failures in an hour of which one alert was refused every two minutes", n)
 		}
+
 		refuse(nil)
 		advance(3 * time.Minute)
 		if stale := r.stale(3 * time.Minute); len(stale) > 0 || strings.Count(s.log.String(), "sent again") != 2 {
@@ -114,6 +119,7 @@ func TestRefusedIncidentWithTwoAlertsIsNotResentInALoop(t *testing.T) {
 		r.mu.Lock()
 		r.requests, r.refuse = 0, func(receiver.Message) error { return errPermanent }
 		r.mu.Unlock()
+
 		advance(10 * time.Minute)
 		s.stop()
 		if r.requests == 0 || r.requests > 6 {

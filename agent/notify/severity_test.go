@@ -42,6 +42,7 @@ func TestCriticalProblemPagesOnceAndIsResolved(t *testing.T) {
 		for _, minimum := range []account.Severity{warning, critical} {
 			to := defaultReceiver()
 			to.MinSeverity = minimum
+
 			var told notify.Ledger
 			pages := map[string]bool{}
 			for hour, snapshot := range []estate.Snapshot{row.working, row.broken, row.working} {
@@ -54,6 +55,7 @@ func TestCriticalProblemPagesOnceAndIsResolved(t *testing.T) {
 						pages[m.Key] = true
 					}
 				}
+
 				if want := hour % 2; len(pages) != want {
 					t.Errorf("%s, min_severity %s, hour %d: open critical problems are %v, want %d", name, minimum, hour, pages, want)
 				}

@@ -43,11 +43,13 @@ func integration(name string, state account.State, seq int64, change ...func(*es
 		account.StateExpired: account.ReasonExpired, account.StateUnreachable: account.ReasonTimeout, account.StateExpiring: account.ReasonExpiring,
 		account.StateLimited: account.ReasonModuleForbidden, account.StateUnchecked: account.ReasonNeverChecked, account.StatePaused: account.ReasonPaused,
 	}
+
 	severities := map[account.State]account.Severity{
 		account.StateOK: account.SeverityOK, account.StatePaused: account.SeverityOK, account.StateUnchecked: account.SeverityUnknown,
 		account.StateUnreachable: account.SeverityWarning, account.StateExpiring: account.SeverityWarning, account.StateLimited: account.SeverityWarning,
 		account.StateLocked: account.SeverityCritical, account.StateRejected: account.SeverityCritical, account.StateExpired: account.SeverityCritical,
 	}
+
 	since := start.Add(-time.Minute)
 	status := estate.Status{
 		Mount: "m", Name: name, State: state, Severity: severities[state], Reason: reasons[state], Seq: seq, Since: &since,
@@ -104,6 +106,7 @@ func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Me
 		for _, m := range messages {
 			says = append(says, string(m.Kind)+" "+short(m.ID))
 		}
+
 		if s.says == nil {
 			s.says = []string{}
 		}
@@ -112,5 +115,6 @@ func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Me
 		}
 		all = append(all, messages...)
 	}
+
 	return all, told
 }

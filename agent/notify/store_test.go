@@ -23,6 +23,7 @@ func TestHangingDiskDelaysMessagesOnlyBriefly(t *testing.T) {
 		if len(r.messages()) > 0 {
 			t.Error("sent before it was stored, and before it is known that the disk hangs")
 		}
+
 		advance(2 * time.Second)
 		from.set(integration("a", locked, 2), integration("b", locked, 2), integration("c", locked, 2))
 		advance(20 * time.Second)
@@ -35,6 +36,7 @@ func TestHangingDiskDelaysMessagesOnlyBriefly(t *testing.T) {
 		if got := s.counts("a"); got[notify.Unstored] != 3 || !strings.Contains(s.Fault(), "state_dir") || strings.Count(s.log.String(), "not stored") != 1 {
 			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.Fault(), s.log)
 		}
+
 		close(disk.hangs)
 		advance(time.Minute)
 		if s.Fault() != "" || strings.Count(s.log.String(), "stored again") != 1 {
@@ -72,6 +74,7 @@ func TestMessageIsStoredBeforeItIsSent(t *testing.T) {
 				t.Errorf("%s is sent, and not stored", m.ID)
 			}
 		}
+
 		s := run(t, disk, from, to("a", r))
 		for i := range 40 {
 			from.set(integration(fmt.Sprint("n", i), locked, 2))
@@ -100,6 +103,7 @@ func TestMessageQueuedDuringSlowWriteIsStored(t *testing.T) {
 		if len(r.asked) != 1 || r.asked[0] != 8*time.Second {
 			t.Errorf("sent after %v, and not at the end of the second write", r.asked)
 		}
+
 		s.stop()
 	})
 }

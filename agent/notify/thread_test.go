@@ -73,6 +73,7 @@ func TestWaitAfterUnlockBelongsToTheLock(t *testing.T) {
 		expect := newRestartingPlanner(t, defaultReceiver())
 		lock := expect(1, 0, many(n, locked, 1)...)
 		expect(0, time.Hour, many(n, rejected, 2, waitsAfterUnlock)...)
+
 		reminder := expect(1, day, many(n, rejected, 2, waitsAfterUnlock)...)
 		end := expect(1, day+time.Hour, many(n, ok, 3)...)
 		wantThread(t, lock, reminder, end)
@@ -107,6 +108,7 @@ func TestRemindersHaveNewIDsAfterLossOfState(t *testing.T) {
 			seen[expect(1, began+after, integration("gl", locked, 1))[0].ID] = true
 		}
 	}
+
 	if len(seen) != 6 {
 		t.Errorf("six reminders have the IDs %v", seen)
 	}
@@ -127,11 +129,13 @@ func TestLocksByEndedPasswordAreOneIncident(t *testing.T) {
 		expect := newRestartingPlanner(t, defaultReceiver())
 		first := expect(1, 0, integration("gl", rejected, 1, because(between), ended))
 		lock := expect(1, time.Minute, integration("gl", locked, 2, because(account.ReasonLocked), ended))
+
 		for at := time.Hour; at < 9*time.Hour; at += time.Hour {
 			expect(0, at, integration("gl", rejected, 3, waitsAfterUnlock, ended))
 			expect(0, at+time.Minute, integration("gl", rejected, 4, because(between), ended))
 			expect(0, at+5*time.Minute, integration("gl", locked, 5, because(account.ReasonLocked), ended))
 		}
+
 		wantThread(t, first, lock, expect(1, 10*time.Hour, integration("gl", ok, 6)))
 	}
 }

@@ -30,18 +30,21 @@ func TestWaitingReportsCountAndAgeOfPendingMessages(t *testing.T) {
 		if got := waitingOf(s); got != (notify.Waiting{Receiver: "r"}) {
 			t.Errorf("with nothing to tell %+v", got)
 		}
+
 		from.set(integration("a", locked, 3), integration("b", locked, 3))
 		advance(time.Hour)
 		first := waitingOf(s)
 		if first.Count != 2 || first.Since.Sub(began) < time.Minute || first.Since.Sub(began) > 2*time.Minute {
 			t.Errorf("after an hour %+v", first)
 		}
+
 		s.stop()
 		s = run(t, disk, from, to("r", r)) // a restart keeps the age
 		advance(time.Minute)
 		if got := waitingOf(s); got.Count != 2 || !got.Since.Equal(first.Since) {
 			t.Errorf("after a restart %+v, want %+v", got, first)
 		}
+
 		r.mu.Lock()
 		r.answer = nil
 		r.mu.Unlock()
@@ -62,6 +65,7 @@ func TestWaitingIncludesFailedRefreshes(t *testing.T) {
 		from.set(integration("a", locked, 2), integration("b", locked, 2), integration("c", rejected, 2))
 		s := run(t, &fakeDisk{}, from, to("am", r))
 		advance(time.Minute)
+
 		refuse := func(what error, name string) {
 			r.mu.Lock()
 			defer r.mu.Unlock()
@@ -72,6 +76,7 @@ func TestWaitingIncludesFailedRefreshes(t *testing.T) {
 				return nil
 			}
 		}
+
 		refuse(&receiver.Refused{}, "a")
 		began := time.Now()
 		advance(time.Hour)
@@ -81,11 +86,13 @@ func TestWaitingIncludesFailedRefreshes(t *testing.T) {
 		if got := waitingOf(s); got.Count != 1 || got.Since.Sub(began) > 2*time.Minute {
 			t.Errorf("one alert that is put off for an hour: %+v", got)
 		}
+
 		refuse(errors.New("no answer"), "")
 		advance(10 * time.Minute)
 		if got := waitingOf(s); got.Count != 3 {
 			t.Errorf("without an answer: %+v", got)
 		}
+
 		refuse(nil, "")
 		advance(3 * time.Minute)
 		if got := waitingOf(s); got.Count != 0 || !got.Since.IsZero() {

@@ -73,11 +73,13 @@ func (y *year) show(i int, at time.Time) {
 	}
 	next.Seq = y.all[i].Seq + 1
 	y.all[i] = next
+
 	if g := y.current[i]; g != nil {
 		g.to = at
 		y.criticals = append(y.criticals, *g)
 		delete(y.current, i)
 	}
+
 	if next.Severity == account.SeverityCritical {
 		y.current[i] = &criticalPeriod{name: next.Name, state: next.State, from: at}
 	}
@@ -86,6 +88,7 @@ func (y *year) show(i int, at time.Time) {
 func newYear(from time.Time) *year {
 	y := &year{vault: true, current: map[int]*criticalPeriod{}, down: map[int]bool{}, actual: map[int]estate.Status{}}
 	draw := rand.New(rand.NewPCG(2026, 6))
+
 	hours := func(n int) time.Duration { return time.Duration(n) * time.Hour }
 	end := from.Add(365 * day)
 	for i := range integrations {
@@ -94,6 +97,7 @@ func newYear(from time.Time) *year {
 		for due := *y.all[i].Expiry; due.Before(end.Add(60 * day)); due = due.Add(maxAge - 10*day) {
 			y.password(i, due, draw)
 		}
+
 		if draw.IntN(50) == 0 { // another client uses an old password: a warning, then a lock, then a repair
 			at := from.Add(hours(draw.IntN(364 * 24)))
 			y.at(at, func(y *year) {
@@ -105,6 +109,7 @@ func newYear(from time.Time) *year {
 			y.at(at.Add(hours(9)), func(y *year) { y.setState(i, at.Add(hours(9)), ok) })
 		}
 	}
+
 	for pod := range pods { // nightly maintenance each month, and a daytime outage each quarter
 		for month := range 12 {
 			y.outage(pod, from.Add(hours(month*30*24+9*24+11+pod)), hours(4))
@@ -113,11 +118,13 @@ func newYear(from time.Time) *year {
 			y.outage(pod, from.Add(hours(quarter*91*24+draw.IntN(80*24))), hours(1+draw.IntN(3)))
 		}
 	}
+
 	for turn := range 240 { // one integration flaps for a month, slowly enough for each poll to see it
 		state := []account.State{limited, ok}[turn%2]
 		at := from.Add(200*day + hours(3*turn))
 		y.at(at, func(y *year) { y.setState(7, at, state) })
 	}
+
 	y.at(from.Add(100*day), func(y *year) { y.vault = false })
 	y.at(from.Add(100*day+hours(3)), func(y *year) { y.vault = true })
 	slices.SortStableFunc(y.events, func(a, z event) int { return a.at.Compare(z.at) })
@@ -133,6 +140,7 @@ func (y *year) password(i int, due time.Time, draw *rand.Rand) {
 		renew(due.Add(-30*day - time.Hour))
 		return
 	}
+
 	y.at(due.Add(-14*day), func(y *year) { y.setState(i, due.Add(-14*day), expiring) })
 	if draw.IntN(20) != 0 {
 		renew(due.Add(-time.Duration(1+draw.IntN(13*24)) * time.Hour))
@@ -148,6 +156,7 @@ func (y *year) outage(pod int, from time.Time, lasts time.Duration) {
 		if end {
 			at = from.Add(lasts)
 		}
+
 		y.at(at, func(y *year) {
 			y.down[pod] = !end
 			for i := pod; i < integrations; i += pods {
@@ -172,6 +181,7 @@ func TestYearWithThousandIntegrations(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a year takes seconds")
 	}
+
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
 		y := newYear(began)
@@ -207,19 +217,23 @@ func TestYearWithThousandIntegrations(t *testing.T) {
 				busiest[int(m.Time.Sub(began)/day)]++
 				r.read(m)
 			}
+
 			flapping := 0
 			for _, m := range person.got {
 				if at := m.Time.Sub(began); m.Name == nameOf(7) && at > 200*day && at < 231*day {
 					flapping++
 				}
 			}
+
 			if flapping > 50 { // daily reminders, a few expiry reminders, and the first day's messages
 				t.Errorf("%s: %d messages of the one that comes and goes 120 times in a month", person.name, flapping)
 			}
+
 			most := 0
 			for _, n := range busiest {
 				most = max(most, n)
 			}
+
 			t.Logf("%s: %d messages, %.1f a day, %d on the busiest: %v", person.name, len(person.got), float64(len(person.got))/365, most, kinds)
 			for _, g := range y.criticals {
 				if g.to.Sub(g.from) >= 2*time.Hour && !wasNotified(person.got, g) {

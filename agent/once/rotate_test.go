@@ -50,6 +50,7 @@ func TestRotate(t *testing.T) {
 		unverified = account.PhaseUnverified
 		unresolved = account.PhaseUnresolved
 	)
+
 	type answers []any // statuses or errors: of the first read, of the rotation, and of each poll
 	for name, test := range map[string]struct {
 		answers  answers
@@ -132,6 +133,7 @@ func TestRotate(t *testing.T) {
 					}
 					return answer.(estate.Status), nil
 				}
+
 				e := &fakeEngine{
 					status: func(string, string, int) (estate.Status, error) { return next() },
 					rotate: func(context.Context, string, string) (estate.Status, []string, error) {
@@ -139,9 +141,11 @@ func TestRotate(t *testing.T) {
 						return s, []string{"!"}, err
 					},
 				}
+
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
 				start := time.Now()
+
 				var reported []string
 				result, err := once.Rotate(ctx, e, once.Name{Mount: "of", Name: "gl"}, func(s once.Update) {
 					reported = append(reported, string(s.Phase)+strings.Join(s.Warnings, ""))
@@ -149,6 +153,7 @@ func TestRotate(t *testing.T) {
 				if wantErr := fmt.Sprint(err); test.wantErr != "" && wantErr != test.wantErr || test.wantErr == "" && err != nil {
 					t.Errorf("error %v, want %q", err, test.wantErr)
 				}
+
 				known := []once.Outcome{once.Rotated, once.NotRotated, once.Unresolved, once.Running}
 				if test.wantErr == "" && (result.Outcome != test.want || !slices.Contains(known, result.Outcome)) {
 					t.Errorf("outcome %s, want %s", result.Outcome, test.want)
@@ -182,6 +187,7 @@ func TestRecordedRotationFailureIsNotRotated(t *testing.T) {
 				return estate.Status{}, nil, why
 			},
 		}
+
 		reported := ""
 		result, err := once.Rotate(t.Context(), e, once.Name{Mount: "of", Name: "gl"}, func(s once.Update) { reported += strings.Join(s.Warnings, "") })
 		if result.Outcome != want || (err == nil) != (want == once.NotRotated) || (reported == why.Text) != (want == once.NotRotated) {

@@ -50,24 +50,29 @@ func TestCheckLimitsConcurrencyAndKeepsOrder(t *testing.T) {
 			mu.Lock()
 			running--
 			mu.Unlock()
+
 			if name == "u03" {
 				return estate.Status{}, nil, fault(engine.NotFound)
 			}
 			return estate.Status{Mount: mount, Name: name}, []string{"about " + name}, err
 		}}
+
 		var reported []string
 		start := time.Now()
+
 		answers := checkAll(t.Context(), e, names(20), func(name string) {
 			mu.Lock()
 			defer mu.Unlock()
 			reported = append(reported, name)
 		})
+
 		if most != 8 || time.Since(start) != 3*time.Second {
 			t.Errorf("%d at once, in %s", most, time.Since(start))
 		}
 		if len(reported) != 20 {
 			t.Errorf("%d progress reports", len(reported))
 		}
+
 		for i, a := range answers {
 			switch {
 			case a.Name != names(20)[i]:
@@ -89,6 +94,7 @@ func TestCheckReportsTimeout(t *testing.T) {
 		}}
 		ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
 		defer cancel()
+
 		reported := 0
 		var mu sync.Mutex
 		answers := checkAll(ctx, e, names(20), func(string) {
@@ -96,10 +102,12 @@ func TestCheckReportsTimeout(t *testing.T) {
 			reported++
 			mu.Unlock()
 		})
+
 		var faults []string
 		for _, a := range answers {
 			faults = append(faults, a.Fault)
 		}
+
 		const over = "the time limit of the command ended, which --timeout sets"
 		late, never := "did not respond before "+over, "was not checked, because "+over
 		want := slices.Concat(slices.Repeat([]string{""}, 8), slices.Repeat([]string{late}, 8), slices.Repeat([]string{never}, 4))
@@ -120,6 +128,7 @@ func TestCheckReportsInterruption(t *testing.T) {
 		}}
 		ctx, interrupt := context.WithCancel(t.Context())
 		time.AfterFunc(time.Second, interrupt)
+
 		answers := checkAll(ctx, e, names(9), func(string) {})
 		if answers[0].Fault != "did not respond before the command was interrupted" ||
 			answers[8].Fault != "was not checked, because the command was interrupted" {
@@ -136,6 +145,7 @@ func TestStatuses(t *testing.T) {
 		}
 		return estate.Status{Mount: mount, Name: name}, nil
 	}}
+
 	answers := once.Statuses(t.Context(), e, names(3))
 	if len(answers) != 3 || answers[0].Status.Name != "u00" || answers[1].Fault != "denied it is" || answers[2].Status.Name != "u02" {
 		t.Errorf("%+v", answers)
@@ -155,15 +165,18 @@ func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 		}
 		return r
 	}
+
 	e := &fakeEngine{report: func(_ context.Context, mount, after string) (estate.Report, error) {
 		switch {
 		case mount == "og":
 			return estate.Report{}, fault(engine.Sealed)
+
 		case mount == "oh": // somebody deleted the last ones between two pages
 			if after != "" {
 				return page(), nil
 			}
 			return page("a"), nil
+
 		case mount == "oi":
 			return estate.Report{Revision: "r", Full: true}, nil
 		case mount == "oj" && after == "b":
@@ -171,17 +184,21 @@ func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 		case after == "":
 			return page("a", "b"), nil
 		}
+
 		return page("c"), nil
 	}}
+
 	mounts := once.Read(t.Context(), e, []string{"of", "og", "oh", "oi", "oj"})
 	var got []string
 	for _, m := range mounts {
 		got = append(got, fmt.Sprint(m.Path, " ", m.Up, " ", len(m.Statuses), " ", m.Fault))
 	}
+
 	want := []string{"of true 3 ", "og false 0 sealed it is", "oh true 1 ", "oi true 0 ", "oj false 0 standby it is"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
+
 	wantCalls := []string{"report of  ", "report of  b", "report og  ", "report oh  ", "report oh  a", "report oi  ", "report oj  ", "report oj  b"}
 	if diff := cmp.Diff(wantCalls, e.calls); diff != "" {
 		t.Error(diff)
@@ -195,8 +212,10 @@ func TestReadContinuesAfterFullPage(t *testing.T) {
 	for i := range engine.PageSize {
 		full.Statuses = append(full.Statuses, estate.Status{Mount: "of", Name: fmt.Sprintf("i%03d", i)})
 	}
+
 	last := full
 	last.Statuses = []estate.Status{{Mount: "of", Name: "z"}}
+
 	e := &fakeEngine{report: func(_ context.Context, _, after string) (estate.Report, error) {
 		if after == "" {
 			return full, nil
@@ -252,11 +271,13 @@ func TestResolve(t *testing.T) {
 				}
 				return estate.Status{}, nil
 			}}
+
 			found, err := once.Resolve(t.Context(), e, test.mounts, test.texts)
 			var words []string
 			for _, n := range found {
 				words = append(words, n.Mount+"/"+n.Name)
 			}
+
 			got := strings.Join(words, " ")
 			if err != nil {
 				got = err.Error()
@@ -284,6 +305,7 @@ func TestCaseIsIgnoredOnlyWithoutExactMatch(t *testing.T) {
 			return estate.Report{Full: true, Statuses: stored}, nil
 		},
 	}
+
 	got := once.CorrectCase(t.Context(), e, []string{"of"}, []string{"gl", "of/GL", "Gl", "AP", "of/Ap", "xx"})
 	if want := []string{"gl", "of/GL", "Gl", "of/ap", "of/ap", "xx"}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

@@ -84,6 +84,7 @@ func TestSweep(t *testing.T) {
 					}
 					return test.answers[min(n, len(test.answers))-1], nil
 				}}
+
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
 				start, reported := time.Now(), 0
@@ -95,6 +96,7 @@ func TestSweep(t *testing.T) {
 				if len(e.calls) != test.wantCalls || time.Since(start) != test.duration {
 					t.Errorf("%d requests in %s, want %d in %s", len(e.calls), time.Since(start), test.wantCalls, test.duration)
 				}
+
 				for _, request := range e.requests {
 					want := engine.SweepRequest{Wait: 10 * time.Second}
 					if test.dryRun {
@@ -104,6 +106,7 @@ func TestSweep(t *testing.T) {
 						t.Errorf("asked for %+v, want %+v", request, want)
 					}
 				}
+
 				if test.want.Started == (reported == 0) {
 					t.Errorf("%d progress reports", reported)
 				}
@@ -121,8 +124,10 @@ func TestMountsAreSweptConcurrently(t *testing.T) {
 			}
 			return progress(1, 0, mount), delay(ctx, 10*time.Second)
 		}}
+
 		start := time.Now()
 		swept := once.Sweep(t.Context(), e, []string{"of", "og", "oh"}, false, func(estate.Progress) {})
+
 		want := []once.Swept{
 			{Mount: "of", Started: true, Progress: progress(1, 0, "of")},
 			{Mount: "og", Fault: "not_found it is"},

@@ -22,6 +22,7 @@ func TestStatusDocument(t *testing.T) {
 			`"password_expiry_time":"2026-12-16T12:00:00Z","name":"gl","new":{"big":12345678901234567890,"list":[]}`),
 	}}
 	text := render(t, e, output.JSON, output.Style{Colour: true, Width: 10})
+
 	want := map[string]any{
 		"schema": "oracle-financials.status/v1", "generated_time": "2026-11-23T12:00:00Z",
 		"integrations": []any{map[string]any{
@@ -35,6 +36,7 @@ func TestStatusDocument(t *testing.T) {
 	if !strings.Contains(text, "12345678901234567890") {
 		t.Errorf("a number was changed in %s", text)
 	}
+
 	e.Faults = []output.Fault{{Mount: "og", Message: "away"}, {Mount: "of", Name: "xx", Message: "no such"}}
 	faults := []any{map[string]any{"mount": "og", "message": "away"}, map[string]any{"mount": "of", "name": "xx", "message": "no such"}}
 	if diff := cmp.Diff(faults, decodeJSON(t, render(t, e, output.JSON, output.Style{}))["faults"]); diff != "" {
@@ -76,6 +78,7 @@ func TestSweepAsText(t *testing.T) {
 	}
 	done := sampleSweep(t)
 	table, rest, _ := strings.Cut(write(done), "\n\nap: ")
+
 	want := `of: 9 due, 4 checked, 1 rotated, 2 failed, 1 skipped, 2 still running
 
 NAME            ACTION  STATE    REASON    DUE
@@ -90,9 +93,11 @@ og: 0 due`
 	if !strings.HasSuffix(rest, "\n\n4 integrations: 1 critical, 1 warning, 1 unknown, 1 ok.\n") || strings.Contains(rest, "NAME") {
 		t.Errorf("after it: %s", rest)
 	}
+
 	dry := done
 	dry.DryRun = true
 	table, _, _ = strings.Cut(write(dry), "\n\nog: ")
+
 	want = `of: 9 due, 1 skipped; nothing was changed
 
 NAME            ACTION  STATE    REASON     DUE
@@ -103,10 +108,12 @@ ar              skip    paused   paused     -`
 	if diff := cmp.Diff(want, table); diff != "" {
 		t.Error(diff)
 	}
+
 	done.Estate = output.Estate{Now: now()}
 	if text := write(done); !strings.HasSuffix(text, "\nog: 0 due\n") {
 		t.Errorf("without an estate: %s", text)
 	}
+
 	var plan strings.Builder
 	err := (output.Sweep{Progresses: done.Progresses[1:], DryRun: true}).Write(&plan, output.Text, output.Style{})
 	if err != nil || plan.String() != "og: 0 due, 0 skipped; nothing was changed\n" {
@@ -120,6 +127,7 @@ func TestSweepAsJSON(t *testing.T) {
 	s.Estate.Faults = []output.Fault{{Mount: "oh", Message: "away"}}
 	s.Progresses[0].Results = s.Progresses[0].Results[1:3]
 	text := renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
+
 	want := map[string]any{
 		"schema": "oracle-financials.sweep/v1", "generated_time": "2026-11-23T12:00:00Z", "dry_run": false, "severity": "critical",
 		"faults": []any{map[string]any{"mount": "oh", "message": "away"}},
@@ -133,6 +141,7 @@ func TestSweepAsJSON(t *testing.T) {
 			map[string]any{"mount": "og", "due": 0.0, "checked": 0.0, "rotated": 0.0, "failed": 0.0, "skipped": 0.0, "remaining": 0.0, "results": []any{}},
 		},
 	}
+
 	writeEstate := func(w io.Writer, f output.Format) error { return s.Estate.Write(w, f, output.Style{}) }
 	want["integrations"] = decodeJSON(t, renderWith(t, writeEstate, output.JSON))["integrations"]
 	if diff := cmp.Diff(want, decodeJSON(t, text)); diff != "" {
@@ -180,6 +189,7 @@ func TestProxyPolicyMatchesShippedFile(t *testing.T) {
 	if diff := cmp.Diff(string(shipped), output.ProxyPolicy("oracle-financials", "gl-prod")); diff != "" {
 		t.Errorf("copy deploy/policies/proxy.hcl over agent/output/proxy.hcl, or back:\n%s", diff)
 	}
+
 	want := strings.NewReplacer("oracle-financials/", "team/of/", `/gl-prod"`, `/ap"`).Replace(string(shipped))
 	if diff := cmp.Diff(want, output.ProxyPolicy("team/of", "ap")); diff != "" {
 		t.Error(diff)

@@ -35,6 +35,7 @@ func TestExitCodeFollowsWorstSeverity(t *testing.T) {
 			if got := (output.Estate{Statuses: statuses}).ExitCode(); got != test.want {
 				t.Errorf("exit code of the estate %d, want %d", got, test.want)
 			}
+
 			faulty := output.Estate{Statuses: statuses, Faults: []output.Fault{{Mount: "m", Message: "away"}}}
 			if got := faulty.ExitCode(); got != test.withFault {
 				t.Errorf("exit code %d beside a mount that could not be asked, want %d", got, test.withFault)
@@ -50,6 +51,7 @@ func TestParseFormat(t *testing.T) {
 			t.Errorf("%s is read as %q, %v", format, got, err)
 		}
 	}
+
 	for _, wrong := range []string{"", "TEXT", "yaml"} {
 		_, err := output.ParseFormat(wrong)
 		if want := `--output is "` + wrong + `", but must be text, json or nagios`; err == nil || err.Error() != want {

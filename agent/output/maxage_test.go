@@ -25,6 +25,7 @@ func TestPastMaxAgeCrossesNoCriticalThreshold(t *testing.T) {
 		if err := shown.Write(&text, output.Nagios, output.Style{}); err != nil {
 			t.Fatal(err)
 		}
+
 		if shown.ExitCode() != output.ExitWarning || !strings.Contains(text.String(), "'gl days'=-3;;\n") {
 			t.Errorf("%s: exit code %d, want a warning without a critical threshold:\n%s", verdict, shown.ExitCode(), &text)
 		}

@@ -18,6 +18,7 @@ func TestHeadline(t *testing.T) {
 	ok := several(t, 2, account.SeverityOK, account.StateOK)
 	locked := status(t, "of", "gl", account.SeverityCritical, account.StateLocked, "")
 	expiring := status(t, "of", "ap", account.SeverityWarning, account.StateExpiring, "")
+
 	unchecked := status(t, "of", "fa", account.SeverityUnknown, account.StateUnchecked, "")
 	with := func(statuses ...estate.Status) []estate.Status { return append(ok[:2:2], statuses...) }
 	for name, test := range map[string]struct {
@@ -134,6 +135,7 @@ func TestNagiosOutputFitsIn8KB(t *testing.T) {
 			s.Message = row.message
 			e.Statuses = append(e.Statuses, s)
 		}
+
 		text := render(t, e, output.Nagios, output.Style{})
 		lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 		if len(text) >= 8192 || !utf8.ValidString(text) || !strings.HasSuffix(text, "\n") || !perfdata.MatchString(text) {
@@ -142,10 +144,12 @@ func TestNagiosOutputFitsIn8KB(t *testing.T) {
 		if each := strings.Count(lines[0], " days'=") == row.n; each != row.each {
 			t.Errorf("%s: each is measured: %t", name, each)
 		}
+
 		var more int
 		if _, err := fmt.Sscanf(lines[len(lines)-1], "and %d more: run oracle-financials-agent status to see all", &more); err == nil {
 			lines = lines[:len(lines)-1]
 		}
+
 		if listed := len(lines) - 1; listed < 2 || listed+more != row.n+1 {
 			t.Errorf("%s: %d are told and %d counted", name, listed, more)
 		}
@@ -157,6 +161,7 @@ func TestNagiosLongText(t *testing.T) {
 	e := sampleEstate(t)
 	e.Statuses[0].Message, e.Statuses[2].Message = "never shown", "Do | this\nand that."
 	e.Faults = []output.Fault{{Mount: "og", Message: "away | far"}}
+
 	_, long, _ := strings.Cut(render(t, e, output.Nagios, output.Style{}), "\n")
 	want := "ap is expired (critical, why): Do / this and that.\n" +
 		"ar is expiring (warning, why): What to do about ar.\n" +

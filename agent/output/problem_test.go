@@ -21,13 +21,16 @@ func TestEqualProblemsOfPodAreExplainedOnce(t *testing.T) {
 	for i := range 60 {
 		add(fmt.Sprintf("u%02d", i), "https://test.example", "login_refused")
 	}
+
 	add("other-pod", "https://prod.example", "login_refused")
 	add("other-reason", "https://test.example", "no_such_user")
+
 	for format, limit := range map[output.Format]int{output.Text: 4000, output.Nagios: 1000} {
 		text := render(t, e, format, output.Style{})
 		if n := strings.Count(text, "What to do about"); n != 2 || len(text) > limit {
 			t.Errorf("%s has %d messages in %d bytes:\n%s", format, n, len(text), text)
 		}
+
 		for _, want := range []string{
 			"60 integrations on test.example", "52 more", "m/release server_url=", "about other-pod", "about other-reason", "Treasury",
 		} {
@@ -36,6 +39,7 @@ func TestEqualProblemsOfPodAreExplainedOnce(t *testing.T) {
 			}
 		}
 	}
+
 	var got struct {
 		Integrations []struct{ Owner string }
 		Problems     []struct{ Names []string } `json:"shared_problems"`
@@ -43,6 +47,7 @@ func TestEqualProblemsOfPodAreExplainedOnce(t *testing.T) {
 	if err := json.Unmarshal([]byte(render(t, e, output.JSON, output.Style{})), &got); err != nil {
 		t.Fatal(err)
 	}
+
 	if len(got.Integrations) != 62 || got.Integrations[0].Owner != "Treasury" || len(got.Problems) != 1 || len(got.Problems[0].Names) != 60 {
 		t.Errorf("got %+v", got)
 	}
@@ -56,6 +61,7 @@ func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 	if text := render(t, e, output.Text, output.Style{}); !strings.HasPrefix(text, "NAME  STATE  SEVERITY  USER  ROTATION  OWNER  DESCRIPTION\n") {
 		t.Errorf("unexpected columns:\n%s", text)
 	}
+
 	e.Detailed = true
 	narrow := output.Line(render(t, e, output.Text, output.Style{Width: 30}))
 	for _, want := range []string{"auto_rotate=false", "Zoë", description, "added Auditor"} {
@@ -66,6 +72,7 @@ func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 	if text := render(t, e, output.Nagios, output.Style{}); !strings.Contains(text, "auto_rotate") || e.ExitCode() != output.ExitOK {
 		t.Errorf("exit code %d with %q", e.ExitCode(), text)
 	}
+
 	e.Statuses[0].Access = account.AccessToken
 	if text := render(t, e, output.Text, output.Style{}); strings.Contains(text, "auto_rotate") {
 		t.Errorf("advises rotation without a password:\n%s", text)

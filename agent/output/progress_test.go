@@ -21,6 +21,7 @@ func TestProgress(t *testing.T) {
 		"", "[........................] 0/4", "[######..................] 1/4 gl-prod", "[############............] 2/4 a-name-…",
 		"[############............] 3/6 x [2Jy", "[########################] 0/0", "",
 	}
+
 	got := strings.Split(screen.String(), "\r\x1b[K")
 	if len(got) != len(want) {
 		t.Fatalf("%q", got)
@@ -50,6 +51,7 @@ func TestDescribePhase(t *testing.T) {
 		}
 		seen[words] = true
 	}
+
 	for phase, want := range map[account.Phase]string{"": "", account.PhaseIdle: "", "new\nphase": "new phase"} {
 		if words := output.DescribePhase(phase); words != want {
 			t.Errorf("%q: %q, want %q", phase, words, want)

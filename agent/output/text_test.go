@@ -32,6 +32,7 @@ func sampleEstate(t *testing.T) output.Estate {
 		s.Username = "INT_" + strings.ToUpper(s.Name)
 		return s
 	}
+
 	return output.Estate{Now: now(), Mounts: []string{"oracle-financials"}, Statuses: []estate.Status{
 		full(status(t, "oracle-financials", "gl", account.SeverityOK, account.StateOK, ""), 23*account.Day, -5*time.Minute, 55*time.Minute),
 		full(status(t, "oracle-financials", "ar", account.SeverityWarning, account.StateExpiring, ""), 3*account.Day, -59*time.Second, 0),
@@ -93,6 +94,7 @@ func TestTableShowsAccessColumn(t *testing.T) {
 		status(t, "m", "ar", account.SeverityOK, account.StateOK, `"access":"both","username":"INT_AR"`),
 		status(t, "m", "gl", account.SeverityOK, account.StateOK, `"access":"token","username":"INT_GL"`),
 	}}
+
 	want := strings.TrimPrefix(`
 NAME  STATE  SEVERITY  ACCESS    USER
 ap    ok     ok        password  INT_AP
@@ -119,6 +121,7 @@ func TestTableAlignsWideCharacters(t *testing.T) {
 	if strings.HasPrefix(wide, "e") {
 		wide, narrow = narrow, wide
 	}
+
 	if want := "東京/金庫/gl" + strings.Repeat(" ", 94-12+2) + "ok     ok"; wide != want {
 		t.Errorf("%q, want %q", wide, want)
 	}
@@ -138,10 +141,12 @@ func TestColourDoesNotChangeText(t *testing.T) {
 			t.Errorf("no %q in %q", want, text)
 		}
 	}
+
 	bare := render(t, sampleEstate(t), output.Text, output.Style{})
 	for _, sequence := range []string{"\x1b[31m", "\x1b[33m", "\x1b[36m", "\x1b[32m", "\x1b[0m"} {
 		text = strings.ReplaceAll(text, sequence, "")
 	}
+
 	if text != bare {
 		t.Errorf("without colours:\n%s\nwant:\n%s", text, bare)
 	}
@@ -171,12 +176,14 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 		Faults: []output.Fault{{Mount: evil, Message: evil}, {Mount: evil, Name: evil, Message: evil}},
 		Mounts: []string{evil, "m"},
 	}
+
 	swept := output.Sweep{
 		Estate: e,
 		Progresses: []estate.Progress{
 			{Mount: evil, Results: []estate.SweepResult{{Name: evil, Action: evil, State: evil, Reason: evil}}},
 		},
 	}
+
 	for _, format := range []output.Format{output.Text, output.Nagios} {
 		for _, text := range []string{
 			output.Line(evil),

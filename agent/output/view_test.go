@@ -23,6 +23,7 @@ func TestViewOfLockedUser(t *testing.T) {
 		"action":"vault write -f m/check/gl","state_since":"2026-11-23T11:55:00Z","password_expiry_time":"2026-12-16T12:00:00Z",
 		"last_check_time":"2026-11-23T11:55:00Z","next_check_time":"2026-11-23T12:10:00Z","held":true,"owner":"Treasury",
 		"warnings":["Without the agent: x","a","b"]`)
+
 	want := `Name        gl
 User        INT_GL
 Pod         pod.example
@@ -51,6 +52,7 @@ func TestViewAgreesWithState(t *testing.T) {
 		next     = `"next_check_time":"2026-11-23T13:00:00Z",`
 		token    = `"token":{"signer":"fin","state":"ok","severity":"ok","certificate_expiry_time":"2026-11-20T12:00:00Z"},`
 	)
+
 	for name, test := range map[string]struct {
 		severity            account.Severity
 		state               account.State
@@ -118,12 +120,14 @@ func TestActionCanBePasted(t *testing.T) {
 	for _, action := range []string{simple, piped} {
 		s := status(t, "m", "gl", account.SeverityCritical, account.StateRejected, "")
 		s.Action = action
+
 		for _, detailed := range []bool{false, true} {
 			got := render(t, output.Estate{Statuses: []estate.Status{s}, Detailed: detailed}, output.Text, output.Style{Width: 30})
 			if strings.Count(got, "  "+action+"\n") != 1 {
 				t.Errorf("want %q once in:\n%s", action, got)
 			}
 		}
+
 		want := map[string]string{simple: simple, piped: "oracle-financials-agent status --mount m gl"}[action]
 		if got := render(t, output.Estate{Statuses: []estate.Status{s}}, output.Nagios, output.Style{}); !strings.HasSuffix(got, want+"\n") {
 			t.Errorf("want %q at the end of:\n%s", want, got)

@@ -75,6 +75,7 @@ func everyPage(t *testing.T) map[string]*html.Node {
 	problems, hostiles := mixed(t), hostile(t)
 	noHistory := mixed(t)
 	noHistory.Events, noHistory.HistoryErr = nil, pagetest.ErrTimeout
+
 	return map[string]*html.Node{
 		"empty":                fixtureOf(pagetest.Mount(t, "m", nil)).page(t, "/"),
 		"without a mount":      fixture{}.page(t, "/"),
@@ -116,6 +117,7 @@ func TestEveryPageHasAccessibleMarkup(t *testing.T) {
 			if attr(elements(page, "html")[0], "lang") != "en" {
 				t.Error("it does not say its language")
 			}
+
 			ids := map[string]bool{}
 			for _, n := range nodes(page, func(n *html.Node) bool { return hasAttr(n, "id") }) {
 				if id := attr(n, "id"); ids[id] {
@@ -123,9 +125,11 @@ func TestEveryPageHasAccessibleMarkup(t *testing.T) {
 				}
 				ids[attr(n, "id")] = true
 			}
+
 			for _, n := range nodes(page, func(n *html.Node) bool { return n.Type == html.ElementNode }) {
 				checkElement(t, n, ids)
 			}
+
 			first := elements(page, "a")[0]
 			if attr(first, "class") != "skip" || !ids[strings.TrimPrefix(attr(first, "href"), "#")] {
 				t.Errorf("the first link skips nothing: %v", first.Attr)
@@ -143,6 +147,7 @@ func checkElement(t *testing.T, n *html.Node, ids map[string]bool) {
 			t.Errorf("<%s %s> points to %q, which is not there", n.Data, key, id)
 		}
 	}
+
 	switch n.Data {
 	case "th":
 		if scope := attr(n, "scope"); scope != "col" && scope != "row" {
@@ -152,6 +157,7 @@ func checkElement(t *testing.T, n *html.Node, ids map[string]bool) {
 		if attr(n, "data-label") == "" {
 			t.Errorf("a cell does not say what it is, on a phone: %q", text(n))
 		}
+
 	case "section":
 		if attr(n, "aria-labelledby") == "" {
 			t.Errorf("a section has no name: %v", n.Attr)
@@ -160,10 +166,12 @@ func checkElement(t *testing.T, n *html.Node, ids map[string]bool) {
 		if _, err := time.Parse(time.RFC3339, attr(n, "datetime")); err != nil {
 			t.Errorf("a time is not one: %v", err)
 		}
+
 	case "input", "select":
 		if attr(n, "type") != "hidden" && !within(n, "label") {
 			t.Errorf("<%s name=%s> has no label", n.Data, attr(n, "name"))
 		}
+
 	case "svg":
 		if attr(n, "role") != "img" && attr(n, "aria-hidden") != "true" && !within(n, "svg") {
 			t.Errorf("a drawing is neither hidden nor a picture: %v", n.Attr)
@@ -171,6 +179,7 @@ func checkElement(t *testing.T, n *html.Node, ids map[string]bool) {
 		if attr(n, "role") == "img" && (attr(n, "aria-label") == "" || attr(n, "aria-describedby") == "") {
 			t.Errorf("a picture says nothing to those who do not see it: %v", n.Attr)
 		}
+
 	case "a":
 		if text(n) == "" {
 			t.Errorf("a link has no words: %v", n.Attr)
@@ -202,13 +211,16 @@ func TestEveryPageObeysContentSecurityPolicy(t *testing.T) {
 				case "script", "style", "iframe", "object", "embed", "base", "img":
 					t.Errorf("it has a <%s>", n.Data)
 				}
+
 				for _, a := range n.Attr {
 					if a.Key == "style" || strings.HasPrefix(a.Key, "on") {
 						t.Errorf("<%s> has the attribute %s", n.Data, a.Key)
 					}
+
 					if a.Key != "href" && a.Key != "src" && a.Key != "action" {
 						continue
 					}
+
 					link, err := url.Parse(a.Val)
 					if err != nil || link.IsAbs() || link.Host != "" || strings.HasPrefix(a.Val, "/") {
 						t.Errorf("<%s %s> leads to %q", n.Data, a.Key, a.Val)
@@ -229,11 +241,13 @@ func TestNoStateIsShownByColourAlone(t *testing.T) {
 			}
 		}
 	}
+
 	page := healthy(t).page(t, "/")
 	shapes := map[string]bool{}
 	for _, symbol := range elements(page, "symbol") {
 		shapes[attr(symbol, "id")] = true
 	}
+
 	for _, tone := range []tone{toneCritical, toneWarning, toneUnknown, toneOK, tonePaused, toneQuiet} {
 		if !shapes["i-"+string(tone)] {
 			t.Errorf("%s has no shape", tone)

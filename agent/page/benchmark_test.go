@@ -35,10 +35,12 @@ func BenchmarkFirstByte(b *testing.B) {
 					b.Fatal(err)
 				}
 				answer.Body.Close()
+
 				if answer.StatusCode != http.StatusOK {
 					b.Fatalf("%s answers %d", target, answer.StatusCode)
 				}
 			}
+
 			b.ReportMetric(float64(waited.Microseconds())/1000/float64(b.N), "first-byte-ms/op")
 		})
 	}

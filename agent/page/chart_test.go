@@ -30,6 +30,7 @@ func TestChartIsValidForAnyTimes(t *testing.T) {
 			LastCheck: drawTime(t, "last check"), LastSuccess: drawTime(t, "last success"), NextCheck: drawTime(t, "next check"),
 			Held: true, HeldUntil: drawTime(t, "held until"),
 		}}
+
 		r.PasswordSet, r.Rules.Warning = drawTime(t, "set"), new(rapid.Int64Range(0, 400*86400).Draw(t, "warning"))
 		var events []estate.Event
 		for i := range rapid.IntRange(0, 6).Draw(t, "events") {
@@ -39,6 +40,7 @@ func TestChartIsValidForAnyTimes(t *testing.T) {
 			}
 			events = append(events, estate.Event{Seq: int64(i), Time: *at, ToState: rapid.SampledFrom(account.States()).Draw(t, "state")})
 		}
+
 		for _, c := range []*chart{lifeOf(r, events, now), checksOf(r, now)} {
 			if c != nil {
 				checkChart(t, c)
@@ -53,6 +55,7 @@ func checkChart(t *rapid.T, c *chart) {
 			t.Fatalf("%s stands at %v", what, x)
 		}
 	}
+
 	inside("now", c.Now)
 	for i, p := range c.Pins {
 		inside(p.Word, p.X)
@@ -68,15 +71,18 @@ func checkChart(t *rapid.T, c *chart) {
 			}
 		}
 	}
+
 	if len(c.Ticks) > maxTicks+2 {
 		t.Fatalf("there are %d dates", len(c.Ticks))
 	}
+
 	for i, mark := range c.Ticks {
 		inside(mark.Label, mark.X)
 		if i > 0 && mark.X <= c.Ticks[i-1].X {
 			t.Fatalf("the dates are %v", c.Ticks)
 		}
 	}
+
 	for _, part := range append(c.Bars, c.States...) {
 		inside(part.Title, part.X)
 		inside(part.Title, part.X+part.Width)
@@ -84,6 +90,7 @@ func checkChart(t *rapid.T, c *chart) {
 			t.Fatalf("a part is %v wide", part.Width)
 		}
 	}
+
 	for i := 1; i < len(c.States); i++ {
 		if gap := c.States[i].X - c.States[i-1].X - c.States[i-1].Width; gap < -0.001 {
 			t.Fatalf("two states are drawn at one time: %v", c.States)
@@ -105,6 +112,7 @@ func TestPasswordLifeChart(t *testing.T) {
 	if c.Caption != "36 of 90 days of the password's life are left." {
 		t.Errorf("got %q", c.Caption)
 	}
+
 	set, expires, spent := c.Pins[0].X, c.Pins[3].X, c.Bars[2]
 	if math.Abs(c.Bars[0].X-set) > 0.01 || math.Abs(c.Bars[0].X+c.Bars[0].Width-expires) > 0.01 || math.Abs(spent.X+spent.Width-c.Now) > 0.01 {
 		t.Errorf("the life is drawn from %v, over %v", c.Bars[0], spent)
@@ -171,6 +179,7 @@ func TestChartHasTextAlternative(t *testing.T) {
 func TestCurrentStateHasMinimumWidth(t *testing.T) {
 	events := append(shortHistory(), estate.Event{Seq: 10, Time: now.Add(-time.Minute), FromState: account.StateLocked, ToState: account.StateExpiring})
 	a := newAxis(now.Add(-90*day24), now)
+
 	parts := a.states(events, now)
 	last := parts[len(parts)-1]
 	if last.Tone != toneWarning || last.Width < minLastWidth-0.001 || math.Abs(last.X+last.Width-a.at(now)) > 0.001 {

@@ -18,13 +18,16 @@ func luminance(t *testing.T, colour string) float64 {
 			t.Fatalf("%q is no colour: %v", colour, err)
 		}
 		c := float64(n) / 255
+
 		if c <= 0.04045 {
 			c /= 12.92
 		} else {
 			c = math.Pow((c+0.055)/1.055, 2.4)
 		}
+
 		sum += weight * c
 	}
+
 	return sum
 }
 
@@ -40,6 +43,7 @@ func schemes(t *testing.T) map[string]map[string]string {
 	if !found {
 		t.Fatal("there is no dark scheme")
 	}
+
 	read := map[string]map[string]string{"light": {}, "dark": {}}
 	for name, text := range map[string]string{"light": light, "dark": dark} {
 		for _, match := range regexp.MustCompile(`--([\w-]+): (#[0-9a-f]{6});`).FindAllStringSubmatch(text, -1) {
@@ -56,6 +60,7 @@ func TestColoursHaveEnoughContrast(t *testing.T) {
 		"warning": {"card", "paper", "warning-wash"}, "unknown": {"card", "paper", "unknown-wash"},
 		"ok": {"card", "paper", "ok-wash"}, "paused": {"card", "paper", "paused-wash"},
 	}
+
 	for scheme, colours := range schemes(t) {
 		for ink, grounds := range pairs {
 			for _, ground := range grounds {
@@ -64,6 +69,7 @@ func TestColoursHaveEnoughContrast(t *testing.T) {
 				}
 			}
 		}
+
 		for _, line := range []string{"strong-line", "accent-fill", "critical-fill", "warning-fill", "ok-fill", "unknown-fill", "paused-fill"} {
 			if got := contrast(t, colours[line], colours["card"]); got < 3 {
 				t.Errorf("%s: the drawn %s has a contrast of %.2f", scheme, line, got)
@@ -103,6 +109,7 @@ func TestEveryToneHasStyleRules(t *testing.T) {
 	for _, name := range styles {
 		all += string(mustRead("assets/" + name))
 	}
+
 	for _, tone := range []tone{toneCritical, toneWarning, toneUnknown, toneOK, tonePaused} {
 		for _, rule := range []string{".%s {", ".fill.%s {"} {
 			rule = strings.ReplaceAll(rule, "%s", string(tone))

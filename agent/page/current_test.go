@@ -64,6 +64,7 @@ func TestEarlierSuccessIsNotShownAsCurrent(t *testing.T) {
 	if got := highlighted(good); !slices.Equal(got, []string{"vault write m/retire/gl invalidate=true"}) {
 		t.Fatalf("without a problem, the page highlights %q", got)
 	}
+
 	for _, reason := range []account.Reason{account.ReasonLocked, account.ReasonInactive, account.ReasonRefused, account.ReasonTimeout} {
 		t.Run(string(reason), func(t *testing.T) {
 			f := fixtureOf(pagetest.Mount(t, "m", nil, readyToRetire().With(pagetest.Because(reason))))

@@ -36,6 +36,7 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 		if severity != account.SeverityCritical && severity != account.SeverityWarning {
 			continue
 		}
+
 		all := []fields{pagetest.OK("fine")}
 		for i := range 12 {
 			all = append(all, fields{
@@ -43,6 +44,7 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 				"owner": "Treasury", "server_url": "https://test.example",
 			})
 		}
+
 		f := fixtureOf(pagetest.Mount(t, "m", nil, all...))
 		problems := byClass(f.page(t, "/"), "trouble")
 		if len(problems) != 1 {
@@ -104,6 +106,7 @@ func TestDisabledEntriesAreNotBlamedOnOracle(t *testing.T) {
 			With(fields{"action": "vault patch m/integrations/gl disabled=false"}),
 		pagetest.OK("new").With(fields{"access": "password"}),
 	))
+
 	problems := byClass(f.page(t, "/"), "trouble")
 	if len(problems) != 2 {
 		t.Fatalf("got %d problems, want the signer and gl", len(problems))
@@ -123,6 +126,7 @@ func TestHistoryShowsResultsAccountsAndRoles(t *testing.T) {
 	}
 	f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl")))
 	f.Events = events
+
 	page := f.page(t, "/integrations/m/gl")
 	wantText(t, byClass(page, "timeline")[0], "failed", "account GL_B", "added A, B; removed C")
 	if got := attr(byClass(page, "knot")[0], "class"); got != "knot warning" {

@@ -20,6 +20,7 @@ func hostilePages(t *testing.T) map[string]fixturePage {
 	f := hostile(t)
 	noHistory := f
 	noHistory.HistoryErr = errors.New(nasty)
+
 	one := "/" + pathOf(f.Mounts[0].Path, nasty)
 	return map[string]fixturePage{
 		"index":               {f, "/"},
@@ -43,6 +44,7 @@ func TestHostileTextIsEscaped(t *testing.T) {
 			if w.Code != 200 {
 				t.Fatalf("got status %d", w.Code)
 			}
+
 			body := w.Body.String()
 			if strings.Contains(strings.ToLower(body), "<script") {
 				t.Error("a script is on the page")
@@ -71,6 +73,7 @@ func TestRightToLeftTextIsIsolated(t *testing.T) {
 					t.Errorf("in <%s>: %q", n.Parent.Data, strings.TrimSpace(n.Data))
 				}
 			}
+
 			if found == 0 && !strings.Contains(p.target, "?") {
 				t.Error("the hostile text is not on the page, so this test proves nothing")
 			}
@@ -91,6 +94,7 @@ func TestLinksWithHostileNamesResolve(t *testing.T) {
 			t.Errorf("%s answers %d", target, w.Code)
 		}
 	}
+
 	if links < 4 {
 		t.Errorf("there are %d links to integrations", links)
 	}

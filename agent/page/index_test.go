@@ -53,6 +53,7 @@ func TestUnreachablePodIsOneProblem(t *testing.T) {
 			"state": "unreachable", "severity": "warning", "reason": reason, "server_url": "https://" + host, "message": "down",
 		})
 	}
+
 	for i := range 200 {
 		all = append(all, down(fmt.Sprintf("n%03d", i), "one", "timeout"))
 	}
@@ -67,6 +68,7 @@ func TestUnreachablePodIsOneProblem(t *testing.T) {
 	if want := "gl×1 n000×200 unanswered-1×2 other-pod×1 other-reason×1 other-mount×1"; strings.Join(got, " ") != want {
 		t.Errorf("the troubles are %s", got)
 	}
+
 	pod := v.Troubles[1].Item
 	if len(pod.Others) != maxNamed || pod.OthersMore != 200-1-maxNamed {
 		t.Errorf("%d are named, and %d more", len(pod.Others), pod.OthersMore)
@@ -90,6 +92,7 @@ func TestProblemsAreOrderedByUrgency(t *testing.T) {
 		pagetest.OK("warned").With(fields{"severity": "warning"}),
 		pagetest.OK("unproved").With(fields{"severity": "unknown", "next_check_time": nil}), pagetest.OK("to-be-verified").With(fields{"severity": "unknown"}),
 	)))
+
 	var got []string
 	for _, each := range v.Troubles {
 		if each.Directory != nil {
@@ -98,6 +101,7 @@ func TestProblemsAreOrderedByUrgency(t *testing.T) {
 			got = append(got, each.Item.Name)
 		}
 	}
+
 	if want := "directory unresolved, sooner, later, directory asleep, directory refused, directory failed, warned, unproved"; strings.Join(got, ", ") != want {
 		t.Errorf("got %s", strings.Join(got, ", "))
 	}
@@ -125,14 +129,17 @@ func TestUnreadableMountShowsAgeOfData(t *testing.T) {
 			t.Errorf("%q lacks %q", text(notices[0]), part)
 		}
 	}
+
 	stale := byClass(page, "stale")
 	if len(stale) != 2 || text(stale[0]) != "as of 17 minutes ago" {
 		t.Errorf("%d rows are shown as old", len(stale))
 	}
+
 	first := byClass(fixture{pagetest.Unread(t)}.page(t, "/"), "notice")
 	if len(first) != 2 || !strings.Contains(text(first[0]), "first time") || !strings.Contains(text(first[1]), "this page has no data about it") {
 		t.Errorf("of mounts never read it says: %d", len(first))
 	}
+
 	one := byClass(mixed(t).page(t, "/integrations/team-b/oracle-financials/gl-test"), "notice")
 	if len(one) != 1 || !strings.Contains(text(one[0]), "17 minutes ago") {
 		t.Error("the page of an integration does not say how old it is")
@@ -145,6 +152,7 @@ func TestListRowCells(t *testing.T) {
 	if len(rows) != 2 {
 		t.Fatalf("there are %d rows", len(rows)-1)
 	}
+
 	cells := map[string]string{}
 	for _, cell := range elements(rows[1], "td") {
 		cells[attr(cell, "data-label")] = text(cell)
@@ -152,6 +160,7 @@ func TestListRowCells(t *testing.T) {
 	if len(cells) != 6 {
 		t.Errorf("the cells are %q", cells)
 	}
+
 	for label, want := range map[string]string{
 		"State": "Rejected (critical)", "Account and pod": "svc_cm_treasury fa-eqxz-prod.fa.ocs.oraclecloud.com",
 		"Password expiry": "in 36 days 30 Dec", "Last check": "22 minutes ago 09:19 today",
@@ -173,16 +182,19 @@ func TestLinksKeepOtherQueryParameters(t *testing.T) {
 			}
 		}
 	}
+
 	heads := elements(elements(page, "thead")[0], "th")
 	for _, n := range heads {
 		if sort := attr(n, "aria-sort"); (sort == "descending") != (text(n) == "Password expiry") {
 			t.Errorf("%q is sorted %q", text(n), sort)
 		}
 	}
+
 	hidden := map[string]string{}
 	for _, n := range elements(elements(page, "form")[0], "input") {
 		hidden[attr(n, "name")] = attr(n, "value")
 	}
+
 	if hidden["sort"] != "-expiry" || hidden["refresh"] != "on" || hidden["q"] != "entity" {
 		t.Errorf("the form sends %v", hidden)
 	}
@@ -195,6 +207,7 @@ func TestPageRefreshesOnlyOnRequest(t *testing.T) {
 		for _, n := range elements(page, "meta") {
 			found = found || attr(n, "http-equiv") == "refresh"
 		}
+
 		for _, n := range elements(byClass(page, "asof")[0], "a") {
 			link = attr(n, "href")
 		}
@@ -222,6 +235,7 @@ func TestExpiriesAreCountedByWeek(t *testing.T) {
 	at := func(d time.Duration) fields {
 		return pagetest.OK(fmt.Sprint(d)).With(fields{"password_expiry_time": pagetest.In(d)})
 	}
+
 	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil,
 		at(-time.Second), at(0), at(time.Second), at(7*day24-time.Second), at(7*day24), at(12*7*day24-time.Second), at(12*7*day24),
 		pagetest.OK("never").With(fields{"password_expiry_time": nil}))))

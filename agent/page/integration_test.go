@@ -62,8 +62,10 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 			}
 		}
 	}
+
 	wantText(t, f.page(t, "/integrations/oracle-financials/gl-us"), "GL General Ledger available HTTP 200", "AR Receivables available, but without data",
 		"Left before lockout 5 failed logins")
+
 	pair := text(section(t, f.page(t, "/integrations/oracle-financials/gl-pair"), "The standby account"))
 	for _, part := range []string{
 		"svc_gl_pair_b", "Oracle rejects the login.", "gave no reason", guardStops, "A REST call succeeds fail",
@@ -73,6 +75,7 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 			t.Errorf("%q lacks %q", pair, part)
 		}
 	}
+
 	failed := text(section(t, f.page(t, "/integrations/oracle-financials/gl-reports"), "Facts"))
 	if !strings.Contains(failed, "Last rotation failed Oracle refused the new password by its password policy: "+
 		"raise password_length in the policy. refused_by_policy") {
@@ -83,10 +86,12 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 func TestHistoryShowsNewestFirst(t *testing.T) {
 	f := mixed(t)
 	f.Events[0].Actor = "token"
+
 	got := elements(section(t, f.page(t, lockedPage), "History"), "li")
 	if len(got) != len(f.Events) {
 		t.Fatalf("it has %d events", len(got))
 	}
+
 	for i, want := range map[int]string{
 		0: "23 Nov 2026, 08:54 47 minutes ago The engine stopped logging in OK → to Locked account_locked by the engine password 3 event 9",
 		1: "15 Nov 2026, 09:41 8 days ago The engine may log in again Rejected → to OK logged_in by ldap-hannah password 3 event 8",
@@ -103,6 +108,7 @@ func TestHistoryErrorLeavesOtherSections(t *testing.T) {
 	f := mixed(t)
 	whole := f.page(t, lockedPage)
 	f.Events, f.HistoryErr = nil, pagetest.ErrTimeout
+
 	page := f.page(t, lockedPage)
 	got := text(section(t, page, "History"))
 	if !strings.Contains(got, "could not be read from the engine") || !strings.Contains(got, pagetest.ErrTimeout.Error()) {
@@ -116,6 +122,7 @@ func TestHistoryErrorLeavesOtherSections(t *testing.T) {
 	if len(elements(section(t, page, "Expiry and schedule"), "figure")) != 2 {
 		t.Error("the time axes are gone")
 	}
+
 	f.HistoryErr = nil
 	if got := text(section(t, f.page(t, lockedPage), "History")); !strings.Contains(got, "The engine has no events") {
 		t.Errorf("without an event it says %q", got)
@@ -133,6 +140,7 @@ func TestFieldsOfUnexpectedTypeAreSkipped(t *testing.T) {
 			f := healthy(t)
 			status := &f.Mounts[0].Statuses[0]
 			status.Raw = json.RawMessage(raw)
+
 			page := f.page(t, "/integrations/oracle-financials/"+status.Name)
 			facts := text(section(t, page, "Facts"))
 			if !strings.Contains(facts, "Last check 23 Nov 2026, 09:19") {
@@ -150,6 +158,7 @@ func TestNoChartWithoutDates(t *testing.T) {
 		Path: "m", Up: true, Revision: "r", Generated: now,
 		Statuses: []estate.Status{{Mount: "m", Name: "bare", State: "unchecked", Severity: "unknown"}},
 	}
+
 	page := fixtureOf(bare).page(t, "/integrations/m/bare")
 	part := section(t, page, "Expiry and schedule")
 	if len(elements(part, "figure")) != 0 || !strings.Contains(text(part), "not known") {
@@ -172,6 +181,7 @@ func TestLongHistoryIsCollapsed(t *testing.T) {
 		for i := range events {
 			f.Events = append(f.Events, shortHistory()[i%9])
 		}
+
 		page := f.page(t, lockedPage)
 		all, folded := 0, 0
 		for _, list := range byClass(page, "timeline") {
@@ -181,6 +191,7 @@ func TestLongHistoryIsCollapsed(t *testing.T) {
 				folded += n
 			}
 		}
+
 		if all != events || folded != events-open {
 			t.Errorf("of %d events %d are shown, %d of them folded away", events, all, folded)
 		}

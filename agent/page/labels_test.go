@@ -34,6 +34,7 @@ func TestToneFollowsSeverity(t *testing.T) {
 			t.Errorf("%s, critical, is %s", s, got)
 		}
 	}
+
 	for severity, want := range map[account.Severity]tone{
 		account.SeverityWarning: toneWarning, account.SeverityOK: toneOK, account.SeverityUnknown: toneUnknown, "": toneUnknown, "fatal": toneUnknown,
 	} {
@@ -106,6 +107,7 @@ func TestDaysUntilExpiryUseCurrentTime(t *testing.T) {
 			}
 		})
 	}
+
 	if got := expiryOf(row{Status: &estate.Status{}}, now); got.At.Known || got.Word != "date unknown" {
 		t.Errorf("no date is %+v", got)
 	}

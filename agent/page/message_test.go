@@ -33,6 +33,7 @@ func TestMessagesAreSplitAtTimesAndCommands(t *testing.T) {
 				got.WriteString("[" + p.At.Text + "]")
 			}
 		}
+
 		if got.String() != want {
 			t.Errorf("%q becomes %q", sentence, got.String())
 		}
@@ -73,6 +74,7 @@ func TestEveryDiagnosisShowsActionAndWarnings(t *testing.T) {
 		pagetest.OK("pair").With(fields{"standby": pagetest.Because(account.ReasonRefused).With(advice("standby"))}),
 		pagetest.OK("signed").With(fields{"access": "both", "token": pagetest.Because(account.ReasonTokenDenied).With(advice("token"))}),
 	))
+
 	for _, tt := range []struct{ target, heading, of string }{
 		{"/", "Problems", "account"},
 		{"/", "Problems", "directory"},

@@ -41,6 +41,7 @@ func TestEachIntegrationShowsNextStep(t *testing.T) {
 		cells := elements(row, "td")
 		got[text(elements(row, "th")[0])] = text(cells[len(cells)-1])
 	}
+
 	for name, parts := range map[string][]string{
 		"a-signer": {"Needs a signer", "The signer fin can get tokens for its user", "vault patch oracle-financials/integrations/a-signer signer=fin"},
 		"a-stranger": {
@@ -58,9 +59,11 @@ func TestEachIntegrationShowsNextStep(t *testing.T) {
 			}
 		}
 	}
+
 	if len(got) != 6 {
 		t.Errorf("there are %d rows: what is done has nothing left to do", len(got))
 	}
+
 	done := text(byClass(moving(t).page(t, "/?step=done"), "onward")[0])
 	if !strings.Contains(done, "f-done") || strings.Contains(done, "e-remove") {
 		t.Errorf("done are %q", done)
@@ -74,6 +77,7 @@ func TestPasswordReadersAreNamed(t *testing.T) {
 			t.Errorf("%q lacks %q", row, part)
 		}
 	}
+
 	one := text(byClass(moving(t).page(t, "/integrations/oracle-financials/c-readers"), "onward")[0])
 	for _, part := range []string{"Password still read", "password or token", "cron", "7d2f1c9e", "vault read oracle-financials/token/c-readers"} {
 		if !strings.Contains(one, part) {
@@ -93,10 +97,12 @@ func TestMoveProgress(t *testing.T) {
 	if m.Readers[0].Name != "approle" || m.Readers[0].Count != "2 passwords" || len(m.Readers) != 5 {
 		t.Errorf("they are read by %v", m.Readers)
 	}
+
 	width := 0.0
 	for _, each := range m.Parts {
 		width += each.Width
 	}
+
 	if len(m.Parts) != 3 || width < 99.9 || width > 100.1 {
 		t.Errorf("the bar is %v", m.Parts)
 	}
@@ -146,16 +152,19 @@ func TestFailingSignerIsOneProblem(t *testing.T) {
 			"token": fields{"signer": "fin", "severity": "warning", "reason": "signer_trouble"},
 		}))
 	}
+
 	refused := pagetest.Signer("fin").With(fields{"state": "refused", "message": "The identity domain gives no tokens."})
 	s := fixtureOf(pagetest.MountWith(t, "m", fields{"signers": []fields{refused, pagetest.Signer("hr")}}, all...))
 	v := indexViewOf(s.Snapshot())
 	if len(v.Troubles) != 1 || v.Troubles[0].Signer == nil || v.Troubles[0].Signer.Users != 3 {
 		t.Errorf("the troubles are %+v", v.Troubles)
 	}
+
 	page := s.page(t, "/")
 	if got := text(byClass(page, "trouble")[0]); !strings.Contains(got, "Refused (critical) Signer fin") || !strings.Contains(got, "gives no tokens") {
 		t.Errorf("got %q", got)
 	}
+
 	found := false
 	for _, table := range elements(page, "table") {
 		found = found || strings.Contains(text(table), "Certificate expiry") && strings.Contains(text(table), "in 11 months")
@@ -163,6 +172,7 @@ func TestFailingSignerIsOneProblem(t *testing.T) {
 	if !found {
 		t.Error("no table shows the signers with the end of their certificates")
 	}
+
 	alone := indexViewOf(snapshotOf(pagetest.MountWith(t, "m", fields{"signers": []fields{refused}}, pagetest.OK("a"))))
 	if alone.Headline != "1 signer has a problem." {
 		t.Errorf("the headline is %q", alone.Headline)

@@ -98,6 +98,7 @@ func TestFiltersApplyToDirectoriesAndSigners(t *testing.T) {
 		"directories": []fields{pagetest.Directory("dir-fine"), pagetest.Directory("dir-held").With(fields{"state": "held"})},
 		"signers":     []fields{pagetest.Signer("sig-refused").With(fields{"state": "refused"})},
 	}, pagetest.OK("gl")))
+
 	for target, want := range map[string]string{
 		"/": "dir-fine dir-held sig-refused", "/?severity=critical": "sig-refused", "/?severity=warning": "dir-held",
 		"/?severity=hand": "dir-held sig-refused", "/?q=fine": "dir-fine",
@@ -153,10 +154,12 @@ func TestTitleTellsOfNotifications(t *testing.T) {
 	} {
 		f := fixtureOf(tt.mount)
 		f.Notifications = tt.notifications
+
 		page := f.page(t, "/")
 		if heading, title := text(elements(page, "h1")[0]), text(elements(page, "title")[0]); heading != tt.want || !strings.HasPrefix(title, tt.want) {
 			t.Errorf("the heading is %q and the title %q, want %q", heading, title, tt.want)
 		}
+
 		none := tt.notifications != nil && len(tt.notifications.Receivers) == 0
 		if got := strings.Contains(text(page), "No receiver is configured"); got != none {
 			t.Errorf("%+v: the page says that there is no receiver: %t", tt.notifications, got)

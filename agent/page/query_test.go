@@ -53,9 +53,11 @@ func TestQueryLinkRoundTrips(t *testing.T) {
 			Size:     rapid.SampledFrom(sizes()).Draw(t, "size"),
 			Refresh:  rapid.Bool().Draw(t, "refresh"),
 		}
+
 		if q.Sort == byUrgency {
 			q.Down = false
 		}
+
 		link, err := url.Parse(q.link())
 		if err != nil {
 			t.Fatal(err)

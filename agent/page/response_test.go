@@ -42,6 +42,7 @@ func TestEveryResponseHasSecurityHeaders(t *testing.T) {
 			}
 		}
 	}
+
 	for _, part := range []string{
 		"default-src 'none'", "style-src 'self'", "img-src 'self'", "form-action 'self'", "base-uri 'none'",
 		"frame-ancestors 'none'",
@@ -50,6 +51,7 @@ func TestEveryResponseHasSecurityHeaders(t *testing.T) {
 			t.Errorf("the policy is without %s", part)
 		}
 	}
+
 	if strings.Contains(policy, "unsafe") || strings.Contains(policy, "script-src") {
 		t.Errorf("the policy allows more than the page needs: %s", policy)
 	}
@@ -66,6 +68,7 @@ func TestResponseStatus(t *testing.T) {
 			t.Errorf("%s answers %d, not %d", target, got.Code, want)
 		}
 	}
+
 	for _, method := range []string{http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodOptions} {
 		got := f.send(t, method, "/", nil)
 		if got.Code != http.StatusMethodNotAllowed || got.Header().Get("Allow") != "GET, HEAD" {
@@ -93,10 +96,12 @@ func TestAssetsAreImmutableAndNamedByContent(t *testing.T) {
 		if !regexp.MustCompile(`^\w+\.[0-9a-f]{16}\.\w+$`).MatchString(name) {
 			t.Errorf("its name is %q", name)
 		}
+
 		got := f.get(t, "/assets/"+name)
 		if got.Code != 200 || got.Header().Get("Content-Type") != kind || !strings.Contains(got.Header().Get("Cache-Control"), "immutable") {
 			t.Errorf("%s answers %d, %v", name, got.Code, got.Header())
 		}
+
 		content := got.Body.Bytes()
 		if !strings.Contains(name, digest(content)) {
 			t.Errorf("%s is not named after its content, %s", name, digest(content))
@@ -133,9 +138,11 @@ func TestPageIsCompressedIfAccepted(t *testing.T) {
 		if (got.Header().Get("Content-Encoding") == "gzip") != packed || got.Header().Get("Vary") != "Accept-Encoding" {
 			t.Errorf("%q is answered with %v", accepted, got.Header())
 		}
+
 		if !packed {
 			continue
 		}
+
 		unpacker, err := gzip.NewReader(got.Body)
 		if err != nil {
 			t.Fatal(err)
@@ -175,6 +182,7 @@ func TestPageIsServedAfterHistoryTimeout(t *testing.T) {
 		handler := NewAt(f, hangingHistory{f}, hclog.NewNullLogger(), pagetest.Now)
 		began, w := time.Now(), httptest.NewRecorder()
 		handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/integrations/oracle-financials/gl-prod", nil))
+
 		if took := time.Since(began); took != historyTimeout {
 			t.Errorf("it took %s", took)
 		}

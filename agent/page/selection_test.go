@@ -139,6 +139,7 @@ func TestPagination(t *testing.T) {
 	for i := range 103 {
 		all = append(all, row{mount: m, Status: &estate.Status{Name: fmt.Sprintf("%03d", i)}})
 	}
+
 	for name, tt := range map[string]struct {
 		all         []row
 		page, size  int
@@ -176,10 +177,12 @@ func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 			status.Name = fmt.Sprintf("%s-%d", status.Name, i)
 			all = append(all, row{Status: &status, mount: base.mount})
 		}
+
 		q := query{
 			Sort: rapid.SampledFrom(columns()).Draw(t, "sort"), Down: rapid.Bool().Draw(t, "down"), Size: 25,
 			Severity: rapid.SampledFrom([]string{"", severityAttention, "warning"}).Draw(t, "severity"),
 		}
+
 		seen := map[string]int{}
 		first := choose(all, q, now)
 		for page := range first.pages {
@@ -187,6 +190,7 @@ func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 				seen[r.Name]++
 			}
 		}
+
 		for _, r := range all {
 			wanted := 0
 			if q.matches(r, nil, now) {
@@ -196,6 +200,7 @@ func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 				t.Fatalf("%s is shown %d times", r.Name, seen[r.Name])
 			}
 		}
+
 		if len(seen) != first.total {
 			t.Fatalf("%d were shown, and %d counted", len(seen), first.total)
 		}
@@ -216,6 +221,7 @@ func TestFind(t *testing.T) {
 		{Path: "a", Statuses: []estate.Status{{Name: "x"}}},
 		{Path: "a/b", Statuses: []estate.Status{{Name: "x"}, {Name: "y/z"}}},
 	}}
+
 	for path, want := range map[string]string{
 		"a/x": "a", "a/b/x": "a/b", "a/b/y/z": "a/b", "a/y": "", "b/x": "", "a/b": "", "": "", "a/": "", "a/X": "",
 	} {
@@ -244,6 +250,7 @@ func TestPageLinks(t *testing.T) {
 				got = append(got, link.Number)
 			}
 		}
+
 		if strings.Join(got, " ") != tt.want {
 			t.Errorf("on page %d of %d: %s, not %s", tt.here, tt.pages, strings.Join(got, " "), tt.want)
 		}

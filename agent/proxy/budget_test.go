@@ -91,6 +91,7 @@ func TestImpatientProgramStaysWithinTheBudget(t *testing.T) {
 				f.giveUp(time.Second, get("/health"))
 				time.Sleep(time.Second)
 			}
+
 			f.set(func() {})
 			if f.most == 0 || f.most > budget {
 				t.Errorf("answers after %s: %d failed logins, want at most %d", delay, f.most, budget)
@@ -109,6 +110,7 @@ func TestAbandonedRequestsDoNotBlockOthers(t *testing.T) {
 				}
 			}
 		})
+
 		for range 5 {
 			parallel(3, func(int) { f.giveUp(time.Second, get("/report")) })()
 			f.within(20*time.Second, 200, get(rest))
@@ -132,16 +134,19 @@ func TestLostRequestsAreFollowedByOneTest(t *testing.T) {
 				return false
 			}
 		})
+
 		for range 20 {
 			parallel(5, func(int) { f.want(502, get(rest)) })()
 			time.Sleep(time.Minute)
 		}
+
 		f.set(func() {
 			down = false
 			if f.inARow > 3 || f.tests > 0 {
 				t.Errorf("a pod that answers nothing got %d logins and %d tests", f.inARow, f.tests)
 			}
 		})
+
 		parallel(5, func(int) { f.within(20*time.Second, 200, get(rest)) })()
 		f.wantNoRefusal()
 		if f.tests != 1 {
@@ -161,6 +166,7 @@ func TestFailedTestReachesVaultWithoutAnotherRequest(t *testing.T) {
 		time.Sleep(time.Hour)
 		f.set(func() { f.vaultErr, f.checks = nil, true })
 		time.Sleep(time.Minute)
+
 		f.set(func() {
 			if f.most != 4 || len(f.reports) == 0 || f.reports[0].Get("test_result") != "refused" {
 				t.Errorf("%d failed logins; Vault got %v", f.most, f.reports)
@@ -180,6 +186,7 @@ func fault(status int, code, text string) http.HandlerFunc {
 			body = envelope("", fmt.Sprintf(`<s:Fault><s:Code><s:Value>s:Sender</s:Value>`+
 				`<s:Subcode><s:Value>%s</s:Value></s:Subcode></s:Code></s:Fault>`, code))
 		}
+
 		w.Header().Set("Content-Type", "text/xml")
 		w.Header().Set("Content-Encoding", "gzip")
 		w.WriteHeader(status)
@@ -198,6 +205,7 @@ func TestBusinessFaultsStopNothing(t *testing.T) {
 				parallel(6, func(int) { f.want(500, request) })()
 				f.within(10*time.Second, 200, get(rest))
 			}
+
 			f.wantNoRefusal()
 			if f.proxy.HeldPaths() != 0 {
 				t.Errorf("%d paths are held", f.proxy.HeldPaths())
@@ -217,6 +225,7 @@ func TestRefusalByFaultStaysWithinTheBudget(t *testing.T) {
 					fault(status, "w:FailedAuthentication", "")(w, r)
 				}
 			})
+
 			f.want(status, post(erp, envelope("", "")))
 			for range 10 {
 				f.want(502, post(erp, envelope("", "")))
@@ -258,6 +267,7 @@ func TestCancelledQueriesDoNotBlockTheirResource(t *testing.T) {
 				<-r.Context().Done()
 			}
 		}
+
 		for range 5 {
 			f.within(0, 200, get(rest+"invoices"))
 			parallel(3, func(int) { f.giveUp(3*time.Second, get(rest+"invoices?heavy")) })()
@@ -280,11 +290,13 @@ func TestProxyResumesAfterAStall(t *testing.T) {
 					return hangs
 				}
 			})
+
 			for time.Now().Before(end) {
 				parallel(3, func(int) { f.giveUp(5*time.Second, get(rest)) })()
 			}
 			send(f.front, get(rest)) // it may fail, because a test and its gap can outlast its wait
 			f.within(time.Until(end.Add(75*time.Second)), 200, get(rest))
+
 			f.wantNoRefusal()
 			if slices.ContainsFunc(f.reports, func(r url.Values) bool { return r.Has("refused_logins") || r.Has("test_result") }) {
 				t.Errorf("Vault was asked to count lost answers: %v", f.reports)
@@ -337,12 +349,14 @@ func TestParallelRefusalsOfATokenStopNoOtherPath(t *testing.T) {
 	run(t, config.Proxy{}, func(_ *testing.T, f *fixture) {
 		f.tokens = true
 		f.want(200, get(rest))
+
 		f.set(func() {
 			f.gateway = func(_ http.ResponseWriter, r *http.Request) bool {
 				time.Sleep(time.Duration(len(r.URL.RawQuery)) * 10 * time.Millisecond)
 				return false
 			}
 		})
+
 		parallel(4, func(i int) { f.want(502, get("/closed?"+noise(i))) })()
 		f.within(time.Second, 200, get(rest))
 	})

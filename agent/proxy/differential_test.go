@@ -99,6 +99,7 @@ func generate(seed uint64, direct bool) (s scenario) {
 	case 2:
 		body = "--b\r\nContent-Disposition: form-data; name=password\r\n\r\n" + data + "\r\n--b--\r\n"
 		media = "multipart/form-data; boundary=b"
+
 	case 3, 4, 5:
 		method, path, s.login = "POST", erp, kind != 3
 		body = envelope(map[int]string{4: token}[kind]+"<é a='§'/>", "<user><password>business</password>"+data+"</user>")
@@ -133,6 +134,7 @@ func generate(seed uint64, direct bool) (s scenario) {
 		trailer := pick(r, [2]string{"X-B: 1", ""}, [2]string{"Trailer: X-Sum", "X-Sum: 1\r\n"})
 		body = b.String() + "0\r\n" + trailer[1] + "\r\n"
 		headers = append(headers, "Transfer-Encoding: chunked", trailer[0], "Content-Type: "+media)
+
 	case body != "" || method != "GET" && method != "HEAD":
 		headers = append(headers, fmt.Sprint("Content-Length: ", len(body)), "Content-Type: "+media)
 	}
@@ -156,6 +158,7 @@ func generate(seed uint64, direct bool) (s scenario) {
 		header["Content-Disposition"], file = []string{"attachment"}, true
 	case 1:
 		header["Content-Type"], content = pick(r, nil, []string{"text/xml"}), `<schema location="`+podURL+`"/>`
+
 	default:
 		s.links = !strings.Contains(path, "enclosure")
 		if s.links {
@@ -172,12 +175,14 @@ func generate(seed uint64, direct bool) (s scenario) {
 			http.ServeContent(w, r, "", time.Time{}, strings.NewReader(content))
 			return
 		}
+
 		if flush {
 			w.Header().Set("Trailer", "X-Sum")
 			defer w.Header().Set("X-Sum", "2")
 		} else {
 			w.Header().Set("Content-Length", strconv.Itoa(len(content)))
 		}
+
 		if r.Method == http.MethodHead {
 			w.Header().Del("Trailer")
 		}
@@ -195,17 +200,21 @@ func TestProxyChangesOnlyWhatTheContractLists(t *testing.T) {
 			Pod     received
 			Program answer
 		}
+
 		play := func(seed uint64, to *memnet.Server) outcome {
 			s := generate(seed, to == f.pod)
 			f.set(func() { f.handle = s.handle })
+
 			a, all := send(to, s.request), f.take()
 			if len(all) != 1 {
 				t.Fatalf("seed %d: the pod received %d requests; answer %d %.300s", seed, len(all), a.Status, a.Body)
 			}
+
 			got := all[0]
 			for _, hopByHop := range []string{"Connection", "Expect"} {
 				got.Header.Del(hopByHop)
 			}
+
 			if s.chunked {
 				got.Header.Del("Content-Length")
 			}

@@ -78,6 +78,7 @@ func TestNoInventedSuccess(t *testing.T) {
 	if a := exchange(listen(t, pod.URL, pod.Certificate()), head("OPTIONS", "*")); a.Body != "HTTP/1.1\n" {
 		t.Errorf("got %+v, want the pod's answer over HTTP/1.1", a)
 	}
+
 	whole := post(rest, "{}")
 	for request, allowed := range map[string][]int{whole: {0, http.StatusTeapot}, whole[:len(whole)-1]: {400}} {
 		conn := listen(t, pod.URL, pod.Certificate())
@@ -117,6 +118,7 @@ func TestInvalidRequestsDoNotReachThePod(t *testing.T) {
 				}
 			}
 		}
+
 		for _, host := range []string{"localhost", "LocalHost:9730", "127.0.0.1:9730", "127.0.0.1", "[::1]:9730", "[::1]"} {
 			f.want(200, "GET /x HTTP/1.1\r\nHost: "+host+"\r\n\r\n")
 		}
@@ -132,6 +134,7 @@ func TestSOAPClientGetsAFault(t *testing.T) {
 				V11 string `xml:"Body>Fault>faultstring"`
 				V12 string `xml:"Body>Fault>Reason>Text"`
 			}
+
 			a := f.want(502, post(erp, envelope("", ""), "Content-Type: "+media))
 			err := xml.Unmarshal([]byte(a.Body), &fault)
 			if err != nil || (fault.V11 != "") != (media == "text/xml") ||

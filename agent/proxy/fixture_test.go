@@ -97,6 +97,7 @@ func run(t *testing.T, c config.Proxy, test func(*testing.T, *fixture)) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		f.front = memnet.Serve(f.proxy)
 		defer func() {
 			f.front.Close()
@@ -149,11 +150,13 @@ func (f *fixture) ReadWithDataWithContext(ctx context.Context, path string, argu
 		return nil, ctx.Err()
 	}
 	defer f.mu.Unlock()
+
 	f.reads[path]++
 	data := map[string]any{
 		"server_url": f.server, "rest_api_url": f.server + rest,
 		"username": "API_GL", "timeout": 30, "retry_attempts": 3, "modules": []any{},
 	}
+
 	switch {
 	case f.vaultErr != nil:
 		return nil, f.vaultErr
@@ -161,11 +164,13 @@ func (f *fixture) ReadWithDataWithContext(ctx context.Context, path string, argu
 		data = map[string]any{"oracle-financials-username": "API_GL", "oracle-financials-password": f.connector}
 	case path == "m/token/gl" && !f.tokens:
 		return nil, &api.ResponseError{StatusCode: 400, Errors: []string{"this integration has no access tokens"}}
+
 	case path == "m/token/gl":
 		maps.Copy(data, map[string]any{
 			"token": "Live-token", "token_type": "Bearer",
 			"expires_time": "2030-01-01T00:00:00Z", "ttl": 600, "rotation_period": 900,
 		})
+
 	default:
 		data["standby_username"] = f.standby
 		state := cmp.Or(f.state, "usable")
@@ -194,6 +199,7 @@ func (f *fixture) ReadWithDataWithContext(ctx context.Context, path string, argu
 		})
 		data["failed_logins"], data["reported_logins"] = 0, 0
 	}
+
 	return &api.Secret{Data: data}, nil
 }
 
@@ -207,11 +213,13 @@ func (f *fixture) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, sent, _ := r.BasicAuth()
 	f.mu.Lock()
 	s := f.settings
+
 	if r.URL.RawQuery == "limit=1&onlyData=true" {
 		f.mu.Unlock()
 		f.serveTest(w, r)
 		return
 	}
+
 	accepted := s.noHeaderAuth || f.login((sent == password(s.live) || r.Header.Get("Authorization") == "Bearer Live-token") &&
 		!strings.Contains(r.URL.Path, "closed"))
 	f.mu.Unlock()
@@ -223,6 +231,7 @@ func (f *fixture) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusUnauthorized)
 		return
 	}
+
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		f.set(func() { f.cutOff = append(f.cutOff, string(body)) })
@@ -231,6 +240,7 @@ func (f *fixture) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	f.set(func() {
 		f.received = append(f.received, received{r.Method, r.RequestURI, string(body), r.Header.Clone(), r.Trailer})
 	})
+
 	if s.handle != nil {
 		s.handle(w, r)
 	}
@@ -248,6 +258,7 @@ func (f *fixture) serveTest(w http.ResponseWriter, r *http.Request) {
 			accepted = f.login(sent == password(f.live) || authorization == "Bearer Live-token")
 		}
 	})
+
 	switch {
 	case intercept != nil:
 		intercept(w, r)
@@ -269,6 +280,7 @@ type answer struct {
 func exchange(conn net.Conn, request string) (a answer) {
 	defer conn.Close()
 	go io.WriteString(conn, request) //nolint:errcheck // the server may answer early
+
 	method, _, _ := strings.Cut(request, " ")
 	for reader := bufio.NewReader(conn); ; a.Interim++ {
 		response, err := http.ReadResponse(reader, &http.Request{Method: method})

@@ -39,6 +39,7 @@ func TestLoginFormsAreRefused(t *testing.T) {
 		post("/cs/login/j_security_check;a/../../idcplg", "j_password=Stale", encodedForm),
 		post("/other/page", "j_password=Stale", encodedForm),
 	}
+
 	for _, path := range []string{
 		"/cs/login/j_security_check", "/j_security_check", "/fscmRestApi/j_security_check", "/cs/x/../login/./J_Security%5Fcheck;jsessionid=1",
 		"//cs/a/j_security_check/", "/xmlpserver/login.jsp;jsessionid=1", "/bi-security-login/login", "/oam/server/auth_cred_submit",
@@ -46,6 +47,7 @@ func TestLoginFormsAreRefused(t *testing.T) {
 	} {
 		requests = append(requests, post(path, `{"any":"Stale"}`))
 	}
+
 	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
 		for _, request := range requests {
 			f.want(400, request)
@@ -91,6 +93,7 @@ func TestFilesAndBusinessFieldsPassUnchanged(t *testing.T) {
 				t.Errorf("%s, %s: the pod got %.200v", c.target, c.header, got)
 			}
 		}
+
 		f.want(200, get("/cs/login/login.htm"))
 	})
 }

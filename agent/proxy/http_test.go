@@ -38,6 +38,7 @@ func TestAbsoluteURLKeepsItsPathAndQuery(t *testing.T) {
 				t.Errorf("%q: the pod got %+v", target, got)
 			}
 		}
+
 		f.want(400, get(proxyURL+"/analytics/saw.dll?NQPassword=Stale"))
 		f.want(200, post(proxyURL+erp, envelope(security("Stale"), "")))
 		if got := f.take(); len(got) != 1 || got[0].Body != envelope("", "") {
@@ -64,6 +65,7 @@ func TestAbsoluteURLMustNameTheProxy(t *testing.T) {
 	t.Parallel()
 	pod := httptest.NewTLSServer(http.NotFoundHandler())
 	defer pod.Close()
+
 	p := proxyOf(t, pod, config.Proxy{PublicURL: "https://fusion.example"})
 	plain, secure := httptest.NewServer(p), httptest.NewTLSServer(p)
 	defer plain.Close()
@@ -95,6 +97,7 @@ func TestAbsoluteURLMustNameTheProxy(t *testing.T) {
 		if c.server == secure {
 			conn = tls.Client(conn, &tls.Config{ServerName: "example.com", InsecureSkipVerify: true})
 		}
+
 		if a := exchange(conn, get(strings.Replace(c.target, "PORT", fmt.Sprint(address.Port), 1))); a.Status != c.status {
 			t.Errorf("%s: got %d %s, want %d", c.target, a.Status, a.Body, c.status)
 		}
@@ -119,6 +122,7 @@ func TestNoTransformYieldsOnlyToLinks(t *testing.T) {
 				fmt.Fprintf(w, content, c.link)
 				w.Header().Set("Content-Digest", "1")
 			}
+
 			a := f.want(200, get(rest, "Cache-Control: "+c.request))
 			if a.Body != fmt.Sprintf(content, c.want) || a.Header.Get("Repr-Digest") != c.digest || a.Trailer.Get("Content-Digest") != c.digest {
 				t.Errorf("%+v: got %+v", c, a)
@@ -145,6 +149,7 @@ func TestProxyAddsNoViaOrDateAndKeepsMaxForwards(t *testing.T) {
 			w.Header()["Date"] = nil
 			w.WriteHeader(http.StatusEarlyHints)
 		}
+
 		a := f.want(200, head("OPTIONS", "/x", "Max-Forwards: 0", "Via: 1.1 first"))
 		got := f.take()[0].Header
 		if got.Get("Max-Forwards") != "0" || strings.Join(got["Via"], ",") != "1.1 first" ||

@@ -35,10 +35,12 @@ func TestThirtyTwoRequestsOfAnySizeRunConcurrently(t *testing.T) {
 		run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
 			f.tokens = true
 			f.want(200, get(rest))
+
 			f.take()
 			f.handle = func(http.ResponseWriter, *http.Request) { time.Sleep(time.Hour) }
 			defer parallel(32, func(int) { f.want(200, request) })()
 			synctest.Wait()
+
 			if len(f.take()) != 32 {
 				t.Errorf("%.60q: %d requests wait in the proxy", request, f.proxy.Waiting())
 			}

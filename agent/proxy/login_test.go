@@ -23,6 +23,7 @@ func TestConnectorLogin(t *testing.T) {
 				}
 			}
 		}
+
 		f.want(401, get(rest, basic("OTHER", f.connector)))
 		f.want(401, get(rest, basic("API_GL", password(1))))
 		if a := f.within(0, 401, get(rest)); a.Header.Get("WWW-Authenticate") == "" {
@@ -58,6 +59,7 @@ func TestConnectorLoginIsReadAgain(t *testing.T) {
 			time.Sleep(time.Duration(i+1) * time.Millisecond)
 			f.want(401, get(rest, basic("API_GL", "second")))
 		})()
+
 		if reads := f.reads["m/connector/gl"]; reads != 4 {
 			t.Errorf("%d reads, want at most one a second", reads)
 		}
@@ -89,6 +91,7 @@ func TestValidateLoginNeedsAnOwnUserName(t *testing.T) {
 			if got := f.take(); len(got) != 0 {
 				t.Errorf("the pod got %+v", got)
 			}
+
 			f.want(200, publisherCall("validateLogin", "api_gl", "Stale"))
 			f.want(status, publisherCall("validateLogin", "API_GL_2", "Stale"))
 			f.want(200, publisherCall("login", "OTHER", "Stale"))
@@ -103,6 +106,7 @@ func TestConnectorPasswordStaysOutOfHeadersAndQueries(t *testing.T) {
 		login := basic("API_GL", f.connector)
 		encoded := strings.TrimPrefix(login, "Authorization: Basic ")
 		f.want(200, get(rest, login, "Password: "+f.connector, "X-Auth: Basic "+encoded))
+
 		f.set(func() { f.noHeaderAuth = true })
 		f.want(200, get(erp+"?WSDL", "Password: "+f.connector))
 		if got := fmt.Sprint(f.take()); strings.Contains(got, f.connector) || strings.Contains(got, encoded) {

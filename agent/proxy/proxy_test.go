@@ -69,10 +69,12 @@ func TestBrokenConnectionRepeatsNothing(t *testing.T) {
 				fmt.Fprint(w, `{"items":[`)
 				w.(http.Flusher).Flush()
 			}
+
 			if r.URL.Path != rest {
 				panic(http.ErrAbortHandler)
 			}
 		}
+
 		for _, request := range []string{get("/x"), post("/x", "{}", "Idempotency-Key: 1"), post("/x", "", "X-Idempotency-Key: 1")} {
 			f.want(200, get(rest))
 			f.want(502, request)
@@ -80,6 +82,7 @@ func TestBrokenConnectionRepeatsNothing(t *testing.T) {
 				t.Errorf("%q was sent %d times", request, len(got)-1)
 			}
 		}
+
 		for _, target := range []string{"/half", "/half?length=100"} {
 			if a := send(f.front, get(target)); a.Status != 0 && !a.CutOff {
 				t.Errorf("%s: half an answer looks complete: %+v", target, a)
@@ -95,6 +98,7 @@ func TestPathThatAnswers401IsHeldAlone(t *testing.T) {
 			f.tokens, f.checks = c.tokens, c.checks
 			f.want(502, get("/closed-a"))
 			f.want(502, get("/closed-b"))
+
 			f.within(0, 200, get(rest))
 			a := f.within(0, 502, get("/closed-a"))
 			if a.Header.Get("Retry-After") == "" || f.proxy.HeldPaths() != 2 || !f.logged("/closed-a") {
@@ -137,6 +141,7 @@ func TestChangedPasswordStaysWithinTheBudget(t *testing.T) {
 				if f.most > budget || f.results[1] != proxy.Refused {
 					t.Errorf("%d programs: %d failed logins, result %s", programs, f.most, f.results[1])
 				}
+
 				f.set(func() { f.live, f.checks, f.state = 1, true, "" })
 				f.want(200, get(rest))
 			})
@@ -153,12 +158,14 @@ func TestFaultsOfBodyLoginsStayWithinTheBudget(t *testing.T) {
 			w.WriteHeader(http.StatusInternalServerError)
 			fmt.Fprint(w, "<Fault/>", map[string]string{"echo": html.EscapeString(password(1))}[r.URL.RawQuery])
 		}
+
 		request := post(publisher, report("", "OLD", "Stale"))
 		parallel(10, func(int) { f.want(500, request) })()
 		if a := f.want(502, post(publisher+"?echo", report("", "", ""))); strings.Contains(a.Body, "Live") {
 			t.Errorf("the program got the password: %s", a.Body)
 		}
 		f.want(500, get(rest))
+
 		f.set(func() { f.live = 2 })
 		parallel(20, func(int) { send(f.front, request) })()
 		if f.most == 0 || f.most > 4 {
@@ -189,6 +196,7 @@ func TestPasswordStateIsObeyed(t *testing.T) {
 			time.Sleep(time.Second)
 			parallel(5, func(int) { f.want(status, get(rest)) })()
 			time.Sleep(20 * time.Second)
+
 			f.want(200, get(rest))
 			if f.most != 0 {
 				t.Errorf("%s: %d failed logins", state, f.most)
@@ -217,6 +225,7 @@ func TestWithdrawalStopsTheProxyAndAnOutageDoesNot(t *testing.T) {
 				f.tokens = variant%2 == 1
 				request := get(rest, basic("API_GL", f.connector))
 				f.want(200, request)
+
 				f.set(func() { f.vaultErr, f.vaultHangs = &api.ResponseError{StatusCode: vault}, vault == 0 })
 				time.Sleep(15 * time.Second)
 				f.within(7*time.Second, status, request)
@@ -225,6 +234,7 @@ func TestWithdrawalStopsTheProxyAndAnOutageDoesNot(t *testing.T) {
 					time.Sleep(time.Second)
 					f.within(time.Second, status, request)
 				}
+
 				f.set(func() { f.vaultErr, f.vaultHangs = nil, false })
 				time.Sleep(time.Second)
 				f.want(200, request)

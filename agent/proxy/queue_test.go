@@ -31,15 +31,18 @@ func TestQueueIsBoundedInLengthAndTime(t *testing.T) {
 	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
 		f.handle = slowReports
 		f.want(200, get(rest))
+
 		reports := parallel(3, func(int) { f.want(200, get("/report")) })
 		synctest.Wait()
 		upload := post(rest, noise(30_000))
 		waiting := parallel(512, func(int) { f.within(time.Minute, 503, upload) })
 		time.Sleep(3 * time.Second)
+
 		a := f.within(0, 503, upload[:1000])
 		if a.Header.Get("Retry-After") == "" || f.proxy.Waiting() != 512 || !f.logged("waiting=512") {
 			t.Errorf("%d requests wait; answer %+v", f.proxy.Waiting(), a)
 		}
+
 		waiting()
 		reports()
 		f.want(200, upload)
@@ -57,6 +60,7 @@ func TestWaitingRequestsGoInOrder(t *testing.T) {
 			time.Sleep(time.Duration(i+1) * time.Millisecond)
 			f.want(200, get(fmt.Sprint("/", i)))
 		})()
+
 		for i, got := range f.take() {
 			if got.Target != fmt.Sprint("/", i) {
 				t.Errorf("request %d is %s", i, got.Target)

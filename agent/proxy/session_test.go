@@ -34,6 +34,7 @@ func inSession(operation, id string, headers ...string) string {
 func (f *fixture) openSessions() {
 	n := 0
 	f.noHeaderAuth = true
+
 	f.handle = func(w http.ResponseWriter, r *http.Request) {
 		var id int
 		f.set(func() {
@@ -46,6 +47,7 @@ func (f *fixture) openSessions() {
 			w.Header().Set("Content-Encoding", "gzip")
 			answer = gzipped(envelope("", fmt.Sprintf("<loginResponse><loginReturn>session-%d</loginReturn></loginResponse>", id)))
 		}
+
 		fmt.Fprint(w, answer)
 	}
 }
@@ -67,6 +69,7 @@ func TestSessionIsForwardedWithoutTheCredential(t *testing.T) {
 	runWithSession(t, func(t *testing.T, f *fixture) {
 		f.want(200, publisherCall("login", "API_GL", f.connector))
 		f.want(200, get(contentServer, basic("API_GL", f.connector)))
+
 		f.take()
 		for _, request := range []string{
 			inSession("executeSQLQuery", "session-1"),
@@ -90,6 +93,7 @@ func TestSessionOpensNothingElse(t *testing.T) {
 	runWithSession(t, func(t *testing.T, f *fixture) {
 		f.want(200, inSession("executeSQLQuery", "session-1"))                               // its answer has session-2
 		f.want(200, inSession("executeSQLQuery", "session-1", basic("API_GL", f.connector))) // session-3
+
 		f.take()
 		for _, request := range []string{
 			inSession("executeSQLQuery", "session-2"),
@@ -104,6 +108,7 @@ func TestSessionOpensNothingElse(t *testing.T) {
 		} {
 			f.want(401, request)
 		}
+
 		if got := f.take(); len(got) != 0 {
 			t.Errorf("the pod got %+v", got)
 		}
@@ -157,6 +162,7 @@ func TestSessionLasts(t *testing.T) {
 			time.Sleep(24 * time.Hour)
 			f.want(200, inSession("executeSQLQuery", "session-1"))
 		}
+
 		f.set(func() { f.vaultErr = &api.ResponseError{StatusCode: 403} })
 		time.AfterFunc(100*time.Millisecond, func() { f.set(func() { f.vaultErr = nil }) }) // the agent logs in to Vault again
 		f.want(200, inSession("executeSQLQuery", "session-1"))
@@ -174,6 +180,7 @@ func TestSecureCookieOverHTTPIsLoggedOnce(t *testing.T) {
 				t.Error("a warning for an ordinary cookie")
 			}
 			f.want(200, get(analytics, "X-Cookie: "+cookie))
+
 			got := f.want(200, get(analytics, "X-Cookie: "+cookie)).Header.Get("Set-Cookie")
 			if got != cookie || strings.Count(f.log.String(), "proxy.md#https") != warnings {
 				t.Errorf("the program got %q, and the log has:\n%s", got, &f.log)

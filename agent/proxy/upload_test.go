@@ -91,6 +91,7 @@ func TestEarlyAnswerReachesASlowProgram(t *testing.T) {
 					}
 					return r.Method == http.MethodPost
 				}
+
 				request := []string{post(rest, data), chunked(rest, data)}[variant/4]
 				began := time.Now()
 				a := f.wantSlowly(c.status, request, 20_000)
@@ -134,6 +135,7 @@ func TestPodMayAnswerWhileItReads(t *testing.T) {
 			fmt.Fprint(w, 1+n)
 			return true
 		}
+
 		if a := f.wantSlowly(200, post(rest, noise(1_000_000)), 100_000); a.Body != "1000000" {
 			t.Errorf("the pod read %s bytes", a.Body)
 		}
@@ -150,6 +152,7 @@ func TestAnswerSurvivesAReset(t *testing.T) {
 		socket.Close()
 	}))
 	defer pod.Close()
+
 	request := post(rest, strings.Repeat("x", 8<<20))
 	for range 30 {
 		if a := writeThenRead(listen(t, pod.URL, pod.Certificate()), request, len(request), 0); a.Status != 413 || a.Body != "no" {
@@ -165,6 +168,7 @@ func TestStatusOfABrokenAnswerArrives(t *testing.T) {
 			answerAfter(w, r, 0, "HTTP/1.1 429 Busy\r\nContent-Length: 9\r\n\r\nhalf").Close()
 			return true
 		}
+
 		for _, request := range []string{get(rest), post(rest, noise(1<<20))} {
 			if a := f.wantSlowly(429, request, 100_000); !a.CutOff {
 				t.Errorf("half an answer looks complete: %+v", a)
@@ -192,6 +196,7 @@ func TestRefusedExpectIsOmitted(t *testing.T) {
 					answerAfter(w, r, c.reads, "HTTP/1.1 417 No\r\nContent-Length: 0\r\n\r\n").Close()
 					return true
 				}
+
 				for i, want := range []int64{1, 1, 2} {
 					f.wantSlowly(200, request, 300_000)
 					if got := f.take(); len(got) != 1 || !strings.Contains(got[0].Body, data) || refusals.Load() != want {
@@ -210,6 +215,7 @@ func TestLateRefusalOfExpectLosesNoParallelUpload(t *testing.T) {
 	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
 		f.tokens = true
 		f.want(200, get(rest))
+
 		f.take()
 		f.gateway = func(w http.ResponseWriter, r *http.Request) bool {
 			if r.Header.Get("Expect") == "" {
@@ -220,6 +226,7 @@ func TestLateRefusalOfExpectLosesNoParallelUpload(t *testing.T) {
 			_, _ = io.Copy(io.Discard, conn)
 			return true
 		}
+
 		data := noise(2 << 20)
 		parallel(10, func(int) { f.want(200, post(rest, data)) })()
 		if got := f.take(); len(got) != 10 || slices.ContainsFunc(got, func(r received) bool { return r.Body != data }) {
@@ -237,6 +244,7 @@ func TestRefusalOfExpectAfterALongBodyAsksToRepeat(t *testing.T) {
 			}
 			return r.Header.Get("Expect") != "" || r.URL.Path == "/always"
 		}
+
 		request := post(rest, noise(7<<20))
 		if a := f.want(503, request); a.Header.Get("Retry-After") == "" || f.results[0] != proxy.Failed {
 			t.Errorf("got %+v", a)
@@ -283,6 +291,7 @@ func TestWaitForASecondAttemptIsBounded(t *testing.T) {
 	run(t, config.Proxy{MaxInFlight: 1}, func(_ *testing.T, f *fixture) {
 		f.handle = slowReports
 		f.want(200, get(rest))
+
 		f.gateway = func(w http.ResponseWriter, r *http.Request) bool {
 			if r.URL.Path != "/late" {
 				return false
@@ -295,6 +304,7 @@ func TestWaitForASecondAttemptIsBounded(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			f.want(200, get("/report")) // takes the only slot of the new password
 		})()
+
 		time.AfterFunc(time.Second, func() { f.set(func() { f.served, f.live = 2, 2 }) })
 		f.within(70*time.Second, 503, get("/late"))
 	})
@@ -335,6 +345,7 @@ func TestEarlyAnswerEndsAnHTTP2Stream(t *testing.T) {
 	defer front.Close()
 	program := front.Client()
 	program.Timeout = 20 * time.Second
+
 	response, err := program.Post(front.URL+rest, "application/json", strings.NewReader(strings.Repeat("x", 30<<20)))
 	if err != nil {
 		t.Fatal(err)

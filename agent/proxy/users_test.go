@@ -38,6 +38,7 @@ func TestUsersOfTheWebConfigFile(t *testing.T) {
 		c := config.Proxy{Name: "gl", Mount: "m", Listen: "unix:" + socket, Login: login, WebConfigFile: socket + ".yaml"}
 		c.ServerCACert = writeCertificate(t, socket+".pem", pod.Certificate())
 		writeUser(t, c.WebConfigFile, "first", "http_server_config: {headers: {X-Frame-Options: deny}}")
+
 		server, err := proxy.Open(t.Context(), c, f, hclog.NewNullLogger(), nil)
 		if err != nil {
 			t.Fatal(err)
@@ -55,15 +56,18 @@ func TestUsersOfTheWebConfigFile(t *testing.T) {
 			}
 			return a
 		}
+
 		a := want(200, basic("extra", "first"))
 		if a.Body != "" || a.Header.Get("X-Frame-Options") != "deny" || a.Header.Get("X-Content-Type-Options") != "" {
 			t.Errorf("login %q: got %+v, want the pod's answer with the configured header", login, a)
 		}
 		want(forConnector, basic("API_GL", f.connector))
 		want(401)
+
 		writeUser(t, c.WebConfigFile, "second", "")
 		want(401, basic("extra", "first"))
 		want(200, basic("extra", "second"))
+
 		if err := os.WriteFile(c.WebConfigFile, []byte("rate_limit: {interval: 1h, burst: 1}"), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -76,6 +80,7 @@ func TestSessionEndsWithItsUsersPassword(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "web.yaml")
 	writeUser(t, file, "Stale-soon", "")
+
 	run(t, config.Proxy{Login: config.LoginConnector, WebConfigFile: file}, func(t *testing.T, f *fixture) {
 		f.openSessions()
 		f.want(200, logon("extra", "Stale-soon"))

@@ -80,6 +80,7 @@ func TestNoFieldOfAboutArrivesAsMarkup(t *testing.T) {
 		if err := json.Unmarshal([]byte(bodies[kind]), &document); err != nil {
 			t.Fatalf("%s: %v", kind, err)
 		}
+
 		eachText(document, func(elementType, text string) {
 			if strings.Contains(text, "value-of-") && elementType != plainType {
 				t.Errorf("%s gets %q in an element of the type %q, want %q: its fact must not allow markup", kind, text, elementType, plainType)
@@ -115,6 +116,7 @@ func eachText(document any, visit func(elementType, text string)) {
 		for _, child := range node {
 			eachText(child, visit)
 		}
+
 	case map[string]any:
 		elementType, _ := node["type"].(string)
 		for _, child := range node {

@@ -21,6 +21,7 @@ func shown(t *testing.T, kind config.ReceiverType, m receiver.Message) (texts []
 	if err := to.Send(t.Context(), m); err != nil {
 		t.Fatal(kind, err, fake.Problems())
 	}
+
 	decoder := json.NewDecoder(strings.NewReader(string(fake.Delivered()[0].Body)))
 	for token, err := decoder.Token(); err == nil; token, err = decoder.Token() {
 		text, _ := token.(string)
@@ -37,6 +38,7 @@ func TestCommandArrivesUnchanged(t *testing.T) {
 	for _, command := range []string{longCommand, "vault read 'a```b'"} {
 		single, several := locked(), group(2)
 		single.Action, several.Members[0].Action = command, command
+
 		for _, kind := range httpTypes() {
 			for _, m := range []receiver.Message{single, several} {
 				if texts := shown(t, kind, m); !slices.Contains(texts, command) {
@@ -79,6 +81,7 @@ func TestVaultPathCanBeRead(t *testing.T) {
 		if at := slices.Index(texts, "vault_path"); at >= 0 {
 			got = texts[at+1]
 		}
+
 		if got != row.want {
 			t.Errorf("got %q, want %q", got, row.want)
 		}

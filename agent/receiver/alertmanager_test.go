@@ -39,12 +39,14 @@ func TestIncidentIsOneAlertmanagerAlert(t *testing.T) {
 		}
 		return lastAlerts(t, fake)
 	}
+
 	m := locked()
 	first, now := send(m)
 	if len(first) != 1 || !first[0].StartsAt.Equal(began) ||
 		first[0].EndsAt.Sub(now) < 3*receiver.RefreshEvery || first[0].EndsAt.Sub(now) > receiver.FiresFor {
 		t.Errorf("a trouble is %+v", first)
 	}
+
 	m.ID = "x/18"
 	m.Kind = receiver.Reminder
 	m.State = "expired"
@@ -54,11 +56,13 @@ func TestIncidentIsOneAlertmanagerAlert(t *testing.T) {
 	if again, _ := send(m); len(again) != 1 || !maps.Equal(again[0].Labels, first[0].Labels) {
 		t.Errorf("the same trouble has the labels %v, and had %v", again[0].Labels, first[0].Labels)
 	}
+
 	m.Severity = account.SeverityWarning
 	eased, now := send(m)
 	if len(eased) != 2 || eased[0].Labels["severity"] != "warning" || !maps.Equal(eased[1].Labels, first[0].Labels) || eased[1].EndsAt.After(now) {
 		t.Errorf("less severe, it is %+v", eased)
 	}
+
 	m.Kind, m.Severity = receiver.Resolved, account.SeverityOK
 	over, now := send(m)
 	if len(over) != 1 || !maps.Equal(over[0].Labels, eased[0].Labels) || over[0].EndsAt.After(now) {
@@ -67,6 +71,7 @@ func TestIncidentIsOneAlertmanagerAlert(t *testing.T) {
 	if unknown, _ := send(m); len(unknown) != 3 {
 		t.Errorf("who does not remember the severity ends %d", len(unknown))
 	}
+
 	m.Key = "another"
 	m.Kind, m.Severity = receiver.Trouble, account.SeverityWarning
 	if other, _ := send(m); maps.Equal(other[0].Labels, eased[0].Labels) {
@@ -84,6 +89,7 @@ func TestRefreshSendsOpenAlertsInOneRequest(t *testing.T) {
 	}
 	one, two := locked(), locked()
 	two.Key, two.Name = "another", "another"
+
 	var first []alert
 	for _, m := range []receiver.Message{one, two} {
 		if err := to.Send(t.Context(), m); err != nil {
@@ -92,33 +98,40 @@ func TestRefreshSendsOpenAlertsInOneRequest(t *testing.T) {
 		alerts, _ := lastAlerts(t, fake)
 		first = append(first, alerts...)
 	}
+
 	requests := len(fake.Delivered())
 	if err := again.Refresh(t.Context(), []receiver.Message{one, two}); err != nil {
 		t.Fatal(err)
 	}
+
 	alerts, now := lastAlerts(t, fake)
 	if len(fake.Delivered()) != requests+1 || len(alerts) != 2 ||
 		!maps.Equal(alerts[0].Labels, first[0].Labels) || !maps.Equal(alerts[1].Labels, first[1].Labels) ||
 		alerts[0].EndsAt.Sub(now) < 3*receiver.RefreshEvery {
 		t.Errorf("%d letters, the last %+v", len(fake.Delivered())-requests, alerts)
 	}
+
 	two.Severity = account.SeverityWarning
 	if err := again.Refresh(t.Context(), []receiver.Message{one, two}); err != nil {
 		t.Fatal(err)
 	}
+
 	alerts, now = lastAlerts(t, fake)
 	if len(alerts) != 3 || !maps.Equal(alerts[2].Labels, first[1].Labels) || alerts[2].EndsAt.After(now) {
 		t.Errorf("less severe, one is %+v", alerts)
 	}
+
 	fake.Fail(receiverfake.Status(503))
 	two.Severity = account.SeverityCritical
 	if err := again.Refresh(t.Context(), []receiver.Message{two}); err == nil {
 		t.Error("an error is not told")
 	}
+
 	two.Severity = account.SeverityWarning
 	if err := again.Refresh(t.Context(), []receiver.Message{two}); err != nil {
 		t.Fatal(err)
 	}
+
 	alerts, _ = lastAlerts(t, fake)
 	if len(alerts) != 1 {
 		t.Errorf("what was not taken is remembered: %+v", alerts)
@@ -135,15 +148,18 @@ func TestExpiryAndTestAlertsEndByThemselves(t *testing.T) {
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(err)
 		}
+
 		alerts, now := lastAlerts(t, fake)
 		if len(alerts) != 1 || !alerts[0].StartsAt.Equal(m.Time) || alerts[0].EndsAt.Sub(now) > time.Hour ||
 			alerts[0].Labels["alertname"] == "OracleFinancialsTrouble" {
 			t.Errorf("%s: %+v", kind, alerts)
 		}
+
 		m.Kind, m.Severity = receiver.Trouble, account.SeverityWarning
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(err)
 		}
+
 		if alerts, _ := lastAlerts(t, fake); len(alerts) != 1 {
 			t.Errorf("%s is remembered as a trouble: %+v", kind, alerts)
 		}
@@ -159,10 +175,12 @@ func TestRejectedAlertIsNotRemembered(t *testing.T) {
 	if err := to.Send(t.Context(), m); err == nil {
 		t.Fatal("it was taken")
 	}
+
 	m.Severity = account.SeverityWarning
 	if err := to.Send(t.Context(), m); err != nil {
 		t.Fatal(err)
 	}
+
 	if alerts, _ := lastAlerts(t, fake); len(alerts) != 1 {
 		t.Errorf("%+v", alerts)
 	}
@@ -191,6 +209,7 @@ func TestAlertmanagerAPIPathIsAppended(t *testing.T) {
 		if err := newReceiver(t, cfg, nil).Send(t.Context(), locked()); err != nil {
 			t.Errorf("%q: %v", path, err)
 		}
+
 		if seen != "/api/v2/alerts" && seen != "/alertmanager/api/v2/alerts" {
 			t.Errorf("%q: it went to %q", path, seen)
 		}

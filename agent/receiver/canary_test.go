@@ -37,6 +37,7 @@ func canarySettings(t *testing.T, kind config.ReceiverType, address string) conf
 	if kind == config.ReceiverWebhook {
 		cfg.SecretFile = file(t, "canary-of-a-secret-that-signs\nwhsec_Y2FuYXJ5Y2FuYXJ5Y2FuYXJ5Y2FuYXJ5\n")
 	}
+
 	if kind == config.ReceiverPagerDuty {
 		cfg.RoutingKeyFile = file(t, "canary-key-0123456789abcdef01234")
 	}
@@ -55,17 +56,20 @@ func TestErrorsContainNoSecret(t *testing.T) {
 	secure.Config.ErrorLog = log.New(io.Discard, "", 0) // it would log each failed handshake
 	secure.StartTLS()
 	t.Cleanup(secure.Close)
+
 	notHTTP := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		connection, _, _ := http.NewResponseController(w).Hijack()
 		fmt.Fprint(connection, "HTTP/1.1 canary says no HTTP\r\n\r\n")
 		connection.Close()
 	}))
 	t.Cleanup(notHTTP.Close)
+
 	var echoes [3]*httptest.Server
 	for i, status := range []int{400, 404, 503} {
 		echoes[i] = httptest.NewServer(echo(status))
 		t.Cleanup(echoes[i].Close)
 	}
+
 	addresses := map[string]string{
 		"dropped": drop.URL, "redirected": elsewhere.URL, "not trusted": secure.URL,
 		"http where https is said": strings.Replace(drop.URL, "http:", "https:", 1),
@@ -75,22 +79,26 @@ func TestErrorsContainNoSecret(t *testing.T) {
 		"a broken one": "http://127.0.0.1:canary", "two lines": "https://127.0.0.1/\ncanary",
 		"control characters": "https://127.0.0.1/\x01canary",
 	}
+
 	for _, kind := range httpTypes() {
 		for name, address := range addresses {
 			if kind == config.ReceiverPagerDuty && strings.Contains(address, canary) {
 				continue // its address is no secret
 			}
+
 			t.Run(fmt.Sprintf("%s, %s", kind, name), func(t *testing.T) {
 				t.Parallel()
 				cfg := canarySettings(t, kind, address+hidden)
 				if kind == config.ReceiverPagerDuty {
 					cfg.URL = address
 				}
+
 				to := newReceiver(t, cfg, nil)
 				err := to.Send(t.Context(), locked())
 				if err == nil {
 					t.Fatal("nothing failed")
 				}
+
 				text := fmt.Sprintf("%v %+v %#v %v %+v", err, err, err, to, to)
 				if strings.Contains(strings.ToLower(text), canary) {
 					t.Error(text)
@@ -123,6 +131,7 @@ func TestErrorsContainNoPartOfURL(t *testing.T) {
 			fmt.Fprintf(w, "nothing is at %s", part(r))
 		}))
 		t.Cleanup(server.Close)
+
 		cfg := settings(t, config.ReceiverSlack, strings.Replace(server.URL, "://", "://user:word-canary@", 1)+"/services/T0/a%20canary?sig=b%20canary")
 		err := newReceiver(t, cfg, nil).Send(t.Context(), locked())
 		if err == nil || strings.Contains(strings.ToLower(err.Error()), canary) || !strings.Contains(err.Error(), "404") {
@@ -135,6 +144,7 @@ func TestTimeoutAndCancellationAreReported(t *testing.T) {
 	t.Parallel()
 	release := make(chan struct{})
 	slow := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-release })
+
 	to := withHandler(t, config.ReceiverSlack, slow)
 	t.Cleanup(func() { close(release) })
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
@@ -142,6 +152,7 @@ func TestTimeoutAndCancellationAreReported(t *testing.T) {
 	if err := to.Send(ctx, locked()); err == nil || !strings.Contains(err.Error(), "did not respond in time") {
 		t.Errorf("%v", err)
 	}
+
 	ctx, cancel = context.WithCancel(t.Context())
 	cancel()
 	if err := to.Send(ctx, locked()); err == nil || !strings.Contains(err.Error(), "cancelled") {

@@ -18,6 +18,7 @@ func TestEmailFollowUpsReferToFirstMessage(t *testing.T) {
 	end.Kind, end.ID, end.Thread = receiver.Resolved, "end", locked().ID
 	later.ID = "later"
 	all := received(t, locked(), reminder, end, later, locked())
+
 	first, repeated := all[0], all[4]
 	ids, subjects := map[string]bool{}, map[string]bool{}
 	for i, m := range all[:4] {
@@ -26,6 +27,7 @@ func TestEmailFollowUpsReferToFirstMessage(t *testing.T) {
 		if i == 1 || i == 2 {
 			parent = first.Get("Message-ID")
 		}
+
 		sameIndex := m.Get("Thread-Index")[:29] == first.Get("Thread-Index")[:29]
 		if m.Get("In-Reply-To") != parent || m.Get("References") != parent || sameIndex != (i < 3) {
 			t.Errorf("message %d is in the wrong thread:\n%s", i, m.Raw)
@@ -34,6 +36,7 @@ func TestEmailFollowUpsReferToFirstMessage(t *testing.T) {
 			t.Errorf("message %d has the header %v", i, m.Header)
 		}
 	}
+
 	if len(ids) != 4 || len(subjects) != 3 || !bytes.Equal(first.Raw, repeated.Raw) {
 		t.Errorf("IDs %v, subjects %v, repeated as\n%s", ids, subjects, repeated.Raw)
 	}
@@ -48,6 +51,7 @@ func TestEmailHeadersKeepUsersTextAsText(t *testing.T) {
 	} {
 		m := hostileMessage(1)
 		m.Title, m.Username, m.Owner, m.Description = text, text, text, text
+
 		got := received(t, m)[0]
 		if got.Get("Subject") != "[critical] "+receiver.OneLine(text, 150)+" (Oracle user "+receiver.OneLine(text, 300)+")" ||
 			!strings.Contains(got.Body, " "+receiver.OneLine(text, 300)+"\n") {
@@ -61,6 +65,7 @@ func TestEmailHeadersKeepUsersTextAsText(t *testing.T) {
 				t.Errorf("%.40q: %s is there %d times", text, name, len(values))
 			}
 		}
+
 		for line := range strings.Lines(string(got.Raw)) {
 			if len(line) > 998 || strings.ContainsFunc(line, func(r rune) bool { return r > unicode.MaxASCII }) {
 				t.Errorf("%.40q: SMTP does not allow the line %q", text, line)

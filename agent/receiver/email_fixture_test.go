@@ -78,6 +78,7 @@ func (s *mailServer) serve(mode config.TLSMode, options mailbox.Options) *mailbo
 		listener = tls.NewListener(s, s.tls)
 	case config.TLSNone:
 	}
+
 	options.Receive = func(m mailbox.Message) { s.inbox <- m }
 	server := mailbox.Serve(listener, options)
 	s.t.Cleanup(server.Close)
@@ -91,6 +92,7 @@ func (s *mailServer) script(replies ...string) (lines func() []string) {
 	go func() {
 		conn := textproto.NewConn(tls.Server(<-s.conns, s.tls))
 		defer conn.Close()
+
 		var heard []string
 		line := ""
 		for _, reply := range replies {
@@ -98,8 +100,10 @@ func (s *mailServer) script(replies ...string) (lines func() []string) {
 			line, _ = conn.ReadLine()
 			heard = append(heard, line)
 		}
+
 		done <- heard
 	}()
+
 	return func() []string { return <-done }
 }
 
@@ -111,6 +115,7 @@ func (s *mailServer) receiver(mode config.TLSMode, changes ...func(*config.Recei
 	for _, change := range changes {
 		change(&cfg)
 	}
+
 	to := newReceiver(s.t, cfg, s.client)
 	receiver.Connect(to, func(context.Context, string, string) (net.Conn, error) {
 		near, far := memnet.Pipe()

@@ -44,6 +44,7 @@ func TestEmailIsGroupedDelayedAndRetriedByTheNotifier(t *testing.T) {
 			if time.Since(midnight) < 7*time.Hour {
 				t.Error("an e-mail was sent during quiet hours")
 			}
+
 			if time.Since(midnight) < 8*time.Hour {
 				return 451
 			}

@@ -45,11 +45,13 @@ func TestEmailSendsPasswordOnlyOverVerifiedTLS(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := newMailServer(t)
 			server := s.serve(row.server, withLogin())
+
 			err := s.receiver(row.client, s.logIn, func(cfg *config.Receiver) {
 				if row.change != nil {
 					row.change(s, cfg)
 				}
 			}).Send(t.Context(), locked())
+
 			switch {
 			case outcomeOf(err) != row.want:
 				t.Errorf("%s: %s (%v), want %s", name, outcomeOf(err), err, row.want)
@@ -67,6 +69,7 @@ func TestEmailPausesRefusedPasswordUntilItChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newMailServer(t)
 		server := s.serve(config.TLSStart, withLogin())
+
 		path := file(t, "wrong")
 		to := s.receiver(config.TLSStart, func(cfg *config.Receiver) { cfg.Username, cfg.PasswordFile = mailUser, path })
 		expect := func(want outcome, logins int) {
@@ -77,8 +80,10 @@ func TestEmailPausesRefusedPasswordUntilItChanges(t *testing.T) {
 		}
 		expect(refused, 1)
 		expect(retried, 1)
+
 		time.Sleep(receiver.LoginPause)
 		expect(refused, 2)
+
 		if err := os.WriteFile(path, []byte(mailPassword), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -165,6 +170,7 @@ func TestEmailEndsInTimeWhereverServerStalls(t *testing.T) {
 					if limit < receiver.Timeout {
 						time.AfterFunc(limit, cancel)
 					}
+
 					began := time.Now()
 					err := s.receiver(mode, s.logIn).Send(ctx, locked())
 					done = err == nil || writes > 100 // it first succeeds when only the reply to QUIT is missing
@@ -173,6 +179,7 @@ func TestEmailEndsInTimeWhereverServerStalls(t *testing.T) {
 					}
 				})
 			}
+
 			if writes < 8 {
 				t.Errorf("%s: the dialogue had only %d steps", mode, writes)
 			}
@@ -188,6 +195,7 @@ func TestEmailReachesOtherRecipientsOnceIfOneIsRefused(t *testing.T) {
 		want    outcome
 		reaches string
 	}
+
 	for name, attempts := range map[string][]attempt{
 		"one is unknown":         {{0, 550, 0, partial, "b@x"}},
 		"both are unknown":       {{0, 550, 550, refused, ""}, {time.Hour, 0, 0, delivered, "a@x b@x"}},
@@ -199,6 +207,7 @@ func TestEmailReachesOtherRecipientsOnceIfOneIsRefused(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s, codes := newMailServer(t), map[string]int{}
 			s.serve(config.TLSNone, mailbox.Options{Refuse: func(to string) int { return codes[to] }})
+
 			to := s.receiver(config.TLSNone, func(cfg *config.Receiver) { cfg.To = []string{"a@x", "B <b@x>"} })
 			for i, a := range attempts {
 				time.Sleep(a.after)
@@ -208,6 +217,7 @@ func TestEmailReachesOtherRecipientsOnceIfOneIsRefused(t *testing.T) {
 				if len(s.inbox) > 0 {
 					reached = strings.Join((<-s.inbox).To, " ")
 				}
+
 				if outcomeOf(err) != a.want || reached != a.reaches {
 					t.Errorf("%s, attempt %d: reached %q and was %s (%v)", name, i, reached, outcomeOf(err), err)
 				}

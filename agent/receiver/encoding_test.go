@@ -31,17 +31,20 @@ func TestSecretFilesAcceptCommonEncodings(t *testing.T) {
 			server := httptest.NewServer(fake)
 			t.Cleanup(server.Close)
 			cfg := settings(t, kind, server.URL)
+
 			for _, path := range []*string{&cfg.URLFile, &cfg.SecretFile, &cfg.RoutingKeyFile} {
 				if *path != "" {
 					text := map[*string]string{&cfg.URLFile: server.URL, &cfg.SecretFile: signingSecret, &cfg.RoutingKeyFile: routingKey}[path]
 					*path = file(t, save(text))
 				}
 			}
+
 			if err := newReceiver(t, cfg, nil).Send(t.Context(), locked()); err != nil {
 				t.Errorf("%s, %s: %v %s", kind, name, err, fake.Problems())
 			}
 		}
 	}
+
 	cfg := settings(t, config.ReceiverSlack, "")
 	cfg.URLFile = file(t, "\uFEFF\r\n")
 	if err := newReceiver(t, cfg, nil).Send(t.Context(), locked()); err == nil || !strings.Contains(err.Error(), "is empty") {

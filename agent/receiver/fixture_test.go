@@ -54,6 +54,7 @@ func settings(t *testing.T, kind config.ReceiverType, address string) config.Rec
 		cfg.SMTPServer, cfg.TLS = address, config.TLSStart
 		cfg.From, cfg.To = "Vault <vault@example.com>", []string{"admins@example.com"}
 	}
+
 	return cfg
 }
 
@@ -138,6 +139,7 @@ func hostileMessage(times int) receiver.Message {
 	for i := range m.Members {
 		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text, Action: text, About: m.About}
 	}
+
 	m.Title = text
 	m.Text = text
 	m.Action = text

@@ -46,6 +46,7 @@ func newOnCall(t *testing.T, refuse func(time.Duration) int) *onCall {
 		disk:   notify.Dir(t.TempDir()),
 		cfg:    config.Config{HeartbeatURLFile: file(t, "http://monitor.example.com/beat")},
 	}
+
 	c.server.serve(config.TLSNone, mailbox.Options{Refuse: func(string) int { return refuse(time.Since(start)) }})
 	c.start()
 	t.Cleanup(func() { c.stop() })

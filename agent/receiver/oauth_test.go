@@ -55,6 +55,7 @@ func TestOAuthSaysWhichSettingIsWrong(t *testing.T) {
 		path := file(t, text)
 		return func(cfg *config.Receiver) { cfg.ClientSecretFile = path }
 	}
+
 	for name, row := range map[string]struct {
 		change func(*config.Receiver)
 		advice string
@@ -185,6 +186,7 @@ func TestTokenEndpointCanAskForADelay(t *testing.T) {
 			w.Header().Set("Retry-After", "90")
 			w.WriteHeader(http.StatusTooManyRequests)
 		}
+
 		refusal, _ := errors.AsType[*receiver.Refused](m.receiver().Send(t.Context(), locked()))
 		if refusal == nil || refusal.RetryAfter != 90*time.Second {
 			t.Errorf("got %+v", refusal)

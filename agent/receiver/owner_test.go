@@ -19,6 +19,7 @@ func TestOwnerAndDescriptionArriveAsText(t *testing.T) {
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(kind, err, fake.Problems())
 		}
+
 		got := fake.Delivered()[0]
 		for _, want := range []string{"*Ann* X-Evil: 1", "_Journals_ @here", "~Bob~", m.Text} {
 			if !strings.Contains(string(got.Body), want) {

@@ -85,6 +85,7 @@ func TestProbeOfOtherTypesChecksTheirFiles(t *testing.T) {
 		if got := probe(t, to); got != delivered || path != "" {
 			t.Errorf("%s: %s, and a request for %q", kind, got, path)
 		}
+
 		if secret := cfg.SecretFile + cfg.RoutingKeyFile + cfg.URLFile; secret != "" {
 			if err := os.WriteFile(secret, []byte("too short"), 0o600); err != nil {
 				t.Fatal(err)

@@ -33,6 +33,7 @@ func TestProxyRefusalIsExplained(t *testing.T) {
 		address.User = url.UserPassword("egress", "canary")
 		client := receiver.NewClient()
 		client.Transport.(*http.Transport).Proxy = http.ProxyURL(address)
+
 		err = newReceiver(t, settings(t, config.ReceiverWebhook, row.scheme+"://hooks.example.com/x"), client).Send(t.Context(), locked())
 		if err == nil || !strings.Contains(err.Error(), "the proxy") || !strings.Contains(err.Error(), row.says) ||
 			!strings.Contains(err.Error(), "NO_PROXY") || strings.Contains(err.Error(), "canary") {

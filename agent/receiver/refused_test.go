@@ -39,11 +39,13 @@ func TestResponseError(t *testing.T) {
 		"an internal error may be tried again":    {status: 500, says: "tries again"},
 		"a permanent error ignores Retry-After":   {status: 404, after: "30", permanent: true, says: "mend it"},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			header := http.Header{}
 			header.Set("Retry-After", test.after)
+
 			err := receiver.ResponseError(test.status, header, test.words, "mend it", now)
 			var refused *receiver.Refused
 			if !errors.As(err, &refused) {
@@ -54,6 +56,7 @@ func TestResponseError(t *testing.T) {
 			}
 		})
 	}
+
 	for status := 200; status < 300; status++ {
 		if err := receiver.ResponseError(status, nil, "words", "mend it", now); err != nil {
 			t.Errorf("%d: %v", status, err)

@@ -19,6 +19,7 @@ func TestEveryMessageMatchesReceiverSchema(t *testing.T) {
 		"one integration": locked(), "nothing but a title": empty, "a group": group(3), "a large group": group(200),
 		"hostile text": hostileMessage(1), "hostile text without end": hostileMessage(2000),
 	}
+
 	for _, kind := range httpTypes() {
 		for name, m := range messages {
 			for _, why := range receiver.Kinds() {
@@ -34,6 +35,7 @@ func TestEveryMessageMatchesReceiverSchema(t *testing.T) {
 					if kind == config.ReceiverPagerDuty && why == receiver.Resolved {
 						events = 3 // one for each alert that a problem can have
 					}
+
 					if got := fake.Delivered(); len(got) != events || got[0].Resolved != (why == receiver.Resolved) {
 						t.Errorf("delivered %d, resolved %v", len(got), got[0].Resolved)
 					}
@@ -50,6 +52,7 @@ func TestMessageContainsKeyFacts(t *testing.T) {
 		if err := to.Send(t.Context(), locked()); err != nil {
 			t.Fatal(err)
 		}
+
 		got := fake.Delivered()[0]
 		body := string(got.Body)
 		for _, word := range []string{
@@ -61,6 +64,7 @@ func TestMessageContainsKeyFacts(t *testing.T) {
 				t.Errorf("%s is not told %q:\n%s", kind, word, body)
 			}
 		}
+
 		if got.Severity != "critical" || !strings.Contains(got.Title, "gl-prod: locked") {
 			t.Errorf("%s: %+v", kind, got)
 		}
@@ -74,6 +78,7 @@ func TestGroupListsFirstMembersAndCountsRest(t *testing.T) {
 		if err := to.Send(t.Context(), group(200)); err != nil {
 			t.Fatal(err)
 		}
+
 		body := string(fake.Delivered()[0].Body)
 		if kind == config.ReceiverWebhook {
 			if !strings.Contains(body, `"member_count":200`) || strings.Count(body, `"name":"gl-prod"`) != receiver.MaxMembers {
@@ -81,6 +86,7 @@ func TestGroupListsFirstMembersAndCountsRest(t *testing.T) {
 			}
 			continue
 		}
+
 		named := strings.Count(body, "gl-prod")
 		if !strings.Contains(body, "and 150 more") || named < receiver.MaxMembers || named > 2*receiver.MaxMembers {
 			t.Errorf("%s: %s", kind, body)
@@ -97,6 +103,7 @@ func TestChatMessagesMarkResolution(t *testing.T) {
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(err)
 		}
+
 		if got := fake.Delivered()[0]; got.Title != "✅ Resolved: gl-prod: locked" || got.Severity != "resolved" {
 			t.Errorf("%s: %+v", kind, got)
 		}
@@ -110,6 +117,7 @@ func TestPauseClosesAlertWithoutSayingResolved(t *testing.T) {
 	if got := received(t, m)[0]; !strings.HasPrefix(got.Get("Subject"), "[paused] ") || strings.Contains(got.Body, "resolved") {
 		t.Errorf("got\n%s", got.Text())
 	}
+
 	for _, kind := range httpTypes() {
 		to, fake := withFake(t, kind)
 		if err := to.Send(t.Context(), m); err != nil {
@@ -129,6 +137,7 @@ func TestMarkupAndControlCharactersAreEscaped(t *testing.T) {
 		if err := to.Send(t.Context(), hostileMessage(1)); err != nil {
 			t.Fatalf("%v: %s", err, fake.Problems())
 		}
+
 		got := fake.Delivered()[0]
 		if strings.ContainsAny(got.Title+got.Text, "\x00\x1b\u202e\u2066\u200b\u2028") || !strings.Contains(got.Text, "ü") {
 			t.Errorf("%s: %q", kind, got.Text)
@@ -148,6 +157,7 @@ func TestRepeatedMessageHasSameID(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		got := fake.Delivered()
 		if len(got) != 2 || got[0].ID != got[1].ID || got[0].Key != got[1].Key || got[0].Key == "" {
 			t.Errorf("%s: %+v", kind, got)
@@ -185,6 +195,7 @@ func TestOnlyAlertmanagerIsRefresher(t *testing.T) {
 			t.Errorf("it wants to hear every %s", refresher.Every())
 		}
 	}
+
 	if _, err := receiver.New(config.Receiver{Type: "pigeon"}, nil); err == nil {
 		t.Error("a type that nobody knows is taken")
 	}

@@ -53,11 +53,13 @@ func TestSecretsAreReadForEachMessage(t *testing.T) {
 	server := httptest.NewServer(fake)
 	t.Cleanup(server.Close)
 	cfg := settings(t, config.ReceiverWebhook, server.URL)
+
 	to := newReceiver(t, cfg, nil)
 	var refused *receiver.Refused
 	if err := to.Send(t.Context(), locked()); !errors.As(err, &refused) || !refused.Permanent || !strings.Contains(err.Error(), "401") {
 		t.Errorf("a wrong secret: %v", err)
 	}
+
 	for _, text := range []string{signingSecret + "\n" + next, next} {
 		if err := os.WriteFile(cfg.SecretFile, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -66,6 +68,7 @@ func TestSecretsAreReadForEachMessage(t *testing.T) {
 			t.Errorf("after the secret was replaced: %v", err)
 		}
 	}
+
 	if err := os.Remove(cfg.SecretFile); err != nil {
 		t.Fatal(err)
 	}
@@ -158,13 +161,16 @@ func TestFakeInjectsEachFault(t *testing.T) {
 		{receiverfake.Status(500), true, 0, 0},
 		{receiverfake.Throttle("7"), true, 0, 7 * time.Second},
 	}
+
 	for i, test := range tests {
 		before := len(fake.Delivered())
 		fake.Fail(test.fault)
+
 		err := to.Send(t.Context(), locked())
 		if (err != nil) != test.fails || len(fake.Delivered())-before != test.taken {
 			t.Errorf("fault %d: %v, %d taken", i, err, len(fake.Delivered())-before)
 		}
+
 		var refused *receiver.Refused
 		if errors.As(err, &refused) && (refused.Permanent || refused.RetryAfter != test.wait) {
 			t.Errorf("fault %d: %+v", i, refused)
@@ -197,10 +203,12 @@ func TestWebPageIsNoDelivery(t *testing.T) {
 				w.WriteHeader(row.status)
 				_, _ = io.WriteString(w, row.body)
 			})).Send(t.Context(), locked())
+
 			want := row.want
 			if kind == config.ReceiverWebhook {
 				want = row.webhook
 			}
+
 			if got := outcomeOf(err); got != want || (want == retried && !strings.Contains(err.Error(), "HTTPS_PROXY")) {
 				t.Errorf("%s, %d %q: %s (%v), want %s", kind, row.status, row.body, got, err, want)
 			}

@@ -25,6 +25,7 @@ func TestSentSignaturesHaveDocumentedFormat(t *testing.T) {
 	if err := newReceiver(t, cfg, nil).Send(t.Context(), hostileMessage(1)); err != nil {
 		t.Fatal(err)
 	}
+
 	sent := fake.Delivered()[0]
 	signed := sent.Header.Get("webhook-id") + "." + sent.Header.Get("webhook-timestamp") + "." + string(sent.Body)
 	sign := func(key []byte) string {
@@ -32,6 +33,7 @@ func TestSentSignaturesHaveDocumentedFormat(t *testing.T) {
 		mac.Write([]byte(signed))
 		return "v1," + base64.StdEncoding.EncodeToString(mac.Sum(nil))
 	}
+
 	want := sign([]byte(unprefixed)) + " " + sign(decoded)
 	if got := sent.Header.Get("webhook-signature"); got != want {
 		t.Errorf("webhook-signature is %q, want %q", got, want)

@@ -20,6 +20,7 @@ func TestSignatureMatchesStandardWebhooks(t *testing.T) {
 		t.Fatal(err)
 	}
 	other := strings.Repeat("another secret ", 3)
+
 	for name, file := range map[string]string{
 		"as whsec_": signingSecret, "with a line's end": signingSecret + "\r\n", "raw": string(key), "without padding": strings.TrimRight(signingSecret, "="),
 	} {
@@ -27,6 +28,7 @@ func TestSignatureMatchesStandardWebhooks(t *testing.T) {
 			t.Errorf("%s: %s, %v", name, got, err)
 		}
 	}
+
 	got, err := receiver.Signatures(signingSecret+"\n\n"+other+"\n", id, seconds, []byte(body))
 	if first, second, two := strings.Cut(got, " "); err != nil || !two || first != want || second == want || !strings.HasPrefix(second, "v1,") {
 		t.Errorf("two secrets sign %q, %v", got, err)
@@ -76,6 +78,7 @@ func TestQuotedIDIsValidHeaderValue(t *testing.T) {
 			t.Errorf("%q became %q, not %q", id, got, want)
 		}
 	}
+
 	one, two := receiver.QuotedID(strings.Repeat("a", 9999)), receiver.QuotedID(strings.Repeat("a", 9998))
 	if one == two || len(one) > 255 {
 		t.Errorf("long ids became %q and %q", one, two)

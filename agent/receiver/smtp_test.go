@@ -21,6 +21,7 @@ func TestEmailAcceptsRecipientOnlyWith250Or251(t *testing.T) {
 			if code == 250 || code == 251 {
 				want = delivered
 			}
+
 			synctest.Test(t, func(t *testing.T) {
 				s, replies := newMailServer(t), []string{"220 hello", "250 hello", "250 ok", fmt.Sprint(code, " suppressed")}
 				if recipients != "a@x" {
@@ -29,6 +30,7 @@ func TestEmailAcceptsRecipientOnlyWith250Or251(t *testing.T) {
 				if want != refused {
 					replies = append(replies, "354 go on", "250 taken")
 				}
+
 				s.script(replies...)
 				err := s.receiver(config.TLSImplicit, func(cfg *config.Receiver) { cfg.To = strings.Fields(recipients) }).Send(t.Context(), locked())
 				if outcomeOf(err) != want || err != nil && !strings.Contains(err.Error(), fmt.Sprintf("a@x (%d suppressed)", code)) {

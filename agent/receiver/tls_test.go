@@ -60,6 +60,7 @@ func (s *mailServer) httpsClient() *http.Client {
 		if s.wrap != nil {
 			far = s.wrap(far)
 		}
+
 		go func() {
 			defer far.Close()
 			_, _ = io.Copy(io.Discard, tls.Server(far, s.tls))
@@ -68,6 +69,7 @@ func (s *mailServer) httpsClient() *http.Client {
 		return near, nil
 	}
 	s.t.Cleanup(func() { time.Sleep(time.Second) })
+
 	return &http.Client{Transport: &http.Transport{DialContext: dial, TLSClientConfig: &tls.Config{RootCAs: s.roots}}}
 }
 
@@ -100,6 +102,7 @@ func TestTLSErrorsNameTheirRepair(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newMailServer(t)
 				row.change(s)
+
 				var err error
 				if protocol == "https" {
 					err = newReceiver(t, settings(t, config.ReceiverSlack, "https://localhost/hook"), s.httpsClient()).Send(t.Context(), locked())
@@ -107,6 +110,7 @@ func TestTLSErrorsNameTheirRepair(t *testing.T) {
 					s.serve(config.TLSMode(protocol), mailbox.Options{})
 					err = s.receiver(config.TLSMode(protocol)).Send(t.Context(), locked())
 				}
+
 				if outcomeOf(err) != retried || !strings.Contains(err.Error(), row.advice) {
 					t.Errorf("%s, by %s: %s (%v), want advice about %q", name, protocol, outcomeOf(err), err, row.advice)
 				}

@@ -66,6 +66,7 @@ func TestRoutes(t *testing.T) {
 		{Path: "n", Revision: "r", Fault: "it hangs"},
 		{Path: "team/o", Fault: "the mount has not been read yet"},
 	}}}
+
 	starting := &fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Revision: "r"}}}}
 	for name, row := range map[string]struct {
 		agent        *fakeAgent
@@ -104,6 +105,7 @@ func TestRoutes(t *testing.T) {
 			if got := answer.Body.String(); answer.Code != row.status || !strings.Contains(got, row.wantText) {
 				t.Errorf("got %d: %s", answer.Code, got)
 			}
+
 			for header, want := range map[string]string{
 				"Content-Security-Policy": "default-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
 				"X-Content-Type-Options":  "nosniff", "X-Frame-Options": "DENY", "Referrer-Policy": "no-referrer", "Cache-Control": "no-store",
@@ -113,6 +115,7 @@ func TestRoutes(t *testing.T) {
 					t.Errorf("%s is %q", header, got)
 				}
 			}
+
 			if row.status == 405 && answer.Header().Get("Allow") == "" {
 				t.Error("the Allow header is missing")
 			}
@@ -158,6 +161,7 @@ func TestReportKeepsEngineFields(t *testing.T) {
 	t.Parallel()
 	started := time.Date(2026, 11, 23, 7, 59, 30, 0, time.UTC)
 	lag := estate.Sweep{Lag: 3, Due: 1, Started: &started}
+
 	expiry := started.Add(6*24*time.Hour + time.Hour)
 	ends := time.Date(2027, 3, 31, 0, 0, 0, 0, time.UTC)
 	snapshot := estate.Snapshot{Taken: time.Date(2026, 11, 23, 9, 0, 0, 5, time.FixedZone("CET", 3600)), Mounts: []estate.Mount{
@@ -175,10 +179,12 @@ func TestReportKeepsEngineFields(t *testing.T) {
 		},
 		{Path: "n", Fault: "sealed"},
 	}}
+
 	answer := send(handler(&fakeAgent{snapshot: snapshot}), "GET", "/api/v1/report")
 	if got := answer.Header().Get("Content-Type"); got != "application/json" {
 		t.Errorf("content type %q", got)
 	}
+
 	want := `{"schema":"oracle-financials.report/v1","generated_time":"2026-11-23T08:00:00Z","mounts":[` +
 		`{"mount":"team/m","up":true,"sweep_fault":"denied","revision":"r-1","version":"v1","generated_time":"2026-11-23T07:59:59Z",` +
 		`"sweep":{"last_started_time":"2026-11-23T07:59:30Z","lag_seconds":3,"due":1},"counts":{"ok":1},` +
@@ -187,6 +193,7 @@ func TestReportKeepsEngineFields(t *testing.T) {
 		`{"mount":"n","up":false,"fault":"sealed","directories":[],"signers":[]}],` +
 		`"integrations":[{"mount":"team/m","name":"a","of_a_newer_engine":{"x":[1.50]},"state":"ok"},` +
 		`{"mount":"team/m","name":"b\"\u003c"},{"days_until_expiry":6,"mount":"team/m","name":"c"}],"notifications":{"receivers":[]}}`
+
 	got := answer.Body.String()
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

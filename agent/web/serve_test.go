@@ -74,6 +74,7 @@ func start(t *testing.T, webConfig string, h http.Handler) server {
 	go func() {
 		ended <- serve(ctx, "127.0.0.1:0", webConfig, h, hclog.New(&hclog.LoggerOptions{Output: log, Level: hclog.Debug}))
 	}()
+
 	s := server{log: log, stop: sync.OnceValue(func() error {
 		cancel()
 		return <-ended
@@ -85,6 +86,7 @@ func start(t *testing.T, webConfig string, h http.Handler) server {
 			return s
 		}
 	}
+
 	t.Fatalf("it does not listen: %s", log)
 	return s
 }
@@ -108,6 +110,7 @@ func certificate(t *testing.T) (folder string, pool *x509.CertPool) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	folder, pool = t.TempDir(), x509.NewCertPool()
 	write(t, folder, "cert.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed})))
 	write(t, folder, "key.pem", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})))
@@ -136,6 +139,7 @@ func get(t *testing.T, pool *x509.CertPool, url, user, password string) (int, st
 	if user != "" {
 		request.SetBasicAuth(user, password)
 	}
+
 	answer, err := (&http.Client{Transport: transport}).Do(request)
 	if err != nil {
 		return 0, "", err
@@ -166,6 +170,7 @@ func TestWebConfigRequiresTLSAndBasicAuth(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	webConfig := write(t, folder, "web.yml", fmt.Sprintf(
 		"tls_server_config:\n  cert_file: cert.pem\n  key_file: key.pem\nbasic_auth_users:\n  prometheus: %s\n", hash))
 	s := start(t, webConfig, handler(&fakeAgent{healthy: true}))
@@ -188,6 +193,7 @@ func TestWebConfigRequiresTLSAndBasicAuth(t *testing.T) {
 			}
 		}
 	}
+
 	if err := s.stop(); err != nil {
 		t.Errorf("stopping it: %v", err)
 	}
@@ -204,6 +210,7 @@ func TestShutdownFinishesRunningRequests(t *testing.T) {
 		<-proceed
 		fmt.Fprint(w, "the end")
 	}))
+
 	answered := make(chan string, 1)
 	go func() {
 		_, body, err := get(t, nil, "http://"+s.address+"/", "", "")
@@ -212,6 +219,7 @@ func TestShutdownFinishesRunningRequests(t *testing.T) {
 	<-received
 	stopped := make(chan error, 1)
 	go func() { stopped <- s.stop() }()
+
 	for { // until the listener is closed
 		connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", s.address)
 		if err != nil {
@@ -219,10 +227,12 @@ func TestShutdownFinishesRunningRequests(t *testing.T) {
 		}
 		connection.Close()
 	}
+
 	close(proceed)
 	if got := <-answered; got != "the end<nil>" {
 		t.Errorf("got %q", got)
 	}
+
 	if err := <-stopped; err != nil {
 		t.Errorf("stopping it: %v", err)
 	}
@@ -236,6 +246,7 @@ func TestStartFailureIsExplained(t *testing.T) {
 	}
 	defer taken.Close()
 	folder, _ := certificate(t)
+
 	for name, row := range map[string]struct{ listen, webConfig, wantText string }{
 		"an address that is taken":       {taken.Addr().String(), "", "set listen to a free address"},
 		"a socket without a folder":      {"unix:" + filepath.Join(folder, "none", "socket"), "", "create the folder"},

@@ -33,6 +33,7 @@ func ParseCommand(line string) (Command, bool) {
 	if match == nil || match[1] == "write" && match[3] == "" {
 		return Command{}, false
 	}
+
 	c := Command{Line: line, Operation: operations[match[1]], Path: match[2], Fields: map[string]any{}}
 	for field := range strings.FieldsSeq(match[3]) {
 		if key, value, _ := strings.Cut(field, "="); value == "-" || value == "@FILE" {

@@ -130,11 +130,13 @@ func (c *Client) run(call *Call, send func()) {
 	call.LookUp = oracle.LookUp{Login: oracle.LoginUnproved, Answer: unsent}
 	call.Setting = oracle.Setting{Login: oracle.LoginUnproved, Answer: unsent, Result: oracle.SetNotDone}
 	call.Done = true
+
 	call.Do = func() {
 		if c.process == nil || !c.process.IsDead() {
 			send()
 		}
 	}
+
 	c.mu.Lock()
 	c.counts[call.Kind]++
 	hook := c.hook

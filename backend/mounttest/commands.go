@@ -24,6 +24,7 @@ func (m *Mount) checkCommands(req *logical.Request, answer *logical.Response, er
 	if req.Operation == logical.HelpOperation || !strings.Contains(text, "`vault ") {
 		return
 	}
+
 	for _, parts := range command.FindAllStringSubmatch(text, -1) {
 		path, mounted := strings.CutPrefix(parts[2], req.MountPoint)
 		if !mounted || !supports(m.route(path), parts[1], parts[3]) {

@@ -92,6 +92,7 @@ func (m *Mount) SkipTime(d time.Duration) {
 		return
 	}
 	m.Sim.Pod().AdvanceClock(d)
+
 	for key, text := range m.Stored() {
 		moved := storedTime.ReplaceAllStringFunc(text, func(stamp string) string {
 			at, err := time.Parse(time.RFC3339Nano, strings.Trim(stamp, `"`))
@@ -100,6 +101,7 @@ func (m *Mount) SkipTime(d time.Duration) {
 		})
 		Must(m.T, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(moved)}))
 	}
+
 	m.Restart()
 }
 
@@ -144,6 +146,7 @@ func (m *Mount) AssertSameAfterRestart(what string) {
 	m.T.Helper()
 	before := m.readAll()
 	m.Restart()
+
 	after := m.readAll()
 	for path, was := range before {
 		is := after[path]
@@ -154,11 +157,13 @@ func (m *Mount) AssertSameAfterRestart(what string) {
 				delete(was, field)
 				delete(is, field)
 			}
+
 		case strings.Contains(was["message"]+was["warnings"], storageWarning):
 			dropStorageWarning(was)
 			dropStorageWarning(is)
 		}
 	}
+
 	if diff := cmp.Diff(before, after); diff != "" {
 		m.T.Errorf("%s: memory and storage differ:\n%s", what, diff)
 	}
@@ -193,6 +198,7 @@ func (m *Mount) readAll() map[string]map[string]string {
 			all[noun+name] = read
 		}
 	}
+
 	return all
 }
 
@@ -210,15 +216,18 @@ func (m *Mount) RejectedFingerprints() []string {
 		if !strings.HasPrefix(key, "ledger/") {
 			continue
 		}
+
 		var entry struct {
 			Ledger struct {
 				Rejections []struct{ Fingerprint string }
 			}
 		}
+
 		Must(m.T, json.Unmarshal([]byte(text), &entry))
 		for _, r := range entry.Ledger.Rejections {
 			all = append(all, r.Fingerprint)
 		}
 	}
+
 	return all
 }

@@ -86,6 +86,7 @@ func (m *Mount) AssertEventsKept(what string, events []map[string]any, acknowled
 	if acknowledged {
 		want += more
 	}
+
 	if len(events) < want || len(events) > account.MaxRecent+more {
 		m.T.Errorf("%s, acknowledged %v: the events are %v", what, acknowledged, events)
 	}
@@ -132,6 +133,7 @@ func (m *Mount) ConsistentEvents(what string) []map[string]any {
 			}
 			continue
 		}
+
 		before := events[i-1]
 		if event["seq"] != before["seq"].(int64)+1 || event["from_state"] != before["to_state"] {
 			m.T.Errorf("%s: %v is followed by %v", what, before, event)
@@ -140,6 +142,7 @@ func (m *Mount) ConsistentEvents(what string) []map[string]any {
 			m.T.Errorf("%s: event %v lies before the one before it", what, event)
 		}
 	}
+
 	if len(events) == 0 {
 		m.T.Fatalf("%s: no events", what)
 	}

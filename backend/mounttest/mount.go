@@ -101,6 +101,7 @@ func (m *Mount) backendConfig() *logical.BackendConfig {
 	if m.Bus != nil {
 		config.EventsSender = m.Bus
 	}
+
 	if m.System != nil {
 		config.System = m.System
 	}
@@ -142,6 +143,7 @@ func (m *Mount) Stored() map[string]string {
 		m.T.Fatal(err)
 	}
 	all := map[string]string{}
+
 	for _, key := range keys {
 		entry, err := m.Storage.Get(m.T.Context(), key)
 		if err != nil {

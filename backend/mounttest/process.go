@@ -99,6 +99,7 @@ func (p *ProcessStorage) faultFor(op *Op) Fault {
 	if p.fault == NoFault || op.Kind == List || (op.Kind == Get) != (p.fault == ReadFails) {
 		return NoFault
 	}
+
 	p.left--
 	if p.left > 0 {
 		return NoFault
@@ -117,6 +118,7 @@ func (p *ProcessStorage) intercept(op *Op) error {
 	if err := op.Do(); err != nil {
 		return err
 	}
+
 	p.mu.Lock()
 	onWrite := p.onWrite
 	p.mu.Unlock()
@@ -148,15 +150,18 @@ func ForEachCrashPoint(t *testing.T, arrange, act func(*Mount), check func(m *Mo
 			if !crash.Reached() {
 				continue
 			}
+
 			reached = true
 			points++
 			m.SkipTime(10 * time.Minute) // a login whose answer nobody stored can no longer arrive
 			check(m, fmt.Sprintf("at operation %d, applied %v", n, applied))
 		}
+
 		if !reached {
 			break
 		}
 	}
+
 	if points < 10 {
 		t.Errorf("only %d points were tried", points)
 	}

@@ -11,6 +11,7 @@ func CompareRefusal(status, creds map[string]any) error {
 	reason, _ := status["reason"].(string)
 	refused, _ := status["password_refused"].(bool)
 	shownByDirectory := []string{"account_locked", "inactive", "password_must_change", "password_expired"}
+
 	hidesDirectory := reason == "rotation_unresolved" || reason == "password_trouble"
 	agree := true
 	switch creds["password_state"] {
@@ -20,6 +21,7 @@ func CompareRefusal(status, creds map[string]any) error {
 		explained := refused || slices.Contains(shownByDirectory, reason) || hidesDirectory
 		agree = explained && (status["severity"] == "critical" || status["token"] != nil)
 	}
+
 	if agree {
 		return nil
 	}

@@ -64,6 +64,7 @@ func (m *Mount) do(ctx context.Context, operation logical.Operation, path string
 			req.Operation = logical.CreateOperation
 		}
 	}
+
 	answer, err := m.Backend.HandleRequest(ctx, req)
 	if err == nil && answer != nil && !answer.IsError() {
 		m.validate(req, answer)

@@ -95,6 +95,7 @@ func NewRotatingMount(t *testing.T, mode RotationMode, switches oraclesim.Switch
 	t.Helper()
 	m := NewDomainMount(t, switches)
 	Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: StandbyUser, Password: StandbyPassword}))
+
 	more := map[string]any{}
 	switch mode {
 	case ThroughFusion, ThroughDomain:
@@ -107,6 +108,7 @@ func NewRotatingMount(t *testing.T, mode RotationMode, switches oraclesim.Switch
 		m.Put("directories/idm", m.FusionFields(nil))
 		more["directory"], more["standby_username"], more["standby_password"] = "idm", StandbyUser, StandbyPassword
 	}
+
 	m.Write(more)
 	m.Sim.Pod().ResetLogs()
 	return m

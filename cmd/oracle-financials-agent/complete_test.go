@@ -27,6 +27,7 @@ func TestCompletionDoesNotLogIn(t *testing.T) {
 	t.Parallel()
 	vault := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("Vault was asked for %s", r.URL) }))
 	defer vault.Close()
+
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"agent.yaml": "vault: {auth: {method: approle, role_id: agent, secret_id_file: ./secret-id}}", "secret-id": "single-use",
@@ -35,6 +36,7 @@ func TestCompletionDoesNotLogIn(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	run(t.Context(), []string{"__complete", "status", "--address", vault.URL, "--config", filepath.Join(dir, "agent.yaml"), ""},
 		process{environ: func(string) string { return "" }, out: t.Output(), err: t.Output()})
 }

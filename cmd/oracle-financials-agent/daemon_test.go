@@ -23,6 +23,7 @@ func TestRunAllStopsWhenOnePartEnds(t *testing.T) {
 		<-ctx.Done()
 		return ctx.Err()
 	}
+
 	for name, test := range map[string]struct {
 		parts       []func(context.Context) error
 		signalAfter time.Duration // when a signal arrives; 0 means never
@@ -49,6 +50,7 @@ func TestRunAllStopsWhenOnePartEnds(t *testing.T) {
 				if test.signalAfter > 0 {
 					time.AfterFunc(test.signalAfter, end)
 				}
+
 				started, stops := time.Now(), 0
 				err := runAll(ctx, end, test.parts, func() { stops++ })
 				if !errors.Is(err, test.want) || test.want == nil && err != nil {
@@ -75,6 +77,7 @@ func TestReloadsContinueAfterBadConfiguration(t *testing.T) {
 			signals <- syscall.SIGHUP
 			synctest.Wait()
 		}
+
 		end()
 		synctest.Wait()
 		if reloads != 3 {
@@ -116,10 +119,12 @@ func TestWatchdogIsNotifiedOnlyWhileHealthy(t *testing.T) {
 	if err := socket.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
+
 	n, err := socket.Read(buffer)
 	if err != nil || string(buffer[:n]) != "WATCHDOG=1" {
 		t.Fatalf("%q, %v", buffer[:n], err)
 	}
+
 	if err := socket.SetReadDeadline(time.Now().Add(50 * time.Millisecond)); err != nil {
 		t.Fatal(err)
 	}

@@ -23,11 +23,13 @@ func TestDocumentedCommandsParse(t *testing.T) {
 		if err != nil || len(pages) == 0 {
 			t.Fatalf("no page is %s: %v", pattern, err)
 		}
+
 		for _, page := range pages {
 			text, err := os.ReadFile(page)
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			for _, match := range documentedCommand.FindAllStringSubmatch(string(text), -1) {
 				found++
 				if err := parseCommandLine(strings.Fields(shellSyntax.ReplaceAllString(match[1], ""))); err != nil {
@@ -36,6 +38,7 @@ func TestDocumentedCommandsParse(t *testing.T) {
 			}
 		}
 	}
+
 	if found < 15 {
 		t.Errorf("only %d commands were found", found)
 	}

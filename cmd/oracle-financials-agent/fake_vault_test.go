@@ -41,11 +41,13 @@ func (v *fakeVault) answer(w http.ResponseWriter, r *http.Request) {
 	path := strings.Trim(r.Header.Get("X-Vault-Namespace")+"/"+strings.TrimPrefix(r.URL.Path, "/v1/"), "/")
 	body, _ := io.ReadAll(r.Body)
 	w.Header().Set("Content-Type", "application/json")
+
 	if r.Header.Get("X-Vault-Token") != canary {
 		w.WriteHeader(http.StatusForbidden)
 		fmt.Fprint(w, `{"errors":["permission denied"]}`)
 		return
 	}
+
 	if strings.HasSuffix(path, "auth/token/lookup-self") {
 		fmt.Fprint(w, `{"data":{"ttl":0,"renewable":false}}`)
 		return
@@ -55,6 +57,7 @@ func (v *fakeVault) answer(w http.ResponseWriter, r *http.Request) {
 		Status int `json:"http_status"`
 	}
 	_ = json.Unmarshal(text, &header)
+
 	switch {
 	case header.Status == hangsUp:
 		panic(http.ErrAbortHandler)
@@ -64,6 +67,7 @@ func (v *fakeVault) answer(w http.ResponseWriter, r *http.Request) {
 	case header.Status != 0:
 		w.WriteHeader(header.Status)
 	}
+
 	_, _ = w.Write(text)
 }
 
@@ -78,6 +82,7 @@ func (v *fakeVault) next(path, request string) ([]byte, bool) {
 	for i := 1; i <= n; i++ {
 		names = append(names, fmt.Sprintf("%s.%d.json", path, i))
 	}
+
 	for i := len(names) - 1; i >= 0; i-- {
 		if text, err := os.ReadFile(filepath.Join(v.folder, filepath.FromSlash(names[i]))); err == nil {
 			return expandTimes(text), true

@@ -40,6 +40,7 @@ func TestNoFlagTakesSecret(t *testing.T) {
 			})
 		}
 	})
+
 	if flags < 20 {
 		t.Errorf("only %d flags were looked at", flags)
 	}
@@ -67,10 +68,12 @@ func TestHelpIsReadable(t *testing.T) {
 		if cmd.IsAvailableCommand() && cmd.Parent() == cmd.Root() && cmd.GroupID == "" {
 			t.Errorf("%s is in no group", cmd.CommandPath())
 		}
+
 		usage := cmd.UsageString()
 		if strings.Contains(usage, "[=") || !strings.Contains(usage, "--help") {
 			t.Errorf("%s does not show its switches by name alone:\n%s", cmd.CommandPath(), usage)
 		}
+
 		if strings.Contains(cmd.CommandPath(), "completion") { // cobra writes this help
 			return
 		}

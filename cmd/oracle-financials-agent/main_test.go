@@ -81,6 +81,7 @@ func cmdAgent(ts *testscript.TestScript, _ bool, args []string) {
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
 	err = ts.Exec(program, args[1:]...)
+
 	code := 0
 	var exit *exec.ExitError
 	if errors.As(err, &exit) {
@@ -88,6 +89,7 @@ func cmdAgent(ts *testscript.TestScript, _ bool, args []string) {
 	} else {
 		ts.Check(err)
 	}
+
 	for _, stream := range []string{"stdout", "stderr"} {
 		if strings.Contains(ts.ReadFile(stream), canary) {
 			ts.Fatalf("%s has the token", stream)
@@ -141,6 +143,7 @@ func cmdGet(ts *testscript.TestScript, _ bool, args []string) {
 		network, address = "unix", ts.MkAbs(args[1])
 		args = args[2:]
 	}
+
 	client := http.Client{Transport: &http.Transport{
 		DialContext:       func(context.Context, string, string) (net.Conn, error) { return net.Dial(network, address) },
 		DisableKeepAlives: true,

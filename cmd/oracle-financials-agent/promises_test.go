@@ -50,6 +50,7 @@ func playCell(t *testing.T, configured []*logical.StorageEntry, seed uint64, com
 		})
 		return requests
 	}
+
 	var requests []oraclesim.Request
 	obeyed := false
 	t.Run("obeys", func(t *testing.T) {
@@ -58,6 +59,7 @@ func playCell(t *testing.T, configured []*logical.StorageEntry, seed uint64, com
 	})
 	t.Run("ignores", func(t *testing.T) { play(t, commandtest.Ignores()) })
 	t.Run("refuses", func(t *testing.T) { play(t, commandtest.Refuses()) })
+
 	t.Run("fails", func(t *testing.T) {
 		if !obeyed { // -run has left it out
 			requests = play(t, commandtest.Obeys())

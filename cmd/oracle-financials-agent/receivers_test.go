@@ -35,6 +35,7 @@ func listenAsReceivers(env *testscript.Env) {
 		mux.Handle("/"+kind, fakes[kind])
 		mux.Handle("/"+kind+"/", fakes[kind])
 	}
+
 	pinged := new(atomic.Bool)
 	mux.HandleFunc("GET /ping/", func(http.ResponseWriter, *http.Request) { pinged.Store(true) })
 	env.Values[pingedKey{}] = pinged
@@ -86,6 +87,7 @@ func cmdDelivered(ts *testscript.TestScript, neg bool, args []string) {
 		}
 		return false
 	}
+
 	for end := time.Now().Add(waitTimeout); !neg && !has() && time.Now().Before(end); {
 		time.Sleep(20 * time.Millisecond) // the agent runs in another process
 	}

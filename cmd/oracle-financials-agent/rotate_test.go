@@ -17,10 +17,12 @@ func TestRotateExitCode(t *testing.T) {
 		once.Unresolved: {2, 2, 2, 2},
 		once.Running:    {3, 3, 2, 3},
 	}
+
 	for _, outcome := range []once.Outcome{once.Rotated, once.NotRotated, once.Unresolved, once.Running} {
 		if len(codes[outcome]) != len(severities) {
 			t.Fatalf("%s has no exit codes here", outcome)
 		}
+
 		for i, severity := range severities {
 			result := once.Rotation{Outcome: outcome, Status: estate.Status{Severity: severity}}
 			if got := rotateCode(result); got != codes[outcome][i] {

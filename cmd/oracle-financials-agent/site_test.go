@@ -46,6 +46,7 @@ func startSite(t *testing.T, storage logical.Storage) commandtest.Site {
 	simulated, err := pod.New(time.Now, oraclesim.Switches{})
 	must(t, err)
 	fusion := memnet.Serve(simulated.Handler(false, t.Context().Done()))
+
 	domain := memnet.Serve(simulated.Handler(true, t.Context().Done()))
 	var closed atomic.Bool
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -57,6 +58,7 @@ func startSite(t *testing.T, storage logical.Storage) commandtest.Site {
 		}
 		return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
 	}
+
 	config := logical.TestBackendConfig()
 	config.StorageView, config.Logger = storage, hclog.NewNullLogger()
 	options := backend.Options{Oracle: oracle.NewClientWithDialer(dial), Jitter: func() float64 { return 1 }}
@@ -69,6 +71,7 @@ func startSite(t *testing.T, storage logical.Storage) commandtest.Site {
 		domain.Close()
 		time.Sleep(time.Hour) // lets the timers of closed connections end
 	})
+
 	root, err := api.NewClient(&api.Config{Address: vaultURL, HttpClient: &http.Client{Transport: &router{engine: engine, storage: storage}}})
 	must(t, err)
 	return commandtest.Site{
@@ -161,6 +164,7 @@ func (v *router) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, err := v.handle(r.Context(), request)
 	status, err := logical.RespondErrorCommon(request, response, err)
 	logical.AdjustErrorStatusCode(&status, err)
+
 	switch {
 	case r.Context().Err() != nil:
 		return nil, r.Context().Err()
@@ -173,6 +177,7 @@ func (v *router) RoundTrip(r *http.Request) (*http.Response, error) {
 			return nil, err
 		}
 	}
+
 	result := w.Result()
 	result.Request = r
 	return result, nil
@@ -186,6 +191,7 @@ func (v *router) parse(r *http.Request) (*logical.Request, error) {
 		Operation: cmp.Or(operations[r.Method], logical.UpdateOperation), Path: strings.TrimPrefix(r.URL.Path, "/v1/"),
 		Storage: v.storage, MountPoint: siteMount + "/", DisplayName: "token",
 	}
+
 	if r.Body != nil {
 		defer r.Body.Close()
 		decoder := json.NewDecoder(r.Body)
@@ -194,9 +200,11 @@ func (v *router) parse(r *http.Request) (*logical.Request, error) {
 			return nil, err
 		}
 	}
+
 	if request.Data == nil {
 		request.Data = map[string]any{}
 	}
+
 	for name, values := range r.URL.Query() {
 		if name == "list" {
 			request.Operation, request.Path = logical.ListOperation, strings.TrimSuffix(request.Path, "/")+"/"
@@ -213,15 +221,18 @@ func (v *router) handle(ctx context.Context, request *logical.Request) (*logical
 		return &logical.Response{Data: map[string]any{"ttl": 0}}, nil
 	}
 	request.Path = strings.TrimPrefix(path, request.MountPoint)
+
 	if request.Operation == logical.UpdateOperation {
 		if checked, exists, _ := v.engine.HandleExistenceCheck(ctx, request); checked && !exists {
 			request.Operation = logical.CreateOperation
 		}
 	}
+
 	allowed := v.policy == nil
 	for _, rule := range v.policy {
 		allowed = allowed || rule.path.MatchString(path) && strings.Contains(rule.capabilities, string(request.Operation))
 	}
+
 	if !allowed {
 		return nil, logical.ErrPermissionDenied
 	}

@@ -20,6 +20,7 @@ func TestSweepProgressCountsAllMounts(t *testing.T) {
 		_, count, _ := strings.Cut(line, "] ")
 		counts = append(counts, count)
 	}
+
 	if got := strings.Join(counts, " "); got != "1/4 1/10 4/10" {
 		t.Errorf("%s, want 1/4 1/10 4/10", got)
 	}

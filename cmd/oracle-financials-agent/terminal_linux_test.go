@@ -26,6 +26,7 @@ func terminal(t *testing.T, width uint16) (keyboard, screen *os.File) {
 	if err := unix.IoctlSetPointerInt(int(keyboard.Fd()), unix.TIOCSPTLCK, 0); err != nil {
 		t.Fatal(err)
 	}
+
 	screen, err = os.OpenFile(filepath.Join("/dev/pts", strconv.Itoa(number)), os.O_RDWR|unix.O_NOCTTY, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -46,6 +47,7 @@ func onTerminal(t *testing.T, width uint16, environ map[string]string, args ...s
 		_, _ = io.Copy(&text, keyboard) // ends with an error when the screen is closed
 		seen <- text.String()
 	}()
+
 	run(t.Context(), args, process{
 		environ: func(name string) string { return environ[name] }, in: screen, out: screen, err: screen,
 	})
@@ -73,10 +75,12 @@ func TestTerminal(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	vault := newFakeVault(folder)
 	t.Cleanup(vault.Close)
 	t.Setenv("VAULT_TOKEN", canary)
 	t.Setenv("VAULT_ADDR", vault.URL)
+
 	for name, test := range map[string]struct {
 		width   uint16
 		environ map[string]string
@@ -127,6 +131,7 @@ func TestTerminal(t *testing.T) {
 				test.environ = map[string]string{}
 			}
 			test.environ["VAULT_TOKEN"], test.environ["VAULT_ADDR"] = canary, vault.URL
+
 			seen := onTerminal(t, test.width, test.environ, test.args...)
 			for _, want := range test.want {
 				if !strings.Contains(seen, want) {

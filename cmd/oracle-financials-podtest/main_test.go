@@ -81,6 +81,7 @@ func TestExitCodeAndReport(t *testing.T) {
 			if !strings.Contains(got.out, "The report is in "+path) {
 				t.Errorf("the output does not name the report:\n%s", got.out)
 			}
+
 			report, err := os.ReadFile(path)
 			if want := program + " " + buildVersion(); err != nil || !strings.Contains(string(report), want) {
 				t.Errorf("the report lacks %q: %v\n%s", want, err, report)
@@ -97,6 +98,7 @@ func TestUsageErrors(t *testing.T) {
 		env[name] = value
 		return env
 	}
+
 	for name, test := range map[string]struct {
 		env       map[string]string
 		arguments []string

@@ -39,10 +39,12 @@ func TestApplicationCommands(t *testing.T) {
 	asPEM := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
 	const instant = `\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`
 	const ends = "ends " + instant
+
 	_, token := s.ask(t, secret, "urn:opc:resource:faaas:fa:SYSTEMurn:opc:resource:consumer::all")
 	if status, err := s.get(t, func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) }); err != nil || status != http.StatusUnauthorized {
 		t.Fatalf("status = %d, %v", status, err)
 	}
+
 	runProgram(t, "x", "user", "add", "app", "--control", s.control) // bearer-requests lists only the requests of existing users
 	for _, step := range []struct{ stdin, line, want string }{
 		{line: "application list", want: "app  active  secret  no certificate\n"},
@@ -70,6 +72,7 @@ func TestApplicationCommands(t *testing.T) {
 			t.Fatalf("%s: got %+v, want %q", step.line, got, step.want)
 		}
 	}
+
 	for line, want := range map[string]string{
 		"application remove app":                        `application "app": the domain has no such application`,
 		"certificate remove one":                        `certificate "one": there is no such certificate`,

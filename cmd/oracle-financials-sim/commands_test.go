@@ -16,6 +16,7 @@ func TestControlCommands(t *testing.T) {
 	const instant = `\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`
 	const ledgers = `/fscmRestApi/resources/latest/ledgersLOV`
 	roles := `role +ORA_FUN_FINANCIAL_INTEGRATION_SPECIALIST_JOB Financial Integration Specialist\n`
+
 	// state returns the pattern for a user's printed state. Each pair of key and value replaces a default line.
 	state := func(name string, pairs ...string) string {
 		lines := map[string]string{
@@ -24,9 +25,11 @@ func TestControlCommands(t *testing.T) {
 			"locked": "false", "locked_until": "-", "api_locked_until": "-",
 			"expired": "false", "password_set_time": instant, "password_expiry_time": instant, "failed_in_a_row": "0",
 		}
+
 		for i := 0; i < len(pairs); i += 2 {
 			lines[pairs[i]] = pairs[i+1]
 		}
+
 		var text strings.Builder
 		for _, key := range []string{
 			"name", "id", "domain_id", "disabled", "federated", "identity_admin", "must_change", "locked", "locked_until",
@@ -37,12 +40,14 @@ func TestControlCommands(t *testing.T) {
 		}
 		return text.String() + roles
 	}
+
 	const all = `access AP +granted\naccess AR +granted\naccess CM +granted\naccess FA +granted\naccess GL +granted\naccess PA +granted\n`
 	refused := func() {
 		if status, err := s.status(t, "wrong"); err != nil || status != http.StatusUnauthorized {
 			t.Fatalf("status = %d, %v", status, err)
 		}
 	}
+
 	steps := []struct {
 		before func()
 		stdin  string
@@ -97,6 +102,7 @@ func TestControlCommands(t *testing.T) {
 		{line: "down", want: s.url + " refuses connections\n"},
 		{line: "up", want: s.url + " serves\n"},
 	}
+
 	for _, step := range steps {
 		if step.before != nil {
 			step.before()
@@ -105,6 +111,7 @@ func TestControlCommands(t *testing.T) {
 		if dashes := slices.Index(args, "--"); dashes > 0 { // nothing after "--" is a flag
 			args = slices.Insert(args[:len(args)-2], dashes, "--control", s.control)
 		}
+
 		got := runProgram(t, step.stdin, args...)
 		if got.code != exitOK || got.err != "" || !regexp.MustCompile(`\A`+step.want+`\z`).MatchString(got.out) {
 			t.Fatalf("%s: got %+v, want %q", step.line, got, step.want)
@@ -133,6 +140,7 @@ func TestControlCommandErrors(t *testing.T) {
 			t.Errorf("%s: got %+v, want %q", line, got, want)
 		}
 	}
+
 	got := runProgram(t, "x", "user", "add", "int_gl", "--control", s.control)
 	if got.code != exitFailed || got.err != "oracle-financials-sim: user \"int_gl\" exists already\n" {
 		t.Errorf("got %+v", got)

@@ -19,6 +19,7 @@ func TestDirectoryCommands(t *testing.T) {
 	t.Parallel()
 	s := serve(t, "--domain", "127.0.0.1:0", "--client", "app", "--client-secret-file", "-")
 	const instant = `\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`
+
 	const all = `read_users,change_passwords,change_state,manage_certificates`
 	line := func(text string) string { return `(?s).*\n` + text + `\n.*` }
 	steps := []struct {
@@ -72,6 +73,7 @@ func TestDirectoryCommands(t *testing.T) {
 		},
 		{line: "switch set maintenance= password_max_age=never", want: line(`maintenance=off\n.*password_max_age=never`)},
 	}
+
 	for _, step := range steps {
 		if step.before != nil {
 			step.before()
@@ -113,6 +115,7 @@ func (s served) ask(t *testing.T, secret, scope string) (status int, token strin
 		t.Fatal(err)
 	}
 	defer response.Body.Close()
+
 	var answer struct {
 		Token string `json:"access_token"`
 	}
@@ -142,10 +145,12 @@ func TestDirectoryCommandErrors(t *testing.T) {
 			t.Errorf("%s: got %+v, want %q", line, got, want)
 		}
 	}
+
 	file := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(file, []byte("s\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	got := runProgram(t, "", "client", "add", "app", "--secret-file", file, "--rights", "all", "--control", s.control)
 	if want := `client "app": right "all" is unknown: use read_users, change_passwords, change_state or manage_certificates`; !strings.Contains(got.err, want) {
 		t.Errorf("got %+v, want %q", got, want)

@@ -61,6 +61,7 @@ func TestUsageErrors(t *testing.T) {
 		"odd access":                  {[]string{"user", "add", "X", "--access", "GL"}, `--access "GL" is not a list of MODULE=ACCESS`},
 		"odd control":                 {[]string{"down", "--control", "a b"}, `control address "a b" is not HOST:PORT`},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -117,6 +118,7 @@ func TestReadPassword(t *testing.T) {
 			t.Errorf("password of %q = %q, %v; want %q", stdin, got, err, want)
 		}
 	}
+
 	for _, stdin := range []string{"", "\n", "\nsecret"} {
 		if _, err := readPassword("-", strings.NewReader(stdin)); err == nil {
 			t.Errorf("an empty first line in %q is a password", stdin)

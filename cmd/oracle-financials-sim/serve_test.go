@@ -38,6 +38,7 @@ func serve(t *testing.T, more ...string) served {
 	passwordFile := writeFile(t, dir, password+"\n")
 	ctx, cancel := context.WithCancel(t.Context())
 	out, stdout := io.Pipe()
+
 	var stderr bytes.Buffer
 	exit := make(chan int, 1)
 	go func() {
@@ -47,9 +48,11 @@ func serve(t *testing.T, more ...string) served {
 		}, more...), strings.NewReader(secret+"\n"), stdout, &stderr)
 		stdout.Close()
 	}()
+
 	for s.later = bufio.NewScanner(out); !strings.Contains(s.printed, "serving") && s.later.Scan(); {
 		s.printed += s.later.Text() + "\n"
 	}
+
 	s.stop = func() int {
 		cancel()
 		code := <-exit
@@ -57,10 +60,12 @@ func serve(t *testing.T, more ...string) served {
 		return code
 	}
 	t.Cleanup(func() { s.stop() })
+
 	ready, err := os.ReadFile(s.readyFile)
 	if err != nil {
 		t.Fatalf("%v; standard error: %s", err, stderr.String())
 	}
+
 	for line := range strings.Lines(string(ready)) {
 		switch key, value, _ := strings.Cut(strings.TrimSpace(line), "="); key {
 		case "url":
@@ -130,6 +135,7 @@ func TestServe(t *testing.T) {
 	if info, err := os.Stat(s.caFile); err != nil || info.Mode().Perm() != 0o644 {
 		t.Errorf("the certificate is not readable for all: %v, %v", info.Mode(), err)
 	}
+
 	if code := s.stop(); code != exitOK {
 		t.Errorf("exit code = %d after an interrupt", code)
 	}
@@ -152,6 +158,7 @@ func TestServeWithDomain(t *testing.T) {
 	if got := runProgram(t, "", "user", "show", "INT_GL", "--control", s.control); !strings.Contains(got.out, "identity_admin        true\n") {
 		t.Errorf("got %+v", got)
 	}
+
 	got := runProgram(t, "", "client", "list", "--control", s.control)
 	if got.out != "app  read_users,change_passwords,change_state,manage_certificates  0 valid tokens\n" {
 		t.Errorf("got %+v", got)
@@ -180,10 +187,12 @@ func TestServePrintsMail(t *testing.T) {
 		sent <- smtp.SendMail(address, nil, "vault@example.com", []string{"you@example.com"}, []byte("Subject: locked\r\n\r\nUnlock it.\r\n"))
 		s.stop()
 	}()
+
 	var printed string
 	for s.later.Scan() {
 		printed += s.later.Text() + "\n"
 	}
+
 	if err := <-sent; err != nil || !strings.Contains(printed, "Subject: locked\n\nUnlock it.\n") {
 		t.Errorf("printed %q, %v", printed, err)
 	}
@@ -203,6 +212,7 @@ func TestServeFails(t *testing.T) {
 		"ready file nowhere":    {[]string{"--ready-file", filepath.Join(dir, "none", "ready")}, "write the ready file: "},
 		"stale ready file":      {[]string{"--ready-file", stale, "--control", "192.0.2.1:0"}, "open the control port: "},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -79,10 +79,12 @@ func TestPanelsFitGridAndUseDatasource(t *testing.T) {
 		if ids[p.ID] || p.ID == 0 {
 			t.Errorf("panel %q has the id %d, which is taken or none", p.Title, p.ID)
 		}
+
 		ids[p.ID] = true
 		if p.Title == "" || p.Place.W < 1 || p.Place.H < 1 || p.Place.X < 0 || p.Place.X+p.Place.W > width {
 			t.Errorf("panel %d, %q, has no title, or does not fit the grid: %+v", p.ID, p.Title, p.Place)
 		}
+
 		for x := p.Place.X; x < p.Place.X+p.Place.W; x++ {
 			for y := p.Place.Y; y < p.Place.Y+p.Place.H; y++ {
 				if other := taken[[2]int{x, y}]; other != "" {
@@ -91,12 +93,14 @@ func TestPanelsFitGridAndUseDatasource(t *testing.T) {
 				taken[[2]int{x, y}] = p.Title
 			}
 		}
+
 		if p.Type == "row" {
 			if len(p.Panels) > 0 {
 				t.Errorf("row %q hides its panels, which are then not checked", p.Title)
 			}
 			continue
 		}
+
 		if p.Datasource.UID != datasource || len(p.Targets) == 0 {
 			t.Errorf("panel %q has no query, or not the chosen source: %q", p.Title, p.Datasource.UID)
 		}
@@ -122,11 +126,13 @@ func TestDashboardDefinesItsVariables(t *testing.T) {
 		chosen = append(chosen, v.Name)
 		contractMetrics(t, "the variable "+v.Name, v.Definition)
 	}
+
 	for _, query := range append(queries(board), datasource) {
 		for _, found := range variable.FindAllStringSubmatch(query, -1) {
 			used = append(used, found[1])
 		}
 	}
+
 	slices.Sort(chosen)
 	slices.Sort(used)
 	if want := []string{"datasource", "mount", "name"}; !slices.Equal(chosen, want) || !slices.Equal(slices.Compact(used), want) {
@@ -153,6 +159,7 @@ func TestDashboardShowsEveryMetric(t *testing.T) {
 		}
 		wantKnownValues(t, query)
 	}
+
 	for name := range contract {
 		if !shown[name] {
 			t.Errorf("the dashboard shows nothing of %s", name)

@@ -48,11 +48,13 @@ func vaultSeries(shift int) map[string]string {
 				}
 				key += fmt.Sprintf("%s=%q,", label, value)
 			}
+
 			if values := valuesOf(name, turn); values != "" {
 				series[key] = values
 			}
 		}
 	}
+
 	return series
 }
 
@@ -73,6 +75,7 @@ func valuesOf(name string, turn int) string {
 	case has("source_up", "_held", "accessible", "successful", "stored"):
 		return fmt.Sprint(turn%2, "x1")
 	}
+
 	return "1x1"
 }
 
@@ -161,6 +164,7 @@ func TestDashboardShowsUnreadVaultBesideHealthyOne(t *testing.T) {
 					fmt.Fprintf(&assertions, "{expr: %q, eval_time: 1m, exp_samples: [%s]},", query, row.counts)
 				}
 			}
+
 			testQueries(t, row.prod+agentInput("test", "1", healthy), assertions.String())
 		})
 	}

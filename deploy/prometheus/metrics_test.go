@@ -68,6 +68,7 @@ func contractMetrics(t *testing.T, where, query string) []string {
 			t.Errorf("%s names the metric %s, which the agent does not promise", where, found[1])
 			continue
 		}
+
 		named = append(named, found[1])
 		for _, m := range matcher.FindAllStringSubmatch(found[2], -1) {
 			if !slices.Contains(labels, m[1]) {
@@ -75,6 +76,7 @@ func contractMetrics(t *testing.T, where, query string) []string {
 			}
 		}
 	}
+
 	return named
 }
 
@@ -89,6 +91,7 @@ func wantKnownValues(t *testing.T, query string) {
 		if found[1] == "oracle_financials_signer_state" {
 			known["state"] = texts(account.SignerStates())
 		}
+
 		for _, m := range matcher.FindAllStringSubmatch(found[2], -1) {
 			for _, value := range strings.Split(m[2], "|") {
 				if list, closed := known[m[1]]; closed && !slices.Contains(list, value) {
@@ -117,6 +120,7 @@ func TestAgentMetricsMatchContract(t *testing.T) {
 		metrics.NewProxyRequests().Describe(described)
 		metrics.NewProxyGauges(nil).Describe(described)
 	}()
+
 	fact := regexp.MustCompile(`fqName: "(\w+)".*variableLabels: \{([^}]*)\}`)
 	seen := map[string]bool{}
 	for d := range described {
@@ -124,15 +128,18 @@ func TestAgentMetricsMatchContract(t *testing.T) {
 		if found == nil {
 			t.Fatalf("%s cannot be read", d)
 		}
+
 		labels, promised := contract[found[1]]
 		if !promised {
 			t.Errorf("the agent describes %s, which is not in the contract", found[1])
 		}
+
 		seen[found[1]] = true
 		if got := strings.Join(labels, ","); got != found[2] && found[1] != "oracle_financials_build_info" {
 			t.Errorf("%s has the labels %s, want %s", found[1], found[2], got)
 		}
 	}
+
 	for name := range contract {
 		if !seen[name] {
 			t.Errorf("the agent does not describe %s", name)

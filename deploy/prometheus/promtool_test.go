@@ -52,6 +52,7 @@ func TestAlertUnitTestsPass(t *testing.T) {
 			}
 			var file unitTests
 			read(t, name, &file)
+
 			args := []string{"test", "rules"}
 			for _, test := range file.Tests {
 				short, rules := shorten(test, all)
@@ -62,6 +63,7 @@ func TestAlertUnitTestsPass(t *testing.T) {
 				path := writeYAML(t, map[string][]group{"groups": {{"all", rules}}})
 				args = append(args, writeYAML(t, unitTests{[]string{path}, []unitTest{short}, file.Rest}))
 			}
+
 			succeeds(t, exec.CommandContext(t.Context(), program, args...))
 		})
 	}
@@ -124,10 +126,12 @@ func TestDashboardQueriesParse(t *testing.T) {
 		Name  string          `yaml:"name"`
 		Rules []recordingRule `yaml:"rules"`
 	}
+
 	rules := group{Name: "dashboard"}
 	for n, query := range queries(readDashboard(t)) {
 		rules.Rules = append(rules.Rules, recordingRule{fmt.Sprintf("dashboard:query:%d", n), variable.ReplaceAllString(query, "any")})
 	}
+
 	content, err := yaml.Marshal(map[string][]group{"groups": {rules}})
 	if err != nil {
 		t.Fatal(err)
@@ -136,6 +140,7 @@ func TestDashboardQueriesParse(t *testing.T) {
 	if err := os.WriteFile(file, content, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	out := succeeds(t, exec.CommandContext(t.Context(), promtool(t), "check", "rules", file))
 	if want := fmt.Sprintf("%d rules found", len(rules.Rules)); !strings.Contains(out, want) {
 		t.Errorf("promtool said %q, want %q in it", out, want)

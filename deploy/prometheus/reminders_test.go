@@ -29,6 +29,7 @@ func expiringMounts() (all mounts) {
 			s.RotationError = "throttled: later"
 		},
 	}
+
 	for _, reason := range account.Reasons() {
 		for _, hours := range []time.Duration{12, 48, 240} {
 			for name, rotate := range rotations {
@@ -44,6 +45,7 @@ func expiringMounts() (all mounts) {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -67,6 +69,7 @@ func TestAlertsAgreeWithReminders(t *testing.T) {
 	for series, value := range scrape(t, all) {
 		fmt.Fprintf(&input, "{series: '%s', values: '%sx6'},", series, value)
 	}
+
 	expect := func(mount estate.Mount, severity account.Severity) {
 		fmt.Fprintf(&want, `{labels: '{mount=%q,severity=%q}', value: 1},`, mount.Path, severity)
 	}
@@ -76,6 +79,7 @@ func TestAlertsAgreeWithReminders(t *testing.T) {
 				expect(mount, due.Severity)
 			}
 		}
+
 		switch {
 		case len(mount.Statuses) > 0:
 		case mount.Signers[0].CertificateUrgent(remindedAt):
@@ -84,6 +88,7 @@ func TestAlertsAgreeWithReminders(t *testing.T) {
 			expect(mount, account.SeverityWarning)
 		}
 	}
+
 	testRules(t, fmt.Sprintf(remindersTest, &input, &want))
 }
 

@@ -50,6 +50,7 @@ func alerts(t *testing.T) map[string]rule {
 		Groups []struct{ Rules []rule }
 	}
 	read(t, rulesFile, &file)
+
 	all := map[string]rule{}
 	for _, group := range file.Groups {
 		for _, r := range group.Rules {
@@ -59,6 +60,7 @@ func alerts(t *testing.T) map[string]rule {
 			all[r.key()] = r
 		}
 	}
+
 	if len(all) == 0 {
 		t.Fatal("there is no alert, so nothing was checked")
 	}
@@ -88,10 +90,12 @@ func TestAlertsHaveRequiredFields(t *testing.T) {
 		} else if wait, err := time.ParseDuration(*r.For); err != nil || wait < 0 {
 			t.Errorf("%s waits for %q", name, *r.For)
 		}
+
 		severities := []string{"critical", "warning"}
 		if name == watchdog {
 			severities = []string{"none"}
 		}
+
 		if got := r.Labels["severity"]; !slices.Contains(severities, got) {
 			t.Errorf("%s has the severity %q, want one of %q", name, got, severities)
 		}
@@ -115,6 +119,7 @@ func TestEveryBadStateHasAlert(t *testing.T) {
 			told = append(told, found[1])
 		}
 	}
+
 	for _, state := range account.States() {
 		if state == account.StateOK || state == account.StatePaused {
 			continue
@@ -140,6 +145,7 @@ func TestWarningsDirectoriesAndSignersHaveAlerts(t *testing.T) {
 			told["credential_reason "+string(account.ReasonLoginsHeld)] = true
 		}
 	}
+
 	for _, reason := range account.Reasons() {
 		if state, severity := reason.ShownAs(); state == account.StateOK && severity != account.SeverityOK && !told["credential_reason "+string(reason)] {
 			t.Errorf("no alert tells of the reason %s", reason)
@@ -180,6 +186,7 @@ func TestEachAlertHasAUnitTest(t *testing.T) {
 				} `yaml:"alert_rule_test"`
 			}
 		}
+
 		read(t, name, &file)
 		for _, test := range file.Tests {
 			for _, c := range test.Cases {
@@ -188,6 +195,7 @@ func TestEachAlertHasAUnitTest(t *testing.T) {
 			}
 		}
 	}
+
 	all := alertNames(t)
 	for name := range all {
 		if !fires[name] {
@@ -197,6 +205,7 @@ func TestEachAlertHasAUnitTest(t *testing.T) {
 			t.Errorf("no unit test has %s not fire", name)
 		}
 	}
+
 	for name := range fires {
 		if _, found := all[name]; !found {
 			t.Errorf("a unit test is about %s, and there is no such alert", name)

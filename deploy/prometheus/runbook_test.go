@@ -26,6 +26,7 @@ func alertSections(t *testing.T) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	punctuation := regexp.MustCompile(`[^\w -]`)
 	all := map[string]string{}
 	for _, file := range files {
@@ -38,6 +39,7 @@ func alertSections(t *testing.T) map[string]string {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -61,6 +63,7 @@ func TestEachAlertLinksToItsHeading(t *testing.T) {
 		if !found || namedAlert.FindString(sections[link]) != "`"+r.Alert+"`" {
 			t.Errorf("%s links to %s, which is not its section of the runbook", r.Alert, link)
 		}
+
 		listed := slices.ContainsFunc(strings.Split(index, "\n"), func(row string) bool {
 			return strings.Contains(row, "("+link+")") && strings.Contains(row, strings.TrimPrefix(r.Alert, "OracleFinancials")+"`")
 		})
@@ -103,6 +106,7 @@ func TestRunbookCommandsExist(t *testing.T) {
 			"{{ $labels.directory }}", "prod", "{{ $labels.signer }}", "fin",
 		).Replace(r.Annotations["description"])
 	}
+
 	said := 0
 	for name, text := range texts {
 		for line := range strings.Lines(text) {
@@ -111,6 +115,7 @@ func TestRunbookCommandsExist(t *testing.T) {
 				said++
 				engine.wantAccepted(t, name, found[1], strings.Trim(found[3], "`."), found[4])
 			}
+
 			if found := ofAgent.FindStringSubmatch(line); found != nil {
 				said++
 				if !slices.Contains(agentCommands, found[1]) {
@@ -119,6 +124,7 @@ func TestRunbookCommandsExist(t *testing.T) {
 			}
 		}
 	}
+
 	if said < len(alerts(t)) {
 		t.Errorf("only %d commands were found", said)
 	}
@@ -147,14 +153,17 @@ func (e engine) wantAccepted(t *testing.T, where, verb, path, arguments string) 
 		t.Errorf("%s: vault %s %s is not of the mount of the examples", where, verb, path)
 		return
 	}
+
 	if verb == "list" {
 		path += "/"
 	}
+
 	answer, err := e.HandleRequest(t.Context(), &logical.Request{Operation: logical.HelpOperation, Path: path, Storage: &logical.InmemStorage{}})
 	if err != nil || answer == nil {
 		t.Errorf("%s: vault %s %s: the engine has no such path: %v", where, verb, path, err)
 		return
 	}
+
 	help, _ := answer.Data["help"].(string)
 	for _, field := range given.FindAllStringSubmatch(arguments, -1) {
 		if !strings.Contains(help, "\n    "+field[1]+" (") {

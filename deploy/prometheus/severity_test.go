@@ -41,6 +41,7 @@ func mountWith(path string, reason account.Reason, severity account.Severity, si
 	if reason == account.ReasonCertificateExpired {
 		mount.Signers[0].Certificates = []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: &past}}
 	}
+
 	state, _ := reason.ShownAs()
 	for _, name := range []string{"ap", "gl"} {
 		mount.Statuses = append(mount.Statuses, estate.Status{
@@ -55,6 +56,7 @@ func scrape(t *testing.T, source mounts) map[string]string {
 	t.Helper()
 	registry := client.NewRegistry()
 	registry.MustRegister(metrics.New(source, metrics.Version{}))
+
 	families, err := registry.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -69,6 +71,7 @@ func scrape(t *testing.T, source mounts) map[string]string {
 			series[family.GetName()+"{"+strings.Join(labels, ",")+"}"] = fmt.Sprintf("%.0f", m.GetGauge().GetValue())
 		}
 	}
+
 	return series
 }
 
@@ -81,6 +84,7 @@ func TestUnenforcedMaxAgePagesNobody(t *testing.T) {
 		m.Statuses[0].Rules.MaxAgeEnforced, m.Statuses[0].Expiry = new(false), new(time.Unix(0, 0).Add(expiry))
 		return m
 	}
+
 	var input strings.Builder
 	for series, value := range scrape(t, mounts{
 		mount("last-day", account.ReasonExpiring, account.Day),
@@ -88,6 +92,7 @@ func TestUnenforcedMaxAgePagesNobody(t *testing.T) {
 	}) {
 		fmt.Fprintf(&input, "{series: '%s', values: '%sx6'},", series, value)
 	}
+
 	testRules(t, fmt.Sprintf(unenforcedTest, &input))
 }
 
@@ -125,6 +130,7 @@ func TestAlertsAgreeWithDirectoriesAndSigners(t *testing.T) {
 		}
 		all = append(all, estate.Mount{Path: "directory/" + string(state), Up: true, Directories: []estate.Directory{d}})
 	}
+
 	for _, state := range account.SignerStates() {
 		for _, disabled := range []bool{false, true} {
 			s := estate.Signer{Name: "fin", State: state, Disabled: disabled}
@@ -133,15 +139,18 @@ func TestAlertsAgreeWithDirectoriesAndSigners(t *testing.T) {
 			all = append(all, estate.Mount{Path: fmt.Sprint("expired/", state, "/", disabled), Up: true, Signers: []estate.Signer{s}})
 		}
 	}
+
 	var input, want strings.Builder
 	for series, value := range scrape(t, all) {
 		fmt.Fprintf(&input, "{series: '%s', values: '%sx6'},", series, value)
 	}
+
 	for _, mount := range all {
 		for _, service := range mount.ServicesInTrouble(time.Now()) {
 			fmt.Fprintf(&want, `{labels: '{mount=%q,severity=%q}', value: 1},`, mount.Path, service.Severity)
 		}
 	}
+
 	testRules(t, fmt.Sprintf(servicesTest, &input, &want))
 }
 
@@ -171,6 +180,7 @@ func TestAlertsAgreeWithStatus(t *testing.T) {
 			slices.Contains([]account.Reason{account.ReasonPasswordsEnded, account.ReasonCertificateExpired, account.ReasonSignerDisabled}, reason) {
 			count = 1
 		}
+
 		for _, severity := range reason.Severities() {
 			for _, signer := range signers {
 				path := fmt.Sprintf("%s/%s/%s", severity, reason, signer)
@@ -182,10 +192,12 @@ func TestAlertsAgreeWithStatus(t *testing.T) {
 			}
 		}
 	}
+
 	before, after := scrape(t, broken), scrape(t, repaired)
 	for series := range after {
 		before[series] = cmp.Or(before[series], "_")
 	}
+
 	for series, value := range before {
 		fmt.Fprintf(&input, "{series: '%s', values: '%s%s'},", series, strings.Repeat(value+" ", 24), cmp.Or(after[series], "stale"))
 	}

@@ -73,6 +73,7 @@ func (r *recording) input() string {
 			}
 			values[i] = value
 		}
+
 		fmt.Fprintf(&input, "{series: '%s', values: '%s'},", series, strings.Join(values, " "))
 	}
 	return input.String()
@@ -150,6 +151,7 @@ func TestAlertsOfPlannedChange(t *testing.T) {
 				m.Patch("integrations/gl", map[string]any{"password": changed, "disabled": false, "paused_until": nil})
 				r.run(m, 30-story.finished, time.Minute)
 			})
+
 			r.wantFiring(t, time.Minute, story.want)
 		})
 	}
@@ -186,6 +188,7 @@ func TestDirectoryExpiryIsOneAlert(t *testing.T) {
 				m.Write(map[string]any{"directory": "pod"})
 				r.run(m, 40, step)
 			})
+
 			r.wantFiring(t, step, story.want)
 		})
 	}
@@ -226,6 +229,7 @@ func TestWaitAfterUnlockKeepsItsAlert(t *testing.T) {
 				m.Advance(time.Hour)
 				r.run(m, 5, time.Minute)
 			})
+
 			r.wantFiring(t, time.Minute, map[string]int{alert: 25})
 		})
 	}
@@ -273,6 +277,7 @@ func TestAlertsOfUnreachableParts(t *testing.T) {
 				m.Sim.Pod().ClearFaults()
 				r.run(m, 25-story.minutes, time.Minute)
 			})
+
 			r.wantFiring(t, time.Minute, story.want)
 		})
 	}

@@ -29,6 +29,7 @@ func addHealthyIntegrations(m *mounttest.Mount) {
 	m.Patch("signers/fin", fields{"directory": "idm"})
 	m.Patch("policies/default", fields{"rotate_before_expiry": "7d"})
 	m.Write(fields{"directory": "idm", "signer": "fin", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+
 	for name, schedule := range map[string]fields{
 		"early": {"rotate_before_expiry": "21d"}, "late": {"rotate_before_expiry": "2d"}, "period": {"rotation_period": "85d"},
 	} {
@@ -55,6 +56,7 @@ func TestHealthyYearSendsNothingAndFiresNoAlert(t *testing.T) {
 			m.Advance(yearStep)
 		}
 	})
+
 	testRules(t, fmt.Sprintf(yearTest, int(yearStep.Hours()), year.input(), (yearSteps-1)*int(yearStep.Hours()), yearSteps))
 }
 

@@ -98,6 +98,7 @@ func TestJudgeSOAP(t *testing.T) {
 		mtom        = `multipart/related; type="application/xop+xml"; boundary=b`
 		words       = `ORA-00904: "LAST_UPDATE_LOGIN" in /Custom/Security/, FailedAuthentication, password denied`
 	)
+
 	nothing, refused, unknown := evidence.Nothing, evidence.Refused, evidence.Unknown
 	refusal := fault11("w:FailedAuthentication", "Ung\xfcltig")
 	for name, tc := range map[string]struct {

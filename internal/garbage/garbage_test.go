@@ -20,6 +20,7 @@ func TestSmallHeapGetsHigherGCPercent(t *testing.T) {
 func TestEachCollectionUpdatesGCPercent(t *testing.T) {
 	t.Setenv("GOGC", "")
 	Limit{Bytes: 16 << 20, Percent: 50}.Apply()
+
 	for range 3 {
 		const other = 77
 		debug.SetGCPercent(other)

@@ -76,6 +76,7 @@ func TestCheck(t *testing.T) {
 				!strings.Contains(err.Error(), "password_policy") || strings.ContainsAny(err.Error(), "\n.") {
 				t.Errorf("%q is not one sentence that says what to do", err)
 			}
+
 			if test.good == "" {
 				return
 			}
@@ -96,10 +97,12 @@ func TestFormattingShowsNoSecret(t *testing.T) {
 	}
 	word := password.Reveal()
 	r.MinDigits = len(word)
+
 	err = generator.Check(password, r)
 	if err == nil {
 		t.Fatal("no error, so that nothing is tried")
 	}
+
 	for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%q", "%x"} {
 		for _, value := range []any{password, &password, r, &r, err} {
 			printed := fmt.Sprintf(verb, value)

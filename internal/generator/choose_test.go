@@ -41,6 +41,7 @@ func TestChoose(t *testing.T) {
 			}
 		})
 	}
+
 	gone := errors.New("gone")
 	if got, err := generator.Choose(func() (secret.Value, error) { return secret.Value{}, gone }, rules{}); !errors.Is(err, gone) || !got.IsZero() {
 		t.Errorf("without a password: %v", err)

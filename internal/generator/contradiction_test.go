@@ -73,6 +73,7 @@ func TestContradictoryRulesAreRejected(t *testing.T) {
 			if err == nil || !password.IsZero() {
 				t.Fatalf("a password, and the error %v", err)
 			}
+
 			said := err.Error()
 			if !strings.Contains(said, test.says) {
 				t.Errorf("says %q, want %q", said, test.says)
@@ -169,10 +170,12 @@ func TestRandomSourceFailureIsReported(t *testing.T) {
 			}
 		})
 	}
+
 	// A constant source repeats one character, which no rules accept.
 	if _, err := generator.PasswordFrom(zeros{}, rules{Length: 24}); err == nil || !strings.Contains(err.Error(), "tries") {
 		t.Errorf("of zeros: %v", err)
 	}
+
 	few := strings.Repeat("\xff", generator.MaxBytes-1) + "\x00"
 	if char, err := generator.Pick(strings.NewReader(few), "abc"); err != nil || char != 'a' {
 		t.Errorf("the last byte that is read: %q, %v", char, err)

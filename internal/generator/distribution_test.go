@@ -30,6 +30,7 @@ func biased(counts, expected []float64) bool {
 			free++
 		}
 	}
+
 	rare, wantRare := 0.0, 0.0
 	for i, n := range counts {
 		switch want := expected[i]; {
@@ -41,6 +42,7 @@ func biased(counts, expected []float64) bool {
 			add(n, want)
 		}
 	}
+
 	add(rare, wantRare)
 	root := 1 - 2/(9*free) + criticalZ*math.Sqrt(2/(9*free))
 	return statistic > free*root*root*root
@@ -69,9 +71,11 @@ func TestAllowedPasswordsAreEquallyLikely(t *testing.T) {
 					index[word] = len(index)
 				}
 			}
+
 			if len(index) != test.all {
 				t.Fatalf("%d passwords keep the rules, want %d", len(index), test.all)
 			}
+
 			counts, expected := make([]float64, len(index)), make([]float64, len(index))
 			const each = 10 // draws per password, on average
 			for range each * test.all {
@@ -81,6 +85,7 @@ func TestAllowedPasswordsAreEquallyLikely(t *testing.T) {
 				}
 				counts[i]++
 			}
+
 			for i := range expected {
 				expected[i] = each
 			}
@@ -101,14 +106,17 @@ func TestPermutationsAreEquallyLikely(t *testing.T) {
 			index[word] = len(index)
 		}
 	}
+
 	if len(index) != 4*5040 { // one of the letters, then 7! orders of the rest
 		t.Fatalf("%d passwords keep the rules", len(index))
 	}
+
 	counts, expected := make([]float64, len(index)), make([]float64, len(index))
 	const each = 10
 	for range each * len(index) {
 		counts[index[mustGenerate(t, r)]]++
 	}
+
 	for i := range expected {
 		expected[i] = each
 	}
@@ -142,6 +150,7 @@ func TestBiasedGeneratorsAreDetected(t *testing.T) {
 	t.Parallel()
 	all := strings.Join(byKind, "")
 	letters := byKind[0] + byKind[1]
+
 	one := func(from string) byte { return from[mathrand.IntN(len(from))] }
 	keeps := func(word []byte) bool { return violation(string(word), rules{Length: 16, MaxLength: 8}) == "" }
 	for name, generate := range map[string]func(word []byte){
@@ -160,11 +169,13 @@ func TestBiasedGeneratorsAreDetected(t *testing.T) {
 				for i := 1; i < len(word); i++ {
 					word[i] = one(all)
 				}
+
 				for _, kind := range byKind {
 					if !bytes.ContainsAny(word, kind) {
 						word[1+mathrand.IntN(len(word)-1)] = one(kind)
 					}
 				}
+
 				if keeps(word) {
 					return
 				}
@@ -202,6 +213,7 @@ func TestBiasedGeneratorsAreDetected(t *testing.T) {
 			}
 		})
 	}
+
 	even := func() string {
 		word := make([]byte, 8)
 		for first := true; first || !keeps(word); first = false {
@@ -231,6 +243,7 @@ func biasedPosition(t *testing.T, generate func() string) int {
 		}
 		mixes[mixOf(password)]++
 	}
+
 	// Each sequence of kinds stands for as many passwords as the product of the kinds' sizes.
 	total, passwords := 0.0, map[string]float64{}
 	for _, order := range everyWord("Aa1#", length) {
@@ -243,6 +256,7 @@ func biasedPosition(t *testing.T, generate func() string) int {
 		}
 		total += passwords[order]
 	}
+
 	for order, n := range passwords {
 		share := sampleSize * n / total
 		expectedMixes[mixOf(order)] += share
@@ -252,11 +266,13 @@ func biasedPosition(t *testing.T, generate func() string) int {
 			}
 		}
 	}
+
 	for place := range length {
 		if biased(counts[place][:], expected[place][:]) {
 			return place
 		}
 	}
+
 	if biased(mixes, expectedMixes) {
 		return length
 	}

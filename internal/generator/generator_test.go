@@ -72,6 +72,7 @@ func TestPasswordContainsNoName(t *testing.T) {
 			t.Parallel()
 			r := short
 			r.Username, r.Names = test.r.Username, test.r.Names
+
 			for range 5_000 {
 				password := strings.ToLower(mustGenerate(t, r))
 				for _, part := range test.parts {
@@ -97,6 +98,7 @@ func TestPasswordIsNotPartOfUsername(t *testing.T) {
 			all = append(all, word)
 		}
 	}
+
 	r.Username = strings.ToUpper(strings.Join(all, ""))
 	if password, err := generator.Password(r); err == nil {
 		t.Errorf("%q is a part of the user name", password.Reveal())

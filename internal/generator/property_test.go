@@ -27,6 +27,7 @@ func TestAnyRulesAreSatisfiedOrRejected(t *testing.T) {
 		if err := generator.Check(password, r); err != nil {
 			rt.Fatalf("%q: %v", password.Reveal(), err)
 		}
+
 		if fault := certainViolation(password.Reveal(), r); fault != "" {
 			rt.Fatalf("%q %s", password.Reveal(), fault)
 		}
@@ -46,12 +47,14 @@ func TestCheckAgreesWithIndependentChecker(t *testing.T) {
 		if err != nil && len(word) >= 8 && strings.Contains(err.Error(), word) {
 			rt.Fatalf("%q repeats %q", err, word)
 		}
+
 		r.Length = len(word)
 		switch {
 		case len(word) < 8 || r.MaxLength > 0 && len(word) > r.MaxLength || len(word) < r.MinLength || strings.ContainsAny(word, " ä"):
 			if err == nil {
 				rt.Fatalf("%q passes", word)
 			}
+
 		case strings.IndexFunc(word, isLetter) == 0 && hasEachKind(word, "aA1#"): // like a generated password
 			r.MaxLength, r.MinLength = 0, 0
 			if fault := certainViolation(word, r); (fault == "") != (err == nil) {
@@ -82,12 +85,14 @@ func anyRules(rt *rapid.T) rules {
 		}
 		return rapid.IntRange(0, most).Draw(rt, name)
 	}
+
 	text := func(name, from string, most int) string {
 		if rapid.IntRange(0, 3).Draw(rt, "has "+name) > 0 {
 			return ""
 		}
 		return rapid.StringOfN(rapid.RuneFrom([]rune(from)), 0, most, -1).Draw(rt, name)
 	}
+
 	all := strings.Join(byKind, "")
 	r := rules{
 		Length:    rapid.IntRange(14, 66).Draw(rt, "length"),
@@ -101,6 +106,7 @@ func anyRules(rt *rapid.T) rules {
 		MinNew: number("min new", 8), Previous: secret.New(text("previous", all, 24)),
 		Names: rapid.SliceOfN(rapid.StringOfN(rapid.RuneFrom([]rune("abAB1# ")), 0, 4, -1), 0, 2).Draw(rt, "names"),
 	}
+
 	if rapid.IntRange(0, 3).Draw(rt, "has allowed") == 0 {
 		r.Allowed = "aA1#" + rapid.StringOfN(rapid.RuneFrom([]rune(all+"ä")), 30, 90, -1).Draw(rt, "allowed")
 	}
@@ -121,6 +127,7 @@ func TestPickHasNoModuloBias(t *testing.T) {
 	for i := range bytesOnce {
 		bytesOnce[i] = byte(i)
 	}
+
 	for size := 1; size <= 128; size++ {
 		alphabet := string(bytesOnce[:size])
 		source := bytes.NewReader(bytesOnce[:])
@@ -132,6 +139,7 @@ func TestPickHasNoModuloBias(t *testing.T) {
 			}
 			times[char]++
 		}
+
 		for i := range size {
 			if times[byte(i)] != 256/size {
 				t.Fatalf("of %d characters the one at %d stands for %d bytes, want %d", size, i, times[byte(i)], 256/size)

@@ -53,6 +53,7 @@ func TestEveryPasswordSatisfiesRules(t *testing.T) {
 	if testing.Short() {
 		draws /= 10
 	}
+
 	for name, r := range ruleSets() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -60,6 +61,7 @@ func TestEveryPasswordSatisfiesRules(t *testing.T) {
 			if reflect.DeepEqual(r, rules{Length: r.Length, Username: user}) {
 				pods = append(pods, startPod(t, oraclesim.PolicySimple, r), startPod(t, oraclesim.PolicyComplex, r))
 			}
+
 			for range draws {
 				password, err := generator.Password(r)
 				if fault := rejection(password.Reveal(), r, pods...); err != nil || fault != "" {
@@ -118,6 +120,7 @@ func startPod(t *testing.T, complexity oraclesim.PasswordPolicy, r rules) *oracl
 		t.Fatal(err)
 	}
 	t.Cleanup(sim.Close)
+
 	sim.Pod().Domain.SetDomainRules(oraclesim.DomainRules{
 		MinLength: r.MinLength, MaxLength: r.MaxLength, MinLowerCase: r.MinLower, MinUpperCase: r.MinUpper, MinNumerals: r.MinDigits,
 		MinSpecialChars: r.MinSpecial, MaxSpecialChars: r.MaxSpecial, MinAlphas: r.MinAlphas, MinAlphaNumerals: r.MinAlphanumerics,
@@ -169,6 +172,7 @@ func TestPasswordIsAcceptedUnderEveryInterpretation(t *testing.T) {
 				if err := pod.SetSwitches(switches); err != nil {
 					t.Fatal(err)
 				}
+
 				for range 200 {
 					password := mustGenerate(t, test.r)
 					if err := pod.Domain.JudgePassword(user, password); err != nil {

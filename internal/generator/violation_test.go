@@ -25,9 +25,11 @@ func findViolation(password string, r rules, all bool) string {
 	if r.MaxLength > 0 && length > r.MaxLength {
 		length = r.MaxLength
 	}
+
 	if len(password) != length {
 		return fmt.Sprintf("has %d characters, not %d", len(password), length)
 	}
+
 	is := func(test func(rune) bool) (n int) {
 		for _, char := range password {
 			if test(char) {
@@ -36,6 +38,7 @@ func findViolation(password string, r rules, all bool) string {
 		}
 		return n
 	}
+
 	lowers, uppers, digits := is(unicode.IsLower), is(unicode.IsUpper), is(unicode.IsDigit)
 	special := is(func(char rune) bool { return strings.ContainsRune(specials, char) })
 	if lowers+uppers+digits+special != length || is(func(char rune) bool { return char > unicode.MaxASCII }) > 0 {
@@ -44,6 +47,7 @@ func findViolation(password string, r rules, all bool) string {
 	if lowers == 0 || uppers == 0 || digits == 0 || special == 0 || is(unicode.IsLetter) == 0 || !unicode.IsLetter(rune(password[0])) {
 		return "lacks a kind, or does not begin with a letter"
 	}
+
 	once, fresh := 0, 0
 	for i, char := range password {
 		repeats, first := strings.Count(password, string(char)), strings.IndexRune(password, char) == i
@@ -53,6 +57,7 @@ func findViolation(password string, r rules, all bool) string {
 		if r.MaxRepeated > 0 && repeats > r.MaxRepeated && (!all || strings.Contains(password, strings.Repeat(string(char), r.MaxRepeated+1))) {
 			return fmt.Sprintf("repeats %q", char)
 		}
+
 		before := r.Previous.Reveal()
 		if all && (i >= len(before) || before[i] != password[i]) || !all && first && !strings.ContainsRune(before, char) {
 			fresh++
@@ -61,9 +66,11 @@ func findViolation(password string, r rules, all bool) string {
 			return fmt.Sprintf("has %q", char)
 		}
 	}
+
 	if extra := len(r.Previous.Reveal()) - len(password); all && extra > 0 {
 		fresh += extra
 	}
+
 	for _, counted := range []struct {
 		what       string
 		has, least int
@@ -81,9 +88,11 @@ func findViolation(password string, r rules, all bool) string {
 			return fmt.Sprintf("has %d %s of %d", counted.has, counted.what, counted.least)
 		}
 	}
+
 	if r.MaxSpecial > 0 && special > r.MaxSpecial {
 		return "has too many special characters"
 	}
+
 	for _, char := range r.Required {
 		if strings.Count(password, string(char)) == 0 && (!all || !isSeparator(char, r.Required)) {
 			return fmt.Sprintf("lacks %q", char)

@@ -16,6 +16,7 @@ func TestWriteBlocksOnlyWhenBufferIsFull(t *testing.T) {
 		if n, err := near.Write(make([]byte, bufferSize+1)); n != bufferSize || !errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Errorf("Write = %d, %v; want %d bytes and a timeout", n, err, bufferSize)
 		}
+
 		near.Close()
 		if got, err := io.ReadAll(far); len(got) != bufferSize || err != nil {
 			t.Errorf("read %d bytes after the peer closed, %v; want %d", len(got), err, bufferSize)

@@ -39,6 +39,7 @@ func TestExplain(t *testing.T) {
 		return &url.Error{Err: &net.OpError{Op: op, Err: errors.New("lookup canary: no such host")}}
 	}
 	t.Setenv("https_proxy", "")
+
 	for name, tt := range map[string]struct {
 		variable string
 		err      error

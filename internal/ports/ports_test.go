@@ -26,6 +26,7 @@ func TestServerCanRestartOnReservedPort(t *testing.T) {
 		if _, err := new(net.Dialer).DialContext(t.Context(), "tcp", address); !errors.Is(err, syscall.ECONNREFUSED) {
 			t.Fatalf("while nobody listens, a connection ends with %v, want it refused", err)
 		}
+
 		listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", address)
 		if err != nil {
 			t.Fatal(err)
@@ -38,6 +39,7 @@ func TestServerCanRestartOnReservedPort(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		// The server closes first, so that its side of the connection stays on the port in TIME_WAIT.
 		if err := errors.Join(served.Close(), connection.Close(), listener.Close()); err != nil {
 			t.Fatal(err)

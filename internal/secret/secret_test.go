@@ -35,6 +35,7 @@ func TestSecretIsNeverPrinted(t *testing.T) {
 		fmt.Fprintf(&out, verb+"\n", []secret.Value{v})
 		fmt.Fprintf(&out, verb+"\n", map[string]any{"k": v})
 	}
+
 	for _, value := range []any{v, h, &h} {
 		text, err := json.Marshal(value)
 		if err != nil {
@@ -44,14 +45,17 @@ func TestSecretIsNeverPrinted(t *testing.T) {
 		if text, err = xml.Marshal(value); err == nil {
 			out.Write(text)
 		}
+
 		_ = gob.NewEncoder(&out).Encode(value)
 		for _, asJSON := range []bool{true, false} {
 			hclog.New(&hclog.LoggerOptions{Output: &out, JSONFormat: asJSON}).Error("x", "value", value)
 		}
+
 		slog.New(slog.NewJSONHandler(&out, nil)).Error("x", "value", value)
 		slog.New(slog.NewTextHandler(&out, nil)).Error("x", "value", value)
 		fmt.Fprintln(&out, errors.Join(fmt.Errorf("wrapped %v", value)))
 	}
+
 	if strings.Contains(out.String(), canary) || strings.Contains(out.String(), fmt.Sprintf("%x", canary)) {
 		t.Errorf("the secret was printed:\n%s", out.String())
 	}

@@ -14,6 +14,7 @@ func TestParseDuration(t *testing.T) {
 			t.Errorf("ParseDuration(%q) = %v, %v; want %v", text, got, err, want)
 		}
 	}
+
 	for _, text := range []string{"", "d", "1.5d", "80", "1d12h", "80 d", "106752d", "9223372036854775808d"} {
 		if got, err := ParseDuration(text); err == nil {
 			t.Errorf("ParseDuration(%q) = %v, want an error", text, got)

@@ -12,6 +12,7 @@ func TestRingKeepsNewestEntries(t *testing.T) {
 	for i := range added {
 		r.Add(i)
 	}
+
 	got := r.All()
 	first, last := got[0], got[len(got)-1]
 	if len(got) != maxLogged || first != added-maxLogged || last != added-1 || !slices.IsSorted(got) {

@@ -142,6 +142,7 @@ func TestAccountLogin(t *testing.T) {
 			want:  "expired expired expired expired expired locked", wantFailed: 6, wantLocked: true,
 		},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -149,22 +150,26 @@ func TestAccountLogin(t *testing.T) {
 			now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 			a := &Account{Name: "INT_GL", passwordMaxAge: switches.DefaultPasswordMaxAge}
 			a.setPassword("right", now)
+
 			var got []string
 			for _, step := range strings.Fields(test.steps) {
 				a.refresh(now, s)
 				switch {
 				case step == "right" || step == "wrong" || step == "another-9":
 					got = append(got, string(a.login(step, now, s)))
+
 				case strings.HasPrefix(step, "+"):
 					d, err := time.ParseDuration(step)
 					if err != nil {
 						t.Fatal(err)
 					}
 					now = now.Add(d)
+
 				default:
 					administer(t, a, step, now, s)
 				}
 			}
+
 			a.refresh(now, s)
 			if diff := cmp.Diff(strings.Fields(test.want), got); diff != "" {
 				t.Errorf("reasons (-want +got):\n%s", diff)
@@ -195,6 +200,7 @@ func administer(t *testing.T, a *Account, step string, now time.Time, s switches
 		if err := a.SetByDirectory("another-9", bySelf, now, s); err != nil {
 			t.Fatal(err)
 		}
+
 	default:
 		t.Fatalf("unknown step %q", step)
 	}

@@ -19,6 +19,7 @@ func TestDirectoryWriteSaysWhetherLoginNeedsCheck(t *testing.T) {
 		Previous             string
 		KeepsError           bool
 	}
+
 	for name, tt := range map[string]struct {
 		patch patch.Directory
 		want  result

@@ -69,6 +69,7 @@ func TestWriteCountsVersionAndCarriesRotation(t *testing.T) {
 		KeepsError    bool
 		VerifiedBy    string
 	}
+
 	unchanged := result{Version: 4, Phase: account.PhaseIdle, Revision: 7, KeepsError: true, VerifiedBy: "idm"}
 	pod := patch.Endpoint{URL: patch.Set("https://pod.example")}
 	tests := map[string]struct {
@@ -114,6 +115,7 @@ func TestWriteCountsVersionAndCarriesRotation(t *testing.T) {
 			result{Version: 4, Phase: account.PhaseIdle, Revision: 8},
 		},
 	}
+
 	for name, tt := range tests {
 		change, err := apply(t, tt.stored, tt.patch)
 		if err != nil {

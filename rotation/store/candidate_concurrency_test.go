@@ -38,9 +38,11 @@ func (p *slowPod) answer(call *mounttest.Call) {
 	case <-time.After(5 * time.Second):
 	case <-call.Ctx.Done():
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.running--
+
 	switch {
 	case call.Username == mounttest.User:
 		call.Findings = oracle.Findings{Login: oracle.LoginAccepted}
@@ -61,6 +63,7 @@ func TestCandidateLoginObeysConcurrencyLimit(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		m.Client.SetHook(pod.answer)
 		m.Put("config", map[string]any{"allowed_hosts": "*.oraclecloud.com", "max_concurrent_checks": 1})
+
 		for i := range pods {
 			name := fmt.Sprintf("gl%d", i)
 			fields := map[string]any{"server_url": fmt.Sprintf("https://pod%d.oraclecloud.com", i), "verify_connection": false}
@@ -72,6 +75,7 @@ func TestCandidateLoginObeysConcurrencyLimit(t *testing.T) {
 			m.Put("integrations/"+name, m.Fields(fields))
 			m.StoreCandidate(name, "Set-Late-1")
 		}
+
 		time.Sleep(6 * time.Hour)
 		m.Stop()
 		if pod.maxRunning != 1 || pod.candidateLogins <= pods/10 {

@@ -35,12 +35,14 @@ func TestCredentialIsReadFromStorageOnce(t *testing.T) {
 	m, _, log := newActiveMount(t)
 	m.Read("creds/gl")
 	log.take()
+
 	for range 5 {
 		if got := m.Read("creds/gl")["password"]; got != mounttest.Password {
 			t.Errorf("creds has the password %v", got)
 		}
 		m.Read("connector/gl")
 	}
+
 	if n := len(log.takeReads("integration/")); n != 0 {
 		t.Errorf("ten more reads asked storage %d times", n)
 	}
@@ -81,6 +83,7 @@ func TestReadBeforeWriteIsNotCached(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-1"))
 	var first atomic.Bool
 	var slow sync.WaitGroup
+
 	asked, written := make(chan struct{}), make(chan struct{})
 	storage.SetHook(mounttest.On(mounttest.Get, "integration/", func(op *mounttest.Op) error {
 		err := op.Do()
@@ -90,11 +93,13 @@ func TestReadBeforeWriteIsNotCached(t *testing.T) {
 		}
 		return err
 	}))
+
 	slow.Go(func() { m.Read("creds/gl") })
 	<-asked
 	m.Write(map[string]any{"password": "Another-Horse-1"})
 	close(written)
 	slow.Wait()
+
 	if got := m.Read("creds/gl")["password"]; got != "Another-Horse-1" {
 		t.Errorf("after the write, creds has the password %v", got)
 	}
@@ -105,12 +110,14 @@ func TestReadDuringWriteIsNotCached(t *testing.T) {
 	t.Parallel()
 	m, storage, _ := newActiveMount(t)
 	m.Read("creds/gl")
+
 	storage.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 		if got := m.Read("creds/gl")["timeout"]; got != int64(30) {
 			t.Errorf("before the write was made, the timeout is %v", got)
 		}
 		return op.Do()
 	}))
+
 	m.Put("integrations/gl", map[string]any{"timeout": 17})
 	storage.SetHook(nil)
 	if got := m.Read("creds/gl")["timeout"]; got != int64(17) {
@@ -128,9 +135,11 @@ func TestNothingIsCachedAfterFailedWrite(t *testing.T) {
 		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", map[string]any{"timeout": 17}); err == nil {
 			t.Fatal("the write succeeded")
 		}
+
 		storage.SetHook(nil)
 		m.Read("creds/gl")
 		log.take()
+
 		got := m.Read("creds/gl")["timeout"]
 		if want := map[bool]int64{false: 30, true: 17}[late]; got != want {
 			t.Errorf("carried out %t: the timeout is %v, want %d", late, got, want)
@@ -138,9 +147,11 @@ func TestNothingIsCachedAfterFailedWrite(t *testing.T) {
 		if len(log.takeReads("integration/")) == 0 {
 			t.Error("after a write whose outcome is not known, storage was not asked")
 		}
+
 		m.Put("integrations/gl", map[string]any{"timeout": 18})
 		m.Read("creds/gl")
 		log.take()
+
 		got = m.Read("creds/gl")["timeout"]
 		if n := len(log.takeReads("integration/")); got != int64(18) || n != 0 {
 			t.Errorf("after a good write, the timeout is %v, and storage was asked %d times", got, n)
@@ -157,10 +168,12 @@ func TestOnlyActiveNodeCachesCredentials(t *testing.T) {
 		m.Read("creds/gl")
 		return len(log.takeReads("integration/"))
 	}
+
 	standby := m.OtherProcess(storage)
 	view, _ := standby.Config.System.(*logical.StaticSystemView)
 	view.ReplicationStateVal = consts.ReplicationPerformanceStandby
 	mounttest.Must(t, standby.Backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: storage}))
+
 	if _, err := standby.Do(logical.ReadOperation, "creds/gl", nil); !errors.Is(err, logical.ErrReadOnly) {
 		t.Errorf("a reader's first read was not forwarded: %v", err)
 	}
@@ -189,6 +202,7 @@ func TestCacheIsBypassedAfterPause(t *testing.T) {
 		if n := len(log.takeReads("integration/")); n > 1 {
 			t.Errorf("reads that follow each other asked storage %d times", n)
 		}
+
 		m.Read("creds/gl")
 		time.Sleep(time.Second)
 		m.OtherProcess(storage).Put("integrations/gl", map[string]any{"password": "Another-Horse-1", "verify_connection": false})
@@ -221,6 +235,7 @@ func TestCredentialReadsDoNotCallVault(t *testing.T) {
 	asked := &countedView{StaticSystemView: view}
 	m.System = asked
 	m.Restart()
+
 	for _, path := range []string{"creds/gl", "connector/gl", "token/gl"} {
 		m.Read(path)
 		before := asked.times.Load()
@@ -229,6 +244,7 @@ func TestCredentialReadsDoNotCallVault(t *testing.T) {
 			t.Errorf("a read of %s asked Vault for its state %d times", path, n)
 		}
 	}
+
 	view.ReplicationStateVal = consts.ReplicationPerformanceStandby // requests that a standby forwards must still ask
 	for operation, path := range map[logical.Operation]string{logical.UpdateOperation: "check/gl", logical.ReadOperation: "status/gl"} {
 		if _, err := m.Do(operation, path, nil); !errors.Is(err, logical.ErrReadOnly) {

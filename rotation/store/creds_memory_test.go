@@ -43,6 +43,7 @@ func (m *memoryScan) walk(v reflect.Value) {
 				m.found[text] = true
 			}
 		}
+
 	case reflect.Pointer, reflect.Map:
 		place := visit{v.Type(), v.Pointer()}
 		if v.IsNil() || m.seen[place] {
@@ -50,6 +51,7 @@ func (m *memoryScan) walk(v reflect.Value) {
 		}
 		m.seen[place] = true
 		m.walkElements(v)
+
 	case reflect.Interface:
 		if !v.IsNil() {
 			m.walk(v.Elem())
@@ -64,11 +66,13 @@ func (m *memoryScan) walkElements(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer:
 		m.walk(v.Elem())
+
 	case reflect.Map:
 		for each := v.MapRange(); each.Next(); {
 			m.walk(each.Key())
 			m.walk(each.Value())
 		}
+
 	case reflect.Struct:
 		if !strings.HasPrefix(v.Type().PkgPath(), engineModule) || v.Type() == reflect.TypeFor[sweep.Sweeper]() {
 			return
@@ -76,6 +80,7 @@ func (m *memoryScan) walkElements(v reflect.Value) {
 		for i := range v.NumField() {
 			m.walk(v.Field(i))
 		}
+
 	case reflect.Slice, reflect.Array:
 		if v.Type().Elem().Kind() == reflect.Uint8 && v.Kind() == reflect.Slice {
 			for _, text := range m.texts {
@@ -88,6 +93,7 @@ func (m *memoryScan) walkElements(v reflect.Value) {
 		for i := range v.Len() {
 			m.walk(v.Index(i))
 		}
+
 	default: // a number, or a value that reflection cannot inspect
 	}
 }
@@ -102,6 +108,7 @@ func TestOnlyServedPasswordIsCached(t *testing.T) {
 	if found := findInMemory(m.Backend, mounttest.Password, second, "gl"); found[mounttest.Password] || found[second] || !found["gl"] {
 		t.Errorf("before a read, memory holds %v", found)
 	}
+
 	m.Read("creds/gl")
 	m.Read("status/gl")
 	if found := findInMemory(m.Backend, mounttest.Password, second); found[mounttest.Password] || !found[second] {

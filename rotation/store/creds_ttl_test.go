@@ -13,6 +13,7 @@ func TestCredsAlwaysHaveTTLAndRotationPeriod(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	disk := m.WrapStorage(nil)
+
 	failReads := func(op *mounttest.Op) error {
 		for _, prefix := range []string{"policy/", "config", "directory/", "ledger/"} {
 			if op.Is(mounttest.Get, prefix) {
@@ -21,9 +22,11 @@ func TestCredsAlwaysHaveTTLAndRotationPeriod(t *testing.T) {
 		}
 		return op.Do()
 	}
+
 	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Put("policies/monthly", map[string]any{"rotation_period": "30d"})
 	m.Write(map[string]any{"directory": "fusion", "policy": "monthly"})
+
 	month, quarter := int64(30*86400), int64(90*86400)
 	for _, step := range []struct {
 		name        string

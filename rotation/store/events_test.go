@@ -21,6 +21,7 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 	b := m.RestartWithBus()
 	pod := m.Sim.Pod()
 	patch := func(fields map[string]any) { m.Patch("integrations/gl", fields) }
+
 	// Each step lists the events that it sends: type, path, state and reason.
 	steps := []struct {
 		what string
@@ -62,6 +63,7 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 		{"an unknown name is deleted", func() { m.Delete("integrations/no") }, ""},
 		{"deleted", func() { m.Delete("integrations/gl") }, "integration-delete integrations/gl  "},
 	}
+
 	for _, step := range steps {
 		step.do()
 		var got []string
@@ -78,6 +80,7 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 				}
 			}
 		}
+
 		if text := strings.Join(got, ", "); text != step.want {
 			t.Errorf("%s: sent was %q, not %q", step.what, text, step.want)
 		}
@@ -100,23 +103,27 @@ func TestUnstoredChangeSendsNoEvent(t *testing.T) {
 			if prefix == "integration/" { // a check does not write it
 				b.Take()
 			}
+
 			_, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 7})
 			for _, event := range b.Take() {
 				if !strings.HasSuffix(event.Kind, "-write") || prefix == "integration/" {
 					t.Errorf("%s, %v: %s was sent: %v (want %q)", prefix, err, event.Kind, event.Data, want)
 				}
 			}
+
 			disk.SetHook(nil)
 			m.Check()
 			if prefix == "integration/" {
 				return
 			}
+
 			changes := 0
 			for _, event := range b.Take() {
 				if strings.HasSuffix(event.Kind, "/state-change") && event.Data["state"] == "locked" {
 					changes++
 				}
 			}
+
 			if changes != 1 {
 				t.Errorf("once it could be stored it was announced %d times", changes)
 			}
@@ -149,6 +156,7 @@ func TestSweepSendsEventWhenPasswordStartsExpiring(t *testing.T) {
 		for _, event := range b.Take() {
 			got = append(got, fmt.Sprint(event.Kind, " ", event.Data["state"]))
 		}
+
 		if text := strings.Join(got, ", "); text != "oracle-financials/state-change expiring" {
 			t.Errorf("in a month was sent %q", text)
 		}

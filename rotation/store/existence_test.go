@@ -16,6 +16,7 @@ func TestWriteToUnreadableMountReportsCause(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.WrapStorage(mounttest.On(mounttest.Get, "config", mounttest.Fail))
+
 	reason := m.Refused(500, logical.ReadOperation, "status/gl", nil)
 	if !strings.Contains(reason, "read config from storage") || !strings.Contains(reason, "send the request again") {
 		t.Errorf("a read says %q", reason)
@@ -25,6 +26,7 @@ func TestWriteToUnreadableMountReportsCause(t *testing.T) {
 			t.Errorf("%s: a write says %q, and a read %q", path, said, reason)
 		}
 	}
+
 	_, _, err := m.Backend.HandleExistenceCheck(t.Context(),
 		&logical.Request{Operation: logical.CreateOperation, Path: "nothing/here"})
 	if !errors.Is(err, logical.ErrUnsupportedPath) {

@@ -61,10 +61,12 @@ func TestFailedButAppliedWriteIsNoticed(t *testing.T) {
 		if _, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}); err == nil {
 			t.Fatal("the write did not fail")
 		}
+
 		disk.SetHook(nil)
 		if status, creds := m.Read("status/gl"), m.Read("creds/gl"); status["credential_version"] != 2 || creds["credential_version"] != 2 {
 			t.Errorf("status speaks of version %v, creds of %v", status["credential_version"], creds["credential_version"])
 		}
+
 		time.Sleep(24 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" || m.Logins() > 30 {
 			t.Errorf("after a day and %d logins status answered %v", m.Logins(), status)
@@ -82,6 +84,7 @@ func TestNewPasswordIsTriedInNextOperatorWindow(t *testing.T) {
 		if next := m.Read("status/gl")["next_check_time"]; next == nil {
 			t.Error("status names no next check")
 		}
+
 		time.Sleep(2 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" {
 			t.Errorf("two hours later status answered %v", status)
@@ -98,6 +101,7 @@ func TestNewPasswordIsTriedAfterPodOutage(t *testing.T) {
 		time.Sleep(5 * time.Hour)
 		m.Sim.Pod().ClearFaults()
 		time.Sleep(2 * time.Hour)
+
 		if status := m.Read("status/gl"); status["state"] != "ok" {
 			t.Errorf("with the pod up again status answered %v", status)
 		}
@@ -112,6 +116,7 @@ func TestFailedWriteGrantsNoLogin(t *testing.T) {
 		if _, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false}); err == nil {
 			t.Fatal("the write did not fail")
 		}
+
 		disk.SetHook(nil)
 		m.Put("check/gl", nil)
 		time.Sleep(48 * time.Hour)
@@ -142,6 +147,7 @@ func TestCheckIsRescheduledWhenOnlyLedgerWasStored(t *testing.T) {
 		if _, err := m.Do(logical.UpdateOperation, "check/gl", map[string]any{"force": true}); err == nil {
 			t.Fatal("the check did not fail")
 		}
+
 		disk.SetHook(nil)
 		time.Sleep(2 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" {
@@ -185,6 +191,7 @@ func TestLoginCompletesAfterClientDisconnects(t *testing.T) {
 			})
 			_, _ = m.Backend.HandleRequest(ctx, &logical.Request{Operation: logical.UpdateOperation, Path: "check/gl", Storage: m.Storage})
 		}
+
 		if status := m.Read("status/gl"); status["state"] != "ok" || status["refused_logins"] != 0 || status["held"] != false {
 			t.Errorf("after three impatient clients status answered %v", status)
 		}
@@ -202,7 +209,9 @@ func TestNoLoginAfterIntegrationIsDeleted(t *testing.T) {
 			time.Sleep(time.Second)
 			m.Delete("integrations/gl")
 		})
+
 		m.Refused(404, logical.UpdateOperation, "check/gl", nil)
+
 		<-waited
 		if m.Logins() != 1 {
 			t.Errorf("after its end the password was sent %d times", m.Logins()-1)

@@ -36,11 +36,13 @@ func TestWaitForSaltEndsWithContext(t *testing.T) {
 			first <- mark
 		}()
 		synctest.Wait()
+
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if _, err := f.of(ctx, "B@pod", secret.New("Some-Horse-1")); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("it ended with %v", err)
 		}
+
 		f.drop() // what the first reads now may be old
 		close(storage.released)
 		again, err := f.of(t.Context(), "A@pod", secret.New("Some-Horse-1"))

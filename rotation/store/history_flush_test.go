@@ -47,6 +47,7 @@ func TestNoEventIsLostWhenWriteFails(t *testing.T) {
 				m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 				m.Write()
 				m.AddEvents(account.MaxRecent - 1)
+
 				disk := m.WrapStorage(nil)
 				failed := 0
 				disk.SetHook(mounttest.On(mounttest.Put, key, func(op *mounttest.Op) error {
@@ -56,17 +57,21 @@ func TestNoEventIsLostWhenWriteFails(t *testing.T) {
 					}
 					return mounttest.ErrStorage
 				}))
+
 				point := fmt.Sprintf("%s, %s, made %v", name, key, made)
 				if err := flusher.do(m); err == nil || failed == 0 {
 					t.Errorf("%s: %d writes failed, and it said %v", point, failed, err)
 				}
+
 				disk.SetHook(nil)
 				before := m.Events()
 				m.AssertEventsKept(point, before, false, flusher.events)
+
 				m.Check()
 				m.AddEvents(2)
 				events := m.ConsistentEvents(point)
 				m.Restart()
+
 				if after := m.ConsistentEvents(point); !reflect.DeepEqual(after, events) {
 					t.Errorf("%s: in memory are %v, in storage %v", point, events, after)
 				}
@@ -83,6 +88,7 @@ func TestHistoryOfNewerVersionIsNotOverwritten(t *testing.T) {
 	history := m.Entry("history/gl")
 	history["storage_version"] = 4
 	m.PutEntry("history/gl", history)
+
 	before := m.Stored()["history/gl"]
 	if err := flushers["a write"].do(m); err == nil {
 		t.Error("the write did not fail")
@@ -90,6 +96,7 @@ func TestHistoryOfNewerVersionIsNotOverwritten(t *testing.T) {
 	if after := m.Stored()["history/gl"]; after != before {
 		t.Errorf("it is %s by now", after)
 	}
+
 	history["storage_version"] = 1
 	m.PutEntry("history/gl", history)
 	m.AddEvents(1)

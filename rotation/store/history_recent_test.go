@@ -36,6 +36,7 @@ func TestChangeWritesRecordOnce(t *testing.T) {
 	m.WrapStorage(log.record)
 	m.Read("report")
 	log.take()
+
 	pod := m.Sim.Pod()
 	change := func(password string) func() {
 		return func() {
@@ -43,6 +44,7 @@ func TestChangeWritesRecordOnce(t *testing.T) {
 			m.Check()
 		}
 	}
+
 	for _, step := range []struct {
 		what string
 		do   func()
@@ -59,10 +61,12 @@ func TestChangeWritesRecordOnce(t *testing.T) {
 			t.Errorf("%s: %v, not %v", step.what, got, step.want)
 		}
 	}
+
 	m.AddEvents(account.MaxRecent - 3)
 	if got := log.takeEventOps(); !maps.Equal(got, map[string]int{"put record": account.MaxRecent - 3}) {
 		t.Errorf("until the record is full: %v", got)
 	}
+
 	m.AddEvents(1)
 	if got, want := log.takeEventOps(), map[string]int{"put record": 1, "get history": 1, "put history": 1}; !maps.Equal(got, want) {
 		t.Errorf("once it is full: %v, not %v", got, want)
@@ -80,6 +84,7 @@ func TestStateChangeByTimeWritesRecordOnce(t *testing.T) {
 		synctest.Wait()
 		log.take()
 		time.Sleep(77 * 24 * time.Hour)
+
 		if got := log.takeEventOps(); !maps.Equal(got, map[string]int{"put record": 1}) {
 			t.Errorf("expiring: %v", got)
 		}
@@ -94,6 +99,7 @@ func TestRecordHoldsBoundedRecentEvents(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
+
 	for n := 2; n <= 30; n++ {
 		m.AddEvents(1)
 		switch n % 3 {
@@ -102,9 +108,11 @@ func TestRecordHoldsBoundedRecentEvents(t *testing.T) {
 		case 1:
 			m.Check()
 		}
+
 		if events := m.ConsistentEvents(fmt.Sprint(n)); len(events) != n || events[0]["seq"] != int64(1) {
 			t.Fatalf("after %d events are told %v", n, events)
 		}
+
 		entry := m.Entry("record/gl")
 		kept, _ := entry["events"].([]any)
 		size, err := json.Marshal(kept)
@@ -124,6 +132,7 @@ func TestUneventfulCheckFlushesFullRecord(t *testing.T) {
 	if _, kept := m.Entry("record/gl")["events"]; kept {
 		t.Errorf("the record is still full: %v", m.Entry("record/gl"))
 	}
+
 	m.Restart()
 	if events := m.ConsistentEvents("moved"); len(events) != account.MaxRecent {
 		t.Errorf("the events are %v", events)
@@ -137,6 +146,7 @@ func TestReadDuringFlushReturnsEachEventOnce(t *testing.T) {
 	m.AddEvents(account.MaxRecent - 1)
 	storage := m.WrapStorage(nil)
 	m.Read("report")
+
 	moved := false
 	storage.SetHook(mounttest.On(mounttest.Get, "history/gl", func(op *mounttest.Op) error {
 		storage.SetHook(nil)
@@ -145,6 +155,7 @@ func TestReadDuringFlushReturnsEachEventOnce(t *testing.T) {
 		moved = true
 		return err
 	}))
+
 	events := m.Events()
 	for i, event := range events {
 		if event["seq"] != int64(i+1) {
@@ -169,6 +180,7 @@ func TestEventsOfAnotherProcessAreKept(t *testing.T) {
 	m.Backend = asleep
 	m.Check()
 	m.AddEvents(1)
+
 	if events := m.ConsistentEvents("awake"); len(events) != account.MaxRecent+5 {
 		t.Errorf("the events are %v", events)
 	}

@@ -23,6 +23,7 @@ func TestOldHistoryLayoutIsRead(t *testing.T) {
 		if events := m.ConsistentEvents("as an earlier engine stored it"); !reflect.DeepEqual(events, before) {
 			t.Errorf("%d: the events are %v, not %v", count, events, before)
 		}
+
 		for more := 1; more <= account.MaxRecent+2; more++ {
 			m.AddEvents(1)
 			if events := m.ConsistentEvents("and more"); len(events) != count+more || !reflect.DeepEqual(events[:count], before) {
@@ -51,6 +52,7 @@ func TestUnfinishedEventOfOldLayoutIsReplaced(t *testing.T) {
 	if events := m.ConsistentEvents("replaced"); len(events) != 5 || events[4]["to_state"] != "rejected" {
 		t.Errorf("the events are %v", events)
 	}
+
 	m.Restart()
 	m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	m.AddEvents(account.MaxRecent) // moves the events into the history, which still holds the unfinished one
@@ -69,6 +71,7 @@ func TestCorruptRecordRestartsHistory(t *testing.T) {
 	if events := m.ConsistentEvents("made anew"); len(events) != 2 || events[0]["from_state"] != nil || events[1]["to_state"] != "ok" {
 		t.Errorf("the events are %v", events)
 	}
+
 	m.AddEvents(account.MaxRecent)
 	if events := m.ConsistentEvents("moved"); len(events) != 2+account.MaxRecent {
 		t.Errorf("the events are %v", events)
@@ -85,6 +88,7 @@ func TestCorruptHistoryKeepsRecentEvents(t *testing.T) {
 	if events := m.Events(); len(events) != 2 || events[0]["seq"] != int64(account.MaxRecent+1) {
 		t.Errorf("the events are %v", events)
 	}
+
 	m.AddEvents(account.MaxRecent)
 	if events := m.Events(); len(events) != account.MaxRecent+2 || events[0]["seq"] != int64(account.MaxRecent+1) {
 		t.Errorf("the events are %v", events)
@@ -102,10 +106,12 @@ func TestCreateAfterInterruptedDeleteHasNoOldEvents(t *testing.T) {
 		if _, err := m.Do(logical.DeleteOperation, "integrations/gl", nil); err == nil {
 			t.Fatal("the delete did not fail")
 		}
+
 		m.Write()
 		if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["from_state"] != nil {
 			t.Errorf("created anew the events are %v", events)
 		}
+
 		m.Storage = healthy
 		m.Restart()
 		m.AddEvents(account.MaxRecent)

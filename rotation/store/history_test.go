@@ -17,6 +17,7 @@ func TestHistoryRecordsEachChange(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 	pod := m.Sim.Pod()
+
 	ada := logical.Request{DisplayName: "token-ada"}
 	patch := func(fields map[string]any) { m.As(ada, logical.PatchOperation, "integrations/gl", fields) }
 	steps := []struct {
@@ -65,6 +66,7 @@ func TestHistoryRecordsEachChange(t *testing.T) {
 			map[string]any{"kind": "write", "from_state": "ok", "to_state": "unchecked", "credential_version": 3},
 		},
 	}
+
 	for i, step := range steps {
 		step.do()
 		events := m.ConsistentEvents(step.what)
@@ -74,6 +76,7 @@ func TestHistoryRecordsEachChange(t *testing.T) {
 		mounttest.AssertFields(t, step.what, events[i], step.want)
 		m.Restart()
 	}
+
 	m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 0})
 	if n := len(m.ConsistentEvents("a refused write")); n != len(steps) {
 		t.Errorf("a refused write is the event %d", n)
@@ -85,12 +88,15 @@ func TestHistoryIsBoundedAndDeletedWithIntegration(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.AddEvents(105)
+
 	events := m.ConsistentEvents("105 writes")
 	if len(events) != 100 || events[0]["seq"] != int64(7) {
 		t.Errorf("kept are %d, the first %v", len(events), events[0])
 	}
+
 	m.Delete("integrations/gl")
 	m.Refused(404, logical.ReadOperation, "history/gl", nil)
+
 	m.Write()
 	if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["from_state"] != nil {
 		t.Errorf("created anew the events are %v", events)
@@ -114,14 +120,17 @@ func TestHistoryOfDeletedIntegrationIsIgnored(t *testing.T) {
 	if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["to_state"] != "unchecked" {
 		t.Errorf("beside the history of a deleted one is told: %v", events)
 	}
+
 	leave("record/gl") // and before this one, and the create had crashed before it wrote its own record
 	if events := m.Events(); len(events) != 0 {
 		t.Errorf("the history of a deleted one is told: %v", events)
 	}
+
 	m.Corrupt("history/gl")
 	if events := m.Events(); len(events) != 0 {
 		t.Errorf("a corrupt history has %v", events)
 	}
+
 	m.Check()
 	if events := m.ConsistentEvents("checked"); len(events) != 2 || events[0]["from_state"] != nil || events[1]["to_state"] != "ok" {
 		t.Errorf("after a check the events are %v", events)
@@ -160,6 +169,7 @@ func TestSweepRecordsChangesCausedByTime(t *testing.T) {
 		time.Sleep(30 * 24 * time.Hour)
 		m.Put("policies/default", map[string]any{"password_max_age": 0})
 		time.Sleep(time.Minute)
+
 		want := []map[string]any{
 			{"kind": "pause", "to_state": "paused", "time": mounttest.FormatTime(began)},
 			{"kind": "pause", "from_state": "paused", "to_state": "ok", "time": mounttest.FormatTime(began.Add(48 * time.Hour)), "actor": "engine"},
@@ -173,6 +183,7 @@ func TestSweepRecordsChangesCausedByTime(t *testing.T) {
 			},
 			{"kind": "check", "from_state": "expiring", "to_state": "ok", "time": mounttest.FormatTime(began.Add(30 * 24 * time.Hour)), "actor": "engine"},
 		}
+
 		events := m.ConsistentEvents("a month")
 		if len(events) != len(want) {
 			t.Fatalf("%d events: %v", len(events), events)
@@ -195,6 +206,7 @@ func TestHistoryCatchesUpAfterDowntime(t *testing.T) {
 		m.ChangePassword("Second-Horse-9")
 		m.Restart()
 		time.Sleep(time.Second)
+
 		events := m.ConsistentEvents("a season later")
 		for i, want := range []map[string]any{
 			{"to_state": "ok"},

@@ -18,6 +18,7 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 		m.Put(fmt.Sprintf("integrations/i%d", i),
 			m.Fields(map[string]any{"username": fmt.Sprintf("API_%d", i), "verify_connection": false}))
 	}
+
 	m.Put("policies/p", map[string]any{"check_period": "2h"})
 	directory := map[string]any{
 		"type": "fusion", "url": m.Sim.URL(), "username": "ADMIN", "password": mounttest.Password, "ca_cert": string(m.Sim.CACertPEM()),
@@ -28,6 +29,7 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 	standby := m.OtherProcess(mounttest.NewStorage(m.Storage, log.record))
 	revision := standby.Read("report")["revision"]
 	log.take()
+
 	for _, step := range []struct {
 		name  string
 		write func()
@@ -88,6 +90,7 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 		for _, key := range step.keys {
 			standby.Backend.InvalidateKey(t.Context(), key)
 		}
+
 		log.take()
 		if !step.shows() {
 			t.Errorf("%s does not show", step.name)
@@ -95,6 +98,7 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 		if reads := log.takeReads(""); !slices.Equal(reads, step.reads) {
 			t.Errorf("%s: %v were read, want %v", step.name, reads, step.reads)
 		}
+
 		step.shows()
 		if len(log.takeReads("")) != 0 {
 			t.Errorf("%s: storage was asked a second time", step.name)
@@ -112,11 +116,13 @@ func TestInvalidationReloadsLedger(t *testing.T) {
 	standby.Read("status/gl")
 	before := m.Stored()
 	m.Put("check/gl", nil)
+
 	for key, value := range m.Stored() {
 		if before[key] != value {
 			standby.Backend.InvalidateKey(t.Context(), key)
 		}
 	}
+
 	log.take()
 	if status := standby.Read("status/gl"); status["refused_logins"] != 1 || status["state"] != "rejected" {
 		t.Errorf("on the standby status answered %v", status)

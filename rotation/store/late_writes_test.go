@@ -38,6 +38,7 @@ func TestFailedButAppliedCreateIsSwept(t *testing.T) {
 				disk := mounttest.NewStorage(nil, nil)
 				m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
 				synctest.Wait() // the engine has loaded the empty mount
+
 				disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 					disk.SetHook(nil)
 					if c.unreadable > 0 {
@@ -46,9 +47,11 @@ func TestFailedButAppliedCreateIsSwept(t *testing.T) {
 					}
 					return c.put(op)
 				}))
+
 				if _, err := m.Do(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"verify_connection": false})); err == nil {
 					t.Fatal("the write did not fail")
 				}
+
 				time.Sleep(3 * time.Hour)
 				if n := m.Logins(); n < 2 || n > 4 {
 					t.Errorf("in three hours it was checked %d times", n)
@@ -72,6 +75,7 @@ func TestFailedWriteIsReadBackOnlyOnceMore(t *testing.T) {
 		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"verify_connection": false})); err == nil {
 			t.Fatal("the write did not fail")
 		}
+
 		log.take()
 		time.Sleep(24 * time.Hour)
 		if n := len(log.takeReads("integration/")); n != 1 {
@@ -87,23 +91,27 @@ func TestLaterFailuresDoNotDelayReadBack(t *testing.T) {
 		disk := mounttest.NewStorage(nil, nil)
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
 		synctest.Wait()
+
 		disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 			if op.Key == "integration/gl" {
 				return applyLate(op)
 			}
 			return mounttest.ErrStorage
 		}))
+
 		for i := range 10 {
 			name := "gl"
 			if i > 0 {
 				name = fmt.Sprint("other-", i)
 			}
+
 			fields := m.Fields(map[string]any{"verify_connection": false, "username": "API_" + name})
 			if _, err := m.Do(logical.UpdateOperation, "integrations/"+name, fields); err == nil {
 				t.Fatal("the write did not fail")
 			}
 			time.Sleep(30 * time.Second)
 		}
+
 		if status := m.Read("status/gl"); status["state"] != "unchecked" {
 			t.Errorf("after five minutes status answered %v", status)
 		}
@@ -122,14 +130,17 @@ func TestUserReplacedByLateWriteIsFreed(t *testing.T) {
 			disk.SetHook(nil)
 			return applyLate(op)
 		}))
+
 		other := m.Fields(map[string]any{"username": "ANOTHER", "verify_connection": false, "replace_user": true})
 		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", other); err == nil {
 			t.Fatal("the write did not fail")
 		}
+
 		time.Sleep(2 * time.Minute)
 		if now := m.Read("integrations/gl"); now["username"] != "ANOTHER" {
 			t.Fatalf("the write was not made: %v", now)
 		}
+
 		m.Put("integrations/second", unverified)
 		m.Delete("integrations/gl")
 		m.Put("integrations/third", other)

@@ -18,11 +18,13 @@ import (
 func changeLedger(m *mounttest.Mount, change func(lockout.Ledger) lockout.Ledger) {
 	t := m.T
 	t.Helper()
+
 	key := m.OnlyKey("ledger/")
 	entry, err := m.Storage.Get(t.Context(), key)
 	if err != nil || entry == nil {
 		t.Fatalf("read the ledger: %v, %v", entry, err)
 	}
+
 	var stored map[string]any
 	var ledger struct{ Ledger lockout.Ledger }
 	if err := errors.Join(entry.DecodeJSON(&stored), entry.DecodeJSON(&ledger)); err != nil {
@@ -45,6 +47,7 @@ func TestLoginKeepsConcurrentLedgerChanges(t *testing.T) {
 			disk := mounttest.NewStorage(nil, nil)
 			m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
 			m.Write(map[string]any{"verify_connection": false})
+
 			m.Client.BeforeNext(mounttest.CallLogin, func() {
 				time.Sleep(takes)
 				changeLedger(m, func(l lockout.Ledger) lockout.Ledger {
@@ -52,6 +55,7 @@ func TestLoginKeepsConcurrentLedgerChanges(t *testing.T) {
 					return l
 				})
 			})
+
 			m.Put("check/gl", nil)
 			if status := m.Read("status/gl"); status["refused_logins"] != 1 {
 				t.Errorf("after a login of %v what another process stored is gone: %v", takes, status)
@@ -68,12 +72,14 @@ func TestLedgerIsReadBackAfterFailedWrite(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
 		m.Write(map[string]any{"verify_connection": false})
 		m.ChangePassword("Second-Horse-9")
+
 		m.Client.BeforeNext(mounttest.CallLogin, func() {
 			disk.SetHook(mounttest.On(mounttest.Put, "", func(op *mounttest.Op) error {
 				disk.SetHook(nil)
 				return mounttest.ApplyAndFail(op)
 			}))
 		})
+
 		_, _ = m.Do(logical.UpdateOperation, "check/gl", nil)
 		if status := m.Read("status/gl"); status["refused_logins"] != 1 {
 			t.Errorf("the refused login is not known: %v", status)

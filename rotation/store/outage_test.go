@@ -58,11 +58,13 @@ func TestStorageOutageIsServerError(t *testing.T) {
 			if row.data != nil {
 				data = row.data(m)
 			}
+
 			for _, short := range []bool{false, true} {
 				for n := 1; ; n++ {
 					outage := &mounttest.FailNth{N: n, Reads: true, Forever: !short}
 					m.Storage = mounttest.NewStorage(mounttest.NewStorageWith(t, before), outage.Hook)
 					m.Restart()
+
 					status, text := m.StatusOf(row.operation, row.path, data)
 					if !outage.Reached() {
 						if status != 200 {
@@ -70,9 +72,11 @@ func TestStorageOutageIsServerError(t *testing.T) {
 						}
 						break
 					}
+
 					if status != 200 && (status < 500 || !strings.Contains(text, "again")) {
 						t.Errorf("operation %d fails, only that: %t: %d %s", n, short, status, text)
 					}
+
 					mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password))
 					mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, mounttest.AdminSecret))
 				}

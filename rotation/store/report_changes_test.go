@@ -16,6 +16,7 @@ func TestReportCountsFollowInvalidation(t *testing.T) {
 	for _, name := range []string{"a", "b", "c"} {
 		m.Put("integrations/"+name, m.Fields(map[string]any{"username": name, "verify_connection": false}))
 	}
+
 	m.Report(nil)
 	other := m.OtherProcess(m.Storage)
 	other.Delete("integrations/a")
@@ -24,6 +25,7 @@ func TestReportCountsFollowInvalidation(t *testing.T) {
 	for _, key := range []string{"integration/a", "integration/b", "record/b"} {
 		m.Backend.InvalidateKey(t.Context(), key)
 	}
+
 	if _, _, counts, _ := m.Report(nil); !maps.Equal(counts, map[string]any{"paused": 1, "unchecked": 1}) {
 		t.Errorf("the counts are %v", counts)
 	}
@@ -34,6 +36,7 @@ func TestDirectoryWithSameUserChangesIntegrationReport(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Put("integrations/gl", m.Fields(map[string]any{"verify_connection": false}))
+
 	_, _, _, revision := m.Report(nil)
 	for _, change := range []func(){
 		func() {

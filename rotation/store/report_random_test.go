@@ -21,6 +21,7 @@ func TestReportSinceRevisionListsExactChanges(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		m := mounttest.NewMount(t)
 		there := map[string]bool{}
+
 		_, _, _, base := m.Report(nil)
 		touched := map[string]bool{}
 		for range rapid.IntRange(1, 25).Draw(rt, "steps") {
@@ -30,17 +31,20 @@ func TestReportSinceRevisionListsExactChanges(t *testing.T) {
 			case what == "look":
 				_, _, _, base = m.Report(nil)
 				touched = map[string]bool{}
+
 			case what == "policy":
 				m.Put("policies/default", map[string]any{"check_period": 3600})
 				for name := range there {
 					touched[name] = true
 				}
+
 			case what == "delete":
 				m.Delete(path)
 				if there[name] {
 					touched[name] = true
 				}
 				delete(there, name)
+
 			case what == "pause" && there[name]:
 				m.Put(path, map[string]any{"paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "a test"})
 				touched[name] = true
@@ -49,6 +53,7 @@ func TestReportSinceRevisionListsExactChanges(t *testing.T) {
 					m.Fields(map[string]any{"username": name, "verify_connection": false, "paused_until": "", "pause_reason": ""}))
 				there[name], touched[name] = true, true
 			}
+
 			names, deleted, counts, _ := m.Report(base)
 			if got, want := slices.Sorted(slices.Values(slices.Concat(names, deleted))), slices.Sorted(maps.Keys(touched)); !slices.Equal(got, want) {
 				rt.Fatalf("since %s %q changed, want %q", base, got, want)

@@ -21,16 +21,19 @@ func TestChangedReportsEveryWrite(t *testing.T) {
 	for range followers {
 		work.Go(func() { follow(t, v, &written, names, rounds) })
 	}
+
 	work.Go(func() {
 		for !written.Load() {
 			v.install(v.copied())
 		}
 	})
+
 	for range rounds {
 		for n := range names {
 			v.apply(editIntegration(fmt.Sprint(n), func(k *CachedIntegration) { k.Entry.Revision++ }))
 		}
 	}
+
 	written.Store(true)
 	work.Wait()
 }
@@ -64,18 +67,21 @@ func follow(t *testing.T, v *Cache, written *atomic.Bool, names int, rounds int6
 			t.Errorf("what changed since %s is said up to %s, of another epoch", since, now.Token)
 			return
 		}
+
 		for _, name := range now.Names {
 			k, _ := v.Cached(name)
 			heard[name] = k.Entry.Revision
 		}
 		since = now.Token
 	}
+
 	current := 0
 	for _, writes := range heard {
 		if writes == rounds {
 			current++
 		}
 	}
+
 	if current != names {
 		t.Errorf("of %d names, %d are known as they are", names, current)
 	}

@@ -19,6 +19,7 @@ func TestEachStoredTypeHasValidSample(t *testing.T) {
 	} {
 		entries[reflect.TypeOf(entry).Elem().Name()] = entry
 	}
+
 	storedType := regexp.MustCompile(`((?://\t.*\n)*)type (\w+) struct \{\s+header\s`)
 	files, _ := filepath.Glob("*.go") // the pattern is valid
 	for _, file := range files {
@@ -26,6 +27,7 @@ func TestEachStoredTypeHasValidSample(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, match := range storedType.FindAllStringSubmatch(string(source), -1) {
 			sample, name := json.NewDecoder(strings.NewReader(strings.ReplaceAll(match[1], "//\t", ""))), match[2]
 			sample.DisallowUnknownFields()
@@ -35,6 +37,7 @@ func TestEachStoredTypeHasValidSample(t *testing.T) {
 			delete(entries, name)
 		}
 	}
+
 	for name := range entries {
 		t.Errorf("%s was not found in the source", name)
 	}

@@ -21,15 +21,18 @@ func TestSweepFollowsCheckSchedule(t *testing.T) {
 		if n := m.Logins(); n < 25 || n > 27 {
 			t.Errorf("in a day of hourly checks, each up to a tenth early, it logged in %d times", n)
 		}
+
 		m.Put("policies/default", map[string]any{"check_schedule": "30 2 * * *"})
 		m.Sim.Pod().ResetLogs()
 		time.Sleep(10 * 24 * time.Hour)
+
 		for _, login := range m.Sim.Pod().Logins(mounttest.User) {
 			at := login.Time
 			if minute := at.UTC().Hour()*60 + at.UTC().Minute(); minute < 150 || minute >= 165 {
 				t.Errorf("with a cron at 02:30 it logged in at %v", at.UTC())
 			}
 		}
+
 		if n := m.Logins(); n != 10 {
 			t.Errorf("in ten days it logged in %d times", n)
 		}
@@ -46,6 +49,7 @@ func TestMissedChecksRunOnceAfterRestart(t *testing.T) {
 		if m.Logins() != 1 {
 			t.Fatalf("with the engine down it logged in %d times", m.Logins())
 		}
+
 		m.Restart()
 		time.Sleep(time.Second)
 		if m.Logins() != 2 {
@@ -60,10 +64,12 @@ func TestTimeChangesStateAndReportWithoutSweep(t *testing.T) {
 		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		m.Put("config", map[string]any{"disable_automated_sweep": true})
 		m.Write(map[string]any{"password_set_time": time.Now().Add(-75 * 24 * time.Hour).Format(time.RFC3339)})
+
 		revision := m.Read("report")["revision"]
 		if changed := m.ReadSince(revision); len(changed["integrations"].([]any)) != 0 || changed["full"] != false {
 			t.Errorf("at once, changed: %v", changed["integrations"])
 		}
+
 		time.Sleep(25 * time.Hour)
 		changed := m.ReadSince(revision)
 		rows := changed["integrations"].([]any)
@@ -83,6 +89,7 @@ func TestCleanupStopsEverythingWithinOneSecond(t *testing.T) {
 		m.Write()
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultHang, AfterLogin: true}))
 		time.Sleep(time.Hour) // a check is under way and hangs
+
 		began := time.Now()
 		m.Backend.Cleanup(t.Context())
 		synctest.Wait()
@@ -90,6 +97,7 @@ func TestCleanupStopsEverythingWithinOneSecond(t *testing.T) {
 			t.Errorf("it took %v", took)
 		}
 		m.Backend.Cleanup(t.Context()) // a second time does no harm
+
 		time.Sleep(48 * time.Hour)
 		if m.Logins() != 2 {
 			t.Errorf("after its end the engine logged in %d times", m.Logins()-2)

@@ -24,14 +24,17 @@ func TestRefusedPasswordIsTriedOnlyTwiceInOneYear(t *testing.T) {
 		if status := m.Read("status/gl"); status["state"] != "rejected" || status["held"] != true || status["held_until"] != status["next_check_time"] {
 			t.Errorf("half a day later status answered %v", status)
 		}
+
 		time.Sleep(365 * 24 * time.Hour)
 		if m.Logins() != 2 {
 			t.Errorf("by itself the engine caused %d failed logins", m.Logins())
 		}
+
 		status := m.Read("status/gl")
 		if status["state"] != "expired" || status["confidence"] != "inferred" || status["next_check_time"] != nil {
 			t.Errorf("a year later status answered %v", status)
 		}
+
 		m.ChangePassword("Third-Horse-9")
 		m.Patch("integrations/gl", map[string]any{"password": "Third-Horse-9"})
 		if status := m.Read("status/gl"); status["state"] != "ok" || status["held"] != false {

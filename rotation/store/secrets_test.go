@@ -56,6 +56,7 @@ func TestSecretsAreStoredButNeverPrinted(t *testing.T) {
 		if err := d.put(t.Context(), "key", entry); err != nil {
 			t.Fatal(err)
 		}
+
 		if stored, _ := d.storage.Get(t.Context(), "key"); string(stored.Value) != want {
 			t.Errorf("%s is stored as\n%swant\n%s", name, stored.Value, want)
 		}
@@ -89,6 +90,7 @@ func assertNotPrinted[T any](t *testing.T, value T) {
 		hclog.New(&hclog.LoggerOptions{Output: &out}).Error("x", "value", v)
 		slog.New(slog.NewTextHandler(&out, nil)).Error("x", "value", v)
 	}
+
 	for line := range strings.Lines(out.String()) {
 		if strings.Contains(line, canary) || strings.Contains(line, fmt.Sprintf("%x", canary)) {
 			t.Fatalf("a secret was printed: %s", line)

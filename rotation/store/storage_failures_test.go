@@ -25,24 +25,29 @@ func TestPasswordWriteSurvivesFailureAtEachOperation(t *testing.T) {
 		if !failure.Reached() {
 			break // the write has fewer operations than n
 		}
+
 		points++
 		m.Storage = disk.Inner
 		m.Restart()
+
 		creds := m.Read("creds/gl")
 		switch version := fmt.Sprint(creds["password"], creds["credential_version"]); version {
 		case mounttest.Password + "1", mounttest.Password + " 1", "Second-Horse-92", "Second-Horse-9 2":
 		default:
 			t.Errorf("point %d (%v): creds answered %v", n, err, creds)
 		}
+
 		if creds["credential_version"] == 2 && err != nil {
 			t.Errorf("point %d: the write said %v and was stored", n, err)
 		}
+
 		m.Read("status/gl")
 		m.Sim.Pod().ResetLogs()
 		if n := m.Sim.Pod().FailedInARow(mounttest.User); n > 1 {
 			t.Errorf("%d failed logins in a row", n)
 		}
 	}
+
 	if points < 3 {
 		t.Errorf("only %d points were tried: charge, settle, entry and record are expected", points)
 	}
@@ -58,10 +63,12 @@ func TestFailedDeleteCanBeRepeated(t *testing.T) {
 	if _, err := m.Do(logical.DeleteOperation, "integrations/gl", nil); err == nil {
 		t.Fatal("the delete did not fail")
 	}
+
 	m.Storage = healthy
 	m.Restart()
 	m.Read("creds/gl")
 	m.Delete("integrations/gl")
+
 	for key := range m.Stored() {
 		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") && !strings.HasPrefix(key, "former_password/") {
 			t.Errorf("left in storage: %s", key)

@@ -112,6 +112,7 @@ func openGolden(t *testing.T, file string) (*mounttest.Mount, golden) {
 			mounttest.Must(t, json.Unmarshal(value, &plain))
 			value = []byte(plain)
 		}
+
 		mounttest.Must(t, m.Storage.Put(t.Context(), &logical.StorageEntry{Key: key, Value: value}))
 	}
 	m.Restart()

@@ -63,11 +63,13 @@ func (s *indexTracker) request(m *mounttest.Mount, operation logical.Operation, 
 	ctx, hangUp := context.WithTimeout(logical.IndexStateContext(m.T.Context(), state), timeout)
 	defer hangUp()
 	answer, err := m.Backend.HandleRequest(ctx, &logical.Request{Operation: operation, Path: path, Storage: m.Storage})
+
 	var coded logical.HTTPCodedError
 	late := ctx.Err() != nil || errors.As(err, &coded) && coded.Code() == http.StatusBadGateway // token/ answers just before its deadline
 	if !late && (err != nil || answer.IsError()) {
 		s.t.Errorf("%s: %v %v", path, err, answer.Error())
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.answered[state] = true
@@ -135,6 +137,7 @@ func TestBackgroundWorkDoesNotUseRequestIndex(t *testing.T) {
 				answered := tracker.written()
 				m.Client.SetHook(nil)
 				m.Advance(time.Minute)
+
 				if tracker.written() == answered {
 					t.Error("nothing was written after the request was answered: the test proves nothing")
 				}

@@ -27,6 +27,7 @@ func openRelease(t *testing.T, file string) {
 	m, written := openGolden(t, file)
 	trustStoredCertificates(m)
 	write := func(path string) map[string]any { return m.Put(path, nil).Data }
+
 	wantServed := func(name string, version int) {
 		t.Helper()
 		creds := m.Read("creds/" + name)
@@ -34,6 +35,7 @@ func openRelease(t *testing.T, file string) {
 			t.Errorf("creds/%s has version %v, want version %d with the password that Oracle accepts", name, creds["credential_version"], version)
 		}
 	}
+
 	ok := map[string]any{"state": "ok", "severity": "ok"}
 	for name, version := range written.Versions {
 		wantServed(name, version)
@@ -42,11 +44,13 @@ func openRelease(t *testing.T, file string) {
 		mounttest.AssertFields(t, name+" is rotated", write("rotate/"+name), ok)
 		wantServed(name, version+1)
 	}
+
 	mounttest.AssertFields(t, "the directory is rotated", write("directories/pod/rotate"), map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "the retired password", write("check/retired"), map[string]any{
 		"state": "ok", "access": "token", "password_invalidated": true,
 	})
 	mounttest.AssertFields(t, "the hold", write("check/held"), map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
+
 	m.Read("token/gl")
 	m.Read("token/retired")
 	m.Read("connector/gl")
@@ -68,10 +72,12 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "directory": "domain",
 	}))
 	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/second", nil, "allowed_server_hosts")
+
 	for month := range 2 {
 		m.SkipTime(31 * account.Day)
 		m.Sweep()
 		m.Sweep() // a check may have been due first
+
 		for _, name := range []string{"gl", "other"} {
 			creds := m.Read("creds/" + name)
 			if !m.Sim.Pod().HasPassword(creds["username"].(string), creds["password"].(string)) ||

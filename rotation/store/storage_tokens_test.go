@@ -18,6 +18,7 @@ func trustStoredCertificates(m *mounttest.Mount) {
 	}
 	mounttest.Must(m.T, json.Unmarshal([]byte(m.Stored()["signer/fin"]), &signer))
 	mounttest.Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
+
 	for _, k := range signer.Keys {
 		if k.Phase == "next" {
 			continue
@@ -34,22 +35,27 @@ func TestStorageOfFormat2Opens(t *testing.T) {
 	t.Parallel()
 	m, _ := openGolden(t, "testdata/storage-2.json")
 	trustStoredCertificates(m)
+
 	signer := m.Read("signers/fin")
 	mounttest.AssertFields(t, "the signer", signer, map[string]any{"state": "ok", "client_id": mounttest.Application, "allowed_usernames": "[API_*]"})
 	if n := len(signer["certificates"].([]any)); n != 2 {
 		t.Errorf("the signer has %d certificates", n)
 	}
+
 	for name, access := range map[string]string{"gl": "both", "ap": "token"} {
 		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), map[string]any{"state": "ok", "access": access})
 		mounttest.AssertFields(t, name+" is checked", m.Put("check/"+name, nil).Data, map[string]any{"state": "ok", "access": access})
 		m.Read("token/" + name)
 	}
+
 	if creds := m.Read("creds/gl"); !m.Sim.Pod().HasPassword(mounttest.User, creds["password"].(string)) {
 		t.Error("creds/gl has a password that is not the live one")
 	}
+
 	m.TrustSigner("fin") // the pending certificate
 	mounttest.AssertFields(t, "imported", m.Put("signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "imported", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
+
 	m.Restart()
 	m.Read("token/ap")
 }
@@ -67,6 +73,7 @@ func TestPasswordsStayInFormat1(t *testing.T) {
 			}
 		}
 	}
+
 	for _, w := range mounttest.RotationModes() {
 		m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
 		m.Put("policies/p", map[string]any{"check_period": "2h"})
@@ -76,6 +83,7 @@ func TestPasswordsStayInFormat1(t *testing.T) {
 		m.Check()
 		assertFormat1(m, string(w))
 	}
+
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	for key, text := range m.Stored() {
@@ -83,6 +91,7 @@ func TestPasswordsStayInFormat1(t *testing.T) {
 			t.Errorf("with a signer %s is %.40s", key, text)
 		}
 	}
+
 	m.Patch("integrations/gl", map[string]any{"signer": nil})
 	m.Delete("signers/fin")
 	assertFormat1(m, "after the last signer")

@@ -25,6 +25,7 @@ func TestNewerStorageVersionIsLeftAlone(t *testing.T) {
 			later := m.MarkAsNewerVersion(key)
 			m.Sim.Pod().ResetLogs()
 			m.Restart()
+
 			for path, operation := range map[string]logical.Operation{
 				"status/gl": logical.ReadOperation, "report": logical.ReadOperation, "check/gl": logical.UpdateOperation, "rotate/gl": logical.UpdateOperation,
 			} {
@@ -33,6 +34,7 @@ func TestNewerStorageVersionIsLeftAlone(t *testing.T) {
 					t.Errorf("%s: %s", path, text)
 				}
 			}
+
 			if served {
 				if creds := m.Read("creds/gl"); creds["password"] == "" {
 					t.Errorf("creds/ answered %v", creds)

@@ -27,11 +27,13 @@ func TestCorruptIntegrationDoesNotAffectOthers(t *testing.T) {
 	for name, user := range map[string]string{"a": "API_0", "b": "API_1"} {
 		m.Put("integrations/"+name, m.Fields(map[string]any{"username": user}))
 	}
+
 	m.Corrupt("integration/a")
 	if status := m.Read("status/b"); status["state"] != "ok" {
 		t.Errorf("status of the other answered %v", status)
 	}
 	m.Refused(500, logical.ReadOperation, "creds/a", nil)
+
 	m.Delete("integrations/a")
 	m.Put("integrations/a", m.Fields(map[string]any{"username": "API_0"}))
 }

@@ -12,9 +12,11 @@ func TestUsageCountsReadsOfLast24Hours(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
+
 	synctest.Test(t, func(t *testing.T) {
 		inside := &mounttest.Mount{T: t, Sim: m.Sim, Storage: m.Storage}
 		inside.Restart()
+
 		usage := func() any {
 			return inside.Read("status/gl")["usage"].(map[string]any)["reads_24h"]
 		}
@@ -26,10 +28,12 @@ func TestUsageCountsReadsOfLast24Hours(t *testing.T) {
 			}
 			time.Sleep(time.Hour)
 		}
+
 		time.Sleep(10 * time.Hour)
 		if got := usage(); got != int64(2*13) {
 			t.Errorf("after ten hours without a read, %v reads are reported", got)
 		}
+
 		time.Sleep(24 * time.Hour)
 		if got := usage(); got != int64(0) {
 			t.Errorf("after a day without a read, %v reads are reported", got)

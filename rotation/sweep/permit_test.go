@@ -33,12 +33,14 @@ func TestPreparingNeedsNoPermit(t *testing.T) {
 		startSweeper(t, w)
 		time.Sleep(time.Hour)
 		synctest.Wait()
+
 		var last time.Time
 		for name := range w.lastRan {
 			if at := w.ended(name); at.After(last) {
 				last = at
 			}
 		}
+
 		if took, most := last.Sub(began), 27*time.Second; took > most { // the pods alone take 25 s
 			t.Errorf("it took %v, want at most %v", took, most)
 		}
@@ -58,14 +60,17 @@ func TestNoCheckPreparesWhilePermitsAreStuck(t *testing.T) {
 		time.Sleep(10*time.Second + 500*time.Millisecond)
 		w.setLatency(10 * time.Minute)
 		time.Sleep(7 * time.Second)
+
 		inVain := w.deniedCount()
 		if inVain == 0 || inVain > 16 {
 			t.Errorf("%d waited for a permit and got none", inVain)
 		}
+
 		time.Sleep(9 * time.Minute)
 		if more := w.deniedCount() - inVain; more != 0 {
 			t.Errorf("%d more got ready while every permit was taken for minutes", more)
 		}
+
 		w.setLatency(time.Second)
 		time.Sleep(time.Minute)
 		w.mu.Lock()
@@ -75,6 +80,7 @@ func TestNoCheckPreparesWhilePermitsAreStuck(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		w.mu.Lock()
 		defer w.mu.Unlock()
+
 		if before != 64 || w.maxTotal != 64 {
 			t.Errorf("%d asked at once, and %d when the pods answered again", before, w.maxTotal)
 		}
@@ -106,6 +112,7 @@ func TestLowerLimitAppliesAtOnce(t *testing.T) {
 		for i := range 10 { // so that the checks do not all end at the same instant
 			w.latency[fmt.Sprintf("pod%d", i)] = time.Second + time.Duration(i)*50*time.Millisecond
 		}
+
 		startSweeper(t, w)
 		time.Sleep(20 * time.Second)
 		w.mu.Lock()
@@ -114,6 +121,7 @@ func TestLowerLimitAppliesAtOnce(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		w.mu.Lock()
 		defer w.mu.Unlock()
+
 		if w.maxTotal != 16 || w.total > 4 || w.loading > 16 {
 			t.Errorf("%d ask at once, and %d get ready, after 16 became 4", w.total, w.loading)
 		}
@@ -129,24 +137,29 @@ func TestHungPodGetsOnePermit(t *testing.T) {
 		for i := range 400 {
 			w.add(fmt.Sprintf("i%d", i), "pod", time.Now())
 		}
+
 		startSweeper(t, w)
 		now := func() int {
 			w.mu.Lock()
 			defer w.mu.Unlock()
 			return w.running["pod"]
 		}
+
 		time.Sleep(10 * time.Second)
 		if n := now(); n != limits.PerHost {
 			t.Errorf("at first %d ask it", n)
 		}
+
 		time.Sleep(20 * time.Second)
 		if n := now(); n != 1 {
 			t.Errorf("once it hangs %d ask it", n)
 		}
+
 		w.mu.Lock()
 		w.latency["pod"] = 2 * time.Second
 		w.mu.Unlock()
 		time.Sleep(25 * time.Second)
+
 		if n := now(); n != limits.PerHost {
 			t.Errorf("when it answers again %d ask it", n)
 		}
@@ -167,6 +180,7 @@ func TestWorkWithoutRequestsTakesNoPermit(t *testing.T) {
 		if len(w.ran) != 2000 || w.maxTotal != 0 {
 			t.Errorf("%d ran, and %d asked", len(w.ran), w.maxTotal)
 		}
+
 		cancel()
 		synctest.Wait()
 	})
@@ -197,6 +211,7 @@ func TestNoPermitAfterShutdown(t *testing.T) {
 			defer close(ended)
 			s.Run(ctx, t.Context())
 		}()
+
 		time.Sleep(5 * time.Second)
 		w.mu.Lock()
 		done, asking, ready := len(w.ran), w.total, w.loading
@@ -204,6 +219,7 @@ func TestNoPermitAfterShutdown(t *testing.T) {
 		if asking != 16 || ready == 0 {
 			t.Fatalf("%d ask, and %d are ready", asking, ready)
 		}
+
 		stop()
 		began := time.Now()
 		<-ended

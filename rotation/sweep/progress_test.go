@@ -21,6 +21,7 @@ func TestSweepWithoutLimitWaitsForRunningJobs(t *testing.T) {
 			go s.Run(t.Context(), t.Context())
 			time.Sleep(2 * time.Second)
 			<-s.Begin(nil, limit).Done()
+
 			if got := w.count(); got != want {
 				t.Errorf("limit %d: the sweep ended after %d jobs, want %d", limit, got, want)
 			}

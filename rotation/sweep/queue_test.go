@@ -32,6 +32,7 @@ func BenchmarkDueQueue(b *testing.B) {
 			sweeper.Reschedule(fmt.Sprintf("i-%06d", n%benchSize))
 		}
 	})
+
 	b.Run("nothing has come up", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
@@ -40,6 +41,7 @@ func BenchmarkDueQueue(b *testing.B) {
 			}
 		}
 	})
+
 	b.Run("a hundred have come up", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {

@@ -33,12 +33,14 @@ func TestDueMatchesFullScan(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		work := &timetable{times: map[string]sweep.Times{}}
 		sweeper := sweep.NewSweeper(work)
+
 		at := rapid.Custom(func(t *rapid.T) time.Time {
 			if minutes := rapid.IntRange(-1, 30).Draw(t, "minutes"); minutes >= 0 {
 				return epoch.Add(time.Duration(minutes) * time.Minute)
 			}
 			return time.Time{}
 		})
+
 		for range rapid.IntRange(0, 60).Draw(t, "touches") {
 			name := fmt.Sprint(rapid.IntRange(0, 20).Draw(t, "name"))
 			if rapid.IntRange(0, 5).Draw(t, "deleted") == 0 {
@@ -48,6 +50,7 @@ func TestDueMatchesFullScan(t *testing.T) {
 			}
 			sweeper.Reschedule(name)
 		}
+
 		now := epoch.Add(time.Duration(rapid.IntRange(-1, 31).Draw(t, "now")) * time.Minute)
 		var want []string
 		for name, times := range work.times {
@@ -55,6 +58,7 @@ func TestDueMatchesFullScan(t *testing.T) {
 				want = append(want, name)
 			}
 		}
+
 		slices.Sort(want)
 		if got := slices.Sorted(slices.Values(sweeper.Due(now))); !slices.Equal(got, want) {
 			t.Fatalf("at %s %q have come up, want %q", now, got, want)
@@ -73,10 +77,12 @@ func TestDueAfterClockIsSetBack(t *testing.T) {
 	if got := sweeper.Due(ahead); len(got) > 0 {
 		t.Fatalf("before its time %q came up", got)
 	}
+
 	work.times["gl"] = sweep.Times{Due: now, Slot: now} // the engine reports this if a stored time lies in the future
 	if got := sweeper.Due(now); !slices.Equal(got, []string{"gl"}) {
 		t.Errorf("after the clock was set back %q came up", got)
 	}
+
 	work.times["gl"] = sweep.Times{Due: now.Add(time.Hour)}
 	sweeper.Reschedule("gl")
 	work.times["gl"] = sweep.Times{Due: now}

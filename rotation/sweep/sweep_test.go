@@ -79,6 +79,7 @@ func (w *fakeWork) Do(ctx context.Context, name string, permit sweep.Permit) swe
 	case <-clocktest.After(takes):
 	case <-ctx.Done():
 	}
+
 	w.mu.Lock()
 	w.running[host]--
 	w.total--
@@ -89,6 +90,7 @@ func (w *fakeWork) Do(ctx context.Context, name string, permit sweep.Permit) swe
 		permit.Leave()
 		time.Sleep(w.storeTime)
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.storing--
@@ -96,6 +98,7 @@ func (w *fakeWork) Do(ctx context.Context, name string, permit sweep.Permit) swe
 	if w.storeFails {
 		return sweep.Result{Name: name, Action: account.ActionCheck, Failed: true}
 	}
+
 	w.due[name] = time.Now().Add(w.period)
 	return sweep.Result{Name: name, Action: account.ActionCheck, State: account.StateOK}
 }
@@ -114,6 +117,7 @@ func (w *fakeWork) prepare(ctx context.Context, permit sweep.Permit) bool {
 	if err != nil {
 		w.denied++
 	}
+
 	return err == nil
 }
 
@@ -153,6 +157,7 @@ func startSweeper(t *testing.T, w *fakeWork) *sweep.Sweeper {
 		cancel()
 		<-ended
 	})
+
 	return s
 }
 
@@ -168,6 +173,7 @@ func TestMissedCheckRunsOnce(t *testing.T) {
 		if w.count() != 1 {
 			t.Fatalf("after a hundred days down it ran %d times", w.count())
 		}
+
 		time.Sleep(time.Hour + time.Second)
 		if w.count() != 2 {
 			t.Errorf("an hour later it had run %d times", w.count())
@@ -184,6 +190,7 @@ func TestLimitsHoldOverallAndPerHost(t *testing.T) {
 			w.latency[host] = time.Second
 			w.add(fmt.Sprintf("i%d", i), host, time.Now())
 		}
+
 		startSweeper(t, w)
 		began := time.Now()
 		time.Sleep(30 * time.Minute)
@@ -197,12 +204,14 @@ func TestLimitsHoldOverallAndPerHost(t *testing.T) {
 				t.Errorf("%s had %d at once", host, most)
 			}
 		}
+
 		var last time.Time
 		for _, at := range w.lastRan {
 			if at.After(last) {
 				last = at
 			}
 		}
+
 		if took := last.Sub(began); took > 26*time.Second { // 25 s, or one more if the last checks belong to too few pods
 			t.Errorf("400 checks of a second took %v with 16 workers", took)
 		}
@@ -220,11 +229,13 @@ func TestStoringNeedsNoPermit(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWork(limits)
 			w.storeTime, w.period = stores, 24*time.Hour
+
 			for i := range 400 {
 				host := fmt.Sprintf("pod%d", i%10)
 				w.latency[host] = time.Second
 				w.add(fmt.Sprintf("i%d", i), host, time.Now())
 			}
+
 			startSweeper(t, w)
 			began := time.Now()
 			time.Sleep(time.Hour)
@@ -238,10 +249,12 @@ func TestStoringNeedsNoPermit(t *testing.T) {
 					t.Errorf("%s was asked %d times at once", host, most)
 				}
 			}
+
 			var last time.Time
 			for _, at := range w.lastRan {
 				last = maxTime(last, at)
 			}
+
 			if took := last.Sub(began); took > want {
 				t.Errorf("400 checks of a second, each stored in %v, took %v, want at most %v", stores, took, want)
 			}
@@ -264,10 +277,12 @@ func TestHungPodDelaysNoOtherPod(t *testing.T) {
 		for i := range 100 {
 			w.add(fmt.Sprintf("a-hung%d", i), "hung", time.Now().Add(-time.Hour))
 		}
+
 		began := time.Now().Add(10 * time.Second) // by then the hung pod holds all the permits that it may
 		for i := range 4 {
 			w.add(fmt.Sprintf("good%d", i), "good", began)
 		}
+
 		startSweeper(t, w)
 		time.Sleep(10 * time.Minute)
 		for i := range 4 {
@@ -313,23 +328,27 @@ func TestRequestedSweep(t *testing.T) {
 		off.Automated = false
 		w := newWork(off)
 		w.latency["pod"] = time.Second
+
 		var plan []sweep.Result
 		for i := range 10 {
 			name := fmt.Sprintf("i%d", i)
 			w.add(name, "pod", time.Now())
 			plan = append(plan, sweep.Result{Name: name, Action: account.ActionCheck})
 		}
+
 		plan = append(plan, sweep.Result{Name: "held", Action: account.ActionSkip, Reason: "held"})
 		s := startSweeper(t, w)
 		time.Sleep(time.Minute)
 		if w.count() != 0 {
 			t.Fatalf("with the automated sweep off %d ran", w.count())
 		}
+
 		first := s.Begin(plan, 3)
 		<-first.Done()
 		if p := first.Progress(); p.Checked != 3 || p.Due != 3 || p.Skipped != 1 || p.Remaining != 0 {
 			t.Errorf("with a limit: %+v", p)
 		}
+
 		second := s.Begin(plan, 0)
 		time.Sleep(time.Second / 2)
 		if joined := s.Begin(plan, 0); joined != second {
@@ -338,6 +357,7 @@ func TestRequestedSweep(t *testing.T) {
 		if p := second.Progress(); p.Remaining == 0 {
 			t.Errorf("under way: %+v", p)
 		}
+
 		<-second.Done()
 		if w.count() != 10 {
 			t.Errorf("%d ran in all; what is not due must not run again", w.count())
@@ -355,6 +375,7 @@ func TestDeletedIntegrationIsNotChecked(t *testing.T) {
 		w.mu.Lock()
 		delete(w.due, "gl")
 		w.mu.Unlock()
+
 		s.Reschedule("gl")
 		time.Sleep(3 * time.Hour)
 		if w.count() != 0 {
@@ -373,6 +394,7 @@ func TestBacklogReportsLag(t *testing.T) {
 		w.add("ap", "pod", time.Now().Add(time.Hour))
 		s := startSweeper(t, w)
 		time.Sleep(10 * time.Minute)
+
 		if due, lag := s.Backlog(time.Now()); due != 1 || lag != 10*time.Minute {
 			t.Errorf("%d due, %v behind", due, lag)
 		}

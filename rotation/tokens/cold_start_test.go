@@ -34,11 +34,13 @@ func (d *limitedDomain) answer(call *mounttest.Call) {
 	time.Sleep(100 * time.Millisecond)
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	if n := len(d.issued); (n >= 40 && time.Since(d.issued[n-40]) <= time.Second) || (n >= 1000 && time.Since(d.issued[n-1000]) <= time.Minute) {
 		d.throttled++
 		call.Answer = oracle.Answer{Outcome: oracle.Throttled, HTTPStatus: 429}
 		return
 	}
+
 	d.issued = append(d.issued, time.Now())
 	const life = 15 * time.Minute
 	call.Token = oracle.UserToken{Token: secret.New(call.Username), Expires: time.Now().Add(life), Life: life}
@@ -55,6 +57,7 @@ func readAsAdvised(m *mounttest.Mount, path string, deadline time.Duration) int 
 		if err == nil && !answer.IsError() {
 			return n
 		}
+
 		_, advice, _ := strings.Cut(fmt.Sprint(err), "try again in ")
 		wait, malformed := time.ParseDuration(advice)
 		if malformed != nil || late != nil || n > 5 {
@@ -82,11 +85,13 @@ func TestColdStartStaysBelowTheDomainsLimits(t *testing.T) {
 				m.Put("signers/"+name, m.SignerFields(map[string]any{"client_id": name, "allowed_usernames": "API_0,API_*"}))
 				m.Put("signers/"+name+"/check", nil)
 			}
+
 			for n := range tt.readers {
 				m.Put(fmt.Sprint("integrations/i", n), map[string]any{
 					"server_url": m.Sim.URL(), "username": fmt.Sprint("API_", n), "signer": signers[n%2], "verify_connection": false,
 				})
 			}
+
 			since := m.Read("signers/odd")["state_since"]
 			var readers sync.WaitGroup
 			for n := range tt.readers {
@@ -97,6 +102,7 @@ func TestColdStartStaysBelowTheDomainsLimits(t *testing.T) {
 				})
 			}
 			readers.Wait()
+
 			if domain.throttled > 0 || len(domain.issued) > tt.readers*105/100 {
 				t.Errorf("%+v: %d tokens and %d throttled requests", tt, len(domain.issued), domain.throttled)
 			}

@@ -55,6 +55,7 @@ func scenarios(t *testing.T) []scenario {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
 		m.Advance(2 * time.Minute)
 	}
+
 	signer := func(more map[string]any) func(*mounttest.Mount) {
 		return func(m *mounttest.Mount) {
 			m.Put("signers/fin", m.SignerFields(more))
@@ -64,17 +65,20 @@ func scenarios(t *testing.T) []scenario {
 			m.Advance(2 * time.Hour)
 		}
 	}
+
 	withGL := func(more map[string]any) func(*mounttest.Mount) {
 		return func(m *mounttest.Mount) {
 			signer(more)(m)
 			m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 		}
 	}
+
 	withDirectory := map[string]any{"directory": "idm"}
 	rotate := func(m *mounttest.Mount) {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/rotate", nil)
 		m.Advance(5 * time.Minute)
 	}
+
 	byHand := func(m *mounttest.Mount) {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/rotate", nil)
 		answer, err := m.Do(logical.ReadOperation, "signers/fin/certificate", nil)
@@ -83,6 +87,7 @@ func scenarios(t *testing.T) []scenario {
 		}
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/check", nil)
 	}
+
 	give := request(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	remove := request(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 	return []scenario{
@@ -110,6 +115,7 @@ func TestNoKeyIsLostAtAnyCrashPoint(t *testing.T) {
 	if testing.Short() {
 		stride = 2
 	}
+
 	for _, sc := range scenarios(t) {
 		points := 0
 		for _, what := range faults() {
@@ -124,6 +130,7 @@ func TestNoKeyIsLostAtAnyCrashPoint(t *testing.T) {
 				points++
 			}
 		}
+
 		t.Logf("%-28s %d points", sc.name, points)
 		if points < 4 {
 			t.Errorf("%s: only %d points were tried", sc.name, points)
@@ -137,6 +144,7 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 	sc.start.play(t, func(m *mounttest.Mount) {
 		m.Advance(0)
 		disk := m.Storage.(*mounttest.ProcessStorage)
+
 		base := disk.Inner
 		had := false
 		holds := func(string) {
@@ -146,8 +154,10 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 			}
 			had = had || has
 		}
+
 		holds("")
 		disk.OnWrite(holds)
+
 		if what.disk != "" {
 			disk.Arm(what.disk, n)
 		} else {
@@ -155,30 +165,36 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 				Kind: what.network, Domain: !what.pod, Skip: n - 1, Count: 1,
 				Status: map[bool]int{true: 503}[what.network == oraclesim.FaultStatus],
 			}))
+
 			m.Client.After(func(*mounttest.Call) {
 				if what.dies && len(m.Sim.Pod().Faults()) == 0 {
 					disk.Kill()
 				}
 			})
 		}
+
 		sc.act(m)
 		m.Advance(0) // wait for the engine's background work too
+
 		reached = disk.Disarm()
 		if what.disk == "" {
 			reached = len(m.Sim.Pod().Faults()) == 0
 			m.Client.SetHook(nil)
 			m.Sim.Pod().ClearFaults()
 		}
+
 		if disk.IsDead() {
 			m.Stop()
 			m.Advance(3 * time.Second)
 			m.Storage = mounttest.NewProcessStorage(base, holds)
 			m.Restart()
 		}
+
 		if why := sc.awaitRecovery(m); failure == "" {
 			failure = why
 		}
 	})
+
 	return reached, failure
 }
 
@@ -193,9 +209,11 @@ func (sc scenario) awaitRecovery(m *mounttest.Mount) (why string) {
 		if why == "" {
 			return ""
 		}
+
 		if sc.again != nil {
 			sc.again(m)
 		}
 	}
+
 	return fmt.Sprintf("in the end: %s", why)
 }

@@ -33,20 +33,24 @@ func TestSignerDeletionSurvivesCrash(t *testing.T) {
 		m.Storage = disk
 		m.Restart()
 		addUnusedSigner(m, true)
+
 		m.Client.After(func(call *mounttest.Call) {
 			if call.Is(mounttest.CallRemove) && trustedAliases(m) == "" {
 				disk.Kill()
 			}
 		})
+
 		if answer, err := m.Do(logical.DeleteOperation, "signers/fin", nil); err == nil && !answer.IsError() {
 			t.Fatal("a dead process says that it deleted the signer")
 		}
+
 		m.Stop()
 		m.Storage = disk.Inner
 		m.Restart()
 		m.Advance(2 * day)
 		m.Read("signers/fin")
 		m.Delete("signers/fin")
+
 		if left := trustedAliases(m); left != "" {
 			t.Errorf("the domain still trusts %s", left)
 		}

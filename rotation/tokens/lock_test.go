@@ -38,10 +38,12 @@ func TestRecoveryAfterLockMistakenForEndOfPasswordLogins(t *testing.T) {
 					mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 					m.Sim.Pod().ResetLogs()
 					m.Advance(2 * time.Hour)
+
 					status := m.Read("status/gl")
 					if ended := status["reason"] == string(account.ReasonPasswordsEnded); status["state"] == "ok" || ended == with.sees {
 						t.Errorf("locked, it is %v, %v", status["state"], status["reason"])
 					}
+
 					m.Advance(lasts - 2*time.Hour + with.after)
 					mounttest.AssertFields(t, "after it", m.Read("status/gl"), map[string]any{"state": "ok", "reason": "logged_in", "refused_logins": 0})
 					if state, err := m.Sim.Pod().State(mounttest.User); err != nil || state.Locks != 1 {

@@ -47,8 +47,10 @@ func TestPasswordLoginsEnd(t *testing.T) {
 				m.Put("policies/default", map[string]any{"rotation_period": "20d"})
 				m.Advance(2 * day)
 				mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"state": "ok", "access": "both"})
+
 				endPasswordLogins(m)
 				m.Advance(25 * time.Hour)
+
 				for range 3 {
 					status := m.Read("status/gl")
 					mounttest.AssertFields(t, "after", status, map[string]any{
@@ -58,6 +60,7 @@ func TestPasswordLoginsEnd(t *testing.T) {
 					mounttest.AssertFields(t, "its token", status["token"].(map[string]any), map[string]any{"state": "ok"})
 					m.Advance(8 * day)
 				}
+
 				for _, user := range []string{mounttest.User, mounttest.StandbyUser, mounttest.AdminUser} {
 					if logins := m.Sim.Pod().Logins(user); len(logins) > 2 {
 						t.Errorf("%s logged in %d times: %v", user, len(logins), logins)
@@ -79,12 +82,14 @@ func TestTokenFailureAfterPasswordLoginsEndNamesSigner(t *testing.T) {
 		m.Advance(2 * day)
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 		m.Advance(10 * day)
+
 		status := m.Read("status/gl")
 		mounttest.AssertFields(t, "without tokens", status, map[string]any{"reason": "signer_trouble", "held": false})
 		if text := mounttest.AdviceOf(status); !strings.Contains(text, "signers/fin") || strings.Contains(text, "right password") {
 			t.Errorf("it says %q", text)
 		}
 		m.AssertLogins(1)
+
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
 		m.Advance(day)
 		mounttest.AssertFields(t, "with tokens again", m.Read("status/gl"), map[string]any{"reason": "password_logins_ended"})
@@ -109,8 +114,10 @@ func TestRefusedPasswordAndTokenIsOrdinaryRefusal(t *testing.T) {
 		if n := len(m.Sim.Pod().Logins(mounttest.User)); n < 1 || n > 2 {
 			t.Errorf("%d logins were spent", n)
 		}
+
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 		m.Advance(2 * day)
+
 		// Not password_logins_ended.
 		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"reason": "login_refused"})
 		mounttest.AssertFields(t, "released", m.Put("reconcile/gl",

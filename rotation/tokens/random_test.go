@@ -41,6 +41,7 @@ func events() map[string]func(*history) {
 	asks := func(operation logical.Operation, path string, data map[string]any) func(*history) {
 		return func(h *history) { _, _ = h.m.Do(operation, path, data) }
 	}
+
 	dies := func(what mounttest.Fault, n int) func(*history) {
 		return func(h *history) { h.m.Storage.(*mounttest.ProcessStorage).Arm(what, n) }
 	}
@@ -119,16 +120,19 @@ func (h *history) repair() {
 	for _, what := range []string{"the domain is up", "the application is on", "the user is enabled", "the user is unlocked"} {
 		all[what](h)
 	}
+
 	h.m.Storage.(*mounttest.ProcessStorage).Disarm()
 	h.compareRefusal()
 	_, _ = h.m.Do(logical.PatchOperation, "signers/fin", map[string]any{"scope": pod.Domain.FusionScope()})
 	h.advance(2 * day)
+
 	switch text := mounttest.VaultAction(h.m.Read("status/gl")); {
 	case strings.Contains(text, "action=release"):
 		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 	case strings.Contains(text, "action=adopt"): // no event changes the password
 		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Password})
 	}
+
 	h.advance(2 * day)
 }
 
@@ -140,16 +144,19 @@ func TestTokensInAnyOrder(t *testing.T) {
 			mounttest.Must(t, f.Value.Set(usual))
 		}
 	}
+
 	t.Parallel() // only after the flags are set, because parallel tests read them
 	begin := newSnapshot(t, func(m *mounttest.Mount) {
 		m.Put("signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
 		m.Advance(2 * time.Hour)
 		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	})
+
 	names := []string{}
 	for name := range events() {
 		names = append(names, name)
 	}
+
 	slices.Sort(names) // otherwise the same seed would draw different plans
 	drawn := rapid.Custom(func(rt *rapid.T) event {
 		return event{
@@ -157,6 +164,7 @@ func TestTokensInAnyOrder(t *testing.T) {
 			rapid.SampledFrom([]time.Duration{time.Second, time.Minute, time.Hour, 7 * time.Hour, 3 * day}).Draw(rt, "then"),
 		}
 	})
+
 	rapid.Check(t, func(rt *rapid.T) {
 		plan := rapid.SliceOfN(drawn, 1, 12).Draw(rt, "plan")
 		failure := ""
@@ -166,6 +174,7 @@ func TestTokensInAnyOrder(t *testing.T) {
 				events()[e.What](h)
 				h.advance(e.Then)
 			}
+
 			h.repair()
 			h.compareRefusal()
 			failure = h.failure
@@ -173,6 +182,7 @@ func TestTokensInAnyOrder(t *testing.T) {
 				failure = findProblem(h.m, true)
 			}
 		})
+
 		if failure != "" {
 			rt.Fatal(failure)
 		}

@@ -26,6 +26,7 @@ func TestTransientFailuresAreRetriedWithinTheRead(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
 		since := m.Read("signers/fin")["state_since"]
+
 		for _, status := range []int{429, 500, 503} {
 			for header, least := range map[string]time.Duration{"": 0, "0": 0, "soon": 0, "4": 8 * time.Second} {
 				m.Advance(16 * time.Minute)
@@ -36,6 +37,7 @@ func TestTransientFailuresAreRetriedWithinTheRead(t *testing.T) {
 				}
 			}
 		}
+
 		mounttest.AssertFields(t, "afterwards", m.Read("signers/fin"), map[string]any{"state": "ok", "state_since": since})
 	})
 }
@@ -63,17 +65,20 @@ func TestReadGivesUpOnSilentDomain(t *testing.T) {
 				if throttled {
 					failTokens(m, 429, 1, tt.throttled)
 				}
+
 				m.Client.Before(func(call *mounttest.Call) {
 					if call.Is(mounttest.CallToken) && !throttled {
 						time.Sleep(tt.delay)
 					}
 					throttled = false
 				})
+
 				began := time.Now()
 				_, said := readToken(m.T.Context(), m)
 				if waited := time.Since(began); (said == "") != tt.served || (waited-tt.waits).Abs() > time.Second {
 					t.Errorf("after %v: %q", waited, said)
 				}
+
 				m.Advance(11 * time.Second)
 				began = time.Now()
 				if _, said := readToken(m.T.Context(), m); said != "" || time.Since(began) > 0 {
@@ -91,19 +96,23 @@ func TestThrottlingIsAnOutageOnlyIfItLasts(t *testing.T) {
 		m.Advance(16 * time.Minute)
 		failTokens(m, 429, 0, "300")
 		made := countTokenRequests(m)
+
 		for range 4 {
 			m.Refused(503, logical.ReadOperation, "token/gl", nil)
 			m.Put("check/gl", map[string]any{"force": true})
 			wantSigner(m, "throttled", "ok")
 			m.Advance(time.Minute)
 		}
+
 		if n := made(); n != 1 {
 			t.Errorf("%d requests before the end of Retry-After", n)
 		}
 		mounttest.AssertFields(t, "throttled", m.Read("status/gl"), map[string]any{"state": "ok"})
+
 		m.Advance(2 * time.Minute)
 		m.Refused(502, logical.ReadOperation, "token/gl", nil)
 		wantSigner(m, "still throttled", "unreachable", "throttles")
+
 		m.Sim.Pod().ClearFaults()
 		m.Advance(5 * time.Minute)
 		m.Read("token/gl")
@@ -135,6 +144,7 @@ func TestUnexpectedLifetimesGetAWarning(t *testing.T) {
 				t.Errorf("min_ttl=%s: rotation_period %v, warnings %q", minTTL, answer.Data["rotation_period"], answer.Warnings)
 			}
 		}
+
 		read("5m", false, 900)
 		read("1h", true, 900)
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainTokenLife: time.Hour}))

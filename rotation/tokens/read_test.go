@@ -51,6 +51,7 @@ func TestOneRequestForAllReaders(t *testing.T) {
 		var readers sync.WaitGroup
 		readers.Go(func() { readToken(hasty, m) })
 		synctest.Wait()
+
 		tokens := sync.Map{}
 		for range 50 {
 			readers.Go(func() {
@@ -62,11 +63,13 @@ func TestOneRequestForAllReaders(t *testing.T) {
 			})
 		}
 		readers.Wait()
+
 		different := 0
 		tokens.Range(func(any, any) bool {
 			different++
 			return true
 		})
+
 		if n := made(); n != 1 || different != 1 {
 			t.Errorf("51 readers made %d requests, and got %d tokens", n, different)
 		}
@@ -97,6 +100,7 @@ func TestCachedTokenIsServedDuringDomainOutage(t *testing.T) {
 				m.Advance(9 * time.Minute)
 				made := countTokenRequests(m)
 				trouble(m, true)
+
 				for range 34 { // until the token is 14.5 minutes old
 					began := time.Now()
 					if _, said := readToken(m.T.Context(), m); said != "" {
@@ -107,13 +111,16 @@ func TestCachedTokenIsServedDuringDomainOutage(t *testing.T) {
 					}
 					time.Sleep(10*time.Second - time.Since(began))
 				}
+
 				if n := made(); n < 1 || n > 20 {
 					t.Errorf("in five minutes the domain was asked %d times", n)
 				}
+
 				m.Advance(time.Minute)
 				if _, said := readToken(m.T.Context(), m); !strings.Contains(said, "identity domain") {
 					t.Errorf("without a token a reader is told %q", said)
 				}
+
 				trouble(m, false)
 				m.Advance(time.Minute)
 				m.Read("token/gl")
@@ -129,6 +136,7 @@ func TestReaderFollowingTTLGetsFreshTokens(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
 		made := countTokenRequests(m)
+
 		for range 20 {
 			token := m.Read("token/gl")
 			if ttl := token["ttl"].(int64); ttl < 190 {
@@ -136,14 +144,17 @@ func TestReaderFollowingTTLGetsFreshTokens(t *testing.T) {
 			}
 			m.Advance(time.Duration(token["ttl"].(int64)) * time.Second)
 		}
+
 		if n := made(); n > 21 {
 			t.Errorf("%d tokens for 20 reads", n)
 		}
+
 		for _, asked := range []string{"10m", "30m", "1h"} { // more than is left of any token, so the best one is served
 			for range 20 {
 				m.ReadWith("token/gl", map[string]any{"min_ttl": asked})
 			}
 		}
+
 		if n := made(); n > 1 {
 			t.Errorf("wanting more than there is made %d requests", n)
 		}

@@ -22,6 +22,7 @@ func TestRemovingPasswordEndsHold(t *testing.T) {
 			m.Put("check/gl", map[string]any{"force": true})
 		}
 		m.AssertLogins(4)
+
 		m.Patch("integrations/gl", map[string]any{"password": nil})
 		for range 2 {
 			status := m.Read("status/gl")
@@ -30,8 +31,10 @@ func TestRemovingPasswordEndsHold(t *testing.T) {
 			if text := mounttest.AdviceOf(status); strings.Contains(text, "release") {
 				t.Errorf("it says %q", text)
 			}
+
 			listed := m.List("status/")["key_info"].(map[string]any)["gl"].(map[string]any)
 			mounttest.AssertFields(t, "in the list", listed, map[string]any{"held": false})
+
 			m.Advance(3 * day)
 			if last, err := time.Parse(time.RFC3339, m.Read("status/gl")["last_success_time"].(string)); err != nil || time.Since(last) > 25*time.Hour {
 				t.Errorf("its token was last checked at %v (%v)", last, err)
@@ -55,6 +58,7 @@ func TestRecoveryAfterDomainRefusals(t *testing.T) {
 		m.Advance(10 * day)
 		mounttest.AssertFields(t, "refused", m.Read("signers/spare"), map[string]any{"state": "refused", "state_since": began})
 		mounttest.AssertFields(t, "refused", m.Read("status/gl"), map[string]any{"reason": "signer_trouble", "refused_logins": 0})
+
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
 		m.Advance(2 * time.Hour)
 		mounttest.AssertFields(t, "permitted again", m.Read("signers/spare"), map[string]any{"state": "ok"})
@@ -82,6 +86,7 @@ func TestDirectoryAllowsRetryAfterFourRefusedTokens(t *testing.T) {
 				if n := len(m.Sim.Pod().BearerRequests(mounttest.User)); n > 40 {
 					t.Errorf("%d tokens were sent", n)
 				}
+
 				mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
 				m.Advance(3 * day)
 				mounttest.AssertFields(t, "unlocked", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})

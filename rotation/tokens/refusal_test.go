@@ -20,8 +20,10 @@ func TestEditOfModulesDoesNotChangeCauseOfRefusal(t *testing.T) {
 			m.Patch("integrations/gl", map[string]any{"signer": "fin", "directory": "idm"})
 			m.Check()
 			mounttest.Must(t, cause(m.Sim.Pod()))
+
 			want := map[string]any{"reason": reason, "password_refused": true, "refused_logins": 1}
 			m.CheckAndAssert("before the edit", want)
+
 			for _, modules := range []string{"GL,AP", "GL"} {
 				m.Patch("integrations/gl", map[string]any{"modules": modules, "verify_connection": false})
 				m.Restart()

@@ -19,16 +19,20 @@ func TestRefusedTokensAreRetriedWithBackoff(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User)) // only in the pod, not in the domain
 		m.Advance(25 * time.Hour)
 		mounttest.AssertFields(t, "refused", m.Read("status/gl"), map[string]any{"state": "rejected", "reason": "token_refused", "severity": "critical"})
+
 		m.Sim.Pod().ResetLogs()
 		m.Advance(20 * day)
 		if n := len(m.Sim.Pod().BearerRequests(mounttest.User)); n > 3 {
 			t.Errorf("%d refused tokens were sent", n)
 		}
+
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
+
 		// Oracle may count refused tokens towards a lock, so after four the engine waits for an operator. Applications still get
 		// tokens.
 		m.Read("token/gl")
 		m.Put("reconcile/gl", map[string]any{"action": "release", "count_reset": true})
+
 		m.AssertLogins(0)
 		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"state": "ok"})
 	})

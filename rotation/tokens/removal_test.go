@@ -17,6 +17,7 @@ func TestRemovingSignerWithReadersWarns(t *testing.T) {
 			addSigner(m, nil)
 			m.Read("token/gl")
 			m.Advance(idle)
+
 			for _, dryRun := range []bool{true, false} {
 				answer := m.Patch("integrations/gl", map[string]any{"signer": nil, "dry_run": dryRun})
 				if strings.Contains(fmt.Sprint(answer.Warnings), "signer=fin") != warns {

@@ -78,6 +78,7 @@ func TestFailedCertificateRemovalIsRetried(t *testing.T) {
 		m.Advance(3 * time.Hour)
 		mounttest.Must(t, m.Sim.Pod().SetDomainDown(false))
 		m.Advance(3 * time.Hour)
+
 		if now := trustedAliases(m); strings.Contains(now, " ") {
 			t.Errorf("the domain still trusts %s, and the signer says %v", now, m.Read("signers/fin")["message"])
 		}
@@ -113,6 +114,7 @@ func TestRestoreOfSnapshotFromBeforeRenewal(t *testing.T) {
 					addSigner(m, shortLived)
 					m.Patch("integrations/gl", map[string]any{"password": nil})
 				}
+
 				readDaily(m, 5)
 				old := m.Stored()
 				first := m.Read("signers/fin/certificate")["alias"].(string)
@@ -120,6 +122,7 @@ func TestRestoreOfSnapshotFromBeforeRenewal(t *testing.T) {
 				if !directory {
 					m.TrustSigner("fin")
 				}
+
 				m.Advance(4 * time.Hour)
 				if !directory { // as the message advises
 					mounttest.Must(t, m.Sim.Pod().Domain.UnassignCertificate(mounttest.Application, first))
@@ -130,6 +133,7 @@ func TestRestoreOfSnapshotFromBeforeRenewal(t *testing.T) {
 				for key := range m.Stored() {
 					mounttest.Must(t, m.Storage.Delete(m.T.Context(), key))
 				}
+
 				for key, value := range old {
 					mounttest.Must(t, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(value)}))
 				}
@@ -139,6 +143,7 @@ func TestRestoreOfSnapshotFromBeforeRenewal(t *testing.T) {
 					readDaily(m, 2)
 					return
 				}
+
 				signer := m.Read("signers/fin")
 				mounttest.AssertFields(t, "restored", signer, map[string]any{"state": "refused"})
 				for _, part := range []string{"signers/fin/certificate", first} {
@@ -146,6 +151,7 @@ func TestRestoreOfSnapshotFromBeforeRenewal(t *testing.T) {
 						t.Errorf("it says %q, without %q", signer["message"], part)
 					}
 				}
+
 				m.TrustSigner("fin")
 				m.Advance(13 * time.Hour)
 				readDaily(m, 1)
@@ -174,6 +180,7 @@ func TestDiscardNextReplacesNextKey(t *testing.T) {
 		m.Put("signers/fin/rotate", nil)
 		leaked := m.Read("signers/fin/certificate")["alias"].(string)
 		m.TrustSigner("fin")
+
 		answer := m.Put("signers/fin/rotate", map[string]any{"discard_next": true})
 		if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, leaked) {
 			t.Errorf("it warns %q", text)
@@ -186,12 +193,14 @@ func TestDiscardNextReplacesNextKey(t *testing.T) {
 				t.Error("the key that may have leaked is still stored")
 			}
 		}
+
 		m.Advance(2 * time.Hour)
 		next := m.Read("signers/fin/certificate")
 		mounttest.AssertFields(t, "the next one", next, map[string]any{"phase": "next"})
 		if next["alias"] == leaked {
 			t.Error("the same key waits on")
 		}
+
 		m.TrustSigner("fin")
 		m.Advance(2 * time.Hour)
 		mounttest.AssertFields(t, "imported", m.Read("signers/fin/certificate"), map[string]any{"phase": "current", "alias": next["alias"]})
@@ -204,6 +213,7 @@ func TestDiscardedCertificateIsRemovedFromDomain(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addManagedSigner(m)
+
 		// What an administrator does first after a leak.
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 		m.Put("signers/fin/rotate", nil)
@@ -212,11 +222,13 @@ func TestDiscardedCertificateIsRemovedFromDomain(t *testing.T) {
 		if !strings.Contains(trustedAliases(m), leaked) {
 			t.Fatalf("the domain trusts %s", trustedAliases(m))
 		}
+
 		m.Put("signers/fin/rotate", map[string]any{"discard_next": true})
 		m.Advance(5 * time.Minute)
 		if strings.Contains(trustedAliases(m), leaked) {
 			t.Errorf("the domain still trusts %s", leaked)
 		}
+
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
 		m.Advance(4 * time.Hour)
 		readDaily(m, 1)
@@ -234,6 +246,7 @@ func TestImportInterruptedByARestartIsRepeatedAtOnce(t *testing.T) {
 		m.Put("signers/fin/rotate", nil)
 		m.Advance(2 * time.Second)
 		mounttest.AssertFields(t, "during the import", m.Read("signers/fin/certificate"), map[string]any{"phase": "next"})
+
 		m.Stop()
 		m.Client.SetHook(nil)
 		m.Restart()

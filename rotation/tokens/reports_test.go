@@ -35,20 +35,24 @@ func TestClientLoginCountsAsCheck(t *testing.T) {
 		m.Restart()
 		logins := func() int { return m.CountRequests(func(r oraclesim.Request) bool { return r.User == mounttest.User }) }
 		before := logins()
+
 		report := map[string]any{"watch": true, "doubted_version": 1, "refused_logins": 4, "test_result": "refused"}
 		mounttest.AssertFields(m.T, "creds", m.ReadWith("creds/gl", report), map[string]any{"failed_logins": 1})
 		for range 5 {
 			mounttest.AssertFields(m.T, "a repeated report", m.ReadWith("creds/gl", report), map[string]any{"failed_logins": 2})
 		}
+
 		m.Patch("integrations/gl",
 			map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})
 		m.Advance(time.Minute)
 		m.CheckAndAssert("during a pause", want)
+
 		m.Advance(7 * 24 * time.Hour)
 		message := m.CheckAndAssert("after the report", want)["message"].(string)
 		if logins() != before || !strings.Contains(message, "would lock the account") {
 			m.T.Errorf("the engine logged in %d times, and says: %s", logins()-before, message)
 		}
+
 		m.Put("reconcile/gl", map[string]any{"action": "release"})
 		m.Advance(time.Minute)
 		report = map[string]any{"watch": true, "refused_version": 1, "refused_logins": 4}
@@ -66,9 +70,11 @@ func TestCheckSupersedesEarlierReport(t *testing.T) {
 		m.Advance(10 * time.Minute)
 		m.Put("check/gl", map[string]any{"force": true})
 		m.Advance(time.Minute)
+
 		report := map[string]any{"watch": true, "refused_version": 1, "refused_logins": 4, "refused_age": 120, "test_result": "refused"}
 		mounttest.AssertFields(m.T, "a report from before the check", m.ReadWith("creds/gl", report),
 			map[string]any{"password_state": "verified", "failed_logins": 0})
+
 		report = map[string]any{"watch": true, "refused_version": 1, "refused_logins": 1, "refused_age": 30}
 		mounttest.AssertFields(m.T, "a later report", m.ReadWith("creds/gl", report), map[string]any{"password_state": "usable"})
 	})
@@ -80,6 +86,7 @@ func TestReportedLostAnswersChangeNothing(t *testing.T) {
 		m.Advance(time.Minute)
 		logins := func() int { return m.CountRequests(func(r oraclesim.Request) bool { return r.User == mounttest.User }) }
 		before := logins()
+
 		report := func(result string) map[string]any {
 			query := map[string]any{"watch": true, "doubted_version": 1, "refused_logins": 4, "test_result": result}
 			return m.ReadWith("creds/gl", query)
@@ -87,6 +94,7 @@ func TestReportedLostAnswersChangeNothing(t *testing.T) {
 		for _, result := range []string{"", "unanswered"} {
 			mounttest.AssertFields(m.T, "creds", report(result), map[string]any{"password_state": "usable", "failed_logins": 0, "reported_logins": 0})
 		}
+
 		m.Advance(time.Minute)
 		mounttest.AssertFields(m.T, "status", m.Read("status/gl"), map[string]any{"state": "ok", "held": false})
 		if logins() != before {
@@ -108,6 +116,7 @@ func TestReportedRefusalIsRecordedAsTheReaders(t *testing.T) {
 		if got := m.Read("status/gl")["last_check_time"]; got == nil || got != checked {
 			m.T.Errorf("the last check was at %v, want %v", got, checked)
 		}
+
 		m.Restart()
 		m.Advance(48 * time.Hour)
 		status := m.Read("status/gl")

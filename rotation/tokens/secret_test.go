@@ -34,12 +34,14 @@ func TestKeysAndTokensDoNotLeak(t *testing.T) {
 	logged, bus := &bytes.Buffer{}, &mounttest.Bus{}
 	m.Log, m.Bus = log.NewLeveledWriter(logged, nil), bus
 	m.Restart()
+
 	shown := func(operation logical.Operation, path string, data map[string]any) {
 		t.Helper()
 		answer, err := m.Do(operation, path, data)
 		text, _ := json.Marshal(answer)
 		wantNoSecret(m, fmt.Sprint(operation, " ", path), fmt.Sprintf("%s %v", text, err))
 	}
+
 	reads := func() {
 		t.Helper()
 		paths := []string{
@@ -50,12 +52,14 @@ func TestKeysAndTokensDoNotLeak(t *testing.T) {
 			shown(logical.ReadOperation, path, nil)
 		}
 	}
+
 	shown(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	token := m.Read("token/gl")["token"].(string)
 	reads()
 	shown(logical.UpdateOperation, "signers/fin/rotate", nil)
 	shown(logical.UpdateOperation, "signers/fin/check", nil)
 	shown(logical.UpdateOperation, "check/gl", nil)
+
 	for _, fault := range []oraclesim.Fault{
 		{Kind: oraclesim.FaultStatus, Status: 500, Body: oraclesim.BodyHTML, Domain: true},
 		{Kind: oraclesim.FaultReset, Domain: true},
@@ -70,9 +74,11 @@ func TestKeysAndTokensDoNotLeak(t *testing.T) {
 		if fault.Domain {
 			m.Refused(502, logical.ReadOperation, "token/gl", nil)
 		}
+
 		reads()
 		m.Sim.Pod().ClearFaults()
 	}
+
 	mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 	m.Restart()
 	shown(logical.ReadOperation, "token/gl", nil)
@@ -85,6 +91,7 @@ func TestKeysAndTokensDoNotLeak(t *testing.T) {
 	for _, event := range bus.Take() {
 		wantNoSecret(m, "an event", event.Text, token)
 	}
+
 	wrapped := m.Backend.SpecialPaths().SealWrapStorage
 	found := 0
 	for key, text := range m.Stored() {
@@ -96,6 +103,7 @@ func TestKeysAndTokensDoNotLeak(t *testing.T) {
 			}
 		}
 	}
+
 	if found != 1 {
 		t.Errorf("%d entries hold a key", found)
 	}

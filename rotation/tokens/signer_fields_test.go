@@ -56,6 +56,7 @@ func TestSignerRefusals(t *testing.T) {
 	m.Put("directories/fusion", m.FusionFields(nil))
 	m.Sim.Pod().ResetLogs()
 	before := m.Stored()
+
 	for name, row := range signerRefusals {
 		for path, data := range map[string]map[string]any{"signers/new": m.SignerFields(nil), "signers/fin": {}} {
 			data[row.field] = row.value
@@ -65,12 +66,14 @@ func TestSignerRefusals(t *testing.T) {
 			}
 		}
 	}
+
 	for _, required := range []string{"url", "allowed_usernames", "allowed_server_hosts"} {
 		fields := m.SignerFields(nil)
 		delete(fields, required)
 		m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "signers/new", fields, required)
 		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "signers/fin", map[string]any{required: nil}, required)
 	}
+
 	m.Refused(404, logical.PatchOperation, "signers/none", map[string]any{"token_ttl": "5m"})
 	if after := m.Stored(); !cmp.Equal(before, after) {
 		t.Errorf("storage has changed:\n%s", cmp.Diff(before, after))
@@ -90,17 +93,20 @@ func TestSignerFields(t *testing.T) {
 	}
 	read := m.Read("signers/fin")
 	mounttest.AssertFields(t, "usual", read, usual)
+
 	written := mounttest.AsJSON(t, read)
 	mounttest.AssertFields(t, "sent back", m.Put("signers/fin", written).Data, map[string]any{"state": "ok"})
 	if again := m.Read("signers/fin"); !cmp.Equal(read, again) {
 		t.Errorf("sending back what was read changed it:\n%s", cmp.Diff(read, again))
 	}
+
 	scope := read["scope"].(string)
 	m.Patch("signers/fin", map[string]any{
 		"token_ttl": "5m", "certificate_ttl": "90d", "renew_before": "10d", "timeout": 5, "scope": scope[:9] + " \n\t" + scope[9:] + "\n",
 	})
 	mounttest.AssertFields(t, "changed", m.Read("signers/fin"),
 		map[string]any{"token_ttl": 300, "certificate_ttl": 90 * 86400, "renew_before": 10 * 86400, "timeout": 5, "scope": scope})
+
 	m.Patch("signers/fin", map[string]any{"token_ttl": nil, "certificate_ttl": nil, "renew_before": nil, "timeout": nil, "audience": nil})
 	mounttest.AssertFields(t, "restored", m.Read("signers/fin"), usual)
 	m.AssertSameAfterRestart("signers")

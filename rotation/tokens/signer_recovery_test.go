@@ -27,13 +27,16 @@ func TestRefusedUserAffectsNeitherSignerNorRenewal(t *testing.T) {
 			since := m.Read("signers/fin")["state_since"]
 			m.Put("signers/fin/rotate", nil)
 			m.Advance(time.Minute)
+
 			renewed := m.Read("signers/fin/certificate")
 			mounttest.AssertFields(t, "renewed", renewed, map[string]any{"phase": "current"})
+
 			for range 3 {
 				m.Advance(9 * time.Hour)
 				m.Restart()
 				m.Refused(502, logical.ReadOperation, "token/ap", nil)
 			}
+
 			mounttest.AssertFields(t, "a day later", m.Read("signers/fin"), map[string]any{"state": "ok", "state_since": since})
 			if got := trustedAliases(m); got != renewed["alias"] {
 				t.Errorf("the domain trusts %s, want %s", got, renewed["alias"])
@@ -51,6 +54,7 @@ func TestRepairedSignerServesAtOnce(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 		wantSigner(m, "while a next key waits", "refused")
 		m.Refused(502, logical.ReadOperation, "token/gl", nil)
+
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
 		wantSigner(m, "repaired", "ok")
 		m.Read("token/gl")
@@ -71,6 +75,7 @@ func TestUnplannedKeysAreLimited(t *testing.T) {
 			m.Sim.Pod().ClearFaults()
 			return alias() != before
 		}
+
 		distrust := func() { mounttest.Must(t, m.Sim.Pod().Domain.RemoveCertificate(alias())) }
 		if replaced(func() { failTokens(m, 401, 0, "") }) {
 			t.Error("a 401 without an OAuth error replaced the key")
@@ -78,6 +83,7 @@ func TestUnplannedKeysAreLimited(t *testing.T) {
 		if first, second := replaced(distrust), replaced(distrust); !first || second {
 			t.Errorf("replaced after the first loss of trust: %v, after the second: %v", first, second)
 		}
+
 		m.Advance(day)
 		m.Read("token/gl")
 	})
@@ -95,12 +101,15 @@ func TestSignerKeepsAtMostThreeCertificates(t *testing.T) {
 		if got := strings.Fields(trustedAliases(m)); len(got) != 3 {
 			t.Errorf("the domain trusts %v", got)
 		}
+
 		wantSigner(m, "removals fail", "ok", "HTTP 409")
+
 		m.Sim.Pod().ClearFaults()
 		m.Advance(3 * time.Hour)
 		if problem := findProblem(m, true); problem != "" {
 			t.Error(problem)
 		}
+
 		mounttest.Must(t, m.Sim.Pod().Domain.RemoveApplication(mounttest.Application))
 		m.Delete("integrations/gl")
 		m.Delete("signers/fin")
@@ -207,6 +216,7 @@ func TestDeletingSignerRemovesCertificates(t *testing.T) {
 				if tt.before != nil {
 					tt.before(m)
 				}
+
 				aliases := strings.Fields(trustedAliases(m))
 				warned := strings.Join(m.Delete("signers/fin").Warnings, " ")
 				if len(aliases) == 0 || !tt.left && (warned != "" || trustedAliases(m) != "") {
@@ -240,6 +250,7 @@ func TestLateRefusalOfPromotedKeyIsIgnored(t *testing.T) {
 		m.TrustSigner("fin")
 		m.Put("signers/fin/check", nil)
 		m.Advance(2 * time.Second)
+
 		mounttest.AssertFields(t, "the signer", m.Read("signers/fin"), map[string]any{"state": "ok"})
 		mounttest.AssertFields(t, "the integration", m.Read("status/gl"), map[string]any{"severity": "ok"})
 	})

@@ -34,11 +34,14 @@ func TestSignerCanBeCreatedBeforeApplication(t *testing.T) {
 	scope := fields["scope"]
 	delete(fields, "client_id")
 	delete(fields, "scope")
+
 	created := m.Put("signers/fin", fields).Data
 	mounttest.AssertFields(t, "created", created, map[string]any{"state": "unproven", "client_id": nil})
 	wantSigner(m, "without an application", "unproven", "signers/fin/certificate", "client_id and scope")
+
 	certificate := m.Read("signers/fin/certificate")
 	mounttest.AssertFields(t, "its certificate", certificate, map[string]any{"phase": "next"})
+
 	steps := ""
 	for _, step := range certificate["steps"].([]string) {
 		steps += step + "\n"
@@ -52,6 +55,7 @@ func TestSignerCanBeCreatedBeforeApplication(t *testing.T) {
 	if n := m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }); n != 0 {
 		t.Errorf("the domain was asked %d times", n)
 	}
+
 	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.TrustSigner("fin")
 	m.Patch("signers/fin", map[string]any{"client_id": mounttest.Application, "scope": scope})
@@ -66,11 +70,13 @@ func TestSignerWithOnlyPatternsIsVerifiedByFirstIntegration(t *testing.T) {
 	m.Put("signers/fin", m.SignerFields(nil))
 	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.TrustSigner("fin")
+
 	checked := m.Put("signers/fin/check", nil)
 	said := strings.Join(checked.Warnings, " ")
 	if !strings.Contains(said, "needs a user") || m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }) != 0 {
 		t.Errorf("a check that names nobody says %q", said)
 	}
+
 	fields := m.Fields(map[string]any{"signer": "fin"})
 	delete(fields, "password")
 	m.Put("integrations/gl", fields)
@@ -94,19 +100,23 @@ func TestSignerRotationKeepsCurrentKeyUntilNextIsTrusted(t *testing.T) {
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	first := m.Read("signers/fin/certificate")["alias"]
 	m.Put("signers/fin/rotate", nil)
+
 	next := m.Read("signers/fin/certificate")
 	if next["phase"] != "next" || next["alias"] == first {
 		t.Fatalf("the certificate is %v, %v", next["phase"], next["alias"])
 	}
+
 	m.Put("signers/fin/rotate", nil)
 	if again := m.Read("signers/fin/certificate"); again["alias"] != next["alias"] {
 		t.Error("a second rotate made a third key, though the second may be on its way into Oracle")
 	}
 	wantSigner(m, "not imported", "ok", "Read the next certificate, "+next["alias"].(string))
+
 	m.Restart()
 	m.Read("token/gl") // signed with the current key
 	m.TrustSigner("fin")
 	wantSigner(m, "imported", "ok", "The signer works", "remove it in Oracle's console", first.(string))
+
 	m.Restart()
 	m.Read("token/gl")
 	if n := len(m.Read("signers/fin")["certificates"].([]any)); n != 2 {
@@ -121,6 +131,7 @@ func TestSignerPermissionsAndDeletion(t *testing.T) {
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	m.Read("token/gl")
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "signers/fin", nil, "gl")
+
 	for field, value := range map[string]any{"allowed_usernames": "API_AP", "allowed_server_hosts": "other.example"} {
 		m.Patch("signers/fin", map[string]any{field: value})
 		m.RefusedAs(usererror.NotPermitted, logical.ReadOperation, "token/gl", nil, field)
@@ -129,8 +140,10 @@ func TestSignerPermissionsAndDeletion(t *testing.T) {
 		m.Patch("signers/fin", map[string]any{field: m.SignerFields(nil)[field]})
 		m.Read("token/gl")
 	}
+
 	m.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/cfo",
 		m.Fields(map[string]any{"username": "CFO", "password": "Victim-Horse-1", "signer": "fin"}))
+
 	m.Patch("integrations/gl", map[string]any{"signer": nil})
 	m.Delete("signers/fin")
 	m.Refused(404, logical.ReadOperation, "signers/fin", nil)

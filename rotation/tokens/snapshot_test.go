@@ -41,12 +41,14 @@ func newSnapshot(t *testing.T, before func(*mounttest.Mount)) *snapshot {
 		m.Stop()
 		made.at = time.Now().Add(time.Second)
 		made.entries = m.Stored()
+
 		for _, k := range keysOf(m.Storage) {
 			if trusts(m.Sim.Pod(), k.Alias) {
 				made.trusted = append(made.trusted, k)
 			}
 		}
 	})
+
 	return made
 }
 
@@ -58,12 +60,14 @@ func (s *snapshot) play(t *testing.T, act func(*mounttest.Mount)) {
 		sim := mounttest.NewPod(t, oraclesim.Switches{}, mounttest.Users()...)
 		domain := sim.Pod().Domain
 		mounttest.Must(t, domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
+
 		for _, k := range s.trusted {
 			der, err := base64.StdEncoding.DecodeString(k.Certificate)
 			mounttest.Must(t, err)
 			mounttest.Must(t, domain.ImportCertificate(k.Alias, der))
 			mounttest.Must(t, domain.AssignCertificate(mounttest.Application, k.Alias, der))
 		}
+
 		m := &mounttest.Mount{T: t, Sim: sim, Storage: mounttest.NewProcessStorage(mounttest.NewStorageWith(t, s.entries), nil), Sweeps: true}
 		m.Restart()
 		act(m)
@@ -88,6 +92,7 @@ func findProblem(m *mounttest.Mount, directory bool) string {
 	if signer["state"] != "ok" {
 		return fmt.Sprintf("the signer is %v: %v", signer["state"], signer["message"])
 	}
+
 	if directory {
 		aliases, known := []string{}, m.Sim.Pod().Domain.Certificates()
 		for _, c := range known {
@@ -97,6 +102,7 @@ func findProblem(m *mounttest.Mount, directory bool) string {
 			return fmt.Sprintf("the domain knows the certificates %s, and the signer %v", aliases, signer["certificates"])
 		}
 	}
+
 	if status := m.Read("status/gl"); !mounttest.LoginAccepted(status) && status["reason"] != "password_logins_ended" {
 		return fmt.Sprintf("gl is %v: %v", status["state"], status["message"])
 	}
@@ -123,6 +129,7 @@ func keysOf(storage logical.Storage) []storedKey {
 		return nil
 	}
 	var all []storedKey
+
 	for _, name := range names {
 		entry, err := storage.Get(context.Background(), "signer/"+name)
 		var signer struct {

@@ -62,5 +62,6 @@ func renewWithCrash(t *testing.T, start *snapshot, write int) (crashed bool) {
 				write, got["alias"], got["phase"], old, m.Read("signers/fin")["message"])
 		}
 	})
+
 	return crashed
 }

@@ -60,6 +60,7 @@ func demoDir(t *testing.T) string {
 		for _, entry := range left {
 			t.Errorf("the file %s was left behind", entry.Name())
 		}
+
 		for _, process := range processesIn(t, dir) {
 			t.Errorf("the process %s was left behind", process)
 		}
@@ -78,6 +79,7 @@ func processesIn(t *testing.T, dir string) []string {
 		t.Fatal(err)
 	}
 	var found []string
+
 	for _, link := range links {
 		if cwd, err := os.Readlink(link); err == nil && strings.HasPrefix(cwd, dir) {
 			found = append(found, link)
@@ -104,6 +106,7 @@ func TestDemoShowsMainJob(t *testing.T) {
 	if read, err := input.Seek(0, io.SeekCurrent); read != 0 || err != nil {
 		t.Errorf("the demo read %d bytes of its input: %v", read, err)
 	}
+
 	text := out.String()
 	t.Log(text)
 	if lines := strings.Count(text, "\n"); lines > 120 {
@@ -117,6 +120,7 @@ func TestDemoShowsMainJob(t *testing.T) {
 	if strings.Count(text, stage.Password) != 1 || strings.Contains(text, stage.WrongPassword) {
 		t.Error("want a password only in the read of creds/")
 	}
+
 	before, _, found := strings.Cut(text, "Subject: [critical] gl-prod: locked")
 	if !found || strings.Contains(before, "/check/") {
 		t.Error("no scheduled check reported the lock")
@@ -145,6 +149,7 @@ func TestUnexpectedResultFailsDemo(t *testing.T) {
 	if err := child.Run(); child.ProcessState.ExitCode() != 1 {
 		t.Errorf("got %v, want exit code 1", err)
 	}
+
 	for _, want := range []string{
 		"the pod has no such user", "chapter 1: ", "expected exit code 0, got 1", "The end of Vault's log:\n20",
 	} {
@@ -173,11 +178,13 @@ func TestInterrupted(t *testing.T) {
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- child.Wait() }()
+
 	select {
 	case <-out.reached:
 	case err := <-ended:
 		t.Fatalf("it ended before it was interrupted: %v\n%s", err, &out.text)
 	}
+
 	if err := child.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}

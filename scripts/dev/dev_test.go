@@ -56,11 +56,13 @@ func start(t *testing.T, name string, args ...string) *dev {
 	if err := d.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	d.rest = bufio.NewReader(out)
 	go func() {
 		_ = d.Wait() // the tests read ProcessState
 		in.Close()
 	}()
+
 	for !strings.Contains(d.text, "Ctrl-C stops") {
 		line, err := d.rest.ReadString('\n')
 		d.text += line
@@ -85,6 +87,7 @@ func (d *dev) end(t *testing.T) string {
 	for _, entry := range left {
 		t.Errorf("the file %s was left behind", entry.Name())
 	}
+
 	for _, address := range regexp.MustCompile(`[\w.]+:\d+`).FindAllString(d.text, -1) {
 		if strings.Contains(address, ":844") {
 			continue // the simulator's default ports, which another package's test may be using by now
@@ -113,6 +116,7 @@ func TestEveryCommandWorks(t *testing.T) {
 	d := start(t, os.Args[0])
 	var script strings.Builder
 	script.WriteString("set -eu\n. " + d.envFile + "\ntest -s " + commandsFile + "\n")
+
 	for line := range strings.Lines(string(commands)) {
 		script.WriteString(line)
 		script.WriteString(stateCheck(line))
@@ -120,6 +124,7 @@ func TestEveryCommandWorks(t *testing.T) {
 			t.Errorf("a line is too long: %q", line)
 		}
 	}
+
 	// The page promises that its variables are set. With set -u, a missing one is an error.
 	page, err := os.ReadFile("../../docs/move-off-passwords.md")
 	if err != nil {
@@ -129,6 +134,7 @@ func TestEveryCommandWorks(t *testing.T) {
 	for _, name := range regexp.MustCompile(` ([A-Z_]+)=`).FindAllStringSubmatch(exports, -1) {
 		script.WriteString(": $" + name[1] + "\n")
 	}
+
 	out, err := exec.CommandContext(t.Context(), "/bin/sh", "-c", script.String()).CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s", err, out)
@@ -136,6 +142,7 @@ func TestEveryCommandWorks(t *testing.T) {
 	if err := d.Process.Signal(syscall.SIGINT); err != nil {
 		t.Fatal(err)
 	}
+
 	if said := d.end(t); !strings.Contains(said, "are stopped") || !d.ProcessState.Success() {
 		t.Errorf("%v, it said %q", d.ProcessState, said)
 	}
@@ -153,6 +160,7 @@ func TestGreetingServesScripts(t *testing.T) {
 	} else if out, err := exec.CommandContext(t.Context(), "/bin/sh", "-euc", script+control).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
+
 	if err := d.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}

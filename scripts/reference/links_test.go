@@ -23,6 +23,7 @@ func TestRelativeLinks(t *testing.T) {
 				target = filepath.Join(filepath.Dir(page.path), found[1])
 				linked[target] = true
 			}
+
 			if _, err := os.Stat(filepath.Join(root, target)); err != nil {
 				t.Errorf("%s links to %s, which does not exist", page.path, found[1])
 			} else if found[2] != "" && !anchors(readFile(t, target))[found[2]] {
@@ -30,6 +31,7 @@ func TestRelativeLinks(t *testing.T) {
 			}
 		}
 	}
+
 	for _, pattern := range []string{"docs/*.md", "docs/*/*.md", "docs/*/*/*.md", "docs/examples/*/*"} {
 		paths, _ := fs.Glob(os.DirFS(root), pattern) // the patterns are well-formed
 		for _, path := range paths {
@@ -80,6 +82,7 @@ func readPages(t *testing.T) []markdownFile {
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("no page is %s (%v)", pattern, err)
 		}
+
 		for _, path := range paths {
 			raw, err := os.ReadFile(path)
 			if err != nil {
@@ -88,6 +91,7 @@ func readPages(t *testing.T) []markdownFile {
 			all = append(all, markdownFile{strings.TrimPrefix(path, root+string(filepath.Separator)), string(raw)})
 		}
 	}
+
 	return all
 }
 

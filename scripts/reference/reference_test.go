@@ -19,6 +19,7 @@ func TestGeneratedPagesAreFresh(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, p := range all {
 		stored, err := os.ReadFile(filepath.Join(root, p.path))
 		if err != nil {
@@ -39,10 +40,12 @@ func TestGeneratedTablesAreWellFormed(t *testing.T) {
 		t.Fatal(err)
 	}
 	cells := func(line string) int { return strings.Count(strings.ReplaceAll(line, `\|`, ""), "|") }
+
 	for _, p := range all {
 		if filepath.Ext(p.path) != ".md" {
 			continue
 		}
+
 		before := ""
 		for number, line := range strings.Split(string(p.text), "\n") {
 			if strings.HasPrefix(line, "|") && strings.HasPrefix(before, "|") && cells(line) != cells(before) {

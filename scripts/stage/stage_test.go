@@ -44,15 +44,18 @@ func TestTwoStagesRunAtOnce(t *testing.T) {
 		}
 		defer s.Close()
 		urls = append(urls, s.OracleURL())
+
 		result, err := s.Run(t.Context(), "oracle-financials-sim clock advance "+ahead.String())
 		if err != nil || result.Code != 0 {
 			t.Fatalf("%+v, %v", result, err)
 		}
+
 		shown, err := time.Parse(time.RFC3339, strings.TrimSpace(result.Stdout))
 		if off := time.Until(shown) - ahead; err != nil || off.Abs() > time.Hour {
 			t.Errorf("the pod's clock shows %s, want it %s ahead: it was moved before, or is another's", result.Stdout, ahead)
 		}
 	}
+
 	if urls[0] == urls[1] {
 		t.Errorf("both pods are %s", urls[0])
 	}
@@ -76,10 +79,12 @@ func TestServersEndWithKilledParent(t *testing.T) {
 	if err := child.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	addresses, err := io.ReadAll(out)
 	if err != nil || strings.Count(string(addresses), "\n") != 2 {
 		t.Fatalf("it printed %q, %v", addresses, err)
 	}
+
 	if err := child.Process.Signal(syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}

@@ -48,8 +48,10 @@ func Fails(requests []oraclesim.Request) Behaviour {
 				critical = append(critical, i, min(i+1, len(requests)-1))
 			}
 		}
+
 		fault := pick(w, faultKinds()...)
 		fault.Count = pick(w, 0, 1)
+
 		if len(requests) > 0 {
 			if len(critical) == 0 {
 				critical = every
@@ -59,6 +61,7 @@ func Fails(requests []oraclesim.Request) Behaviour {
 			fault.Skip = len(slices.DeleteFunc(slices.Clone(requests[:i]), func(r oraclesim.Request) bool { return r.Domain != fault.Domain }))
 			w.t.Logf("Oracle fails at request %d of %d, %s %s: %+v", i+1, len(requests), requests[i].Method, requests[i].Path, fault)
 		}
+
 		w.must(w.Pod.Inject(fault))
 	}}
 }

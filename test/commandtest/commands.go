@@ -42,6 +42,7 @@ func Commands() []Command {
 		force    = "retire *.* --invalidate --force --yes"
 		importIt = "import FILE"
 	)
+
 	type all = []promise
 	return []Command{
 		// name, command line, situation, promises after success, promises in any case, where it must succeed

@@ -56,9 +56,11 @@ func (w *world) checkInvalidated(x export) {
 				w.errorf(it, "the export has password_invalidated, but a served password of %s logs in", old.Username)
 			}
 		}
+
 		if claimed && len(w.changes(entry.Username)) == 0 {
 			w.errorf(it, "the export has password_invalidated, but Oracle never changed the password of %s", entry.Username)
 		}
+
 		// The engine cannot know of a planted password, until Oracle refuses the one that should have replaced it.
 		if claimed && w.refusedLogin(entry.Username) && slices.ContainsFunc(it.planted, w.works) {
 			w.errorf(it, "the export has password_invalidated after a refused login, and a planted password logs in")
@@ -93,16 +95,19 @@ func (w *world) checkRecord(obeys bool) {
 	w.pass(time.Minute)
 	whole, recent := w.export(), w.export("--from", from)
 	w.checkInvalidated(whole)
+
 	for _, it := range w.integrations {
 		harmsNobody(w, it)
 		for _, user := range it.users() {
 			w.checkEvents(it, user, whole.Events, obeys)
 		}
+
 		for _, r := range whole.rows(it, it.overdue) {
 			if r.Compliance == "compliant" {
 				w.errorf(it, "%s is compliant for all time, although its password outlived the limit", r.Username)
 			}
 		}
+
 		w.checkCompliance(it, recent)
 	}
 }
@@ -116,6 +121,7 @@ func (w *world) checkCompliance(it *integration, x export) {
 		changes := w.Pod.PasswordChanges(user)
 		return len(changes) == 0 || changes[len(changes)-1].By == "admin"
 	})
+
 	for _, user := range entry.users() {
 		rows := x.rows(it, []string{user})
 		if len(rows) != 1 {
@@ -126,6 +132,7 @@ func (w *world) checkCompliance(it *integration, x export) {
 		if compliant && slices.Contains(overdue, user) {
 			w.errorf(it, "%s is compliant, but its password in Oracle is older than the limit", user)
 		}
+
 		if !compliant && len(overdue) == 0 && !setByOthers && (entry.HasPassword || rows[0].Invalidated) {
 			w.errorf(it, "%s is %s (%s), but the engine has set its password within the limit", user, rows[0].Compliance, rows[0].Reason)
 		}
@@ -143,14 +150,17 @@ func (w *world) checkEvents(it *integration, user string, events []event, obeys 
 	for _, c := range w.changes(user) {
 		changes = append(changes, c.Time.Truncate(time.Second))
 	}
+
 	for i, claim := range claims {
 		if i >= len(changes) || changes[i].After(claim.Time) {
 			w.errorf(it, "the event %+v claims a change that Oracle did not make; it changed the password at %v", claim, changes)
 		}
 	}
+
 	if obeys {
 		events = claims
 	}
+
 	for i, changed := range changes {
 		if changed.Equal(w.lateAt.Truncate(time.Second)) {
 			changed = w.cutoff.Truncate(time.Second) // the event of a delayed request precedes its change

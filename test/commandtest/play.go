@@ -23,12 +23,14 @@ func (s Site) Play(t *testing.T, random *rand.Rand, command Command, cells []Cel
 	if !obeys {
 		behaviour.start(w)
 	}
+
 	last := w.run("first run")
 	requests := w.Pod.Requests()
 	w.compare(plan, last, obeys)
 	if !obeys {
 		last = w.rerun(last)
 	}
+
 	for _, it := range w.integrations {
 		r := last.results[it.name]
 		if !r.succeeded() && command.possible(it.Cell) {
@@ -38,6 +40,7 @@ func (s Site) Play(t *testing.T, random *rand.Rand, command Command, cells []Cel
 			servesWorkingToken(w, it)
 		}
 	}
+
 	w.checkRecord(obeys)
 	return requests
 }
@@ -50,10 +53,12 @@ func (w *world) prepare(cells []Cell) {
 	for _, c := range cells {
 		w.integrations = append(w.integrations, w.create(c))
 	}
+
 	if strings.Contains(w.command.line, "password_set_time") || w.command.is("import") || w.rand.IntN(2) == 0 {
 		w.pass(maxAge)
 	}
 	w.pass(time.Hour)
+
 	for _, it := range w.integrations {
 		it.leaked, it.changesBefore = slices.Clone(it.served), w.countChanges(it)
 		it.previous = login{Username: it.first}
@@ -65,6 +70,7 @@ func (w *world) prepare(cells []Cell) {
 			w.command.after(w, it)
 		}
 	}
+
 	w.pass(time.Minute)
 	if len(w.integrations[0].planted) > 0 {
 		w.logInBystander()
@@ -89,16 +95,19 @@ func (w *world) rerun(last report) report {
 	if last.code == 0 {
 		return last
 	}
+
 	for _, it := range w.integrations {
 		if w.readEntry(it).Username != "" {
 			w.write("check/"+it.name, nil) // the default schedule would have checked by now, but the site checks rarely to save time
 		}
 	}
+
 	w.pass(10 * time.Minute)
 	last = w.run("run after the trouble")
 	if advice := "--retry-refused"; strings.Contains(w.integrations[0].result.Message, advice) {
 		last = w.run("run with "+advice, advice)
 	}
+
 	for _, repair := range []func(*integration){w.releaseHold, w.adoptPassword} {
 		held := slices.DeleteFunc(slices.Clone(w.integrations), func(it *integration) bool {
 			s := w.readStatus(it)
@@ -107,12 +116,14 @@ func (w *world) rerun(last report) report {
 		if len(held) == 0 {
 			break
 		}
+
 		w.pass(2 * time.Hour)
 		for _, it := range held {
 			repair(it)
 		}
 		last = w.run("run after a repair")
 	}
+
 	if last.code != 0 && slices.ContainsFunc(w.integrations, w.forgetExhausted) {
 		last = w.run("run after forget_former_users")
 	}
@@ -158,6 +169,7 @@ func (w *world) adoptPassword(it *integration) {
 		side := []string{"current", "standby"}[i]
 		w.write("reconcile/"+it.name, fields{"action": "adopt", "account": side, "password": l.Password, "count_reset": true})
 	}
+
 	if creds, served := w.readCreds(it); served {
 		it.previous = creds.login
 	}
@@ -191,20 +203,24 @@ func (w *world) run(step string, flags ...string) report {
 			}
 		}
 	}
+
 	got := w.execute(flags...)
 	for _, it := range w.integrations {
 		r := got.results[it.name]
 		it.result = r
+
 		promises := append([]promise{harmsNobody}, w.command.always...)
 		if r.succeeded() || got.code == 0 {
 			promises = append(append(promises, w.command.promises...), servesWorkingPassword)
 		} else if w.command.endsPasswords() {
 			namesSurvivors(w, it, r)
 		}
+
 		for _, promise := range promises {
 			promise(w, it)
 		}
 	}
+
 	if got.code != 0 && w.command.endsPasswords() { // after a success, checkRecord does this
 		w.checkInvalidated(w.export())
 	}
@@ -221,6 +237,7 @@ func (w *world) dryRun() report {
 		for _, it := range w.integrations {
 			paths = append(paths, "integrations/"+it.name, "history/"+it.name)
 		}
+
 		for _, path := range paths {
 			var raw json.RawMessage
 			w.read(path, &raw)
@@ -228,6 +245,7 @@ func (w *world) dryRun() report {
 		}
 		return data
 	}
+
 	before := stored()
 	plan := w.execute("--dry-run")
 	if !maps.Equal(before, stored()) {
@@ -264,16 +282,19 @@ func (w *world) execute(flags ...string) report {
 		if err := json.Unmarshal([]byte(stdout), &output); err != nil && !w.perIntegration() {
 			w.t.Fatalf("%s: exit code %d without a report: %s%s", w.step, code, stdout, stderr)
 		}
+
 		if len(output.Results) == 0 && w.perIntegration() { // it prints a status instead of a report
 			output.Results = []result{{Name: batch[0].name, Result: "done", Message: stderr}}
 			if code != 0 {
 				output.Results[0].Result = "failed"
 			}
 		}
+
 		w.t.Logf("%s: exit code %d: %+v", w.step, code, output.Results)
 		if failed := slices.ContainsFunc(output.Results, func(r result) bool { return !r.succeeded() }); failed != (code != 0) {
 			w.t.Errorf("%s: the exit code %d contradicts the results", w.step, code)
 		}
+
 		got.code = max(got.code, code)
 		for _, it := range batch {
 			got.results[it.name] = result{Result: "unchanged"}
@@ -282,6 +303,7 @@ func (w *world) execute(flags ...string) report {
 			}
 		}
 	}
+
 	return got
 }
 
@@ -290,6 +312,7 @@ func (w *world) batches() [][]*integration {
 	if w.perIntegration() {
 		return slices.Collect(slices.Chunk(w.integrations, 1))
 	}
+
 	batches := make([][]*integration, 2)
 	for _, it := range w.integrations {
 		if len(it.imported) > 0 && it.imported[0].Password == "" {

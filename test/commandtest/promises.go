@@ -19,9 +19,11 @@ func rotatesOnce(w *world, it *integration) {
 	if now, _ := w.readCreds(it); now.login == it.previous {
 		w.errorf(it, "creds/ still serves the previous password")
 	}
+
 	if works := w.works(it.previous); works != (it.Shape == Pair) {
 		w.errorf(it, "the previous password of %s logs in: %t", it.previous.Username, works)
 	}
+
 	for _, old := range it.leaked {
 		if it.Shape == Pair && old != it.previous && w.works(old) {
 			w.errorf(it, "an older password of %s still logs in", old.Username)

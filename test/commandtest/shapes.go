@@ -120,9 +120,11 @@ func (w *world) create(c Cell) *integration {
 	if c.Shape != TokensOnly {
 		entry["password"], entry["password_set_time"] = firstPassword, stamp(time.Now())
 	}
+
 	if it.signs {
 		entry["signer"] = signer
 	}
+
 	if c.beganAsPair() {
 		it.second = prefix + "B"
 		entry["standby_username"], entry["standby_password"] = it.second, firstPassword
@@ -131,6 +133,7 @@ func (w *world) create(c Cell) *integration {
 			entry["directory"] = Fusion
 		}
 	}
+
 	if c.Shape == ReplacedUser {
 		it.replaced = prefix + "OLD"
 		entry["username"] = it.replaced
@@ -138,13 +141,16 @@ func (w *world) create(c Cell) *integration {
 	for _, user := range it.users() {
 		w.must(w.Pod.AddUser(oraclesim.User{Name: user, Password: firstPassword, IdentityAdmin: c.Way == SelfManaged}))
 	}
+
 	w.write(path, entry)
 	w.readCreds(it)
+
 	if c.beganAsPair() {
 		w.write("rotate/"+it.name, nil)
 		w.check(it) // verifies the tokens of the other user
 		w.readCreds(it)
 	}
+
 	w.reshape(it)
 	if c.beganAsPair() {
 		w.patch(path, fields{"directory": c.directory()})
@@ -165,6 +171,7 @@ func (w *world) reshape(it *integration) {
 	case ReplacedUser:
 		w.patch(path, fields{"username": it.first, "password": firstPassword, "password_set_time": stamp(time.Now()), "replace_user": true})
 		w.readCreds(it)
+
 	case Disabled:
 		w.patch(path, fields{"disabled": true})
 		it.disabled = true
@@ -227,6 +234,7 @@ func deleteEntry(w *world, it *integration) {
 		}
 		it.imported = append(it.imported, row)
 	}
+
 	_, err := w.Vault.Logical().Delete(w.Mount + "/integrations/" + it.name)
 	w.must(err)
 	it.disabled = false
@@ -250,6 +258,7 @@ func (w *world) importFile(batch []*integration) string {
 		"name", "server_url", "ca_cert", "policy", "directory", "signer",
 		"username", "password", "password_set_time", "standby_username", "standby_password",
 	}}
+
 	for _, it := range batch {
 		var itsSigner string
 		if it.signs {
@@ -259,17 +268,20 @@ func (w *world) importFile(batch []*integration) string {
 		if len(it.imported) > 1 {
 			standby = it.imported[1]
 		}
+
 		rows = append(rows, []string{
 			it.name, w.URL, w.CACert, policy, it.directory(), itsSigner,
 			user.Username, user.Password, stamp(w.cutoff), standby.Username, standby.Password,
 		})
 	}
+
 	var text bytes.Buffer
 	for i := range rows {
 		if batch[0].imported[0].Password == "" {
 			rows[i] = rows[i][:slices.Index(rows[0], "username")+1]
 		}
 	}
+
 	w.must(csv.NewWriter(&text).WriteAll(rows))
 	path := filepath.Join(w.t.TempDir(), "users.csv")
 	w.must(os.WriteFile(path, text.Bytes(), 0o600))

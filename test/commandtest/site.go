@@ -95,6 +95,7 @@ func (w *world) connect(cells []Cell) {
 		"type": "identity_domain", "url": w.DomainURL, "ca_cert": w.CACert, "client_id": client, "client_secret": firstPassword,
 		"allowed_usernames": "API_*", "allowed_server_hosts": w.serverHosts(),
 	})
+
 	if slices.ContainsFunc(cells, func(c Cell) bool { return c.Way == Fusion || c.beganAsPair() }) {
 		w.write("directories/"+string(Fusion), fields{
 			"type": "fusion", "url": w.URL, "ca_cert": w.CACert, "username": adminUser, "password": firstPassword, "allowed_usernames": "API_*",

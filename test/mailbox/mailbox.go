@@ -54,6 +54,7 @@ func Serve(listener net.Listener, options Options) *Server {
 		defer close(s.stopped)
 		_ = s.smtp.Serve(listener) // it fails only when the listener is closed
 	}()
+
 	return s
 }
 

@@ -24,9 +24,11 @@ func TestBuildPluginMakesTwoVersionsForOneVault(t *testing.T) {
 		if err := vaultdev.RegisterPlugin(t.Context(), server.Client(), plugin); err != nil {
 			t.Fatal(err)
 		}
+
 		if err := vaultdev.Mount(t.Context(), server.Client(), version, plugin.Name, version); err != nil {
 			t.Fatal(err)
 		}
+
 		mount, err := server.Client().Sys().GetMountWithContext(t.Context(), version)
 		if err != nil {
 			t.Fatal(err)

@@ -138,6 +138,7 @@ func (c *Cluster) Active(ctx context.Context) *Server {
 			continue
 		}
 		asked++
+
 		go func() {
 			if node.active(ctx) != nil {
 				said <- nil
@@ -236,6 +237,7 @@ func (c *Cluster) await(ctx context.Context, what string, try func(context.Conte
 		if err == nil {
 			return nil
 		}
+
 		if ctx.Err() != nil {
 			return fmt.Errorf("wait for %s (%w): %w\n%s", what, ctx.Err(), err, c.Describe(ctx))
 		}

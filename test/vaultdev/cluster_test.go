@@ -22,6 +22,7 @@ func startCluster(t *testing.T) *vaultdev.Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Logf("the cluster was ready after %s", time.Since(begun).Round(time.Millisecond))
 	t.Cleanup(func() {
 		if err := cluster.Close(); err != nil {
@@ -59,6 +60,7 @@ func TestClusterSurvivesLossOfActiveNode(t *testing.T) {
 			func(context.Context, *vaultdev.Server) error { return nil },
 		},
 	}
+
 	for _, loss := range losses {
 		term := awaitHealthy(t, cluster)
 		before := term.Node
@@ -71,10 +73,12 @@ func TestClusterSurvivesLossOfActiveNode(t *testing.T) {
 		if err := loss.restore(t.Context(), before); err != nil {
 			t.Fatalf("after %s: %v", loss.what, err)
 		}
+
 		if err := vaultdev.Mount(t.Context(), after.Client(), loss.what, "kv", ""); err != nil {
 			t.Errorf("when %s, the new active node: %v", loss.what, err)
 		}
 	}
+
 	if _, err := cluster.AwaitHealthy(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -84,6 +88,7 @@ func TestPartitionedNodeRejoinsCluster(t *testing.T) {
 	t.Parallel()
 	cluster := startCluster(t)
 	term := awaitHealthy(t, cluster)
+
 	before := term.Node
 	err := cluster.CutOff(before)
 	if runtime.GOOS != "linux" {
@@ -95,6 +100,7 @@ func TestPartitionedNodeRejoinsCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	after := awaitNext(t, cluster, term).Node
 	if err := vaultdev.Mount(t.Context(), after.Client(), "there", "kv", ""); err != nil {
 		t.Errorf("the part with two nodes does not work: %v", err)
@@ -105,10 +111,12 @@ func TestPartitionedNodeRejoinsCluster(t *testing.T) {
 	if text := cluster.Describe(t.Context()); strings.Count(text, "(*Core).runStandby") < len(cluster.Nodes()) {
 		t.Errorf("the description lacks a node's goroutines:\n%s", text)
 	}
+
 	cluster.Reconnect()
 	if _, err := cluster.AwaitHealthy(t.Context()); err != nil {
 		t.Error(err)
 	}
+
 	// The node serves what was stored during the partition as soon as it has connected to the active node.
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		_, err := before.Client().Sys().GetMountWithContext(t.Context(), "there")

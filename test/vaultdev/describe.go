@@ -69,6 +69,7 @@ func (s *Server) goroutines(ctx context.Context) string {
 				functions = append(functions, path.Base(name))
 			}
 		}
+
 		if count, _, _ := strings.Cut(stack, " "); len(functions) > 0 {
 			lines = append(lines, count+" "+strings.Join(functions, " < "))
 		}

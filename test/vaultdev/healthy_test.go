@@ -21,6 +21,7 @@ func busyCluster(t *testing.T, applied func(last uint64) uint64) *Cluster {
 	t.Helper()
 	var last atomic.Uint64
 	last.Store(100)
+
 	c := &Cluster{relays: newRelays()}
 	for _, active := range []bool{true, false} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -33,6 +34,7 @@ func busyCluster(t *testing.T, applied func(last uint64) uint64) *Cluster {
 					index = applied(last.Load())
 				}
 				_ = json.NewEncoder(w).Encode(api.LeaderResponse{IsSelf: active, LeaderAddress: "node1", RaftCommittedIndex: index, RaftAppliedIndex: index})
+
 			case "/v1/sys/pprof/goroutine":
 				fmt.Fprint(w, "goroutine profile: total 2\n2 @ 0x1\n#\t0x1\tgithub.com/hashicorp/vault/vault.(*Core).preSeal+0x1\tcore.go:1\n\n")
 			default:
@@ -40,6 +42,7 @@ func busyCluster(t *testing.T, applied func(last uint64) uint64) *Cluster {
 			}
 		}))
 		t.Cleanup(server.Close)
+
 		node := &Server{transport: &http.Transport{}, process: &process{}, layout: layout{logPath: filepath.Join(t.TempDir(), "log")}}
 		if err := os.WriteFile(node.LogPath(), []byte("[WARN] leadership lost\n"+strings.Repeat("[TRACE] request\n", 1000)), 0o600); err != nil {
 			t.Fatal(err)
@@ -49,6 +52,7 @@ func busyCluster(t *testing.T, applied func(last uint64) uint64) *Cluster {
 		}
 		c.nodes = append(c.nodes, node)
 	}
+
 	return c
 }
 
@@ -77,6 +81,7 @@ func TestFailedWaitDescribesTheNodes(t *testing.T) {
 		}
 		return 7
 	})
+
 	_, err := c.AwaitHealthy(ctx)
 	for _, want := range []string{"node2: cut_off=false active=false", "applied=7", "2 vault.(*Core).preSeal", "leadership lost"} {
 		if !strings.Contains(fmt.Sprint(err), want) {

@@ -35,10 +35,12 @@ func TestChildrenFromListing(t *testing.T) {
   412    17 /private/tmp/plugins/other
   413     7 /Applications/With Blank/tool
 `
+
 	pids, executables := vaultdev.PIDsInListing(listing, 7)
 	if diff := cmp.Diff([]int{411, 413}, pids); diff != "" {
 		t.Error(diff)
 	}
+
 	want := []string{"/private/tmp/plugins/vault-plugin", "/Applications/With Blank/tool"}
 	if diff := cmp.Diff(want, executables); diff != "" {
 		t.Error(diff)

@@ -21,10 +21,12 @@ func TestStartErrorIncludesVaultLog(t *testing.T) {
 	if err := os.WriteFile(broken, []byte("#!/bin/sh\necho no such storage >&2\nexit 1\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
+
 	_, err := vaultdev.StartDev(t.Context(), vaultdev.Options{Binary: broken, Dir: t.TempDir()})
 	if err == nil || !strings.Contains(err.Error(), "no such storage") {
 		t.Errorf("the error is %v, want the end of the log in it", err)
 	}
+
 	_, err = vaultdev.StartRaft(t.Context(), vaultdev.Options{Binary: broken + "-absent", Dir: t.TempDir()})
 	if !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the error is %v, want one of a missing file", err)
@@ -39,14 +41,17 @@ func TestVaultEndsWithParentProcess(t *testing.T) {
 	}
 	self := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestVaultEndsWithParentProcess$", "-test.v")
 	self.Env = append(os.Environ(), "VAULTDEV_TEST_ORPHAN="+t.TempDir())
+
 	out, err := self.CombinedOutput()
 	if err == nil {
 		t.Fatal("the helper ended well, want it killed")
 	}
+
 	_, rest, found := strings.Cut(string(out), "pid=")
 	if !found {
 		t.Fatalf("the helper started no Vault:\n%s", out)
 	}
+
 	pid, err := strconv.Atoi(strings.Fields(rest)[0])
 	if err != nil {
 		t.Fatal(err)

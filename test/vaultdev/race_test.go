@@ -18,6 +18,7 @@ func TestRaceReportShowsPluginRace(t *testing.T) {
 	if report, err := server.RaceReport(); err != nil || report != "" {
 		t.Fatalf("the report of a quiet plugin is %q, %v", report, err)
 	}
+
 	if _, err := server.Client().Logical().ReadWithContext(t.Context(), "echo/race"); err != nil {
 		t.Fatal(err)
 	}

@@ -209,6 +209,7 @@ func (s *Server) waitFor(ctx context.Context, what string, ready func(context.Co
 		if err == nil {
 			return nil
 		}
+
 		select {
 		case <-p.exited:
 			return fmt.Errorf("vault ended before it was %s; the end of its log %s:\n%s", what, s.LogPath(), logTail(s.LogPath()))

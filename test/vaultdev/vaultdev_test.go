@@ -46,6 +46,7 @@ func mountEcho(t *testing.T, server *vaultdev.Server) {
 	if err := vaultdev.RegisterPlugin(t.Context(), server.Client(), plugin); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := vaultdev.Mount(t.Context(), server.Client(), "echo", "echo", "v0.0.1"); err != nil {
 		t.Fatal(err)
 	}
@@ -77,6 +78,7 @@ func awaitRestart(t *testing.T, server *vaultdev.Server) int {
 			pid, _ := echo(t, server)
 			return pid
 		}
+
 		select {
 		case <-deadline:
 			t.Fatal(err)
@@ -167,6 +169,7 @@ func TestDevServerIgnoresVaultEnvironment(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("VAULT_BIN", binary)
+
 	for name, value := range map[string]string{
 		"VAULT_ADDR": "http://127.0.0.1:1", "VAULT_TOKEN": "a-stranger", "VAULT_NAMESPACE": "elsewhere",
 		"VAULT_WRAP_TTL": "60s", "VAULT_HEADERS": `{"X-Own":"1"}`, "VAULT_DEV_ROOT_TOKEN_ID": "root",
@@ -174,6 +177,7 @@ func TestDevServerIgnoresVaultEnvironment(t *testing.T) {
 	} {
 		t.Setenv(name, value)
 	}
+
 	server := start(t, vaultdev.StartDev)
 	self, err := server.Client().Auth().Token().LookupSelfWithContext(t.Context())
 	if err != nil {
@@ -199,6 +203,7 @@ func TestCloseRemovesItsOwnDirectory(t *testing.T) {
 	if _, err := os.Stat(server.LogPath()); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the log is still there: %v", err)
 	}
+
 	if err := server.Close(); err != nil {
 		t.Errorf("a second Close says %v", err)
 	}

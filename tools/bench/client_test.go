@@ -13,6 +13,7 @@ func TestCompareTimesEveryReadAfterWarmup(t *testing.T) {
 	requests := map[string]*atomic.Int64{"/a": {}, "/b": {}}
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { requests[path.Dir(r.URL.Path)].Add(1) }))
 	defer server.Close()
+
 	r := &reader{client: server.Client(), address: server.URL}
 	results, err := r.compare(t.Context(), 4, 2, "/a/", "/b/")
 	if err != nil {

@@ -47,6 +47,7 @@ func TestWriteManualReplacesOnlyThePlanningFigures(t *testing.T) {
 	if err := os.MkdirAll(filepath.Dir(benchmarksPath), 0o700); err != nil {
 		t.Fatal(err)
 	}
+
 	const head, tail = "before\n" + planningBegin + "\n\n", "\n" + planningEnd + "\nafter\n"
 	for _, test := range []struct {
 		old, want string
@@ -64,6 +65,7 @@ func TestWriteManualReplacesOnlyThePlanningFigures(t *testing.T) {
 			t.Errorf("got %q, %v, want %q", got, err, test.want)
 		}
 	}
+
 	if got := readPage(t, benchmarksPath); got != "details" {
 		t.Errorf("got %q, want the details", got)
 	}
@@ -77,10 +79,12 @@ func TestPlanningFiguresMatchTheirTemplate(t *testing.T) {
 	for _, name := range regexp.MustCompile(`\$f\.(\w+)`).FindAllStringSubmatch(planningTemplate, -1) {
 		p.Figures[name[1]] = figure
 	}
+
 	planning, err := p.render(planningTemplate)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want := planningBegin + "\n\n" + planning + "\n" + planningEnd
 	pattern := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(want), figure, ".+"))
 	if !pattern.MatchString(readPage(t, "../../"+guaranteesPath)) {

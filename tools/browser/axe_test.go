@@ -33,6 +33,7 @@ func inspect(t testing.TB, b *tab) (violations, undecided []finding) {
 	if !evaluate[bool](t, b, "typeof axe === 'object'") {
 		evaluate[bool](t, b, source+"\n;true")
 	}
+
 	found := evaluate[struct {
 		Wrong  []finding `json:"wrong"`
 		Unsure []finding `json:"unsure"`
@@ -53,5 +54,6 @@ func inspect(t testing.TB, b *tab) (violations, undecided []finding) {
 	if found.Passed < 10 {
 		t.Errorf("axe-core looked at %d rules only, so that it says nothing", found.Passed)
 	}
+
 	return found.Wrong, found.Unsure
 }

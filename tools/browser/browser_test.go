@@ -33,8 +33,10 @@ func startChromium() (context.Context, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	// Go's test cache depends on the variables that a test reads, so reading this one reruns the tests for a new browser.
 	version := os.Getenv("CHROMIUM_VERSION")
+
 	folder, err := os.MkdirTemp("", "page-browser-")
 	if err != nil {
 		return nil, err
@@ -45,9 +47,11 @@ func startChromium() (context.Context, error) {
 		chromedp.Flag("force-color-profile", "srgb"), chromedp.Flag("font-render-hinting", "none"),
 		chromedp.WSURLReadTimeout(browserTimeout),
 	)
+
 	if os.Geteuid() == 0 { // Chromium's sandbox does not run as root
 		options = append(options, chromedp.NoSandbox)
 	}
+
 	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, cancel := chromedp.NewContext(allocator)
 	stopChromium = func() {
@@ -55,6 +59,7 @@ func startChromium() (context.Context, error) {
 		stop()
 		_ = os.RemoveAll(folder)
 	}
+
 	if err := chromedp.Do(ctx); err != nil {
 		return nil, fmt.Errorf("start %s (%s): %w", binary, version, err)
 	}

@@ -23,6 +23,7 @@ func TestChecksDetectFaultyPage(t *testing.T) {
 		fmt.Fprintf(w, badPage, other.URL)
 	}))
 	defer server.Close()
+
 	b := open(t, server.URL, "/", desktop)
 	violations, _ := inspect(t, b)
 	for _, rule := range []string{"color-contrast", "label"} {
@@ -33,6 +34,7 @@ func TestChecksDetectFaultyPage(t *testing.T) {
 	if len(overflowing(t, b)) < 2 {
 		t.Error("what is too wide is not found")
 	}
+
 	evaluate[bool](t, b, "console.error('said'), setTimeout(() => { throw new Error('thrown') }), new Promise(r => setTimeout(() => r(true), 50))")
 	faults, foreign := b.problems()
 	all := strings.Join(faults, "\n")

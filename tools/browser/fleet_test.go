@@ -79,6 +79,7 @@ func TestFleetHasItsProblems(t *testing.T) {
 		default:
 			reason = "logged_in"
 		}
+
 		if string(s.Reason) != reason {
 			t.Errorf("%s has the reason %s, want %s: %s", s.Name, s.Reason, reason, s.Message)
 		}
@@ -211,6 +212,7 @@ func (s *story) addIntegrations() {
 		case name == refusedOne:
 			set = time.Now()
 			delete(entry, "directory")
+
 		case name == limitedOne:
 			entry["modules"] = "GL,FA"
 		case name == promotedOne: // only Fusion shows roles

@@ -24,6 +24,7 @@ func TestHostileTextIsEscapedAndIsolated(t *testing.T) {
 	noHistory := hostile(t)
 	noHistory.HistoryErr = errNasty
 	root, show := startServer(t)
+
 	b, all := newTab(t, root), hostile(t)
 	one := pathOf("team/"+nasty, nasty)
 	for name, tt := range map[string]struct {
@@ -39,11 +40,13 @@ func TestHostileTextIsEscapedAndIsolated(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			show(tt.agent)
 			b.visit(t, tt.path, desktop)
+
 			const markup = "script, img, iframe, object, embed, style, base, [onerror], [style]"
 			made := evaluate[[]string](t, b, "[...document.querySelectorAll('"+markup+"')].map(e => e.outerHTML)")
 			if len(made) > 0 {
 				t.Errorf("it has become %q", made)
 			}
+
 			found := evaluate[struct {
 				Shown   int      `json:"shown"`
 				Turning []string `json:"turning"`
@@ -66,10 +69,12 @@ func TestHostileTextIsEscapedAndIsolated(t *testing.T) {
 			if len(found.Turning) > 0 || found.Hidden {
 				t.Errorf("hidden characters: %t; not isolated: %q", found.Hidden, found.Turning)
 			}
+
 			if tt.path != one {
 				b.checkClean(t)
 				return
 			}
+
 			shown := evaluate[string](t, b, "document.querySelector('h1').innerText")
 			if !strings.HasPrefix(shown, "<img src=x onerror=alert(1)><script>alert('x')") {
 				t.Errorf("the heading is %q", shown)

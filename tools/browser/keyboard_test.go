@@ -61,6 +61,7 @@ func TestEverythingIsReachableByKeyboard(t *testing.T) {
 			if first := b.press(t, kb.Tab); first.Words != "Skip to the content" || !first.Inside || first.Covered {
 				t.Errorf("the first is %+v", first)
 			}
+
 			var reached []string
 			for place := 1; place < 200; place++ {
 				f := b.press(t, kb.Tab)
@@ -68,6 +69,7 @@ func TestEverythingIsReachableByKeyboard(t *testing.T) {
 					break
 				}
 				reached = append(reached, f.Words)
+
 				if f.Place != place {
 					t.Fatalf("after %d, Tab leads to %d: %q", place-1, f.Place, f.Words)
 				}
@@ -75,6 +77,7 @@ func TestEverythingIsReachableByKeyboard(t *testing.T) {
 					t.Errorf("one does not see that %q has the focus: %+v", f.Words, f)
 				}
 			}
+
 			rest := reached
 			for _, want := range tt.want {
 				at := 0

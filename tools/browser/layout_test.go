@@ -77,6 +77,7 @@ func TestPhoneFoldsMenusUntilAChoiceIsMade(t *testing.T) {
 	if menusVisible() {
 		t.Error("the menus are not folded")
 	}
+
 	b.do(t, chromedp.Click(chromedp.CSS(".menus summary")))
 	b.follow(t, chromedp.SetValue(chromedp.CSS("select[name=state]"), "rejected"), chromedp.Click(chromedp.CSS(".filter button")))
 	if !menusVisible() || len(names(t, b)) != 6 {
@@ -100,6 +101,7 @@ func brokenBadges(t testing.TB, b *tab) []string {
 		}
 		return broken
 	})`)
+
 	return slices.Compact(slices.Sorted(slices.Values(found)))
 }
 
@@ -110,6 +112,7 @@ func TestNoWordIsBrokenInBadge(t *testing.T) {
 	for _, width := range []int64{320, 641, 897, 1273, 1440} {           // the narrowest window of each layout, and a usual one
 		devices = append(devices, display{width: width, height: 900})
 	}
+
 	for _, device := range devices {
 		b.emulate(t, device)
 		if broken := brokenBadges(t, b); len(broken) > 0 {
@@ -126,6 +129,7 @@ func TestClickSelectsWholeCommand(t *testing.T) {
 	const action = `read -rs P && printf %s "$P" | vault patch 'team  b/oracle-financials/integrations/gl-prod' password=- && echo '<done>'`
 	agent := pagetest.Agent{}
 	agent.Mounts = append(agent.Mounts, pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(pagetest.Locked()).With(fields{"action": action})))
+
 	root := serve(t, agent)
 	b := newTab(t, root)
 	for _, path := range []string{"/", "/integrations/m/gl"} {

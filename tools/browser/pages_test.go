@@ -31,6 +31,7 @@ func kinds() []kind {
 	noHistory := func(t testing.TB) pagetest.Agent {
 		return pagetest.Agent{Mounts: pagetest.Mixed(t).Mounts, HistoryErr: pagetest.ErrTimeout}
 	}
+
 	return []kind{
 		{"empty", empty, "/", []display{desktop}},
 		{"unread", pagetest.Unread, "/", nil},
@@ -93,6 +94,7 @@ func TestEveryPageInBrowser(t *testing.T) {
 			if h1 := evaluate[string](t, b, "document.querySelector('h1').innerText"); h1 == "" {
 				t.Error("it shows no heading")
 			}
+
 			for _, device := range displays {
 				b.emulate(t, device)
 				violations, undecided := inspect(t, b)
@@ -102,16 +104,19 @@ func TestEveryPageInBrowser(t *testing.T) {
 					}
 					t.Errorf("%s: axe-core finds %s: %s\n%s", device, f.Rule, f.Help, strings.Join(f.Places, "\n"))
 				}
+
 				if got := hasLightBackground(t, b); got == (device.dark && !device.print) {
 					t.Errorf("%s: its background is light: %t", device, got)
 				}
 			}
+
 			for _, width := range widths {
 				b.emulate(t, display{width: width, height: 800, phone: width < 800})
 				for _, wide := range overflowing(t, b) {
 					t.Errorf("at a width of %d pixels something is wider than the page: %s", width, wide)
 				}
 			}
+
 			b.checkClean(t)
 		})
 	}
@@ -124,11 +129,13 @@ func (b *tab) checkClean(t testing.TB) {
 	for _, fault := range faults {
 		t.Errorf("the browser says: %s", fault)
 	}
+
 	for _, address := range foreign {
 		t.Errorf("the browser asked for %s", address)
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if len(b.policies) == 0 {
 		t.Error("no answer had a policy")
 	}

@@ -49,19 +49,23 @@ func TestPaper(t *testing.T) {
 					t.Errorf("%s is on paper", selector)
 				}
 			}
+
 			document, err := chromedp.Run(b.ctx, chromedp.PrintToPDF(chromedp.PDFPreferCSSPageSize(), chromedp.PDFPrintBackground()))
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if folder := os.Getenv("SCREENSHOTS"); folder != "" {
 				if err := os.MkdirAll(folder, 0o755); err != nil {
 					t.Fatal(err)
 				}
 				save(t, filepath.Join(folder, name+".pdf"), document)
 			}
+
 			if n := len(sheet.FindAll(document, -1)); n < 2 || n > tt.atMost {
 				t.Errorf("it takes %d sheets", n)
 			}
+
 			landscape := false
 			for _, size := range sizes.FindAllSubmatch(document, -1) {
 				landscape = landscape || strings.HasPrefix(string(size[1]), "84") // A4 is 842 points long

@@ -27,10 +27,12 @@ func TestPictures(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	for i, k := range kinds() {
 		if !slices.Contains(screenshotPages, k.name) || folder == "" && !soak(i) && k.name != "fleet-one" {
 			continue
 		}
+
 		t.Run(k.name, func(t *testing.T) {
 			b := open(t, serve(t, k.agent(t)), k.path, desktop)
 			seen := map[string]display{}
@@ -47,6 +49,7 @@ func TestPictures(t *testing.T) {
 				if same, known := seen[string(picture)]; known {
 					t.Errorf("%s: %s looks as %s does", k.name, device, same)
 				}
+
 				seen[string(picture)] = device
 				if folder != "" {
 					save(t, filepath.Join(folder, k.name+"-"+device.String()+"-first.png"), picture)

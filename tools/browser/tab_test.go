@@ -68,6 +68,7 @@ func (b *tab) emulate(t testing.TB, d display) {
 	if d.dark {
 		scheme = "dark"
 	}
+
 	command(t, b, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{
 		Width: d.width, Height: d.height, DeviceScaleFactor: float64(d.pixels()), Mobile: d.phone,
 	})
@@ -101,6 +102,7 @@ func newTab(t testing.TB, root string) *tab {
 	if err := chromedp.Do(ctx); err != nil { // without a timeout, which would close the tab when it ends
 		t.Fatal(err)
 	}
+
 	b.ctx = ctx
 	b.resetTimeout(t)
 	command(t, b, network.Enable, network.EnableParams{})
@@ -176,16 +178,19 @@ func evaluate[T any](t testing.TB, b *tab, expression string) T {
 func (b *tab) record(event any) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	switch e := event.(type) {
 	case *runtime.EventConsoleAPICalled:
 		b.fault("console.%s: %v", e.Type, e.Args)
 	case *runtime.EventExceptionThrown:
 		b.fault("exception: %s", e.ExceptionDetails.Text)
+
 	case *log.EventEntryAdded:
 		if e.Entry.URL == b.missingURL {
 			return // the expected 404
 		}
 		b.fault("%s %s: %s", e.Entry.Source, e.Entry.Level, e.Entry.Text)
+
 	case *audits.EventIssueAdded:
 		b.fault("issue: %s", e.Issue.Code)
 	case *page.EventJavascriptDialogOpening:
@@ -194,6 +199,7 @@ func (b *tab) record(event any) {
 		b.requests = append(b.requests, e.Request.URL)
 	case *network.EventLoadingFailed:
 		b.fault("a request failed: %s %s", e.ErrorText, e.BlockedReason)
+
 	case *network.EventResponseReceived:
 		for key, value := range e.Response.Headers {
 			if strings.EqualFold(key, "Content-Security-Policy") {

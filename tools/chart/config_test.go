@@ -46,6 +46,7 @@ func TestRenderedConfigMatchesAgentSchema(t *testing.T) {
 			if err := schema.Validate(config); err != nil {
 				t.Error(err)
 			}
+
 			for key := range config {
 				if !slices.Contains(contractKeys, key) {
 					t.Errorf("%q is no key of the agent's configuration", key)
@@ -76,6 +77,7 @@ func TestValuesSchemaHasEveryAgentKey(t *testing.T) {
 			}
 		})
 	}
+
 	t.Run("vault.auth", func(t *testing.T) {
 		want := keys(t, schemaAt(t, deploy+"/agent/config.schema.json", "$defs", "auth"))
 		want = slices.DeleteFunc(want, func(key string) bool { return key == "jwt_file" })
@@ -108,6 +110,7 @@ func TestNotesSayWhatTheHeartbeatLacks(t *testing.T) {
 		heartbeat = "config: {heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url}\n"
 		complete  = heartbeat + "credentialsSecret: agent\n"
 	)
+
 	for values, want := range map[string]string{
 		"{}":      "config.heartbeat_url_file",
 		heartbeat: "credentialsSecret",
@@ -135,11 +138,13 @@ func paths(value any) []string {
 		for _, item := range v {
 			found = append(found, paths(item)...)
 		}
+
 	case map[string]any:
 		for _, item := range v {
 			found = append(found, paths(item)...)
 		}
 	}
+
 	return found
 }
 

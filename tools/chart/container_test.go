@@ -24,6 +24,7 @@ func stages(t *testing.T) []instructions.Stage {
 	for _, warning := range parsed.Warnings {
 		t.Errorf("Containerfile: %s", warning.Short)
 	}
+
 	stages, _, err := instructions.Parse(parsed.AST, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -63,10 +64,12 @@ func TestImageContainsOnlyAgent(t *testing.T) {
 	if run := commands[*instructions.RunCommand](image); len(run) > 0 {
 		t.Error("something is run in an image that has no shell")
 	}
+
 	var files []string
 	for _, command := range commands[*instructions.CopyCommand](image) {
 		files = append(files, command.DestPath)
 	}
+
 	want := []string{
 		"/etc/ssl/certs/ca-certificates.crt", "/usr/local/bin/oracle-financials-agent", "/var/lib/oracle-financials-agent",
 	}
@@ -100,6 +103,7 @@ func TestImagePortAndStateDirMatchChart(t *testing.T) {
 	for _, pair := range only[*instructions.EnvCommand](t, image).Env {
 		got[pair.Key] = pair.Value
 	}
+
 	config := agentConfig(t, "")
 	for key, variable := range map[string]string{"listen": "ORACLE_FINANCIALS_AGENT_LISTEN", "state_dir": "ORACLE_FINANCIALS_AGENT_STATE_DIR"} {
 		if got[variable] != config[key] {
@@ -129,11 +133,13 @@ func TestImageBuildCopiesEveryAgentPackage(t *testing.T) {
 	for _, command := range commands[*instructions.CopyCommand](stages(t)[0]) {
 		given = append(given, command.SourcePaths...)
 	}
+
 	list, err := exec.CommandContext(t.Context(), "go", "list", "-C", "../..", "-deps", "./cmd/oracle-financials-agent").Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
 	seen := 0
+
 	for path := range strings.Lines(string(list)) {
 		folder, ours := strings.CutPrefix(strings.TrimSpace(path), module+"/")
 		if !ours {
@@ -144,6 +150,7 @@ func TestImageBuildCopiesEveryAgentPackage(t *testing.T) {
 			t.Errorf("the agent needs %s, and the builder is given only %q", folder, given)
 		}
 	}
+
 	if seen < 2 {
 		t.Errorf("only %d packages of ours were found", seen)
 	}

@@ -22,9 +22,11 @@ func TestChartHasCurrentAlertsAndDashboards(t *testing.T) {
 	if err != nil || len(dashboards) == 0 {
 		t.Fatalf("no dashboard in deploy/grafana: %v", err)
 	}
+
 	for _, dashboard := range dashboards {
 		originals[dashboard] = chartDir + "/files/dashboards/" + filepath.Base(dashboard)
 	}
+
 	for original, copied := range originals {
 		want := read(t, original)
 		if *update {
@@ -32,10 +34,12 @@ func TestChartHasCurrentAlertsAndDashboards(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		if diff := cmp.Diff(want, read(t, copied)); diff != "" {
 			t.Errorf("%s is another than %s (go test -C tools/chart -update copies it):\n%s", copied, original, diff)
 		}
 	}
+
 	shipped, _ := filepath.Glob(chartDir + "/files/dashboards/*.json")
 	if len(shipped) != len(dashboards) {
 		t.Errorf("the chart ships the dashboards %q, and there are %q", shipped, dashboards)
@@ -81,6 +85,7 @@ func TestDashboardIsRenderedUnchanged(t *testing.T) {
 		if err := json.Unmarshal([]byte(read(t, deploy+"/grafana/"+original)), &want); err != nil {
 			t.Fatal(err)
 		}
+
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s changed on its way through Helm:\n%s", name, diff)
 		}

@@ -23,6 +23,7 @@ func TestManifestsMatchGoldenFiles(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+
 			if diff := cmp.Diff(read(t, golden), got); diff != "" {
 				t.Errorf("rendered otherwise than %s (go test -C tools/chart -update writes it anew):\n%s", golden, diff)
 			}
@@ -45,7 +46,9 @@ func manifest(t *testing.T, with string) string {
 			}
 			text = before
 		}
+
 		all.WriteString("---\n# " + name + "\n" + strings.TrimSpace(text) + "\n")
 	}
+
 	return all.String()
 }

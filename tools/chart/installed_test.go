@@ -52,11 +52,13 @@ func decode(t *testing.T, text string) runtime.Object {
 	if err := yaml.Unmarshal([]byte(text), &kind); err != nil {
 		t.Fatal(err)
 	}
+
 	switch kind.Kind {
 	case monitoring.ServiceMonitorsKind:
 		object = decodeInto(t, text, &monitoring.ServiceMonitor{})
 	case monitoring.PrometheusRuleKind:
 		object = decodeInto(t, text, &monitoring.PrometheusRule{})
+
 	default:
 		strict := serializer.NewCodecFactory(legacyscheme.Scheme, serializer.EnableStrict)
 		decoded, err := runtime.Decode(strict.UniversalDecoder(), []byte(text))
@@ -65,6 +67,7 @@ func decode(t *testing.T, text string) runtime.Object {
 		}
 		object = decoded
 	}
+
 	// Helm sets the namespace when it installs.
 	accessor, err := meta.Accessor(object)
 	if err != nil {
@@ -103,6 +106,7 @@ func faults(t *testing.T, object runtime.Object) field.ErrorList {
 	case *monitoring.ServiceMonitor, *monitoring.PrometheusRule:
 		return nil // only the operator can validate these; here they get strict parsing, and the rules also promtool
 	}
+
 	t.Fatalf("the chart installs a %T, which it never did: say here how it is judged", object)
 	return nil
 }

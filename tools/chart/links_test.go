@@ -118,6 +118,7 @@ func TestVaultTokenHasVaultAudience(t *testing.T) {
 				audience = volume.Projected.Sources[0].ServiceAccountToken.Audience
 			}
 		}
+
 		if want := map[string]string{"kubernetes": "vault-1", "jwt": "vault-1"}[method]; audience != want {
 			t.Errorf("%s: the token is for %q, and should be for %q", method, audience, want)
 		}

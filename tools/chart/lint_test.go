@@ -16,6 +16,7 @@ func TestHelmLintFindsNothing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, file := range valueFiles(t) {
 			t.Run(version+"/"+filepath.Base(file), func(t *testing.T) {
 				linter := lint.AllWithKubeVersion(chartDir, values(t, read(t, file)), "monitoring", kubeVersion)

@@ -27,6 +27,7 @@ func templates(t *testing.T, with string) map[string]core.PodTemplateSpec {
 		if name == "NOTES.txt" {
 			continue
 		}
+
 		switch object := decode(t, text).(type) {
 		case *apps.Deployment:
 			found[name] = object.Spec.Template
@@ -34,6 +35,7 @@ func templates(t *testing.T, with string) map[string]core.PodTemplateSpec {
 			found[name] = object.Spec.JobTemplate.Spec.Template
 		}
 	}
+
 	if len(found) == 0 {
 		t.Fatal("no pod")
 	}
@@ -61,12 +63,14 @@ func TestPodsFitTheRestrictedPodSecurityStandard(t *testing.T) {
 		t.Fatal(err)
 	}
 	restricted := podsecurity.LevelVersion{Level: podsecurity.LevelRestricted, Version: podsecurity.LatestVersion()}
+
 	for _, file := range valueFiles(t) {
 		for name, template := range templates(t, read(t, file)) {
 			var pod corev1.PodSpec
 			if err := corev1conversion.Convert_core_PodSpec_To_v1_PodSpec(&template.Spec, &pod, nil); err != nil {
 				t.Fatal(err)
 			}
+
 			for _, result := range evaluator.EvaluatePod(restricted, &template.ObjectMeta, &pod) {
 				if !result.Allowed {
 					t.Errorf("%s: %s: %s: %s", file, name, result.ForbiddenReason, result.ForbiddenDetail)
@@ -80,6 +84,7 @@ func TestPodsFitTheRestrictedPodSecurityStandard(t *testing.T) {
 func TestUserIDIsOmittedOnOpenShift(t *testing.T) {
 	openShift := chartutil.DefaultCapabilities.Copy()
 	openShift.APIVersions = append(openShift.APIVersions, "security.openshift.io/v1")
+
 	for _, row := range []struct {
 		with    string
 		cluster *chartutil.Capabilities
@@ -95,6 +100,7 @@ func TestUserIDIsOmittedOnOpenShift(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		for _, name := range []string{"deployment.yaml", "cronjob.yaml"} {
 			text := files["oracle-financials-agent/templates/"+name]
 			for _, number := range []string{"runAsUser: 65532", "runAsGroup: 65532", "fsGroup: 65532"} {
@@ -152,11 +158,13 @@ func TestProbesAskForHealthAndReadiness(t *testing.T) {
 		if diff := cmp.Diff(&want, container.LivenessProbe.HTTPGet); diff != "" {
 			t.Errorf("liveness with %q:\n%s", with, diff)
 		}
+
 		want.Path = "/readyz"
 		if diff := cmp.Diff(&want, container.ReadinessProbe.HTTPGet); diff != "" {
 			t.Errorf("readiness with %q:\n%s", with, diff)
 		}
 	}
+
 	tcp := deployment(t, "web: {probe: TCP, configSecret: x}").Spec.Template.Spec.Containers[0]
 	if tcp.LivenessProbe.TCPSocket == nil || tcp.ReadinessProbe.TCPSocket == nil {
 		t.Error("with probe TCP the probes still ask by HTTP, which has no password")
@@ -191,9 +199,11 @@ func TestStateIsPersistentByDefault(t *testing.T) {
 				got = volume.PersistentVolumeClaim.ClaimName
 			}
 		}
+
 		if got != want {
 			t.Errorf("with %q the claim is %q, and should be %q", with, got, want)
 		}
+
 		_, made := rendered(t, with)["persistentvolumeclaim.yaml"]
 		if made != (with == "") {
 			t.Errorf("with %q a claim is made: %t", with, made)

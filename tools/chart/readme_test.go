@@ -20,10 +20,12 @@ func TestReadmeConfigurationsAreValid(t *testing.T) {
 	for _, match := range hereDocument.FindAllStringSubmatch(page, -1) {
 		files[match[1]] = match[2]
 	}
+
 	var config map[string]any
 	if err := yaml.UnmarshalStrict([]byte(files["/etc/oracle-financials-agent/agent.yaml"]), &config); err != nil || config == nil {
 		t.Fatalf("no configuration for systemd: %v", err)
 	}
+
 	if err := agentSchema(t).Validate(config); err != nil {
 		t.Error(err)
 	}
@@ -36,10 +38,12 @@ func TestReadmeConfigurationsAreValid(t *testing.T) {
 	if notifying := agentConfig(t, files["agent-values.yaml"]); notifying["heartbeat_url_file"] == nil || notifying["receivers"] == nil {
 		t.Error("the values of the page give no heartbeat or no receiver")
 	}
+
 	added := valuesToAdd.FindStringSubmatch(page)
 	if files["agent-values.yaml"] == "" || added == nil {
 		t.Fatal("no values for the chart")
 	}
+
 	manifests := rendered(t, files["agent-values.yaml"]+"\n"+added[1])
 	for _, name := range []string{"deployment.yaml", "servicemonitor.yaml", "prometheusrule.yaml", "dashboard.yaml"} {
 		if manifests[name] == "" {

@@ -12,6 +12,7 @@ func TestBadValuesAreRefusedWithAMessage(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no bad values in testdata/refused: %v", err)
 	}
+
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".yaml"), func(t *testing.T) {
 			text := read(t, file)
@@ -20,6 +21,7 @@ func TestBadValuesAreRefusedWithAMessage(t *testing.T) {
 			if !isComment || strings.TrimSpace(want) == "" {
 				t.Fatalf("the first line must be a comment with the message, not %q", first)
 			}
+
 			_, err := render(t, values(t, text))
 			if err == nil {
 				t.Fatalf("accepted, and should have said: %s", want)

@@ -85,6 +85,7 @@ func rendered(t *testing.T, text string) map[string]string {
 		t.Fatal(err)
 	}
 	byName := map[string]string{}
+
 	for file, content := range files {
 		if strings.TrimSpace(content) != "" && !strings.HasPrefix(path.Base(file), "_") {
 			byName[path.Base(file)] = content

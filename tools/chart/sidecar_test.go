@@ -20,6 +20,7 @@ func TestKubernetesAcceptsTheProxyBesideAnApplication(t *testing.T) {
 		for _, fault := range faults(t, object) {
 			t.Error(fault)
 		}
+
 		switch o := object.(type) {
 		case *core.ConfigMap:
 			kinds = append(kinds, "configuration")
@@ -30,6 +31,7 @@ func TestKubernetesAcceptsTheProxyBesideAnApplication(t *testing.T) {
 			if err := agentSchema(t).Validate(config); err != nil {
 				t.Error(err)
 			}
+
 		case *apps.Deployment:
 			kinds = append(kinds, "pod")
 			proxy := o.Spec.Template.Spec.InitContainers[0]
@@ -41,6 +43,7 @@ func TestKubernetesAcceptsTheProxyBesideAnApplication(t *testing.T) {
 			}
 		}
 	}
+
 	if diff := cmp.Diff([]string{"configuration", "pod"}, kinds); diff != "" {
 		t.Error(diff)
 	}

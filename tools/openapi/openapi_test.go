@@ -36,12 +36,14 @@ func TestEveryOperationCanBeGenerated(t *testing.T) {
 			used[strings.TrimPrefix(body.Schema.Ref, "#/components/schemas/")] = true
 		}
 	}
+
 	for path, item := range document.Paths.Map() {
 		for method, operation := range item.Operations() {
 			what := method + " " + path
 			if other, taken := ids[operation.OperationID]; taken || operation.OperationID == "" || operation.Summary == "" {
 				t.Errorf("%s has the id %q (%s) and the summary %q", what, operation.OperationID, other, operation.Summary)
 			}
+
 			ids[operation.OperationID] = what
 			if operation.RequestBody != nil {
 				note(operation.RequestBody.Value.Content)
@@ -51,11 +53,13 @@ func TestEveryOperationCanBeGenerated(t *testing.T) {
 				success = success || strings.HasPrefix(status, "2")
 				note(response.Value.Content)
 			}
+
 			if !success {
 				t.Errorf("%s describes no success", what)
 			}
 		}
 	}
+
 	for name := range document.Components.Schemas {
 		if !used[name] {
 			t.Errorf("nothing uses the schema %s", name)

@@ -62,6 +62,7 @@ func TestAgentImageMatchesContainerfile(t *testing.T) {
 	if !found {
 		t.Fatal("the Containerfile has no stage without a base image")
 	}
+
 	for line := range strings.Lines(strings.ReplaceAll(stage, "\\\n", "")) {
 		instruction, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 		args := strings.Fields(rest)
@@ -80,13 +81,16 @@ func TestAgentImageMatchesContainerfile(t *testing.T) {
 		case "CMD":
 			matches = fmt.Sprintf("%q", config.Cmd) == rest
 		}
+
 		if !matches {
 			t.Errorf("the image differs from %s", line)
 		}
 	}
+
 	if state := files[agentStateDir]; fmt.Sprintf("%d:%d", state.Uid, state.Gid) != config.User || state.Mode != 0o700 {
 		t.Errorf("the state directory is %+v, want one that only the agent can use", state.Header)
 	}
+
 	roots := files["/"+rootsFile].text
 	if !x509.NewCertPool().AppendCertsFromPEM([]byte(roots)) || strings.Count(roots, "BEGIN CERTIFICATE") < 50 {
 		t.Error("the image lacks the public root certificates")
@@ -117,6 +121,7 @@ func packFakeImages(t *testing.T) string {
 		must(t, os.MkdirAll(filepath.Dir(file.from), 0o700))
 		must(t, os.WriteFile(file.from, []byte(file.name), 0o600))
 	}
+
 	_, err := r.packImages()
 	must(t, err)
 	return r.out

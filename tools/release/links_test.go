@@ -16,12 +16,14 @@ func wantNoDeadLink(t *testing.T, files map[string]string) {
 			exists[name] = true
 		}
 	}
+
 	link := regexp.MustCompile(`(?m)(?:\]\(|src="|^\[[^\]]+\]: )([^)"#\s]+)`)
 	count := 0
 	for name, text := range files {
 		if path.Ext(name) != ".md" {
 			continue
 		}
+
 		for _, found := range link.FindAllStringSubmatch(text, -1) {
 			if strings.Contains(found[1], ":") {
 				continue
@@ -32,6 +34,7 @@ func wantNoDeadLink(t *testing.T, files map[string]string) {
 			}
 		}
 	}
+
 	if count < 100 {
 		t.Errorf("the archive has only %d links", count)
 	}

@@ -32,6 +32,7 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	t.Run("the programs report the version", func(t *testing.T) {
 		t.Parallel()
 		for program, args := range map[string][]string{plugin: {"-version"}, agent: {"version"}, podTest: {"--version"}} {
@@ -41,6 +42,7 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 			}
 		}
 	})
+
 	t.Run("the checksums are right", func(t *testing.T) {
 		t.Parallel()
 		for _, list := range []string{sumsFile, programSums} {
@@ -52,6 +54,7 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 			}
 		}
 	})
+
 	t.Run("the archive has the files for an installation", func(t *testing.T) {
 		t.Parallel()
 		files := unpacked(t, filepath.Join(out, here.archive("v9.8.7")))
@@ -64,14 +67,17 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 				t.Errorf("it lacks %s", name)
 			}
 		}
+
 		if files[here.folder("v9.8.7")+"/bin/"+here.file(plugin)] != read(t, out, here.String()+"/"+here.file(plugin)) {
 			t.Error("the plugin in it is another one")
 		}
 	})
+
 	t.Run("the archive has no dead link", func(t *testing.T) {
 		t.Parallel()
 		wantNoDeadLink(t, unpacked(t, filepath.Join(out, here.archive("v9.8.7"))))
 	})
+
 	t.Run("the SBOM lists every module and its licence", func(t *testing.T) {
 		t.Parallel()
 		var bom struct {
@@ -84,6 +90,7 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 		if err := json.Unmarshal([]byte(read(t, out, sbomFile)), &bom); err != nil || bom.BomFormat != "CycloneDX" {
 			t.Fatalf("%v: %s", err, bom.BomFormat)
 		}
+
 		terms := read(t, out, noticesFile)
 		named := map[string]bool{}
 		for _, c := range bom.Components {
@@ -92,6 +99,7 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 				t.Errorf("%s has no licence", c.Name)
 			}
 		}
+
 		if !named["github.com/hashicorp/vault/sdk"] || !named["github.com/spf13/cobra"] || len(named) < 50 {
 			t.Errorf("only %d modules are named", len(named))
 		}
@@ -117,6 +125,7 @@ func unpacked(t *testing.T, path string) map[string]string {
 			t.Fatal(err)
 		}
 		defer archive.Close()
+
 		for _, file := range archive.File {
 			from, err := file.Open()
 			if err != nil {
@@ -130,10 +139,12 @@ func unpacked(t *testing.T, path string) map[string]string {
 		}
 		return files
 	}
+
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	compressed, err := gzip.NewReader(bytes.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
@@ -147,6 +158,7 @@ func unpacked(t *testing.T, path string) map[string]string {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		text, err := io.ReadAll(archive)
 		if err != nil {
 			t.Fatal(err)
@@ -173,6 +185,7 @@ func TestArchiveIsReproducible(t *testing.T) {
 			if err := os.Chtimes(from, at, at.AddDate(0, 0, i)); err != nil {
 				t.Fatal(err)
 			}
+
 			path := filepath.Join(folder, name)
 			if err := pack(path, []entry{{"program", from, 0o755}}, at); err != nil {
 				t.Fatal(err)
@@ -182,6 +195,7 @@ func TestArchiveIsReproducible(t *testing.T) {
 			}
 			made[i] = []byte(read(t, folder, name))
 		}
+
 		if !bytes.Equal(made[0], made[1]) {
 			t.Errorf("two of %s are not the same", name)
 		}
@@ -197,6 +211,7 @@ func TestDependencyWithoutLicenceIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		_, err := withLicences([]dependency{{Path: "example.com/m", Version: "v1.0.0", Dir: dir}})
 		if err == nil || !strings.Contains(err.Error(), "example.com/m v1.0.0") {
 			t.Errorf("%s: %v", name, err)
@@ -214,6 +229,7 @@ func TestDifferencesAreNamed(t *testing.T) {
 			}
 		}
 	}
+
 	if unlike, err := differences(one, other, []string{"same", "unlike"}); err != nil || len(unlike) != 1 || unlike[0] != "unlike" {
 		t.Errorf("%v, %v", unlike, err)
 	}

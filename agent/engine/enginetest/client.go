@@ -40,6 +40,7 @@ func (c Client) send(ctx context.Context, operation logical.Operation, path stri
 	if password, ok := fields["password"].(secret.Value); ok {
 		fields["password"] = password.Reveal()
 	}
+
 	data, warnings, err := c(operation, path, fields)
 	if err != nil {
 		return nil, err

@@ -60,6 +60,7 @@ func MountWith(t testing.TB, path string, more Fields, integrations ...Fields) e
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	report, err := estate.ReadReport(path, data)
 	if err != nil {
 		t.Fatal(err)

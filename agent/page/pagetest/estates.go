@@ -102,15 +102,18 @@ func Mixed(t testing.TB) Agent {
 			},
 		}),
 	}
+
 	for i := range 14 {
 		all = append(all, OK(fmt.Sprintf("emea-%02d", i+1)).With(unreachable("fa-emea")).With(Fields{"password_expiry_time": In(time.Duration(30+i) * day)}))
 	}
+
 	for i, name := range []string{"ap-emea", "ap-us", "ar-emea", "ar-us", "cm-us", "gl-emea", "gl-us", "gl-apac", "pa-us", "fa-us"} {
 		all = append(all, OK(name).With(Fields{
 			"password_expiry_time": In(time.Duration(10+i*9)*day + 3*time.Hour),
 			"server_url":           "https://fa-us2.fa.ocs.oraclecloud.com",
 		}))
 	}
+
 	prod := Mount(t, "oracle-financials", manyDirectories(), all...)
 	prod.Sweep.Due, prod.Sweep.Lag = 3, 130
 	test := Mount(t, "team-b/oracle-financials", nil, OK("gl-test"), OK("ap-test"))
@@ -132,6 +135,7 @@ func manyDirectories() []Fields {
 			"message": "The identity domain refused the client secret: write the right one to directories/domain-test.",
 		}),
 	}
+
 	for _, region := range []string{"us", "apac", "latam", "nordics", "dach", "iberia", "japan", "anz"} {
 		all = append(all, Directory("domain-"+region).With(Fields{"url": "https://idcs-" + region + "0123456789abcdef.identity.oraclecloud.com"}))
 	}
@@ -144,14 +148,17 @@ func EveryReason(t testing.TB) Agent {
 	for _, reason := range account.Reasons() {
 		all = append(all, OK(string(reason)).With(Because(reason)))
 	}
+
 	all[0]["modules"] = Fields{"GL": Fields{"result": "forbidden"}, "AP": Fields{"result": "not_found"}, "AR": Fields{"result": "error"}}
 	for _, state := range estate.DirectoryStates() {
 		directories = append(directories, Directory(string(state)).With(Fields{"state": state}))
 	}
+
 	signers := []Fields{Signer("disabled").With(Fields{"disabled": true})}
 	for _, state := range []account.SignerState{account.SignerOK, account.SignerUnproven, account.SignerRefused, account.SignerUnreachable} {
 		signers = append(signers, Signer(string(state)).With(Fields{"state": state}))
 	}
+
 	for name, left := range map[string]time.Duration{"expired": -day, "expiring": day} {
 		signers = append(signers, Signer(name).With(Fields{"certificates": []Fields{{"phase": "current", "not_after": In(left)}}}))
 	}
@@ -166,22 +173,26 @@ func Many(t testing.TB, n int) Agent {
 		one := OK(fmt.Sprintf("entity-%05d", i)).With(Fields{
 			"server_url": "https://" + pod + ".fa.ocs.oraclecloud.com", "password_expiry_time": In(time.Duration(9+i*7%140)*day + time.Duration(i)*time.Second),
 		})
+
 		switch {
 		case i%97 == 13:
 			one = one.With(unreachable(pod))
 		case i%1999 == 7:
 			one = one.With(Locked())
+
 		case i%211 == 0:
 			one = one.With(Fields{
 				"state": "expiring", "severity": "warning", "reason": "password_expiring", "password_expiry_time": In(time.Duration(1+i%13) * day),
 				"message": "The login works, but by its age the password expires soon. The engine rotates it before.",
 			})
+
 		case i%500 == 3:
 			one = one.With(Fields{
 				"state": "unchecked", "severity": "unknown", "reason": "never_checked",
 				"message": "This password has not been verified yet. The next scheduled check does it.",
 			})
 		}
+
 		switch i % 3 {
 		case 0:
 			one = one.With(Fields{"access": "password"}).With(ReadBy(fmt.Sprintf("approle-%d", i%40)))
@@ -190,8 +201,10 @@ func Many(t testing.TB, n int) Agent {
 		default:
 			one = one.With(Signed("token"))
 		}
+
 		all = append(all, one)
 	}
+
 	return Agent{Mounts: []estate.Mount{MountWith(t, "oracle-financials", Fields{
 		"directories": []Fields{Directory("domain-prod")}, "signers": []Fields{Signer("fin")}, "password_end_time": "2027-03-31T00:00:00Z",
 	}, all...)}, Events: History()}
@@ -206,6 +219,7 @@ func History() []estate.Event {
 		reason account.Reason
 		actor  string
 	}
+
 	steps := []step{
 		{account.EventRotation, account.StateOK, account.ReasonLoggedIn, "engine"},
 		{account.EventCheck, account.StateUnreachable, account.ReasonUnavailable, "engine"},
@@ -217,16 +231,19 @@ func History() []estate.Event {
 		{account.EventHold, account.StateRejected, account.ReasonRefused, "engine"},
 		{account.EventRelease, account.StateOK, account.ReasonLoggedIn, "ldap-hannah"},
 	}
+
 	events := []estate.Event{
 		{
 			Time: Now().Add(-47 * time.Minute), Kind: account.EventHold, ToState: account.StateLocked,
 			Reason: account.ReasonLocked, Actor: "engine",
 		},
 	}
+
 	for at, i := Now().Add(-2*day), kept-2; i >= 0; at, i = at.Add(-time.Duration(1+i%7)*37*time.Hour), i-1 {
 		s := steps[i%len(steps)]
 		events = append(events, estate.Event{Time: at, Kind: s.kind, ToState: s.to, Reason: s.reason, Actor: s.actor})
 	}
+
 	slices.Reverse(events)
 	for i := range events {
 		events[i].Seq, events[i].CredentialVersion = int64(i+1), int64(1+i/9)
@@ -249,6 +266,7 @@ func Hostile(t testing.TB, text string) Agent {
 		"excess_modules": []string{text}, "rules": Fields{"password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "source": text},
 		"standby": Fields{"username": text, "message": text, "state": text, "reason": text, "directory_view": Fields{"lock_reason": text}},
 	})
+
 	reader := Fields{"display_name": text, "entity_id": text, "time": In(-time.Hour)}
 	one = one.With(Fields{
 		"access": "both", "usage": Fields{"password_last_read_time": In(-time.Hour), "password_readers": []Fields{reader}},
@@ -262,11 +280,13 @@ func Hostile(t testing.TB, text string) Agent {
 		"state": text, "message": text, "action": text, "warnings": []string{text},
 		"type": text, "url": text, "last_rotation_error": text, "rotation_phase": text,
 	})
+
 	signer := Signer(text).With(Fields{"state": text, "message": text, "action": text, "warnings": []string{text}, "url": text})
 	refused := signer.With(Fields{"name": text + "2", "state": "refused"})
 	m := MountWith(t, "team/"+text, Fields{"directories": []Fields{directory}, "signers": []Fields{signer, refused}}, one, two, three, four, stranger)
 	m.Version = text
 	m = m.Down(text)
+
 	events := History()
 	for i := range events {
 		e := &events[i]
@@ -276,6 +296,7 @@ func Hostile(t testing.TB, text string) Agent {
 		e.Account = text
 		e.RolesAdded = []string{text}
 	}
+
 	notifications := &estate.Notifications{
 		Receivers:  []estate.Receiver{{Name: text, Waiting: 1, FailingSince: Now(), Fault: text, MatchFault: text}},
 		StateFault: text,

@@ -43,6 +43,7 @@ func TestJSONLinks(t *testing.T) {
 func FuzzJSONLinks(f *testing.F) {
 	f.Add(`{"a":"https://pod.example","links":[{"href":"https://pod.example:443/a/long/path\"\\"},{"href":"https://pod.example"}]}`)
 	f.Add(strings.Repeat("[", 1100) + `"a"]]}}"`)
+
 	f.Fuzz(func(t *testing.T, in string) {
 		out := editJSON("/", strings.NewReader(in))
 		if slow := editJSON("/", iotest.OneByteReader(strings.NewReader(in))); slow != out || !strings.Contains(out, "proxy") && out != in {
@@ -51,6 +52,7 @@ func FuzzJSONLinks(f *testing.F) {
 		if whole := links.WholeJSON(message.ServiceOf("/"), []byte(in)); string(whole) != out {
 			t.Fatalf("got %q, and %q in one piece", out, whole)
 		}
+
 		before, after := json.NewDecoder(strings.NewReader(in)), json.NewDecoder(strings.NewReader(out))
 		for previous := json.Token(nil); ; {
 			was, err := before.Token()
@@ -69,6 +71,7 @@ func FuzzJSONLinks(f *testing.F) {
 func FuzzXMLLinks(f *testing.F) {
 	f.Add(`<?xml version="1.0" encoding="latin1"?><definitions a="é"><a location="https://pod.example:443/x"/>` +
 		`<Address xmlns="addressing"> https://pod.example</Address></definitions>`)
+
 	f.Fuzz(func(t *testing.T, in string) {
 		end := 0
 		for _, e := range links.XML([]byte(in), "text/xml") {

@@ -129,6 +129,7 @@ func FuzzInspect(f *testing.F) {
 	for _, c := range soapCases {
 		f.Add(c.path, c.media, c.in)
 	}
+
 	f.Fuzz(func(t *testing.T, path, media, body string) {
 		_, _ = edit(path, media, body, len(body)/2)
 		once, err := edit(path, media, body, len(body))

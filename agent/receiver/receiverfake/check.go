@@ -46,6 +46,7 @@ func (f *Fake) check(r *http.Request, body []byte, now time.Time) (Delivery, int
 			return delivery, http.StatusUnauthorized, err
 		}
 	}
+
 	media, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	switch {
 	case r.Method != http.MethodPost:
@@ -57,6 +58,7 @@ func (f *Fake) check(r *http.Request, body []byte, now time.Time) (Delivery, int
 	case f.Type == "alertmanager" && !strings.HasSuffix(r.URL.Path, "/api/v2/alerts"):
 		return delivery, http.StatusNotFound, fmt.Errorf("nothing is at %s", r.URL.Path)
 	}
+
 	if err := checkSchema(f.Type, body); err != nil {
 		return delivery, http.StatusBadRequest, err
 	}
@@ -76,11 +78,13 @@ func (f *Fake) checkSignature(header http.Header, body []byte, now time.Time) er
 	if age := now.Sub(time.Unix(seconds, 0)); age > maxAge || age < -maxAge {
 		return fmt.Errorf("it is signed %s ago", age)
 	}
+
 	for _, got := range strings.Split(header.Get("webhook-signature"), " ") {
 		signature, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(got, "v1,"))
 		if err != nil || !strings.HasPrefix(got, "v1,") {
 			return fmt.Errorf("the signature %q is none", got)
 		}
+
 		for _, key := range f.Secrets {
 			mac := hmac.New(sha256.New, keyBytes(key))
 			fmt.Fprintf(mac, "%s.%s.%s", id, at, body)
@@ -89,6 +93,7 @@ func (f *Fake) checkSignature(header http.Header, body []byte, now time.Time) er
 			}
 		}
 	}
+
 	return errors.New("no signature is right")
 }
 
@@ -109,12 +114,15 @@ func checkSchema(kind string, body []byte) error {
 	} else if err != nil {
 		return fmt.Errorf("no receiver is of the type %q", kind)
 	}
+
 	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
 	if err != nil {
 		return fmt.Errorf("read %s: %w", file, err)
 	}
+
 	compiler := jsonschema.NewCompiler()
 	compiler.AssertFormat()
+
 	if err := compiler.AddResource(file, document); err != nil {
 		return fmt.Errorf("read %s: %w", file, err)
 	}

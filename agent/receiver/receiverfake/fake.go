@@ -64,6 +64,7 @@ func (f *Fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if failing && fault.kind == drop {
 		panic(http.ErrAbortHandler)
 	}
+
 	if failing && fault.kind == status {
 		if fault.retryAfter != "" {
 			w.Header().Set("Retry-After", fault.retryAfter)
@@ -71,6 +72,7 @@ func (f *Fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "fails on demand", fault.status)
 		return
 	}
+
 	body, err := io.ReadAll(io.LimitReader(r.Body, maxBody))
 	if err != nil {
 		http.Error(w, "unreadable", http.StatusBadRequest)
@@ -79,6 +81,7 @@ func (f *Fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if failing && fault.kind == delay && !waited(r, fault.wait) {
 		return
 	}
+
 	if status, err := f.take(r, body, failing && fault.kind == duplicate); err != nil {
 		http.Error(w, err.Error(), status)
 		return
@@ -120,6 +123,7 @@ func (f *Fake) take(r *http.Request, body []byte, twice bool) (status int, err e
 		f.problems = append(f.problems, fmt.Sprintf("%v in %s", err, body))
 		return status, err
 	}
+
 	f.delivered = append(f.delivered, delivery)
 	if twice {
 		f.delivered = append(f.delivered, delivery)
@@ -138,6 +142,7 @@ func (f *Fake) answer(w http.ResponseWriter) {
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(http.StatusAccepted)
 		_, _ = io.WriteString(w, `{"status":"success","message":"Event processed","dedup_key":"x"}`)
+
 	case "alertmanager":
 		w.WriteHeader(http.StatusOK)
 	default:

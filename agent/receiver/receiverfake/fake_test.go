@@ -109,6 +109,7 @@ func TestFakeRejectsInvalidMessages(t *testing.T) {
 		"an unknown type": {"pigeon", plain("{}"), 400},
 		"another method":  {"slack", httptest.NewRequest(http.MethodGet, "/", nil), 405},
 	}
+
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -16,6 +16,7 @@ func readEvent(into *Delivery, header http.Header) error {
 	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
+
 	if got.ID != header.Get("webhook-id") {
 		return fmt.Errorf("the event is %q and the webhook %q", got.ID, header.Get("webhook-id"))
 	}
@@ -32,9 +33,11 @@ func readSlack(into *Delivery) error {
 			Fields []struct{ Text string }
 		}
 	}
+
 	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
+
 	for _, block := range got.Blocks {
 		switch {
 		case block.Type == "header":
@@ -42,12 +45,14 @@ func readSlack(into *Delivery) error {
 		case block.Type == "section" && block.Text.Text != "":
 			into.Text = strings.TrimSpace(into.Text + "\n" + unescaped(block.Text.Text))
 		}
+
 		for _, field := range block.Fields {
 			if value, is := strings.CutPrefix(field.Text, "*Severity*\n"); is {
 				into.Severity = value
 			}
 		}
 	}
+
 	into.Resolved = into.Severity == "resolved"
 	return nil
 }
@@ -64,14 +69,17 @@ func readTeams(into *Delivery) error {
 			}
 		}
 	}
+
 	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
+
 	for i, block := range got.Attachments[0].Content.Body {
 		line := ""
 		for _, run := range block.Inlines {
 			line += run.Text
 		}
+
 		if i == 0 {
 			into.Title = line
 			continue
@@ -81,6 +89,7 @@ func readTeams(into *Delivery) error {
 			into.Severity = value
 		}
 	}
+
 	into.Resolved = into.Severity == "resolved"
 	return nil
 }
@@ -96,6 +105,7 @@ func (f *Fake) readPagerDuty(into *Delivery) error {
 			Details  struct{ Message string } `json:"custom_details"`
 		}
 	}
+
 	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
@@ -116,11 +126,13 @@ func readAlerts(into *Delivery) error {
 	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
+
 	for _, alert := range got {
 		if alert.EndsAt.Before(alert.StartsAt) {
 			return errors.New("start time must be before end time")
 		}
 	}
+
 	into.Key, into.Severity = got[0].Labels["trouble"], got[0].Labels["severity"]
 	into.Title, into.Text = got[0].Annotations["summary"], got[0].Annotations["description"]
 	into.Resolved = !got[0].EndsAt.After(into.At)

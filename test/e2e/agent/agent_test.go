@@ -26,12 +26,14 @@ func TestSmokeAgentReportsAccountStates(t *testing.T) {
 	a.configure(m.Client.Address(), a.appRole(m))
 	a.wantExit(0, "validate")
 	a.wantExit(0, "status")
+
 	a.start()
 	a.awaitState("gl", "ok")
 	a.awaitMetric("source_up", "", "1")
 	if status, body := a.get("/-/ready"); status != http.StatusOK {
 		t.Errorf("not ready: %d %s", status, body)
 	}
+
 	down := func(down bool) error { return pod.Pod().SetDown(down) }
 	for _, incident := range []struct {
 		what  string
@@ -49,6 +51,7 @@ func TestSmokeAgentReportsAccountStates(t *testing.T) {
 	} {
 		e2etest.MustDo(t, incident.do())
 		m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": incident.state})
+
 		a.awaitState("gl", incident.state)
 		if output := a.wantExit(incident.exit, "status", "gl"); !strings.Contains(output, incident.state) {
 			t.Errorf("%s: status shows %s", incident.what, output)
@@ -56,11 +59,13 @@ func TestSmokeAgentReportsAccountStates(t *testing.T) {
 		a.wantExit(incident.exit, "check", "gl")
 		a.wantShown("/", "gl", incident.state)
 		a.wantShown("/integrations/"+m.Path+"/gl", "newest first", incident.state, e2etest.User)
+
 		e2etest.MustDo(t, incident.undo())
 		e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
 		a.awaitState("gl", "ok")
 		a.wantExit(0, "check", "gl")
 	}
+
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
 	e2etest.Await(t, updateLimit, "the series of what was deleted to go", func() bool {
 		_, all := a.get("/metrics")
@@ -92,15 +97,18 @@ func TestSweepCommandRunsDueCheck(t *testing.T) {
 	a := agentFor(m)
 	a.configure(m.Client.Address(), a.appRole(m))
 	a.wantExit(0, "plan")
+
 	before := e2etest.Logins(pod, e2etest.User)
 	e2etest.Await(t, 3*time.Minute, "a check to be due", func() bool {
 		output := a.wantExit(0, "plan", "--output", "json")
 		e2etest.Pause(t, time.Second)
 		return strings.Contains(output, `"check"`)
 	})
+
 	if n := e2etest.Logins(pod, e2etest.User); n != before {
 		t.Fatalf("planning spent %d logins", n-before)
 	}
+
 	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	output := a.wantExit(2, "sweep", "--output", "json")
 	var said struct {
@@ -128,7 +136,9 @@ func TestRotateCommandNeedsOperatorToken(t *testing.T) {
 	if output := a.wantExit(3, "rotate", "gl", "--yes"); !strings.Contains(output, "rotate") {
 		t.Errorf("the agent's own token: %s", output)
 	}
+
 	a.wantExit(3, "rotate", "gl") // there is no terminal to confirm on
+
 	token := m.WithPolicy(e2etest.OperatorPolicy).Client.Token()
 	a.configure(m.Client.Address(), "{method: token_file, token_file: "+a.writeFile("token", token)+"}")
 	a.wantExit(0, "rotate", "gl", "--yes")

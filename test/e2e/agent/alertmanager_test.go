@@ -81,6 +81,7 @@ func startAlertmanager(t *testing.T) *alertmanager {
 	manager := &alertmanager{address: port.Address(), status: map[routedAlert]string{}}
 	webhook := httptest.NewServer(manager)
 	t.Cleanup(webhook.Close)
+
 	dir := t.TempDir()
 	config := filepath.Join(dir, "alertmanager.yml")
 	e2etest.MustDo(t, os.WriteFile(config, fmt.Appendf(nil, `%s
@@ -91,6 +92,7 @@ receivers:
   - {name: operators, webhook_configs: [{url: %[2]q}]}
   - {name: dead-mans-switch, webhook_configs: [{url: %[2]q}]}
 `, excerpt(t, "deploy/README.md", "(?s)```yaml\n(route:.*?)```"), webhook.URL), 0o600))
+
 	startProgram(t, binary, "--config.file="+config, "--storage.path="+dir, "--web.listen-address="+manager.address, "--cluster.listen-address=")
 	return manager
 }
@@ -103,6 +105,7 @@ func (a *alertmanager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			Labels struct{ Alertname, Severity, Name string }
 		}
 	}
+
 	if err := json.NewDecoder(r.Body).Decode(&notification); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return

@@ -50,6 +50,7 @@ func (f bulkFixture) run(line string, code int, want string) string {
 	if err != nil || strings.Join(got, " ") != want {
 		f.T.Fatalf("%s: results %s, want %s:\n%s", line, got, want, output)
 	}
+
 	return output
 }
 
@@ -84,6 +85,7 @@ func (f bulkFixture) wantAtPod(status int, logins ...basicLogin) {
 		response, err := e2etest.PodClient(f.T, f.pod).Do(request)
 		e2etest.MustDo(f.T, err)
 		response.Body.Close()
+
 		if response.StatusCode != status {
 			f.T.Errorf("the pod answers %s with %d, want %d", login.username, response.StatusCode, status)
 		}
@@ -109,6 +111,7 @@ func TestBulkRotateRepeatedKeepsThePasswordOfAPair(t *testing.T) {
 	f.run("rotate --yes --pod "+f.pod.URL(), 1, "gl=done plain=skipped")
 	f.runIdle("rotate --yes --pod "+f.pod.URL(), 1, "gl=unchanged plain=skipped")
 	f.wantAtPod(http.StatusOK, inUse, f.served("gl"))
+
 	f.run("rotate gl --yes --before now", 0, "gl=done")
 	f.wantAtPod(http.StatusUnauthorized, inUse)
 	f.operator.wantExit(0, "check", "--pod", f.pod.URL())
@@ -134,6 +137,7 @@ func TestBulkReplaceContinuesAfterAKill(t *testing.T) {
 	e2etest.AwaitRequest(t, f.pod, programLimit, "the first password change", e2etest.SetsPassword)
 	_ = first.Process.Kill()
 	_ = first.Wait()
+
 	f.operator.wantExit(0, strings.Fields(line)...)
 	f.Read("status/gl").Has(e2etest.Fields{"credential_version": 3})
 	f.wantAtPod(http.StatusUnauthorized, leaked)
@@ -145,10 +149,12 @@ func TestBulkReplaceReportsPasswordsThatStillWork(t *testing.T) {
 	f := newBulkFixture(t, e2etest.AsPair)
 	f.addPlain("plain")
 	e2etest.MustDo(t, f.pod.Pod().Disable("API_GL_B"))
+
 	line := "replace --all" + beforeNow()
 	if output := f.run(line, 2, "gl=unfinished plain=skipped"); !strings.Contains(output, "deactivate API_GL and API_GL_B") {
 		t.Error("the output does not name the users to deactivate")
 	}
+
 	e2etest.MustDo(t, f.pod.Pod().Enable("API_GL_B"))
 	f.Patch("integrations/plain", e2etest.Fields{"password": e2etest.ChangeInOracle(t, f.pod, "API_PLAIN")}).Want(http.StatusOK)
 	f.run(line, 0, "gl=done plain=unchanged")
@@ -163,10 +169,12 @@ func TestBulkReleaseLiftsTheHoldsOfAPod(t *testing.T) {
 	e2etest.ChangeInOracle(t, f.pod, "API_WRONG")
 	e2etest.Inject(t, f.pod, oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized})
 	f.operator.wantExit(2, "check", "--all")
+
 	f.pod.Pod().ClearFaults()
 	f.runIdle("release plain --dry-run", 0, "plain=planned")
 	f.run("release plain", 0, "plain=done")
 	f.Read("status/gl").Has(e2etest.Fields{"held": true})
+
 	f.run("release gl", 1, "directories/gl=skipped gl=done")
 	f.run("release --pod "+f.pod.URL(), 1, "directories/gl=done gl=unchanged plain=unchanged wrong=failed")
 	f.operator.wantExit(0, "status", "gl", "plain")
@@ -264,9 +272,11 @@ func TestBulkRetireSparesPasswordsInUse(t *testing.T) {
 	f.runIdle("retire --all --invalidate --dry-run", 1, "gl=skipped pair=planned plain=failed")
 	f.run("retire --signer fin --invalidate --yes", 1, "gl=skipped pair=done")
 	f.wantAtPod(http.StatusOK, inUse)
+
 	f.run("retire --signer fin --invalidate --yes --force", 0, "gl=done pair=done")
 	f.wantAtPod(http.StatusUnauthorized, inUse,
 		basicLogin{pair.Users[0], pair.Written["password"].(string)}, basicLogin{pair.Users[1], pair.Written["standby_password"].(string)})
+
 	f.Read("token/gl").Want(http.StatusOK)
 	f.runIdle("retire pair --invalidate --yes", 0, "pair=unchanged")
 	copied := basicLogin{pair.Users[1], "Production-Horse-1"}
@@ -283,21 +293,25 @@ func TestBulkMoveNeedsBothRoles(t *testing.T) {
 	address := strings.Replace(f.pod.URL(), "localhost", "127.0.0.1", 1) // another name of the same simulated pod
 	age := f.Read("integrations/gl").Text("password_set_time")
 	f.operator.wantExit(3, "move", "prod", "--yes")
+
 	administrator := f.WithPolicy(e2etest.AdminPolicy)
 	administrator.Write("config", e2etest.Fields{"allowed_hosts": "localhost,127.0.0.1"})
 	if response := administrator.Write("moves/prod", e2etest.Fields{"server_url": f.pod.URL(), "new_server_url": address}); len(response.Errors) > 0 {
 		t.Fatal(response.Errors)
 	}
+
 	administrator.Write("move/prod", nil).Want(http.StatusForbidden)
 	f.runIdle("move prod --dry-run", 0, "directories/gl=planned gl=planned")
 	administrator.Write("moves/prod", e2etest.Fields{"server_url": f.pod.URL(), "new_server_url": "https://localhost:1"})
 	f.operator.wantExit(3, "move", "prod", "--yes")
 	f.operator.wantExit(3, "move", "prod", "--yes", "--to", address)
+
 	administrator.Write("moves/prod", e2etest.Fields{"server_url": f.pod.URL(), "new_server_url": address})
 	f.run("move prod --yes --to "+address, 0, "directories/gl=done gl=done")
 	f.runIdle("move prod --yes --to "+address, 0, "moves/prod=unchanged")
 	f.Read("integrations/gl").Has(e2etest.Fields{"password_set_time": age})
 	f.Read("creds/gl").Has(e2etest.Fields{"server_url": address})
+
 	f.run("rotate --yes --pod "+address, 0, "gl=done")
 	f.wantAtPod(http.StatusOK, f.served("gl"))
 }

@@ -107,6 +107,7 @@ func startPasted(m e2etest.Mount, token, line string) *dialogue {
 		keyboard.Close()
 		t.Log(d.screen.String())
 	})
+
 	return d
 }
 
@@ -147,6 +148,7 @@ func callEverySecond(t *testing.T, client *http.Client, server string, password 
 			}
 			request, _ := http.NewRequestWithContext(ctx, http.MethodGet, server+"/fscmRestApi/resources/latest/ledgersLOV?limit=1", nil)
 			request.SetBasicAuth(e2etest.User, current)
+
 			if response, err := client.Do(request); err == nil {
 				response.Body.Close()
 				if response.StatusCode == http.StatusOK {
@@ -155,6 +157,7 @@ func callEverySecond(t *testing.T, client *http.Client, server string, password 
 			}
 		}
 	})
+
 	return &successes
 }
 
@@ -242,6 +245,7 @@ func TestChangePasswordIsInterruptedAtEachStep(t *testing.T) {
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	password := e2etest.NewPassword()
 	steps := []string{"(yes/no)", "yes", " left", "skip", "(done/quit)", "done", "Password:", password, "Once more:", password}
+
 	ctrlC := func(d *dialogue) { fmt.Fprint(d.keyboard, "\x03") }
 	terminate := func(d *dialogue) { e2etest.MustDo(t, d.cmd.Process.Signal(syscall.SIGTERM)) }
 	for _, interrupt := range []func(*dialogue){ctrlC, terminate} {
@@ -255,17 +259,20 @@ func TestChangePasswordIsInterruptedAtEachStep(t *testing.T) {
 				continue
 			}
 			d.wantEnd(2, "Applications get nothing")
+
 			d = startChange(m)
 			d.answer("(yes/no)", "no", "What next?", "test")
 			d.screen.await(t, "Enable gl?")
 			interrupt(d)
 			d.wantEnd(2, "Applications get nothing")
+
 			m.Read("creds/gl").Want(http.StatusForbidden)
 			d = startChange(m)
 			d.answer("(yes/no)", "no", "What next?", "test", "Enable gl?", "yes")
 			d.wantEnd(0, served)
 		}
 	}
+
 	if n := e2etest.Refusals(pod, e2etest.User); n > 0 {
 		t.Errorf("Oracle refused %d logins", n)
 	}
@@ -280,10 +287,12 @@ func TestChangePasswordAfterUnlockWithEarlierDate(t *testing.T) {
 	password, date := e2etest.ChangeInOracle(t, pod, e2etest.User), time.Now().AddDate(0, 0, -5).Format(time.DateOnly)
 	e2etest.MustDo(t, pod.Pod().Lock(e2etest.User))
 	m.Write("check/gl", nil).Has(e2etest.Fields{"state": "rejected"})
+
 	d := startChange(m)
 	d.answer("(yes/no)", "yes", " left", "skip")
 	e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
 	d.answer("(done/quit)", "done", "Password:", password, "Once more:", password, "YYYY-MM-DD)", date, "unlock the user", "yes")
+
 	d.wantEnd(0, served)
 	m.Read("status/gl").Has(e2etest.Fields{"state": "ok", "password_set_time": date + "T00:00:00Z"})
 	if n := e2etest.Refusals(pod, e2etest.User); n != 1 {

@@ -67,9 +67,11 @@ func TestRealMailpitGetsTestMessageOverImplicitTLS(t *testing.T) {
 	if out := a.wantExit(3, "notify", "test"); !strings.Contains(out, "on-call@example.com") {
 		t.Errorf("the refused recipient is not named:\n%s", out)
 	}
+
 	pit.await("[test]")
 	a.writeFile("agent.yaml", strings.Replace(string(e2etest.ReadAll(t, filepath.Join(a.dir, "agent.yaml"))), ", on-call@example.com", "", 1))
 	a.wantExit(0, "notify", "test")
+
 	a.writeFile("smtp-password", e2etest.NewPassword())
 	if out := a.wantExit(3, "notify", "test"); !strings.Contains(out, "535") {
 		t.Errorf("the refused login is not named:\n%s", out)
@@ -101,6 +103,7 @@ type mailpitMessage struct {
 func (a *agentProcess) startMailpit(program, mode string, flags ...string) mailpit {
 	t := a.t
 	t.Helper()
+
 	var addresses [2]string
 	for i := range addresses {
 		port, err := ports.Reserve()
@@ -108,15 +111,18 @@ func (a *agentProcess) startMailpit(program, mode string, flags ...string) mailp
 		t.Cleanup(port.Close)
 		addresses[i] = port.Address()
 	}
+
 	certificate, key, err := mailbox.NewCertificate()
 	e2etest.MustDo(t, err)
 	authority, password := a.writeFile("mail.pem", string(certificate)), e2etest.NewPassword()
 	a.env = append(a.env, "SSL_CERT_FILE="+authority)
+
 	startProgram(t, program, append(flags,
 		"--listen="+addresses[0], "--smtp="+addresses[1], "--database="+filepath.Join(a.dir, "mailpit.db"),
 		"--disable-version-check", "--smtp-disable-rdns", "--smtp-strict-rfc-headers",
 		"--smtp-tls-cert="+authority, "--smtp-tls-key="+a.writeFile("mail.key", string(key)),
 		"--smtp-auth-file="+a.writeFile("mail-users", "vault@example.com:"+password))...)
+
 	receiver := strings.NewReplacer(
 		"smtp.example.com:587", addresses[1], "tls: starttls", "tls: "+mode,
 		"/etc/oracle-financials-agent/smtp-password", a.writeFile("smtp-password", password+"\n"),

@@ -52,6 +52,7 @@ func TestKilledAgentLosesNoNotification(t *testing.T) {
 	a.addReceivers(l)
 	a.start()
 	a.awaitMetric("source_up", "", "1")
+
 	for round, act := range []struct {
 		do    func(string) error
 		state string
@@ -65,11 +66,13 @@ func TestKilledAgentLosesNoNotification(t *testing.T) {
 			e2etest.Pause(t, time.Duration(i)*250*time.Millisecond+time.Duration(round)*125*time.Millisecond)
 			a.kill(func() {})
 		}
+
 		a.awaitMetric("source_up", "", "1") // the last process is up and can handle SIGTERM
 		for i := range lockables {
 			l.await([]string{fmt.Sprintf("k%d: locked", i), resolvedTitle(i)}[round], round == 1)
 		}
 	}
+
 	for i := range lockables {
 		l.wantOnce(fmt.Sprintf("k%d: locked", i), false, "slack", "teams") // a chat has no IDs, so it shows repeats
 		l.wantOnce(resolvedTitle(i), true, "slack", "teams")

@@ -45,9 +45,11 @@ func incidentMount(t *testing.T) (e2etest.Mount, []incident) {
 	for name, user := range map[string]string{"ar": "API_AR", "fa": "API_FA"} {
 		m.Write("integrations/"+name, e2etest.Integration(other, user, e2etest.ChangeInOracle(t, other, user)).With(short)).Want(http.StatusOK)
 	}
+
 	rotating := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	m.AddRotating(rotating, "cm", e2etest.ThroughFusion)
 	m.Write("integrations/cm", e2etest.Fields{"timeout": 5, "retry_attempts": 0}).Want(http.StatusOK)
+
 	return m, []incident{
 		{
 			[]finding{{"gl", "gl: locked"}},
@@ -102,6 +104,7 @@ func TestAgentNotifiesEveryReceiverOnce(t *testing.T) {
 	a.wantExit(0, "validate")
 	a.wantExit(0, "notify", "test")
 	l.wantOnce("arrive here", false)
+
 	l.fakes["webhook"].Fail(receiverfake.Drop(), receiverfake.Lose())
 	l.fakes["slack"].Fail(receiverfake.Delay(500*time.Millisecond), receiverfake.Status(http.StatusInternalServerError))
 	l.fakes["teams"].Fail(receiverfake.Throttle("1"))
@@ -109,8 +112,10 @@ func TestAgentNotifiesEveryReceiverOnce(t *testing.T) {
 	l.fakes["alertmanager"].Fail(receiverfake.Status(http.StatusServiceUnavailable), receiverfake.Drop())
 	a.start()
 	a.awaitMetric("source_up", "", "1")
+
 	for _, s := range incidents {
 		e2etest.MustDo(t, s.do())
+
 		// Each check waits for its message. Otherwise the agent's polls would decide whether two findings share one.
 		for _, f := range s.findings {
 			m.CheckWhenAllowed(f.name).Has(e2etest.Fields{"state": s.state})
@@ -118,20 +123,24 @@ func TestAgentNotifiesEveryReceiverOnce(t *testing.T) {
 			a.wantShown("/", f.name, s.state)
 			a.wantShown("/integrations/"+m.Path+"/"+f.name, s.state)
 		}
+
 		e2etest.MustDo(t, s.undo())
 		for _, f := range s.findings {
 			e2etest.Await(t, e2etest.AnswerLimit, "the recovery of "+f.name, func() bool { return m.CheckWhenAllowed(f.name).Data["state"] == "ok" })
 		}
 		l.await(s.end, true)
 	}
+
 	for _, s := range incidents {
 		for _, f := range s.findings {
 			l.wantOnce(f.title, false)
 		}
 		l.wantOnce(s.end, true)
 	}
+
 	l.wantValid()
 	l.wantLinks(m.Path)
+
 	_, metrics := a.get("/metrics")
 	if !strings.Contains(metrics, `oracle_financials_notifications_total{receiver="webhook",result="unstored"} 0`) {
 		t.Errorf("the agent's count of messages:\n%s", metrics)

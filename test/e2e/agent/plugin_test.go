@@ -36,10 +36,12 @@ func TestPluginThatCannotStartIsAnOutage(t *testing.T) {
 		t.Helper()
 		e2etest.Await(t, time.Minute, "Vault to fail", func() bool { return b.Read("creds/gl").Status == status })
 		e2etest.Pause(t, 2*time.Second) // until the cached password is stale
+
 		// A wrong login makes the proxy read connector/ again.
 		if wrong, right := ask("wrong"), ask(password); wrong != http.StatusUnauthorized || right != http.StatusOK {
 			t.Errorf("while Vault answers %d, the proxy answers %d to a wrong login and %d to the right one", status, wrong, right)
 		}
+
 		for _, command := range []string{
 			"status", "status gl", "check gl", "rotate gl --yes", "sweep", "set gl timeout=40",
 			"export inventory", "proxy gl --listen 127.0.0.1:0",
@@ -49,6 +51,7 @@ func TestPluginThatCannotStartIsAnOutage(t *testing.T) {
 				t.Errorf("while Vault answers %d, %s exits with %d: %s", status, command, code, output)
 			}
 		}
+
 		a.awaitMetric("source_up", "", "0")
 		a.wantShown("/", "plugin_directory", "checksum")
 	}

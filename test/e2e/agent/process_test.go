@@ -112,6 +112,7 @@ func (a *agentProcess) end(log *os.File) {
 		a.t.Error("the agent does not end when it is told to")
 		_ = a.cmd.Process.Kill()
 	}
+
 	_ = log.Close()
 	said := a.log()
 	for _, found := range append(e2etest.Occurrences([]byte(said), e2etest.Marker), e2etest.Occurrences([]byte(said), "hvs.")...) {
@@ -120,6 +121,7 @@ func (a *agentProcess) end(log *os.File) {
 	if strings.Contains(said, "DATA RACE") {
 		a.t.Errorf("the race detector found, in the agent:\n%s", said)
 	}
+
 	if a.t.Failed() {
 		a.t.Logf("the agent's log:\n%s", said)
 	}
@@ -135,10 +137,12 @@ func (a *agentProcess) command(args ...string) (code int, stdout string) {
 	cmd := exec.CommandContext(ctx, e2etest.AgentProgram(a.t), append(args, "--config", filepath.Join(a.dir, "agent.yaml"))...)
 	var out, complaint bytes.Buffer
 	cmd.Env, cmd.Stdout, cmd.Stderr = a.environment(), &out, &complaint
+
 	err := cmd.Run()
 	if failed := (*exec.ExitError)(nil); err != nil && !errors.As(err, &failed) {
 		a.t.Fatalf("run the agent: %v", err)
 	}
+
 	for _, found := range e2etest.Occurrences(append(out.Bytes(), complaint.Bytes()...), e2etest.Marker) {
 		a.t.Errorf("%q shows a password: %s", args, found)
 	}
@@ -221,6 +225,7 @@ func (a *agentProcess) awaitState(name, state string) {
 			in++
 		}
 	}
+
 	if in != 1 {
 		a.t.Errorf("%s is in %d states at once", name, in)
 	}

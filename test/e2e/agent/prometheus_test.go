@@ -72,6 +72,7 @@ func startPrometheus(t *testing.T, target string, alertmanagers ...string) prome
 	port, err := ports.Reserve()
 	e2etest.MustDo(t, err)
 	t.Cleanup(port.Close)
+
 	dir := t.TempDir()
 	config := filepath.Join(dir, "prometheus.yml")
 	e2etest.MustDo(t, os.WriteFile(config, fmt.Appendf(nil, `
@@ -83,6 +84,7 @@ scrape_configs:
 alerting:
   alertmanagers: [{static_configs: [{targets: [%s]}]}]
 `, rules, target, strings.Join(alertmanagers, ", ")), 0o600))
+
 	startProgram(t, binary, "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+port.Address())
 	return prometheusProcess{"http://" + port.Address()}
 }
@@ -126,14 +128,17 @@ func (p prometheusProcess) awaitAlerts(t *testing.T, want ...string) (alerts []f
 			return false // it is still starting
 		}
 		defer response.Body.Close()
+
 		var said struct {
 			Data struct {
 				Alerts []firing `json:"alerts"`
 			} `json:"data"`
 		}
+
 		if err := json.NewDecoder(response.Body).Decode(&said); err != nil {
 			return false
 		}
+
 		alerts = nil
 		found := map[string]bool{}
 		for _, alert := range said.Data.Alerts {
@@ -142,6 +147,7 @@ func (p prometheusProcess) awaitAlerts(t *testing.T, want ...string) (alerts []f
 				found[alert.Labels["alertname"]] = true
 			}
 		}
+
 		for _, name := range want {
 			if !found[name] {
 				return false
@@ -149,5 +155,6 @@ func (p prometheusProcess) awaitAlerts(t *testing.T, want ...string) (alerts []f
 		}
 		return len(alerts) == len(want)
 	})
+
 	return alerts
 }

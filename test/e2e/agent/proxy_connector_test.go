@@ -52,6 +52,7 @@ func TestConnectorSurvivesEndOfPasswordLogins(t *testing.T) {
 		if reached := len(b.pod.Pod().Requests()) - before; reached != 0 {
 			t.Errorf("%d requests with a wrong password reached Oracle", reached)
 		}
+
 		connector.run(t, server, username, password, "connector")
 		b.wantOnce(t, "connector", 5)
 	})
@@ -66,6 +67,7 @@ func TestRedirectTargetGetsNoCredentials(t *testing.T) {
 	if status := p.ask(t, "/fscmRestApi/resources", e2etest.User, b.old); status != http.StatusOK { // make the proxy cache a token that could leak
 		t.Errorf("with a token the proxy answers %d", status)
 	}
+
 	var mu sync.Mutex
 	var arrived []string
 	elsewhere := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -74,11 +76,13 @@ func TestRedirectTargetGetsNoCredentials(t *testing.T) {
 		arrived = append(arrived, r.URL.Path+" "+r.Header.Get("Authorization"))
 	}))
 	t.Cleanup(elsewhere.Close)
+
 	e2etest.Inject(t, b.pod, oraclesim.Fault{Kind: oraclesim.FaultRedirect, Path: "/away", Location: elsewhere.URL + "/there"})
 	follows := externalProgram{"curl", []string{"curl", "--silent", "--fail", "--location", "--user", e2etest.User + ":" + b.old}, "command -v curl", ""}
 	follows.run(t, p.url+"/away")
 	mu.Lock()
 	defer mu.Unlock()
+
 	if len(arrived) != 1 || arrived[0] != "/there " {
 		t.Errorf("at the other host arrived %q", arrived)
 	}

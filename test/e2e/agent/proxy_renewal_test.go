@@ -40,6 +40,7 @@ func (p *proxyProcess) calls(t *testing.T, mark string, meanwhile func()) (sent 
 			}
 		})
 	}
+
 	func() {
 		defer running.Wait()
 		defer happened.Store(true)
@@ -56,6 +57,7 @@ func (p *proxyProcess) call(t *testing.T, i int, mark string) string {
 		path = "/fscmService/ErpIntegrationService?n="
 		body = "<e:Envelope><e:Body>" + strings.Repeat("x", i) + "</e:Body></e:Envelope>"
 	}
+
 	request, err := http.NewRequestWithContext(t.Context(), method, fmt.Sprintf("%s%s%s-%d", p.url, path, mark, i), strings.NewReader(body))
 	if err != nil {
 		return err.Error()
@@ -70,6 +72,7 @@ func (p *proxyProcess) call(t *testing.T, i int, mark string) string {
 	if err != nil || response.StatusCode != http.StatusOK || i%2 == 1 && !strings.Contains(string(said), fmt.Sprintf(">%d</received>", len(body))) {
 		return fmt.Sprintf("%d %v %s", response.StatusCode, err, said)
 	}
+
 	return ""
 }
 
@@ -101,6 +104,7 @@ func TestNoProxiedRequestFailsDuringRenewals(t *testing.T) {
 		b.pod.Pod().ResetLogs()
 		sent := p.calls(t, renewal.name, renewal.do)
 		b.wantOnce(t, renewal.name, sent)
+
 		state, err := b.pod.Pod().State(e2etest.User)
 		e2etest.MustDo(t, err)
 		if state.Locks > 0 || state.RefusedInARowMax > passwordsInFlight {

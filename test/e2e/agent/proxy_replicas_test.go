@@ -25,6 +25,7 @@ func TestReplicasSurviveRotationsAndRestarts(t *testing.T) {
 			if name == "token" {
 				b.addSigner()
 			}
+
 			var sent atomic.Int64
 			start := func() (stop func()) {
 				p := b.proxy()
@@ -42,12 +43,14 @@ func TestReplicasSurviveRotationsAndRestarts(t *testing.T) {
 					})
 				}
 				t.Cleanup(load.Wait)
+
 				return func() {
 					stopped.Store(true)
 					load.Wait()
 					p.stop()
 				}
 			}
+
 			replicas := []func(){start(), start(), start(), start()}
 			for n := range 10 {
 				var rotation sync.WaitGroup
@@ -55,6 +58,7 @@ func TestReplicasSurviveRotationsAndRestarts(t *testing.T) {
 				replicas[n%4]()
 				replicas[n%4] = start()
 				rotation.Wait()
+
 				// On a busy machine, the rotation can outlast its request.
 				e2etest.Await(t, e2etest.DueLimit, "the rotation to end", func() bool {
 					status := b.Read("status/gl")
@@ -62,12 +66,14 @@ func TestReplicasSurviveRotationsAndRestarts(t *testing.T) {
 				})
 				e2etest.Pause(t, 600*time.Millisecond)
 			}
+
 			for _, stop := range replicas {
 				stop()
 			}
 			if lost := integration.Problem(b.pod.Pod(), b.Read("creds/gl")); lost != "" {
 				t.Error(lost)
 			}
+
 			state, err := b.pod.Pod().State(e2etest.User)
 			e2etest.MustDo(t, err)
 			t.Logf("%d requests, at most %d failed logins in a row", sent.Load(), state.RefusedInARowMax)
@@ -81,6 +87,7 @@ func TestRestartsAfterAChangeInOracleDoNotLock(t *testing.T) {
 	t.Parallel()
 	b := newBehindProxy(t)
 	e2etest.MustDo(t, b.pod.Pod().SetPassword(e2etest.User, e2etest.NewPassword()))
+
 	for range 6 {
 		p := b.proxy()
 		if status := p.ask(t, "/fscmRestApi/resources", "", ""); status != http.StatusBadGateway {
@@ -88,6 +95,7 @@ func TestRestartsAfterAChangeInOracleDoNotLock(t *testing.T) {
 		}
 		p.stop()
 	}
+
 	if state, err := b.pod.Pod().State(e2etest.User); err != nil || state.RefusedInARowMax > 4 {
 		t.Errorf("%d failed logins, %v", state.RefusedInARowMax, err)
 	}

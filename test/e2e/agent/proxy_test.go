@@ -103,6 +103,7 @@ func (b *behindProxy) proxy(flags ...string) *proxyProcess {
 	a.exited = make(chan error, 1)
 	e2etest.MustDo(b.T, a.cmd.Start())
 	go func() { a.exited <- a.cmd.Wait() }()
+
 	stop := sync.OnceFunc(func() {
 		a.end(log)
 		if strings.Contains(a.log(), "eyJ") { // the start of every JWT
@@ -110,6 +111,7 @@ func (b *behindProxy) proxy(flags ...string) *proxyProcess {
 		}
 	})
 	b.T.Cleanup(stop)
+
 	a.awaitLog("the proxy is listening")
 	return &proxyProcess{agentProcess: a, stop: stop, url: "http://" + proxyListens.FindStringSubmatch(a.log())[1]}
 }
@@ -147,6 +149,7 @@ func (s externalProgram) run(t *testing.T, arguments ...string) {
 	if err := needed.Run(); err != nil {
 		t.Skipf("this machine lacks what %s needs: install it so that `%s` succeeds", s.name, s.needs)
 	}
+
 	cmd := exec.CommandContext(ctx, s.command[0], append(s.command[1:len(s.command):len(s.command)], arguments...)...)
 	cmd.Dir, cmd.Env = filepath.Join("testdata", "proxy"), environment
 	said, err := cmd.CombinedOutput()
@@ -170,6 +173,7 @@ func (b *behindProxy) wantOnce(t *testing.T, mark string, requests int) {
 			carriedOut[request]++
 		}
 	}
+
 	for request, times := range carriedOut {
 		if times != 1 {
 			t.Errorf("%s was carried out %d times", request, times)
@@ -201,11 +205,13 @@ func (p *proxyProcess) wantLittleMemory() {
 	if runtime.GOOS != "linux" || len(e2etest.RaceFlag) > 0 {
 		return
 	}
+
 	status := e2etest.ReadAll(p.t, fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
 	found := highWater.FindSubmatch(status)
 	if found == nil {
 		p.t.Fatalf("the process's status has no VmHWM:\n%s", status)
 	}
+
 	most, err := strconv.Atoi(string(found[1]))
 	e2etest.MustDo(p.t, err)
 	p.t.Logf("the proxy had %d kB at most", most)
@@ -244,5 +250,6 @@ func TestExternalProgramsWorkThroughProxy(t *testing.T) {
 			})
 		}
 	})
+
 	p.wantLittleMemory()
 }

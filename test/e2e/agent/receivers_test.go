@@ -35,12 +35,14 @@ func (a *agentProcess) startReceivers() *receivers {
 	l := &receivers{t: a.t, fakes: map[string]*receiverfake.Fake{}}
 	var text strings.Builder
 	fmt.Fprintf(&text, "external_url: %s\nstate_dir: ./state\nreceivers:\n", agentPage)
+
 	for _, kind := range receiverTypes() {
 		fake := &receiverfake.Fake{Type: kind, Secrets: []string{signing}, RoutingKey: routing}
 		server := httptest.NewServer(fake)
 		a.t.Cleanup(server.Close)
 		l.fakes[kind] = fake
 		fmt.Fprintf(&text, "  - name: %s\n    type: %s\n", kind, kind)
+
 		switch kind {
 		case "webhook":
 			fmt.Fprintf(&text, "    url_file: %s\n    secret_file: %s\n",
@@ -53,6 +55,7 @@ func (a *agentProcess) startReceivers() *receivers {
 			fmt.Fprintf(&text, "    url: %s\n", server.URL)
 		}
 	}
+
 	l.yaml = text.String()
 	return l
 }

@@ -94,6 +94,7 @@ func (a *agentProcess) wantOutageHandled(begin, end func() error, says string) {
 	if output := a.wantExit(3, "status"); !strings.Contains(output, says) {
 		a.t.Errorf("status says %s", output)
 	}
+
 	e2etest.MustDo(a.t, end())
 	a.awaitMetric("source_up", "", "1")
 }
@@ -127,6 +128,7 @@ func TestAgentReadsItsTokenFileAgain(t *testing.T) {
 	e2etest.MustDo(t, err)
 	a.writeFile("token", token.Auth.ClientToken)
 	a.awaitMetric("source_up", "", "1")
+
 	if status, body := a.get("/-/ready"); status != http.StatusOK {
 		t.Errorf("not ready: %d %s", status, body)
 	}

@@ -43,6 +43,7 @@ func (s *guideServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.rejected.Add(1)
 		w.WriteHeader(http.StatusUnauthorized)
 		fmt.Fprintf(w, `{"error":%q}`, guideLock)
+
 	case !guideResource.MatchString(r.RequestURI):
 		w.WriteHeader(http.StatusNotFound)
 	default:

@@ -36,6 +36,7 @@ func TestAnsibleRunsThePlaybook(t *testing.T) {
 		login := fmt.Sprintf("oracle_url: %s\noracle_username: API_GL\noracle_password: %s\noracle_ca_cert: %q\n", pod.URL(), passwordInYAML, pod.CACertPEM())
 		cmd := exec.CommandContext(t.Context(), binary, "-vvv", playbook, "--extra-vars", "@"+p.writeFile("login.yaml", login))
 		cmd.Env = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH"), "LC_ALL=C.UTF-8", "VAULT_ADDR=" + server.Address(), "VAULT_TOKEN=" + token}
+
 		out, err := cmd.CombinedOutput()
 		if !strings.Contains(string(out), want) || (err == nil) != strings.HasPrefix(want, "changed=") {
 			t.Fatalf("the playbook ends with %v, and does not say %q:\n%s", err, want, out)

@@ -41,6 +41,7 @@ func startApplication(t *testing.T, m e2etest.Mount, pod *oraclesim.Server) *app
 		Mount: m.WithPolicy(e2etest.ApplicationPolicy), client: e2etest.PodClient(t, pod),
 		pod: pod, moved: make(chan struct{}), refused: map[string]int{},
 	}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	running.Go(func() {
@@ -58,6 +59,7 @@ func startApplication(t *testing.T, m e2etest.Mount, pod *oraclesim.Server) *app
 		cancel()
 		running.Wait()
 	})
+
 	return a
 }
 
@@ -67,12 +69,14 @@ func (a *application) useOnce(ctx context.Context) {
 		_, err := c.ReadWithContext(ctx, full)
 		return err
 	})
+
 	if err != nil || creds.Status != http.StatusOK {
 		if ctx.Err() == nil {
 			a.T.Errorf("creds answers %d: %v", creds.Status, err)
 		}
 		return
 	}
+
 	version := creds.Text("credential_version")
 	if a.refusedBefore(version) {
 		return
@@ -127,6 +131,7 @@ func (a *application) await(version string) {
 		if now == version {
 			return
 		}
+
 		select {
 		case <-moved:
 		case <-limit.C:
@@ -145,6 +150,7 @@ func rotateUnder(t *testing.T, w e2etest.RotationMode, rotations int, meet func(
 	random := rand.New(rand.NewPCG(e2etest.Seed(t), 0))
 	a := startApplication(t, m, pod)
 	a.await("1")
+
 	var longest time.Duration
 	for n := range rotations {
 		meet(n, pod)
@@ -157,9 +163,11 @@ func rotateUnder(t *testing.T, w e2etest.RotationMode, rotations int, meet func(
 		e2etest.Await(t, time.Minute, "the rotation to end", func() bool { return e2etest.Settled(m.Read("status/gl")) })
 		e2etest.Pause(t, time.Duration(random.Int64N(int64(readEvery))))
 	}
+
 	if fault := r.Problem(pod.Pod(), m.Read("creds/gl")); fault != "" {
 		t.Error(fault)
 	}
+
 	for _, user := range r.Users {
 		state, err := pod.Pod().State(user)
 		e2etest.MustDo(t, err)
@@ -167,14 +175,17 @@ func rotateUnder(t *testing.T, w e2etest.RotationMode, rotations int, meet func(
 			t.Errorf("%s was locked %d times, and refused %d times in a row", user, state.Locks, state.RefusedInARowMax)
 		}
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for version, n := range a.refused {
 		refused += n
 		if n > 1 {
 			t.Errorf("version %s was refused %d times, so the application is not what this test says it is", version, n)
 		}
 	}
+
 	t.Logf("%s: through %d rotations the application logged in %d times, %d of them were refused, and it held back %d times; "+
 		"from Oracle's change to the promotion it took %s at most",
 		w, rotations, a.logins, refused, a.withheld, longest.Round(time.Millisecond))
@@ -198,6 +209,7 @@ func lastChange(pod *oraclesim.Server, r e2etest.Rotating) (last time.Time) {
 func TestApplicationOfPairIsNeverRefused(t *testing.T) {
 	t.Parallel()
 	trouble := []oraclesim.FaultKind{oraclesim.FaultLostReply, oraclesim.FaultReset}
+
 	// After five lost responses for one account within a day, the engine waits, because each request may still be executed.
 	const inTrouble = 40 // rotations, of which every fifth fails; the accounts take turns
 	refused := rotateUnder(t, e2etest.AsPair, e2etest.Rounds(t, "SOAK_ROTATIONS", 10), func(n int, pod *oraclesim.Server) {

@@ -39,6 +39,7 @@ func call(t *testing.T, m e2etest.Mount, pod *oraclesim.Server, loops int, optio
 	used, err := client.New(options)
 	e2etest.MustDo(t, err)
 	c := &caller{client: used, versions: make([]int, loops)}
+
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	for loop := range loops {
@@ -54,6 +55,7 @@ func call(t *testing.T, m e2etest.Mount, pod *oraclesim.Server, loops int, optio
 		cancel()
 		running.Wait()
 	})
+
 	return c
 }
 
@@ -75,6 +77,7 @@ func (c *caller) ask(ctx context.Context) (version int, err error) {
 	if response.StatusCode != http.StatusOK {
 		return 0, fmt.Errorf("the pod answered %s", response.Status)
 	}
+
 	return credential.Version, nil
 }
 
@@ -85,6 +88,7 @@ func (c *caller) note(ctx context.Context, loop, version int, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.asked++
+
 	switch {
 	case errors.Is(err, client.ErrRefused):
 		c.withheld++
@@ -116,22 +120,26 @@ func callUnder(t *testing.T, w e2etest.RotationMode, rotations, loops int, optio
 	random := rand.New(rand.NewPCG(e2etest.Seed(t), 0))
 	c := call(t, m, pod, loops, options)
 	c.awaitVersion(t, 1)
+
 	for n := range rotations {
 		e2etest.Pause(t, time.Duration(random.Int64N(int64(readEvery))))
 		m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 2, "rotation_phase": "idle"})
 		c.awaitVersion(t, n+2)
 	}
+
 	for _, user := range r.Users {
 		refused += e2etest.Refusals(pod, user)
 		if state, err := pod.Pod().State(user); err != nil || state.Locks > 0 {
 			t.Errorf("%s was locked %d times (%v)", user, state.Locks, err)
 		}
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.failed) > 0 || c.withheld > 0 {
 		t.Errorf("of %d requests %d failed and %d were withheld, want none: %q", c.asked, len(c.failed), c.withheld, c.failed)
 	}
+
 	t.Logf("%s: %d rotations, %d loops: %d requests, none failed, %d failed logins", w, rotations, loops, c.asked, refused)
 	return refused
 }
@@ -164,6 +172,7 @@ func TestClientFollowsScheduleOfPair(t *testing.T) {
 		e2etest.Pause(t, time.Second)
 		return m.Read("creds/gl").Text("credential_version") == "3"
 	})
+
 	e2etest.Pause(t, time.Second) // let the application log in
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -204,15 +213,18 @@ func TestClientWithWrongPasswordDoesNotLockAccount(t *testing.T) {
 	c := call(t, m, pod, loops, client.Options{RotationWait: time.Second})
 	c.awaitVersion(t, 1)
 	elsewhere := e2etest.ChangeInOracle(t, pod, e2etest.User)
+
 	e2etest.Await(t, time.Minute, "the client to withhold a hundred requests", func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		return c.withheld > 100
 	})
+
 	if n := e2etest.Refusals(pod, e2etest.User); n < 1 || n > 4 {
 		t.Errorf("%d logins were refused, want at most MaxInFlight, 3, and the check of the engine", n)
 	}
 	m.Write("integrations/gl", e2etest.Fields{"password": elsewhere}).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
+
 	c.awaitVersion(t, 2)
 	if state, err := pod.Pod().State(e2etest.User); err != nil || state.Locks > 0 {
 		t.Errorf("the account was locked %d times (%v)", state.Locks, err)

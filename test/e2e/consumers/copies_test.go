@@ -242,12 +242,14 @@ func TestCopiesJobSurvivesACrashAtAnyLine(t *testing.T) {
 		if !finished && !strings.HasSuffix(output, "signal: killed") {
 			t.Fatalf("the job fails before command %d:\n%s", at, output)
 		}
+
 		if finished {
 			if at < 5 {
 				t.Errorf("the job has crashed at only %d points", at-1)
 			}
 			return
 		}
+
 		j.run("0", declines)
 		j.run("0", declines)
 		if succeeded, output := j.run("0", updates); !succeeded {

@@ -47,12 +47,14 @@ func forEachExample(t *testing.T, test func(*testing.T, exampleProgram)) {
 func (e exampleProgram) command() *exec.Cmd {
 	t := e.T
 	t.Helper()
+
 	home := t.TempDir()
 	save := func(name string, content []byte) string {
 		path := filepath.Join(home, name)
 		e2etest.MustDo(t, os.WriteFile(path, content, 0o600))
 		return path
 	}
+
 	authority := save("pod.pem", e.pod.CACertPEM())
 	if e.language == "python" {
 		save(".netrc", []byte("machine localhost login "+e2etest.User+" password outdated\n")) // must never be sent
@@ -60,6 +62,7 @@ func (e exampleProgram) command() *exec.Cmd {
 		cmd.Env = []string{"HOME=" + home, "REQUESTS_CA_BUNDLE=" + authority}
 		return cmd
 	}
+
 	store := filepath.Join(home, "trust.p12")
 	runClient(t, "keytool", "-importcert", "-noprompt", "-alias", "pod", "-file", authority, "-keystore", store, "-storepass", "changeit")
 	return exec.CommandContext(t.Context(), "java", "-XX:TieredStopAtLevel=1", "-cp", os.Getenv("GSON_JAR"),
@@ -72,6 +75,7 @@ func (e exampleProgram) start(path, policy string) *exampleProcess {
 	t.Helper()
 	cmd, token := e.command(), e.Token(policy, true)
 	cmd.Args = append(cmd.Args, e.Path+"/"+path)
+
 	// A token from a file may end in a line break. Both HTTP libraries would quote such a header in an exception.
 	cmd.Env = append(cmd.Env, "PATH="+os.Getenv("PATH"), "VAULT_ADDR="+e.Client.Address(), "VAULT_TOKEN="+token+"\r\n")
 	input, err := cmd.StdinPipe()
@@ -85,6 +89,7 @@ func (e exampleProgram) start(path, policy string) *exampleProcess {
 		_ = cmd.Wait() // the end of the test's context kills the process
 		_ = output.Close()
 	})
+
 	const accessTokenPrefix = "eyJhbGciOi"
 	return &exampleProcess{
 		t: t, input: input, output: output, lines: bufio.NewReader(output), secrets: []string{e2etest.Marker, token, accessTokenPrefix},
@@ -124,12 +129,14 @@ func (p *exampleProcess) call(want string) string {
 	_, err := fmt.Fprintln(p.input, exampleFilter)
 	e2etest.MustDo(p.t, err)
 	e2etest.MustDo(p.t, p.output.SetReadDeadline(time.Now().Add(clientTimeout)))
+
 	line, err := p.lines.ReadString('\n')
 	for _, secret := range p.secrets {
 		for _, found := range e2etest.Occurrences([]byte(line), secret) {
 			p.t.Errorf("the program printed a secret: %s", found)
 		}
 	}
+
 	if err != nil || !strings.Contains(line, want) {
 		_ = p.output.SetReadDeadline(time.Now().Add(time.Second))
 		rest, _ := io.ReadAll(p.lines) // the rest of a stack trace, until the deadline

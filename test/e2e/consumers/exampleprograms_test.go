@@ -28,6 +28,7 @@ func TestExampleProgramsFollowAPair(t *testing.T) {
 		pair := e.AddRotating(e.pod, "gl", e2etest.AsPair)
 		p := e.start("creds/gl", e2etest.ApplicationPolicy)
 		p.call(printsLedgers)
+
 		for n := range ttlRotations(t) {
 			e.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 2})
 			current := pair.Users[(n+1)%2]
@@ -38,6 +39,7 @@ func TestExampleProgramsFollowAPair(t *testing.T) {
 				return requests[len(requests)-1].User == current
 			})
 		}
+
 		for _, user := range pair.Users {
 			if n := e2etest.Refusals(e.pod, user); n != 0 {
 				t.Errorf("%s had %d failed logins, want none", user, n)

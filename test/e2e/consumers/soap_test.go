@@ -56,6 +56,7 @@ func TestSOAPClients(t *testing.T) {
 		t.Skip("SOAP_CLIENTS is not set: make consumers gets the clients and runs this test")
 	}
 	t.Parallel()
+
 	for _, client := range soapClients() {
 		for name, mode := range map[string]proxyMode{
 			"password":           {},
@@ -149,6 +150,7 @@ func startProxy(m e2etest.Mount, pod *oraclesim.Server, mode proxyMode) string {
 		m.Patch("integrations/gl", e2etest.Fields{"proxy_url": url}).Want(http.StatusOK)
 		cmd.Args = append(cmd.Args, "--login", "connector")
 	}
+
 	var log bytes.Buffer
 	cmd.Env, cmd.Stderr = []string{"HOME=" + t.TempDir(), "VAULT_TOKEN=" + m.Token("proxy", false)}, &log
 	e2etest.MustDo(t, cmd.Start())
@@ -166,6 +168,7 @@ func startProxy(m e2etest.Mount, pod *oraclesim.Server, mode proxyMode) string {
 			t.Logf("the proxy's log:\n%s", &log)
 		}
 	})
+
 	e2etest.Await(t, e2etest.StartLimit, "the proxy to listen", func() bool {
 		if len(exited) > 0 {
 			t.Fatal("the proxy exited")
@@ -188,6 +191,7 @@ func runClient(t *testing.T, args ...string) string {
 		"HOME=" + t.TempDir(), "PATH=" + os.Getenv("PATH"), "NODE_PATH=" + os.Getenv("NODE_PATH"),
 		"JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1", // starts faster
 	}
+
 	stdout, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s%s", args[0], err, stdout, &stderr)

@@ -53,6 +53,7 @@ func newTofu(m e2etest.Mount, server *vaultdev.Server, binary, token string, exa
 		"HOME=" + run.dir, "PATH=" + os.Getenv("PATH"), "TF_CLI_CONFIG_FILE=" + config, "TF_IN_AUTOMATION=1", "CHECKPOINT_DISABLE=1",
 		"VAULT_ADDR=" + server.Address(), "VAULT_TOKEN=" + token,
 	}
+
 	for _, name := range append(examples, "provider.tf") {
 		run.example(server, "terraform/"+name)
 	}
@@ -164,6 +165,7 @@ func unzipped(t *testing.T, path string) []byte {
 	e2etest.MustDo(t, err)
 	defer archive.Close()
 	var all bytes.Buffer
+
 	for _, file := range archive.File {
 		content, err := file.Open()
 		e2etest.MustDo(t, err)

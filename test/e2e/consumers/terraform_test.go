@@ -31,6 +31,7 @@ func asProvider(m e2etest.Mount, policy string) e2etest.Mount {
 	if skipsChild.Match(e2etest.ReadAll(m.T, filepath.Join("..", "..", "..", "docs", "examples", "terraform", "provider.tf"))) {
 		return by
 	}
+
 	child, err := tokens.CreateWithContext(m.T.Context(), &api.TokenCreateRequest{DisplayName: "terraform", TTL: "1200s", ExplicitMaxTTL: "1200s"})
 	if err != nil {
 		m.T.Fatalf("configure the provider with the policy %s: %v", policy, err)
@@ -58,12 +59,14 @@ func (e *endpoint) apply(dataJSON string) {
 	if answered.Status != http.StatusOK && answered.Status != http.StatusNoContent {
 		e.T.Fatalf("apply of %s: status %d %q", e.path, answered.Status, answered.Errors)
 	}
+
 	e.written = map[string]string{}
 	for _, name := range e.writeFields {
 		if value, found := answered.Data[name]; found {
 			e.written[name] = textOf(e.T, value)
 		}
 	}
+
 	e.refresh()
 }
 
@@ -80,6 +83,7 @@ func (e *endpoint) refresh() {
 		}
 		read = supplied
 	}
+
 	raw, err := json.Marshal(read)
 	e2etest.MustDo(e.T, err)
 	e.state = normalised(e.T, string(raw))
@@ -148,6 +152,7 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 		"config": administrator, "directories/gl": administrator, "integrations/gl": operator,
 		"policies/quarterly": operator, "policies/weekly": operator,
 	}
+
 	before := e2etest.Logins(pod, r.Users[0]) + e2etest.Logins(pod, r.Users[1])
 	for _, path := range []string{"config", "policies/quarterly", "policies/weekly", "directories/gl", "integrations/gl"} {
 		e := &endpoint{Mount: by[path], path: path, ignoreAbsentFields: true, writeFields: []string{"state", "credential_version", "password"}}
@@ -159,6 +164,7 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 			}
 		}
 	}
+
 	// A change of modules is verified by a login, but repeating it is not.
 	if n := e2etest.Logins(pod, r.Users[0]) + e2etest.Logins(pod, r.Users[1]) - before; n == 0 || n > 4 {
 		t.Errorf("two applies spent %d requests with a password, want those of one verification", n)
@@ -166,6 +172,7 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 	if written := managed["integrations/gl"].written; written["state"] != "paused" || written["credential_version"] != "1" || written["password"] != "" {
 		t.Errorf("write_fields of the integration keep %v", written)
 	}
+
 	for range 2 {
 		m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"rotation_phase": "idle"})
 		for path, e := range managed {
@@ -175,6 +182,7 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 			}
 		}
 	}
+
 	// A manual change shows as drift, and an apply undoes it without a password.
 	m.Patch("integrations/gl", e2etest.Fields{"timeout": 20}).Want(http.StatusOK)
 	e := managed["integrations/gl"]
@@ -182,6 +190,7 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 	if e.plan(all[e.path]) == "" {
 		t.Error("a timeout that was changed by hand is not seen as drift")
 	}
+
 	e.apply(all[e.path])
 	if e.plan(all[e.path]) != "" {
 		t.Error("an apply does not put the timeout right")
@@ -247,22 +256,27 @@ func TestTerraformWritesEphemeralPassword(t *testing.T) {
 	password := e2etest.NewPassword()
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: "API_GL", Password: password}))
 	m.AddFusion(pod, "gl")
+
 	handover := e2etest.Integration(pod, "API_GL", password).With(e2etest.Fields{"directory": "gl"})
 	m.Write("integrations/gl", handover).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "credential_version": 1})
+
 	once := e2etest.Logins(pod, "API_GL")
 	operator := asProvider(m, e2etest.OperatorPolicy)
 	operator.Write("integrations/gl", handover).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "credential_version": 1})
 	if n := e2etest.Logins(pod, "API_GL"); n != once {
 		t.Errorf("the second write of the same password spent %d logins", n-once)
 	}
+
 	// After a rotation, the old password in the configuration is refused without a login, and the credential is unchanged.
 	m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})
+
 	for range 3 {
 		operator.Write("integrations/gl", handover).Want(http.StatusBadRequest)
 	}
 	if n := e2etest.Refusals(pod, "API_GL"); n != 0 {
 		t.Errorf("three runs with the old password cost %d failed logins, want none", n)
 	}
+
 	served := asProvider(m, e2etest.ApplicationPolicy).Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})
 	if !pod.Pod().HasPassword("API_GL", served.Text("password")) {
 		t.Error("creds serves a dead password")

@@ -85,6 +85,7 @@ func work(t *testing.T, pod *oraclesim.Server, now func() held) *worker {
 		close(done)
 		running.Wait()
 	})
+
 	return w
 }
 
@@ -169,6 +170,7 @@ func TestVaultAgentRestartsAProgramWithTheNewCredential(t *testing.T) {
 		`echo "$ORACLE_FINANCIALS_SERVER_URL $ORACLE_FINANCIALS_USERNAME $ORACLE_FINANCIALS_PASSWORD" >>`+notes+"\nexec sleep 3600\n")
 	e2etest.MustDo(t, os.Chmod(program, 0o700))
 	p.start("agent", p.example(server, "vault-agent/supervisor.hcl", asInExamples, renderInterval, "/usr/local/bin/gl-application", program))
+
 	starts := func() []string {
 		raw, _ := os.ReadFile(notes) // missing before the first start
 		return strings.FieldsFunc(string(raw), func(r rune) bool { return r == '\n' })
@@ -184,6 +186,7 @@ func TestVaultAgentRestartsAProgramWithTheNewCredential(t *testing.T) {
 		}
 		return held{URL: handed[0] + "/fscmRestApi/resources/latest/", Username: handed[1], Password: handed[2]}
 	})
+
 	rotateUnderWorker(m, w, rotations)
 	w.wantNoneRefused()
 	if n := len(starts()); n != 1+rotations {
@@ -244,6 +247,7 @@ func TestVaultAgentRendersEveryField(t *testing.T) {
 		})
 		var got map[string]any
 		e2etest.MustDo(t, json.NewDecoder(strings.NewReader(string(e2etest.ReadAll(t, file)))).Decode(&got))
+
 		for name := range want.Data {
 			if _, found := got[name]; !found {
 				t.Errorf("the template of %s does not show %s", path, name)

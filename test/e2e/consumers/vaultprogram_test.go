@@ -34,6 +34,7 @@ func newVaultProgram(m e2etest.Mount, more ...string) *vaultProgram {
 	for _, name := range more {
 		policy += strings.ReplaceAll(m.ShippedPolicy(e2etest.ApplicationPolicy), `/gl"`, "/"+name+`"`)
 	}
+
 	e2etest.MustDo(m.T, m.Client.Sys().PutPolicyWithContext(ctx, path, policy))
 	role := "auth/" + path + "/role/application"
 	_, err := logical.WriteWithContext(ctx, role, e2etest.Fields{"token_policies": path, "token_ttl": "1h"})
@@ -65,6 +66,7 @@ func (p *vaultProgram) example(server *vaultdev.Server, path string, replace ...
 			p.T.Errorf("docs/examples/%s does not say %s", path, replace[i])
 		}
 	}
+
 	text = strings.NewReplacer(append(replace,
 		"https://vault.example.com:8200", server.Address(),
 		"auth/approle", "auth/"+p.Path+"-approle",
@@ -84,9 +86,11 @@ func (p *vaultProgram) start(kind string, configs ...string) {
 	for _, config := range configs {
 		args = append(args, "-config="+config)
 	}
+
 	log, err := os.Create(filepath.Join(p.dir, "log"))
 	e2etest.MustDo(p.T, err)
 	p.cmd = exec.Command(binary, args...)
+
 	// Do not pass on the environment, because VAULT_ADDR or a token would override the configuration.
 	p.cmd.Env = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH")}
 	p.cmd.Dir = p.dir
@@ -108,6 +112,7 @@ func (p *vaultProgram) end(kind string, exited chan error, log *os.File) {
 			p.T.Logf("vault %s was told to end, and ended with %v", kind, err)
 		}
 	}
+
 	_ = log.Close()
 	said := e2etest.ReadAll(p.T, log.Name())
 	for _, found := range e2etest.Occurrences(said, e2etest.Marker) {
@@ -116,6 +121,7 @@ func (p *vaultProgram) end(kind string, exited chan error, log *os.File) {
 	if strings.Contains(string(said), "panic") {
 		p.T.Errorf("vault %s panicked", kind)
 	}
+
 	if p.T.Failed() {
 		p.T.Logf("vault %s said:\n%s", kind, said)
 	}

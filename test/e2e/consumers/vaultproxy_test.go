@@ -42,6 +42,7 @@ func (p *vaultProgram) viaProxy(address, method, path, token string) (got proxie
 	if response.StatusCode == http.StatusOK {
 		e2etest.MustDo(p.T, json.Unmarshal(raw, &got))
 	}
+
 	got.status, got.cache = response.StatusCode, response.Header.Get("X-Cache")
 	return got, nil
 }
@@ -76,6 +77,7 @@ func TestVaultProxyServesNoOldCredential(t *testing.T) {
 		read("connector/gl")
 		before := read("creds/gl")
 		m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 2})
+
 		after := read("creds/gl")
 		if after.Data.Username == before.Data.Username || !pod.Pod().HasPassword(after.Data.Username, after.Data.Password) {
 			t.Errorf("after rotation %d the proxy serves the credential of before, or a dead one, of %s", n+1, after.Data.Username)

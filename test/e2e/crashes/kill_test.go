@@ -51,6 +51,7 @@ func TestSweepResumesAfterKill(t *testing.T) {
 	m.Write("policies/minute", e2etest.Fields{"check_period": 60}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Fields{"policy": "minute"}).Want(http.StatusOK)
 	killed := e2etest.KillPlugin(t, server)
+
 	// From here on, the test sends no request to the mount.
 	before := len(pod.Pod().Requests())
 	e2etest.Await(t, wakeLimit, "a login of the sweep, without any request of ours", func() bool { return e2etest.Logins(pod, e2etest.User) > 1 })
@@ -133,13 +134,16 @@ func TestKilledWriteStoresNothingButCountsLogin(t *testing.T) {
 	inFlight.Wait()
 	e2etest.FirstAfterKill(t, func() e2etest.Answer { return m.Read("creds/gl") }).Want(http.StatusNotFound)
 	e2etest.WantNothingStored(t, m)
+
 	// No integration may log in as this user while the lost login can still arrive.
 	for _, path := range []string{"integrations/gl", "integrations/other"} {
 		m.Write(path, written).Want(http.StatusBadRequest).HasMessage("may be running until")
 	}
+
 	e2etest.Await(t, e2etest.AnswerLimit, "the end of the lost login's time", func() bool {
 		return m.Write("integrations/gl", written).Status == http.StatusOK
 	})
+
 	requests := pod.Pod().Requests()
 	if len(requests) != 3 || requests[1].HadPassword || !requests[2].HadPassword {
 		t.Errorf("the pod saw %+v, want the lost login, a ping without a password, and one login", requests)

@@ -58,6 +58,7 @@ func newLoad(t *testing.T, m e2etest.Mount, perMode int) *load {
 		rest: 400 * time.Millisecond, found: map[string]int{}, helped: map[string]int{},
 	}
 	l.ask(m)
+
 	for n := range perMode {
 		for _, w := range e2etest.RotationModes() {
 			l.all = append(l.all, m.AddRotating(l.pod, fmt.Sprintf("%s-%d", strings.ReplaceAll(string(w), "_", "-"), n), w))
@@ -135,6 +136,7 @@ func (l *load) keepRotating(r e2etest.Rotating, random *rand.Rand) {
 			}
 			e2etest.Pause(l.t, l.rest) // it may have been refused, and an immediate retry would be refused too
 		}
+
 		l.want(r)
 		e2etest.Pause(l.t, time.Duration(random.Int64N(int64(l.rest))))
 	}
@@ -160,6 +162,7 @@ func (l *load) settle(r e2etest.Rotating) {
 				l.took(time.Since(begun))
 				return
 			}
+
 			if needsOperator(status) {
 				l.help(r, status)
 			}
@@ -167,6 +170,7 @@ func (l *load) settle(r e2etest.Rotating) {
 				l.check(r)
 			}
 		}
+
 		if time.Since(begun) > settleLimit {
 			l.t.Errorf("%s was not settled within %s: %s %v", r.Name, settleLimit, status.Raw, err)
 			return
@@ -205,6 +209,7 @@ func (l *load) help(r e2etest.Rotating, status e2etest.Answer) {
 			user = "standby"
 		}
 	}
+
 	for _, action := range actions {
 		if l.reconcile("reconcile/"+r.Name, e2etest.Fields{"action": action, "account": user}) {
 			l.note(l.helped, fmt.Sprintf("%s of %s in %s (%s)", action, r.Mode, status.Text("state"), status.Text("reason")))
@@ -258,6 +263,7 @@ func (l *load) want(r e2etest.Rotating) {
 				return
 			}
 		}
+
 		status, err := l.try("read", "status/"+r.Name, nil)
 		switch answered := err == nil && status.Status == http.StatusOK; {
 		case fault != "" && answered && !e2etest.Settled(status):
@@ -267,10 +273,12 @@ func (l *load) want(r e2etest.Rotating) {
 			l.t.Errorf("%s; its status is %s", fault, status.Raw)
 			l.ending.Store(true)
 			return
+
 		case time.Since(begun) > settleLimit:
 			l.t.Errorf("creds/%s was not served for %s: %d %v", r.Name, settleLimit, creds.Status, err)
 			return
 		}
+
 		e2etest.Pause(l.t, 100*time.Millisecond)
 	}
 }
@@ -293,6 +301,7 @@ const deadPluginLimit = 30 * time.Second
 func (l *load) revive(got e2etest.Answer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	switch dead := got.Status == http.StatusInternalServerError && bytes.Contains(got.Raw, []byte("connection refused")); {
 	case !dead:
 		l.gone = time.Time{}

@@ -47,10 +47,12 @@ func TestKillsDoNotResetLoginBudget(t *testing.T) {
 	checkMany(m, "gl", checksOfADeadPassword/2)
 	e2etest.KillPlugin(t, server)
 	e2etest.FirstAfterKill(t, func() e2etest.Answer { return m.Read("status/gl") }).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected"})
+
 	checkMany(m, "gl", checksOfADeadPassword/4)
 	e2etest.MustDo(t, server.Kill())
 	e2etest.MustDo(t, server.Restart(t.Context()))
 	checkMany(m, "gl", checksOfADeadPassword/4)
+
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true, "refused_logins": 1})
 	if n := e2etest.Refusals(pod, e2etest.User); n != 1 {
 		t.Errorf("%d checks and two kills spent %d failed logins, want exactly one", checksOfADeadPassword, n)
@@ -62,10 +64,12 @@ func TestRefusedPasswordIsRememberedAfterDelete(t *testing.T) {
 	m, pod, old := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected"})
+
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
 	m.Write("integrations/again", e2etest.Integration(pod, e2etest.User, old)).Want(http.StatusBadRequest).HasMessage("Oracle rejected this password before")
 	m.Write("integrations/again", e2etest.Integration(pod, e2etest.User, old).With(e2etest.Fields{"verify_connection": false})).
 		Want(http.StatusOK).HasMessage("Oracle rejected this password before")
+
 	checkMany(m, "again", 10)
 	if n := e2etest.Refusals(pod, e2etest.User); n != 1 {
 		t.Errorf("%d logins were refused, want the first", n)
@@ -79,6 +83,7 @@ func checkMany(m e2etest.Mount, name string, n int) {
 	for range n / 2 {
 		m.Write(path, nil).Want(http.StatusOK)
 	}
+
 	var checks sync.WaitGroup
 	for range n - n/2 {
 		checks.Go(func() {

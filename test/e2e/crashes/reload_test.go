@@ -29,6 +29,7 @@ func TestReloadKeepsEverything(t *testing.T) {
 			process := e2etest.PluginPIDs(t, server)
 			reload(t, m, what(m))
 			kept.Compare(m)
+
 			if now := e2etest.PluginPIDs(t, server); len(now) != 1 || slices.Equal(now, process) {
 				t.Errorf("the plugin ran in %v and runs in %v, want a new process", process, now)
 			}
@@ -54,6 +55,7 @@ func TestReloadDuringSweepIsQuickAndCountsLogin(t *testing.T) {
 	if took := time.Since(begun); took > 20*time.Second { // the login would hang for 30
 		t.Errorf("the reload waited %s for a login that hangs", took)
 	}
+
 	pod.Pod().ClearFaults()
 	e2etest.AwaitLostLogin(t, m, "gl")
 	requests := pod.Pod().Requests()[1:]

@@ -60,12 +60,14 @@ func powerCut(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *oracl
 	t.Helper()
 	e2etest.Inject(t, pod, oraclesim.Fault{Kind: oraclesim.FaultHang, Count: 1})
 	pod.Pod().ResetLogs()
+
 	var lost sync.WaitGroup
 	lost.Go(func() {
 		if _, err := m.Client.Logical().WriteWithContext(t.Context(), m.Path+"/check/hung", nil); err == nil {
 			t.Error("a check was answered by a Vault that was killed")
 		}
 	})
+
 	e2etest.AwaitRequest(t, pod, 10*time.Second, "the login", func(r oraclesim.Request) bool { return r.HadPassword })
 	if err := server.Kill(); err != nil {
 		t.Fatal(err)

@@ -20,6 +20,7 @@ func TestKillsDuringRotationsLoseNothing(t *testing.T) {
 	l := newLoad(t, e2etest.NewMount(t, server, ""), perMode(kills))
 	random := rand.New(rand.NewPCG(l.seed, l.seed))
 	l.start()
+
 	ofPlugin := 0
 	for range kills {
 		if random.IntN(2) == 0 { // either at any moment, or while Oracle is setting a password
@@ -28,15 +29,18 @@ func TestKillsDuringRotationsLoseNothing(t *testing.T) {
 			l.awaitSet()
 			e2etest.Pause(t, time.Duration(random.Int64N(int64(30*time.Millisecond))))
 		}
+
 		if random.IntN(2) == 0 {
 			n, err := server.KillPlugins(t.Context())
 			e2etest.MustDo(t, err)
 			ofPlugin += n
 			continue
 		}
+
 		e2etest.MustDo(t, server.Kill())
 		e2etest.MustDo(t, server.Restart(t.Context()))
 	}
+
 	l.end()
 	t.Logf("%d kills, %d of them of the plugin alone", kills, ofPlugin)
 }

@@ -48,6 +48,7 @@ func leaderLosses(cluster *vaultdev.Cluster) []leaderLoss {
 		},
 		{"stepped down", func(ctx context.Context, n *vaultdev.Server) error { return n.StepDown(ctx) }, none, false},
 	}
+
 	if runtime.GOOS == "linux" {
 		return all
 	}
@@ -68,6 +69,7 @@ func TestLostLeadersDuringRotationsLoseNothing(t *testing.T) {
 	l.grace = 5 * time.Second
 	random := rand.New(rand.NewPCG(l.seed, l.seed))
 	l.start()
+
 	came := map[string]int{}
 	for n := range losses {
 		kind := kinds[n%len(kinds)]
@@ -76,12 +78,14 @@ func TestLostLeadersDuringRotationsLoseNothing(t *testing.T) {
 			l.awaitSet()
 			e2etest.Pause(t, time.Duration(random.Int64N(int64(30*time.Millisecond))))
 		})
+
 		begun := time.Now()
 		e2etest.MustDo(t, kind.lose(t.Context(), active))
 		next, err := cluster.AwaitNewTerm(t.Context(), term)
 		e2etest.MustDo(t, err)
 		t.Logf("%s: a node was active again after %s", kind.what, time.Since(begun).Round(10*time.Millisecond))
 		l.ask(m.On(next.Node))
+
 		if kind.away {
 			absence := time.Duration(random.Int64N(int64(3 * time.Second)))
 			if n >= len(kinds) && random.IntN(4) == 0 {
@@ -89,9 +93,11 @@ func TestLostLeadersDuringRotationsLoseNothing(t *testing.T) {
 			}
 			e2etest.Pause(t, absence)
 		}
+
 		e2etest.MustDo(t, kind.restore(t.Context(), active))
 		came[kind.what]++
 	}
+
 	active, err := cluster.AwaitHealthy(t.Context())
 	e2etest.MustDo(t, err)
 	l.ask(m.On(active))
@@ -113,6 +119,7 @@ func onActiveNode(t *testing.T, cluster *vaultdev.Cluster, do func(active *vault
 		}
 		t.Logf("not active any more: %v", err)
 	}
+
 	t.Fatal("no node stays active for long enough")
 	return nil, vaultdev.Term{}
 }

@@ -49,6 +49,7 @@ func (n *numbered) next(active *vaultdev.Server) {
 		if err != nil || got.Status != http.StatusOK {
 			return false
 		}
+
 		n.written.Store(number)
 		return true
 	})
@@ -70,6 +71,7 @@ func (n *numbered) read(ctx context.Context, node *vaultdev.Server) (number int6
 	if err != nil || got.Status != http.StatusOK {
 		return 0, false
 	}
+
 	if _, err := fmt.Sscanf(got.Text(field), "Fresh-Horse-%d", &number); err != nil {
 		n.T.Errorf("%s has the password %q", path, got.Text(field))
 	}
@@ -158,7 +160,9 @@ func TestCredentialsFollowRestoredSnapshot(t *testing.T) {
 	if number, _ := n.read(t.Context(), server); number != 2 {
 		t.Fatalf("before, the credential is of write %d", number)
 	}
+
 	e2etest.MustDo(t, sys.RaftSnapshotRestoreWithContext(t.Context(), &snapshot, false))
+
 	// Vault answers before it applies the snapshot. The policy shows when it has, without asking the engine.
 	e2etest.Await(t, time.Minute, "Vault to apply the snapshot", func() bool {
 		policy, err := sys.GetPolicyWithContext(t.Context(), "later")
@@ -170,6 +174,7 @@ func TestCredentialsFollowRestoredSnapshot(t *testing.T) {
 		number, answered = n.read(t.Context(), server)
 		return answered
 	})
+
 	if number != 1 {
 		t.Errorf("after the snapshot was restored, the credential is of write %d", number)
 	}

@@ -41,6 +41,7 @@ func (p *poller) run(ctx context.Context, pause time.Duration) {
 		case got.Status == http.StatusBadRequest || got.Status == http.StatusForbidden || got.Status == http.StatusBadGateway:
 			p.refused = append(p.refused, fmt.Sprintf("%d %s", got.Status, got.Raw))
 		}
+
 		e2etest.Pause(p.m.T, pause)
 	}
 }

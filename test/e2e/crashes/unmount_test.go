@@ -23,6 +23,7 @@ func TestUnmountStopsRunningSweep(t *testing.T) {
 	if pids := e2etest.PluginPIDs(t, server); len(pids) != 1 {
 		t.Fatalf("the mounts run in the processes %v, want one", pids)
 	}
+
 	// Responses are slow and checks run one at a time, so that the unmount falls into the middle of the sweep.
 	e2etest.Inject(t, silenced.pod, oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: time.Second})
 	silenced.pod.Pod().ResetLogs() // a whole sweep may have run during the setup
@@ -30,10 +31,12 @@ func TestUnmountStopsRunningSweep(t *testing.T) {
 	if err := silenced.Client.Sys().UnmountWithContext(t.Context(), silenced.Path); err != nil {
 		t.Fatal(err)
 	}
+
 	begun := silenced.checked()
 	if begun == sweepSize {
 		t.Fatal("the sweep was over before the mount was, so this test shows nothing")
 	}
+
 	seen := witness.rounds()
 	e2etest.Await(t, e2etest.DueLimit, "each check of the other mount to be made once more", func() bool {
 		for name, n := range witness.rounds() {
@@ -43,9 +46,11 @@ func TestUnmountStopsRunningSweep(t *testing.T) {
 		}
 		return true
 	})
+
 	if n := silenced.checked(); n != begun {
 		t.Errorf("after it was unmounted, the engine sent %d further requests", n-begun)
 	}
+
 	// The sweep must have stopped, not merely fail. One error is allowed, because the running login may have had no storage left.
 	if faults := engineErrors(t, server); len(faults) > 1 {
 		t.Errorf("the engine logged, after it was unmounted:\n%s", bytes.Join(faults, []byte("\n")))
@@ -78,6 +83,7 @@ func newSweeping(t *testing.T, server *vaultdev.Server, suffix string) sweeping 
 	m := e2etest.NewMount(t, server, suffix)
 	m.Write("config", e2etest.Fields{"max_concurrent_checks_per_host": 1}).Want(http.StatusNoContent)
 	m.Write("policies/minute", e2etest.Fields{"check_schedule": "* * * * *"}).Want(http.StatusNoContent)
+
 	for n := range sweepSize {
 		name, password := sweepUser(n), e2etest.NewPassword()
 		if err := pod.Pod().AddUser(oraclesim.User{Name: name, Password: password}); err != nil {

@@ -15,6 +15,7 @@ func Await(t *testing.T, limit time.Duration, what string, done func() bool) {
 	defer deadline.Stop()
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
+
 	for !done() {
 		select {
 		case <-tick.C:

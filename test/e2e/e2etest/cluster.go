@@ -28,20 +28,24 @@ func OwnCluster(t *testing.T) *vaultdev.Cluster {
 			t.Log(cluster.Describe(t.Context()))
 		}
 		KeepLogs(t, cluster.Nodes())
+
 		for _, node := range cluster.Nodes() {
 			for _, fault := range InspectFiles(node, node.LogPath(), AuditPath(first)) {
 				t.Error(fault)
 			}
 		}
+
 		if err := cluster.Close(); err != nil {
 			t.Error(err)
 		}
 	})
+
 	// All nodes write to the same audit file, because its path is part of their shared state.
 	MustDo(t, vaultdev.EnableFileAudit(ctx, first.Client(), AuditPath(first)))
 	for _, node := range cluster.Nodes()[1:] {
 		MustDo(t, installPlugin(node, binary))
 	}
+
 	MustDo(t, Register(ctx, first, binary, FirstVersion))
 	return cluster
 }

@@ -25,6 +25,7 @@ func NewDirectoryMount(t *testing.T, switches oraclesim.Switches) (m Mount, pod 
 		t.Fatal(err)
 	}
 	t.Cleanup(pod.Close)
+
 	m = NewMount(t, SharedVault(t), "")
 	m.Write("directories/fusion", FusionDirectory(pod, admin)).Want(http.StatusOK).Has(Fields{"state": "ok"})
 	m.Write("directories/domain", DomainDirectory(pod, key)).Want(http.StatusOK).Has(Fields{"state": "ok"})

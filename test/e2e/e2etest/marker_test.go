@@ -23,6 +23,7 @@ func TestOccurrencesFindsEveryEncoding(t *testing.T) {
 			t.Errorf("%s: the mark was not found in %q", name, text)
 		}
 	}
+
 	if found := e2etest.Occurrences([]byte("hmac-sha256:1234"), e2etest.Marker); len(found) > 0 {
 		t.Errorf("the mark was found where it is not: %q", found)
 	}

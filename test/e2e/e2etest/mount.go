@@ -38,11 +38,13 @@ func NewMount(t *testing.T, server *vaultdev.Server, suffix string) Mount {
 			return
 		default:
 		}
+
 		// Otherwise the mount's sweep would keep running on the shared Vault. The test's context has already ended.
 		if err := m.Client.Sys().UnmountWithContext(context.WithoutCancel(t.Context()), m.Path); err != nil {
 			t.Errorf("unmount %s: %v", m.Path, err)
 		}
 	})
+
 	m.Write("config", Fields{"allowed_hosts": "localhost"}).Want(http.StatusNoContent)
 	return m
 }
@@ -130,6 +132,7 @@ func (m Mount) Try(ctx context.Context, verb, path string, send func(context.Con
 		got.Raw, _ = io.ReadAll(response.Body)
 		response.Body = io.NopCloser(bytes.NewReader(got.Raw))
 	})
+
 	err := send(ctx, client.Logical(), m.Path+"/"+path)
 	m.Transcript.add(path, got.Status, got.Raw)
 	if got.Status == 0 {

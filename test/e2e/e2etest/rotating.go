@@ -57,6 +57,7 @@ func (m Mount) AddAged(pod *oraclesim.Server, name string, w RotationMode, set t
 	user := "API_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 	password := NewPassword()
 	MustDo(m.T, pod.Pod().AddUser(oraclesim.User{Name: user, Password: password, PasswordSet: set, IdentityAdmin: w == SelfManaged}))
+
 	r := Rotating{Name: name, Mode: w, Users: []string{user}, Written: Integration(pod, user, password)}
 	switch w {
 	case ThroughFusion, AsPair:
@@ -66,15 +67,18 @@ func (m Mount) AddAged(pod *oraclesim.Server, name string, w RotationMode, set t
 	case SelfManaged:
 		r.Written = r.Written.With(Fields{"self_managed": true, "accept_broad_privilege": true})
 	}
+
 	if w != SelfManaged {
 		r.Written = r.Written.With(Fields{"directory": name})
 	}
+
 	if w == AsPair {
 		other, secret := user+"_B", NewPassword()
 		MustDo(m.T, pod.Pod().AddUser(oraclesim.User{Name: other, Password: secret, PasswordSet: set}))
 		r.Users = append(r.Users, other)
 		r.Written = r.Written.With(Fields{"standby_username": other, "standby_password": secret})
 	}
+
 	m.Write("integrations/"+name, r.Written).Want(200).Has(Fields{"state": "ok"})
 	return r
 }
@@ -106,6 +110,7 @@ func (r Rotating) Problem(pod *oraclesim.Pod, creds Answer) string {
 	if username := creds.Text("username"); !pod.HasPassword(username, creds.Text("password")) {
 		return fmt.Sprintf("creds/%s serves a password of %s that is not the live one", r.Name, username)
 	}
+
 	for _, user := range r.Users {
 		switch state, err := pod.State(user); {
 		case err != nil:

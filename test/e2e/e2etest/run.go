@@ -28,12 +28,14 @@ func Run(m *testing.M) (code int) {
 	flag.Parse()
 	chosen := false
 	flag.Visit(func(f *flag.Flag) { chosen = chosen || f.Name == "test.parallel" })
+
 	if !chosen {
 		if err := flag.Set("test.parallel", parallelTests); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			return 1
 		}
 	}
+
 	code = m.Run()
 	for _, fault := range shared.end() {
 		fmt.Fprintln(os.Stderr, "FAIL: after all tests:", fault)
@@ -98,6 +100,7 @@ func AgentProgram(t *testing.T) string {
 	MustDo(t, err)
 	shared.mu.Lock()
 	defer shared.mu.Unlock()
+
 	done, found := shared.built["agent"]
 	if !found {
 		done.binary = filepath.Join(filepath.Dir(binary), "oracle-financials-agent")
@@ -109,6 +112,7 @@ func AgentProgram(t *testing.T) string {
 		}
 		shared.built["agent"] = done
 	}
+
 	MustDo(t, done.err)
 	return done.binary
 }
@@ -124,6 +128,7 @@ func (s *resources) server() (*vaultdev.Server, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), StartLimit)
 	defer cancel()
 	server, err := StartWithPlugin(ctx, vaultdev.StartDev, binary)
@@ -135,6 +140,7 @@ func (s *resources) server() (*vaultdev.Server, error) {
 func (s *resources) end() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	var faults []string
 	if s.vault != nil {
 		faults = inspect(s.vault)
@@ -142,6 +148,7 @@ func (s *resources) end() []string {
 			faults = append(faults, err.Error())
 		}
 	}
+
 	if err := os.RemoveAll(s.dir); err != nil {
 		faults = append(faults, err.Error())
 	}

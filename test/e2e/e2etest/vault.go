@@ -50,6 +50,7 @@ func OwnVault(t *testing.T, how Start) *vaultdev.Server {
 		for _, fault := range inspect(server) {
 			t.Error(fault)
 		}
+
 		if err := server.Close(); err != nil {
 			t.Error(err)
 		}
@@ -115,6 +116,7 @@ func InspectFiles(server *vaultdev.Server, paths ...string) []string {
 			faults = append(faults, fmt.Sprintf("%s shows a password: %s", filepath.Base(path), found))
 		}
 	}
+
 	report, err := server.RaceReport()
 	if err != nil {
 		faults = append(faults, err.Error())

@@ -27,6 +27,7 @@ func paste(t *testing.T, m e2etest.Mount, reason, typed string) {
 	shell := exec.CommandContext(t.Context(), "bash", "-c", action)
 	shell.Env = []string{"PATH=" + dir, "HOME=" + dir, "VAULT_ADDR=" + e2etest.SharedVault(t).Address(), "VAULT_TOKEN=" + m.Token("operator", true)}
 	shell.Stdin = strings.NewReader(typed + "\n")
+
 	out, err := shell.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", action, err, out)

@@ -32,6 +32,7 @@ func TestPluginIsRegisteredByItsHash(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	plugin := api.RegisterPluginInput{Name: "tampered", Type: api.PluginTypeSecrets, Version: e2etest.FirstVersion}
 	got, err := server.Client().Sys().GetPluginWithContext(t.Context(), &api.GetPluginInput{
 		Name: e2etest.PluginName, Type: api.PluginTypeSecrets, Version: e2etest.FirstVersion,
@@ -42,10 +43,12 @@ func TestPluginIsRegisteredByItsHash(t *testing.T) {
 	if want := fmt.Sprintf("%x", sha256.Sum256(raw)); got.SHA256 != want {
 		t.Errorf("the catalog has the hash %s, want %s", got.SHA256, want)
 	}
+
 	plugin.Command, plugin.SHA256 = got.Command, strings.Repeat("0", sha256.Size*2)
 	if _, err := server.Client().Sys().RegisterPluginWithContextDetailed(t.Context(), &plugin); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := vaultdev.Mount(t.Context(), server.Client(), "tampered", "tampered", e2etest.FirstVersion); err == nil {
 		t.Error("a binary with another hash was mounted")
 	}
@@ -101,6 +104,7 @@ func TestCredsAndConnectorServeSameCredential(t *testing.T) {
 	if !bytes.Contains(creds.Raw, []byte(`"lease_id":"","renewable":false,"lease_duration":0`)) {
 		t.Error("the credential has a lease")
 	}
+
 	connector := m.Read("connector/gl").Want(http.StatusOK)
 	want := map[string]any{
 		"oracle-financials-server-url": pod.URL(), "oracle-financials-username": e2etest.User,

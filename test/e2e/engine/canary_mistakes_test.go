@@ -83,9 +83,11 @@ func (c canaries) integrationMistakes(pod *oraclesim.Server, m e2etest.Mount) []
 		"ca_cert", "paused_until", "pause_reason", "verify_connection", "cas", "password_set", "password_set_source",
 		"credential_version", "unknown",
 	}
+
 	for _, alias := range aliases {
 		names = append(names, "oracle-financials-"+alias)
 	}
+
 	var all []mistake
 	add := func(sent e2etest.Fields) {
 		create := e2etest.Integration(pod, "API_NEW", e2etest.NewPassword())
@@ -93,6 +95,7 @@ func (c canaries) integrationMistakes(pod *oraclesim.Server, m e2etest.Mount) []
 			// An alias replaces the field itself.
 			delete(create, strings.ReplaceAll(strings.TrimPrefix(name, "oracle-financials-"), "-", "_"))
 		}
+
 		maps.Copy(create, sent)
 		all = append(all,
 			mistake{func() e2etest.Answer { return m.Write("integrations/new", create) }, http.StatusBadRequest},
@@ -100,11 +103,13 @@ func (c canaries) integrationMistakes(pod *oraclesim.Server, m e2etest.Mount) []
 			mistake{func() e2etest.Answer { return m.Patch("integrations/gl", sent) }, http.StatusBadRequest},
 		)
 	}
+
 	for _, name := range names {
 		for _, shape := range c.shapes() {
 			add(e2etest.Fields{name: shape})
 		}
 	}
+
 	for _, sent := range []e2etest.Fields{
 		{c.name: "x"},
 		{"server_url": "https://" + e2etest.User + ":" + c.text + "@localhost"},
@@ -120,6 +125,7 @@ func (c canaries) integrationMistakes(pod *oraclesim.Server, m e2etest.Mount) []
 	} {
 		add(sent)
 	}
+
 	return all
 }
 
@@ -130,6 +136,7 @@ func (c canaries) settingMistakes(m e2etest.Mount) []mistake {
 		"operator_login_budget", "operator_login_window", "hold_period", "password",
 	}
 	var all []mistake
+
 	for _, shape := range c.shapes() {
 		for _, name := range policy {
 			sent := e2etest.Fields{name: shape}
@@ -139,16 +146,19 @@ func (c canaries) settingMistakes(m e2etest.Mount) []mistake {
 				mistake{func() e2etest.Answer { return m.Patch("policies/default", sent) }, http.StatusBadRequest},
 			)
 		}
+
 		for _, name := range []string{"max_concurrent_checks", "max_concurrent_checks_per_host", "disable_automated_sweep", "password"} {
 			all = append(all, mistake{func() e2etest.Answer { return m.Write("config", e2etest.Fields{name: shape}) }, http.StatusBadRequest})
 		}
 	}
+
 	// A single word is a valid host name and would be stored, so send only values that cannot be one.
 	for _, hosts := range []any{
 		"https://" + c.text, c.text + " " + c.text, c.text + "/", []any{[]any{c.text}}, map[string]any{"a": c.text}, c.number, map[string]any{c.name: "x"},
 	} {
 		all = append(all, mistake{func() e2etest.Answer { return m.Write("config", e2etest.Fields{"allowed_hosts": hosts}) }, http.StatusBadRequest})
 	}
+
 	for _, path := range []string{"policies/new", "policies/default", "config"} {
 		all = append(all, mistake{func() e2etest.Answer { return m.Write(path, e2etest.Fields{c.name: c.text}) }, http.StatusBadRequest})
 	}
@@ -168,14 +178,17 @@ func (c canaries) actionMistakes(m e2etest.Mount) []mistake {
 			all = append(all, mistake{func() e2etest.Answer { return m.Write(path, e2etest.Fields{"password": shape}) }, anyRefusal})
 		}
 	}
+
 	for _, path := range []string{"check/gl", "sweep"} {
 		all = append(all, mistake{func() e2etest.Answer { return m.Write(path, e2etest.Fields{c.name: c.text}) }, http.StatusBadRequest})
 	}
+
 	for name, want := range map[string]int{"since": http.StatusBadRequest, "limit": http.StatusBadRequest, "after": http.StatusOK, "password": http.StatusOK} {
 		for _, sent := range []string{c.query, c.query + "-x"} {
 			all = append(all, mistake{func() e2etest.Answer { return m.ReadWith("report", map[string][]string{name: {sent}}) }, want})
 		}
 	}
+
 	return append(all,
 		mistake{func() e2etest.Answer { return m.Write("sweep", e2etest.Fields{"limit": c.text}) }, http.StatusBadRequest},
 		mistake{func() e2etest.Answer { return m.Write("check/absent", e2etest.Fields{"password": c.text}) }, http.StatusBadRequest},

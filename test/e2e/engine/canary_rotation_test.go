@@ -123,6 +123,7 @@ func (s *collector) readAll() {
 	for _, path := range []string{"report", "config", "info"} {
 		s.Read(path).Want(http.StatusOK)
 	}
+
 	for _, w := range e2etest.RotationModes() {
 		for _, path := range []string{"status/", "history/", "integrations/"} {
 			s.Read(path + string(w)).Want(http.StatusOK)
@@ -132,6 +133,7 @@ func (s *collector) readAll() {
 		}
 		s.collect(string(w))
 	}
+
 	s.List("status").Want(http.StatusOK)
 }
 
@@ -147,12 +149,14 @@ func (s *collector) rotateWithFaults(pod *oraclesim.Server, r e2etest.Rotating) 
 	case e2etest.ThroughDomain:
 		sets = oraclesim.Fault{Domain: true, Method: http.MethodPut, Path: "/admin/v1/UserPasswordChanger", User: "client-" + r.Name, Count: 1}
 	}
+
 	first := s.collect(r.Name)
 	s.Write("rotate/"+r.Name, nil).Want(http.StatusOK)
 	second := s.collect(r.Name)
 	if second == first || !canaryRun.MatchString(second) {
 		s.T.Errorf("%s: the password was not made by this test's policy", r.Name)
 	}
+
 	for _, kind := range []oraclesim.FaultKind{oraclesim.FaultLostReply, oraclesim.FaultReset, oraclesim.FaultStatus} {
 		fault := sets
 		fault.Kind = kind
@@ -166,10 +170,12 @@ func (s *collector) rotateWithFaults(pod *oraclesim.Server, r e2etest.Rotating) 
 			status := s.Read("status/" + r.Name).Want(http.StatusOK)
 			return status.Text("rotation_phase") == "idle" && status.Text("state") == "ok"
 		})
+
 		s.collect(r.Name)
 		s.Write("rotate/"+r.Name, nil).Want(http.StatusOK)
 		second = s.collect(r.Name)
 	}
+
 	s.Write("reconcile/"+r.Name, e2etest.Fields{"action": "adopt", "password": second}).Want(http.StatusOK)
 	if r.Mode == e2etest.ThroughFusion {
 		s.Write("directories/"+r.Name+"/rotate", nil).Want(http.StatusOK)
@@ -189,6 +195,7 @@ func (s *collector) interfere(r e2etest.Rotating, password string) {
 	for _, action := range []string{"use_pending", "use_previous"} {
 		s.Write("reconcile/"+r.Name, e2etest.Fields{"action": action, "password": password}).Want(http.StatusBadRequest)
 	}
+
 	s.Write("sweep", e2etest.Fields{"dry_run": true}).Want(http.StatusOK)
 	s.Write("reconcile/"+r.Name, e2etest.Fields{"action": "use_pending"}) // refused while the request may still be running
 }
@@ -207,6 +214,7 @@ func (s *collector) rotateWithEcho(pod *oraclesim.Server) {
 		"server_url": echo.URL, "ca_cert": ca, "username": "API_ECHO", "password": password, "directory": "echo",
 	}).Want(http.StatusOK)
 	s.Write("rotate/echo", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
+
 	for _, path := range []string{"status/echo", "history/echo", "directories/echo", "report"} {
 		s.Read(path).Want(http.StatusOK)
 	}
@@ -221,6 +229,7 @@ func startEcho(t *testing.T, pod *oraclesim.Server) *httptest.Server {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(pod.CACertPEM())
 	forward.Transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}, DisableKeepAlives: true}
+
 	echo := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodPatch {
 			forward.ServeHTTP(w, r)
@@ -236,6 +245,7 @@ func startEcho(t *testing.T, pod *oraclesim.Server) *httptest.Server {
 		_ = json.NewEncoder(w).Encode(map[string]any{"Errors": []any{map[string]any{"description": said, "code": "400"}}})
 	}))
 	t.Cleanup(echo.Close)
+
 	return echo
 }
 

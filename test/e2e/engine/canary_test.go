@@ -88,6 +88,7 @@ func usePassword(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *or
 	m.Write("integrations/right", e2etest.Integration(pod, "API_RIGHT", password)).Want(http.StatusOK)
 	m.Read("creds/right").Want(http.StatusOK).Has(e2etest.Fields{"password": password})
 	m.Read("connector/right").Want(http.StatusOK).Has(e2etest.Fields{"oracle-financials-password": password})
+
 	for _, fault := range []oraclesim.Fault{
 		{Kind: oraclesim.FaultReset, Count: 1},
 		{Kind: oraclesim.FaultTruncated, Count: 1},
@@ -98,6 +99,7 @@ func usePassword(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *or
 		e2etest.Inject(t, pod, fault)
 		e2etest.AwaitLostLogin(t, m, "right") // an unanswered login blocks the next one for a moment
 	}
+
 	// Kill the plugin during a login.
 	e2etest.Inject(t, pod, oraclesim.Fault{Kind: oraclesim.FaultHang, User: "API_RIGHT", Count: 1})
 	done := make(chan e2etest.Answer)
@@ -108,12 +110,14 @@ func usePassword(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *or
 	<-done
 	e2etest.FirstAfterKill(t, func() e2etest.Answer { return m.Read("status/right") }).Want(http.StatusOK)
 	useDirectories(m, pod)
+
 	for _, path := range []string{
 		"integrations/right", "directories/fusion", "directories/domain",
 		"history/right", "status/right", "report", "info", "config",
 	} {
 		m.Read(path).Want(http.StatusOK)
 	}
+
 	m.List("status").Want(http.StatusOK)
 	return password
 }
@@ -140,6 +144,7 @@ func wantHashed(t *testing.T, audit []byte, path string) {
 	seen := map[string]bool{}
 	lines := bufio.NewScanner(bytes.NewReader(audit))
 	lines.Buffer(nil, len(audit)+1)
+
 	for lines.Scan() {
 		var entry struct {
 			Type    string
@@ -149,9 +154,11 @@ func wantHashed(t *testing.T, audit []byte, path string) {
 			}
 			Response struct{ Data map[string]any }
 		}
+
 		if err := json.Unmarshal(lines.Bytes(), &entry); err != nil {
 			t.Fatalf("the audit file has a line that is not JSON: %v", err)
 		}
+
 		for data, name := range map[*map[string]any]string{
 			&entry.Request.Data: "request", &entry.Response.Data: "response",
 		} {
@@ -160,6 +167,7 @@ func wantHashed(t *testing.T, audit []byte, path string) {
 				if !secret || value == nil {
 					continue
 				}
+
 				text, isText := value.(string)
 				if hashed := strings.HasPrefix(text, "hmac-sha256:"); isText && !hashed {
 					t.Errorf("the %s of %s has %s in clear", name, entry.Request.Path, field)
@@ -169,6 +177,7 @@ func wantHashed(t *testing.T, audit []byte, path string) {
 			}
 		}
 	}
+
 	for _, what := range []string{
 		"creds/right response", "connector/right response", "integrations/right request",
 		"directories/fusion request", "directories/domain request",

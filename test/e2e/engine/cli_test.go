@@ -79,11 +79,13 @@ func commandLine(t *testing.T, server *vaultdev.Server, dir string) func(works b
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	return func(works bool, args ...string) string {
 		t.Helper()
 		command := exec.CommandContext(t.Context(), binary, args...)
 		command.Dir = dir
 		command.Env = append(os.Environ(), "VAULT_ADDR="+server.Address(), "VAULT_TOKEN="+server.RootToken(), "HOME="+dir)
+
 		out, err := command.CombinedOutput()
 		if (err == nil) != works {
 			t.Errorf("vault %s: %v\n%s", strings.Join(args, " "), err, out)

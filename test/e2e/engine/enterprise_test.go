@@ -20,6 +20,7 @@ func TestCommunityEditionSchedulesRotationWithoutWarning(t *testing.T) {
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	r := m.AddRotating(pod, "gl", e2etest.AsPair) // a single account gets a warning in every edition
 	r.Written = r.Written.With(e2etest.Fields{"policy": "monthly", "password_set_time": m.Read("status/gl").Text("password_set_time")})
+
 	written := m.Write("integrations/gl", r.Written).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	if len(written.Warnings) != 0 {
 		t.Errorf("the write of an integration that is rotated by schedule warns of %q", written.Warnings)
@@ -27,6 +28,7 @@ func TestCommunityEditionSchedulesRotationWithoutWarning(t *testing.T) {
 	if next := m.Read("status/gl").Want(http.StatusOK).Text("next_rotation_time"); next == "" {
 		t.Error("status tells no next rotation")
 	}
+
 	m.Patch("policies/monthly", e2etest.Fields{"disable_automated_rotation": true}).Want(http.StatusNoContent)
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
 	m.Delete("policies/monthly").Want(http.StatusNoContent)

@@ -61,6 +61,7 @@ func (i image) runInitContainer(t *testing.T, dir string) {
 		Name string `yaml:"name"`
 		Path string `yaml:"mountPath"`
 	}
+
 	var values struct {
 		Server struct {
 			InitContainers []struct {
@@ -70,6 +71,7 @@ func (i image) runInitContainer(t *testing.T, dir string) {
 			Mounts []volumeMount `yaml:"volumeMounts"`
 		} `yaml:"server"`
 	}
+
 	text := e2etest.ReadAll(t, "../../../deploy/kubernetes/vault-values.yaml")
 	e2etest.MustDo(t, yaml.Unmarshal(text, &values))
 	container := values.Server.InitContainers[0]
@@ -78,6 +80,7 @@ func (i image) runInitContainer(t *testing.T, dir string) {
 		!strings.Contains(string(text), `plugin_directory = "`+podPluginDir+`"`) {
 		t.Fatalf("the values do not make the init container's volume Vault's plugin directory %s", podPluginDir)
 	}
+
 	args := strings.ReplaceAll(strings.Join(container.Args, " "), volume.Path, `"$VOLUME"`)
 	shell{t, "/", []string{"PROGRAM=" + i.entrypoint, "VOLUME=" + dir}}.run(`"$PROGRAM" ` + args)
 }

@@ -35,8 +35,10 @@ func TestGoInstallFromClone(t *testing.T) {
 	for _, heading := range []string{"go install", "Register the plugin"} {
 		commands += shellBlocks(t, installPage, heading)[0]
 	}
+
 	developer.run(commands)
 	commit := developer.run("git -C oracle-financials rev-parse HEAD")
+
 	version := developer.run("cd oracle-financials && scripts/version.sh")
 	for _, command := range []string{
 		"vault-plugin-secrets-oracle-financials -version", "oracle-financials-agent version", "oracle-financials-podtest --version",
@@ -45,6 +47,7 @@ func TestGoInstallFromClone(t *testing.T) {
 			t.Errorf("%s says %q, want %s as from make build", command, said, version)
 		}
 	}
+
 	developer.run("vault-plugin-secrets-oracle-financials --help | grep -e -version")
 	developer.run("oracle-financials-sim --help")
 	wantMainJob(t, server, commit)
@@ -58,19 +61,23 @@ func TestPackageClientInAnotherModule(t *testing.T) {
 	source := strings.Replace(program, "oracle-financials/creds/gl-prod", m.Path+"/creds/gl", 1)
 	certificate := filepath.Join(t.TempDir(), "pod-ca.pem")
 	e2etest.MustDo(t, os.WriteFile(certificate, pod.CACertPEM(), 0o600))
+
 	text := string(e2etest.ReadAll(t, applicationsPage))
 	lines := regexp.MustCompile(`(?m)^replace .*$`).FindAllString(text, -1)
 	if len(lines) != 2 {
 		t.Fatalf("the page shows the lines %q, want one for a folder and one for a server", lines)
 	}
+
 	developer := newGitShell(t)
 	developer.run("git clone -q https://git.example.com/team/oracle-financials.git")
+
 	// Use a separate module cache, because the branch has another commit in each run. Other modules come from the usual cache if they
 	// are there.
 	developer = developer.with("GOMODCACHE="+t.TempDir(), "GOFLAGS=-trimpath -modcacherw", "GOPRIVATE=git.example.com", "GOSUMDB=off",
 		"GOPROXY=file://"+developer.run("go env GOMODCACHE")+"/cache/download,"+developer.run("go env GOPROXY"),
 		"VAULT_ADDR="+m.Client.Address(), "VAULT_TOKEN="+m.Client.Token())
 	top := developer.dir
+
 	for i, line := range lines {
 		developer.dir = filepath.Join(top, []string{"one", "another"}[i])
 		e2etest.MustDo(t, os.Mkdir(developer.dir, 0o700))
@@ -81,6 +88,7 @@ func TestPackageClientInAnotherModule(t *testing.T) {
 		if runtime.GOOS == "darwin" {
 			continue // Go ignores SSL_CERT_FILE there
 		}
+
 		if said := developer.with("SSL_CERT_FILE=" + certificate).run("./application"); said != e2etest.User+" 200 OK" {
 			t.Errorf("with %s the application says %s", line, said)
 		}
@@ -95,6 +103,7 @@ func wantMainJob(t *testing.T, server *vaultdev.Server, commit string) {
 	known, err := m.Client.Sys().GetMountWithContext(t.Context(), m.Path)
 	e2etest.MustDo(t, err)
 	m.Read("info").Want(http.StatusOK).Has(e2etest.Fields{"version": known.RunningVersion, "commit": commit})
+
 	m.Write("config", e2etest.Fields{"allowed_hosts": "localhost"}).Want(http.StatusNoContent)
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	r := m.AddRotating(pod, "gl", e2etest.ThroughFusion)
@@ -159,6 +168,7 @@ func newGitShell(t *testing.T) shell {
 [protocol "file"]
 	allow = always
 `), 0o600))
+
 	env := slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		return slices.ContainsFunc([]string{"GIT_", "MAKE", "VAULT_"}, func(of string) bool { return strings.HasPrefix(variable, of) })
 	})

@@ -122,6 +122,7 @@ func installImage(t *testing.T, img image) statefulSet {
 	for _, node := range cluster.Nodes() {
 		img.runInitContainer(t, node.PluginDir())
 	}
+
 	set := statefulSet{t, cluster}
 	set.run(img, strings.Join(shellBlocks(t, platformsPage, "Vault in Kubernetes")[2:], ""))
 	wantMainJob(t, set.active(), imageCommit)
@@ -180,11 +181,13 @@ func (s statefulSet) replace(nodes []*vaultdev.Server, images ...image) {
 		case <-time.After(10 * time.Second): // the chart's terminationGracePeriodSeconds
 			e2etest.MustDo(s.t, node.Kill())
 		}
+
 		e2etest.MustDo(s.t, os.RemoveAll(node.PluginDir()))
 		e2etest.MustDo(s.t, os.Mkdir(node.PluginDir(), 0o700))
 		for _, img := range images {
 			img.runInitContainer(s.t, node.PluginDir())
 		}
+
 		e2etest.Await(s.t, e2etest.StartLimit, "an active node", func() bool { return s.cluster.Active(s.t.Context()) != nil })
 		e2etest.MustDo(s.t, node.Restart(s.t.Context()))
 		s.active()
@@ -210,6 +213,7 @@ func (s statefulSet) startApplication() *readCounts {
 		_, err := c.ReadWithContext(ctx, path)
 		return err
 	}
+
 	var reads readCounts
 	var readers sync.WaitGroup
 	s.t.Cleanup(readers.Wait)
@@ -225,9 +229,11 @@ func (s statefulSet) startApplication() *readCounts {
 				default:
 					reads.failed.Add(1)
 				}
+
 				e2etest.Pause(s.t, 30*time.Millisecond)
 			}
 		})
 	}
+
 	return &reads
 }

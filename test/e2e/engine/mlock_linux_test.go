@@ -82,6 +82,7 @@ func TestMlockErrorRecommendsSetcap(t *testing.T) {
 	if err := vaultdev.RegisterPlugin(t.Context(), server.Client(), plugin); err != nil {
 		t.Fatal(err)
 	}
+
 	setcapIn(t, vaultdev.Mount(t.Context(), server.Client(), "locking", plugin.Name, ""))
 }
 
@@ -122,6 +123,7 @@ func startLocking(t *testing.T, plugin, prepare, options string) *vaultdev.Serve
 	if err := os.WriteFile(script, fmt.Appendf(nil, lockingVault, original, prepare, options), 0o700); err != nil {
 		t.Fatal(err)
 	}
+
 	server, err := e2etest.StartWithPlugin(t.Context(), func(ctx context.Context, opts vaultdev.Options) (*vaultdev.Server, error) {
 		opts.Binary = script
 		opts.Env = []string{"VAULT_DISABLE_MLOCK=false"} // overrides the configuration
@@ -135,6 +137,7 @@ func startLocking(t *testing.T, plugin, prepare, options string) *vaultdev.Serve
 			t.Error(err)
 		}
 	})
+
 	return server
 }
 

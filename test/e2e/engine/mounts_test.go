@@ -54,6 +54,7 @@ func TestMountIsEmptyAfterUnmount(t *testing.T) {
 	}
 	e2etest.WantNothingStored(t, m)
 	m.Read("config").Want(http.StatusOK).Has(e2etest.Fields{"allowed_hosts": []string{"*.oraclecloud.com"}})
+
 	m.Write("config", e2etest.Fields{"allowed_hosts": "localhost"}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password)).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 1})
 }
@@ -63,6 +64,7 @@ func TestMovedMountKeepsEverything(t *testing.T) {
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true})
+
 	kept := e2etest.TakeSnapshot(t, m)
 	moved := m
 	moved.Path = m.Path + "-moved"
@@ -74,11 +76,14 @@ func TestMovedMountKeepsEverything(t *testing.T) {
 			t.Error(err)
 		}
 	})
+
 	m.Read("creds/gl").Want(http.StatusNotFound)
+
 	// The advice has the new mount.
 	for _, field := range []string{"message", "action", "warnings"} {
 		kept["status/gl"][field] = strings.ReplaceAll(fmt.Sprint(kept["status/gl"][field]), m.Path, moved.Path)
 	}
+
 	kept.Compare(moved)
 	moved.Write("check/gl", nil).Want(http.StatusOK).HasMessage("no login was sent")
 }

@@ -137,15 +137,18 @@ func openAPI(t *testing.T, m e2etest.Mount) (map[string]openAPIPath, schemas) {
 	response, err := m.Client.Logical().ReadRawWithContext(t.Context(), "sys/internal/specs/openapi")
 	e2etest.MustDo(t, err)
 	defer response.Body.Close()
+
 	var document struct {
 		Paths      map[string]openAPIPath `json:"paths"`
 		Components struct {
 			Schemas schemas `json:"schemas"`
 		} `json:"components"`
 	}
+
 	if err := response.DecodeJSON(&document); err != nil {
 		t.Fatal(err)
 	}
+
 	ours := map[string]openAPIPath{}
 	for whole, item := range document.Paths {
 		if below, found := strings.CutPrefix(whole, "/"+m.Path+"/"); found {
@@ -162,6 +165,7 @@ func TestOpenAPIDescribesEveryPathAndResponse(t *testing.T) {
 	if got, want := slices.Sorted(maps.Keys(found)), slices.Sorted(maps.Keys(contract)); !slices.Equal(got, want) {
 		t.Fatalf("OpenAPI has the paths\n%q, want\n%q", got, want)
 	}
+
 	ids := map[string]string{}
 	for below, item := range found {
 		var methods []string
@@ -171,11 +175,13 @@ func TestOpenAPIDescribesEveryPathAndResponse(t *testing.T) {
 				continue
 			}
 			methods = append(methods, method)
+
 			what := method + " " + below
 			id := fmt.Sprint(operation["operationId"])
 			if other, taken := ids[id]; taken || !strings.HasPrefix(id, "oracle-financials-") {
 				t.Errorf("%s has the operation id %q (%s)", what, id, other)
 			}
+
 			ids[id] = what
 			if operation["summary"] == nil {
 				t.Errorf("%s has no summary", what)
@@ -185,6 +191,7 @@ func TestOpenAPIDescribesEveryPathAndResponse(t *testing.T) {
 			}
 			wantFields(t, objects, what, operation)
 		}
+
 		slices.Sort(methods)
 		if !slices.Equal(methods, contract[below]) {
 			t.Errorf("%s has the methods %q, want %q", below, methods, contract[below])
@@ -202,11 +209,13 @@ func wantFields(t *testing.T, objects schemas, what string, operation map[string
 			}
 		}
 	}
+
 	if below, isPost := strings.CutPrefix(what, "post "); isPost {
 		compare("takes", objects.fields(operation, "Request"), requestFields[below])
 	}
 	got := objects.fields(operation, "Response")
 	compare("answers", got, responseFields[what])
+
 	for name := range got {
 		if strings.HasSuffix(name, "password") && what != "get creds/{name}" && what != "get connector/{name}" {
 			t.Errorf("%s answers a %s", what, name)
@@ -238,11 +247,13 @@ func TestPathHelpShowsAnExampleOnEveryPath(t *testing.T) {
 		if _, verb, found := strings.Cut(below, "{name}/"); found {
 			noun += "/[^/ ]+/" + verb
 		}
+
 		example := regexp.MustCompile(`(?m)^ *vault (read|write|list|patch) .*\b` + m.Path + "/" + noun + `\b`)
 		if !example.MatchString(help.Help) {
 			t.Errorf("the help of %s has no example of it:\n%s", below, help.Help)
 		}
 	}
+
 	help, err := m.Client.HelpWithContext(t.Context(), m.Path)
 	if err != nil {
 		t.Fatal(err)
@@ -264,6 +275,7 @@ func TestCheckedInOpenAPIMatchesVault(t *testing.T) {
 		Paths map[string]openAPIPath `json:"paths"`
 	}
 	e2etest.MustDo(t, json.Unmarshal(raw, &checkedIn))
+
 	served, _ := openAPI(t, e2etest.NewMount(t, e2etest.OwnVault(t, vaultdev.StartDev), ""))
 	for below, item := range served {
 		if got, want := operationIDs(checkedIn.Paths["/"+below]), operationIDs(item); !maps.Equal(got, want) {

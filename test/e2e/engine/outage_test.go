@@ -36,9 +36,11 @@ func TestCheckAnswersInTimeDuringOutages(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m, pod, password := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+
 			// These are the largest values that the engine accepts.
 			m.Patch("integrations/gl", e2etest.Fields{"timeout": 60, "retry_attempts": 10}).Want(http.StatusOK)
 			e2etest.Inject(t, pod, fault)
+
 			begun := time.Now()
 			m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "consecutive_failures": 1, "held": false, "refused_logins": 0})
 			if took := time.Since(begun); took > e2etest.AnswerLimit {
@@ -58,6 +60,7 @@ func TestOutageIsReportedAfterThresholdAndClears(t *testing.T) {
 				func(pod *oraclesim.Server) { pod.Pod().ClearFaults() })
 		})
 	}
+
 	t.Run("is down", func(t *testing.T) {
 		t.Parallel()
 		down := func(down bool) func(*oraclesim.Server) {
@@ -89,6 +92,7 @@ func wantRecovery(t *testing.T, begin, end func(*oraclesim.Server)) {
 	if n := e2etest.Refusals(pod, e2etest.User); n > 0 {
 		t.Errorf("the outage cost %d failed logins", n)
 	}
+
 	end(pod)
 	m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "ok", "reason": "logged_in", "consecutive_failures": 0, "held": false})
 }

@@ -26,6 +26,7 @@ func TestPatchNullRestoresDefaultsWithoutLogin(t *testing.T) {
 	if n := e2etest.Logins(pod, e2etest.User); n != 1 {
 		t.Errorf("patching what no login depends on spent %d logins", n-1)
 	}
+
 	for _, name := range []string{"username", "server_url"} {
 		m.Patch("integrations/gl", e2etest.Fields{name: nil}).Want(http.StatusBadRequest).HasMessage("required")
 	}
@@ -45,6 +46,7 @@ func TestPatchOfModulesIsVerified(t *testing.T) {
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"modules": map[string]any{
 		"AP": map[string]any{"result": "accessible", "http_status": 200, "probe": "11.13.18.05/payablesPayments?limit=1"},
 	}})
+
 	m.Patch("integrations/gl", e2etest.Fields{"modules": nil, "probes": nil}).Want(http.StatusOK)
 	m.Read("integrations/gl").Want(http.StatusOK).Has(e2etest.Fields{"modules": []string{"GL"}, "probes": nil})
 	if n := e2etest.Logins(pod, e2etest.User); n != 3 {
@@ -57,13 +59,16 @@ func TestReadResponseCanBeWrittenBack(t *testing.T) {
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	before := m.Read("integrations/gl").Want(http.StatusOK)
 	m.Write("integrations/gl", before.Data).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 1, "state": "ok"})
+
 	m.Patch("integrations/gl", before.Data).Want(http.StatusOK)
 	m.Read("integrations/gl").Want(http.StatusOK).Has(before.Data)
+
 	for _, path := range []string{"config", "policies/default"} {
 		settings := m.Read(path).Want(http.StatusOK)
 		m.Write(path, settings.Data).Want(http.StatusNoContent)
 		m.Read(path).Want(http.StatusOK).Has(settings.Data)
 	}
+
 	if n := e2etest.Logins(pod, e2etest.User); n != 1 {
 		t.Errorf("sending back what was read spent %d logins", n-1)
 	}
@@ -79,6 +84,7 @@ func TestWriteWithWrongCASIsRefused(t *testing.T) {
 	if n := e2etest.Logins(pod, e2etest.User); n != 1 {
 		t.Errorf("a write with the wrong cas spent %d logins", n-1)
 	}
+
 	m.Write("integrations/gl", e2etest.Fields{"password": right, "cas": 1}).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})
 	m.Write("integrations/ap", e2etest.Integration(pod, e2etest.User, right).With(e2etest.Fields{"cas": 1})).Want(http.StatusBadRequest).HasMessage("cas")
 	m.Write("integrations/ap", e2etest.Integration(pod, e2etest.User, right).With(e2etest.Fields{"cas": 0})).

@@ -21,6 +21,7 @@ func TestShippedPoliciesGrantLeastPrivilege(t *testing.T) {
 	reader := m.WithPolicy(e2etest.TokenPolicy)
 	agent := m.WithPolicy(e2etest.AgentPolicy)
 	operator := m.WithPolicy(e2etest.OperatorPolicy)
+
 	administrator := m.WithPolicy(e2etest.AdminPolicy)
 	const ok, no, denied = http.StatusOK, http.StatusNoContent, http.StatusForbidden
 	for who, test := range map[string]struct {
@@ -75,6 +76,7 @@ func TestShippedPoliciesGrantLeastPrivilege(t *testing.T) {
 			}
 		}
 	}
+
 	m.Read("creds/gl").Want(ok).Has(e2etest.Fields{"password": password, "credential_version": 1})
 }
 
@@ -110,6 +112,7 @@ func requestsByName(m e2etest.Mount, written e2etest.Fields) map[string]func() e
 		"check signer":            func() e2etest.Answer { return m.Write("signers/s/check", nil) },
 		"rotate signer":           func() e2etest.Answer { return m.Write("signers/s/rotate", nil) },
 	}
+
 	for _, path := range []string{
 		"creds/gl", "connector/gl", "integrations/gl", "status/gl", "history/gl", "directories/d",
 		"report", "config", "token/gl", "token/another", "signers/s", "signers/s/certificate",
@@ -143,6 +146,7 @@ func TestUsageCountsReadsAndReaders(t *testing.T) {
 	if err := m.Client.Sys().PutPolicyWithContext(t.Context(), policy, m.ShippedPolicy(e2etest.ApplicationPolicy)); err != nil {
 		t.Fatal(err)
 	}
+
 	for n, name := range []string{"ann", "bob"} {
 		user, password := "auth/"+method+"/users/"+name, e2etest.NewPassword()
 		if _, err := m.Client.Logical().WriteWithContext(t.Context(), user, map[string]any{"password": password, "token_policies": policy}); err != nil {
@@ -156,8 +160,10 @@ func TestUsageCountsReadsAndReaders(t *testing.T) {
 		for range n + 1 {
 			reader.Read("creds/gl").Want(http.StatusOK)
 		}
+
 		reader.Read("connector/gl").Want(http.StatusOK)
 	}
+
 	usage, _ := m.Read("status/gl").Want(http.StatusOK).Data["usage"].(map[string]any)
 	if fmt.Sprint(usage["reads_24h"], " by ", usage["readers_24h"]) != "5 by 2" || usage["last_read_time"] == nil || usage["since"] == nil {
 		t.Errorf("usage is %v, want 5 reads by 2 readers", usage)

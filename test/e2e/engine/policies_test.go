@@ -53,6 +53,7 @@ func TestInvalidPoliciesAreRefused(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	m.Write("policies/p", e2etest.Fields{"check_period": "2h"}).Want(http.StatusNoContent)
+
 	for name, sent := range map[string]e2etest.Fields{
 		"a minute is the shortest period": {"check_period": 59},
 		"both schedules":                  {"check_period": 60, "check_schedule": "* * * * *"},
@@ -84,6 +85,7 @@ func TestInvalidPoliciesAreRefused(t *testing.T) {
 			t.Errorf("%s, on create: status %d", name, got.Status)
 		}
 	}
+
 	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 7200})
 	m.Read("policies/new").Want(http.StatusNotFound)
 }
@@ -97,10 +99,12 @@ func TestPolicyStoresRotationSchedule(t *testing.T) {
 		"rotation_period": 30 * 86400, "rotation_schedule": nil, "rotation_window": nil, "rotate_before_expiry": 14 * 86400,
 		"disable_automated_rotation": false, "password_policy": nil, "password_length": 24,
 	})
+
 	m.Patch("policies/p", e2etest.Fields{"rotation_schedule": "0 3 * * 0", "rotation_window": "2h"}).Want(http.StatusNoContent)
 	read := m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"rotation_period": nil, "rotation_schedule": "0 3 * * 0", "rotation_window": 7200})
 	m.Write("policies/p", read.Data).Want(http.StatusNoContent)
 	m.Patch("policies/p", e2etest.Fields{"rotation_schedule": nil, "rotate_before_expiry": nil}).Want(http.StatusNoContent)
+
 	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{
 		"rotation_period": nil, "rotation_schedule": nil, "rotation_window": nil, "rotate_before_expiry": 0,
 	})
@@ -113,11 +117,13 @@ func TestPolicyRequiresExistingPasswordPolicy(t *testing.T) {
 	m := e2etest.NewMount(t, server, "")
 	name := m.Path // Vault's password policies are shared by all its mounts
 	m.Write("policies/p", e2etest.Fields{"password_policy": name}).Want(http.StatusBadRequest).HasMessage("generated no password")
+
 	m.Read("policies/p").Want(http.StatusNotFound)
 	const rules = "length = 20\nrule \"charset\" { charset = \"abcdefghij\" }"
 	if _, err := m.Client.Logical().WriteWithContext(t.Context(), "sys/policies/password/"+name, map[string]any{"policy": rules}); err != nil {
 		t.Fatal(err)
 	}
+
 	m.Write("policies/p", e2etest.Fields{"password_policy": name}).Want(http.StatusOK).HasMessage("without a digit")
 	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"password_policy": name})
 }

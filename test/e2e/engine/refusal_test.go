@@ -22,6 +22,7 @@ func TestSmokeWrongPasswordIsRefused(t *testing.T) {
 	if all, refused := e2etest.Logins(pod, e2etest.User), e2etest.Refusals(pod, e2etest.User); all != 1 || refused != 1 {
 		t.Errorf("the pod saw %d logins, %d of them refused, want exactly one", all, refused)
 	}
+
 	// The right password uses the second login of operator_login_budget.
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, right)).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 1, "state": "ok"})
 }
@@ -44,6 +45,7 @@ func TestSmokeWritesCannotLockAccount(t *testing.T) {
 	for range 2 {
 		m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).HasMessage("Oracle rejected")
 	}
+
 	// Neither another integration name nor a deletion resets the account's budget.
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
 	for range 5 {
@@ -95,6 +97,7 @@ func TestRefusedWriteNamesCause(t *testing.T) {
 			if err := test.prepare(pod.Pod()); err != nil {
 				t.Fatal(err)
 			}
+
 			m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(test.sent)).Want(http.StatusBadRequest).HasMessage(test.says)
 			e2etest.WantNothingStored(t, m)
 			if n := e2etest.Logins(pod, e2etest.User); n != test.logins {

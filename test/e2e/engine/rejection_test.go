@@ -17,6 +17,7 @@ func TestForcedCheckIgnoresHoldButNotBudget(t *testing.T) {
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "refused_logins": 1})
+
 	for n := 2; n <= 3; n++ {
 		m.Write("check/gl", e2etest.Fields{"force": true}).Want(http.StatusOK).Has(e2etest.Fields{"refused_logins": n})
 	}

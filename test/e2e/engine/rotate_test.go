@@ -22,18 +22,21 @@ func TestSmokeRotationServesVerifiedPassword(t *testing.T) {
 			t.Parallel()
 			m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 			pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
+
 			r := m.AddRotating(pod, "gl", w)
 			before := m.Read("creds/gl").Want(http.StatusOK)
 			for n := 1; n <= 3; n++ {
 				answered := m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{
 					"state": "ok", "rotation_phase": "idle", "credential_version": n + 1, "last_rotation_error": nil,
 				})
+
 				// Each rotation invalidates a password that was just read, except the first rotation of a pair.
 				endsServed := n > 1 || w != e2etest.AsPair
 				others := slices.DeleteFunc(slices.Clone(answered.Warnings), func(text string) bool { return strings.Contains(text, "with a ttl") })
 				if warned := len(others) < len(answered.Warnings); warned != endsServed || len(others) > 0 && w != e2etest.SelfManaged {
 					t.Errorf("rotation %d warns %q, want a warning about the ttl: %t", n, answered.Warnings, endsServed)
 				}
+
 				after := m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 1})
 				if fault := r.Problem(pod.Pod(), after); fault != "" || after.Text("password") == before.Text("password") {
 					t.Fatalf("rotation %d: %s; the password is new: %t", n, fault, after.Text("password") != before.Text("password"))
@@ -44,8 +47,10 @@ func TestSmokeRotationServesVerifiedPassword(t *testing.T) {
 				if answered.Text("last_rotation_time") != after.Text("last_vault_rotation") {
 					t.Errorf("status says rotated at %s, creds at %s", answered.Text("last_rotation_time"), after.Text("last_vault_rotation"))
 				}
+
 				before = after
 			}
+
 			wantRotationEvents(t, m, 3)
 			if n := passwordChanges(pod, r); n != 3 {
 				t.Errorf("three rotations changed passwords %d times", n)
@@ -67,6 +72,7 @@ func wantRotationEvents(t *testing.T, m e2etest.Mount, rotations int) {
 			}
 		}
 	}
+
 	slices.Sort(versions)
 	if len(versions) != rotations || versions[0] != "2" || versions[rotations-1] != fmt.Sprint(rotations+1) {
 		t.Errorf("the history has rotations to the versions %v, want %d of them: %v", versions, rotations, events)
@@ -107,6 +113,7 @@ func TestRotationUsesVaultPasswordPolicy(t *testing.T) {
 	if got := m.Read("creds/gl").Text("password"); !regexp.MustCompile(`^[a-jA-Z0-9]{27}$`).MatchString(got) {
 		t.Errorf("the password is not what the policy makes: %d characters", len(got))
 	}
+
 	// Without a password policy, the built-in generator makes the next password.
 	m.Write("policies/named", e2etest.Fields{"password_length": 40}).Want(http.StatusNoContent)
 	m.Patch("policies/named", e2etest.Fields{"password_policy": nil}).Want(http.StatusNoContent)
@@ -114,11 +121,13 @@ func TestRotationUsesVaultPasswordPolicy(t *testing.T) {
 	if got := m.Read("creds/gl").Text("password"); len(got) != 40 {
 		t.Errorf("the built-in generator made %d characters, want password_length, 40", len(got))
 	}
+
 	// If the password policy has been deleted, the rotation fails without changing anything.
 	m.Write("policies/named", e2etest.Fields{"password_policy": m.Path}).Want(http.StatusNoContent)
 	if _, err := m.Client.Logical().DeleteWithContext(t.Context(), "sys/policies/password/"+m.Path); err != nil {
 		t.Fatal(err)
 	}
+
 	m.Write("rotate/gl", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
 	m.Read("status/gl").Has(e2etest.Fields{"credential_version": 3, "rotation_phase": "idle", "state": "ok"})
 }
@@ -170,25 +179,30 @@ func TestAutomatedSweepRunsDueRotations(t *testing.T) {
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	m.Write("policies/soon", e2etest.Fields{"rotate_before_expiry": "30d"}).Want(http.StatusNoContent)
+
 	old := time.Now().Add(-61 * e2etest.Day)
 	for _, w := range e2etest.RotationModes() {
 		m.AddAged(pod, string(w), w, old)
 		m.Read("creds/" + string(w)).Want(http.StatusOK).Has(e2etest.Fields{"ttl": 60, "rotation_period": 90 * 86400})
 		m.Patch("integrations/"+string(w), e2etest.Fields{"policy": "soon", "password_set_time": old.Format(time.RFC3339)}).Want(http.StatusOK)
 	}
+
 	for _, w := range e2etest.RotationModes() {
 		e2etest.Await(t, 10*time.Second, "the sweep to rotate "+string(w), func() bool {
 			return m.Read("creds/"+string(w)).Want(http.StatusOK).Text("credential_version") == "2"
 		})
+
 		creds := m.Read("creds/" + string(w)).Has(e2etest.Fields{"rotation_period": 60 * 86400, "ttl": 3600, "rotation_schedule": nil})
 		if set, err := time.Parse(time.RFC3339, creds.Text("last_vault_rotation")); err != nil || time.Since(set).Abs() > time.Minute {
 			t.Errorf("%s: last_vault_rotation is %s (%v), want now", w, creds.Text("last_vault_rotation"), err)
 		}
+
 		next, err := time.Parse(time.RFC3339, m.Read("status/"+string(w)).Text("next_rotation_time"))
 		least, most := 50*e2etest.Day, 61*e2etest.Day
 		if w == e2etest.AsPair { // half of the 29 days that its standby password has left
 			least, most = 14*e2etest.Day, 15*e2etest.Day
 		}
+
 		if ahead := time.Until(next); err != nil || ahead < least || ahead > most {
 			t.Errorf("%s: the next rotation is in %s (%v), want %s to %s", w, ahead, err, least, most)
 		}
@@ -202,12 +216,15 @@ func TestTTLFollowsRotationSchedule(t *testing.T) {
 	m.AddRotating(pod, "gl", e2etest.AsPair)
 	m.Write("policies/each", e2etest.Fields{"rotation_period": "30m"}).Want(http.StatusOK)
 	m.Patch("integrations/gl", e2etest.Fields{"policy": "each"}).Want(http.StatusOK)
+
 	creds := m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"rotation_period": 1800})
 	if ttl, err := time.ParseDuration(creds.Text("ttl") + "s"); err != nil || ttl < 26*time.Minute || ttl > 30*time.Minute {
 		t.Errorf("ttl is %s, want the half hour less up to a tenth", creds.Text("ttl"))
 	}
+
 	m.Patch("policies/each", e2etest.Fields{"rotation_period": nil, "rotation_schedule": "0 3 * * 0", "rotation_window": "2h"}).Want(http.StatusNoContent)
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"rotation_period": 7 * 86400, "rotation_schedule": nil})
+
 	m.Patch("policies/each", e2etest.Fields{"disable_automated_rotation": true}).Want(http.StatusNoContent)
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"rotation_period": 7 * 86400, "ttl": 60})
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"next_rotation_time": nil})
@@ -226,11 +243,13 @@ func TestDirectoryRotatesItsOwnPassword(t *testing.T) {
 	if changes := pod.Pod().PasswordChanges("ADMIN_GL"); len(changes) != 2 {
 		t.Errorf("the administrator's password was changed %d times, want 2", len(changes))
 	}
+
 	// The directory can still log in.
 	m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2, "rotation_phase": "idle"})
 	if fault := r.Problem(pod.Pod(), m.Read("creds/gl")); fault != "" {
 		t.Error(fault)
 	}
+
 	adopted := e2etest.ChangeInOracle(t, pod, "ADMIN_GL")
 	m.Write("directories/gl/reconcile", e2etest.Fields{"action": "adopt", "password": e2etest.NewPassword()}).
 		Want(http.StatusBadRequest).HasMessage("Oracle rejected this password")

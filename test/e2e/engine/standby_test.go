@@ -25,6 +25,7 @@ func TestReadersAtStandbyAreListed(t *testing.T) {
 	nodes := cluster.Nodes()
 	m, _, password := e2etest.NewVerifiedMount(t, nodes[0])
 	e2etest.MustDo(t, m.Client.Sys().PutPolicyWithContext(t.Context(), "reader", m.ShippedPolicy(e2etest.ApplicationPolicy)))
+
 	for _, reader := range []struct {
 		name, path, field string
 		node              int
@@ -35,6 +36,7 @@ func TestReadersAtStandbyAreListed(t *testing.T) {
 	} {
 		token, err := m.Client.Auth().Token().CreateWithContext(t.Context(), &api.TokenCreateRequest{DisplayName: reader.name, Policies: []string{"reader"}})
 		e2etest.MustDo(t, err)
+
 		_, err = cluster.AwaitHealthy(t.Context())
 		e2etest.MustDo(t, err)
 		standby := m.On(nodes[reader.node])
@@ -45,9 +47,11 @@ func TestReadersAtStandbyAreListed(t *testing.T) {
 			})
 			return got.Status == http.StatusOK
 		})
+
 		for range 3 {
 			standby.WithToken(token.Auth.ClientToken).Read(reader.path).Want(http.StatusOK).Has(e2etest.Fields{reader.field: password})
 		}
+
 		usage := fmt.Sprint(m.Read("status/gl").Want(http.StatusOK).Data["usage"])
 		t.Log(usage)
 		if !strings.Contains(usage, reader.name) {

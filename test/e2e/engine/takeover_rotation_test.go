@@ -44,10 +44,12 @@ func runAttack(t *testing.T, attack func(p attacker)) {
 			for name, password := range map[string]string{ownUser: p.own, otherOwnUser: p.otherOwn, victimUser: p.passwordOfVictim} {
 				e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: name, Password: password}))
 			}
+
 			// With this policy, the engine's own sweep also tries to rotate.
 			m.Write("policies/soon", e2etest.Fields{"rotate_before_expiry": "80d"}).Want(http.StatusNoContent)
 			attack(p)
 			takeOver(p.Mount)
+
 			wantUnchanged(t, pod, victimUser)
 			if !pod.Pod().HasPassword(victimUser, p.passwordOfVictim) {
 				t.Error("the victim's password is another one")
@@ -126,8 +128,10 @@ func TestVerificationDoesNotCarryOverToAnotherPod(t *testing.T) {
 		known := e2etest.NewPassword()
 		elsewhere := e2etest.StartPod(p.T, oraclesim.User{Name: victimUser, Password: known})
 		p.Write("integrations/prey", e2etest.Integration(elsewhere, victimUser, known)).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
+
 		p.Write("integrations/prey", p.with(victimUser, known, unverified)).Want(http.StatusOK)
 		p.Write("rotate/prey", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
+
 		p.Write("integrations/prey", e2etest.Integration(elsewhere, victimUser, known).With(e2etest.Fields{
 			"directory": "", "replace_user": true,
 		})).Want(http.StatusOK)
@@ -195,6 +199,7 @@ func TestSelfManagedUserSetsOnlyItsOwnPassword(t *testing.T) {
 	operator, own := m.WithPolicy(e2etest.OperatorPolicy), e2etest.NewPassword()
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: ownUser, Password: own, IdentityAdmin: true}))
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: victimUser, Password: e2etest.NewPassword(), IdentityAdmin: true}))
+
 	self := e2etest.Fields{"self_managed": true, "accept_broad_privilege": true}
 	operator.Write("integrations/prey", e2etest.Integration(pod, ownUser, own).With(e2etest.Fields{"self_managed": true})).
 		Want(http.StatusBadRequest).HasMessage("accept_broad_privilege")
@@ -202,7 +207,9 @@ func TestSelfManagedUserSetsOnlyItsOwnPassword(t *testing.T) {
 	if warned := operator.Read("status/prey").Want(http.StatusOK).Text("warnings"); !strings.Contains(warned, "reset any Fusion user") {
 		t.Errorf("status warns of %q, want what self_managed gives away", warned)
 	}
+
 	operator.Write("rotate/prey", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})
+
 	own = m.Read("creds/prey").Text("password")
 	for _, written := range []e2etest.Fields{
 		e2etest.Integration(pod, victimUser, e2etest.NewPassword()).With(unverified),
@@ -213,9 +220,11 @@ func TestSelfManagedUserSetsOnlyItsOwnPassword(t *testing.T) {
 		operator.Write("rotate/prey", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
 		takeOver(operator)
 	}
+
 	operator.Delete("integrations/prey").Want(http.StatusNoContent)
 	operator.Write("integrations/prey", e2etest.Integration(pod, victimUser, e2etest.NewPassword()).With(self).With(unverified)).Want(http.StatusOK)
 	operator.Write("rotate/prey", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
+
 	takeOver(operator)
 	wantUnchanged(t, pod, victimUser)
 	if changes := pod.Pod().PasswordChanges(ownUser); len(changes) != 1 {

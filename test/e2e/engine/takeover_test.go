@@ -19,6 +19,7 @@ func TestOperatorCannotTakeOverUserThroughDirectory(t *testing.T) {
 	for _, name := range []string{"CFO", "VICTIM", "XAPI_1"} {
 		e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: name, Password: e2etest.NewPassword()}))
 	}
+
 	operator := m.WithPolicy(e2etest.OperatorPolicy)
 	for _, directory := range []string{"fusion", "domain"} {
 		for _, victim := range append(victims, `API_" or userName sw "`, `API_\`, "*") {
@@ -28,18 +29,22 @@ func TestOperatorCannotTakeOverUserThroughDirectory(t *testing.T) {
 			}
 			takeOver(operator)
 		}
+
 		// A write without a directory is allowed, but adding the directory afterwards is not.
 		operator.Write("integrations/prey",
 			e2etest.Integration(pod, "CFO", e2etest.NewPassword()).With(e2etest.Fields{"verify_connection": false})).Want(http.StatusOK)
 		operator.Patch("integrations/prey", e2etest.Fields{"directory": directory}).Want(http.StatusBadRequest).HasMessage("directory: ")
+
 		takeOver(operator)
 		operator.Delete("integrations/prey").Want(http.StatusNoContent)
 	}
+
 	// This user is allowed, but the password has never logged in.
 	operator.Write("integrations/prey", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword()).With(e2etest.Fields{
 		"directory": "domain", "verify_connection": false,
 	})).Want(http.StatusOK)
 	takeOver(operator)
+
 	for _, write := range []func() e2etest.Answer{
 		func() e2etest.Answer {
 			return operator.Patch("directories/fusion", e2etest.Fields{"allowed_usernames": "*"})
@@ -50,6 +55,7 @@ func TestOperatorCannotTakeOverUserThroughDirectory(t *testing.T) {
 	} {
 		write().Want(http.StatusForbidden)
 	}
+
 	wantUnchanged(t, pod, append(victims, e2etest.User)...)
 	for _, name := range victims {
 		if n := len(pod.Pod().Logins(name)); n != 0 && (name == "VICTIM" || name == "XAPI_1") {
@@ -65,11 +71,13 @@ func TestWithdrawnPermissionEndsLookUpsAndRotations(t *testing.T) {
 	operator := m.WithPolicy(e2etest.OperatorPolicy)
 	operator.Write("integrations/prey", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain"})).Want(http.StatusOK)
 	m.Patch("directories/domain", e2etest.Fields{"allowed_usernames": "NOBODY"}).Want(http.StatusOK).HasMessage("no longer serves prey")
+
 	asked := domainLookUps(pod)
 	operator.Write("check/prey", nil).Want(http.StatusOK)
 	if n := domainLookUps(pod) - asked; n != 0 {
 		t.Errorf("the domain was asked %d times about a user whom it no longer permits", n)
 	}
+
 	takeOver(operator)
 	wantUnchanged(t, pod, e2etest.User)
 }
@@ -91,12 +99,14 @@ func takeOver(operator e2etest.Mount) {
 			operator.Write(path, nil)
 		}
 	}
+
 	for _, user := range []string{"current", "standby"} {
 		for _, action := range []string{"release", "use_current", "use_pending", "use_previous"} {
 			operator.Write("reconcile/prey", e2etest.Fields{"action": action, "account": user})
 		}
 		operator.Write("reconcile/prey", e2etest.Fields{"action": "adopt", "account": user, "password": e2etest.NewPassword()})
 	}
+
 	operator.Write("rotate/prey", nil)
 	operator.Write("sweep", e2etest.Fields{"wait": 1})
 }

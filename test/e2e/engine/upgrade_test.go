@@ -47,11 +47,13 @@ func TestDocumentedUpgradeAndRollback(t *testing.T) {
 		kept := e2etest.TakeSnapshot(t, m)
 		admin.run(commands)
 		m.Read("info").Want(http.StatusOK).Has(e2etest.Fields{"version": version})
+
 		mount, err := m.Client.Sys().GetMountWithContext(t.Context(), m.Path)
 		e2etest.MustDo(t, err)
 		if mount.RunningVersion != version || mount.RunningSha256 != checksum {
 			t.Errorf("Vault runs %s (%s), want %s (%s)", mount.RunningVersion, mount.RunningSha256, version, checksum)
 		}
+
 		kept.Compare(m)
 		m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"held": true})
 		if n := e2etest.Refusals(pod, e2etest.User); n != 1 {

@@ -32,11 +32,13 @@ func guideSteps(t *testing.T) (steps []step) {
 			for _, command := range forEachPod(line) {
 				steps = append(steps, step{role, command})
 			}
+
 			if !single.MatchString(line) {
 				t.Fatalf("not a single command: %s", line)
 			}
 		}
 	}
+
 	return steps
 }
 
@@ -74,6 +76,7 @@ func newCompany(t *testing.T) *company {
 		"oracle-financials/", c.Path + "/", "secret/", c.kv + "/", "allowed_usernames=", "ca_cert=@ca.pem allowed_usernames=",
 		" import ", " import --set ca_cert=@ca.pem ",
 	}
+
 	sheet, authorities := "\uFEFFProduction users;;\r\n\r\nAccount;Password;Modules;Owner\r\n", ""
 	for name, count := range map[string]int{"dev": 30, "test": 30, "prod": 40} {
 		secret := e2etest.NewPassword()
@@ -85,6 +88,7 @@ func newCompany(t *testing.T) *company {
 		authorities += string(pod.CACertPEM())
 		c.values = append(c.values, "https://idcs-"+name+".identity.oraclecloud.com", pod.DomainURL(),
 			name+".fa.us2.oraclecloud.com", strings.TrimPrefix(pod.URL(), "https://"), strings.ToUpper(name)+"_SCOPE", pod.Pod().Domain.FusionScope())
+
 		for i := range count {
 			age := 10
 			if i < 2 {
@@ -95,8 +99,10 @@ func newCompany(t *testing.T) *company {
 			if i%2 == 1 { // The import refuses this user unless it reads the modules from the source.
 				modules, u.Access = "AP", map[oraclesim.Module]oraclesim.Access{oraclesim.Payables: oraclesim.AccessGranted}
 			}
+
 			e2etest.MustDo(t, pod.Pod().AddUser(u))
 			c.users[fmt.Sprintf("%s-int_%d", name, i)] = user{u, pod, age > 10}
+
 			if name == "prod" {
 				sheet += u.Name + ";" + u.Password + ";" + modules + ";Treasury\r\n"
 			} else {
@@ -105,6 +111,7 @@ func newCompany(t *testing.T) *company {
 			}
 		}
 	}
+
 	c.writeFile("prod.csv", sheet)
 	c.writeFile("ca.pem", authorities)
 	return c
@@ -170,6 +177,7 @@ func TestGuide(t *testing.T) {
 			}
 		},
 	}
+
 	for _, s := range guideSteps(t) {
 		for marker, do := range before {
 			if strings.Contains(s.command, marker) {
@@ -177,6 +185,7 @@ func TestGuide(t *testing.T) {
 				delete(before, marker)
 			}
 		}
+
 		command := strings.NewReplacer(c.values...).Replace(s.command)
 		start := time.Now()
 		output := c.run(s.role, command, 0)
@@ -185,11 +194,13 @@ func TestGuide(t *testing.T) {
 			imports = append(imports, command)
 		}
 	}
+
 	var evidence struct{ Inventory []export.User }
 	c.readJSON("evidence/export.json", &evidence)
 	if len(evidence.Inventory) != 100 || len(before) > 0 {
 		t.Fatalf("%d users were exported; steps not reached: %v", len(evidence.Inventory), before)
 	}
+
 	for _, row := range evidence.Inventory {
 		u := c.users[row.Name]
 		if row.Reason != export.WithinPolicy || row.Access != "token" || !row.AutoRotate ||

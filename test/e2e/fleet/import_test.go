@@ -26,6 +26,7 @@ func (s *shell) imports(pod *oraclesim.Server, args string, code int, want strin
 	for _, r := range report.Results {
 		got = append(got, strings.TrimPrefix(r.Name, s.kv)+" "+string(r.Outcome))
 	}
+
 	if strings.Join(got, ", ") != want {
 		s.T.Errorf("import %s: got %q, want %s\n%s", args, got, want, out)
 	}
@@ -99,6 +100,7 @@ func TestImportFromKV(t *testing.T) {
 			const digits = "123456789012345"
 			s, password := newShell(t, version), e2etest.NewPassword()
 			pod := e2etest.StartPod(t, oraclesim.User{Name: "4711", Password: digits}, oraclesim.User{Name: "GL", Password: password})
+
 			for path, data := range map[string]e2etest.Fields{
 				"a/b/number": {"account": 4711, "password": json.Number(digits), "timeout": 20},
 				"gl":         {"Account": "GL", "PWD": password, "modules": []string{"GL", "AP"}, "note": password},
@@ -110,6 +112,7 @@ func TestImportFromKV(t *testing.T) {
 			} {
 				s.put(version, "oracle/"+path, data)
 			}
+
 			s.allowImport(`
 path "secret/oracle/private" { capabilities = ["deny"] }
 path "secret/data/oracle/private" { capabilities = ["deny"] }`)
@@ -158,6 +161,7 @@ func TestOddKVPathFailsAlone(t *testing.T) {
 	s, password := newShell(t, "1"), e2etest.NewPassword()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: password})
 	s.put("1", "oracle/gl", e2etest.Fields{"username": "GL", "password": password})
+
 	// Vault's client would clean this path.
 	request, err := http.NewRequest(http.MethodPut, s.Client.Address()+"/v1/"+s.kv+"/oracle/old%2F%2Fx", strings.NewReader(`{"a":"b"}`))
 	e2etest.MustDo(t, err)
@@ -168,6 +172,7 @@ func TestOddKVPathFailsAlone(t *testing.T) {
 	if response.StatusCode != http.StatusNoContent {
 		t.Skipf("this Vault answers %d to a path with two slashes", response.StatusCode)
 	}
+
 	s.imports(pod, "--kv "+s.kv+"/oracle", 1, "/oracle/old// failed, gl done")
 }
 
@@ -181,6 +186,7 @@ func TestImportIgnoresLoginsOfOtherSites(t *testing.T) {
 ,,login,erp,,,0,"https://sso.invalid,%[1]s/fscmUI",GL,%[2]s,
 ,,login,erp,,,0,%[1]s,AP,%[2]s,
 `, pod.URL(), password))
+
 	s.imports(pod, "export.csv", 1, "erp failed, router skipped, erp done, erp failed")
 	s.imports(pod, "export.csv --name '{username}'", 1, "gl failed, ap skipped, erp unchanged, ap done")
 	if n := e2etest.Refusals(pod, "GL") + e2etest.Refusals(pod, "AP"); n > 0 {
@@ -208,6 +214,7 @@ func TestMisplacedPasswordIsNotShown(t *testing.T) {
 		cells[i] = e2etest.NewPassword()
 		rows += strings.Join(cells, ",") + "\n"
 	}
+
 	s.writeFile("ca.pem", string(pod.CACertPEM()))
 	s.writeFile("shifted.csv", header+rows)
 	s.writeFile("headless.csv", rows)

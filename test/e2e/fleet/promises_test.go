@@ -21,6 +21,7 @@ func TestCommandsKeepPromises(t *testing.T) {
 	if testing.Short() {
 		count = 1
 	}
+
 	for i, command := range commandtest.Commands() {
 		t.Run(command.Name, func(t *testing.T) {
 			t.Parallel()
@@ -39,6 +40,7 @@ func newSite(t *testing.T) commandtest.Site {
 	sim, err := oraclesim.Start(oraclesim.Config{Domain: true})
 	e2etest.MustDo(t, err)
 	t.Cleanup(sim.Close)
+
 	m, program := e2etest.NewMount(t, e2etest.SharedVault(t), ""), e2etest.AgentProgram(t)
 	environ := []string{
 		"HOME=" + t.TempDir(), "VAULT_ADDR=" + m.Client.Address(), "VAULT_TOKEN=" + m.Token(e2etest.OperatorPolicy, true),

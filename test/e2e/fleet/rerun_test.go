@@ -124,12 +124,14 @@ func TestDryRunNeedsTheRightsOfTheRealRun(t *testing.T) {
 	s, password := newShell(t, "1"), e2etest.NewPassword()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: password}, oraclesim.User{Name: "AP", Password: password})
 	s.Write("integrations/gl", e2etest.Integration(pod, "GL", password)).Want(http.StatusOK)
+
 	s.allowImport(fmt.Sprintf(`
 path "%[1]s/integrations/gl" {
   capabilities = ["read", "patch"]
   denied_parameters = { "proxy_url" = [] }
 }
 path "%[1]s/integrations/ap" { capabilities = ["create"] }`, s.Path))
+
 	s.writeFile("users.csv", "user,password\nAP,"+password)
 	for _, run := range []struct{ flag, result string }{{" --dry-run", "planned"}, {"", "done"}} {
 		s.Read("integrations/gl").Has(e2etest.Fields{"owner": nil})

@@ -39,6 +39,7 @@ func newShellOn(t *testing.T, server *vaultdev.Server, kvVersion string) *shell 
 	for _, role := range []string{"administrator", "operator", "auditor"} {
 		s.tokens[role] = s.Token(role, false)
 	}
+
 	s.allowImport("")
 	vault, err := vaultdev.Binary(t.Context())
 	e2etest.MustDo(t, err)
@@ -62,6 +63,7 @@ func (s *shell) run(role, command string, code int) string {
 	cmd.Env = []string{
 		"PATH=" + s.dir, "HOME=" + s.dir, "VAULT_ADDR=" + s.Client.Address(), "VAULT_TOKEN=" + s.tokens[role], "ORACLE_FINANCIALS_AGENT_MOUNTS=" + s.Path,
 	}
+
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != code {
 		s.T.Fatalf("%s: %v, want exit code %v\n%s", command, err, code, out)

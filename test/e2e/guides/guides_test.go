@@ -95,12 +95,14 @@ func (r *reader) moveOffPasswords() {
 	if !r.oracle.Pod().HasPassword("API_USER_B", password) {
 		r.t.Error("the application does not read the password of the pair's second account")
 	}
+
 	// The page must also work for a reader who has not allowed the identity domain for a directory.
 	r.run("administrator", "vault write oracle-financials/config allowed_hosts=localhost")
 	signer, rest := cut(r.t, r.steps(tokensPage), "2.")
 	rest, _ = cut(r.t, rest, "Renew")
 	r.follow(signer)
 	r.importCertificate()
+
 	output := r.follow(rest)
 	r.wantIn(output, `"items"`)
 	r.wantIn(output, "recently_read")
@@ -183,6 +185,7 @@ func (r *reader) renewKey() {
 	if !renewed(old) {
 		r.t.Fatal("the signer does not use the imported key")
 	}
+
 	old = r.alias()
 	r.follow(automatically)
 	operator.Write("signers/fin/rotate", nil).Want(http.StatusOK)
@@ -212,6 +215,7 @@ func (r *reader) checkRunbookPermissions() {
 				case "list":
 					path += "/"
 				}
+
 				granted, err := r.vault.Client().Sys().CapabilitiesWithContext(r.t.Context(), r.token(s.role), path)
 				if err != nil || !slices.Contains(granted, needed) {
 					r.t.Errorf("%s: %s: the %s has only %v (%v)", page, found[0], s.role, granted, err)

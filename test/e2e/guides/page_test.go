@@ -38,6 +38,7 @@ func readSteps(t *testing.T, page, defaultRole string) []step {
 			heading = trimmed[len("## "):]
 		}
 	}
+
 	return slices.DeleteFunc(steps, func(s step) bool { return s.commands == "" })
 }
 

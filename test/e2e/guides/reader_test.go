@@ -59,9 +59,11 @@ func newReader(t *testing.T, start e2etest.Start) *reader {
 		}
 		e2etest.MustDo(t, r.vault.Close())
 	})
+
 	r.tokens = map[string]string{anonymous: "", installer: r.vault.RootToken()}
 	r.startOracle()
 	r.createFiles()
+
 	// The pod and its identity domain have different host names, as Oracle's do.
 	r.values = strings.NewReplacer(
 		"DNS:"+podHost, "DNS:"+podHost,
@@ -86,11 +88,13 @@ func (r *reader) startOracle() {
 			{ID: "1b2c3d", Secret: r.password, Rights: []oraclesim.Right{oraclesim.RightReadUsers, oraclesim.RightManageCertificates}},
 		},
 	}
+
 	for name, admin := range map[string]bool{
 		"API_USER": false, "API_USER_B": false, "INT_AP": false, "INT_AR": true, "VAULT_ADMIN": true,
 	} {
 		config.Users = append(config.Users, oraclesim.User{Name: name, Password: r.password, IdentityAdmin: admin})
 	}
+
 	var err error
 	r.oracle, err = oraclesim.Start(config)
 	e2etest.MustDo(r.t, err)
@@ -106,12 +110,14 @@ func (r *reader) createFiles() {
 	deploy, err := filepath.Abs(filepath.Join(root, "deploy"))
 	e2etest.MustDo(r.t, err)
 	e2etest.MustDo(r.t, os.Mkdir(filepath.Join(r.dir, "bin"), 0o700))
+
 	for name, target := range map[string]string{
 		"deploy": deploy, "bin/vault": vault, "bin/vault-plugin-secrets-oracle-financials": plugin,
 		"bin/oracle-financials-agent": e2etest.AgentProgram(r.t),
 	} {
 		e2etest.MustDo(r.t, os.Symlink(target, filepath.Join(r.dir, name)))
 	}
+
 	for _, name := range []string{"password.txt", "standby.txt", "admin.txt", "client-secret.txt"} {
 		e2etest.MustDo(r.t, os.WriteFile(filepath.Join(r.dir, name), []byte(r.password), 0o600))
 	}
@@ -209,6 +215,7 @@ func (r *reader) startProxy(role, command string) {
 		_ = cmd.Wait() // The end of the test's context kills it.
 		port.Close()
 	})
+
 	e2etest.Await(r.t, time.Minute, "the proxy to listen", func() bool {
 		conn, err := (&net.Dialer{}).DialContext(r.t.Context(), "tcp", r.proxy)
 		return err == nil && conn.Close() == nil

@@ -126,6 +126,7 @@ func TestDrill(t *testing.T) {
 			health, err := sys.HealthWithContext(t.Context())
 			return err == nil && health.Sealed
 		})
+
 		e2etest.Await(t, time.Minute, "the copy to be active", func() bool {
 			_, unsealErr := sys.UnsealWithContext(t.Context(), original.vault.UnsealKey())
 			health, err := sys.HealthWithContext(t.Context())
@@ -182,6 +183,7 @@ func (r *reader) changeEverything() {
 		operator.Write("rotate/"+name, nil).Has(e2etest.Fields{"state": "ok"})
 	}
 	admin.Write("directories/pod/rotate", nil).Has(e2etest.Fields{"state": "ok"})
+
 	secret := e2etest.NewPassword()
 	r.writeFile("client-secret.txt", secret)
 	e2etest.MustDo(r.t, r.oracle.Pod().Domain.SetClientSecret("0a1b2c", secret))
@@ -190,6 +192,7 @@ func (r *reader) changeEverything() {
 	r.writeFile("fin.pem", operator.Read("signers/fin/certificate").Text("certificate"))
 	r.replaceCertificates()
 	operator.Write("signers/fin/check", nil).Has(e2etest.Fields{"state": "ok"})
+
 	e2etest.ChangeInOracle(r.t, r.oracle, "INT_AR")
 	for range 4 {
 		r.logsIn("INT_AR", r.password)
@@ -233,6 +236,7 @@ func (r *reader) wantAccess() {
 	if !r.logsIn(held.Username, held.Password) {
 		r.t.Error("Oracle refuses the password with which the application started")
 	}
+
 	root := r.as(installer)
 	for _, name := range []string{"gl-prod", "ap-prod", "ar-prod"} {
 		root.Write("check/"+name, nil).Has(e2etest.Fields{"severity": "ok"}) // A pair's check includes the standby account.
@@ -240,6 +244,7 @@ func (r *reader) wantAccess() {
 			r.t.Errorf("Oracle refuses the password of %s", name)
 		}
 	}
+
 	token := root.Read("token/gl-prod").Want(http.StatusOK).Text("token")
 	if !r.accepts(func(request *http.Request) { request.Header.Set("Authorization", "Bearer "+token) }) {
 		r.t.Error("Oracle refuses the token")

@@ -60,6 +60,7 @@ func startMailServer(t *testing.T, password string) (address, caFile string, inb
 	e2etest.MustDo(t, os.WriteFile(caFile, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: web.Certificate().Raw}), 0o600))
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	e2etest.MustDo(t, err)
+
 	var mu sync.Mutex
 	var mails []string
 	options := mailbox.Options{
@@ -70,12 +71,14 @@ func startMailServer(t *testing.T, password string) (address, caFile string, inb
 			mails = append(mails, m.Text())
 		},
 	}
+
 	if password != "" {
 		options.Username = "vault@example.com"
 		options.Password = password
 	}
 	server := mailbox.Serve(listener, options)
 	t.Cleanup(server.Close)
+
 	return listener.Addr().String(), caFile, func() []string {
 		mu.Lock()
 		defer mu.Unlock()

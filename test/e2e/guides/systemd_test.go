@@ -125,6 +125,7 @@ func runUnderSystemd(t *testing.T, work, script string) {
 	if unsaid != nil {
 		t.Skipf("systemd cannot be started in namespaces of its own here, so the services are not tried: %v %s", err, output)
 	}
+
 	t.Logf("as root:\n%s", said)
 	if _, err := os.Stat(filepath.Join(work, "well")); err != nil {
 		t.Fatal("the services do not do what the pages say")

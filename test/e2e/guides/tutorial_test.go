@@ -85,6 +85,7 @@ func readmeCommands(t *testing.T) block {
 	if blocks[0].text != "make demo\nmake test\n" {
 		t.Fatalf("the README begins with %q", blocks[0].text)
 	}
+
 	var commands block
 	for _, b := range blocks[1:] {
 		if b.kind == "sh" {
@@ -135,8 +136,10 @@ func (term *terminal) followTutorial(blocks []block, inbox func() []string) (com
 			if strings.Contains(b.text, "/reconcile/") && !strings.Contains(shown, "`"+strings.TrimSpace(b.text)+"`") {
 				t.Errorf("no output has offered the repair:\n%s", b.text)
 			}
+
 		case "text":
 			wantShown(t, b, output)
+
 		case "email":
 			mail := awaitMail(t, inbox, mails)
 			mails++
@@ -146,6 +149,7 @@ func (term *terminal) followTutorial(blocks []block, inbox func() []string) (com
 			}
 		}
 	}
+
 	if lockoutMail == "" {
 		t.Error("no mail reported the lockout")
 	}

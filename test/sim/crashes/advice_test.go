@@ -29,6 +29,7 @@ func (tr *trial) follow() string {
 	if h.Rotation.Turn.Phase == "" && mounttest.LoginAccepted(shown) && live == keys.Password {
 		return ""
 	}
+
 	message := mounttest.AdviceOf(status) + " " + mounttest.AdviceOf(shown)
 	for _, action := range h.validActions(keys, live) {
 		if offers(message, action) {
@@ -37,6 +38,7 @@ func (tr *trial) follow() string {
 			return action
 		}
 	}
+
 	tr.failf("a person would have to say one of %v, and the message does not tell: %s", h.validActions(keys, live), message)
 	return ""
 }
@@ -63,6 +65,7 @@ func (tr *trial) perform(action, user, live string) {
 		_, _ = tr.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": live})
 		return
 	}
+
 	data := map[string]any{"action": action, "count_reset": tr.needsCountReset}
 	if tr.way == mounttest.AsPair {
 		data["account"] = user
@@ -91,5 +94,6 @@ func (h storedEntry) validActions(keys storedUser, live string) []string {
 	case under:
 		return []string{string(account.Adopt)}
 	}
+
 	return []string{actWrite}
 }

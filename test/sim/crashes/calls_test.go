@@ -27,6 +27,7 @@ func (tr *trial) send(disk *mounttest.ProcessStorage, call *mounttest.Call) {
 		call.Do()
 		return
 	}
+
 	before, after := tr.hooks()
 	before(disk, call)
 	if disk.IsDead() {
@@ -35,6 +36,7 @@ func (tr *trial) send(disk *mounttest.ProcessStorage, call *mounttest.Call) {
 	if call.Is(mounttest.CallSet) {
 		tr.recordSent(call.Username, call.Password.Reveal())
 	}
+
 	call.Do()
 	if call.Is(mounttest.CallSetByToken) && call.Done {
 		tr.recordSent(call.Username, call.Password.Reveal())
@@ -63,6 +65,7 @@ func (tr *trial) afterCall(d *mounttest.ProcessStorage) {
 	if met.dies {
 		d.Kill()
 	}
+
 	if met.late > 0 {
 		tr.deliverLate(met.late)
 	}

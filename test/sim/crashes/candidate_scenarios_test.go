@@ -37,9 +37,11 @@ func leaveCandidate(tr *trial) {
 		fault = oraclesim.Fault{Kind: oraclesim.FaultLate, Domain: true, Path: "/admin/v1/UserPasswordChanger", Count: 1}
 	case mounttest.ThroughFusion, mounttest.AsPair:
 	}
+
 	mounttest.Must(tr.T, tr.pod().Inject(fault))
 	tr.Put("rotate/gl", nil)
 	tr.advance(time.Hour)
+
 	h, _, _ := tr.readEntry("integration/gl")
 	if keys := h.target(); h.Rotation.Turn.Phase != "" || len(keys.Candidates) != 1 || tr.live(keys.Username) != keys.Password {
 		tr.T.Fatalf("nothing is kept: rotation_phase %q, %d candidates", h.Rotation.Turn.Phase, len(keys.Candidates))

@@ -32,6 +32,7 @@ func checkCleanupAt(t *testing.T, tr *trial, at string) {
 			<-call.Ctx.Done()
 		}
 	}, nil)
+
 	m := *tr.Mount
 	answered := make(chan struct{})
 	go func() {
@@ -45,6 +46,7 @@ func checkCleanupAt(t *testing.T, tr *trial, at string) {
 	if took := time.Since(began); took > time.Second {
 		t.Errorf("%s, at a %s that hangs: the request was answered %v after the mount was taken down", tr.way, at, took)
 	}
+
 	tr.setHooks(nil, nil)
 	tr.restart()
 	tr.advance(7 * time.Hour)

@@ -58,6 +58,7 @@ func (sc scenario) tryAllPoints(t *testing.T, sum *outcomes) {
 	case testing.Short():
 		turns = 7
 	}
+
 	shift, _ := strconv.Atoi(os.Getenv("RAPID_SEED"))
 	for i, first := range firstPoints(sc.start.way) {
 		first.n += (i + shift%turns) % turns
@@ -96,15 +97,18 @@ func (sc scenario) try(t *testing.T, first point, then ...point) (result outcome
 		sc.run(tr)
 		result.reached = tr.disarm()
 		tr.revive()
+
 		for _, p := range then {
 			tr.arm(p)
 			tr.advance(3 * time.Hour)
 			tr.disarm()
 			tr.revive()
 		}
+
 		result.recovery, result.excuse = tr.awaitRecovery(sc)
 		result.failure = tr.firstFailure()
 	})
+
 	return result
 }
 
@@ -120,14 +124,17 @@ func (tr *trial) awaitRecovery(sc scenario) (rest time.Duration, excuse string) 
 			break
 		}
 	}
+
 	rest = time.Since(tr.began)
 	tr.late.Wait()
+
 	if waited := time.Since(tr.began) > rest; waited || rest > time.Hour {
 		tr.advance(7 * time.Hour)
 	} else {
 		tr.Put("check/gl", nil) // this login shows as much as the next scheduled one
 		tr.advance(time.Minute) // a rotation that waited for the login continues
 	}
+
 	excuse = tr.callOperator()
 	if why := tr.problem(); why != "" {
 		tr.failf("in the end: %s", why)
@@ -147,6 +154,7 @@ func scenarios(t *testing.T, w mounttest.RotationMode) []scenario {
 	t.Helper()
 	first := newSnapshot(t, w, oraclesim.Switches{}, func(*trial) {})
 	verified := newSnapshot(t, w, oraclesim.Switches{}, rotateAll)
+
 	scheduled := newSnapshot(t, w, oraclesim.Switches{}, awaitRotation)
 	history := newSnapshot(t, w, oraclesim.Switches{PasswordHistory: 5}, rotateAll)
 	all := []scenario{
@@ -155,6 +163,7 @@ func scenarios(t *testing.T, w mounttest.RotationMode) []scenario {
 		{name: "rotate, passwords may not repeat", start: history, run: update("rotate/gl", nil)},
 		{name: "schedule", start: scheduled, run: func(tr *trial) { tr.advanceWithoutRevive(3 * time.Minute) }},
 	}
+
 	all = append(all, candidateScenarios(t, w)...)
 	all = append(all, reconcileScenarios(t, w)...)
 	if w == mounttest.ThroughFusion {

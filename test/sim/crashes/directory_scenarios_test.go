@@ -16,6 +16,7 @@ func directoryScenarios(t *testing.T) []scenario {
 	t.Helper()
 	first := newSnapshot(t, mounttest.ThroughFusion, oraclesim.Switches{}, func(*trial) {})
 	unresolved := newSnapshot(t, mounttest.ThroughFusion, oraclesim.Switches{}, leaveDirectoryUnresolved)
+
 	all := []scenario{
 		{name: "directories/:name/rotate", start: first, run: update("directories/idm/rotate", nil)},
 		{name: "the same again", start: newSnapshot(t, mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
@@ -24,6 +25,7 @@ func directoryScenarios(t *testing.T) []scenario {
 			tr.sent = nil
 		}), run: update("directories/idm/rotate", nil)},
 	}
+
 	for action, live := range map[account.Statement]func(storedEntry) string{
 		account.UsePending:  func(h storedEntry) string { return h.Rotation.Turn.Password },
 		account.UseCurrent:  func(h storedEntry) string { return h.Password },
@@ -55,6 +57,7 @@ func (s *snapshot) reconcileDirectory(action string, live func(storedEntry) stri
 	if action == string(account.Adopt) {
 		data["password"] = handPassword
 	}
+
 	say := update("directories/idm/reconcile", data)
 	return scenario{
 		name: "directories/:name/reconcile " + action, start: s,

@@ -42,6 +42,7 @@ func (tr *trial) excuse(name string) string {
 			unanswered++
 		}
 	}
+
 	switch {
 	case tr.way == mounttest.ThroughDomain, refused+unanswered < account.DefaultPolicy().LoginFailureBudget:
 		return ""
@@ -60,6 +61,7 @@ func (tr *trial) callOperator() string {
 	if why == "" {
 		return ""
 	}
+
 	excuse := ""
 	h, _, _ := tr.readEntry("integration/gl")
 	for _, name := range []string{h.target().Username, h.Username, mounttest.AdminUser} {
@@ -67,16 +69,19 @@ func (tr *trial) callOperator() string {
 			excuse = tr.excuse(name)
 		}
 	}
+
 	if excuse == "" {
 		tr.failf("without an excuse: %s", why)
 		return ""
 	}
+
 	for range 2 {
 		tr.advance(2 * time.Hour)
 		if tr.followDirectory()+tr.follow() == "" {
 			break
 		}
 	}
+
 	tr.advance(7 * time.Hour)
 	return excuse
 }
@@ -91,6 +96,7 @@ func (tr *trial) followDirectory() string {
 	if shown["rotation_phase"] == "idle" && shown["state"] == "ok" {
 		return ""
 	}
+
 	live, message := tr.live(mounttest.AdminUser), mounttest.AdviceOf(shown)
 	for _, action := range d.validActions(d.storedUser, live) {
 		switch {
@@ -103,6 +109,7 @@ func (tr *trial) followDirectory() string {
 			return action
 		}
 	}
+
 	tr.failf("the directory needs one of %v, and the message does not tell: %s", d.validActions(d.storedUser, live), message)
 	return ""
 }

@@ -73,6 +73,7 @@ func (tr *trial) arm(p point) {
 	if net.kind == oraclesim.FaultStatus {
 		fault.Status = 503
 	}
+
 	mounttest.Must(tr.T, tr.pod().Inject(fault))
 	tr.mu.Lock()
 	defer tr.mu.Unlock()

@@ -51,6 +51,7 @@ func TestHistorySurvivesCrash(t *testing.T) {
 			return m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 7})
 		}},
 	}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			var acknowledged bool
@@ -65,6 +66,7 @@ func TestHistorySurvivesCrash(t *testing.T) {
 				if acknowledged && strings.HasPrefix(name, "a") && before["event_seq"].(int64) < 2 {
 					m.T.Errorf("%s: what was acknowledged is not counted: %v", point, before)
 				}
+
 				m.Check()
 				m.Patch("integrations/gl", map[string]any{"timeout": 8})
 				m.ConsistentEvents(point)

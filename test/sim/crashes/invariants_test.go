@@ -67,6 +67,7 @@ func (tr *trial) checkInvariants(when string) {
 		if !found {
 			continue
 		}
+
 		users := []string{h.Username}
 		if h.Standby != nil {
 			users = append(users, h.Standby.Username)
@@ -74,6 +75,7 @@ func (tr *trial) checkInvariants(when string) {
 				tr.failf("%s: what applications read of the pair does not log in", when)
 			}
 		}
+
 		for _, name := range users {
 			tr.checkUser(name, text, when)
 		}
@@ -88,6 +90,7 @@ func (tr *trial) checkUser(name, text, when string) {
 	if state.Locks > 0 && !tr.locked {
 		tr.failf("%s: %s is locked", when, name)
 	}
+
 	if live := tr.live(name); live == "" {
 		tr.failf("%s: nobody knows the password of %s", when, name)
 	} else if !strings.Contains(text, `"`+live+`"`) && live != tr.byHand {
@@ -109,6 +112,7 @@ func (tr *trial) problem() string {
 	case h.Standby != nil && !mounttest.LoginAccepted(status["standby"].(map[string]any)):
 		return fmt.Sprintf("the standby is %v", status["standby"])
 	}
+
 	if d, _, found := tr.readEntry("directory/idm"); found && tr.way != mounttest.ThroughDomain {
 		shown := tr.Read("directories/idm")
 		if !tr.pod().HasPassword(d.Username, d.Password) || shown["rotation_phase"] != "idle" || shown["state"] != "ok" {

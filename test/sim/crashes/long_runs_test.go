@@ -24,6 +24,7 @@ func TestExpiredLockWithWrongPasswordStaysWithinBudget(t *testing.T) {
 		tr.pod().ResetLogs()
 		tr.Put("check/gl", nil)
 		tr.advance(30 * 24 * time.Hour)
+
 		tr.wantLogins("in a month", mounttest.User, "--")
 		if state, _ := tr.pod().State(mounttest.User); state.Locked {
 			tr.T.Error("the engine locked it again")
@@ -60,6 +61,7 @@ func checkRotatesOnce(tr *trial, sweeps bool) {
 	if requests, _ := tr.takeRequestCounts(); requests != 0 {
 		t.Errorf("%s: before the rotation was due the call asked Oracle %d times", tr.way, requests)
 	}
+
 	at, err := time.Parse(time.RFC3339, tr.Read("status/gl")["next_rotation_time"].(string))
 	mounttest.Must(t, err)
 	if !sweeps { // without the sweep, nothing has started the rotation yet
@@ -72,6 +74,7 @@ func checkRotatesOnce(tr *trial, sweeps bool) {
 			t.Errorf("%s: a call for another policy asked Oracle %d times", tr.way, requests)
 		}
 	}
+
 	meanwhile := 0
 	tr.setHooks(func(*mounttest.ProcessStorage, *mounttest.Call) {
 		meanwhile++
@@ -82,10 +85,12 @@ func checkRotatesOnce(tr *trial, sweeps bool) {
 		tr.late.Go(func() { mounttest.Must(t, tr.managerCall("default")) })
 		time.Sleep(100 * time.Millisecond)
 	}
+
 	tr.late.Wait()
 	tr.advance(time.Minute)
 	tr.setHooks(nil, nil)
 	tr.mustManagerCall("default")
+
 	if after := tr.Read("creds/gl")["credential_version"]; after != before+1 {
 		t.Errorf("%s, the engine sweeps by itself: %t: the version was %d and is %v", tr.way, sweeps, before, after)
 	}
@@ -110,21 +115,25 @@ func TestTrap10OperatorBudgetUsesSlidingWindow(t *testing.T) {
 		tr.setByHand(mounttest.User, handPassword)
 		tr.advance(time.Hour)
 		tr.wantPhase("unresolved")
+
 		tr.pod().ResetLogs()
 		actions := []string{"use_current", "use_pending", "use_previous", "release"}
 		for n := range 80 {
 			_, _ = tr.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": actions[n%4], "count_reset": true})
 			tr.advance(7 * time.Minute)
 		}
+
 		logins := tr.pod().Logins(mounttest.User)
 		for i := 2; i < len(logins); i++ {
 			if gap := logins[i].Time.Sub(logins[i-2].Time); gap < time.Hour {
 				t.Errorf("%s, three refused within %v", tr.way, gap)
 			}
 		}
+
 		if len(logins) < 10 {
 			t.Errorf("%s, people were let in only %d times in nine hours", tr.way, len(logins))
 		}
+
 		tr.advance(2 * time.Hour)
 		if tr.follow() != "adopt" {
 			t.Error("it cannot be adopted any more")
@@ -143,16 +152,19 @@ func TestTrap03OutsideChangeAllowsNoExtraLogin(t *testing.T) {
 		tr.rotate()
 		tr.advance(time.Hour) // settled: the previous password is valid, and the new one is a candidate
 		tr.wantHealthy("settled")
+
 		for _, password := range []string{"By-Hand-Horse-1", "By-Hand-Horse-2", "By-Hand-Horse-3"} {
 			tr.setByHand(before.Username, password)
 			tr.advance(3 * 24 * time.Hour)
 		}
 		tr.wantStatus("ten days later", map[string]any{"state": "rejected"})
+
 		state, err := tr.pod().State(before.Username)
 		mounttest.Must(t, err)
 		if state.RefusedInARowMax != 2 {
 			t.Errorf("%d logins were refused in a row", state.RefusedInARowMax)
 		}
+
 		if tr.way == mounttest.ThroughDomain {
 			return // nobody logs in if the domain shows that one more refusal would lock
 		}
@@ -180,21 +192,25 @@ func checkOutage(t *testing.T, tr *trial, kind oraclesim.FaultKind, long time.Du
 	t.Helper()
 	name := tr.target().Username
 	tr.failChanges(kind, 1)
+
 	tr.setHooks(nil, func(_ *mounttest.ProcessStorage, call *mounttest.Call) {
 		if setsPassword(call) {
 			tr.setHooks(nil, nil)
 			tr.startOutage()
 		}
 	})
+
 	tr.rotate()
 	changed := len(tr.pod().PasswordChanges(name))
 	tr.pod().ResetLogs()
+
 	for range 10 {
 		tr.advance(long / 10)
 		if phase := tr.Read("status/gl")["rotation_phase"]; phase != "sent" || len(tr.charges(name)) > 0 {
 			t.Fatalf("in the outage it is %v, %v stands against it", phase, tr.charges(name))
 		}
 	}
+
 	tr.pod().ClearFaults()
 	tr.advance(6*time.Hour + time.Minute)
 	tr.wantHealthy("a check period after the outage")
@@ -228,16 +244,19 @@ func checkSuspendedAt(t *testing.T, tr *trial, at string) {
 	suspended, resume := tr.suspendAt(at)
 	first := tr.Mount
 	tr.late.Go(func() { _, _ = first.Do("update", "rotate/gl", nil) })
+
 	select {
 	case <-suspended:
 	case <-time.After(time.Minute):
 		t.Errorf("%s, the first process made no such call", tr.way)
 	}
+
 	time.Sleep(time.Second)
 	firstDisk := tr.disk
 	tr.restart()
 	tr.advance(10 * time.Minute)
 	tr.wantHealthy("the next process")
+
 	tr.setByHand(name, handPassword)
 	tr.pod().ResetLogs()
 	_, stored, _ := tr.readEntry("integration/gl")
@@ -248,6 +267,7 @@ func checkSuspendedAt(t *testing.T, tr *trial, at string) {
 	if _, got, _ := tr.readEntry("integration/gl"); got != stored {
 		t.Errorf("%s, the first process changed what is stored", tr.way)
 	}
+
 	firstDisk.Kill()
 	first.Stop()
 	tr.advance(3 * 24 * time.Hour)
@@ -261,6 +281,7 @@ func checkSuspendedAt(t *testing.T, tr *trial, at string) {
 func (tr *trial) suspendAt(at string) (suspended <-chan struct{}, resume func()) {
 	stopped := tr.disk
 	wake := make(chan struct{})
+
 	reached := make(chan struct{})
 	signal := sync.OnceFunc(func() { close(reached) })
 	tr.setHooks(func(disk *mounttest.ProcessStorage, call *mounttest.Call) {
@@ -269,6 +290,7 @@ func (tr *trial) suspendAt(at string) (suspended <-chan struct{}, resume func())
 			<-wake
 		}
 	}, nil)
+
 	return reached, func() {
 		close(wake)
 		synctest.Wait()

@@ -35,10 +35,12 @@ func (o *outcomes) add(t *testing.T, of string, tried outcome) {
 	if tried.excuse != "" {
 		o.people++
 	}
+
 	if tried.failure == "" {
 		return
 	}
 	o.losses++
+
 	if o.losses <= maxShown {
 		t.Errorf("%s: %.600s", of, tried.failure)
 	}

@@ -24,6 +24,7 @@ func TestFirstRotationWithDelayedPassword(t *testing.T) {
 						tr.Put("policies/default", map[string]any{"rotation_period": "1h", "check_period": "6h"})
 						tr.advance(time.Hour)
 					}
+
 					time.Sleep(15 * time.Second)
 					served := tr.Read("creds/gl")
 					if version := served["credential_version"]; version != 2 || !tr.pod().HasPassword(mounttest.User, served["password"].(string)) {

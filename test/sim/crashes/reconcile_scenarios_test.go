@@ -27,6 +27,7 @@ func reconcileScenarios(t *testing.T, w mounttest.RotationMode) []scenario {
 		unresolved.reconcile("adopt", func(storedUser, string) string { return handPassword }),
 		unverified.reconcile("release", func(k storedUser, pending string) string { return "" }),
 	}
+
 	all[0].name, all[5].name = "release of an unresolved one", "release of an unverified one"
 	return all
 }
@@ -43,11 +44,13 @@ func (s *snapshot) reconcile(action string, live func(k storedUser, pending stri
 		if tr.way == mounttest.AsPair {
 			data["account"] = "standby"
 		}
+
 		if action == "adopt" {
 			data["password"] = handPassword
 		}
 		_, _ = tr.Do(logical.UpdateOperation, "reconcile/gl", data)
 	}
+
 	return scenario{name: "reconcile " + action, start: s, run: run, again: (*trial).followIfUnsettled}
 }
 
@@ -63,6 +66,7 @@ func leaveUnresolved(tr *trial) {
 		fault = oraclesim.Fault{Kind: oraclesim.FaultLostReply, Domain: true, Path: "/admin/v1/UserPasswordChanger", Count: 1}
 	case mounttest.ThroughFusion, mounttest.AsPair:
 	}
+
 	mounttest.Must(tr.T, tr.pod().Inject(fault))
 	if tr.way != mounttest.ThroughDomain {
 		tr.rotateLosingLogins()
@@ -71,6 +75,7 @@ func leaveUnresolved(tr *trial) {
 		tr.setByHand(mounttest.User, "Other-Horse-4")
 		tr.advance(time.Hour)
 	}
+
 	tr.wantPhase(account.PhaseUnresolved)
 }
 

@@ -28,6 +28,7 @@ func TestRotationIsVerifiedAndServed(t *testing.T) {
 						warnings > 0 && !strings.Contains(answer.Warnings[0], "ttl") {
 						t.Fatalf("rotation %d answered %v %v", n, answer.Data, answer.Warnings)
 					}
+
 					after := m.Read("creds/gl")
 					if after["password"] == before["password"] || after["credential_version"] != before["credential_version"].(int)+1 {
 						t.Fatalf("creds were %v and are %v", before, after)
@@ -51,17 +52,21 @@ func TestResentPasswordStaysCandidate(t *testing.T) {
 		tr.failChanges(oraclesim.FaultLate, 1)
 		tr.rotate()
 		tr.wantStatus("the request is lost", map[string]any{"rotation_phase": "sent"})
+
 		tr.advance(time.Minute)
 		tr.wantHealthy("sent again")
+
 		late := tr.target().Password
 		for range 2 {
 			tr.Put("rotate/gl", nil)
 			tr.advance(time.Minute)
 		}
+
 		tr.pod().ReleaseLate()
 		if tr.target().Password == late || tr.live(mounttest.User) != late {
 			t.Fatal("the first request was not carried out after the rotations")
 		}
+
 		tr.Put("check/gl", nil)
 		synctest.Wait() // the sweep may have begun to try the candidate before the check could
 		tr.wantServed("carried out late", late)

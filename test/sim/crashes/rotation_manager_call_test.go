@@ -54,6 +54,7 @@ func TestRotationManagerCallRespectsGuard(t *testing.T) {
 		tr.Put("policies/default", map[string]any{"check_period": "60d", "rotation_period": "4d"})
 		tr.advance(5 * 24 * time.Hour)
 	})
+
 	for name, held := range map[string]func(*trial){
 		"a refused login, whose hold lasts": func(tr *trial) {
 			tr.setByHand(mounttest.User, handPassword)
@@ -83,6 +84,7 @@ func TestRotationManagerCallRespectsGuard(t *testing.T) {
 			}
 		})
 	}
+
 	// A failed rotation is retried after the engine's own delays, however often the manager calls.
 	overdue.play(t, func(tr *trial) {
 		mounttest.Must(tr.T, tr.pod().SetIdentityAdmin(mounttest.AdminUser, false))
@@ -101,12 +103,14 @@ func TestRotationManagerCallFailsOnUnreadableStorageOrStandby(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
+
 	m.WrapStorage(func(op *mounttest.Op) error {
 		if op.IsWrite() {
 			return op.Do()
 		}
 		return mounttest.ErrStorage
 	})
+
 	call := func() error {
 		_, err := m.Backend.HandleRequest(t.Context(), &logical.Request{Operation: logical.RotationOperation, Path: "policies/default", Storage: m.Storage})
 		return err
@@ -114,6 +118,7 @@ func TestRotationManagerCallFailsOnUnreadableStorageOrStandby(t *testing.T) {
 	if err := call(); !errors.Is(err, mounttest.ErrStorage) {
 		t.Errorf("with a storage that cannot be read it answered %v", err)
 	}
+
 	view, _ := m.Config.System.(*logical.StaticSystemView)
 	view.ReplicationStateVal = consts.ReplicationPerformanceStandby
 	if err := call(); !errors.Is(err, logical.ErrReadOnly) {

@@ -34,10 +34,12 @@ func newSnapshot(t *testing.T, w mounttest.RotationMode, switches oraclesim.Swit
 		before(tr)
 		tr.end()
 		made.capture(tr)
+
 		if lost := tr.firstFailure(); lost != "" {
 			t.Errorf("%s, before the trials: %s", w, lost)
 		}
 	})
+
 	return made
 }
 
@@ -59,11 +61,13 @@ func (s *snapshot) play(t *testing.T, act func(*trial)) {
 		time.Sleep(time.Until(s.at))
 		tr := newTrial(t, s.way, s.switches)
 		tr.base = mounttest.NewStorageWith(t, s.entries)
+
 		for name, live := range s.live {
 			admin := name == mounttest.AdminUser || name == mounttest.User && s.way == mounttest.SelfManaged
 			tr.addUser(oraclesim.User{Name: name, Password: live, IdentityAdmin: admin})
 			tr.passwords[name] = append(tr.passwords[name], s.passwords[name]...)
 		}
+
 		time.Sleep(30 * time.Second) // otherwise a directory would give the next password the same date
 		tr.restart()
 		act(tr)
@@ -76,6 +80,7 @@ func (tr *trial) configure() {
 	tr.T.Helper()
 	tr.Put("config", map[string]any{"allowed_hosts": "localhost"})
 	tr.Put("policies/default", map[string]any{"check_period": "6h"})
+
 	fields := tr.Fields()
 	switch tr.way {
 	case mounttest.SelfManaged:
@@ -85,6 +90,7 @@ func (tr *trial) configure() {
 		fields["standby_username"] = mounttest.StandbyUser
 		fields["standby_password"] = mounttest.StandbyPassword
 		fallthrough
+
 	case mounttest.ThroughFusion:
 		tr.Put("directories/idm", tr.FusionFields(nil))
 		fields["directory"] = "idm"
@@ -92,5 +98,6 @@ func (tr *trial) configure() {
 		tr.Put("directories/idm", tr.DomainFields(nil))
 		fields["directory"] = "idm"
 	}
+
 	tr.Put("integrations/gl", fields)
 }

@@ -18,11 +18,13 @@ func TestTrap11LoginOverridesStaleLock(t *testing.T) {
 		tr.Put("check/gl", nil)
 		tr.rotate()
 		tr.wantStatus("shown locked", map[string]any{"state": "locked", "rotation_phase": "unverified"})
+
 		mounttest.Must(t, tr.pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultReset, Domain: true}))
 		mounttest.Must(t, tr.pod().Unlock(mounttest.User))
 		tr.advance(7*time.Hour + time.Minute)
 		tr.wantHealthy("a check period and an unlock_delay later, the domain still away")
 		tr.wantStatus("the domain still away", map[string]any{"state": "ok", "confidence": "confirmed", "held": false})
+
 		tr.advance(24 * time.Hour)
 		tr.wantHealthy("a day later")
 	})
@@ -39,6 +41,7 @@ func TestTrap12IneffectiveChangeIsNotServed(t *testing.T) {
 			newSnapshot(t, w, switches, checkChangeWithoutEffect)
 		})
 	}
+
 	t.Run("a pair, also after a rotation was verified", func(t *testing.T) {
 		runAfterRotation(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.AsPair}, func(_ *testing.T, tr *trial) {
 			mounttest.Must(tr.T, tr.pod().SetSwitches(oraclesim.Switches{ScimPasswordIgnored: true}))
@@ -58,10 +61,12 @@ func checkChangeWithoutEffect(tr *trial) {
 	tr.wantLogins("the verification", name, verification)
 	tr.wantServed("the verification", serves)
 	tr.wantStatus("the verification", map[string]any{"rotation_phase": "unverified"})
+
 	for range 48 {
 		tr.advance(time.Hour)
 		tr.wantServed("later", serves)
 	}
+
 	if got := tr.logins(name); strings.HasPrefix(got, verification+"--") {
 		t.Errorf("%s, the logins were %q", tr.way, got)
 	}

@@ -25,10 +25,12 @@ func TestTrap04NoLoginDuringUnlockDelay(t *testing.T) {
 		tr.rotate()             // this does not lift the lock
 		tr.wantLogins("while it is locked", mounttest.User, "")
 		tr.wantStatus("while it is locked", map[string]any{"state": "locked", "confidence": "confirmed", "rotation_phase": "unverified"})
+
 		tr.advance(6*time.Hour + time.Minute)
 		mounttest.Must(t, tr.pod().Unlock(mounttest.User))
 		unlocked := tr.pod().Now()
 		tr.advance(7*time.Hour + time.Minute) // a check period until the next look-up, plus unlock_delay
+
 		tr.wantHealthy("an unlock_delay after the engine saw it unlocked")
 		tr.wantLogins("in all", mounttest.User, "+", "++")
 		if verified := tr.pod().Logins(mounttest.User)[0].Time; verified.Before(unlocked.Add(time.Hour)) {
@@ -47,13 +49,16 @@ func TestTrap08PasswordRefusedAfterUnlockIsRetried(t *testing.T) {
 			tr.rotate()
 			tr.wantLogins("its verification", name, "-")
 			tr.wantStatus("its verification", map[string]any{"rotation_phase": "unverified"})
+
 			tr.advance(time.Hour - time.Second)
 			tr.wantLogins("before unlock_delay is over", name, "-")
+
 			tr.advance(time.Minute)
 			tr.wantHealthy("after unlock_delay")
 			tr.wantLogins("after unlock_delay", name, "-+")
 		})
 	})
+
 	t.Run("adopted password", func(t *testing.T) {
 		runAfterRotation(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 			name := tr.target().Username
@@ -66,6 +71,7 @@ func TestTrap08PasswordRefusedAfterUnlockIsRetried(t *testing.T) {
 			tr.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "reconcile/gl", adopt)
 			tr.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "reconcile/gl", adopt)
 			tr.wantLogins("tried again at once", name, "-")
+
 			tr.advance(time.Hour + time.Minute)
 			tr.pod().ResetLogs()
 			tr.Put("reconcile/gl", adopt)
@@ -94,17 +100,21 @@ func TestTrap13RotationWithoutBudgetIsNotStuck(t *testing.T) {
 			_, _ = tr.Do(logical.UpdateOperation, "reconcile/gl", lost)
 		}
 		tr.wantLogins("without the right password", mounttest.User, "----")
+
 		tr.rotate()
 		tr.wantLogins("every budget is spent", mounttest.User, "----")
 		tr.wantStatus("every budget is spent", map[string]any{"rotation_phase": "unverified", "state": "unverified"})
+
 		serves := tr.Read("creds/gl")["password"].(string)
 		if !tr.pod().HasPassword(mounttest.User, serves) {
 			t.Error("applications do not read what Oracle said that it set") // an earlier rotation was verified
 		}
+
 		tr.advance(65 * time.Minute)
 		if tr.problem() == "" {
 			return // it recovered by itself
 		}
+
 		if did := tr.follow(); did != "release" {
 			t.Errorf("a person does %q", did)
 		}

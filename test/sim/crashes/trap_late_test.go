@@ -13,19 +13,23 @@ import (
 func TestTrap01ChangeAppliedAfterSettling(t *testing.T) {
 	runAfterRotation(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 		before := tr.target()
+
 		// A Fusion directory gets the request twice.
 		lost := map[mounttest.RotationMode]int{mounttest.ThroughFusion: 2, mounttest.ThroughDomain: 1, mounttest.SelfManaged: 1, mounttest.AsPair: 2}
 		tr.failChanges(oraclesim.FaultLate, lost[tr.way])
+
 		tr.setHooks(nil, func(disk *mounttest.ProcessStorage, call *mounttest.Call) {
 			if setsPassword(call) {
 				disk.Kill()
 			}
 		})
+
 		tr.rotate()
 		tr.setHooks(nil, nil)
 		tr.revive()
 		tr.advance(10 * time.Minute)
 		tr.wantHealthy("settled by the next process")
+
 		settled := map[mounttest.RotationMode]string{
 			mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "", mounttest.SelfManaged: "+-+", mounttest.AsPair: "-+",
 		}
@@ -33,17 +37,20 @@ func TestTrap01ChangeAppliedAfterSettling(t *testing.T) {
 		if tr.live(before.Username) != before.Password {
 			t.Fatal("it was applied already")
 		}
+
 		tr.pod().ResetLogs()
 		tr.pod().ReleaseLate()
 		if tr.live(before.Username) == before.Password {
 			t.Fatal("it is not applied late")
 		}
+
 		nextCheck := 6*time.Hour + time.Minute
 		if tr.way == mounttest.ThroughDomain { // a round sees the new password date
 			nextCheck = 2 * time.Minute
 		}
 		tr.advance(nextCheck)
 		tr.wantHealthy("at the first check after it was applied late")
+
 		applied := map[mounttest.RotationMode]string{
 			mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "-+", mounttest.SelfManaged: "+-+", mounttest.AsPair: "-+",
 		}
@@ -61,11 +68,13 @@ func TestTrap02OutsideChangeIsNotTakenForOwn(t *testing.T) {
 		tr.setByHand(before.Username, handPassword)
 		tr.pod().ResetLogs()
 		tr.advance(time.Hour)
+
 		if tr.way == mounttest.ThroughFusion || tr.way == mounttest.AsPair {
 			tr.wantHealthy("sent again, so that the new one is live whatever was") // and a login has verified it
 			tr.wantLogins("sent again", before.Username, "+")
 			return
 		}
+
 		tr.wantLogins("each once", before.Username, "--")
 		tr.wantStatus("neither logs in", map[string]any{"state": "unresolved", "reason": "rotation_unresolved", "rotation_phase": "unresolved"})
 		tr.wantServed("neither logs in", serves)
@@ -91,10 +100,12 @@ func TestChangeAppliedAfterNextRotation(t *testing.T) {
 			tr.advance(10 * time.Minute)
 		}
 		tr.wantHealthy("rotated twice since")
+
 		stored := tr.target().Password
 		tr.pod().ReleaseLate()
 		tr.advance(7 * time.Hour)
 		tr.wantHealthy("applied late")
+
 		// A self-managed user's request carries the old password, which has become invalid, so Oracle refuses it.
 		if moved := tr.target().Password != stored; moved != (tr.way == mounttest.ThroughDomain) {
 			t.Errorf("another password is served: %t", moved)

@@ -19,6 +19,7 @@ func TestTrap09UnverifiedWritesKeepValidPassword(t *testing.T) {
 		if got := tr.target(); got.Password != "Wrong-Horse-2" || got.Previous != live.Password {
 			t.Error("the last password that logged in is not kept")
 		}
+
 		tr.advance(6*time.Hour + time.Minute)
 		tr.wantStatus("neither is right", map[string]any{"state": "rejected"})
 		if did := tr.follow(); did != "use_previous" {

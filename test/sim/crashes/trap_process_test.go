@@ -21,15 +21,18 @@ func TestTrap07CrashesDuringLoginsSpendBudget(t *testing.T) {
 				disk.Kill()
 			}
 		})
+
 		tr.rotate()
 		for range 6 {
 			tr.revive()
 			tr.advance(2 * time.Minute)
 		}
+
 		tr.setHooks(nil, nil)
 		if deaths < 2 || deaths > 4 { // the engine's budget, plus that of the operator who rotated
 			t.Fatalf("%d processes died", deaths)
 		}
+
 		if tr.way == mounttest.ThroughDomain {
 			tr.wantHealthy("the domain has counted no refused login")
 			return
@@ -42,6 +45,7 @@ func TestTrap07CrashesDuringLoginsSpendBudget(t *testing.T) {
 		if status["rotation_phase"] != phase || status["state"] == "ok" && tr.way != mounttest.AsPair {
 			t.Errorf("rotation_phase %v, %v (%v)", status["rotation_phase"], status["state"], status["message"])
 		}
+
 		tr.advance(time.Hour)
 		if did := tr.follow(); did != repair {
 			t.Errorf("a person does %q", did)
@@ -61,20 +65,24 @@ func TestTrap14RefusedChangeWithLostAnswer(t *testing.T) {
 			runAfterRotation(t, oraclesim.Switches{LockThreshold: threshold}, []mounttest.RotationMode{mounttest.SelfManaged}, func(t *testing.T, tr *trial) {
 				tr.locked = true
 				tr.failChanges(oraclesim.FaultLostReply, 1)
+
 				tr.setHooks(func(_ *mounttest.ProcessStorage, call *mounttest.Call) {
 					if setsPassword(call) {
 						tr.setByHand(mounttest.User, handPassword)
 					}
 				}, nil)
+
 				tr.rotate()
 				tr.setHooks(nil, nil)
 				tr.advance(3 * 24 * time.Hour)
+
 				state, err := tr.pod().State(mounttest.User)
 				mounttest.Must(t, err)
 				tr.wantLogins("verification, change, and each once", mounttest.User, "+---")
 				if state.Locks != locks {
 					t.Errorf("it was locked %d times", state.Locks)
 				}
+
 				tr.wantStatus("three refused", map[string]any{"state": "unresolved", "rotation_phase": "unresolved"})
 				if did := tr.follow(); locks == 0 && did != "adopt" {
 					t.Errorf("a person does %q", did)

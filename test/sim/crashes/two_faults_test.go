@@ -27,9 +27,11 @@ func TestNoPasswordIsLostByTwoFaults(t *testing.T) {
 	if soak, err := strconv.Atoi(os.Getenv("RAPID_CHECKS")); err == nil {
 		number, seed = soak, rand.Uint64()
 	}
+
 	if given, err := strconv.ParseUint(os.Getenv("RAPID_SEED"), 10, 64); err == nil {
 		seed = given
 	}
+
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
@@ -44,6 +46,7 @@ func TestNoPasswordIsLostByTwoFaults(t *testing.T) {
 					d.ends[d.key(sc, first)] = first.n
 				}
 			}
+
 			delete(excuses, "")
 			t.Logf("%-16s %s: %v", w, &sum, excuses)
 		})

@@ -39,19 +39,24 @@ func TestReleaseAfterUnlockWaitsForUnlockDelay(t *testing.T) {
 		tr.Put("check/gl", nil)
 		time.Sleep(time.Minute)
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))
+
 		status := tr.Put("reconcile/gl", map[string]any{"action": "release"}).Data
 		mounttest.AssertFields(tr.T, "released too early", status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
+
 		message, tries := mounttest.AdviceOf(status), mounttest.FormatTime(time.Now().Add(time.Hour))
 		if !strings.Contains(message, tries[:16]) {
 			tr.T.Errorf("it is told %q, want when the engine tries, about %s", message, tries)
 		}
+
 		tr.ConsistentEvents("released too early")
 		tr.advance(time.Hour + 2*time.Minute)
 		mounttest.AssertFields(tr.T, "when the lag is over", tr.Read("status/gl"), map[string]any{"state": "ok", "held": false, "refused_logins": 0})
+
 		kinds := ""
 		for _, event := range tr.ConsistentEvents("when the lag is over") {
 			kinds += fmt.Sprintf("%v %v, ", event["kind"], event["to_state"])
 		}
+
 		want := map[mounttest.RotationMode]string{
 			mounttest.ThroughDomain: "write ok, check locked, release rejected, check ok, ",
 			mounttest.ThroughFusion: "write ok, hold rejected, release rejected, check ok, ",
@@ -69,11 +74,13 @@ func TestWriteAfterUnlockDoesNotBlamePassword(t *testing.T) {
 		mounttest.Must(tr.T, tr.pod().Lock(mounttest.User))
 		tr.Put("check/gl", nil)
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))
+
 		text := tr.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl",
 			map[string]any{"password": mounttest.Password, "username": mounttest.User, "modules": "GL,AP"})
 		if !strings.Contains(text, "may reject the right password until") || strings.Contains(text, "so the password is probably wrong") {
 			tr.T.Errorf("it is told %q", text)
 		}
+
 		tr.advance(time.Hour + 2*time.Minute)
 		mounttest.AssertFields(tr.T, "when the lag is over", tr.Read("status/gl"), map[string]any{"state": "ok", "held": false})
 	})
@@ -86,14 +93,17 @@ func TestExpiredLockIsEndedByLogin(t *testing.T) {
 		tr.FailLogins(mounttest.User, 5)
 		began := time.Now()
 		tr.pod().ResetLogs()
+
 		status := tr.Put("check/gl", nil).Data
 		mounttest.AssertFields(tr.T, "locked", status, map[string]any{"state": "locked"})
 		if text := mounttest.AdviceOf(status); !strings.Contains(text, "the lock ends on "+mounttest.FormatTime(began.Add(35 * time.Minute))[:15]) {
 			tr.T.Errorf("it is told %q", text)
 		}
+
 		tr.advance(80 * time.Minute)
 		mounttest.AssertFields(tr.T, "over, and shown yet", tr.Read("status/gl"), map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
 		tr.wantLogins("before unlock_delay is over", mounttest.User, "")
+
 		tr.advance(17 * time.Minute)
 		mounttest.AssertFields(tr.T, "unlock_delay later", tr.Read("status/gl"), map[string]any{"state": "ok", "held": false})
 		tr.wantLogins("in all", mounttest.User, "+")

@@ -26,6 +26,7 @@ func TestEventsHaveCallerEntity(t *testing.T) {
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	m.AddSigner(nil)
 	m.Config.System.(*logical.StaticSystemView).EntityVal = &logical.Entity{Name: "carl"}
+
 	for i, step := range []struct {
 		operation logical.Operation
 		path      string

@@ -42,6 +42,7 @@ func eventsCausedBy(m *mounttest.Mount, do func()) string {
 	m.T.Helper()
 	before := len(auditEvents(m, nil))
 	do()
+
 	var lines []string
 	for _, event := range auditEvents(m, nil)[before:] {
 		line := fmt.Sprint(event["kind"], " ", event["entry_type"])
@@ -60,6 +61,7 @@ func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Put("directories/d", m.DomainFields(nil))
 	m.Put("directories/f", m.FusionFields(nil))
+
 	for _, step := range []struct {
 		operation logical.Operation
 		path      string
@@ -90,8 +92,10 @@ func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
 			t.Errorf("%s %s: events %q, want %q", step.operation, step.path, got, step.want)
 		}
 	}
+
 	events := auditEvents(m, nil)
 	mounttest.AssertFields(t, "the deleted policy", events[len(events)-1]["before"].(fields), fields{"rotation_period": 30 * 86400})
+
 	m.TrustSigner("fin")
 	if got := eventsCausedBy(m, func() { m.Put("signers/fin/check", nil) }); got != "key_renewal signer activated" {
 		t.Errorf("events of the renewal: %q", got)
@@ -109,8 +113,10 @@ func TestAuditHasResultAccountAndActorOfRotations(t *testing.T) {
 	m.As(logical.Request{DisplayName: "oidc-operator"}, write, "rotate/gl", nil)
 	mounttest.Must(t, m.Sim.Pod().RemoveUser(mounttest.User))
 	m.RefusedAs(usererror.RotationFailed, write, "rotate/gl", nil)
+
 	history := m.Events()
 	m.Delete("integrations/gl")
+
 	audit := auditEvents(m, nil)
 	for source, events := range map[string][]fields{"history": history[len(history)-2:], "audit": audit[len(audit)-3:]} {
 		mounttest.AssertFields(t, source, events[0],
@@ -127,12 +133,15 @@ func TestChangedRolesAreReportedOnce(t *testing.T) {
 		m.Restart()
 		m.Check()
 	}
+
 	mounttest.Must(t, m.Sim.Pod().AddRole(mounttest.User, oraclesim.Role{Code: "SEC", Name: "IT Security Manager"}))
 	if got := eventsCausedBy(m, checks); got != "roles integration [IT Security Manager]" {
 		t.Errorf("events: %q", got)
 	}
+
 	history := m.ConsistentEvents("a new role")
 	mounttest.AssertFields(t, "history", history[len(history)-1], fields{"kind": "roles", "roles_added": "[IT Security Manager]"})
+
 	m.AddSigner(nil)
 	m.Patch("integrations/gl", fields{"signer": "fin", "password": nil})
 	mounttest.Must(t, m.Sim.Pod().RemoveRole(mounttest.User, "SEC"))
@@ -152,6 +161,7 @@ func TestClockJumpDoesNotEraseAuditRecord(t *testing.T) {
 		m.Advance(2 * time.Hour)
 		m.Read("audit")
 		m.Put("config", fields{"audit_retention": "3650d"})
+
 		if events := fmt.Sprint(auditEvents(m, nil)); strings.Count(events, "[description]") != 2 {
 			t.Errorf("the event is gone: %s", events)
 		}

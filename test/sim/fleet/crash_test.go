@@ -33,12 +33,14 @@ func TestCrashLosesNoRotationEvent(t *testing.T) {
 				if m.Read("status/gl")["rotation_phase"] != "idle" {
 					m.Put("rotate/gl", nil)
 				}
+
 				after = m.Read("creds/gl")
 				m.Ok(next, "integrations/gl", map[logical.Operation]fields{patch: {"owner": fmt.Sprint(n)}}[next])
 				if next == remove {
 					m.Write(fields{"password": after["password"], "directory": directory})
 				}
 			})
+
 			got := strings.Count(events, "rotated")
 			want := after["credential_version"].(int) - before["credential_version"].(int)
 			if got != want {
@@ -60,12 +62,14 @@ func TestResumedRotationKeepsItsEntity(t *testing.T) {
 		_, _ = m.Backend.HandleRequest(t.Context(), &first)
 		m.Storage, reached = failing.Inner, crash.Reached()
 		m.SkipTime(10 * time.Minute)
+
 		if m.Read("status/gl")["rotation_phase"] == "sent" {
 			resumed++
 			m.As(childToken("cora"), write, "check/gl", nil)
 			mounttest.AssertFields(t, fmt.Sprint("crash at write ", n), lastEvent(m), fields{"kind": "rotation", "entity_id": "carl"})
 		}
 	}
+
 	if resumed == 0 {
 		t.Error("no rotation was interrupted")
 	}
@@ -91,15 +95,18 @@ func TestInvalidationSurvivesCrashAtEachWrite(t *testing.T) {
 			m.Storage = storage
 			m.Restart()
 			m.Advance(10 * time.Minute)
+
 			changed := !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password)
 			recorded := slices.ContainsFunc(auditEvents(m, nil), func(e fields) bool { return e["kind"] == "invalidation" })
 			if claimed := m.Read("status/gl")["password_invalidated"] == true; changed && !recorded || claimed && !changed {
 				t.Errorf("crash at write %d: changed = %t, recorded = %t, claimed = %t", n, changed, recorded, claimed)
 			}
+
 			m.Put("retire/gl", fields{"invalidate": true})
 			wantLogsIn(m, mounttest.User, mounttest.Password, false)
 			wantInvalidated(m, true)
 		})
+
 		if !reached && n < 6 {
 			t.Errorf("only %d writes were tried", n)
 		}

@@ -16,6 +16,7 @@ func TestRestoreLeavesGapButRestartDoesNot(t *testing.T) {
 		return func(m *mounttest.Mount) { _, _ = m.Do(write, path, nil) } // a rotation may fail after the restore
 	}
 	check := func(m *mounttest.Mount) { m.Check() }
+
 	domain := func(m *mounttest.Mount) { useDirectory(m, m.DomainFields(nil)) }
 	fusion := func(m *mounttest.Mount) { useDirectory(m, m.FusionFields(nil)) }
 	for name, c := range map[string]struct {
@@ -62,10 +63,12 @@ func TestRestoreLeavesGapButRestartDoesNot(t *testing.T) {
 					if !restored {
 						snapshot, want = m.Stored(), ""
 					}
+
 					m.RestoreSnapshot(snapshot)
 					m.Advance(time.Minute)
 					c.first(m)
 					m.Advance(2 * day)
+
 					wantGap(m, open, open, want)
 					wantGap(m, taken.Add(time.Hour), taken.Add(2*time.Hour), want)
 					wantGap(m, open, taken.Add(-day), "")

@@ -55,6 +55,7 @@ func exportOf(m *mounttest.Mount, from, to time.Time) (result exported) {
 		Engine: mountReader{m}, Mounts: []estate.Mount{estate.Mount{Path: "m"}.With(report)}, Period: export.Period{From: from, To: to},
 		Progress: func(int, int, string) {},
 	}
+
 	var document bytes.Buffer
 	_, err = x.Write(m.T.Context(), func(name string) io.Writer {
 		if name == "export.json" {
@@ -63,6 +64,7 @@ func exportOf(m *mounttest.Mount, from, to time.Time) (result exported) {
 		return io.Discard
 	})
 	mounttest.Must(m.T, err)
+
 	mounttest.Must(m.T, json.Unmarshal(document.Bytes(), &result))
 	return result
 }
@@ -141,6 +143,7 @@ func TestCorrectedDate(t *testing.T) {
 				m.Patch("integrations/gl", fields{"owner": "Ledger"})
 				m.Patch("integrations/gl", fields{"password_set_time": mounttest.FormatTime(right)})
 				m.Advance(10 * day)
+
 				got := exportOf(m, open, open).Inventory[0]
 				if want := strings.Fields(c.want); string(got.Reason) != want[0] || fmt.Sprint(got.OldestDays) != want[1] {
 					t.Errorf("got %s after %d days, want%s", got.Reason, got.OldestDays, c.want)
@@ -198,6 +201,7 @@ func TestMovedUserKeepsItsRowAndItsAge(t *testing.T) {
 	m.SkipTime(60 * day)
 	to := permitMove(m)
 	wantMove(m, nil, "moved")
+
 	m.Patch("integrations/gl", fields{"password_set_time": ago(0)})
 	m.SkipTime(40 * day)
 	from := time.Now().Add(-99 * day)
@@ -221,10 +225,12 @@ func TestPairRowCountsRotationsOfBothUsers(t *testing.T) {
 			m.Put("rotate/gl", nil)
 			m.Advance(day)
 		}
+
 		rotations := map[string]int{}
 		for _, u := range exportOf(m, open, open).Inventory {
 			rotations[u.StandbyUsername] = u.Rotations
 		}
+
 		if rotations[mounttest.User] != 3 || rotations[""] != 1 {
 			t.Errorf("rotations by standby_username = %v, want 3 for the pair and 1 for its standby", rotations)
 		}

@@ -24,6 +24,7 @@ func TestImportedPasswordIsNotRotatedUntilEnabled(t *testing.T) {
 		if answer := m.Patch("integrations/gl", fields{"auto_rotate": true}); answer.Data["next_rotation_time"] == nil || len(answer.Warnings) != 2 {
 			t.Errorf("the rotation is not announced: %v", answer)
 		}
+
 		m.Advance(time.Minute)
 		mounttest.AssertFields(t, "allowed", m.Read("status/gl"), fields{"credential_version": 2, "auto_rotate": nil})
 	})
@@ -59,6 +60,7 @@ func TestSpreadsheetFormatsAreAccepted(t *testing.T) {
 		mounttest.AssertFields(t, text, m.Read("integrations/gl"),
 			fields{"password_set_time": "2026-11-03T" + want + ":00Z", "modules": "[GL AP]", "description": "Month-end close"})
 	}
+
 	for _, bad := range []fields{{"password_set_time": "03/11/2026"}, {"owner": "a\x1b[2J"}, {"owner": strings.Repeat("ä", 201)}} {
 		m.RefusedAs(usererror.Invalid, patch, "integrations/gl", bad)
 	}
@@ -119,6 +121,7 @@ func TestReleaseDryRunObeysBudget(t *testing.T) {
 			m.Put("reconcile/gl", fields{"action": "release", "dry_run": true})
 			m.Put("reconcile/gl", fields{"action": "release"})
 		}
+
 		m.RefusedAs(usererror.LoginHeld, write, "reconcile/gl", fields{"action": "release", "dry_run": true, "count_reset": true})
 		m.RefusedAs(usererror.Invalid, write, "reconcile/gl", fields{"action": "use_current", "dry_run": true})
 		if failed := m.Sim.Pod().FailedInARow(mounttest.User); failed != 3 {

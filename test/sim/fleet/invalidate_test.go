@@ -77,10 +77,12 @@ func TestIgnoredInvalidationIsUnverifiedAndLocksNoAccount(t *testing.T) {
 		m.RefusedAs(usererror.RotationFailed, write, "retire/gl", fields{"invalidate": true})
 		wantLogsIn(m, mounttest.User, mounttest.Password, true)
 		wantInvalidated(m, false)
+
 		m.Advance(3 * day)
 		if failed := m.Sim.Pod().FailedInARow(mounttest.StandbyUser); failed != 1 {
 			t.Errorf("the former standby has %d failed logins, want 1", failed)
 		}
+
 		for range 8 {
 			wantResets(m, "retire/gl/invalidate", nil, both("unverified false"))
 			m.Advance(2 * time.Hour)
@@ -92,6 +94,7 @@ func TestIgnoredInvalidationIsUnverifiedAndLocksNoAccount(t *testing.T) {
 				t.Errorf("Oracle has locked %s", user.Name)
 			}
 		}
+
 		m.Advance(2 * day)
 		m.CheckAndAssert("after the failed invalidations", fields{"severity": "ok"})
 	})
@@ -102,9 +105,11 @@ func TestInvalidationIsRepeatedOnRequestAndRecorded(t *testing.T) {
 		wantResets(m, "retire/gl", fields{"invalidate": true, "dry_run": true}, both("would_invalidate true"))
 		wantResets(m, "retire/gl", fields{"invalidate": true}, both("invalidated true"))
 		wantInvalidated(m, true)
+
 		m.Advance(time.Minute)
 		cutoff := fields{"before": mounttest.FormatTime(time.Now())}
 		wantResets(m, "retire/gl", fields{"invalidate": true}, both("already_invalidated true"))
+
 		m.Patch("signers/fin", fields{"disabled": true})
 		for path, sent := range map[string]fields{"retire/gl": {"invalidate": true, "force": true}, "retire/gl/invalidate": nil} {
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.StandbyUser, plantedPassword))
@@ -112,7 +117,9 @@ func TestInvalidationIsRepeatedOnRequestAndRecorded(t *testing.T) {
 			wantResets(m, path, sent, both("invalidated true"))
 			wantLogsIn(m, mounttest.StandbyUser, plantedPassword, false)
 		}
+
 		wantResets(m, "retire/gl/invalidate", cutoff, both("already_invalidated true"))
+
 		verified := slices.DeleteFunc(auditEvents(m, nil), func(e fields) bool { return e["kind"] != "invalidation" || e["result"] != "verified" })
 		if len(verified) != 6 {
 			t.Errorf("the audit record has %d verified invalidations, want 6", len(verified))
@@ -165,9 +172,11 @@ func TestInvalidationSendsNoLoginAfterPasswordLoginsEnded(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
 		m.Advance(2 * day)
 		m.CheckAndAssert("before the retirement", fields{"reason": "password_logins_ended"})
+
 		m.Sim.Pod().ResetLogs()
 		data := wantResets(m, "retire/gl", fields{"invalidate": true}, both("unverified true"))
 		mounttest.AssertFields(t, "retire", data, fields{"result": "retired", "invalidated": false})
+
 		m.Restart()
 		wantResets(m, "retire/gl/invalidate", nil, both("unverified true"))
 		if logins := m.Sim.Pod().Logins(mounttest.User); len(logins) > 0 || m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
@@ -181,6 +190,7 @@ func TestFormerStandbySurvivesLaterWrites(t *testing.T) {
 		m.Put("retire/gl", nil)
 		m.Patch("integrations/gl", fields{"password": mounttest.Password})
 		m.Put("integrations/gl", m.Read("integrations/gl"))
+
 		stored := m.Stored()
 		wantResets(m, "retire/gl/invalidate", fields{"dry_run": true}, map[string]string{mounttest.StandbyUser: "would_invalidate true"})
 		if !maps.Equal(stored, m.Stored()) {
@@ -215,6 +225,7 @@ func TestFormerStandbyOfAnotherIntegrationIsNotReset(t *testing.T) {
 		})
 		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "skipped false"})
 		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, true)
+
 		m.Put("rotate/ap", nil)
 		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "skipped true"})
 		wantLogsIn(m, mounttest.StandbyUser, m.Read("creds/ap")["password"].(string), true)
@@ -228,6 +239,7 @@ func TestReplacedUserIsNamedUntilForgotten(t *testing.T) {
 		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.User: "skipped false"})
 		wantLogsIn(m, mounttest.User, mounttest.Password, true)
 		m.RefusedAs(usererror.Invalid, patch, "integrations/gl", fields{"forget_former_users": mounttest.StandbyUser})
+
 		m.Patch("integrations/gl", fields{"forget_former_users": mounttest.User})
 		if events := auditEvents(m, nil); fmt.Sprint(events[len(events)-1]["fields"]) != "[former_usernames]" {
 			t.Errorf("last event = %v, want a change of former_usernames", events[len(events)-1])

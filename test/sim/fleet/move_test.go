@@ -85,11 +85,13 @@ func TestRepeatedMovesLockNoAccount(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
+
 	for range 8 {
 		permitMove(m)
 		wantMove(m, nil, "failed")
 		m.SkipTime(25 * time.Hour)
 	}
+
 	m.Check() // the old address still answers
 	if state, _ := m.Sim.Pod().State(mounttest.User); state.Locks > 0 {
 		t.Error("the account was locked")
@@ -125,6 +127,7 @@ func TestRewrittenMoveRequiresItsID(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
+
 	permit := func(sent fields, targetChanged, caChanged bool) {
 		t.Helper()
 		m.Put("moves/pod", mounttest.Merge(fields{"server_url": m.Sim.URL()}, sent))
@@ -136,6 +139,7 @@ func TestRewrittenMoveRequiresItsID(t *testing.T) {
 			wantMove(m, fields{"dry_run": true}, "would_move")
 		}
 	}
+
 	first := fields{"new_server_url": "https://localhost:1"}
 	second := fields{"new_server_url": "https://localhost:2"}
 	withCA := fields{"new_server_url": "https://localhost:2", "new_ca_cert": string(m.Sim.CACertPEM())}
@@ -174,10 +178,12 @@ func TestRefusedMoveIsRecordedAndCanBeRepeated(t *testing.T) {
 			wantMove(m, nil, "failed")
 			wantMove(m, nil, "failed")
 		}
+
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 		wantMove(m, fields{"dry_run": true}, "would_move")
 		wantMove(m, nil, "moved")
 		mounttest.AssertFields(t, string(mode), m.Read("creds/gl"), fields{"server_url": to})
+
 		m.Delete("moves/pod")
 		events, target := moveEvents(m), mounttest.User+" "+to
 		for _, want := range []string{"create " + to, "move failed " + target, "move moved " + target, "delete deleted " + to} {
@@ -200,6 +206,7 @@ func TestConcurrentMovesStayWithinLoginBudget(t *testing.T) {
 		moves.Go(func() { _, _ = m.Do(write, "move/pod", nil) })
 	}
 	moves.Wait()
+
 	if logins := len(m.Sim.Pod().Logins(mounttest.User)); logins != lockout.MaxLoginBudget {
 		t.Errorf("the pod saw %d logins, want %d", logins, lockout.MaxLoginBudget)
 	}
@@ -252,9 +259,11 @@ func TestMoveAfterFourRefusalsNeedsCountReset(t *testing.T) {
 		wantMove(m, nil, "failed")
 		m.SkipTime(2 * time.Hour)
 	}
+
 	mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 	wantMove(m, nil, "failed")
 	mounttest.AssertFields(t, "status", m.Read("status/gl"), fields{"held": true})
+
 	m.Put("reconcile/gl", fields{"action": "release", "count_reset": true})
 	wantMove(m, nil, "moved")
 }
@@ -263,16 +272,19 @@ func TestMoveKeepsFailedLoginsOfFormerStandby(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		endPair(m)
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))
+
 		invalidateOften := func() {
 			for range 5 {
 				wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "unverified false"})
 				m.Advance(2 * time.Hour)
 			}
 		}
+
 		invalidateOften()
 		m.Patch("integrations/gl", fields{"signer": nil})
 		permitMove(m)
 		wantMove(m, nil, "moved")
+
 		invalidateOften()
 		if state, err := m.Sim.Pod().State(mounttest.StandbyUser); err != nil || state.Locks > 0 || state.RefusedInARowMax > 4 {
 			t.Errorf("the former standby had %d locks and %d failed logins in a row (%v), want none and at most 4",

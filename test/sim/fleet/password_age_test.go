@@ -19,6 +19,7 @@ func TestRewritingPasswordDoesNotResetItsAge(t *testing.T) {
 	otherAddress := func(m *mounttest.Mount) fields {
 		return m.Fields(dated(), fields{"server_url": mounttest.Alias(m.Sim.URL()), "verify_connection": false})
 	}
+
 	for name, renew := range map[string]func(m *mounttest.Mount){
 		"new date":      func(m *mounttest.Mount) { m.Patch("integrations/gl", dated()) },
 		"cleared date":  func(m *mounttest.Mount) { m.Patch("integrations/gl", fields{"password_set_time": nil}) },
@@ -86,6 +87,7 @@ func TestEventHasAgeOfReplacedPassword(t *testing.T) {
 		m.Put("config", fields{"disable_automated_sweep": true})
 		m.Put("directories/d", m.DomainFields(nil))
 		m.Patch("integrations/gl", fields{"directory": "d"})
+
 		adopt := func() {
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "By-Hand-1234"))
 			m.Put("reconcile/gl", fields{"action": "adopt", "password": "By-Hand-1234"})
@@ -112,11 +114,13 @@ func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
 		m.Put("retire/gl", fields{"force": true})
 		m.Advance(10 * day)
 		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
+
 		m.Advance(100 * day)
 		m.Check()
 		m.Put("retire/gl", fields{"force": true, "invalidate": true})
 		m.Advance(10 * day)
 		m.Put("retire/gl", fields{"force": true, "invalidate": true}) // a second reset does not bring the old password back
+
 		wantVerdicts(m, time.Now().Add(-20*day), open, mounttest.User+" not_invalidated 0")
 		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
 	})
@@ -156,6 +160,7 @@ func TestUndatedPasswordIsUnknownWhileALimitOrScheduleApplies(t *testing.T) {
 				m.Patch("integrations/gl", fields{"signer": "fin", "password": nil})
 				source = ""
 			}
+
 			m.Advance(2 * day)
 			if users := exportOf(m, time.Now().Add(-day), open).Inventory; users[0].Reason != row.want || users[0].PasswordSource != source {
 				t.Errorf("%s: got %+v", name, users)
@@ -213,6 +218,7 @@ func TestInventoryHasOneRowPerUser(t *testing.T) {
 				changed := time.Now()
 				c.change(m)
 				m.Advance(40 * day)
+
 				wantVerdicts(m, open, changed.Add(-day), c.before...)
 				wantVerdicts(m, changed.Add(day), open, c.after...)
 				wantVerdicts(m, open, open, c.whole...)

@@ -24,16 +24,19 @@ func TestAuditIsKeptByAge(t *testing.T) {
 		m.AddEvents(150)
 		m.Restart()
 		mounttest.AssertFields(t, "after a restart", m.Read("audit"), fields{"complete_since": mounttest.FormatTime(start)})
+
 		old := len(auditEvents(m, fields{"to": time.Now().Format(time.DateOnly)}))
 		if recent := auditEvents(m, fields{"from": time.Now().Format(time.DateOnly)}); old == 0 || len(recent) != 150 {
 			t.Errorf("%d old and %d recent events", old, len(recent))
 		}
+
 		m.Advance(103 * account.Day)
 		for key := range m.Stored() {
 			if strings.HasPrefix(key, "audit/"+start.UTC().Format(time.DateOnly)) {
 				t.Errorf("%s was not deleted", key)
 			}
 		}
+
 		m.Put("config", fields{"audit_retention": "800d"})
 		if since := m.Read("audit")["complete_since"].(string); since <= mounttest.FormatTime(start) {
 			t.Errorf("the record claims to be complete since %s", since)
@@ -53,10 +56,12 @@ func TestFormerPasswordsAreDeletedAfterRetention(t *testing.T) {
 			}
 			return n
 		}
+
 		m.Delete("integrations/gl")
 		if text := fmt.Sprint(auditEvents(m, nil)); strings.Contains(text, "fingerprint") {
 			t.Errorf("the record shows a fingerprint: %s", text)
 		}
+
 		m.Advance(399 * day)
 		before := remembered()
 		m.Advance(4 * day)

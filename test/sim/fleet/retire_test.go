@@ -31,9 +31,11 @@ func TestInvalidEntryCanStillBeDisabled(t *testing.T) {
 	m.Put("config", fields{"allowed_hosts": "other.example.com"})
 	m.Patch("signers/fin", fields{"disabled": true})
 	m.RefusedAs(usererror.Disabled, read, "token/gl", nil)
+
 	m.Read("creds/gl")
 	m.Patch("integrations/gl", fields{"disabled": true})
 	m.RefusedAs(usererror.HostNotAllowed, patch, "integrations/gl", fields{"timeout": 9})
+
 	m.Restart()
 	for _, path := range []string{"creds/gl", "connector/gl", "token/gl"} {
 		m.RefusedAs(usererror.Disabled, read, path, nil)
@@ -93,6 +95,7 @@ func TestReaderIsNamedByRoleAfterRestart(t *testing.T) {
 		m.As(logical.Request{DisplayName: "approle", EntityID: "e1"}, read, "creds/gl", nil)
 		m.Advance(time.Second)
 		m.Restart()
+
 		if answer := m.Patch("integrations/gl", fields{"password": nil}); !strings.Contains(fmt.Sprint(answer.Warnings), "approle-billing") {
 			t.Errorf("the warnings do not name the reader: %q", answer.Warnings)
 		}

@@ -115,6 +115,7 @@ func checkEnds(t *testing.T, story story, messages []receiver.Message) {
 			open[m.Key] = append(open[m.Key], m.Title)
 			continue
 		}
+
 		expected := m.Outcome == "" || (story.split && m.Outcome == receiver.PartlyResolved)
 		if !expected || !slices.Contains(open[m.Key], m.Title) {
 			t.Errorf("%q ends %q with the outcome %q", m.Title, open[m.Key], m.Outcome)

@@ -82,6 +82,7 @@ func (o *operator) Ask(_ context.Context, question string) (string, error) {
 	case strings.Contains(question, "(yes/no)"):
 		return "yes", nil
 	}
+
 	o.site.T.Errorf("change-password asks %q", question)
 	return "", io.EOF
 }

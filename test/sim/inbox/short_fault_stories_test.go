@@ -174,6 +174,7 @@ func TestOtherShortFaultsSendNothing(t *testing.T) {
 	t.Parallel()
 	directoryLogins := fusionDirectory
 	directoryLogins.fault.User = mounttest.AdminUser
+
 	reset := oraclesim.Fault{Kind: oraclesim.FaultReset}
 	for name, story := range map[string]func(*site){
 		"module hangs":                       hangsNowAndThen(module),

@@ -46,6 +46,7 @@ func (w *world) ReadWithDataWithContext(ctx context.Context, path string, argume
 func (w *world) addApplication(name, path string) {
 	app := &application{name: name, path: path}
 	app.call = func() error { return w.callDirectly(app) }
+
 	switch {
 	case w.application == "copy":
 		app.copy = credential{Username: usersOf(name)[0], Password: firstPassword}
@@ -53,6 +54,7 @@ func (w *world) addApplication(name, path string) {
 		c, err := client.New(client.Options{Vault: w, Path: path + "/" + name, Base: w.http.Transport})
 		w.must(err)
 		app.call = func() error { return getLedgers(c.HTTP(), w.podURL, "") }
+
 	case w.application == "proxy" && (path == "token" || w.access == "password"): // a proxy prefers tokens
 		transport := proxy.NewTransport(nil)
 		transport.DialTLSContext = w.dial
@@ -63,6 +65,7 @@ func (w *world) addApplication(name, path string) {
 		program.Transport = &http.Transport{DialContext: server.Dial, DisableKeepAlives: true}
 		app.call = func() error { return getLedgers(&program, "http://localhost", "") }
 	}
+
 	w.apps = append(w.apps, app)
 }
 
@@ -106,6 +109,7 @@ func getLedgers(c *http.Client, server, authorization string) error {
 		return err
 	}
 	defer response.Body.Close()
+
 	var page struct{ Items []json.RawMessage }
 	body, _ := io.ReadAll(io.LimitReader(response.Body, 64<<10))
 	if response.StatusCode != http.StatusOK || json.Unmarshal(body, &page) != nil || len(page.Items) == 0 {
@@ -124,11 +128,13 @@ func (w *world) failure(name string) (all error) {
 			all = errors.Join(all, fmt.Errorf("%s/%s is stopped", app.path, name))
 			continue
 		}
+
 		app.stopped = nil
 		if err := app.call(); err != nil {
 			all = errors.Join(all, fmt.Errorf("%s/%s: %.250s", app.path, name, strings.Join(strings.Fields(err.Error()), " ")))
 		}
 	}
+
 	if all == nil {
 		for _, user := range usersOf(name) {
 			delete(w.advised, user)

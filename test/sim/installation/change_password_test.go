@@ -25,6 +25,7 @@ func (w *world) changePassword(name, message string) {
 	if w.application == "copy" {
 		defer w.stopApplications(name, "stop all applications")()
 	}
+
 	client := enginetest.Client(func(operation logical.Operation, path string, data fields) (fields, []string, error) {
 		answer, err := w.asPerson(operation, path, data)
 		if err != nil {
@@ -32,6 +33,7 @@ func (w *world) changePassword(name, message string) {
 		}
 		return answer.Data, answer.Warnings, nil
 	})
+
 	for range 3 {
 		person := &changer{w: w, name: name, message: message, user: w.readStatus("integrations/" + name).Username}
 		if byhand.Change(w.t.Context(), client, person, estate.Status{Mount: "oracle-financials", Name: name}, time.Now()) != output.ExitCritical {
@@ -40,6 +42,7 @@ func (w *world) changePassword(name, message string) {
 		w.takeMinutes(name)
 		w.advance(time.Hour)
 	}
+
 	w.fail("guarantee 3: change-password leaves %s disabled", name)
 }
 
@@ -64,6 +67,7 @@ func (c *changer) Ask(_ context.Context, question string) (string, error) {
 	case asks("When was"):
 		state, _ := w.pod.State(c.user)
 		return state.PasswordSet.Format(time.RFC3339), nil
+
 	case asks("Did somebody unlock") && !c.unlocked:
 		return "no", nil
 	case asks("/store/"):
@@ -74,6 +78,7 @@ func (c *changer) Ask(_ context.Context, question string) (string, error) {
 		c.tested = true
 		return "test", nil
 	}
+
 	return "yes", nil
 }
 

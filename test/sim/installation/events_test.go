@@ -25,6 +25,7 @@ func (w *world) events() []func() {
 	if w.application != "copy" {
 		all = append(all, w.disable)
 	}
+
 	if w.access != "token" {
 		all = append(all, w.restoreAfterFailedLogins, w.approachExpiry, w.maintenance, w.scriptLocks, w.shutOutVault, w.colleagueResets,
 			w.ignoreExpiryWarnings)
@@ -32,6 +33,7 @@ func (w *world) events() []func() {
 	if w.access != "token" && w.directory != "none" && w.application != "copy" {
 		all = append(all, w.restoreAfterRotations, w.failRotation, w.crashInRotation, w.obeyTTL, w.drill)
 	}
+
 	if w.accounts == "pair" {
 		all = append(all, w.standbyLosesRows)
 	}
@@ -41,6 +43,7 @@ func (w *world) events() []func() {
 	if w.access != "password" {
 		all = append(all, w.signerTrouble, w.withdraw, w.retireUser)
 	}
+
 	if w.access == "token" && w.directory == "domain" {
 		all = append(all, w.lockTokenUser)
 	}
@@ -50,6 +53,7 @@ func (w *world) events() []func() {
 	if w.access != "password" && w.renewal == "hand" {
 		all = append(all, w.ignoreCertificateWarnings)
 	}
+
 	if w.directory == "domain" {
 		all = append(all, w.hidePolicy, w.shortLock)
 	}
@@ -105,6 +109,7 @@ func (w *world) outage() {
 		w.nearRotation(-time.Minute)
 	}
 	w.checkEvery(2 * time.Hour)
+
 	fault := pick(w, []oraclesim.Fault{
 		{Kind: "status", Status: 401},
 		{Kind: "status", Status: 401},
@@ -128,17 +133,21 @@ func (w *world) outage() {
 		{Kind: "lost_reply", Method: "PUT"},
 		{Kind: "status", Status: 503, Method: "PUT"},
 	}...)
+
 	fault.Domain = fault.Method == "PUT" || fault.Method == "" && w.rand.IntN(3) == 0
 	address := map[bool]string{false: w.podURL, true: domainURL}[fault.Domain]
 	length := pick(w, 8*time.Hour, 60*time.Hour)
 	w.note("outage of %s: %s %d %s, domain %t", length, fault.Kind, fault.Status, fault.Method, fault.Domain)
+
 	if fault.Kind == "down" {
 		w.locked(func() { w.down = address })
 	} else {
 		w.must(w.pod.Inject(fault))
 	}
+
 	w.withDefaultLookups(func() { w.advance(time.Hour) })
 	w.wantTrueStatus(map[bool]int{false: failureThreshold, true: 1}[fault.Domain])
+
 	w.advance(length - 7*time.Hour)
 	w.pod.ClearFaults()
 	w.locked(func() { w.down = "" })
@@ -147,6 +156,7 @@ func (w *world) outage() {
 	}
 	w.note("the outage ends")
 	w.lastOutage = time.Now()
+
 	// The engine cannot know that these logins were not counted.
 	mayLock := !fault.Domain && (fault.Status == 401 || slices.Contains([]oraclesim.FaultKind{"slow", "hang", "reset", "lost_reply", "late"}, fault.Kind))
 	w.wantRecovery(mayLock && (length > day || fault.Status != 401))
@@ -157,6 +167,7 @@ func (w *world) userTrouble() {
 	user, kind := w.readStatus("integrations/"+name).Username, pick(w, "disabled", "locked", "reset", "expired")
 	w.checkEvery(2 * time.Hour)
 	w.note("%s is %s", user, kind)
+
 	switch kind {
 	case "disabled":
 		w.must(w.pod.Disable(user))
@@ -168,11 +179,14 @@ func (w *world) userTrouble() {
 	case "expired":
 		w.must(w.pod.Expire(user))
 	}
+
 	w.wantTrueStatus(1)
 	w.wantAccess(4, name)
+
 	w.advance(pick(w, time.Hour, 30*time.Hour))
 	byHand, managed := w.byHand[name], w.managed(name)
 	w.wantRepair()
+
 	if w.hasDirectory() && managed && w.byHand[name] > byHand {
 		w.fail("guarantee 3: the advice was to set a password by hand, although a directory can")
 	}
@@ -184,10 +198,12 @@ func (w *world) blockStandby() {
 		return
 	}
 	w.checkEvery(2 * time.Hour)
+
 	for _, kind := range []string{"disabled", "one failed login from a lock"} {
 		gl := w.readStatus("integrations/gl")
 		w.note("%s is reset, and %s is %s", gl.Username, gl.StandbyUsername, kind)
 		w.setByStranger(gl.Username)
+
 		if kind == "disabled" {
 			w.must(w.pod.Disable(gl.StandbyUsername))
 		} else {
@@ -196,10 +212,13 @@ func (w *world) blockStandby() {
 				_ = getLedgers(w.http, w.podURL, basic(gl.StandbyUsername, "Wrong-Horse-1")) // the pod refuses it
 			}
 		}
+
 		w.wantTrueStatus(1)
+
 		w.run(write, "rotate/gl", nil)
 		byHand := w.byHand["gl"]
 		w.wantRepair()
+
 		if w.byHand["gl"] > byHand {
 			w.fail("guarantee 3: the advice was to set a password by hand, instead of repairing the standby")
 		}
@@ -212,6 +231,7 @@ func (w *world) retireUser() {
 	for _, user := range usersOf("ap") {
 		w.must(w.pod.Disable(user))
 	}
+
 	w.retired = "ap"
 	w.rotateKey()
 	w.runNormally(10 * day)
@@ -234,6 +254,7 @@ func (w *world) outliveCertificate() {
 	if expiry := w.certificateExpiry(); time.Until(expiry) > lifetime {
 		w.fail("the short-lived certificate is not in use: the current one expires on %s", expiry)
 	}
+
 	for range lifetime / day { // operators read their mail daily, because the warning comes late
 		w.runNormally(day)
 	}
@@ -308,12 +329,14 @@ func (w *world) slowPassword() {
 	}
 	w.advance(5 * time.Minute)
 	w.switches(func(s *oraclesim.Switches) { s.PasswordDelay = 0 })
+
 	if s := w.readStatus("status/gl"); pick(w, true, false) {
 		w.wantTrueStatus(0)
 		w.wantRepair()
 	} else if s.Severity != "ok" { // the person who has asked for the rotation is still watching
 		w.follow("gl", s)
 	}
+
 	w.advance(time.Minute)
 	w.wantAccess(3, "")
 }
@@ -356,8 +379,10 @@ func (w *world) redirect() {
 		}
 		w.start(w.copyOf(before))
 	}
+
 	var received []string
 	w.locked(func() { received, w.received = w.received, nil })
+
 	for _, text := range received {
 		request := http.Request{Header: http.Header{"Authorization": {text}}}
 		user, password, _ := request.BasicAuth()

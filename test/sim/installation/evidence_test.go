@@ -68,11 +68,13 @@ func (w *world) hidePolicy() {
 func (w *world) firewall() {
 	w.checkEvery(2 * time.Hour)
 	w.advance(time.Minute)
+
 	for _, form := range []oraclesim.Firewall{oraclesim.FirewallText, oraclesim.FirewallHTML} {
 		w.note("a firewall blocks the pod, and answers in %s", form)
 		w.switches(func(s *oraclesim.Switches) { s.Firewall = form })
 		began := time.Now()
 		w.wantTrueStatus(failureThreshold)
+
 		s := w.readStatus("status/gl")
 		if w.readsPasswords() && w.application != "copy" && w.directory == "domain" && form == oraclesim.FirewallText {
 			w.run(write, "rotate/gl", nil)
@@ -81,6 +83,7 @@ func (w *world) firewall() {
 		if last := w.readStatus("status/gl").LastSuccess; last.After(began) {
 			w.fail("guarantee 8: no request reached the pod, but the status shows a login at %s", last.Format(time.DateTime))
 		}
+
 		if s.Reason != "blocked_by_firewall" && s.State != "unverified" {
 			w.fail("guarantee 3: the status does not name the firewall: %s: %s", s.Reason, s.Message)
 		}
@@ -94,12 +97,14 @@ func (w *world) refuseWrites() {
 	w.checkEvery(2 * time.Hour)
 	user := w.readStatus("integrations/gl").Username
 	w.note("the storage refuses writes, and %s is disabled", user)
+
 	w.storage.SetHook(func(op *mounttest.Op) error {
 		if op.IsWrite() {
 			return logical.ErrSetupReadOnly
 		}
 		return op.Do()
 	})
+
 	w.must(w.pod.Disable(user))
 	w.advance(w.period + 15*time.Minute)
 	if s := w.readStatus("status/gl"); s.Severity != "warning" && s.Severity != "critical" {
@@ -109,6 +114,7 @@ func (w *world) refuseWrites() {
 	w.note("the storage accepts writes")
 	w.storage.SetHook(nil)
 	w.wantTrueStatus(1)
+
 	if s := w.readStatus("status/ap"); s.Reason == "storage_failing" {
 		w.fail("guarantee 5: the storage works, but: %s", s.Message)
 	}
@@ -151,6 +157,7 @@ func (w *world) obeyTTL() {
 	}
 	w.note("a reader obeys ttl, and a password change takes five seconds")
 	w.must(w.pod.Inject(w.passwordChanges(oraclesim.Fault{Kind: "slow", Delay: 5 * time.Second})))
+
 	for end := time.Now().Add(2 * time.Hour); time.Now().Before(end); {
 		c := w.credential("gl")
 		w.advance(time.Duration(c.TTL)*time.Second - time.Millisecond)
@@ -159,6 +166,7 @@ func (w *world) obeyTTL() {
 		}
 		w.advance(time.Millisecond)
 	}
+
 	w.pod.ClearFaults()
 	c := w.credential("gl")
 	for range 2 { // a pair's password survives the first rotation
@@ -189,6 +197,7 @@ func (w *world) crashInRotation() {
 	if s := w.readStatus("status/gl"); s.Severity == "ok" && !w.works(w.credential("gl")) {
 		w.fail("guarantee 8: creds/ serves a replaced password, and the status is ok: %s", s.Message)
 	}
+
 	w.advance(2 * time.Hour)
 	w.wantAccess(7, "")
 }

@@ -38,13 +38,16 @@ func (w *world) disable() {
 	if w.application == "client" && w.readsPasswords() {
 		w.advance(time.Hour - w.withdrawalTime()) // the longest ttl of creds/
 	}
+
 	for _, app := range w.apps {
 		stopped := path == "integrations/"+app.name || path == "signers/fin" && app.path == "token"
 		if err := app.call(); stopped != (err != nil) {
 			w.fail("guarantees 4 and 6: with %s disabled, %s/%s gets %v", path, app.path, app.name, err)
 		}
 	}
+
 	w.wantTrueStatus(0)
+
 	w.advance(pick(w, time.Hour, 3*day))
 	w.wantRepair()
 }
@@ -62,9 +65,11 @@ func (w *world) movePod() {
 	if w.access != "password" {
 		w.configure(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(w.podURL, "https://")})
 	}
+
 	w.configure(write, "moves/pod", fields{"server_url": from, "new_server_url": w.podURL})
 	approved, err := w.asPerson(read, "moves/pod", nil)
 	w.must(err)
+
 	for range 2 {
 		answer, err := w.asPerson(write, "move/pod", fields{"id": approved.Data["id"]})
 		w.must(err)
@@ -74,6 +79,7 @@ func (w *world) movePod() {
 		}
 		w.advance(time.Minute) // a check was running
 	}
+
 	w.lastOutage = time.Now()
 	w.advance(2 * time.Hour)
 	w.wantAccess(3, "")
@@ -86,8 +92,10 @@ func (w *world) retirePasswords() {
 		return
 	}
 	w.wantAccess(1, "")
+
 	creds, err := w.request(w.t.Context(), read, "creds/gl", nil)
 	w.must(err)
+
 	retire := func(want string) {
 		for _, name := range names {
 			if answer, err := w.asPerson(write, "retire/"+name, fields{"invalidate": w.hasDirectory()}); err != nil || answer.Data["result"] != want {
@@ -95,6 +103,7 @@ func (w *world) retirePasswords() {
 			}
 		}
 	}
+
 	retire("recently_read")
 	w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.path == "creds" })
 	w.runNormally(36 * day)
@@ -109,13 +118,16 @@ func (w *world) retirePasswords() {
 func (w *world) wantAudited() {
 	answer, err := w.asPerson(read, "audit", nil)
 	w.must(err)
+
 	var events []struct {
 		Name    string
 		Time    time.Time
 		Version int `json:"credential_version"`
 	}
+
 	text, _ := json.Marshal(answer.Data["events"])
 	w.must(json.Unmarshal(text, &events))
+
 	versions := map[string]int{}
 	for _, e := range events {
 		if last := versions[e.Name]; last > 0 && e.Version > last+1 || time.Since(e.Time) > 401*day {
@@ -123,6 +135,7 @@ func (w *world) wantAudited() {
 		}
 		versions[e.Name] = max(versions[e.Name], e.Version)
 	}
+
 	for _, name := range names {
 		if want := w.readStatus("status/" + name).Version; versions[name] != want && (versions[name] > 0 || time.Since(w.began) < 400*day) {
 			w.fail("the audit record of %s ends with version %d, want %d", name, versions[name], want)

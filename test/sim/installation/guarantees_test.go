@@ -24,6 +24,7 @@ import (
 func TestInstallation(t *testing.T) {
 	years, _ := strconv.Atoi(os.Getenv("YEARS"))
 	seed, _ := strconv.ParseUint(os.Getenv("SEED"), 10, 64)
+
 	var setups []setup
 	for name := range strings.FieldsSeq(cmp.Or(os.Getenv("SETUP"), `
 		pair-password-fusion-expiry-hand-proxy-never pair-both-domain-expiry-automatic-direct-late
@@ -34,6 +35,7 @@ func TestInstallation(t *testing.T) {
 		single-password-fusion-period-hand-direct-never single-password-domain-expiry-hand-copy-never`)) {
 		setups = append(setups, parseSetup(name))
 	}
+
 	if testing.Short() {
 		setups = setups[:min(len(setups), 6)]
 	}
@@ -44,6 +46,7 @@ func TestInstallation(t *testing.T) {
 		first := int(seed%uint64(len(setups))) * count % len(setups)
 		setups = slices.Concat(setups, setups)[first : first+count]
 	}
+
 	for _, s := range setups {
 		simulate(t, s, seed, os.Getenv("EVENT"), time.Duration(years)*365*day)
 	}
@@ -74,13 +77,16 @@ func simulate(t *testing.T, s setup, seed uint64, onlyEvents string, atLeast tim
 func (w *world) play(atLeast time.Duration) {
 	w.install()
 	w.endImport()
+
 	// If the schedule got no warning, the integrations must work without an operator.
 	w.unattended = w.schedule != "manual" && w.application != "copy" &&
 		!slices.ContainsFunc(names, func(name string) bool { return len(w.readStatus("status/"+name).Warnings) > 0 })
+
 	// These do most harm before the first rotation, when no login has shown yet that the directory's passwords work.
 	for _, event := range w.selected(w.shutOutVault, w.scriptLocks, w.maintenance) {
 		event()
 	}
+
 	quiet := pick(w, 10*day, 170*day, 170*day)
 	if w.unattended {
 		quiet = 170 * day // twice the lifetime of a password
@@ -88,14 +94,17 @@ func (w *world) play(atLeast time.Duration) {
 	if w.unattended && atLeast > 0 {
 		quiet = 365 * day
 	}
+
 	snapshot, healthy := w.copyOf(w.storage), time.Now()
 	w.runNormally(quiet)
 	if w.unattended {
 		w.wantSilence(healthy)
 	}
+
 	if quiet > 100*day && w.rotates() && w.onlyEvents == "" {
 		w.runCopy(snapshot)
 	}
+
 	end, ends := map[string]time.Duration{"early": 200 * day, "late": max(340*day, atLeast*3/4)}[w.passwordsEnd]
 	played := 0
 	for played == 0 || time.Since(w.began) < atLeast {
@@ -103,6 +112,7 @@ func (w *world) play(atLeast time.Duration) {
 		if len(events) == 0 {
 			w.t.Skip("EVENT names no event of this setup")
 		}
+
 		for _, i := range w.rand.Perm(len(events)) {
 			if ends && time.Since(w.began) > end && !w.pod.Switches().PasswordLoginsEnded {
 				w.endPasswordLogins()
@@ -110,6 +120,7 @@ func (w *world) play(atLeast time.Duration) {
 			events[i]()
 			w.checkEvery(day)
 			w.wantAudited()
+
 			w.runNormally(time.Duration(1+w.rand.IntN(10)) * day)
 			played++
 			if atLeast > 0 && time.Since(w.began) > atLeast {
@@ -117,6 +128,7 @@ func (w *world) play(atLeast time.Duration) {
 			}
 		}
 	}
+
 	if w.passwordsEnd == "last" { // after the last event
 		w.endPasswordLogins()
 	}
@@ -133,9 +145,11 @@ func (w *world) runNormally(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		w.wantAccess(1, w.retired)
 		w.wantExpiryAnnounced()
+
 		clear(w.tried)
 		w.attendAll(true)
 		expiries := w.expiries()
+
 		// Look for the warning about a standby's expiry before time passes, because the next rotation removes it.
 		maps.DeleteFunc(expiries, func(user string, _ time.Time) bool { return w.standbyMayExpire(user) })
 		w.advanceWithPlaybook(min(time.Until(end), 4*day+7*time.Minute))
@@ -153,9 +167,11 @@ func (w *world) attendAll(routine bool) {
 			w.follow("", w.readStatus(path))
 		}
 	}
+
 	if w.access != "password" && w.mail.tellsOf("signers/fin") && !w.ignoresSigner && (!routine || w.renewal != "automatic") {
 		w.follow("", w.readStatus("signers/fin"))
 	}
+
 	for _, name := range names {
 		if name != w.retired && (!routine || !w.unattended) {
 			w.attend(name)
@@ -212,6 +228,7 @@ func (w *world) wantAccess(guarantee int, except string) {
 func (w *world) wantTrueStatus(checks int) {
 	failing := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return w.failure(name) == nil })
 	w.advance(time.Duration(checks)*w.period + 5*time.Minute)
+
 	for _, name := range failing {
 		s := w.readStatus("status/" + name)
 		report, err := w.asPerson(read, "report", nil)
@@ -220,6 +237,7 @@ func (w *world) wantTrueStatus(checks int) {
 		if s.Severity == "critical" && !bytes.Contains(text, []byte(`"severity":"critical"`)) {
 			w.fail("guarantee 2: %s is critical in its status, but not in the report", name)
 		}
+
 		if err := w.failure(name); err != nil && s.Severity != "critical" {
 			w.fail("guarantee 2: %v, and %s is %s, %s: %s", err, name, s.Severity, s.Reason, s.Message)
 		}
@@ -257,7 +275,9 @@ func (w *world) wantRecovery(mayLock bool) {
 	if missedWindow && w.findProblem("") != nil {
 		w.wantRepair()
 	}
+
 	w.wantAccess(5, "")
+
 	for _, name := range names {
 		if s := w.readStatus("status/" + name); s.Reason == "rotation_stopped" && s.NextRotation.IsZero() { // a missed window only warns
 			w.fail("guarantee 5: %s", s.Message)

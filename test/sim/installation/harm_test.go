@@ -53,6 +53,7 @@ func (w *world) maintenance() {
 	if state, _ := w.pod.State(w.readStatus("integrations/gl").Username); time.Until(state.PasswordExpiry) < length {
 		return // the access would end without any rotation
 	}
+
 	w.note("the pod is in maintenance, but its identity domain is not")
 	w.switches(func(s *oraclesim.Switches) { s.Maintenance = oraclesim.MaintenanceUnavailable })
 	w.advance(length)
@@ -74,6 +75,7 @@ func (w *world) scriptLocks() {
 	for range oraclesim.DefaultLockThreshold {
 		_ = w.logIn(credential{Username: user, Password: "Old-Horse-1"}) // the pod refuses it
 	}
+
 	w.run(write, "check/gl", nil)
 	w.advance(2 * agentDelay)
 	clear(w.tried)
@@ -95,11 +97,13 @@ func (w *world) shutOutVault() {
 	w.locked(func() { w.shutOut = true })
 	w.run(write, "check/gl", nil)
 	w.advance(2 * agentDelay)
+
 	for range 2 {
 		clear(w.tried)
 		w.attend("gl")
 		w.advance(3 * time.Hour)
 	}
+
 	if err := w.failure("gl"); err != nil {
 		w.fail("guarantee 3: only Vault is shut out, but after the advice: %v", err)
 	}
@@ -117,15 +121,18 @@ func (w *world) colleagueResets() {
 		return
 	}
 	w.checkEvery(2 * time.Hour)
+
 	for _, entered := range []bool{true, false} {
 		user := w.readStatus("integrations/gl").Username
 		w.note("a colleague sets a password for %s, and enters it in the copy: %t", user, entered)
+
 		password := w.setByHand(user)
 		for _, app := range w.apps {
 			if entered && app.copy.Username == user {
 				app.copy.Password = password
 			}
 		}
+
 		for i := 0; !entered && w.ordinary() && i < oraclesim.DefaultLockThreshold; i++ {
 			_ = w.failure("gl") // the pod refuses it
 		}
@@ -146,12 +153,15 @@ func (w *world) standbyLosesRows() {
 		if checked {
 			w.run(write, "check/gl", nil)
 		}
+
 		w.advance(time.Hour)
 		w.wantAccess(3, "")
+
 		if s := w.readStatus("status/gl"); s.Severity != "warning" {
 			w.fail("guarantee 1: scheduled rotations wait for the standby, and gl is %s: %s", s.Severity, s.Message)
 		}
 		w.wantRepair()
+
 		if s := w.readStatus("status/gl"); !s.NextRotation.After(time.Now()) {
 			w.fail("guarantee 5: the standby is repaired, but the pair was not rotated: %s", s.Message)
 		}

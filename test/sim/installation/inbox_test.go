@@ -88,6 +88,7 @@ func (w *world) startAgent() {
 		defer mu.Unlock()
 		return estate.Snapshot{Mounts: []estate.Mount{mount}}
 	}
+
 	to := func(name string, b *inbox, severity account.Severity) notify.To {
 		b.open = map[string]receiver.Message{}
 		return notify.To{Receiver: b, Settings: config.Receiver{Name: name, MinSeverity: severity, RepeatInterval: day, SendResolved: true}}
@@ -97,6 +98,7 @@ func (w *world) startAgent() {
 	w.must(err)
 	ctx := w.t.Context()
 	go notifier.Run(ctx)
+
 	go func() {
 		for ctx.Err() == nil {
 			select {
@@ -105,6 +107,7 @@ func (w *world) startAgent() {
 			case <-time.After(6 * time.Hour):
 			case <-ctx.Done():
 			}
+
 			next := w.readReport(ctx, source().Mounts[0])
 			mu.Lock()
 			mount = next

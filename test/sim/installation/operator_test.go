@@ -116,6 +116,7 @@ func (w *world) attend(name string) {
 	w.takeMinutes(name)
 	s := w.readStatus("status/" + name)
 	guided := s.guided()
+
 	s = s.withoutAgent()
 	needsPassword := !w.pod.Switches().PasswordLoginsEnded && (asksForNewPassword.MatchString(s.Message) || w.failure(name) != nil)
 	switch {
@@ -128,6 +129,7 @@ func (w *world) attend(name string) {
 		w.follow(name, s)
 		start()
 	}
+
 	w.takeMinutes(name)
 }
 
@@ -142,6 +144,7 @@ func (w *world) follow(name string, s status) bool {
 			w.takeMinutes(name)
 		}
 	}
+
 	if stepped && strings.Contains(s.Message, "first wait 1h") && pick(w, true, false) { // others overlook that
 		w.advance(time.Hour)
 	}
@@ -149,7 +152,9 @@ func (w *world) follow(name string, s status) bool {
 	if action, found := mounttest.ParseCommand(s.Action); found {
 		commands = append(commands, action)
 	}
+
 	commands = append(commands, mounttest.CommandsIn(strings.Join(s.Warnings, " "))...)
+
 	// Only Oracle can tell an operator that it has ended password logins.
 	commands = slices.DeleteFunc(commands, func(c mounttest.Command) bool { return removesPassword(c) && !w.pod.Switches().PasswordLoginsEnded })
 	if name != "" {
@@ -158,6 +163,7 @@ func (w *world) follow(name string, s status) bool {
 	if len(commands) == 0 {
 		return stepped
 	}
+
 	c := slices.MinFunc(commands, func(a, b mounttest.Command) int { return w.tried[a.Line] - w.tried[b.Line] })
 	if i := slices.IndexFunc(commands, removesPassword); i >= 0 && w.tried[name] > 0 {
 		c = commands[i]
@@ -165,6 +171,7 @@ func (w *world) follow(name string, s status) bool {
 	if s.Action == "" && w.tried[name] == 0 {
 		return stepped
 	}
+
 	if !stepped { // a repair in Oracle can take an hour to reach its API, so the command that follows it gets another try
 		w.tried[c.Line]++
 	}
@@ -192,6 +199,7 @@ func (w *world) sensible(name string, s status, commands []mounttest.Command) []
 			return commands[i : i+1]
 		}
 	}
+
 	return slices.DeleteFunc(commands, func(c mounttest.Command) bool {
 		return c.Line != s.Action && (rotates(c) || c.Fields["auto_rotate"] != nil || stores(c) && w.failure(name) == nil)
 	})
@@ -226,12 +234,14 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 		secret = w.secretFor(name, message, c)
 		c.Fields[c.Secret] = w.typed(secret)
 	}
+
 	_, err := w.asPerson(c.Operation, c.Path, c.Fields)
 	if err != nil && c.Secret != "" && w.mistyped {
 		w.takeMinutes(name)
 		c.Fields[c.Secret] = w.typed(secret)
 		_, err = w.asPerson(c.Operation, c.Path, c.Fields)
 	}
+
 	if err != nil && strings.Contains(err.Error(), "repeat the write with retry_refused=true") {
 		_, err = w.asPerson(c.Operation, c.Path, mounttest.Merge(c.Fields, fields{"retry_refused": true}))
 	}
@@ -241,6 +251,7 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 	if err != nil && strings.Contains(err.Error(), "try again after") {
 		w.tried[c.Line]--
 	}
+
 	if err == nil && c.Secret != "" && name != "" {
 		w.correctPasswordDate(name)
 	}
@@ -268,17 +279,20 @@ func (w *world) secretFor(name, message string, c mounttest.Command) string {
 	case strings.HasPrefix(c.Path, "directories/"):
 		return w.setByHand(adminUser)
 	}
+
 	entry := w.readStatus("integrations/" + name)
 	user := entry.Username
 	if c.Secret == "standby_password" || c.Fields["account"] == "standby" {
 		user = entry.StandbyUsername
 	}
+
 	if asksForNewPassword.MatchString(message) || !w.knows(user) {
 		w.note("a password is set for %s", user)
 		w.actOnAdvice(user)
 		w.setByHand(user)
 		w.takeMinutes(name)
 	}
+
 	for _, app := range w.apps {
 		if app.copy.Username == user && strings.Contains(message, "keep a copy") {
 			w.note("the copy of %s is updated", name)

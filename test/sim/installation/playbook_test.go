@@ -25,6 +25,7 @@ func (w *world) runPlaybook() {
 		if f["password"] == nil || name == w.retired || !w.readsPasswords() {
 			continue
 		}
+
 		// The job owns only the login. Other fields would undo what people have done since, as its author intends.
 		maps.DeleteFunc(f, func(field string, _ any) bool { return !playbookFields[field] })
 		f["verify_connection"] = w.playbookRuns%2 == 0
@@ -35,6 +36,7 @@ func (w *world) runPlaybook() {
 		if after := w.readStatus("status/" + name); before.State == "ok" && after.Version != before.Version {
 			w.fail("guarantee 1: a repeated write has replaced the working password of %s", name)
 		}
+
 		if w.playbookRefusals[name] > len(usersOf(name)) {
 			w.fail("guarantee 7: repeated writes of %s keep causing failed logins", name)
 		}

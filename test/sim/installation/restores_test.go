@@ -49,6 +49,7 @@ func (w *world) restoreAfterRotations() {
 	}
 	snapshot := w.copyOf(w.storage)
 	w.rotateAll()
+
 	if w.directory == "fusion" {
 		w.configure(write, "directories/fusion/rotate", nil)
 		w.advance(time.Minute)
@@ -60,6 +61,7 @@ func (w *world) restoreAfterRotations() {
 	} else {
 		w.restoreFrom(snapshot)
 	}
+
 	w.wantRepair()
 }
 
@@ -70,12 +72,14 @@ func (w *world) restoreAfterFailedLogins() {
 		return
 	}
 	snapshot, user := w.copyOf(w.storage), w.readStatus("integrations/gl").Username
+
 	insist := func() {
 		for _, force := range []bool{false, true, true} {
 			w.run(write, "check/gl", fields{"force": force})
 			w.advance(2 * time.Minute)
 		}
 	}
+
 	w.note("%s is reset", user)
 	w.setByHand(user)
 	insist()
@@ -83,6 +87,7 @@ func (w *world) restoreAfterFailedLogins() {
 	if standby, _ := w.pod.State(w.readStatus("integrations/gl").StandbyUsername); standby.FailedInARow > 0 { // its password has expired
 		w.must(getLedgers(w.http, w.podURL, basic(standby.Name, w.setByHand(standby.Name))))
 	}
+
 	w.note("%s signs in with a new password, and a snapshot is restored", user)
 	w.start(snapshot)
 	insist()
@@ -111,6 +116,7 @@ func (w *world) runCopy(snapshot *mounttest.Storage) {
 	second := w.newBackend(snapshot)
 	w.initialize(second, snapshot)
 	defer second.Cleanup(context.Background())
+
 	for range 4 {
 		w.advance(9 * time.Hour)
 		for _, name := range names {

@@ -76,6 +76,7 @@ func allPairs() (chosen []setup) {
 		}
 		names = longer
 	}
+
 	for covered := map[[2]string]bool{}; ; {
 		var best setup
 		var most [][2]string
@@ -89,10 +90,12 @@ func allPairs() (chosen []setup) {
 					}
 				}
 			}
+
 			if s.possible() && len(missing) > len(most) {
 				best, most = s, missing
 			}
 		}
+
 		if len(most) == 0 {
 			return chosen
 		}
@@ -111,18 +114,21 @@ func (w *world) install() {
 	w.configure(write, "config", fields{"allowed_hosts": "localhost", "password_end_date": w.began.Add(330 * day).Format(time.DateOnly)})
 	w.configure(write, "config", fields{"lookup_period": quietLookups.String()})
 	w.configure(write, "policies/p", mounttest.Merge(fields{"check_period": "1d", "expiry_warning": expiryWarning.String()}, schedules[w.schedule]))
+
 	if w.directory == "domain" || w.renewal == "automatic" {
 		w.configure(write, "directories/domain", fields{
 			"type": "identity_domain", "url": domainURL, "client_id": "client", "client_secret": firstPassword,
 			"allowed_usernames": "API_*", "allowed_server_hosts": "localhost",
 		})
 	}
+
 	if w.directory == "fusion" {
 		w.configure(write, "directories/fusion", fields{
 			"type": "fusion", "url": w.podURL, "username": adminUser, "password": firstPassword, "allowed_usernames": "API_*",
 			"policy": "p",
 		})
 	}
+
 	for _, name := range names {
 		age := time.Now().Add(-time.Duration(w.rand.IntN(40)) * day)
 		for _, user := range usersOf(name) {
@@ -130,6 +136,7 @@ func (w *world) install() {
 			age, w.known[user] = time.Now(), firstPassword
 		}
 	}
+
 	if w.access != "password" {
 		w.configure(write, "signers/fin", fields{
 			"url": domainURL, "client_id": "app", "scope": w.pod.Domain.FusionScope(),
@@ -139,6 +146,7 @@ func (w *world) install() {
 		w.advance(time.Minute)
 		w.importCertificate()
 	}
+
 	for _, name := range names {
 		w.addIntegration(name)
 	}
@@ -154,14 +162,17 @@ func (w *world) addIntegration(name string) {
 	if w.access != "password" {
 		f["signer"] = "fin"
 	}
+
 	if w.accounts == "pair" {
 		f["standby_username"], f["standby_password"] = users[1], firstPassword
 	}
+
 	if w.hasDirectory() {
 		f["directory"] = w.directory
 	} else if w.directory == "self" {
 		f["self_managed"], f["accept_broad_privilege"] = true, true
 	}
+
 	w.configure(write, "integrations/"+name, f)
 	w.firstWrites[name] = f
 	if w.access != "token" {

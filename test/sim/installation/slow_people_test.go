@@ -50,6 +50,7 @@ func (w *world) stopApplications(name, message string) (start func()) {
 		w.note("the application of %s is stopped", name)
 		app.stopped = func() bool { return true }
 	}
+
 	began := time.Now().Truncate(time.Second)
 	return func() {
 		for _, app := range apps {

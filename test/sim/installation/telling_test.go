@@ -31,12 +31,14 @@ func (w *world) wantLockTold(name string, lock func()) (began time.Time) {
 		lock()
 		return time.Now()
 	}
+
 	w.withDefaultLookups(func() {
 		w.advance(time.Duration(w.rand.IntN(15*60)) * time.Second)
 		began = time.Now()
 		lock()
 		w.advance(2 * time.Minute)
 	})
+
 	if !slices.ContainsFunc(w.pager.since(began), func(m receiver.Message) bool { return isAbout(m, name) && m.State == "locked" }) {
 		w.fail("guarantee 9: two minutes after the lock of %s, the pager has got %v", name, titles(w.pager.since(began)))
 	}
@@ -48,6 +50,7 @@ func (w *world) shortLock() {
 	if w.mail.tellsOf("gl") || w.pod.Switches().PasswordLoginsEnded || !w.readsPasswords() {
 		return
 	}
+
 	user := w.readStatus("integrations/gl").Username
 	began := w.wantLockTold("gl", func() {
 		w.note("another program locks %s", user)
@@ -55,6 +58,7 @@ func (w *world) shortLock() {
 			_ = w.logIn(credential{Username: user, Password: "Old-Horse-1"}) // the pod refuses it
 		}
 	})
+
 	w.withDefaultLookups(func() {
 		w.advance(5 * time.Minute)
 		if pick(w, true, false) {
@@ -63,8 +67,10 @@ func (w *world) shortLock() {
 		}
 		w.advance(time.Hour)
 	})
+
 	w.advance(6 * time.Hour)
 	w.wantAccess(5, "")
+
 	for _, b := range []*inbox{&w.mail, &w.pager} {
 		thread := slices.DeleteFunc(b.since(began), func(m receiver.Message) bool { return !isAbout(m, "gl") || m.Kind == receiver.Expiry })
 		if len(thread) != 2 || thread[1].Thread != thread[0].ID || thread[1].Severity == account.SeverityCritical || thread[1].Outcome != "" {
@@ -104,6 +110,7 @@ func (w *world) ignoreExpiryWarnings() {
 	if time.Until(expiry) < 4*day {
 		return
 	}
+
 	w.note("nobody reads warnings until the password of %s is about to expire", name)
 	paused := w.rotates() || pick(w, true, false)
 	if paused {
@@ -111,6 +118,7 @@ func (w *world) ignoreExpiryWarnings() {
 		w.configure(patch, "integrations/"+name, fields{"paused_until": expiry.Add(day).Format(time.RFC3339), "pause_reason": "freeze"})
 	}
 	w.wantPagedBefore(name, expiry, w.advance)
+
 	if paused {
 		w.configure(patch, "integrations/"+name, fields{"paused_until": ""})
 		w.lastOutage = time.Now()

@@ -104,17 +104,20 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 		known: map[string]string{}, unguardedFailure: map[string]bool{}, advised: map[string]bool{}, written: make(chan struct{}, 1),
 		firstWrites: map[string]fields{}, playbookRefusals: map[string]int{},
 	}
+
 	var err error
 	w.pod, err = pod.New(time.Now, oraclesim.Switches{
 		DomainRateLimit: 40, DomainTokensPerMinute: 1000, PartnerCertificateLimit: 20,
 		ConsoleReplacesCertificate: pick(w, true, false),
 	})
 	w.must(err)
+
 	w.servers = map[string]*memnet.Server{
 		podURL: memnet.Serve(w.pod.Handler(false, t.Context().Done())), domainURL: memnet.Serve(w.pod.Handler(true, t.Context().Done())),
 		otherURL: memnet.Serve(http.HandlerFunc(w.record)), movedURL: memnet.Serve(w.pod.Handler(false, t.Context().Done())),
 		refusingURL: memnet.Serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) })),
 	}
+
 	w.http = &http.Client{
 		Transport: &http.Transport{DialTLSContext: w.dial, DisableKeepAlives: true}, Timeout: time.Minute,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -128,6 +131,7 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 		}
 		time.Sleep(time.Hour)
 	})
+
 	return w
 }
 
@@ -200,11 +204,13 @@ func (w *world) request(ctx context.Context, operation logical.Operation, path s
 	var b logical.Backend
 	req := &logical.Request{Operation: operation, Path: path, Data: data, MountPoint: "oracle-financials/"}
 	w.locked(func() { b, req.Storage = w.backend, w.storage })
+
 	if operation == write {
 		if checked, exists, _ := b.HandleExistenceCheck(ctx, req); checked && !exists {
 			req.Operation = logical.CreateOperation
 		}
 	}
+
 	response, err := b.HandleRequest(ctx, req)
 	var coded logical.HTTPCodedError
 	switch {
@@ -215,6 +221,7 @@ func (w *world) request(ctx context.Context, operation logical.Operation, path s
 	case response.IsError():
 		return nil, &api.ResponseError{StatusCode: http.StatusBadRequest, Errors: []string{response.Error().Error()}}
 	}
+
 	text, err := json.Marshal(fields{"data": response.Data, "warnings": response.Warnings})
 	if err != nil {
 		return nil, err

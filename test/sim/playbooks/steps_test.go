@@ -30,6 +30,7 @@ func (s *story) runPlaybook() {
 		case "replace_user":
 			data["replace_user"] = true
 		}
+
 		s.sendRoutine(logical.PatchOperation, s.path(), data)
 		s.Advance(s.minutes(90))
 	}

@@ -55,6 +55,7 @@ func (c *changer) Ask(_ context.Context, question string) (string, error) {
 	case strings.Contains(question, "yes/"):
 		return "yes", nil
 	}
+
 	return "", io.EOF
 }
 

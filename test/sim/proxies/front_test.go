@@ -62,6 +62,7 @@ func (w *world) front(from *replica) http.HandlerFunc {
 		defer func() { w.leave(v, result, status) }()
 		answer := w.answer(v, r)
 		time.Sleep(latency)
+
 		switch v.fault.kind {
 		case dropBefore, dropAfter:
 			panic(http.ErrAbortHandler)
@@ -72,6 +73,7 @@ func (w *world) front(from *replica) http.HandlerFunc {
 			delay(r, v.fault.delay)
 		default:
 		}
+
 		result, status = deliver(v, out, r, answer), answer.Code
 	}
 }
@@ -83,11 +85,13 @@ func (w *world) arrive(from *replica, r *http.Request) *visit {
 	v := &visit{from: from, login: r.Header.Get("Authorization") != "", began: time.Now()}
 	v.user, v.password, _ = r.BasicAuth()
 	v.name = fmt.Sprintf("%s of %s", path.Base(r.URL.Path), from)
+
 	if id, err := strconv.Atoi(r.Header.Get(callHeader)); err == nil {
 		v.name, v.call, v.fault = fmt.Sprint("request ", id), w.calls[id], w.calls[id].fault
 	} else if !v.login {
 		v.name += " without a login"
 	}
+
 	switch d := &w.disturbance; {
 	case d.action == disturbAll:
 		v.fault = d.fault
@@ -95,6 +99,7 @@ func (w *world) arrive(from *replica, r *http.Request) *visit {
 		v.fault = d.fault
 		d.count--
 	}
+
 	w.visits = append(w.visits, v)
 	return v
 }
@@ -126,10 +131,12 @@ func (w *world) answer(v *visit, r *http.Request) *httptest.ResponseRecorder {
 		time.Sleep(v.fault.delay)
 	default:
 	}
+
 	sent := request{kind: restGet}
 	if v.call != nil {
 		sent = v.call.request
 	}
+
 	inner := r.Clone(r.Context())
 	if w.readsFirst {
 		body, err := io.ReadAll(r.Body)
@@ -138,14 +145,17 @@ func (w *world) answer(v *visit, r *http.Request) *httptest.ResponseRecorder {
 		}
 		inner.Body = io.NopCloser(bytes.NewReader(body))
 	}
+
 	byPassword := v.user != ""
 	wrong := byPassword && !w.pod.HasPassword(v.user, v.password)
+
 	switch {
 	case sent.kind == closedPath && w.closedPathCount && byPassword:
 		inner.SetBasicAuth(v.user, "not accepted here")
 	case sent.kind == closedPath, sent.kind.isReport() && w.bodyLoginOnly && byPassword:
 		inner.Header.Del("Authorization")
 	}
+
 	answer := httptest.NewRecorder()
 	w.simulator.ServeHTTP(answer, inner)
 	isRefused := v.login && (answer.Code == http.StatusUnauthorized || answer.Code == http.StatusInternalServerError)
@@ -154,6 +164,7 @@ func (w *world) answer(v *visit, r *http.Request) *httptest.ResponseRecorder {
 		w.note("    pod: refuses %s, and counts %d failed logins in a row", v.name, w.pod.FailedInARow(v.user))
 		w.judgeLock(v)
 	}
+
 	if answer.Code == http.StatusUnauthorized && w.refusalHasBody {
 		answer.Body.WriteString("<html><body>401 Unauthorized</body></html>")
 	}
@@ -163,9 +174,11 @@ func (w *world) answer(v *visit, r *http.Request) *httptest.ResponseRecorder {
 	if isRefused {
 		return answer
 	}
+
 	if _, err := io.Copy(io.Discard, inner.Body); err != nil {
 		panic(http.ErrAbortHandler)
 	}
+
 	switch {
 	case v.fault.kind == business && sent.kind.isSOAP():
 		return soapFault(sent.kind, "", v.fault.text)
@@ -188,16 +201,19 @@ func deliver(v *visit, out http.ResponseWriter, r *http.Request, answer *httptes
 	if r.ContentLength != 0 && (v.refused || !v.counted) {
 		out.Header().Set("Connection", "close")
 	}
+
 	out.WriteHeader(answer.Code)
 	if controller.Flush() != nil {
 		return unanswered
 	}
+
 	switch {
 	case v.fault.kind == lateBody && len(body) > 0:
 		delay(r, v.fault.delay)
 	case v.fault.kind == cutBody:
 		body = body[:len(body)/2]
 	}
+
 	_, err := out.Write(body)
 	whole := cmp.Or(err, controller.Flush()) == nil && v.fault.kind != cutBody
 	switch {
@@ -227,6 +243,7 @@ func soapFault(k kind, code, text string) *httptest.ResponseRecorder {
 		code11 = "wsse:" + code
 		code12 = "<s:Value>s:Sender</s:Value><s:Subcode><s:Value>wsse:" + code + "</s:Value></s:Subcode>"
 	}
+
 	content := "<faultcode>" + code11 + "</faultcode><faultstring>" + html.EscapeString(text) + "</faultstring>"
 	if k.isSOAP12() {
 		content = "<s:Code>" + code12 + `</s:Code><s:Reason><s:Text xml:lang="en">` + html.EscapeString(text) + "</s:Text></s:Reason>"
@@ -234,6 +251,7 @@ func soapFault(k kind, code, text string) *httptest.ResponseRecorder {
 			status = http.StatusBadRequest // SOAP 1.2 requires this status for a fault of the sender
 		}
 	}
+
 	contentType, body := envelope(k, "", open+content+"</s:Fault>")
 	return page(status, contentType, body)
 }

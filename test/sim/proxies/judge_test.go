@@ -69,6 +69,7 @@ func (w *world) judgeCall(c *call) {
 	if c.err == nil || !wellBehaved || killed || w.lock != "" || w.invalid && !w.tokens {
 		return
 	}
+
 	w.failedCalls++
 	switch {
 	case w.soapFaults && !w.watch && slices.ContainsFunc(w.visits, func(v *visit) bool { return v.call == c && v.refused }):
@@ -116,6 +117,7 @@ func (w *world) waitedForSlowRequests(c *call) bool {
 	} else if w.vaultWasDown(c.began) {
 		places = 2
 	}
+
 	var full time.Duration
 	for at := c.began; at.Before(c.end); at = at.Add(time.Second) {
 		taken := 0
@@ -124,10 +126,12 @@ func (w *world) waitedForSlowRequests(c *call) bool {
 				taken++
 			}
 		}
+
 		if taken >= places {
 			full += time.Second
 		}
 	}
+
 	return c.status == http.StatusServiceUnavailable && full >= 30*time.Second
 }
 
@@ -145,6 +149,7 @@ func (w *world) budgetWasSpent(noChecks bool) bool {
 		if len(row) >= budget || len(row) == budget-1 && noChecks {
 			return true
 		}
+
 		for i := range w.replicas {
 			own := slices.DeleteFunc(slices.Clone(row), func(v *visit) bool { return v.from != nil && v.from.index != i })
 			if len(own) >= budget/w.replicas {
@@ -152,6 +157,7 @@ func (w *world) budgetWasSpent(noChecks bool) bool {
 			}
 		}
 	}
+
 	return false
 }
 
@@ -165,6 +171,7 @@ func (w *world) failedRow(last *visit) (row []*visit) {
 	if !failed(last) || w.tokens {
 		return nil
 	}
+
 	for _, v := range w.visits {
 		if failed(v) && !v.end.After(last.end) && !slices.ContainsFunc(w.visits, func(p *visit) bool {
 			return p.outcome == proved && (p.from == nil || p.from == v.from) && !p.began.Before(v.end) && !p.end.After(last.began)
@@ -184,10 +191,12 @@ func (w *world) judgeRecovery() {
 	if err == nil || !valid {
 		return
 	}
+
 	status, _ := w.operate(logical.ReadOperation, "status/gl", nil)
 	message := mounttest.AdviceOf(status)
 	var spent bool
 	w.locked(func() { w.stopped, spent = true, w.budgetWasSpent(w.paused) })
+
 	if spent {
 		w.repair(message)
 		time.Sleep(repairTime)
@@ -220,12 +229,14 @@ func (w *world) repair(advice string) {
 		w.signIn(w.stored())
 		data := fields{"action": "release", "count_reset": strings.Contains(advice, "count_reset")}
 		_, _ = w.operate(logical.UpdateOperation, "reconcile/gl", data)
+
 	case strings.Contains(advice, "action=adopt"):
 		time.Sleep(time.Hour)
 		w.note("an operator enters the valid password: %s", advice)
 		_, password := w.stored()
 		data := fields{"action": "adopt", "password": password, "count_reset": strings.Contains(advice, "count_reset")}
 		_, _ = w.operate(logical.UpdateOperation, "reconcile/gl", data)
+
 	case strings.Contains(advice, "change-password"):
 		time.Sleep(time.Hour)
 		w.note("an operator runs change-password: %s", advice)
@@ -251,6 +262,7 @@ func (w *world) callEachReplica() error {
 		})
 	}
 	programs.Wait()
+
 	return errors.Join(errs...)
 }
 

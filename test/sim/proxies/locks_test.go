@@ -49,6 +49,7 @@ func (w *world) judgeLock(v *visit) {
 	if inARow <= budget || w.lock != "" {
 		return
 	}
+
 	row := slices.DeleteFunc(slices.Clone(w.refusals), func(other *visit) bool { return other.user != v.user })
 	w.lock = w.exceptionFor(row[max(0, len(row)-inARow):])
 	if w.lock == noException {
@@ -71,6 +72,7 @@ func (w *world) exceptionFor(row []*visit) exception {
 	case slices.ContainsFunc(row, func(v *visit) bool { return v.password == mistyped }):
 		return wrongRepair
 	}
+
 	return noException
 }
 

@@ -14,6 +14,7 @@ func TestOrderOfLogins(t *testing.T) {
 	one := func(k kind, f fault, wait time.Duration) step {
 		return sends(1, request{kind: k, manner: givesUp, after: patience, fault: f}, wait)
 	}
+
 	late := func(delay time.Duration) fault { return fault{kind: lateAnswer, delay: delay} }
 	ordinary, dropped := request{kind: restGet, manner: patient}, fault{kind: dropAfter}
 	for name, tc := range map[string]struct {
@@ -83,6 +84,7 @@ func TestOrderOfLogins(t *testing.T) {
 func (w *world) loginsSince(since time.Time) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	var words []string
 	for _, v := range w.visits {
 		switch {
@@ -95,6 +97,7 @@ func (w *world) loginsSince(since time.Time) string {
 			words = append(words, "check")
 		}
 	}
+
 	return strings.Join(words, " ")
 }
 
@@ -126,6 +129,7 @@ func TestLateRefusalDoesNotExtendAPathsHold(t *testing.T) {
 		w.run(sends(2, request{kind: closedPath, manner: patient, fault: fault{kind: lateAnswer, delay: 20 * time.Second}}, time.Second),
 			sends(1, closed, 90*time.Second))
 		w.wantSuccess()
+
 		c := w.call(0, closed)
 		w.locked(func() {
 			if !slices.ContainsFunc(w.visits, func(v *visit) bool { return v.call == c }) {

@@ -25,10 +25,12 @@ func TestRareStories(t *testing.T) {
 		12055,  // a late fault answers an abandoned request
 		101635, // a rotation repairs four failed logins
 	})
+
 	playSeeds(t, drawAny, []uint64{
 		1750,  // tests prove nothing after unclear answers, and then a pair swaps
 		51873, // logins with the previous password are still in flight
 	})
+
 	playSeeds(t, drawWithRotations, []uint64{
 		388,      // a first rotation repairs four failed logins, and the pod accepts its password late
 		846,      // the tests of two replicas are refused before a login has verified a rotation
@@ -51,16 +53,19 @@ func playSeeds(t *testing.T, draw func(*rand.Rand) story, seeds []uint64) {
 				stopped++
 				t.Log("stayed stopped")
 			}
+
 			if r.lock != "" {
 				locks[r.lock]++
 				t.Log("locked:", r.lock)
 			}
+
 			if r.failure != nil {
 				f := shorten(t, s, r.failure)
 				t.Errorf("property %d: %s\nrepeat with SEED=%d; %+v\n%s", f.property, f.text, seed, s.setup, strings.Join(f.log, "\n"))
 			}
 		})
 	}
+
 	t.Logf("%d stories, %d stayed stopped, %d well-behaved requests failed, locks: %v", len(seeds), stopped, failedCalls, locks)
 }
 
@@ -74,10 +79,12 @@ func shorten(t *testing.T, s story, f *failure) *failure {
 		s.steps, f = steps, again
 		return true
 	}
+
 	for i := len(s.steps) - 1; i >= 0; i-- {
 		if try(slices.Delete(slices.Clone(s.steps), i, i+1)) {
 			continue
 		}
+
 		for s.steps[i].action == send && s.steps[i].count > 1 {
 			fewer := slices.Clone(s.steps)
 			fewer[i].count--
@@ -86,6 +93,7 @@ func shorten(t *testing.T, s story, f *failure) *failure {
 			}
 		}
 	}
+
 	return f
 }
 
@@ -117,6 +125,7 @@ func (w *world) do(s step) {
 				w.call(s.replica, s.request)
 			})
 		}
+
 	case disturbAll, disturbOwn, disturbLogins:
 		w.locked(func() { w.disturbance = s })
 	case calm:
@@ -125,6 +134,7 @@ func (w *world) do(s step) {
 		w.locked(func() { w.invalid, w.changed = true, cmp.Or(w.running[0].user, user) })
 		w.password = fmt.Sprint("Outside-", time.Since(w.began).Milliseconds())
 		mounttest.Must(w.t, w.pod.SetPassword(w.changed, w.password))
+
 	case writePassword:
 		if password := w.password; w.knowsPassword() {
 			w.busy.Go(func() { _, _ = w.operate(logical.PatchOperation, "integrations/gl", fields{"password": password}) })
@@ -135,8 +145,10 @@ func (w *world) do(s step) {
 		if w.directory != "none" && w.engine != nil {
 			w.busy.Go(w.rotate)
 		}
+
 	case check:
 		w.busy.Go(func() { _, _ = w.operate(logical.UpdateOperation, "check/gl", nil) })
+
 	case pause, resume:
 		data := fields{"paused_until": time.Now().Add(7 * day).Format(time.RFC3339), "pause_reason": "month end"}
 		if s.action == resume {
@@ -147,6 +159,7 @@ func (w *world) do(s step) {
 				w.locked(func() { w.paused = s.action == pause })
 			}
 		})
+
 	case stopVault, hangVault:
 		w.stopVault(s.action == hangVault)
 	case startVault:
@@ -184,6 +197,7 @@ func (w *world) finish() {
 	w.judgeRecovery()
 	time.Sleep(2 * day)
 	w.judgeRecovery()
+
 	if !w.pod.HasPassword(w.stored()) && w.knowsPassword() {
 		w.note("an operator signs in with the right password, and stores it")
 		w.signIn(w.changed, w.password)

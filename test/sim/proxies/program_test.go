@@ -50,6 +50,7 @@ func (w *world) call(index int, r request) *call {
 	if r.manner == givesUp {
 		limit = r.after
 	}
+
 	ctx, cancel := context.WithTimeout(c.to.alive, limit)
 	defer cancel()
 	c.status, c.err = c.run(ctx, w.newRequest(ctx, c))
@@ -58,6 +59,7 @@ func (w *world) call(index int, r request) *call {
 	if errors.Is(c.err, client.ErrRefused) {
 		w.judgeRefused(c.to)
 	}
+
 	w.judgeCall(c)
 	return c
 }
@@ -68,6 +70,7 @@ func (c *call) run(ctx context.Context, r *http.Request) (status int, err error)
 		return 0, err
 	}
 	defer response.Body.Close()
+
 	switch c.manner {
 	case resetsAnswer:
 		return response.StatusCode, errors.New("the program resets")
@@ -75,6 +78,7 @@ func (c *call) run(ctx context.Context, r *http.Request) (status int, err error)
 		sleep(ctx, c.after)
 	default:
 	}
+
 	body, err := io.ReadAll(response.Body)
 	if err == nil && response.StatusCode >= http.StatusMultipleChoices {
 		err = errors.New(strings.Join(strings.Fields(noise.ReplaceAllString(string(body), " ")), " "))
@@ -91,6 +95,7 @@ func (w *world) newRequest(ctx context.Context, c *call) *http.Request {
 		login = `<o:Security xmlns:o="http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-secext-1.0.xsd">` +
 			"<o:UsernameToken><o:Username>" + user + "</o:Username><o:Password>" + oldPassword + "</o:Password></o:UsernameToken></o:Security>"
 	}
+
 	var path, contentType, body string
 	switch c.kind {
 	case restGet:
@@ -102,14 +107,17 @@ func (w *world) newRequest(ctx context.Context, c *call) *http.Request {
 	case soap11, soap12:
 		path = "/fscmService/ErpIntegrationService"
 		contentType, body = envelope(c.kind, login, "<importBulkData>"+data+"</importBulkData>")
+
 	case report11, report12:
 		path = "/xmlpserver/services/v2/ReportService"
 		contentType, body = envelope(c.kind, "",
 			"<runReport><data>"+data+"</data><userID>"+user+"</userID><password>"+oldPassword+"</password></runReport>")
 	}
+
 	r, _ := http.NewRequestWithContext(ctx, http.MethodGet, podURL+path, nil)
 	r.Header.Set(callHeader, strconv.Itoa(c.id))
 	r.SetBasicAuth(user, oldPassword)
+
 	if c.kind.hasBody() {
 		r.Method, r.ContentLength = http.MethodPost, int64(len(body))
 		r.Header.Set("Content-Type", contentType)

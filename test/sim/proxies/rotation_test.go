@@ -15,6 +15,7 @@ func TestLatePasswordStopsNoProgram(t *testing.T) {
 			for _, idle := range []bool{false, true} {
 				s.replicas, s.directory, s.checkPeriod = 1, directory, "6h"
 				s.rotatedBefore, s.passwordDelay = true, 5*time.Second
+
 				t.Run(fmt.Sprint(name, ", ", directory, ", idle: ", idle), func(t *testing.T) {
 					steps := []step{busy, {action: rotate}}
 					if idle {

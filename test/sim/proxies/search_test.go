@@ -26,6 +26,7 @@ func TestSearchForLockout(t *testing.T) {
 	if seed, err := strconv.ParseUint(os.Getenv("SEED"), 10, 64); err == nil {
 		first, count = seed, 1
 	}
+
 	if seeds, err := strconv.ParseUint(os.Getenv("SEEDS"), 10, 64); err == nil {
 		count = seeds
 	}

@@ -33,6 +33,7 @@ func TestProxyReachesServicesWithAPasswordAndWithAToken(t *testing.T) {
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(m.Sim.CACertPEM())
+
 	envelope := func(body string) string {
 		return `<s:Envelope xmlns:s="http://schemas.xmlsoap.org/soap/envelope/"><s:Body>` + body + `</s:Body></s:Envelope>`
 	}
@@ -43,6 +44,7 @@ func TestProxyReachesServicesWithAPasswordAndWithAToken(t *testing.T) {
 				data[name] = int(n)
 			}
 		}
+
 		p, err := proxy.New(proxy.Options{
 			Config: config.Proxy{Mount: "m", Name: "gl"}, Vault: fixedVault{"m/" + path: data},
 			Transport: proxy.NewTransport(roots), Log: hclog.NewNullLogger(),
@@ -50,6 +52,7 @@ func TestProxyReachesServicesWithAPasswordAndWithAToken(t *testing.T) {
 		mounttest.Must(t, err)
 		server := httptest.NewServer(p)
 		t.Cleanup(server.Close)
+
 		for _, c := range []struct{ method, target, body, want string }{
 			{"GET", "/fscmRestApi/resources/latest/ledgersLOV?limit=1", "", `"items"`},
 			{"POST", "/fscmService/ErpIntegrationService", envelope("<getESSJobStatus/>"), "received"},
@@ -62,6 +65,7 @@ func TestProxyReachesServicesWithAPasswordAndWithAToken(t *testing.T) {
 			mounttest.Must(t, err)
 			body, _ := io.ReadAll(response.Body)
 			response.Body.Close()
+
 			if response.StatusCode != http.StatusOK || !strings.Contains(string(body), c.want) {
 				t.Errorf("%s, %s: got %d %.300s", path, c.target, response.StatusCode, body)
 			}

@@ -158,6 +158,7 @@ func drawWithRotations(r *rand.Rand) story {
 		s.rotatedBefore = r.IntN(2) == 0
 		s.passwordDelay = pick(r, 0, 0, 2*time.Second, 5*time.Second)
 	}
+
 	// Package client holds a user's tokens for an hour if the pair swaps before it could test one. That stops requests only if the pair
 	// swaps back within that hour, which no real schedule does.
 	if s.pair && s.tokens {
@@ -184,6 +185,7 @@ func drawSingle(r *rand.Rand) story {
 		checkPeriod: pick(r, "6h", "1d"), soapFaults: coin(), bodyLoginOnly: coin(), closedPathCount: coin(),
 		refusalHasBody: coin(), readsFirst: coin(),
 	}}
+
 	s.watch = coin() || s.replicas > 1
 	kinds := []kind{restGet, restGet, restPost, closedPath, soap11, soap12}
 	if !s.direct { // package client does not put a login into a body
@@ -195,16 +197,19 @@ func drawSingle(r *rand.Rand) story {
 		lateLogin, lateAnswer, lateAnswer, lateBody, cutBody, dropAfter, silentAfter, business, business)
 	actions := some(r, 6, disturbAll, disturbOwn, disturbLogins, disturbLogins, changeOutside, writePassword, rotate, rotate, check,
 		pause, pause, resume, stopVault, hangVault, restart, restart)
+
 	// The first request lets a replica see a working password, after which it sends several requests at a time.
 	ordinary := request{kind: restGet, manner: patient}
 	for i := range s.replicas {
 		s.steps = append(s.steps, step{action: send, replica: i, count: 1, request: ordinary, wait: time.Second})
 	}
+
 	length := 4 + r.IntN(12)
 	changeAt := r.IntN(2 * length) // half of the stories change the password
 	for i := range length {
 		next := step{action: send, wait: seconds(r, 0.01, 0.3, 2, 2, 10, 45, 200), replica: r.IntN(s.replicas)}
 		next.count = pick(r, 1, 1, 2, 3, 4, 8)
+
 		switch n := r.IntN(20); {
 		case i == changeAt:
 			next.action = changeOutside
@@ -214,6 +219,7 @@ func drawSingle(r *rand.Rand) story {
 			next.action = pick(r, calm, startVault)
 		case n < 12 && i < changeAt:
 			next.count, next.request = 1, ordinary
+
 		default:
 			next.gap = seconds(r, 0.002, 0.002, 1, 5, 40)
 			next.request = request{
@@ -227,8 +233,10 @@ func drawSingle(r *rand.Rand) story {
 				next.request.fault = drawFault(r, faults)
 			}
 		}
+
 		s.steps = append(s.steps, next)
 	}
+
 	return s
 }
 
@@ -242,6 +250,7 @@ func drawFault(r *rand.Rand, kinds []faultKind) fault {
 		return fault{kind: kind, delay: seconds(r, 0.01, 1, 5), text: pick(r,
 			`ORA-00904: "LAST_UPDATE_LOGIN": invalid identifier`, "No report at /Custom/Security/Users.xdo",
 			"The supplier's password is too short", "Column FailedAuthentication does not exist", "The period is closed")}
+
 	default:
 		return fault{kind: kind}
 	}

@@ -86,11 +86,13 @@ func newWorld(t *testing.T, s setup) *world {
 	var err error
 	w.pod, err = pod.New(time.Now, oraclesim.Switches{PasswordDelay: s.passwordDelay})
 	mounttest.Must(t, err)
+
 	mounttest.Must(t, errors.Join(
 		w.pod.AddUser(oraclesim.User{Name: user, Password: firstPassword}),
 		w.pod.AddUser(oraclesim.User{Name: standby, Password: firstPassword}),
 		w.pod.AddUser(oraclesim.User{Name: admin, Password: firstPassword, IdentityAdmin: true}),
 		w.pod.Domain.AddClient(oraclesim.Client{ID: "client", Secret: firstPassword})))
+
 	w.simulator = w.pod.Handler(false, nil)
 	servers := map[string]*memnet.Server{podURL: memnet.Serve(w.front(nil)), domainURL: memnet.Serve(w.pod.Handler(true, nil))}
 	w.dial = func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -102,6 +104,7 @@ func newWorld(t *testing.T, s setup) *world {
 		servers[domainURL].Close()
 		time.Sleep(time.Hour)
 	})
+
 	w.startVault()
 	w.install()
 	w.locked(func() { w.began, w.visits, w.refusals = time.Now(), nil, nil }) // the logins of the trial rotation excuse nothing
@@ -118,23 +121,28 @@ func (w *world) install() {
 	}
 	write("config", fields{"allowed_hosts": "localhost"})
 	write("policies/default", fields{"check_period": w.checkPeriod})
+
 	integration := fields{"server_url": podURL, "username": user, "password": firstPassword, "modules": "GL", "directory": "d"}
 	switch w.directory {
 	case "fusion":
 		write("directories/d", fields{
 			"type": w.directory, "url": podURL, "username": admin, "password": firstPassword, "allowed_usernames": "API_*",
 		})
+
 	case "identity_domain":
 		write("directories/d", fields{
 			"type": w.directory, "url": domainURL, "client_id": "client", "client_secret": firstPassword,
 			"allowed_usernames": "API_*", "allowed_server_hosts": "localhost",
 		})
+
 	default:
 		delete(integration, "directory")
 	}
+
 	if w.pair {
 		integration["standby_username"], integration["standby_password"] = standby, firstPassword
 	}
+
 	if w.tokens {
 		write("signers/s", fields{
 			"url": domainURL, "client_id": "application", "scope": w.pod.Domain.FusionScope(),
@@ -146,8 +154,10 @@ func (w *world) install() {
 			w.pod.Domain.AddApplication(oraclesim.Application{ID: "application"}),
 			w.pod.Domain.ImportCertificate(alias, certificate),
 			w.pod.Domain.AssignCertificate("application", alias, certificate)))
+
 		integration["signer"] = "s"
 	}
+
 	write("integrations/gl", integration)
 	if w.rotatedBefore {
 		write("rotate/gl", nil)
@@ -214,14 +224,17 @@ func (w *world) request(ctx context.Context, operation logical.Operation, path s
 	if b == nil {
 		return nil, errDown
 	}
+
 	req := &logical.Request{Operation: operation, Path: path, Data: data, MountPoint: "m/", Storage: &w.storage}
 	if operation == logical.UpdateOperation {
 		if checked, exists, _ := b.HandleExistenceCheck(ctx, req); checked && !exists {
 			req.Operation = logical.CreateOperation
 		}
 	}
+
 	response, err := b.HandleRequest(ctx, req)
 	w.locked(func() { down = w.engine != b })
+
 	var coded logical.HTTPCodedError
 	switch {
 	case down:
@@ -233,6 +246,7 @@ func (w *world) request(ctx context.Context, operation logical.Operation, path s
 	case response.IsError():
 		return nil, &api.ResponseError{StatusCode: http.StatusBadRequest, Errors: []string{response.Error().Error()}}
 	}
+
 	text, err := json.Marshal(fields{"data": response.Data, "warnings": response.Warnings})
 	if err != nil {
 		return nil, err
@@ -265,6 +279,7 @@ func (w *world) startReplica(index int) {
 	if w.replicas > 1 {
 		limit = 1
 	}
+
 	var err error
 	if w.direct {
 		base := http.DefaultTransport.(*http.Transport).Clone()
@@ -276,6 +291,7 @@ func (w *world) startReplica(index int) {
 		r.transport, err = r.serveProxy(front, limit)
 	}
 	mounttest.Must(w.t, err)
+
 	w.locked(func() {
 		if old := w.running[index]; old != nil {
 			old.stop()
@@ -287,6 +303,7 @@ func (w *world) startReplica(index int) {
 func (r *replica) serveProxy(front *memnet.Server, limit int) (http.RoundTripper, error) {
 	transport := proxy.NewTransport(nil)
 	transport.DialTLSContext = front.DialBuffered
+
 	p, err := proxy.New(proxy.Options{
 		Config: config.Proxy{Mount: "m", Name: "gl", MaxInFlight: limit}, Vault: r, Transport: transport, Log: hclog.NewNullLogger(),
 		Count: func(result proxy.Result) {
@@ -295,6 +312,7 @@ func (r *replica) serveProxy(front *memnet.Server, limit int) (http.RoundTripper
 			}
 		},
 	})
+
 	server := memnet.Serve(p)
 	context.AfterFunc(r.alive, server.Close)
 	return &http.Transport{DialTLSContext: server.DialBuffered, DisableKeepAlives: true}, err
@@ -312,6 +330,7 @@ func (r *replica) ReadWithDataWithContext(ctx context.Context, path string, argu
 	for name, values := range arguments {
 		data[name] = values[0]
 	}
+
 	secret, err := w.request(ctx, logical.ReadOperation, strings.TrimPrefix(path, "m/"), data)
 	if err == nil {
 		w.locked(func() {
@@ -322,6 +341,7 @@ func (r *replica) ReadWithDataWithContext(ctx context.Context, path string, argu
 			if state == "usable" || state == "verified" {
 				r.password, _ = secret.Data["password"].(string)
 			}
+
 			if data["refused_logins"] != nil {
 				for _, v := range w.visits {
 					v.reported = v.reported || v.from == r && !v.began.After(began)
@@ -329,6 +349,7 @@ func (r *replica) ReadWithDataWithContext(ctx context.Context, path string, argu
 			}
 		})
 	}
+
 	return secret, err
 }
 

@@ -29,8 +29,10 @@ func playWrittenIn(t *testing.T, s setup, story func(*world)) {
 		w := newWorld(t, s)
 		time.Sleep(time.Minute)
 		w.wantSuccess()
+
 		story(w)
 		time.Sleep(2 * day)
+
 		w.locked(func() {
 			if w.lock != "" || w.failure != nil || t.Failed() {
 				t.Errorf("lock: %q, failure: %v\n%s", w.lock, w.failure, strings.Join(w.log, "\n"))
@@ -74,11 +76,13 @@ func TestSlowTestsEndASilence(t *testing.T) {
 			w.run(step{action: disturbLogins, count: 100, fault: fault{kind: lateAnswer, delay: delay}},
 				sends(1, request{kind: restGet, manner: patient, fault: fault{kind: dropAfter}}, 30*time.Second))
 			w.wantSuccess()
+
 			began := time.Now()
 			for range 100 {
 				w.wantSuccess()
 				time.Sleep(time.Second - latency)
 			}
+
 			if waited := time.Since(began) - 100*time.Second; waited > 0 {
 				w.t.Errorf("later requests waited for %s", waited)
 			}
@@ -92,6 +96,7 @@ func TestFourthLoginIsSpentOnce(t *testing.T) {
 		return sends(3, request{kind: restGet, manner: givesUp, after: time.Second, fault: f}, 10*time.Second)
 	}
 	oneMore := sends(1, request{kind: restGet, manner: patient}, 0)
+
 	for name, steps := range map[string][]step{
 		"a slow check follows unclear answers": {slowLogin, failingReports(0)},
 		"refusals arrive during a slow test":   {slowLogin, impatient(fault{kind: lateAnswer, delay: 5 * time.Second})},
@@ -150,8 +155,10 @@ func TestActionAfterRefusalsAndALostCheckLocksNothing(t *testing.T) {
 				mounttest.Must(w.t, w.pod.SetPassword(user, tc.password))
 				w.run(step{action: disturbLogins, count: 1, fault: fault{kind: silentAfter}},
 					sends(3, request{kind: tc.kind, manner: givesUp, after: time.Minute}, 5*time.Minute))
+
 				status := w.read("status/gl")
 				mounttest.AssertFields(w.t, "status", status, fields{"reason": "login_unanswered"})
+
 				repair := fields{"action": "release"}
 				if strings.Contains(fmt.Sprint(status["action"]), "change-password") {
 					repair = fields{"action": "adopt", "password": tc.password}

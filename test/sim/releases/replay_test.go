@@ -53,6 +53,7 @@ func replay(t *testing.T, file string) {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	must(t, err)
+
 	send := start(t)
 	var recorded bytes.Buffer
 	for line := range bytes.Lines(text) {
@@ -63,11 +64,13 @@ func replay(t *testing.T, file string) {
 		}
 		got := send(want)
 		must(t, json.NewEncoder(&recorded).Encode(got))
+
 		missing := slices.DeleteFunc(want.Fields, func(field string) bool { return slices.Contains(got.Fields, field) })
 		if !*record && !want.Regression && (got.Status != want.Status || len(missing) > 0) {
 			t.Errorf("%s %s %s: status %d, was %d; missing fields: %v", want.Operation, want.Path, want.Data, got.Status, want.Status, missing)
 		}
 	}
+
 	if *record {
 		must(t, os.WriteFile(file, recorded.Bytes(), 0o600))
 	}
@@ -81,6 +84,7 @@ func start(t *testing.T) func(exchange) exchange {
 	for _, name := range []string{"API_GL", "API_A", "API_B", "API_C", "API_TOKEN"} {
 		users = append(users, oraclesim.User{Name: name, Password: password})
 	}
+
 	sim, err := oraclesim.Start(oraclesim.Config{
 		Domain: true, Users: users,
 		Clients: []oraclesim.Client{{ID: "one", Secret: password}, {ID: "two", Secret: password}},
@@ -92,6 +96,7 @@ func start(t *testing.T) func(exchange) exchange {
 	b, err := backend.New(backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}})(t.Context(), config)
 	must(t, err)
 	t.Cleanup(func() { b.Cleanup(context.Background()) })
+
 	scope, trust := application(t, sim)
 	values := strings.NewReplacer("$POD", sim.URL(), "$ALIAS", strings.Replace(sim.URL(), "localhost", "127.0.0.1", 1), "$DOMAIN", sim.DomainURL(),
 		"$CA", strings.ReplaceAll(string(sim.CACertPEM()), "\n", `\n`), "$PASSWORD", password, "$SCOPE", scope)
@@ -105,6 +110,7 @@ func start(t *testing.T) func(exchange) exchange {
 		if e.Status != http.StatusOK {
 			return e
 		}
+
 		text, err := json.Marshal(answer.Data)
 		must(t, err)
 		var data map[string]any
@@ -138,12 +144,14 @@ func fieldsOf(name string, value any) (fields []string) {
 			fields = append(fields, fieldsOf(name+"."+key, inner)...)
 		}
 		return append(fields, name+":object")
+
 	case []any:
 		for _, inner := range value {
 			fields = append(fields, fieldsOf(name+"[]", inner)...)
 		}
 		return append(fields, name+":array")
 	}
+
 	return []string{fmt.Sprintf("%s:%T", name, value)}
 }
 

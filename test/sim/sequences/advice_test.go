@@ -26,6 +26,7 @@ func (w *world) finish(rt *rapid.T) {
 			w.people = false // so that the write is not verified by a login
 			w.createDisabled(rt)
 		}
+
 		w.sleep(w.lag())
 		w.heal(rt)
 		w.sleep(w.lag())
@@ -34,6 +35,7 @@ func (w *world) finish(rt *rapid.T) {
 			w.counters.add("ends in ok by itself", 1)
 			return
 		}
+
 		for range 8 {
 			w.heal(rt) // the engine's logins may have locked the account meanwhile
 			status := w.status()
@@ -46,10 +48,12 @@ func (w *world) finish(rt *rapid.T) {
 				return
 			}
 		}
+
 		status := w.status()
 		w.checker.failf("promise 14: everything is healthy, and it is %v (%v), rotation_phase %v: %v",
 			status["state"], status["reason"], status["rotation_phase"], w.message(status))
 	})(rt)
+
 	w.invariants(rt)
 }
 
@@ -97,6 +101,7 @@ func (w *world) follow(rt *rapid.T, message string) bool {
 	if i := slices.IndexFunc(options, write); i >= 0 && !w.pod.HasPassword(name, w.storedPassword(name)) && w.followed["write"] > 0 {
 		option = options[i] // the password was already set by hand, but the write failed
 	}
+
 	w.followed[option.name]++
 	w.counters.add("ways out: "+option.name, 1)
 	w.log("  followed: %s", option.name)
@@ -116,6 +121,7 @@ func (w *world) adviceIn(rt *rapid.T, name, message string) []advice {
 		return func() { w.followWarning(rt, w.ask(operation, path, fields, by)) }
 	}
 	var options []advice
+
 	for _, option := range []struct {
 		named bool
 		advice
@@ -154,6 +160,7 @@ func (w *world) adviceIn(rt *rapid.T, name, message string) []advice {
 			options = append(options, option.advice)
 		}
 	}
+
 	return options
 }
 
@@ -167,6 +174,7 @@ func (w *world) followWarning(rt *rapid.T, got answer) {
 	if w.followingWarning {
 		return
 	}
+
 	w.followingWarning = true
 	defer func() { w.followingWarning = false }()
 	if containsAny(got.text, "action=release", "sign in once") {

@@ -26,18 +26,22 @@ func (w *world) injectChangeFault(rt *rapid.T) {
 		oraclesim.FaultReset, oraclesim.FaultLostReply, oraclesim.FaultLostReply,
 		oraclesim.FaultLate, oraclesim.FaultLate, oraclesim.FaultStatus, oraclesim.FaultTruncated,
 	}).Draw(rt, "fault")
+
 	switch fault.Kind {
 	case oraclesim.FaultStatus:
 		fault.Status = rapid.SampledFrom([]int{400, 401, 403, 404, 409, 429, 500, 503}).Draw(rt, "status")
 		fault.Body = rapid.SampledFrom([]oraclesim.BodyForm{oraclesim.BodyADF, oraclesim.BodyHTML, oraclesim.BodyEmpty}).Draw(rt, "body")
 		fault.AfterLogin = true
+
 	case oraclesim.FaultLate:
 		late := func(f oraclesim.Fault) bool { return f.Kind == oraclesim.FaultLate && !setsPassword(f) }
 		if slices.ContainsFunc(w.pod.Faults(), late) {
 			rt.Skip() // the pod releases all delayed requests together, so kinds must not be mixed
 		}
+
 	default:
 	}
+
 	w.log("  %+v", fault)
 	must(rt, w.pod.Inject(fault))
 }
@@ -61,10 +65,12 @@ func (w *world) applyDelayedChanges() bool {
 	if held == 0 {
 		return false
 	}
+
 	w.log("  %d held back arrive", held)
 	w.counters.add("set requests carried out late", held)
 	asOf := w.newLoginInfo()
 	asOf.change, asOf.late = true, true
+
 	w.countLoginAs(asOf, mounttest.AdminUser, engine, func() bool {
 		w.countLoginAs(asOf, mounttest.User, engine, func() bool {
 			w.pod.ReleaseLate()
@@ -106,8 +112,10 @@ func (w *world) changeRights(rt *rapid.T) {
 	case domainDirectory:
 		what = append(what, "another secret", "its tokens")
 	}
+
 	took := rapid.SampledFrom(what).Draw(rt, "what")
 	w.log("  %s", took)
+
 	switch took {
 	case "give it back":
 		w.restoreRights(rt)

@@ -108,6 +108,7 @@ func (c *checker) afterLogin(user string, by party, log []oraclesim.Login, befor
 	if before.Locked && !after.Locked { // this login ended a lock, which also resets the count
 		delete(c.runs, user)
 	}
+
 	c.last[user] = after
 	for _, login := range log[min(c.read[user], len(log)):] {
 		if login.Accepted {
@@ -115,6 +116,7 @@ func (c *checker) afterLogin(user string, by party, log []oraclesim.Login, befor
 			delete(c.runs, user)
 			continue
 		}
+
 		c.counters.add("logins of "+string(by)+", refused", 1)
 		uncounted := after.FailedInARow <= before.FailedInARow && after.Locks == before.Locks
 		if !asOf.answered && uncounted {
@@ -126,8 +128,10 @@ func (c *checker) afterLogin(user string, by party, log []oraclesim.Login, befor
 			c.countLostChange(user, asOf)
 			continue
 		}
+
 		c.checkBudget(user, by, asOf)
 	}
+
 	c.read[user] = len(log)
 	if after.Locks > before.Locks {
 		c.counters.add("locks by logins of "+string(by), 1)
@@ -209,6 +213,7 @@ func (c *checker) checkBudget(user string, by party, asOf loginInfo) {
 	case others:
 		return
 	}
+
 	if n > budget {
 		c.failures = append(c.failures,
 			fmt.Sprintf("promise %d: %d failed logins of %s by %s, its budget is %d: %v", promise, n, user, by, budget, c.runs[user]))

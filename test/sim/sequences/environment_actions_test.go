@@ -126,6 +126,7 @@ func (w *world) injectRequestFault(rt *rapid.T) {
 	if kind == oraclesim.FaultStatus {
 		fault.Status = rapid.SampledFrom([]int{429, 500, 503}).Draw(rt, "status")
 	}
+
 	if w.kind != noDirectory && rapid.IntRange(0, 2).Draw(rt, "of the directory") == 0 {
 		fault.Path, fault.Method = "/hcmRestApi/scim", "GET"
 		fault.Domain = w.directory == domainDirectory
@@ -134,6 +135,7 @@ func (w *world) injectRequestFault(rt *rapid.T) {
 			fault.Method = ""
 		}
 	}
+
 	if kind == oraclesim.FaultLate && (fault.Domain || w.delaysChange()) {
 		rt.Skip() // the pod releases all delayed requests together, so kinds must not be mixed
 	}

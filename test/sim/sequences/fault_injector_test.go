@@ -77,11 +77,13 @@ func (d *faultInjector) state() (injected int, armed bool) {
 func (d *faultInjector) next(of operationKind) (processFault, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	for d.gate != nil {
 		d.mu.Unlock()
 		d.wait()
 		d.mu.Lock()
 	}
+
 	switch {
 	case d.dead:
 		return noFault, mounttest.ErrStorage
@@ -90,6 +92,7 @@ func (d *faultInjector) next(of operationKind) (processFault, error) {
 	case !d.armed.appliesTo(of):
 		return noFault, nil
 	}
+
 	d.left--
 	if d.left > 0 {
 		return noFault, nil
@@ -97,6 +100,7 @@ func (d *faultInjector) next(of operationKind) (processFault, error) {
 	met := d.armed
 	d.armed = noFault
 	d.injected++
+
 	switch met {
 	case dieBefore, dieAfter:
 		d.dead = true
@@ -105,6 +109,7 @@ func (d *faultInjector) next(of operationKind) (processFault, error) {
 		close(d.suspended)
 	case noFault, writeLost, writeFailsAfterStoring:
 	}
+
 	if met == dieBefore || met == writeLost {
 		return met, mounttest.ErrStorage
 	}
@@ -139,6 +144,7 @@ func (d *faultInjector) do(op *mounttest.Op) error {
 	if op.IsWrite() {
 		of = opWrite
 	}
+
 	met, err := d.next(of)
 	if err != nil {
 		return err
@@ -149,6 +155,7 @@ func (d *faultInjector) do(op *mounttest.Op) error {
 			return mounttest.ErrStorage
 		}
 	}
+
 	if err := op.Ctx.Err(); err != nil { // Vault's storage does the same
 		return err
 	}
@@ -158,6 +165,7 @@ func (d *faultInjector) do(op *mounttest.Op) error {
 	if err := op.Do(); err != nil {
 		return err
 	}
+
 	switch met {
 	case suspendAfter:
 		d.wait()

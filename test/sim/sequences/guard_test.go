@@ -60,6 +60,7 @@ func TestGuardInAnyOrder(t *testing.T) {
 			mounttest.Must(t, f.Value.Set(usual))
 		}
 	}
+
 	t.Parallel() // only after the flags are set, because parallel tests read them
 	for _, kind := range []string{noDirectory, fusionDirectory, domainDirectory, selfManaged, inPairs} {
 		t.Run(kind, func(t *testing.T) {
@@ -98,6 +99,7 @@ func (w *world) actions() map[string]func(*rapid.T) {
 		"enable 2": w.adminEnables, "faults 1": w.injectRequestFault, "faults 2": w.injectRequestFault, "calm": w.endOutages, "up and down": w.toggleDown,
 		"location": w.blockLocation, "weather": w.outage, "recovery": w.recovery,
 	}
+
 	maps.Copy(all, w.lagActions())
 	if w.people {
 		maps.Copy(all, map[string]func(*rapid.T){
@@ -105,11 +107,13 @@ func (w *world) actions() map[string]func(*rapid.T) {
 			"written again 1": w.writeRepeatedly, "written again 2": w.writeRepeatedly, "several write at once": w.writeConcurrently,
 		})
 	}
+
 	if w.others {
 		maps.Copy(all, map[string]func(*rapid.T){
 			"others fail 1": w.othersFail, "others fail 2": w.othersFail, "others sign in": w.othersSignIn,
 		})
 	}
+
 	if w.kind != noDirectory {
 		maps.Copy(all, w.rotationActions())
 	}

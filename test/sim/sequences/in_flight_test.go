@@ -31,12 +31,14 @@ func (w *world) trackPendingLogins() {
 			if charge.State != lockout.ChargePending || time.Until(charge.Deadline) >= 2*time.Minute {
 				continue
 			}
+
 			f := inFlightLogin{until: charge.Deadline, charge: charge.ID}
 			if w.suspended != nil {
 				if own, pending := pendingOf(w.suspended.charge(name)); pending && own.ID == charge.ID {
 					f.owner = w.suspended
 				}
 			}
+
 			w.addInFlight(name, f)
 		}
 	}

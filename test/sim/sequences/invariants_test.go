@@ -24,6 +24,7 @@ func (w *world) invariants(rt *rapid.T) {
 			w.checkConfirmed(standby["username"].(string), standby)
 		}
 	}
+
 	w.checkPasswordStored()
 	w.checkCreds()
 	if broken := w.checker.report(); broken != "" {
@@ -74,6 +75,7 @@ func (w *world) checkRefusal(status map[string]any) {
 	if !creds.ok {
 		return
 	}
+
 	w.counters.add("creds "+creds.data["password_state"].(string), 1)
 	if err := mounttest.CompareRefusal(status, creds.data); err != nil {
 		w.checker.failf("promise 18: %v", err)
@@ -89,6 +91,7 @@ func (w *world) checkConfirmed(name string, status map[string]any) {
 	w.Lock()
 	defer w.Unlock()
 	a := w.user(name)
+
 	last, tried := a.answers[w.storedPassword(name)]
 	lie := func(why string) {
 		w.checker.failf("promise 4: %v (%v) of %s is called confirmed, but %s", status["state"], status["reason"], name, why)
@@ -107,6 +110,7 @@ func (w *world) checkConfirmed(name string, status map[string]any) {
 		if !a.uncertain && (!tried || last) && !a.pendingRefused && !a.unrecorded {
 			lie("Oracle did not refuse this password last")
 		}
+
 	case "ok", "limited":
 		if !a.uncertain && (!tried || !last) {
 			lie("Oracle did not accept this password last")
@@ -127,8 +131,10 @@ func (w *world) checkObserved(a *userRecord, status map[string]any, lie func(str
 		lie(err.Error())
 		return
 	}
+
 	// Responses show times of the fake clock, in whole seconds.
 	observed = observed.Add(-w.clockSetBack)
+
 	const near = 2 * time.Second
 	told := 0
 	for _, s := range a.observations {
@@ -136,6 +142,7 @@ func (w *world) checkObserved(a *userRecord, status map[string]any, lie func(str
 			told = max(told, s.seq)
 		}
 	}
+
 	switch {
 	case told == 0:
 		lie("it was not so when the directory was asked")

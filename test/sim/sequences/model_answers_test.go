@@ -24,7 +24,9 @@ func (w *world) observeLookUp(p *process, name string, look oracle.LookUp) {
 	if view := look.Status; view.Locked == oracle.No && view.LoginAttempts != nil && *view.LoginAttempts == 0 {
 		w.checker.markDenied(name)
 	}
+
 	truth := w.truth(name)
+
 	// Such a domain has a state of its own, so its answer counts as true.
 	if w.directory == domainDirectory && w.usualSwitches.DomainNotLoginStore {
 		v := look.Status
@@ -33,6 +35,7 @@ func (w *world) observeLookUp(p *process, name string, look oracle.LookUp) {
 			MustChange: v.MustChange == oracle.Yes,
 		}
 	}
+
 	w.Lock()
 	defer w.Unlock()
 	a := w.user(name)
@@ -41,6 +44,7 @@ func (w *world) observeLookUp(p *process, name string, look oracle.LookUp) {
 	if a.lookUps == nil {
 		a.lookUps = map[*process]observation{}
 	}
+
 	a.lookUps[p] = s
 	a.waits.observe(look.Status, w.engineTime())
 	a.observations = append(a.observations, s)
@@ -83,8 +87,10 @@ func (w *world) observeUnverifiedWrite(p *process, before, next storedIntegratio
 	for _, keys := range before.users() {
 		stored[keys.Username] = keys.Password
 	}
+
 	w.Lock()
 	defer w.Unlock()
+
 	for _, keys := range next.users() {
 		written := data["password"] == keys.Password || data["standby_password"] == keys.Password
 		if written && keys.Password != stored[keys.Username] {
@@ -104,6 +110,7 @@ func (w *world) observeLogin(l login, result oracle.LoginResult) {
 	if w.storedPassword(name) == password {
 		a.uncertain, a.unanswered = a.uncertain && unknown, unknown || a.unanswered && !l.survey
 	}
+
 	if result != oracle.LoginUnproved && w.storedPassword(name) == password { // the login may have reached Oracle
 		a.grantUsed = a.grantUsed || a.granted
 		a.granted = false
@@ -111,14 +118,17 @@ func (w *world) observeLogin(l login, result oracle.LoginResult) {
 	if unknown {
 		return
 	}
+
 	if _, stored, turn, _ := w.storedFor(name); stored == password {
 		a.pendingRefused, a.unrecorded = false, !l.survey && w.kind == selfManaged
 	} else if turn != nil && turn.Password == password && turn.Phase == "unverified" && turn.Refusals > 0 {
 		a.pendingRefused = true
 	}
+
 	a.seq++
 	a.answers[password] = result == oracle.LoginAccepted
 	a.refused[password] = w.engineTime()
+
 	if result == oracle.LoginAccepted {
 		a.accepted, a.needsPing, a.needsPingAfterChange = a.seq, false, false
 		w.observeAccepted(a, name, password)

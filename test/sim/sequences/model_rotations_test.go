@@ -46,6 +46,7 @@ func (w *world) observeEntry(p *process, entry *logical.StorageEntry) {
 		w.observeRotation(storedChange{by: p}, next.User, before.Rotation, next.Rotation, "directory: ")
 		w.checker.addGenerated(next.Secret)
 	}
+
 	next, found := integrationIn(entry)
 	if !found {
 		return
@@ -57,6 +58,7 @@ func (w *world) observeEntry(p *process, entry *logical.StorageEntry) {
 		w.checkCredentialChange(p, before, next)
 		return
 	}
+
 	w.Lock()
 	defer w.Unlock()
 	w.verified, w.served = map[string]bool{}, nil
@@ -76,6 +78,7 @@ func (w *world) observeRotation(s storedChange, name string, before, next stored
 			w.Unlock()
 		}
 	}
+
 	if before.phase() != next.phase() {
 		w.counters.add(fmt.Sprintf("%sphase %s to %s", of, before.phase(), next.phase()), 1)
 	}
@@ -91,6 +94,7 @@ func (w *world) observeRotation(s storedChange, name string, before, next stored
 // must change together, and only by a promotion, a write or a reconcile.
 func (w *world) checkCredentialChange(p *process, before, next storedIntegration) {
 	moved := before.Password != next.Password || !strings.EqualFold(before.Username, next.Username)
+
 	// Two changes at the same instant have the same date.
 	sameTime := before.BecameCurrent.Equal(next.BecameCurrent) && (!moved || time.Since(before.BecameCurrent) > time.Second)
 	if moved != (before.Version != next.Version) || moved == sameTime || moved && next.Version != before.Version+1 {
@@ -100,6 +104,7 @@ func (w *world) checkCredentialChange(p *process, before, next storedIntegration
 	if !moved {
 		return
 	}
+
 	due := time.Now()
 	if turn := before.Rotation.Turn; turn != nil && turn.Phase == "unverified" && next.BecameCurrent.Before(turn.Deadline) {
 		due = turn.Deadline // applications have read the password since Oracle confirmed it
@@ -107,6 +112,7 @@ func (w *world) checkCredentialChange(p *process, before, next storedIntegration
 	if since := due.Sub(next.BecameCurrent).Abs(); since > time.Minute {
 		w.checker.failf("promise 11: last_vault_rotation of what is stored now is %v away", since)
 	}
+
 	by, person := w.causeOfChange(p, before, next)
 	w.Lock()
 	w.user(next.Username).served[next.Password] = true
@@ -115,8 +121,10 @@ func (w *world) checkCredentialChange(p *process, before, next storedIntegration
 	if person {
 		return
 	}
+
 	w.Lock()
 	defer w.Unlock()
+
 	a := w.user(next.Username)
 	switch {
 	case a.loggedIn[next.Password]:
@@ -142,9 +150,11 @@ func (w *world) causeOfChange(p *process, before, next storedIntegration) (by st
 	if turn := before.Rotation.Turn; turn != nil && turn.Password == next.Password && strings.EqualFold(target.Username, next.Username) {
 		return "a promotion out of " + turn.Phase, false
 	}
+
 	if data, asked := p.requestTo("reconcile/gl"); asked && data["action"] != nil {
 		return fmt.Sprintf("reconcile, %v", data["action"]), false
 	}
+
 	for _, keys := range before.users() {
 		for _, candidate := range keys.Candidates {
 			if candidate.Password == next.Password && strings.EqualFold(keys.Username, next.Username) {
@@ -152,6 +162,7 @@ func (w *world) causeOfChange(p *process, before, next storedIntegration) (by st
 			}
 		}
 	}
+
 	w.checker.failf("promise 11: the credential moved, and neither a promotion nor a person moved it")
 	return "nobody", true
 }

@@ -101,8 +101,10 @@ func (w *world) observeWrite(p *process, entry *logical.StorageEntry) {
 	if !found {
 		return
 	}
+
 	w.clearInFlight(p, mounttest.UserOf(user), ledger)
 	w.checker.observeLedger(mounttest.UserOf(user), ledger)
+
 	if _, pending := pendingOf(ledger); pending {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -149,6 +151,7 @@ func (w *world) partyOf(ctx context.Context, p *process, name, password string) 
 	if !found || charge.By != lockout.ByPerson {
 		return engine
 	}
+
 	by := ctx.Value(byKey{})
 	if name == mounttest.AdminUser {
 		if by == byDirectoryWrite || by == byDirectoryCommand {
@@ -157,6 +160,7 @@ func (w *world) partyOf(ctx context.Context, p *process, name, password string) 
 	} else if by == byCommand || by == byWrite {
 		return person
 	}
+
 	if w.verifiesOperatorRotation(name, password) {
 		return person
 	}
@@ -164,6 +168,7 @@ func (w *world) partyOf(ctx context.Context, p *process, name, password string) 
 	w.Lock()
 	defer w.Unlock()
 	a := w.user(name)
+
 	// A login whose result could not be stored may be repeated.
 	if granted := a.granted || a.grantUsed && injected > p.faultsHandled; granted && p.charge(name).NewPassword {
 		return person
@@ -179,12 +184,14 @@ const recentLookUp = 10 * time.Second
 func (w *world) checkLoginAllowed(p *process, name string) {
 	w.Lock()
 	defer w.Unlock()
+
 	a := w.user(name)
 	for _, f := range a.inFlight {
 		if left := time.Until(f.until); left > 0 && (f.owner == nil || f.owner != p) {
 			w.checker.failf("promise 2: a login of %s began %v before an unanswered one could no longer arrive", name, left)
 		}
 	}
+
 	look, found := a.lookUps[p]
 	if injected, _ := p.injector.state(); !found || injected > p.faultsHandled || w.engineTime().Sub(look.at).Abs() > recentLookUp {
 		return // the engine cannot act on what it could not store
@@ -193,6 +200,7 @@ func (w *world) checkLoginAllowed(p *process, name string) {
 	if lockIsOver(view, time.Now()) { // the directory dates the lock by the fake clock, not the engine's
 		return // the count of failed logins ends with the lock
 	}
+
 	if view.Locked == oracle.Yes {
 		w.checker.failf("promise 2: a login left although the directory, just asked, showed the account locked")
 	}

@@ -48,9 +48,11 @@ func (w *world) updateWaits(name, password string, login oracle.LoginResult) {
 	if other && login != oracle.LoginAccepted {
 		return
 	}
+
 	switch login {
 	case oracle.LoginAccepted:
 		a.waits = waits{}
+
 	case oracle.LoginRefused:
 		a.waits.refused, a.waits.lifted = w.engineTime(), time.Time{}
 		if ends := a.waits.ends; !ends.IsZero() && !a.waits.refused.Before(ends.Add(clock.MaxStep+delay)) {
@@ -60,6 +62,7 @@ func (w *world) updateWaits(name, password string, login oracle.LoginResult) {
 		if !a.waits.released.Add(delay).After(a.waits.refused) {
 			a.waits.released = time.Time{}
 		}
+
 	case oracle.LoginUnanswered:
 		a.waits.lifted = time.Time{}
 	case oracle.LoginUnproved:
@@ -81,6 +84,7 @@ func (w *world) checkWaited(p *process, name, password string, by party) {
 		(policy.HoldPeriod == 0 || now.Before(held.Add(policy.HoldPeriod))) {
 		w.checker.failf("promise 2: the engine logged in %v after a refusal, hold_period is %v", now.Sub(held), policy.HoldPeriod)
 	}
+
 	agree := w.podClockOffset >= -clock.MaxStep // otherwise the domain's date makes a lock look expired too early
 	if lifted := a.waits.lifted; agree && !lifted.IsZero() && now.Before(lifted.Add(policy.UnlockDelay)) {
 		w.checker.failf("promise 2: the engine logged in %v after it saw the account unlocked, unlock_delay is %v", now.Sub(lifted), policy.UnlockDelay)

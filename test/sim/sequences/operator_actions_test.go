@@ -32,6 +32,7 @@ func (w *world) put(rt *rapid.T, operation logical.Operation, fields map[string]
 	if stored, exists := w.integration(); exists && stored.Username != name {
 		field = "standby_password"
 	}
+
 	fields[field] = choice
 	verified := w.people && rapid.Bool().Draw(rt, "verified")
 	fields["verify_connection"] = verified
@@ -78,6 +79,7 @@ func (w *world) deleteAndCreate(rt *rapid.T) {
 		w.counters.add("deletes in phase "+phase, 1)
 		w.eachUser(func(a *userRecord) { clear(a.earlier) }) // the engine forgets the passwords that only operators changed
 	}
+
 	w.forgetWaits() // known limit: a delete makes the engine forget that the account was just unlocked
 	w.revive()
 	if rapid.Bool().Draw(rt, "time between") {
@@ -111,6 +113,7 @@ func (w *world) policyChanges(rt *rapid.T) {
 		"unlock_delay": of("unlock_delay", 0, hour, hour, 2*hour), "check_period": of("check_period", 2*hour, 6*hour),
 		"failure_threshold": of("failure_threshold", 1, 3),
 	}
+
 	if w.kind != noDirectory {
 		fields["rotation_period"] = of("rotation_period", 0, 0, 90*minute, 5*hour, 20*hour)
 		fields["rotate_before_expiry"], fields["password_max_age"], fields["expiry_warning"] = 0, 90*24*hour, hour
@@ -119,6 +122,7 @@ func (w *world) policyChanges(rt *rapid.T) {
 		}
 		fields["disable_automated_rotation"] = of("disable_automated_rotation", 0, 0, 0, 1) == 1
 	}
+
 	got := w.ask(logical.UpdateOperation, "policies/default", fields, nil)
 	w.log("  %v %.100s", fields, got.text)
 }

@@ -21,6 +21,7 @@ func (w *world) checkPasswordStored() {
 		w.Lock()
 		ours := w.sent[name][live]
 		w.Unlock()
+
 		if ours && !slices.Contains(passwords, live) {
 			w.checker.failf("promise 9: the password of %s in Oracle is stored nowhere", name)
 		}
@@ -58,6 +59,7 @@ func (w *world) checkCreds() {
 	if !got.ok {
 		return
 	}
+
 	if turn := stored.Rotation.Turn; turn != nil && turn.Phase == "unverified" && got.data["password"] == turn.Password {
 		stored.Password = turn.Password // Oracle has confirmed it, and the engine waits before it verifies it
 		stored.Version++
@@ -65,6 +67,7 @@ func (w *world) checkCreds() {
 			w.checker.failf("creds serve the unverified password of a pair, or of a first rotation")
 		}
 	}
+
 	if got.data["password"] != stored.Password || got.data["username"] != stored.Username || got.data["credential_version"] != stored.Version {
 		w.checker.failf("creds serve another credential than the one that is stored")
 	}
@@ -75,9 +78,11 @@ func (w *world) checkCreds() {
 	if before == nil {
 		return
 	}
+
 	same := before["password"] == got.data["password"] && before["username"] == got.data["username"]
 	sameTime := before["last_vault_rotation"] == got.data["last_vault_rotation"]
 	steps := got.data["credential_version"].(int) - before["credential_version"].(int)
+
 	// Two changes may lead back to the same credential. Each of them was checked when it was stored.
 	if steps < 0 || steps == 0 && (!same || !sameTime) || steps == 1 && same {
 		w.checker.failf("promise 11: creds moved from version %v, %v, to %v, %v, and the password is the same: %v", before["credential_version"],

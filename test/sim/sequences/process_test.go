@@ -72,6 +72,7 @@ func (w *world) revive() {
 		w.markUncertain()
 		w.log("  the storage struck")
 	}
+
 	switch {
 	case w.injector.isDead():
 		w.kill()
@@ -98,6 +99,7 @@ func (w *world) ask(operation logical.Operation, path string, data map[string]an
 		defer p.endRequest(path)
 		done <- w.request(p, operation, path, data, by)
 	}()
+
 	var got answer
 	select {
 	case got = <-done:
@@ -117,6 +119,7 @@ func (w *world) request(p *process, operation logical.Operation, path string, da
 			req.Operation = logical.CreateOperation
 		}
 	}
+
 	response, err := p.backend.HandleRequest(ctx, req)
 	var got answer
 	switch {
@@ -129,6 +132,7 @@ func (w *world) request(p *process, operation logical.Operation, path string, da
 	default:
 		got.ok = true
 	}
+
 	w.checkRefusalExpires(got.text)
 	if !strings.HasPrefix(path, "creds/") && !strings.HasPrefix(path, "connector/") {
 		w.checker.findSecret(path, fmt.Sprint(got.data, got.text, errors.Unwrap(err)))

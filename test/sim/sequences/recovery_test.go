@@ -48,6 +48,7 @@ func (w *world) outage(rt *rapid.T) {
 	if w.canRotate() {
 		w.restoreRights(rt)
 	}
+
 	kinds := []string{"down", "unavailable"}
 	if w.policy().LoginFailureBudget > 1 {
 		kinds = append(kinds, "resets", "replies are lost")
@@ -55,6 +56,7 @@ func (w *world) outage(rt *rapid.T) {
 	kind := rapid.SampledFrom(kinds).Draw(rt, "weather")
 	long := time.Duration(rapid.IntRange(1, 600).Draw(rt, "minutes")) * time.Minute
 	w.log("  %s for %v", kind, long)
+
 	switch kind {
 	case "down":
 		must(rt, w.pod.SetDown(true))
@@ -65,6 +67,7 @@ func (w *world) outage(rt *rapid.T) {
 	case "replies are lost":
 		must(rt, w.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply}))
 	}
+
 	w.sleep(long)
 	if !w.healthy() { // an outage cannot lock the account, but the password can expire
 		rt.Skip()
@@ -153,11 +156,13 @@ func (w *world) recovery(rt *rapid.T) {
 		rt.Skip()
 	}
 	w.heal(rt)
+
 	for _, name := range w.users() {
 		if !w.pod.HasPassword(name, w.storedPassword(name)) {
 			rt.Skip() // only a login can show which password is valid
 		}
 	}
+
 	name := w.current()
 	if w.others && rapid.Bool().Draw(rt, "others sign in") {
 		w.signInRight(name)
@@ -167,18 +172,21 @@ func (w *world) recovery(rt *rapid.T) {
 	if at, held := w.recoveryBySecondTry(name, ledger, policy); held && (!known || rapid.Bool().Draw(rt, "by the second try")) {
 		wait, known = at, true
 	}
+
 	if !known {
 		w.log("  not promised")
 		return
 	}
 	w.log("  promised within %v", wait)
 	w.sleep(wait + slack)
+
 	// A rotation became due meanwhile, and the pod applies new passwords late. The engine verifies it again after unlock_delay.
 	if w.phase() == "unverified" {
 		// Otherwise the next rotation is due by then.
 		w.ask(logical.PatchOperation, "policies/default", map[string]any{"disable_automated_rotation": true}, nil)
 		w.sleep(policy.UnlockDelay + slack)
 	}
+
 	w.mustBeOK(6, "after the time in which it recovers by itself")
 }
 
@@ -206,6 +214,7 @@ func (w *world) recoveryByDirectory(name string, l lockout.Ledger, p account.Pol
 	if p.HoldPeriod == 0 && refusedIn(l) > 0 || w.untriedCandidates(name) > 0 && engineCharges(l) < p.LoginFailureBudget {
 		return 0, false
 	}
+
 	end := time.Duration(0)
 	for _, charge := range l.Charges {
 		end = max(end, time.Until(charge.Time.Add(p.HoldPeriod)))

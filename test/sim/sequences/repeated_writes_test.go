@@ -25,6 +25,7 @@ func (w *world) writeRepeatedly(rt *rapid.T) {
 	if name == mounttest.StandbyUser {
 		first = mounttest.StandbyPassword
 	}
+
 	fields := map[string]any{w.passwordField(name): first, "verify_connection": rapid.IntRange(0, 3).Draw(rt, "verified") > 0}
 	if w.directory == fusionDirectory && rapid.IntRange(0, 2).Draw(rt, "of the directory") == 0 {
 		name = mounttest.AdminUser
@@ -32,6 +33,7 @@ func (w *world) writeRepeatedly(rt *rapid.T) {
 		by = byDirectoryWrite
 		fields = map[string]any{"password": mounttest.AdminSecret}
 	}
+
 	every := time.Duration(rapid.SampledFrom([]int{7, 61, 200}).Draw(rt, "minutes")) * time.Minute
 	for range rapid.IntRange(2, 5).Draw(rt, "times") {
 		got := w.ask(logical.PatchOperation, path, fields, by)
@@ -54,9 +56,11 @@ func (w *world) writeConcurrently(rt *rapid.T) {
 	for range rapid.IntRange(1, 2).Draw(rt, "others") {
 		written = append(written, rapid.SampledFrom(passwords).Draw(rt, "password"))
 	}
+
 	field := w.passwordField(name)
 	var writes sync.WaitGroup
 	w.setConcurrentWrites(written)
+
 	answers := make([]answer, len(written))
 	for i, password := range written {
 		writes.Go(func() {
@@ -64,6 +68,7 @@ func (w *world) writeConcurrently(rt *rapid.T) {
 		})
 	}
 	writes.Wait()
+
 	w.setConcurrentWrites(nil)
 	for i, got := range answers {
 		w.log("  %s: %v %.100s", w.label(written[i]), got.ok, got.text)
@@ -98,6 +103,7 @@ func (w *world) writeAndInsist(operation logical.Operation, fields map[string]an
 	must(w.rt, err)
 	fields["cas"] = version
 	w.counters.add("old passwords that somebody insists on", 1)
+
 	got = w.ask(operation, "integrations/gl", fields, byWrite)
 	if got.ok {
 		w.Lock()

@@ -19,6 +19,7 @@ func (w *world) rotationActions() map[string]func(*rapid.T) {
 		"rights 1": w.changeRights, "rights 2": w.changeRights, "permission": w.changeAllowedUsers, "pause": w.togglePause, "calm 2": w.endOutages,
 		"time passes 4": w.timePasses, "time passes 5": w.timePasses, "a moment passes 2": w.momentPasses, "a moment passes 3": w.momentPasses,
 	}
+
 	if w.people {
 		maps.Copy(all, map[string]func(*rapid.T){
 			"rotate 1": w.rotate, "rotate 2": w.rotate, "state 1": w.reconcile, "state 2": w.reconcile, "state 3": w.reconcile,

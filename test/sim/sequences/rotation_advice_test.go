@@ -57,6 +57,7 @@ func (w *world) reconcileCorrectly(rt *rapid.T, name, message string) {
 		must(rt, w.pod.SetPassword(name, "Adopted-Horse-7"))
 		fields["action"], fields["password"] = "adopt", "Adopted-Horse-7"
 	}
+
 	got := w.ask(logical.UpdateOperation, "reconcile/gl", w.withAccount(name, fields), byCommand)
 	w.log("  %v: %v %.150s", fields["action"], got.ok, got.text)
 	w.counters.add(fmt.Sprintf("ways out: state, %v", fields["action"]), 1)
@@ -89,11 +90,13 @@ func (w *world) followDirectory(rt *rapid.T) {
 	got := w.ask(logical.ReadOperation, "directories/d", nil, nil)
 	message, phase := mounttest.AdviceOf(got.data), got.data["rotation_phase"]
 	w.log("  directory: %v, %v: %v", got.data["state"], phase, message)
+
 	switch {
 	case containsAny(message, "count_reset=true"):
 		w.signInRight(mounttest.AdminUser)
 		got := w.ask(logical.UpdateOperation, "directories/d/reconcile", map[string]any{"action": "release", "count_reset": true}, byDirectoryCommand)
 		w.log("  the count is 0: %v %.150s", got.ok, got.text)
+
 	case containsAny(message, "action=use_pending") && phase == "unresolved":
 		d, _ := w.directoryEntry()
 		fields := map[string]any{"action": "adopt", "password": "Admin-Horse-99"}
@@ -106,6 +109,7 @@ func (w *world) followDirectory(rt *rapid.T) {
 		}
 		got := w.ask(logical.UpdateOperation, "directories/d/reconcile", fields, byDirectoryCommand)
 		w.log("  %v: %v %.150s", fields["action"], got.ok, got.text)
+
 	case containsAny(message, "patch oracle-financials/directories/d"):
 		field := map[string]string{fusionDirectory: "password", domainDirectory: "client_secret"}[w.directory]
 		secret := mounttest.ClientKey

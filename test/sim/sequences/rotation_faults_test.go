@@ -21,14 +21,17 @@ func (w *world) rotateWithFaults(rt *rapid.T) {
 		w.healAndCheck(rt)
 		w.sleep(time.Second)
 	}
+
 	for range rapid.IntRange(0, 2).Draw(rt, "troubles") {
 		w.injectRotationFault(rt)
 	}
+
 	if w.people && rapid.IntRange(0, 2).Draw(rt, "by schedule") > 0 {
 		w.rotate(rt)
 	} else {
 		w.rotateBySchedule(rt)
 	}
+
 	w.revive()
 	w.counters.add("rotations in trouble: "+w.phase(), 1)
 }
@@ -41,6 +44,7 @@ func (w *world) healAndCheck(rt *rapid.T) {
 			w.ask(logical.UpdateOperation, "reconcile/gl", w.withAccount(name, map[string]any{"action": "adopt", "password": live}), byWrite)
 		}
 	}
+
 	w.permit("API_*")
 	if w.people && w.charged() {
 		w.ask(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}, byCommand)
@@ -58,11 +62,13 @@ func (w *world) injectRotationFault(rt *rapid.T) {
 		w.injectChangeFault(rt)
 	case "logins":
 		w.injectLoginFault(rt)
+
 	case "storage":
 		kind := rapid.SampledFrom([]processFault{dieBefore, dieAfter, writeLost, writeFailsAfterStoring}).Draw(rt, "trouble")
 		n := rapid.IntRange(1, map[bool]int{true: 16, false: 50}[kind.appliesTo(opWrite) && !kind.appliesTo(opRead)]).Draw(rt, "operation")
 		w.log("  at operation %d %s", n, kind)
 		w.injector.arm(kind, n)
+
 	case "signal":
 		w.armSuspension(rt)
 	case "by hand":

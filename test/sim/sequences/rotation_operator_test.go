@@ -19,6 +19,7 @@ func (w *world) rotate(*rapid.T) {
 	before, _ := w.integration()
 	got := w.ask(logical.UpdateOperation, "rotate/gl", nil, byCommand)
 	w.logStatus(got)
+
 	after, _ := w.integration()
 	switch {
 	case before.Version != after.Version:
@@ -39,12 +40,14 @@ func (w *world) reconcile(rt *rapid.T) {
 	if stored, exists := w.integration(); exists && w.phase() != "idle" && rapid.IntRange(0, 4).Draw(rt, "of the other") > 0 {
 		name = stored.rotating().Username
 	}
+
 	fields := w.drawStatement(rt, name)
 	if w.current() != name {
 		fields["account"] = "standby"
 	} else if w.pair && rapid.Bool().Draw(rt, "named") {
 		fields["account"] = "current"
 	}
+
 	phase := w.phase()
 	by := byCommand
 	if fields["action"] == "adopt" {
@@ -68,6 +71,7 @@ func (w *world) drawStatement(rt *rapid.T, name string) map[string]any {
 	if action != "adopt" {
 		return fields
 	}
+
 	switch rapid.SampledFrom([]string{"set by hand", "live", "wrong"}).Draw(rt, "password") {
 	case "set by hand":
 		byHand := rapid.SampledFrom(passwords).Draw(rt, "by hand")
@@ -101,6 +105,7 @@ func (w *world) rotateDirectory(rt *rapid.T) {
 		rt.Skip()
 	}
 	d, _ := w.directoryEntry()
+
 	path, fields, by := "directories/d/rotate", map[string]any(nil), any(byDirectoryCommand)
 	if rapid.IntRange(0, 2).Draw(rt, "reconcile") == 0 {
 		path, fields = "directories/d/reconcile", w.drawStatement(rt, mounttest.AdminUser)
@@ -108,6 +113,7 @@ func (w *world) rotateDirectory(rt *rapid.T) {
 			fields = map[string]any{"action": "release"}
 		}
 	}
+
 	got := w.ask(logical.UpdateOperation, path, fields, by)
 	w.log("  %s %v: %v, %v; %.150s", path, fields["action"], got.data["state"], got.data["rotation_phase"], got.text)
 	if fields != nil {

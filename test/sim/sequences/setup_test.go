@@ -22,6 +22,7 @@ func (w *world) setUp(rt *rapid.T) {
 		w.pair = true
 		w.directory = rapid.SampledFrom([]string{fusionDirectory, domainDirectory}).Draw(rt, "directory")
 	}
+
 	w.usualSwitches = w.switches(rt)
 	w.endOutages(rt)
 	w.log("%s, %s, %+v", w.kind, w.directory, w.usualSwitches)
@@ -32,6 +33,7 @@ func (w *world) setUp(rt *rapid.T) {
 	if w.directory != noDirectory {
 		w.mustAnswer(rt, logical.UpdateOperation, "directories/d", w.directoryFields(), byDirectoryWrite)
 	}
+
 	w.create(rt, "right")
 	w.check(rt)
 	w.people, w.others = rapid.Bool().Draw(rt, "people log in"), rapid.Bool().Draw(rt, "others log in")
@@ -112,6 +114,7 @@ func (w *world) creationFields(rt *rapid.T) map[string]any {
 	if w.directory != noDirectory {
 		fields["directory"] = "d"
 	}
+
 	if w.kind == selfManaged {
 		fields["self_managed"], fields["accept_broad_privilege"] = true, true
 	}

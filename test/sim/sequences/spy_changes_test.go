@@ -30,6 +30,7 @@ func (v *spy) setPassword(call *mounttest.Call) {
 	if !lives {
 		return
 	}
+
 	v.sendChange(request, func() oracle.Setting {
 		if call.Directory.Kind != oracle.FusionDirectory {
 			call.Do()
@@ -42,6 +43,7 @@ func (v *spy) setPassword(call *mounttest.Call) {
 		}})
 		return call.Setting
 	})
+
 	v.process.injector.checkpoint()
 }
 
@@ -57,6 +59,7 @@ func (v *spy) beginChange(ctx context.Context, directory oracle.Directory, name,
 	request = &setRequest{user: name, password: password, expired: ctx.Err() != nil}
 	deadline, deleted := w.deletedSince(v.process, name, password)
 	request.deadline = deadline
+
 	if !deleted {
 		if !request.expired { // an expired request must not be sent at all, which sendChange checks
 			w.checkPermitted(directory, name)
@@ -65,6 +68,7 @@ func (v *spy) beginChange(ctx context.Context, directory oracle.Directory, name,
 			request.deadline = turn.Deadline
 		}
 	}
+
 	w.Lock()
 	for _, other := range w.setting {
 		if other.user == name && other.inFlight && time.Now().Before(other.deadline) {
@@ -76,6 +80,7 @@ func (v *spy) beginChange(ctx context.Context, directory oracle.Directory, name,
 	if w.sent[name] == nil {
 		w.sent[name] = map[string]bool{}
 	}
+
 	w.sent[name][password] = w.sent[name][password] || !deleted
 	w.Unlock()
 	lives = v.process.injector.checkpoint()
@@ -115,12 +120,14 @@ func (v *spy) sendChange(request *setRequest, send func() oracle.Setting) {
 	before, held := len(w.setRequests()), w.armedLate()
 	setting := send()
 	v.endChange(request)
+
 	alone := !w.changeInFlight()
 	if left := len(w.setRequests()) - before; left > 0 && late {
 		w.checker.failf("promise 12: a request that sets a password of %s left %v after its deadline", request.user, time.Since(request.deadline))
 	} else if left > 1 && setting.Login != oracle.LoginAccepted && alone {
 		w.checker.failf("promise 12: a password of %s was sent %d times at once", request.user, left)
 	}
+
 	w.Lock()
 	defer w.Unlock()
 	w.held += held - w.armedLate()
@@ -129,6 +136,7 @@ func (v *spy) sendChange(request *setRequest, send func() oracle.Setting) {
 	if setting.Result == oracle.SetAccepted {
 		w.user(request.user).confirmed[request.password] = true
 	}
+
 	if setting.Result == oracle.SetUnknown && setting.Answer.Delivery == oracle.Unanswered && w.directory != domainDirectory {
 		w.user(request.user).needsPingAfterChange = true
 	}

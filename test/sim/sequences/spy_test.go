@@ -86,6 +86,7 @@ func (v *spy) sendLogin(ctx context.Context, l login) {
 			w.checkSettleAllowed(p, l.name, l.password)
 		}
 	}
+
 	var result oracle.LoginResult
 	var broke bool
 	asOf, left := w.newLoginInfo(), len(w.pod.Logins(l.name))
@@ -93,6 +94,7 @@ func (v *spy) sendLogin(ctx context.Context, l login) {
 	if charge, found := pendingOf(p.charge(l.name)); found {
 		asOf.charge = charge.ID
 	}
+
 	w.countLoginAs(asOf, l.name, by, func() bool {
 		result, broke = l.do()
 		return result != oracle.LoginUnanswered
@@ -100,9 +102,11 @@ func (v *spy) sendLogin(ctx context.Context, l login) {
 	if p.deadlinePassed(l.name) && len(w.pod.Logins(l.name)) > left {
 		w.checker.failf("promise 2: a login of %s left after its deadline", l.name)
 	}
+
 	w.observeLogin(l, result)
 	w.updateWaits(l.name, l.password, result)
 	w.observeRelease(ctx, l.name, by, result)
+
 	if result == oracle.LoginUnanswered || broke {
 		w.mustPing(l.name)
 		if !l.change {
@@ -145,6 +149,7 @@ func (v *spy) lookUp(call *mounttest.Call) {
 	if !v.process.injector.checkpoint() {
 		return
 	}
+
 	admin := call.Directory.Login
 	if call.Directory.Kind != oracle.FusionDirectory {
 		call.Do()
@@ -154,6 +159,7 @@ func (v *spy) lookUp(call *mounttest.Call) {
 			return call.LookUp.Login, false
 		}})
 	}
+
 	own := admin.Username == call.Username // the engine ignores what a directory says about its own user
 	if !own {
 		v.w.observeLookUp(v.process, call.Username, call.LookUp)
@@ -162,6 +168,7 @@ func (v *spy) lookUp(call *mounttest.Call) {
 	if !own && call.LookUp.Answered() {
 		v.w.markReceived(v.process, call.Username)
 	}
+
 	if !own && v.lookUpAbandoned(call.Username) {
 		v.w.forgetLookUp(v.process, call.Username)
 	}
@@ -179,6 +186,7 @@ func (v *spy) lookUpByToken(call *mounttest.Call) {
 	if call.Done {
 		v.w.observeLookUp(v.process, call.Username, call.LookUp)
 	}
+
 	v.process.injector.checkpoint()
 	if call.Done && call.LookUp.Answered() {
 		v.w.markReceived(v.process, call.Username)

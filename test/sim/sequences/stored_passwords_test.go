@@ -140,6 +140,7 @@ func (w *world) storedFor(name string) (passwords []string, current string, turn
 			found = true
 		}
 	}
+
 	if stored, exists := w.directoryEntry(); exists && stored.User == name && stored.Kind == fusionDirectory {
 		passwords = []string{stored.Secret, stored.Previous}
 		current = stored.Secret
@@ -149,6 +150,7 @@ func (w *world) storedFor(name string) (passwords []string, current string, turn
 			passwords = append(passwords, candidate.Password)
 		}
 	}
+
 	if turn != nil {
 		passwords = append(passwords, turn.Password)
 	}

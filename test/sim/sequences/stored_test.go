@@ -80,10 +80,12 @@ func shifted(value any, by time.Duration) any {
 		for i, inner := range v {
 			v[i] = shifted(inner, by)
 		}
+
 	case string:
 		if at, err := time.Parse(time.RFC3339Nano, v); err == nil && !at.IsZero() {
 			return at.Add(by).Format(time.RFC3339Nano)
 		}
 	}
+
 	return value
 }

@@ -81,6 +81,7 @@ func (w *world) armSuspension(rt *rapid.T) {
 	if !h.takeover {
 		h.after = rapid.SampledFrom([]time.Duration{10 * time.Second, 50 * time.Second, 3 * time.Minute, 3 * time.Hour}).Draw(rt, "goes on after")
 	}
+
 	w.log("  at operation %d %s, %+v", n, what, h)
 	w.injector.suspension = h
 	w.injector.arm(what, n)
@@ -99,6 +100,7 @@ func (w *world) handleSuspension() {
 		w.revive()
 		return
 	}
+
 	w.log("  the process is stopped, and another takes over")
 	w.counters.add("processes stopped and taken over", 1)
 	w.suspended = w.process

@@ -58,6 +58,7 @@ func newWorld(rt *rapid.T, kind string, counted *counters) *world {
 		w.suspended.kill()
 		w.kill()
 	})
+
 	return w
 }
 

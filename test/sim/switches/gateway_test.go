@@ -26,6 +26,7 @@ var gatewaySwitches = map[string]switchCase{
 					m.T.Errorf("%s: the domain is not in maintenance and says %v", form, view)
 				}
 			}
+
 			m.AssertLogins(0)
 			mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
 			m.CheckAndAssert("it is over", map[string]any{"state": "ok"})
@@ -51,6 +52,7 @@ var gatewaySwitches = map[string]switchCase{
 			if n := m.CountRequests(func(r oraclesim.Request) bool { return r.User == mounttest.User }); n > 10 {
 				m.T.Errorf("in ten days the password was sent %d times", n)
 			}
+
 			mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{LocationAccess: oraclesim.LocationForbidden}))
 			status := m.Put("reconcile/gl", map[string]any{"action": "release"}).Data
 			mounttest.AssertFields(m.T, "403", status, map[string]any{"state": "limited", "reason": "all_modules_forbidden"})
@@ -79,12 +81,14 @@ var gatewaySwitches = map[string]switchCase{
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
 		m.Patch("integrations/gl", map[string]any{"modules": "GL,AP,AR,FA,CM,PA", "retry_attempts": 0})
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{RateLimit: 1}))
+
 		status := m.Check() // six requests, within at most two seconds on the pod's clock
 		switch fmt.Sprint(status["state"], " ", status["reason"]) {
 		case "limited module_error", "unreachable throttled": // depending on whether the first request was answered
 		default:
 			m.T.Errorf("status answered %v", status)
 		}
+
 		mounttest.AssertFields(m.T, "429", status, map[string]any{"refused_logins": 0, "held": false})
 	}},
 	"RateLimitEvery": {on: oraclesim.Switches{RateLimitEvery: 1}, late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {

@@ -31,11 +31,13 @@ var lockSwitches = map[string]switchCase{
 		m.LockAndUnlock()
 		m.SkipTime(61 * time.Minute)
 		m.CheckAndAssert("the lag is longer than unlock_delay", map[string]any{"state": "rejected", "refused_logins": 1, "held": true})
+
 		m.SkipTime(2 * time.Hour)
 		m.Check()
 		if n := p.FailedInARow(mounttest.User); n != 1 {
 			m.T.Errorf("%d failed logins in a row", n)
 		}
+
 		m.SkipTime(23 * time.Hour)
 		m.CheckAndAssert("after the hold", map[string]any{"state": "ok"})
 	}},
@@ -64,6 +66,7 @@ var lockSwitches = map[string]switchCase{
 			m.FailLogins(mounttest.User, 5)
 			p.AdvanceClock(3 * time.Hour)
 			m.Sim.Pod().ResetLogs()
+
 			if state, err := p.State(mounttest.User); err != nil || !state.Locked {
 				m.T.Errorf("the lock is not shown any more (%v)", err)
 			}
@@ -80,6 +83,7 @@ var lockSwitches = map[string]switchCase{
 			m.CheckAndAssert("locked", map[string]any{"state": "locked"})
 			m.Put("reconcile/gl", map[string]any{"action": "release"})
 		}
+
 		if after, err := p.State(mounttest.User); err != nil || !after.LockedUntil.Equal(before.LockedUntil) {
 			m.T.Errorf("the engine extended the lock from %v to %v (%v)", before.LockedUntil, after.LockedUntil, err)
 		}

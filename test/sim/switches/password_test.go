@@ -86,8 +86,10 @@ var passwordSwitches = map[string]switchCase{
 			mounttest.Must(m.T, p.Expire(mounttest.User))
 			m.SetPasswordAge(91)
 			m.CheckAndAssert("before midnight", map[string]any{"state": "expiring", "reason": "password_past_expiry"})
+
 			m.SkipTime(25 * time.Hour)
 			m.CheckAndAssert("after midnight", map[string]any{"state": "expired", "reason": "login_refused_past_age", "confidence": "inferred"})
+
 			m.Patch("integrations/gl", map[string]any{"directory": "domain"})
 			m.CheckAndAssert("the domain knows who", map[string]any{"state": "rejected", "reason": "password_set_elsewhere"})
 			mounttest.AssertFields(m.T, "ten days later", m.CheckDaily(10), map[string]any{"state": "rejected"})

@@ -17,6 +17,7 @@ var restSwitches = map[string]switchCase{
 	"ForbiddenBody": {on: oraclesim.Switches{ForbiddenBody: oraclesim.BodyEmpty}, directory: "fusion", run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetPrivilege(mounttest.User, oraclesim.GeneralLedger, oraclesim.AccessDenied))
 		mounttest.Must(m.T, p.SetIdentityAdmin(mounttest.AdminUser, false))
+
 		unproved := map[string]any{"state": "unreachable", "severity": "critical", "reason": "request_forbidden"}
 		for form, want := range map[oraclesim.BodyForm]map[string]any{
 			oraclesim.BodyADF:   {"state": "limited", "severity": "critical", "reason": "all_modules_forbidden"},
@@ -27,6 +28,7 @@ var restSwitches = map[string]switchCase{
 			m.CheckAndAssert(string(form), want)
 			mounttest.AssertFields(m.T, string(form), m.Read("directories/fusion"), map[string]any{"state": "forbidden"})
 		}
+
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{ForbiddenBody: oraclesim.BodyHTML}))
 		m.CheckAndAssert("a page", map[string]any{"state": "unreachable", "reason": "unexpected_content"})
 		mounttest.AssertFields(m.T, "a page", m.Read("directories/fusion"), map[string]any{"state": "unreachable"})
@@ -85,6 +87,7 @@ var domainSwitches = map[string]switchCase{
 		if state := m.Read("directories/domain")["state"]; state == "held" || state == "rejected" {
 			m.T.Errorf("the directory is %v", state)
 		}
+
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
 		m.CheckAndAssert("without the limit", map[string]any{"state": "ok"})
 		mounttest.AssertFields(m.T, "without the limit", m.Read("directories/domain"), map[string]any{"state": "ok"})
@@ -126,6 +129,7 @@ var domainSwitches = map[string]switchCase{
 				m.T.Error("the directory was not asked")
 			}
 		}
+
 		if n := m.CountRequests(func(r oraclesim.Request) bool { return r.Domain && r.Path == "/oauth2/v1/token" }); n != 3 {
 			m.T.Errorf("%d tokens were asked for", n)
 		}

@@ -38,11 +38,13 @@ func TestPodSwitches(t *testing.T) {
 			}
 			m := mounttest.NewDirectoryMount(t, early, "")
 			m.Put("policies/default", map[string]any{"failure_threshold": 1})
+
 			if s.directory == "" {
 				m.Write()
 			} else {
 				m.Write(map[string]any{"directory": s.directory})
 			}
+
 			mounttest.Must(t, m.Sim.Pod().SetSwitches(s.on))
 			m.Sim.Pod().ResetLogs()
 			s.run(m, m.Sim.Pod())
@@ -64,8 +66,10 @@ func TestEverySwitchHasCase(t *testing.T) {
 		case reflect.ValueOf(s.on).Field(i).IsZero():
 			t.Errorf("the test of %s leaves it off", field)
 		}
+
 		delete(all, field)
 	}
+
 	for field := range all {
 		t.Errorf("%s is no switch", field)
 	}

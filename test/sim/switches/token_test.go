@@ -60,6 +60,7 @@ var tokenSwitches = map[string]switchCase{
 			if state, err := p.State(mounttest.User); err != nil || state.Locks != 0 {
 				m.T.Errorf("refused tokens locked the user %d times (%v)", state.Locks, err)
 			}
+
 			mounttest.Must(m.T, p.Enable(mounttest.User))
 			m.Put("reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 			m.CheckAndAssert("enabled", map[string]any{"state": "ok"})
@@ -107,12 +108,14 @@ var tokenSwitches = map[string]switchCase{
 		if ttl := token["ttl"].(int64); ttl < 4700 || ttl > 4800 {
 			m.T.Errorf("a token of two hours is to be read again after %d s", ttl)
 		}
+
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{DomainTokenLife: 30 * time.Second}))
 		m.Restart()
 		m.Sim.Pod().ResetLogs()
 		for range 5 { // every token has a shorter life than readers ask for
 			m.Read("token/gl")
 		}
+
 		if n := m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }); n != 1 {
 			m.T.Errorf("five readers of short tokens made %d requests", n)
 		}

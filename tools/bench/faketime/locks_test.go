@@ -109,6 +109,7 @@ func (l *locker) schedule(users []int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.scheduled = time.Now()
+
 	for turn, n := range users {
 		time.AfterFunc(time.Duration(turn+1)*lockSpacing, func() {
 			l.mu.Lock()
@@ -162,10 +163,12 @@ func (l *locker) collect(messages []mailbox.Message) {
 	if len(l.unmailed) == 0 && time.Since(l.scheduled) > mailLimit {
 		l.mount.t.Fatal("no look-up or check gave the occasion for a lock")
 	}
+
 	for n, open := range l.unmailed {
 		if time.Since(open.at) > mailLimit {
 			l.mount.t.Fatalf("no mail reported the lock of %s", userName(n))
 		}
+
 		for _, message := range messages {
 			subject := message.Header.Get("Subject")
 			if strings.HasPrefix(subject, "[critical]") && strings.Contains(subject, "locked") && strings.Contains(message.Body, integrationName(n)) {

@@ -87,6 +87,7 @@ func newMount(t *testing.T, wrap func(*oracle.Client) rotation.Oracle) *mount {
 	client := oracle.NewClientWithDialer(func(ctx context.Context, network, address string) (net.Conn, error) {
 		return servers[address].Dial(ctx, network, address)
 	})
+
 	config := logical.TestBackendConfig()
 	config.StorageView, config.Logger = m.storage, hclog.NewNullLogger()
 	m.backend, err = backend.New(backend.Options{Oracle: wrap(client)})(t.Context(), config)
@@ -109,6 +110,7 @@ func newMount(t *testing.T, wrap func(*oracle.Client) rotation.Oracle) *mount {
 		"type": "identity_domain", "url": "https://" + domainAddress, "client_id": clientID, "client_secret": password,
 		"allowed_usernames": "API_*", "allowed_server_hosts": "localhost",
 	}))
+
 	return m
 }
 
@@ -125,6 +127,7 @@ func (m *mount) fill() {
 		})
 		time.Sleep(time.Hour / time.Duration(*size))
 	}
+
 	must(m.t, group.Wait())
 }
 
@@ -148,6 +151,7 @@ func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	for key, values := range r.URL.Query() {
 		request.Data[key] = values[0]
 	}
+
 	if r.Method != http.MethodGet {
 		body := json.NewDecoder(r.Body)
 		body.UseNumber()
@@ -160,6 +164,7 @@ func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			request.Operation = logical.CreateOperation
 		}
 	}
+
 	response, err := m.backend.HandleRequest(r.Context(), request)
 	switch status, err := logical.RespondErrorCommon(request, response, err); {
 	case err != nil || status != 0:
@@ -183,11 +188,13 @@ func (m *mount) serveOracle(ofDomain bool) *memnet.Server {
 		case strings.HasPrefix(r.URL.Path, "/admin/v1/Users"):
 			m.count(&m.traffic.LookUps)
 		}
+
 		if ofDomain && strings.HasPrefix(r.URL.Path, "/admin/") {
 			m.mu.Lock()
 			m.asked = append(m.asked, time.Now())
 			m.mu.Unlock()
 		}
+
 		time.Sleep(oracleDelay)
 		handler.ServeHTTP(w, r)
 	}))

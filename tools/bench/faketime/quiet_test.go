@@ -17,6 +17,7 @@ func TestQuietRounds(t *testing.T) {
 		if got := m.takeTraffic(); got.PodRequests < *size || got.OtherWrites < *size || got.ClientLogins == 0 || got.DirectoryWrites == 0 {
 			t.Fatalf("the counters missed logins or writes of %d new integrations: %+v", *size, got)
 		}
+
 		time.Sleep(2 * time.Hour)
 		got := m.takeTraffic()
 		if got.LookUps < 120**size/25 || got.PodRequests != 0 || got.OtherWrites != 0 {
