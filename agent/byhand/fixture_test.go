@@ -2,7 +2,6 @@ package byhand_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/agent/byhand"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -68,7 +68,8 @@ func runTest(t *testing.T, name string, test func(*fixture)) {
 func (f *fixture) change(script string) int {
 	f.T.Helper()
 	f.script = strings.Fields(script)
-	code := byhand.Change(f.T.Context(), enginetest.Client(f.request), f, estate.Status{Mount: "oracle-financials", Name: "gl"}, time.Now())
+	client := engine.New(enginetest.NewVault(f.T, "oracle-financials", f.serve))
+	code := byhand.Change(f.T.Context(), client, f, estate.Status{Mount: "oracle-financials", Name: "gl"}, time.Now())
 	shown := strings.Join(f.screen, "\n")
 	f.T.Log(shown)
 
@@ -120,19 +121,18 @@ func (f *fixture) shows(text string) bool {
 	return strings.Contains(strings.Join(f.screen, "\n"), text)
 }
 
-func (f *fixture) request(operation logical.Operation, path string, data fields) (fields, []string, error) {
+//nolint:contextcheck // the mount's requests use the test's context
+func (f *fixture) serve(_ context.Context, request *logical.Request) (*logical.Response, error) {
 	f.requests++
 	if f.requests == f.failAt && !f.applied {
-		return nil, nil, errors.New("no connection")
+		return nil, enginetest.ErrNoResponse
 	}
-	answer, err := f.Do(operation, path, data)
+
+	response, err := f.Do(request.Operation, request.Path, request.Data)
 	if f.requests == f.failAt {
-		err = errors.New("no answer")
+		return nil, enginetest.ErrNoResponse
 	}
-	if err != nil {
-		return nil, nil, err
-	}
-	return answer.Data, answer.Warnings, answer.Error()
+	return response, err
 }
 
 // call reports whether the application gets in.

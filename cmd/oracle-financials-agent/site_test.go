@@ -3,14 +3,9 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
-	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -23,9 +18,9 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	"github.com/hashicorp/vault/api"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -37,7 +32,6 @@ import (
 const (
 	siteMount                             = "oracle-financials"
 	podAddress, newAddress, domainAddress = "localhost:8443", "127.0.0.1:8443", "localhost:8445"
-	vaultURL                              = "http://127.0.0.1:1" // never dialled
 )
 
 // startSite starts a simulated Oracle and the real engine inside a synctest bubble. They, and the agent, use no socket.
@@ -46,8 +40,8 @@ func startSite(t *testing.T, storage logical.Storage) commandtest.Site {
 	simulated, err := pod.New(time.Now, oraclesim.Switches{})
 	must(t, err)
 	fusion := memnet.Serve(simulated.Handler(false, t.Context().Done()))
-
 	domain := memnet.Serve(simulated.Handler(true, t.Context().Done()))
+
 	var closed atomic.Bool
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 		switch {
@@ -72,12 +66,15 @@ func startSite(t *testing.T, storage logical.Storage) commandtest.Site {
 		time.Sleep(time.Hour) // lets the timers of closed connections end
 	})
 
-	root, err := api.NewClient(&api.Config{Address: vaultURL, HttpClient: &http.Client{Transport: &router{engine: engine, storage: storage}}})
-	must(t, err)
+	vaultWith := func(b logical.Backend) *enginetest.Vault {
+		return enginetest.NewVault(t, siteMount, func(ctx context.Context, request *logical.Request) (*logical.Response, error) {
+			return enginetest.Serve(ctx, b, storage, request)
+		})
+	}
 	return commandtest.Site{
 		Pod: simulated, URL: "https://" + podAddress, NewURL: "https://" + newAddress, DomainURL: "https://" + domainAddress,
-		CloseURL: func() { closed.Store(true) }, Vault: root, Mount: siteMount,
-		Agent: agentOver(t, &router{engine: engine, storage: storage, policy: readPolicy(t, "operator")}),
+		CloseURL: func() { closed.Store(true) }, Vault: vaultWith(engine).API, Mount: siteMount,
+		Agent: agentOver(t, vaultWith(guardedEngine{engine, readPolicy(t, "operator")})),
 		Pass: func(d time.Duration) {
 			time.Sleep(d)
 			synctest.Wait()
@@ -92,7 +89,7 @@ func agentOver(t *testing.T, transport http.RoundTripper) func(args ...string) (
 	must(t, os.WriteFile(config, []byte("vault:\n  auth: {method: token_file, token_file: "+strconv.Quote(token)+"}\n"), 0o600))
 	return func(args ...string) (string, string, int) {
 		var stdout, stderr strings.Builder
-		code := run(t.Context(), append(args, "--config", config, "--address", vaultURL), process{
+		code := run(t.Context(), append(args, "--config", config, "--address", enginetest.Address), process{
 			environ: func(string) string { return "" }, in: os.Stdin, out: &stdout, err: &stderr,
 			wrap: func(http.RoundTripper) http.RoundTripper { return transport },
 		})
@@ -146,95 +143,18 @@ func readPolicy(t *testing.T, name string) (rules []rule) {
 	return rules
 }
 
-// A router passes HTTP requests to one mount of the engine, as Vault does.
-type router struct {
-	engine  logical.Backend
-	storage logical.Storage
-	policy  []rule // nil allows everything
+// A guardedEngine serves only the requests that a Vault policy allows.
+type guardedEngine struct {
+	logical.Backend
+	policy []rule
 }
 
-// RoundTrip implements http.RoundTripper.
-func (v *router) RoundTrip(r *http.Request) (*http.Response, error) {
-	w := httptest.NewRecorder()
-	w.Header().Set("Content-Type", "application/json")
-	request, err := v.parse(r)
-	if err != nil {
-		return nil, err
-	}
-	response, err := v.handle(r.Context(), request)
-	status, err := logical.RespondErrorCommon(request, response, err)
-	logical.AdjustErrorStatusCode(&status, err)
-
-	switch {
-	case r.Context().Err() != nil:
-		return nil, r.Context().Err()
-	case status != 0:
-		logical.RespondError(w, status, err)
-	case response == nil:
-		w.WriteHeader(http.StatusNoContent)
-	default:
-		if err := json.NewEncoder(w).Encode(logical.LogicalResponseToHTTPResponse(response)); err != nil {
-			return nil, err
+// HandleRequest implements logical.Backend.
+func (g guardedEngine) HandleRequest(ctx context.Context, request *logical.Request) (*logical.Response, error) {
+	for _, rule := range g.policy {
+		if rule.path.MatchString(request.MountPoint+request.Path) && strings.Contains(rule.capabilities, string(request.Operation)) {
+			return g.Backend.HandleRequest(ctx, request)
 		}
 	}
-
-	result := w.Result()
-	result.Request = r
-	return result, nil
-}
-
-func (v *router) parse(r *http.Request) (*logical.Request, error) {
-	operations := map[string]logical.Operation{
-		http.MethodGet: logical.ReadOperation, http.MethodPatch: logical.PatchOperation, http.MethodDelete: logical.DeleteOperation,
-	}
-	request := &logical.Request{
-		Operation: cmp.Or(operations[r.Method], logical.UpdateOperation), Path: strings.TrimPrefix(r.URL.Path, "/v1/"),
-		Storage: v.storage, MountPoint: siteMount + "/", DisplayName: "token",
-	}
-
-	if r.Body != nil {
-		defer r.Body.Close()
-		decoder := json.NewDecoder(r.Body)
-		decoder.UseNumber()
-		if err := decoder.Decode(&request.Data); err != nil && !errors.Is(err, io.EOF) {
-			return nil, err
-		}
-	}
-
-	if request.Data == nil {
-		request.Data = map[string]any{}
-	}
-
-	for name, values := range r.URL.Query() {
-		if name == "list" {
-			request.Operation, request.Path = logical.ListOperation, strings.TrimSuffix(request.Path, "/")+"/"
-			continue
-		}
-		request.Data[name] = values[0]
-	}
-	return request, nil
-}
-
-func (v *router) handle(ctx context.Context, request *logical.Request) (*logical.Response, error) {
-	path := request.Path
-	if path == "auth/token/lookup-self" {
-		return &logical.Response{Data: map[string]any{"ttl": 0}}, nil
-	}
-	request.Path = strings.TrimPrefix(path, request.MountPoint)
-
-	if request.Operation == logical.UpdateOperation {
-		if checked, exists, _ := v.engine.HandleExistenceCheck(ctx, request); checked && !exists {
-			request.Operation = logical.CreateOperation
-		}
-	}
-
-	allowed := v.policy == nil
-	for _, rule := range v.policy {
-		allowed = allowed || rule.path.MatchString(path) && strings.Contains(rule.capabilities, string(request.Operation))
-	}
-
-	if !allowed {
-		return nil, logical.ErrPermissionDenied
-	}
-	return v.engine.HandleRequest(ctx, request)
+	return nil, logical.ErrPermissionDenied
 }

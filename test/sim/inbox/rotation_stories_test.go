@@ -22,7 +22,7 @@ func (s *site) installScheduled(count int, directory string, schedule fields) {
 	// The delays of retries vary, but are the same in every run.
 	s.Jitter = func() float64 { return account.MinRetryJitter + float64(time.Now().Unix()%51)/100 }
 	s.Restart()
-	s.Mount.Client.NoJitter = true
+	s.Client.NoJitter = true
 
 	s.AddDirectories("")
 	for n := 1; n <= count; n++ {

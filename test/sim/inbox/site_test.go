@@ -4,26 +4,20 @@ package inbox_test
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
-	"path"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	"github.com/hashicorp/vault/api"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
@@ -51,10 +45,10 @@ type site struct {
 	*mounttest.Mount
 	inbox
 
-	pod       *oraclesim.Pod
-	namespace string
-	engine    *engine.Engine
-	notifier  *notify.Notifier
+	pod      *oraclesim.Pod
+	vault    *enginetest.Vault
+	engine   *engine.Engine
+	notifier *notify.Notifier
 
 	mu    sync.Mutex
 	mount estate.Mount
@@ -66,9 +60,12 @@ func newSite(t *testing.T) *site {
 		Mount: mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{}),
 		mount: estate.Mount{Path: mountPath},
 	}
-	s.Mount.Client.NoJitter = true // a check that ends a moment later can move a mail to the next poll
+	s.Client.NoJitter = true // a check that ends a moment later can move a mail to the next poll
 	s.pod = s.Sim.Pod()
-	s.engine = engine.New(s)
+	s.vault = enginetest.NewVault(t, mountPath, func(ctx context.Context, request *logical.Request) (*logical.Response, error) {
+		return enginetest.Serve(ctx, s.Backend, s.Storage, request)
+	})
+	s.engine = engine.New(s.vault)
 
 	options := notify.Options{
 		Source: s.snapshot,
@@ -192,57 +189,4 @@ func (s *site) awaitMail(limit time.Duration) receiver.Message {
 		}
 	}
 	return s.received()[before]
-}
-
-// Client implements engine.Vault.
-func (s *site) Client() (*api.Client, error) {
-	client, err := api.NewClient(&api.Config{Address: "http://vault.test", HttpClient: &http.Client{Transport: s}})
-	if err != nil {
-		return nil, err
-	}
-	client.SetNamespace(s.namespace)
-	return client, nil
-}
-
-// Rejected implements engine.Vault.
-func (*site) Rejected() {}
-
-// RoundTrip passes a request to the engine as Vault does, which counts the namespace as a part of the mount's path.
-func (s *site) RoundTrip(r *http.Request) (*http.Response, error) {
-	operations := map[string]logical.Operation{
-		http.MethodGet:   logical.ReadOperation,
-		http.MethodPut:   logical.UpdateOperation,
-		http.MethodPatch: logical.PatchOperation,
-	}
-	request := &logical.Request{
-		Operation:  operations[r.Method],
-		Path:       strings.TrimPrefix(r.URL.Path, "/v1/"+mountPath+"/"),
-		MountPoint: path.Join(r.Header.Get(api.NamespaceHeaderName), mountPath) + "/",
-		Storage:    s.Storage,
-		Data:       fields{},
-	}
-	for name, values := range r.URL.Query() {
-		request.Data[name] = values[0]
-	}
-	if r.Method != http.MethodGet {
-		decoder := json.NewDecoder(r.Body)
-		decoder.UseNumber()
-		if err := decoder.Decode(&request.Data); err != nil {
-			return nil, err
-		}
-	}
-
-	answer, err := s.Backend.HandleRequest(r.Context(), request)
-	if err == nil && answer.IsError() {
-		err = logical.CodedError(http.StatusBadRequest, answer.Error().Error())
-	}
-
-	response := httptest.NewRecorder()
-	if refusal, ok := errors.AsType[logical.HTTPCodedError](err); ok {
-		response.WriteHeader(refusal.Code())
-		err = json.NewEncoder(response).Encode(fields{"errors": []string{refusal.Error()}})
-	} else if err == nil {
-		err = json.NewEncoder(response).Encode(answer)
-	}
-	return response.Result(), err
 }

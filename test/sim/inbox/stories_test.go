@@ -328,7 +328,7 @@ func abandonedChange(s *site) {
 
 // inNamespace has a mail with a command of the agent, and one with a vault command.
 func inNamespace(s *site) {
-	s.namespace = "finance"
+	s.vault.API.SetNamespace("finance")
 	refusal(s)
 
 	s.must(s.pod.SetPrivilege(userOf(2), oraclesim.GeneralLedger, oraclesim.AccessDenied))
@@ -340,7 +340,7 @@ func inNamespace(s *site) {
 
 // explain lets every 401 to a password have the given text, which the simulator's has not.
 func (s *site) explain(text string) {
-	s.Mount.Client.After(func(call *mounttest.Call) {
+	s.Client.After(func(call *mounttest.Call) {
 		if call.Findings.Cause.HTTPStatus == http.StatusUnauthorized {
 			call.Findings.Cause.Detail = text
 		}

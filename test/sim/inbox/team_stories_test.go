@@ -40,7 +40,7 @@ func (c *company) addOwned(first, last int, more fields, ofTreasury ...int) {
 func (c *company) switchToTestPod() string {
 	test := mounttest.NewPod(c.T, oraclesim.Switches{})
 	c.pod = test.Pod()
-	c.Mount.Client.Client = oracle.NewClientWithDialer(func(ctx context.Context, network, address string) (net.Conn, error) {
+	c.Client.Client = oracle.NewClientWithDialer(func(ctx context.Context, network, address string) (net.Conn, error) {
 		if strings.HasPrefix(address, "localhost:") {
 			return c.Sim.Dialer()(ctx, network, address)
 		}

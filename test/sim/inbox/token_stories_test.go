@@ -54,7 +54,7 @@ func podReturnsDuringCheck(s *site) {
 
 	s.must(s.pod.Inject(hangs))
 	s.pass(4 * time.Hour)
-	s.Mount.Client.After(func(*mounttest.Call) { s.pod.ClearFaults() }, mounttest.CallSurveyByToken)
+	s.Client.After(func(*mounttest.Call) { s.pod.ClearFaults() }, mounttest.CallSurveyByToken)
 	s.Put("check/"+nameOf(1), nil)
 	s.pass(3 * time.Hour)
 }
@@ -65,7 +65,7 @@ func podFailsOnlyForTokens(s *site) {
 	s.add(1, 1, 8*day, fields{"signer": "fin"})
 
 	end := time.Now().Add(5 * time.Hour)
-	s.Mount.Client.After(func(call *mounttest.Call) {
+	s.Client.After(func(call *mounttest.Call) {
 		if time.Now().Before(end) {
 			unavailable := oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered, HTTPStatus: http.StatusServiceUnavailable}
 			call.Findings = oracle.Findings{Login: oracle.LoginUnproved, Cause: unavailable}

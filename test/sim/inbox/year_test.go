@@ -181,5 +181,5 @@ func (y *year) restartVault() {
 	y.Stop()
 	y.Advance(y.between(20*time.Second, 3*time.Minute))
 	y.Restart()
-	y.Mount.Client.NoJitter = true
+	y.Client.NoJitter = true
 }

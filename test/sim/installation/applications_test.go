@@ -3,7 +3,6 @@
 package installation_test
 
 import (
-	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -13,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/hashicorp/go-hclog"
-	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
@@ -31,18 +29,6 @@ type application struct {
 	stopped    func() bool // reports whether a person keeps it stopped; nil while it runs
 }
 
-func (w *world) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
-	return w.ReadWithDataWithContext(ctx, path, nil)
-}
-
-func (w *world) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
-	data := fields{}
-	for name, values := range arguments {
-		data[name] = values[0]
-	}
-	return w.request(ctx, read, strings.TrimPrefix(path, "m/"), data)
-}
-
 func (w *world) addApplication(name, path string) {
 	app := &application{name: name, path: path}
 	app.call = func() error { return w.callDirectly(app) }
@@ -51,14 +37,19 @@ func (w *world) addApplication(name, path string) {
 	case w.application == "copy":
 		app.copy = credential{Username: usersOf(name)[0], Password: firstPassword}
 	case w.application == "client":
-		c, err := client.New(client.Options{Vault: w, Path: path + "/" + name, Base: w.http.Transport})
+		c, err := client.New(client.Options{Vault: w.vault.API.Logical(), Path: mountPath + "/" + path + "/" + name, Base: w.http.Transport})
 		w.must(err)
 		app.call = func() error { return getLedgers(c.HTTP(), w.podURL, "") }
 
 	case w.application == "proxy" && (path == "token" || w.access == "password"): // a proxy prefers tokens
 		transport := proxy.NewTransport(nil)
 		transport.DialTLSContext = w.dial
-		p, err := proxy.New(proxy.Options{Config: config.Proxy{Mount: "m", Name: name}, Vault: w, Transport: transport, Log: hclog.NewNullLogger()})
+		p, err := proxy.New(proxy.Options{
+			Config:    config.Proxy{Mount: mountPath, Name: name},
+			Vault:     w.vault.API.Logical(),
+			Transport: transport,
+			Log:       hclog.NewNullLogger(),
+		})
 		w.must(err)
 		server, program := memnet.Serve(p), *w.http
 		w.t.Cleanup(server.Close)
@@ -74,7 +65,7 @@ func (w *world) addApplication(name, path string) {
 func (w *world) callDirectly(app *application) error {
 	c := app.copy
 	if w.application != "copy" {
-		secret, err := w.ReadWithContext(w.t.Context(), app.path+"/"+app.name)
+		secret, err := w.vault.Request(w.t.Context(), read, app.path+"/"+app.name, nil)
 		if err != nil {
 			return err
 		}

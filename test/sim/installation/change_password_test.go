@@ -8,10 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/agent/byhand"
-	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -26,17 +24,10 @@ func (w *world) changePassword(name, message string) {
 		defer w.stopApplications(name, "stop all applications")()
 	}
 
-	client := enginetest.Client(func(operation logical.Operation, path string, data fields) (fields, []string, error) {
-		answer, err := w.asPerson(operation, path, data)
-		if err != nil {
-			return nil, nil, err
-		}
-		return answer.Data, answer.Warnings, nil
-	})
-
+	client := engine.New(w.personsVault)
 	for range 3 {
 		person := &changer{w: w, name: name, message: message, user: w.readStatus("integrations/" + name).Username}
-		if byhand.Change(w.t.Context(), client, person, estate.Status{Mount: "oracle-financials", Name: name}, time.Now()) != output.ExitCritical {
+		if byhand.Change(w.t.Context(), client, person, estate.Status{Mount: mountPath, Name: name}, time.Now()) != output.ExitCritical {
 			return
 		}
 		w.takeMinutes(name)

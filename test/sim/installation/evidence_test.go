@@ -142,7 +142,7 @@ type credential struct {
 }
 
 func (w *world) credential(name string) (c credential) {
-	secret, err := w.request(w.t.Context(), read, "creds/"+name, nil)
+	secret, err := w.vault.Request(w.t.Context(), read, "creds/"+name, nil)
 	w.must(err)
 	w.decode(secret, &c)
 	return c

@@ -93,7 +93,7 @@ func (w *world) retirePasswords() {
 	}
 	w.wantAccess(1, "")
 
-	creds, err := w.request(w.t.Context(), read, "creds/gl", nil)
+	creds, err := w.vault.Request(w.t.Context(), read, "creds/gl", nil)
 	w.must(err)
 
 	retire := func(want string) {

@@ -21,7 +21,7 @@ func (w *world) managed(name string) bool {
 func (w *world) hasAccess(app *application) bool {
 	c := app.copy
 	if w.application != "copy" {
-		secret, err := w.ReadWithContext(w.t.Context(), "creds/"+app.name)
+		secret, err := w.vault.Request(w.t.Context(), read, "creds/"+app.name, nil)
 		if err != nil {
 			return false
 		}

@@ -82,7 +82,7 @@ func (s watchedStorage) Put(ctx context.Context, entry *logical.StorageEntry) er
 // agent does.
 func (w *world) startAgent() {
 	var mu sync.Mutex
-	mount := estate.Mount{Path: "oracle-financials"}
+	mount := estate.Mount{Path: mountPath}
 	source := func() estate.Snapshot {
 		mu.Lock()
 		defer mu.Unlock()
@@ -119,7 +119,7 @@ func (w *world) startAgent() {
 
 // readReport returns the mount with the changes since its last report.
 func (w *world) readReport(ctx context.Context, mount estate.Mount) estate.Mount {
-	secret, err := w.request(ctx, read, "report", fields{"since": mount.Revision})
+	secret, err := w.vault.Request(ctx, read, "report", fields{"since": mount.Revision})
 	if err != nil {
 		return mount.Down(err.Error())
 	}

@@ -4,6 +4,7 @@ package installation_test
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -33,16 +34,25 @@ var rights = sync.OnceValue(func() (all []*regexp.Regexp) {
 	return all
 })
 
+// servePerson serves a request that a shipped policy must allow, and notes its result.
+func (w *world) servePerson(ctx context.Context, request *logical.Request) (*logical.Response, error) {
+	asked := string(request.Operation) + " " + request.Path
+	if !slices.ContainsFunc(rights(), func(r *regexp.Regexp) bool { return r.MatchString(asked) }) {
+		w.fail("guarantee 3: no shipped policy allows %s", asked)
+	}
+
+	response, err := w.serve(ctx, request)
+	if request.Operation != read {
+		w.note("%s %v: %v", asked, slices.Sorted(maps.Keys(request.Data)), cmp.Or(err, response.Error(), errors.New("done")))
+	}
+	return response, err
+}
+
+// asPerson sends the request of an operator or administrator. The error of a refusal has only the engine's text.
 func (w *world) asPerson(operation logical.Operation, path string, data fields) (*api.Secret, error) {
-	if !slices.ContainsFunc(rights(), func(r *regexp.Regexp) bool { return r.MatchString(string(operation) + " " + path) }) {
-		w.fail("guarantee 3: no shipped policy allows %s %s", operation, path)
-	}
-	secret, err := w.request(w.t.Context(), operation, path, data)
-	if refusal := new(api.ResponseError); errors.As(err, &refusal) {
+	secret, err := w.personsVault.Request(w.t.Context(), operation, path, data)
+	if refusal, ok := errors.AsType[*api.ResponseError](err); ok && len(refusal.Errors) > 0 {
 		err = errors.New(refusal.Errors[0])
-	}
-	if operation != read {
-		w.note("%s %s %v: %v", operation, path, slices.Sorted(maps.Keys(data)), cmp.Or(err, errors.New("done")))
 	}
 	return secret, err
 }

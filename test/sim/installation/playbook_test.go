@@ -31,7 +31,7 @@ func (w *world) runPlaybook() {
 		f["verify_connection"] = w.playbookRuns%2 == 0
 		before := w.readStatus("status/" + name)
 		refused := w.refusedLogins(name)
-		_, _ = w.request(w.t.Context(), write, "integrations/"+name, f)
+		_, _ = w.vault.Request(w.t.Context(), write, "integrations/"+name, f)
 		w.playbookRefusals[name] += w.refusedLogins(name) - refused
 		if after := w.readStatus("status/" + name); before.State == "ok" && after.Version != before.Version {
 			w.fail("guarantee 1: a repeated write has replaced the working password of %s", name)

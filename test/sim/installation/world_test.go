@@ -3,10 +3,7 @@
 package installation_test
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
@@ -21,9 +18,9 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	"github.com/hashicorp/vault/api"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
@@ -33,6 +30,8 @@ import (
 )
 
 const (
+	mountPath = "oracle-financials"
+
 	day = 24 * time.Hour
 
 	podURL, domainURL, otherURL = "https://localhost:8443", "https://localhost:8445", "https://localhost:8447"
@@ -84,6 +83,9 @@ type world struct {
 	playbookRuns     int
 	playbookRefusals map[string]int // the failed logins that runPlaybook has caused, by integration
 
+	vault        *enginetest.Vault
+	personsVault *enginetest.Vault // allows only what the shipped policies do
+
 	mail, pager   inbox         // the receivers for everything and for critical messages
 	written       chan struct{} // signals that the engine has tried to write
 	ignoresSigner bool          // operators do not act on messages about the signer
@@ -122,6 +124,8 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 		Transport: &http.Transport{DialTLSContext: w.dial, DisableKeepAlives: true}, Timeout: time.Minute,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
+	w.vault = enginetest.NewVault(t, mountPath, w.serve)
+	w.personsVault = enginetest.NewVault(t, mountPath, w.servePerson)
 	w.start(mounttest.NewStorage(nil, nil))
 	w.startAgent()
 	t.Cleanup(func() {
@@ -199,34 +203,13 @@ func (w *world) copyOf(s *mounttest.Storage) *mounttest.Storage {
 	return copied
 }
 
-// request calls a public path of the mount, and returns what Vault's client would.
-func (w *world) request(ctx context.Context, operation logical.Operation, path string, data fields) (*api.Secret, error) {
-	var b logical.Backend
-	req := &logical.Request{Operation: operation, Path: path, Data: data, MountPoint: "oracle-financials/"}
-	w.locked(func() { b, req.Storage = w.backend, w.storage })
-
-	if operation == write {
-		if checked, exists, _ := b.HandleExistenceCheck(ctx, req); checked && !exists {
-			req.Operation = logical.CreateOperation
-		}
-	}
-
-	response, err := b.HandleRequest(ctx, req)
-	var coded logical.HTTPCodedError
-	switch {
-	case errors.As(err, &coded):
-		return nil, &api.ResponseError{StatusCode: coded.Code(), Errors: []string{err.Error()}}
-	case err != nil || response == nil:
-		return &api.Secret{}, err
-	case response.IsError():
-		return nil, &api.ResponseError{StatusCode: http.StatusBadRequest, Errors: []string{response.Error().Error()}}
-	}
-
-	text, err := json.Marshal(fields{"data": response.Data, "warnings": response.Warnings})
-	if err != nil {
-		return nil, err
-	}
-	return api.ParseSecret(bytes.NewReader(text))
+// serve passes a request to the active process.
+func (w *world) serve(ctx context.Context, request *logical.Request) (*logical.Response, error) {
+	w.mu.Lock()
+	b := w.backend
+	storage := w.storage
+	w.mu.Unlock()
+	return enginetest.Serve(ctx, b, storage, request)
 }
 
 func (w *world) advance(d time.Duration) {

@@ -6,10 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/agent/byhand"
-	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
@@ -17,17 +15,9 @@ import (
 
 // changePassword runs the agent's command of that name for an operator who knows that the stored password is valid, and enters it again.
 func (w *world) changePassword() {
-	vault := enginetest.Client(func(operation logical.Operation, path string, data fields) (fields, []string, error) {
-		response, err := w.request(w.t.Context(), operation, path, data)
-		if err != nil {
-			return nil, nil, err
-		}
-		return response.Data, response.Warnings, nil
-	})
-
 	person := &changer{world: w}
 	person.user, person.password = w.stored()
-	code := byhand.Change(w.t.Context(), vault, person, estate.Status{Mount: "m", Name: "gl"}, time.Now())
+	code := byhand.Change(w.t.Context(), engine.New(w.vault), person, estate.Status{Mount: "m", Name: "gl"}, time.Now())
 	if code != output.ExitOK {
 		w.locked(func() { w.fail(3, "change-password exits with %d, although the password is valid", code) })
 	}

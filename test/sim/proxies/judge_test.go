@@ -212,7 +212,7 @@ func (w *world) judgeRecovery() {
 // judgeAgreement checks property 4.
 func (w *world) judgeAgreement() {
 	synctest.Wait() // no check may end between the two reads
-	creds, err := w.request(w.t.Context(), logical.ReadOperation, "creds/gl", fields{"watch": true})
+	creds, err := w.vault.Request(w.t.Context(), logical.ReadOperation, "creds/gl", fields{"watch": true})
 	mounttest.Must(w.t, err)
 	if err := mounttest.CompareRefusal(w.read("status/gl"), creds.Data); err != nil {
 		w.locked(func() { w.fail(4, "%v", err) })

@@ -1,9 +1,7 @@
 package proxies_test
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -18,6 +16,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -45,6 +44,7 @@ type world struct {
 	pod       *oraclesim.Pod
 	simulator http.Handler
 	dial      oracle.Dialer // the engine's dialer
+	vault     *enginetest.Vault
 	storage   logical.InmemStorage
 	busy      sync.WaitGroup // programs and operators
 	changed   string         // the user whose password was last set outside Vault
@@ -105,6 +105,7 @@ func newWorld(t *testing.T, s setup) *world {
 		time.Sleep(time.Hour)
 	})
 
+	w.vault = enginetest.NewVault(t, "m", w.serve)
 	w.startVault()
 	w.install()
 	w.locked(func() { w.began, w.visits, w.refusals = time.Now(), nil, nil }) // the logins of the trial rotation excuse nothing
@@ -116,7 +117,7 @@ func newWorld(t *testing.T, s setup) *world {
 
 func (w *world) install() {
 	write := func(path string, data fields) {
-		_, err := w.request(w.t.Context(), logical.UpdateOperation, path, data)
+		_, err := w.vault.Request(w.t.Context(), logical.UpdateOperation, path, data)
 		mounttest.Must(w.t, err)
 	}
 	write("config", fields{"allowed_hosts": "localhost"})
@@ -169,7 +170,7 @@ func (w *world) install() {
 }
 
 func (w *world) read(path string) fields {
-	secret, err := w.request(w.t.Context(), logical.ReadOperation, path, nil)
+	secret, err := w.vault.Request(w.t.Context(), logical.ReadOperation, path, nil)
 	mounttest.Must(w.t, err)
 	return secret.Data
 }
@@ -212,51 +213,31 @@ func (w *world) stopVault(hangs bool) {
 	}
 }
 
-// request calls a path of the mount, and returns what Vault's client would.
-func (w *world) request(ctx context.Context, operation logical.Operation, path string, data fields) (*api.Secret, error) {
+// serve passes a request to the engine. There is no response if Vault is down, or stops during the request.
+func (w *world) serve(ctx context.Context, request *logical.Request) (*logical.Response, error) {
 	var b logical.Backend
-	var down bool
-	w.locked(func() { b, down = w.engine, w.vaultHangs })
-	if down {
+	var hangs bool
+	w.locked(func() { b, hangs = w.engine, w.vaultHangs })
+	if hangs {
 		sleep(ctx, time.Minute)
 	}
-	errDown := errors.New("vault is down")
 	if b == nil {
-		return nil, errDown
+		return nil, enginetest.ErrNoResponse
 	}
 
-	req := &logical.Request{Operation: operation, Path: path, Data: data, MountPoint: "m/", Storage: &w.storage}
-	if operation == logical.UpdateOperation {
-		if checked, exists, _ := b.HandleExistenceCheck(ctx, req); checked && !exists {
-			req.Operation = logical.CreateOperation
-		}
-	}
+	response, err := enginetest.Serve(ctx, b, &w.storage, request)
 
-	response, err := b.HandleRequest(ctx, req)
-	w.locked(func() { down = w.engine != b })
-
-	var coded logical.HTTPCodedError
-	switch {
-	case down:
-		return nil, errDown
-	case errors.As(err, &coded):
-		return nil, &api.ResponseError{StatusCode: coded.Code(), Errors: []string{err.Error()}}
-	case err != nil || response == nil:
-		return &api.Secret{}, err
-	case response.IsError():
-		return nil, &api.ResponseError{StatusCode: http.StatusBadRequest, Errors: []string{response.Error().Error()}}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.engine != b {
+		return nil, enginetest.ErrNoResponse
 	}
-
-	text, err := json.Marshal(fields{"data": response.Data, "warnings": response.Warnings})
-	if err != nil {
-		return nil, err
-	}
-	return api.ParseSecret(bytes.NewReader(text))
+	return response, err
 }
 
 // operate makes an operator's request, and notes its result.
 func (w *world) operate(operation logical.Operation, path string, data fields) (fields, error) {
-	secret, err := w.request(w.t.Context(), operation, path, data)
+	secret, err := w.vault.Request(w.t.Context(), operation, path, data)
 	if refusal := new(api.ResponseError); errors.As(err, &refusal) {
 		err = errors.New(refusal.Errors[0])
 	}
@@ -326,12 +307,10 @@ func (r *replica) ReadWithDataWithContext(ctx context.Context, path string, argu
 	if r.alive.Err() != nil {
 		return nil, r.alive.Err()
 	}
-	w, data, began := r.world, fields{}, time.Now()
-	for name, values := range arguments {
-		data[name] = values[0]
-	}
 
-	secret, err := w.request(ctx, logical.ReadOperation, strings.TrimPrefix(path, "m/"), data)
+	w := r.world
+	began := time.Now()
+	secret, err := w.vault.API.Logical().ReadWithDataWithContext(ctx, path, arguments)
 	if err == nil {
 		w.locked(func() {
 			r.user, _ = secret.Data["username"].(string)
@@ -342,7 +321,7 @@ func (r *replica) ReadWithDataWithContext(ctx context.Context, path string, argu
 				r.password, _ = secret.Data["password"].(string)
 			}
 
-			if data["refused_logins"] != nil {
+			if arguments["refused_logins"] != nil {
 				for _, v := range w.visits {
 					v.reported = v.reported || v.from == r && !v.began.After(began)
 				}

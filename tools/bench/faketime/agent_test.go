@@ -15,6 +15,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent"
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/test/mailbox"
@@ -57,7 +58,7 @@ func startAgent(m *mount, smtpServer, stateDir string) (stop func()) {
 	path := filepath.Join(t.TempDir(), "agent.yaml")
 	must(t, os.WriteFile(path, fmt.Appendf(nil, "vault: {address: %q}\nstate_dir: %q\nreceivers:\n"+
 		"  - {name: mail, type: email, smtp_server: %q, tls: none, from: vault@example.com, to: [operator@example.com]}\n",
-		m.client.Address(), stateDir, smtpServer), 0o600))
+		enginetest.Address, stateDir, smtpServer), 0o600))
 	daemon, err := agent.New(agent.Options{
 		Load: func() (config.Config, error) { return config.Load(path, func(string) string { return "" }) }, Log: log,
 		Connect: func(config.Config) (agent.Connection, error) {

@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	"github.com/hashicorp/vault/api"
 	"github.com/hashicorp/vault/sdk/logical"
 	"golang.org/x/sync/errgroup"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -67,7 +67,6 @@ type mount struct {
 	pod     *oraclesim.Pod
 	backend logical.Backend
 	storage logical.Storage
-	client  *api.Client
 	engine  *engine.Engine // the agent's client of the mount
 
 	mu      sync.Mutex
@@ -93,18 +92,17 @@ func newMount(t *testing.T, wrap func(*oracle.Client) rotation.Oracle) *mount {
 	m.backend, err = backend.New(backend.Options{Oracle: wrap(client)})(t.Context(), config)
 	must(t, err)
 	must(t, m.backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: m.storage}))
-	vault := memnet.Serve(m)
 	t.Cleanup(func() {
 		m.backend.Cleanup(context.Background())
 		time.Sleep(time.Minute) // for the answers that oracleDelay still holds back
-		vault.Close()
 		for _, server := range servers {
 			server.Close()
 		}
 	})
-	m.client, err = api.NewClient(&api.Config{Address: "https://localhost", HttpClient: &http.Client{Transport: &http.Transport{DialTLSContext: vault.Dial}}})
-	must(t, err)
-	m.engine = engine.New(m)
+
+	m.engine = engine.New(enginetest.NewVault(t, mountPath, func(ctx context.Context, request *logical.Request) (*logical.Response, error) {
+		return enginetest.Serve(ctx, m.backend, m.storage, request)
+	}))
 	must(t, m.write("config", engine.Fields{"allowed_hosts": "localhost"}))
 	must(t, m.write("directories/domain", engine.Fields{
 		"type": "identity_domain", "url": "https://" + domainAddress, "client_id": clientID, "client_secret": password,
@@ -134,46 +132,6 @@ func (m *mount) fill() {
 func (m *mount) write(path string, fields engine.Fields) error {
 	_, err := m.engine.Write(m.t.Context(), mountPath, path, fields, nil)
 	return err
-}
-
-// Client implements engine.Vault.
-func (m *mount) Client() (*api.Client, error) { return m.client, nil }
-
-// Rejected implements engine.Vault.
-func (*mount) Rejected() {}
-
-// ServeHTTP passes a read or a write to the engine, as Vault does.
-func (m *mount) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	request := &logical.Request{
-		Operation: logical.ReadOperation, Path: strings.TrimPrefix(r.URL.Path, "/v1/"+mountPath+"/"), MountPoint: mountPath + "/",
-		Storage: m.storage, Data: engine.Fields{},
-	}
-	for key, values := range r.URL.Query() {
-		request.Data[key] = values[0]
-	}
-
-	if r.Method != http.MethodGet {
-		body := json.NewDecoder(r.Body)
-		body.UseNumber()
-		if err := body.Decode(&request.Data); err != nil {
-			logical.RespondError(w, http.StatusBadRequest, err)
-			return
-		}
-		request.Operation = logical.UpdateOperation
-		if checked, exists, _ := m.backend.HandleExistenceCheck(r.Context(), request); checked && !exists {
-			request.Operation = logical.CreateOperation
-		}
-	}
-
-	response, err := m.backend.HandleRequest(r.Context(), request)
-	switch status, err := logical.RespondErrorCommon(request, response, err); {
-	case err != nil || status != 0:
-		logical.RespondError(w, status, err)
-	case response == nil:
-		w.WriteHeader(http.StatusNoContent)
-	default:
-		_ = json.NewEncoder(w).Encode(logical.LogicalResponseToHTTPResponse(response)) // the client reports a broken body
-	}
 }
 
 // serveOracle serves the pod or the domain, and counts its requests.

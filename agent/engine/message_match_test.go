@@ -1,0 +1,57 @@
+package engine_test
+
+import (
+	"context"
+	"net/http"
+	"testing"
+	"testing/synctest"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// Engines of earlier versions send no error code, so the agent falls back to their wording.
+func TestFailedRotationIsRecognizedWithAndWithoutCode(t *testing.T) {
+	t.Parallel()
+	for name, code := range map[string]usererror.Code{"this engine": usererror.RotationFailed, "an earlier engine": ""} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
+				e := engine.New(enginetest.NewVault(t, "erp", func(ctx context.Context, request *logical.Request) (*logical.Response, error) {
+					response, err := enginetest.Serve(ctx, m.Backend, m.Storage, request)
+					if code == "" && response.IsError() {
+						delete(response.Data, "data")
+					}
+					return response, err
+				}))
+				before, err := e.Status(t.Context(), "erp", "gl")
+				mounttest.Must(t, err)
+
+				mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusTooManyRequests, Domain: true}))
+				_, _, err = e.Rotate(t.Context(), "erp", "gl")
+				fault := engine.FaultOf(err)
+				after, err := e.Status(t.Context(), "erp", "gl")
+				mounttest.Must(t, err)
+
+				if fault.Code != code {
+					t.Errorf("the code of %q is %q, want %q", fault.Text, fault.Code, code)
+				}
+				if !fault.Throttled {
+					t.Errorf("Throttled of %q is false, want true", fault.Text)
+				}
+				if !fault.RecordedIn(after) {
+					t.Errorf("RecordedIn is false for %q and last_rotation_error %q, want true", fault.Text, after.RotationError)
+				}
+				if fault.RecordedIn(before) {
+					t.Error("RecordedIn is true for the status before the rotation, want false")
+				}
+			})
+		})
+	}
+}
