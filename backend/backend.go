@@ -53,11 +53,11 @@ type Options struct {
 	Version Version
 	// Oracle sends the requests to Oracle. If nil, the real HTTP client is used.
 	Oracle rotation.Oracle
-	// Jitter returns the factor by which a retry's delay is multiplied, between rotation.MinRetryJitter and rotation.MaxRetryJitter. If
+	// Jitter returns the factor by which a retry's delay is multiplied, between account.MinRetryJitter and account.MaxRetryJitter. If
 	// Jitter is nil, the factor is random.
 	Jitter func() float64
-	// OnError, if not nil, is called with the context and error of each failed request. Vault's responses have no field for a
-	// usererror.Code, so tests read the code here.
+	// OnError, if not nil, is called with the context and error of each failed request. Vault's responses have a
+	// usererror.Code only with the status 400, so tests read the code here.
 	OnError func(context.Context, error)
 }
 

@@ -240,7 +240,7 @@ func (s *Sweeper) ended(e *entry, result Result) {
 	s.reschedule(e.name, now)
 
 	if !e.inNextRuns.at.IsZero() && !e.at().After(now) {
-		// The job is still due, so its result was not stored. Delay it to avoid a busy loop.
+		// The job is due again: its result was not stored, or a rotation follows its check. Delay it to avoid a busy loop.
 		e.notBefore = now.Add(retryPause)
 		if e.times.Due.After(now) {
 			// Only a state change is left to store. That must not delay the next step of a rotation.
