@@ -101,8 +101,20 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		if tt.verified {
 			p = c.Promoted(newPassword, now, now).Current
 		}
-		if !p.Stored.Equal(newPassword) || p.LoggedIn != tt.verified || p.Previous.Equal(oldPassword) != tt.loggedIn || p.Previous.IsZero() {
-			t.Errorf("%s: stored %q, logged in %v, previous %q", name, p.Stored.Reveal(), p.LoggedIn, p.Previous.Reveal())
+
+		if !p.Stored.Equal(newPassword) {
+			t.Errorf("%s: stored password = %q, want %q", name, p.Stored.Reveal(), newPassword.Reveal())
+		}
+		if p.LoggedIn != tt.verified {
+			t.Errorf("%s: LoggedIn = %v, want %v", name, p.LoggedIn, tt.verified)
+		}
+
+		wantPrevious := "older"
+		if tt.loggedIn {
+			wantPrevious = oldPassword.Reveal()
+		}
+		if got := p.Previous.Reveal(); got != wantPrevious {
+			t.Errorf("%s: previous password = %q, want %q", name, got, wantPrevious)
 		}
 
 		var got account.Candidate
@@ -110,8 +122,17 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 			got = p.Candidates[0]
 		}
 
-		if len(p.Candidates) > 1 || !got.Password.Equal(tt.want.Password) || got.Own != tt.want.Own || got.Acknowledged != tt.want.Acknowledged {
-			t.Errorf("%s: candidates %+v, the first is %q", name, p.Candidates, got.Password.Reveal())
+		if len(p.Candidates) > 1 {
+			t.Errorf("%s: got %d candidates, want at most 1", name, len(p.Candidates))
+		}
+		if !got.Password.Equal(tt.want.Password) {
+			t.Errorf("%s: candidate = %q, want %q", name, got.Password.Reveal(), tt.want.Password.Reveal())
+		}
+		if got.Own != tt.want.Own {
+			t.Errorf("%s: candidate's Own = %v, want %v", name, got.Own, tt.want.Own)
+		}
+		if got.Acknowledged != tt.want.Acknowledged {
+			t.Errorf("%s: candidate's Acknowledged = %v, want %v", name, got.Acknowledged, tt.want.Acknowledged)
 		}
 	}
 }

@@ -89,8 +89,17 @@ func TestNextRotationProperties(t *testing.T) {
 		if next.IsZero() {
 			return
 		}
-		if next.Before(b.Last) || next.Before(b.NotBefore) || next.Year() > 9999 || next.Location() != time.UTC {
-			rt.Fatalf("next is %v", next)
+		if next.Before(b.Last) {
+			rt.Fatalf("next = %v, want no earlier than the last rotation at %v", next, b.Last)
+		}
+		if next.Before(b.NotBefore) {
+			rt.Fatalf("next = %v, want no earlier than NotBefore, %v", next, b.NotBefore)
+		}
+		if next.Year() > 9999 {
+			rt.Fatalf("next = %v, want a year up to 9999", next)
+		}
+		if next.Location() != time.UTC {
+			rt.Fatalf("next is in %v, want UTC", next.Location())
 		}
 
 		if _, err := next.MarshalJSON(); err != nil {
@@ -208,8 +217,13 @@ func TestNextRotationNeverMovesBack(t *testing.T) {
 		if !moved.IsZero() && (next.IsZero() || moved.Before(next)) {
 			rt.Fatalf("at %v it is %v, at %v it is %v", now, next, later, moved)
 		}
-		if due && p.RotationWindow == 0 && !later.Before(b.Last) && now.After(b.Last) && !rotationDue(p, b, later) {
-			rt.Fatalf("due at %v and not at %v", now, later)
+
+		// A due rotation stays due, unless its window can close or the clock is behind the last rotation.
+		if p.RotationWindow != 0 || !now.After(b.Last) {
+			return
+		}
+		if due && !rotationDue(p, b, later) {
+			rt.Fatalf("not due at %v, want it still due as at %v", later, now)
 		}
 	})
 }

@@ -265,8 +265,18 @@ func TestPolicyWithoutRotationFieldsRotatesNothing(t *testing.T) {
 	if err := json.Unmarshal([]byte(`{"check_period":7200000000000,"check_schedule":"","password_max_age":0,"failure_threshold":3}`), &p); err != nil {
 		t.Fatal(err)
 	}
-	if p.PasswordLength != 24 || p.RotationKey() != "" || p.CheckPeriod != 2*time.Hour || p.Validate() != nil {
-		t.Errorf("read as %+v", p)
+
+	if err := p.Validate(); err != nil {
+		t.Errorf("Validate() = %v, want nil", err)
+	}
+	if p.PasswordLength != 24 {
+		t.Errorf("PasswordLength = %d, want 24", p.PasswordLength)
+	}
+	if key := p.RotationKey(); key != "" {
+		t.Errorf("RotationKey() = %q, want none", key)
+	}
+	if p.CheckPeriod != 2*time.Hour {
+		t.Errorf("CheckPeriod = %v, want 2h", p.CheckPeriod)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -19,15 +20,26 @@ func TestRetryBacksOffAndStops(t *testing.T) {
 	for n, want := range []time.Duration{1, 2, 4, 8, 16, 32, 64, 128, 256} {
 		r = r.Failed(now, 1)
 		at, ok := r.Due(now)
-		if delay := at.Sub(now); delay != want*time.Minute || !ok || r.Failures != n+1 || r.Stopped || !r.NotBefore.Equal(at) {
-			t.Errorf("after failure %d: %v, %v, %+v; want %v", n+1, delay, ok, r, want*time.Minute)
+
+		wantRetry := account.Retry{Failures: n + 1, NotBefore: now.Add(want * time.Minute)}
+		if diff := cmp.Diff(wantRetry, r); diff != "" {
+			t.Errorf("retry after failure %d (-want +got):\n%s", n+1, diff)
+		}
+		if !ok || !at.Equal(wantRetry.NotBefore) {
+			t.Errorf("after failure %d: Due = %v, %v, want %v, true", n+1, at, ok, wantRetry.NotBefore)
 		}
 		now = at
 	}
 
 	r = r.Failed(now, 1)
-	if at, ok := r.Due(now); ok || !at.IsZero() || !r.Stopped || r.Failures != account.MaxRotationRetries {
-		t.Errorf("after the last failure: %v, %v, %+v", at, ok, r)
+	if at, ok := r.Due(now); ok || !at.IsZero() {
+		t.Errorf("after the last failure: Due = %v, %v, want the zero time, false", at, ok)
+	}
+	if !r.Stopped {
+		t.Error("after the last failure: Stopped = false, want true")
+	}
+	if r.Failures != account.MaxRotationRetries {
+		t.Errorf("after the last failure: Failures = %d, want %d", r.Failures, account.MaxRotationRetries)
 	}
 	if at, ok := r.Due(now.Add(account.MaxPeriod)); ok {
 		t.Errorf("stopped, it is tried again at %v", at)
@@ -115,9 +127,16 @@ func TestRetryProperties(t *testing.T) {
 			if delay <= before && before < 4*time.Hour {
 				rt.Fatalf("failure %d waits %v after one of %v", r.Failures, delay, before)
 			}
-			if delay < 45*time.Second || delay > 450*time.Minute || r.Failures != failures+1 || r.Stopped != (r.Failures >= 10) {
-				rt.Fatalf("%+v waits %v", r, delay)
+			if delay < 45*time.Second || delay > 450*time.Minute {
+				rt.Fatalf("delay after failure %d = %v, want from 45s to 7h30m", r.Failures, delay)
 			}
+			if r.Failures != failures+1 {
+				rt.Fatalf("Failures = %d, want %d", r.Failures, failures+1)
+			}
+			if want := r.Failures >= 10; r.Stopped != want {
+				rt.Fatalf("Stopped after failure %d = %v, want %v", r.Failures, r.Stopped, want)
+			}
+
 			now, before = r.NotBefore, delay
 		}
 	})

@@ -5,6 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -46,9 +49,9 @@ func TestRules(t *testing.T) {
 			}
 
 			got := s.Rules()
-			if got.MaxAge != *days(tt.age) || got.Warning != *days(tt.warning) || got.FromDirectory != tt.byDirectory ||
-				(got.LockAfter == nil) != (tt.lockAfter == nil) || got.LockAfter != nil && *got.LockAfter != *tt.lockAfter {
-				t.Errorf("%s: %+v", name, got)
+			want := account.Rules{MaxAge: *days(tt.age), Warning: *days(tt.warning), LockAfter: tt.lockAfter, FromDirectory: tt.byDirectory}
+			if diff := cmp.Diff(want, got, cmpopts.IgnoreFields(account.Rules{}, "Unenforced")); diff != "" {
+				t.Errorf("%s, stale %v: rules (-want +got):\n%s", name, stale, diff)
 			}
 
 			on := func(days int) time.Time {
@@ -104,8 +107,11 @@ func TestPasswordSet(t *testing.T) {
 		if byDirectory != tt.byDirectory {
 			t.Errorf("%s: by the directory: %v", name, byDirectory)
 		}
-		if !byDirectory && !at.Equal(accounttest.Start) || name == "the directory knows" && !at.Equal(inDirectory) {
-			t.Errorf("%s: %v", name, at)
+		if !byDirectory && !at.Equal(accounttest.Start) {
+			t.Errorf("%s: set at %v, want %v", name, at, accounttest.Start)
+		}
+		if name == "the directory knows" && !at.Equal(inDirectory) {
+			t.Errorf("%s: set at %v, want %v", name, at, inDirectory)
 		}
 	}
 }

@@ -51,8 +51,14 @@ func TestSignerNext(t *testing.T) {
 			}
 
 			step, at := s.Next(now)
-			if step != tt.step || tt.at.IsZero() && at.After(now) || !tt.at.IsZero() && !at.Equal(tt.at) {
-				t.Errorf("%s at %v", step, at)
+			if step != tt.step {
+				t.Errorf("step = %s, want %s", step, tt.step)
+			}
+			if tt.at.IsZero() && at.After(now) {
+				t.Errorf("due at %v, want no later than %v", at, now)
+			}
+			if !tt.at.IsZero() && !at.Equal(tt.at) {
+				t.Errorf("due at %v, want %v", at, tt.at)
 			}
 		})
 	}

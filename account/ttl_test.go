@@ -79,8 +79,11 @@ func TestCredentialTTLEndsByNextRotation(t *testing.T) {
 		offset := time.Duration(rapid.Int64Range(-7200, 3*86400).Draw(rt, "seconds after the due time")) * time.Second
 		now := s.NextRotation(accounttest.Start).Add(offset)
 		ttl, left := s.CredentialTTL(now), s.NextRotation(now).Sub(now)
-		if ttl < time.Second || ttl > time.Hour || left >= time.Second && ttl > left {
-			rt.Fatalf("CredentialTTL = %v, with the next rotation in %v", ttl, left)
+		if ttl < time.Second || ttl > time.Hour {
+			rt.Fatalf("CredentialTTL = %v, want from 1s to 1h", ttl)
+		}
+		if left >= time.Second && ttl > left {
+			rt.Fatalf("CredentialTTL = %v, want at most the %v until the next rotation", ttl, left)
 		}
 	})
 }

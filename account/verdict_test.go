@@ -228,8 +228,18 @@ func TestJudge(t *testing.T) {
 			}
 
 			v := account.Judge(s, accounttest.Start.Add(tt.age))
-			if v.State != tt.state || v.Severity != tt.severity || v.Reason != tt.reason || v.Confidence != tt.confidence {
-				t.Errorf("got %s %s %s %s", v.State, v.Severity, v.Reason, v.Confidence)
+
+			if v.State != tt.state {
+				t.Errorf("state = %q, want %q", v.State, tt.state)
+			}
+			if v.Severity != tt.severity {
+				t.Errorf("severity = %q, want %q", v.Severity, tt.severity)
+			}
+			if v.Reason != tt.reason {
+				t.Errorf("reason = %q, want %q", v.Reason, tt.reason)
+			}
+			if v.Confidence != tt.confidence {
+				t.Errorf("confidence = %q, want %q", v.Confidence, tt.confidence)
 			}
 			if state, severity := v.Reason.ShownAs(); state != v.State || severity != v.Severity && !v.Raised {
 				t.Errorf("%s is shown as %s %s, and said to be shown as %s %s", v.Reason, v.State, v.Severity, state, severity)

@@ -20,6 +20,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -299,8 +301,9 @@ func TestTLSSessionsAreResumed(t *testing.T) {
 		resumed = append(resumed, r.TLS.DidResume)
 		addresses[r.RemoteAddr] = true
 	}
-	if len(resumed) != 3 || resumed[0] || !resumed[1] || !resumed[2] {
-		t.Errorf("the sessions were resumed: %v, want all but the first", resumed)
+
+	if diff := cmp.Diff([]bool{false, true, true}, resumed); diff != "" {
+		t.Errorf("resumed sessions (-want +got):\n%s", diff)
 	}
 	if len(addresses) != 3 {
 		t.Errorf("three requests came over %d connections", len(addresses))

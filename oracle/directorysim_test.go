@@ -194,8 +194,18 @@ func TestLookUpFailuresOnSimulator(t *testing.T) {
 
 			directory := map[oracle.DirectoryKind]oracle.Directory{"fusion": fusion, "identity_domain": domain}[test.kind]
 			look := newClient(t).LookUp(within(t, patience), directory, user)
-			if look.Login != test.login || look.Answer.Outcome != test.outcome || look.Answer.Delivery != test.delivery || simRequests(p) != test.requests {
-				t.Errorf("%s, %+v after %q", look.Login, look.Answer, simRequests(p))
+
+			if look.Login != test.login {
+				t.Errorf("login = %s, want %s", look.Login, test.login)
+			}
+			if look.Answer.Outcome != test.outcome {
+				t.Errorf("outcome = %s (%q), want %s", look.Answer.Outcome, look.Answer.Detail, test.outcome)
+			}
+			if look.Answer.Delivery != test.delivery {
+				t.Errorf("delivery = %s, want %s", look.Answer.Delivery, test.delivery)
+			}
+			if got := simRequests(p); got != test.requests {
+				t.Errorf("requests = %q, want %q", got, test.requests)
 			}
 			if found := look.Status.Found == oracle.Yes; found != (test.outcome == oracle.OK) || (!found && !cmp.Equal(look.Status, oracle.UserStatus{})) {
 				t.Errorf("view = %+v", look.Status)

@@ -179,7 +179,11 @@ func wantAnswer(t *testing.T, got, want oracle.Answer) {
 	if got != want {
 		t.Errorf("answer = %+v, want %+v", got, want)
 	}
-	if words != anything && !strings.Contains(got.Detail, words) || (words == "" && got.Detail != "") {
+
+	if words == "" && got.Detail != "" {
+		t.Errorf("detail = %q, want none", got.Detail)
+	}
+	if words != anything && !strings.Contains(got.Detail, words) {
 		t.Errorf("detail = %q, want %q in it", got.Detail, words)
 	}
 	if strings.Contains(got.Detail, password) {
@@ -191,5 +195,16 @@ func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// wantNumberInBody checks that got is the number under key in a decoded JSON object, and lies between 0 and limit.
+func wantNumberInBody(t *testing.T, object map[string]any, key string, got, limit int) {
+	t.Helper()
+	if n, ok := object[key].(float64); !ok || n != float64(got) {
+		t.Errorf("%s = %d, want %#v", key, got, object[key])
+	}
+	if got < 0 || got > limit {
+		t.Errorf("%s = %d, want from 0 to %d", key, got, limit)
 	}
 }

@@ -6,11 +6,14 @@ import (
 	"io"
 	"mime"
 	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -126,32 +129,54 @@ func wantFacts(t *testing.T, user map[string]any, view oracle.UserStatus) {
 		"change":  {view.MustChange, []any{word["mustChange"]}},
 		"cannot":  {view.CannotExpire, []any{word["cantExpire"]}},
 	} {
-		if (fact.got == oracle.Yes && !slices.Contains(fact.said, any(true))) ||
-			(fact.got == oracle.No && (!slices.Contains(fact.said, any(false)) || slices.Contains(fact.said, any(true)))) {
-			t.Errorf("%s = %q of %v", name, fact.got, fact.said)
+		want := oracle.NotKnown
+		switch {
+		case slices.Contains(fact.said, any(true)):
+			want = oracle.Yes
+		case slices.Contains(fact.said, any(false)):
+			want = oracle.No
+		}
+		if fact.got != oracle.NotKnown && fact.got != want {
+			t.Errorf("%s = %q, want %q for %v", name, fact.got, want, fact.said)
 		}
 	}
 
-	if n, ok := state["loginAttempts"].(float64); view.LoginAttempts != nil && (!ok || n != float64(*view.LoginAttempts) || n < 0 || n > 1e6) {
-		t.Errorf("attempts = %d of %v", *view.LoginAttempts, state["loginAttempts"])
+	if view.LoginAttempts != nil {
+		wantNumberInBody(t, state, "loginAttempts", *view.LoginAttempts, 1e6)
 	}
 	if (!view.LockedSince.IsZero() || view.LockReason != "") && view.Locked != oracle.Yes {
 		t.Errorf("a lock that is none since %v for %q", view.LockedSince, view.LockReason)
 	}
-	if id, _ := user["id"].(string); view.ID != "" && (view.ID != id || len(id) > 128 || !pathSegment.MatchString(id)) {
-		t.Errorf("id = %q of %v", view.ID, user["id"])
+
+	if view.ID != "" {
+		if id, _ := user["id"].(string); view.ID != id {
+			t.Errorf("id = %q, want %q", view.ID, id)
+		}
+		if len(view.ID) > 128 || !pathSegment.MatchString(view.ID) {
+			t.Errorf("id = %q, want one path segment of at most 128 bytes", view.ID)
+		}
 	}
 
 	roles, isList := user["roles"].([]any)
-	if len(view.Roles) > oracle.MaxRoles || len(view.Roles) > len(roles) || (view.RolesKnown && !isList) {
-		t.Errorf("roles = %q of %v", view.Roles, user["roles"])
+	if limit := min(oracle.MaxRoles, len(roles)); len(view.Roles) > limit {
+		t.Errorf("roles = %q, want at most %d of %v", view.Roles, limit, user["roles"])
+	}
+	if view.RolesKnown && !isList {
+		t.Errorf("RolesKnown = true, want false for %v", user["roles"])
 	}
 	for _, role := range view.Roles {
 		wantPresentable(t, "role", role)
 	}
+
 	for _, instant := range []time.Time{view.LockedSince, view.PasswordSet, view.LastLogin} {
-		if !instant.IsZero() && (instant.Year() < 2000 || instant.Year() > 2199 || instant.Location() != time.UTC) {
-			t.Errorf("time = %v", instant)
+		if instant.IsZero() {
+			continue
+		}
+		if instant.Year() < 2000 || instant.Year() > 2199 {
+			t.Errorf("time = %v, want a year from 2000 to 2199", instant)
+		}
+		if instant.Location() != time.UTC {
+			t.Errorf("time = %v, want it in UTC", instant)
 		}
 	}
 }
@@ -179,19 +204,34 @@ func FuzzToken(f *testing.F) {
 			Life  float64 `json:"expires_in"`
 			Error string  `json:"error"`
 		}
-
 		_ = json.Unmarshal(body, &said)
+
 		if (token != "") != (answer.Outcome == oracle.OK) || answer.Outcome == oracle.NoRows {
 			t.Errorf("token %q with %s", token, answer.Outcome)
 		}
-		if token != "" && (status != 200 || len(token) > oracle.MaxToken || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r >= 0x7f })) {
-			t.Errorf("token %q of %d", token, status)
+		if token != "" && status != 200 {
+			t.Errorf("token = %q, want none with status %d", token, status)
 		}
-		if life < 0 || life > oracle.MaxTokenLife || (life > 0 && token == "") || (said.Life > 0 && life.Seconds() > said.Life) {
-			t.Errorf("life = %v of %v", life, said.Life)
+		if len(token) > oracle.MaxToken {
+			t.Errorf("token has %d bytes, want at most %d", len(token), oracle.MaxToken)
 		}
-		if answer.Outcome == oracle.Refused && status != 401 && (status != 400 || said.Error == "") {
-			t.Errorf("refused by %d with %q", status, body)
+		if strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r >= 0x7f }) {
+			t.Errorf("token = %q, want only visible ASCII", token)
+		}
+
+		if life < 0 || life > oracle.MaxTokenLife {
+			t.Errorf("life = %v, want from 0 to %v", life, oracle.MaxTokenLife)
+		}
+		if life > 0 && token == "" {
+			t.Errorf("life = %v, want 0 without a token", life)
+		}
+		if said.Life > 0 && life.Seconds() > said.Life {
+			t.Errorf("life = %v, want at most the %v seconds of expires_in", life, said.Life)
+		}
+
+		oauthError := status == 400 && said.Error != ""
+		if answer.Outcome == oracle.Refused && status != 401 && !oauthError {
+			t.Errorf("refused by %d with %q, want that only for 401, or 400 with an OAuth error", status, body)
 		}
 
 		wantPresentable(t, "detail", answer.Detail)
@@ -230,13 +270,19 @@ func FuzzRules(f *testing.F) {
 			"passwordExpireWarning": {rules.Warning, 24 * time.Hour},
 			"lockoutDuration":       {rules.LockDuration, time.Minute},
 		} {
-			if n, ok := said[name].(float64); rule.got != nil && (!ok || *rule.got < 0 || *rule.got > century || float64(*rule.got/rule.unit) != n) {
-				t.Errorf("%s = %v of %v", name, *rule.got, said[name])
+			if rule.got == nil {
+				continue
+			}
+			if *rule.got < 0 || *rule.got > century {
+				t.Errorf("%s = %v, want from 0 to %v", name, *rule.got, century)
+			}
+			if n, ok := said[name].(float64); !ok || float64(*rule.got/rule.unit) != n {
+				t.Errorf("%s = %v, want %#v times %v", name, *rule.got, said[name], rule.unit)
 			}
 		}
 
-		if n, ok := said["maxIncorrectAttempts"].(float64); rules.LockAfter != nil && (!ok || float64(*rules.LockAfter) != n || n < 0 || n > 1e6) {
-			t.Errorf("lock after %d of %v", *rules.LockAfter, said["maxIncorrectAttempts"])
+		if rules.LockAfter != nil {
+			wantNumberInBody(t, said, "maxIncorrectAttempts", *rules.LockAfter, 1e6)
 		}
 		wantRulesInPolicy(t, rules.Password, said)
 	})
@@ -257,13 +303,16 @@ func FuzzNames(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%q makes %q: %v", username, query, err)
 		}
-		values := request.URL.Query()
 
-		filter := values.Get("filter")
-		inner := strings.TrimSuffix(strings.TrimPrefix(filter, `userName eq "`), `"`)
-		if inner != username || strings.ContainsAny(inner, `"\`) || len(values) != 2 || len(values["filter"]) != 1 ||
-			values.Get("count") != "2" || request.URL.Path != "/Users" {
-			t.Errorf("%q makes %q", username, values)
+		want := url.Values{"filter": {`userName eq "` + username + `"`}, "count": {"2"}}
+		if diff := cmp.Diff(want, request.URL.Query()); diff != "" {
+			t.Errorf("query for %q (-want +got):\n%s", username, diff)
+		}
+		if request.URL.Path != "/Users" {
+			t.Errorf("path for %q = %q, want /Users", username, request.URL.Path)
+		}
+		if strings.ContainsAny(username, `"\`) {
+			t.Errorf("UserQuery accepts %q, want it to reject quotes and backslashes", username)
 		}
 	})
 }

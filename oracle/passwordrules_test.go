@@ -132,8 +132,8 @@ func wantRulesInPolicy(t *testing.T, rules *oracle.PasswordRules, said map[strin
 		"minSpecialChars": rules.MinSpecial, "maxSpecialChars": rules.MaxSpecial, "minAlphas": rules.MinAlphas, "minAlphaNumerals": rules.MinAlphanumerics,
 		"minUniqueChars": rules.MinUnique, "maxRepeatedChars": rules.MaxRepeated, "distinctCharacters": rules.MinNew,
 	} {
-		if n, ok := said[name].(float64); got != 0 && (!ok || n != float64(got) || got < 0 || got > 500) {
-			t.Errorf("%s = %d of %v", name, got, said[name])
+		if got != 0 {
+			wantNumberInBody(t, said, name, got, 500)
 		}
 	}
 

@@ -206,8 +206,17 @@ func FuzzParseProbe(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%q is accepted and no URL: %v", probe, err)
 		}
-		if request.URL.Host != "abcd.oraclecloud.com" || request.Host != request.URL.Host || request.URL.User != nil || request.URL.Fragment != "" {
-			t.Errorf("%q leads to %+v", probe, request.URL)
+		if want := "abcd.oraclecloud.com"; request.URL.Host != want {
+			t.Errorf("%q: host = %q, want %q", probe, request.URL.Host, want)
+		}
+		if request.Host != request.URL.Host {
+			t.Errorf("%q: Host header = %q, want %q", probe, request.Host, request.URL.Host)
+		}
+		if request.URL.User != nil {
+			t.Errorf("%q: user = %v, want none", probe, request.URL.User)
+		}
+		if request.URL.Fragment != "" {
+			t.Errorf("%q: fragment = %q, want none", probe, request.URL.Fragment)
 		}
 
 		sent, _, _ := strings.Cut(request.URL.RequestURI(), "?")

@@ -353,9 +353,15 @@ func TestSecretAndTokenAreSentOnlyWhereNeeded(t *testing.T) {
 		dump := fmt.Sprintf("%s %s %v", r.Method, r.RequestURI, r.Header)
 		_, word, basic := r.BasicAuth()
 		isToken := r.URL.Path == tokenPlace
-		if basic != isToken || (basic && word != url.QueryEscape(clientSecret)) ||
-			strings.Contains(dump, accessToken) == isToken {
-			t.Errorf("request %d: %s", i, dump)
+
+		if basic != isToken {
+			t.Errorf("request %d has basic authentication: %v, want %v: %s", i, basic, isToken, dump)
+		}
+		if want := url.QueryEscape(clientSecret); basic && word != want {
+			t.Errorf("request %d: secret = %q, want %q", i, word, want)
+		}
+		if got, want := strings.Contains(dump, accessToken), !isToken; got != want {
+			t.Errorf("request %d has the token: %v, want %v: %s", i, got, want, dump)
 		}
 		if i >= before && basic {
 			t.Errorf("a look-up by token sends the secret: %s", dump)

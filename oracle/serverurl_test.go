@@ -40,6 +40,7 @@ func TestParseServerURL(t *testing.T) {
 			if err != nil || got != test.want {
 				t.Fatalf("ParseServerURL(%q) = %q, %v, want %q", test.text, got, err, test.want)
 			}
+
 			if again, err := oracle.ParseServerURL(got); err != nil || again != got {
 				t.Errorf("its result again = %q, %v", again, err)
 			}
@@ -240,8 +241,8 @@ func FuzzParseServerURL(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if u.Scheme != "https" || u.User != nil || u.Path != "" || u.RawQuery != "" || u.ForceQuery || u.Fragment != "" || u.Opaque != "" {
-			t.Errorf("%q becomes %q, which is more than a host: %+v", text, got, u)
+		if want := (url.URL{Scheme: "https", Host: u.Host}); *u != want {
+			t.Errorf("%q becomes %#v, want %#v", text, *u, want)
 		}
 		if u.Host != oracle.Host(got) || u.Hostname() == "" || strings.ContainsFunc(got, func(r rune) bool { return r <= ' ' || r >= 0x7f }) {
 			t.Errorf("%q becomes %q with the host %q", text, got, u.Host)
@@ -293,8 +294,13 @@ func TestCutPodPathCutsOnlyPathsOfAPod(t *testing.T) {
 		"#/fscmUI/":                                             false,
 	} {
 		address, cut := oracle.CutPodPath(pod + path)
-		if cut != want || cut && address != pod || !cut && address != pod+path {
-			t.Errorf("CutPodPath(%q) = %q, %v", pod+path, address, cut)
+
+		wantAddress := pod + path
+		if want {
+			wantAddress = pod
+		}
+		if address != wantAddress || cut != want {
+			t.Errorf("CutPodPath(%q) = %q, %v, want %q, %v", pod+path, address, cut, wantAddress, want)
 		}
 	}
 }

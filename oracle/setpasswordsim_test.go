@@ -61,10 +61,14 @@ func (row settingRow) run(t *testing.T, kind oracle.DirectoryKind) {
 	if !strings.Contains(got.Answer.Detail, row.words) || (got.Result == oracle.SetAccepted && got.Answer.Detail != "") {
 		t.Errorf("detail = %q, want %q in it", got.Answer.Detail, row.words)
 	}
-
 	wantNoCanary(t, "detail", got.Answer.Detail)
-	if n := sets(p); (n != 1 || row.unsent) && (n != 0 || !row.unsent) {
-		t.Errorf("%d requests to set: %s", n, simRequests(p))
+
+	wantSets := 1
+	if row.unsent {
+		wantSets = 0
+	}
+	if n := sets(p); n != wantSets {
+		t.Errorf("%d requests to set the password, want %d: %s", n, wantSets, simRequests(p))
 	}
 	if by := changedBy(p); by != row.by {
 		t.Errorf("password changed by %q, want %q", by, row.by)
@@ -346,13 +350,24 @@ func TestSetWithTokens(t *testing.T) {
 		p.sim.Pod().ResetLogs()
 		changes := changedBy(p)
 		got, ok := set()
-		if got.Login != login || got.Result != result || ok != done || simRequests(p) != asked {
-			t.Errorf("%s: %+v, %v after %q, want %s, %s, %v after %q", name, got, ok, simRequests(p), login, result, done, asked)
+
+		if got.Login != login {
+			t.Errorf("%s: login = %s, want %s", name, got.Login, login)
+		}
+		if got.Result != result {
+			t.Errorf("%s: result = %s (%+v), want %s", name, got.Result, got.Answer, result)
+		}
+		if ok != done {
+			t.Errorf("%s: done = %v, want %v", name, ok, done)
+		}
+		if requests := simRequests(p); requests != asked {
+			t.Errorf("%s: requests = %q, want %q", name, requests, asked)
 		}
 		if changed := changedBy(p) != changes; changed != (result == oracle.SetAccepted) {
 			t.Errorf("%s: changed %v", name, changed)
 		}
 	}
+
 	const accepted, unproved = oracle.LoginAccepted, oracle.LoginUnproved
 	const set, not, denied = oracle.SetAccepted, oracle.SetNotDone, oracle.SetDenied
 	step("no token yet", byToken, unproved, not, false, "")

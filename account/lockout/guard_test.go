@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -436,9 +438,11 @@ func TestHoldOfLockedAndUnlockedAccount(t *testing.T) {
 
 	locked := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start)
 	l := accounttest.See(locked, accounttest.Counted(1), now)
-	if hold := lockout.HoldOf(l, p, now); !hold.Held || !hold.Until.Equal(now.Add(p.UnlockDelay)) || !hold.Since.Equal(accounttest.Start) || hold.Refused != 1 {
-		t.Errorf("unlocked: %+v", hold)
+	want := lockout.Hold{Held: true, Since: accounttest.Start, Until: now.Add(p.UnlockDelay), Refused: 1}
+	if diff := cmp.Diff(want, lockout.HoldOf(l, p, now)); diff != "" {
+		t.Errorf("hold after an unlock (-want +got):\n%s", diff)
 	}
+
 	if hold := lockout.HoldOf(accounttest.Spent(accounttest.EnginePending), p, accounttest.Start); hold.Held {
 		t.Errorf("with a login under way: %+v", hold)
 	}

@@ -5,6 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -188,12 +191,13 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	full := accounttest.Spent(accounttest.EngineRefused).Rejected("p", accounttest.Start)
 	full = accounttest.See(full, accounttest.LockedView(), accounttest.Start)
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
-
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
+
 	l := full.PasswordWritten("new", defaultLimits, accounttest.Start).Accepted()
-	if len(l.Charges)+len(l.Rejections) != 0 || l.NewPassword || !l.Lifted.IsZero() || l.SeenLocked ||
-		l.DirectoryCountedRefusal || !l.DirectorySeesLogins || l.Revision != 2 {
-		t.Errorf("left %+v", l)
+
+	want := lockout.Ledger{Revision: 2, DirectorySeesLogins: true}
+	if diff := cmp.Diff(want, l, cmpopts.IgnoreFields(lockout.Ledger{}, "Observation")); diff != "" {
+		t.Errorf("ledger after an accepted login (-want +got):\n%s", diff)
 	}
 
 	clean := accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start)

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -184,9 +186,21 @@ func TestObserved(t *testing.T) {
 			if got := accounttest.ChargeIDs(l); got != tt.kept {
 				t.Errorf("kept %q, want %q", got, tt.kept)
 			}
-			if l.SeenLocked != tt.locked || l.SeenInactive != tt.idle || l.Lifted.Equal(tt.at) != tt.lifted || l.Lifted.IsZero() == tt.lifted {
-				t.Errorf("seen locked %v, inactive %v, lifted %v", l.SeenLocked, l.SeenInactive, l.Lifted)
+			if l.SeenLocked != tt.locked {
+				t.Errorf("SeenLocked = %v, want %v", l.SeenLocked, tt.locked)
 			}
+			if l.SeenInactive != tt.idle {
+				t.Errorf("SeenInactive = %v, want %v", l.SeenInactive, tt.idle)
+			}
+
+			var wantLifted time.Time
+			if tt.lifted {
+				wantLifted = tt.at
+			}
+			if !l.Lifted.Equal(wantLifted) {
+				t.Errorf("Lifted = %v, want %v", l.Lifted, wantLifted)
+			}
+
 			if l.Observation == nil || !l.Observation.Observed.Equal(tt.at) || l.Observation.ChargesBefore != len(tt.kept) {
 				t.Errorf("noted as %+v", l.Observation)
 			}
@@ -255,8 +269,17 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	l.DirectoryCountedRefusal = true
 
 	same := l.ObservedBy(accounttest.DirectoryID)
-	if same.Observation == nil || same.Lifted.IsZero() || !same.DirectorySeesLogins || !same.DirectoryCountedRefusal {
-		t.Errorf("seen by the same directory: %+v", same)
+	if same.Observation == nil {
+		t.Error("same directory: Observation = nil, want the last report")
+	}
+	if want := accounttest.Start.Add(time.Minute); !same.Lifted.Equal(want) {
+		t.Errorf("same directory: Lifted = %v, want %v", same.Lifted, want)
+	}
+	if !same.DirectorySeesLogins {
+		t.Error("same directory: DirectorySeesLogins = false, want true")
+	}
+	if !same.DirectoryCountedRefusal {
+		t.Error("same directory: DirectoryCountedRefusal = false, want true")
 	}
 
 	l = accounttest.See(accounttest.See(l, accounttest.LockedView(), accounttest.Start.Add(time.Hour)),
@@ -264,9 +287,9 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 		accounttest.Start.Add(time.Hour))
 	for _, other := range []string{"other", ""} {
 		got := l.ObservedBy(other)
-		if got.Observation != nil || got.SeenLocked || got.SeenInactive || !got.Lifted.IsZero() || got.DirectorySeesLogins ||
-			got.DirectoryCountedRefusal || accounttest.ChargeIDs(got) != "a" {
-			t.Errorf("seen by %q: %+v", other, got)
+		want := lockout.Ledger{Charges: accounttest.Spent(accounttest.EngineRefused).Charges}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("ledger for the directory %q (-want +got):\n%s", other, diff)
 		}
 	}
 

@@ -112,6 +112,7 @@ func TestBarelySatisfiableRules(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			password := mustGenerate(t, r)
+
 			checked := r
 			checked.MaxLength, checked.MinLength = max(0, r.MaxLength), max(0, r.MinLength)
 			if fault := violation(password, checked); fault != "" {

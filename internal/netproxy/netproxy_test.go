@@ -55,8 +55,18 @@ func TestExplain(t *testing.T) {
 	} {
 		t.Setenv("HTTPS_PROXY", tt.variable)
 		err := netproxy.Explain(tt.err)
-		if (err == nil) != (tt.says == "") || (err != nil && (!strings.Contains(err.Error(), tt.says) || strings.Contains(err.Error(), "canary"))) {
-			t.Errorf("%s: %v", name, err)
+
+		if tt.says == "" {
+			if err != nil {
+				t.Errorf("%s: error = %v, want nil", name, err)
+			}
+			continue
+		}
+		if err == nil || !strings.Contains(err.Error(), tt.says) {
+			t.Errorf("%s: error = %v, want %q in it", name, err, tt.says)
+		}
+		if err != nil && strings.Contains(err.Error(), "canary") {
+			t.Errorf("%s: error = %v, want it without the proxy's password", name, err)
 		}
 	}
 }

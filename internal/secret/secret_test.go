@@ -64,11 +64,30 @@ func TestSecretIsNeverPrinted(t *testing.T) {
 func TestRevealEqualAndZero(t *testing.T) {
 	t.Parallel()
 	v := secret.New(canary)
-	if v.Reveal() != canary || v.IsZero() || !v.Equal(secret.New(canary)) || v.Equal(secret.New("other")) {
-		t.Error("a value must reveal, compare and know whether it is empty")
+	if got := v.Reveal(); got != canary {
+		t.Errorf("Reveal() = %q, want %q", got, canary)
 	}
+	if v.IsZero() {
+		t.Error("IsZero() = true, want false")
+	}
+	if !v.Equal(secret.New(canary)) {
+		t.Error("Equal(the same text) = false, want true")
+	}
+	if v.Equal(secret.New("other")) {
+		t.Error("Equal(another text) = true, want false")
+	}
+
 	var zero secret.Value
-	if zero.Reveal() != "" || !zero.IsZero() || !secret.New("").IsZero() || !zero.Equal(secret.New("")) {
-		t.Error("the zero value is the empty secret")
+	if got := zero.Reveal(); got != "" {
+		t.Errorf("zero value: Reveal() = %q, want it empty", got)
+	}
+	if !zero.IsZero() {
+		t.Error("zero value: IsZero() = false, want true")
+	}
+	if !secret.New("").IsZero() {
+		t.Error("empty secret: IsZero() = false, want true")
+	}
+	if !zero.Equal(secret.New("")) {
+		t.Error("zero value: Equal(the empty secret) = false, want true")
 	}
 }
