@@ -74,8 +74,14 @@ func TestMessagesNameNextStep(t *testing.T) {
 		"locked, and paused": {
 			[]accounttest.Change{lockedBy(oracle.LockedByPassword), accounttest.WithPause(account.Day)}, []string{"checks are paused"}, "",
 		},
-		"no end of an administrator's lock": {[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)}, nil, "the lock ends"},
-		"locked by a reset":                 {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "refused logins"},
+		"no end of an administrator's lock": {
+			[]accounttest.Change{accounttest.WithView(accounttest.With(accounttest.LockEndingAfter(account.Day), func(v *oracle.UserStatus) {
+				v.LockReason = oracle.LockedByAdministrator
+			}))},
+			[]string{"by an administrator"},
+			"the lock ends",
+		},
+		"locked by a reset": {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "failed logins"},
 		"inactive": {
 			[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "activate or unlock"}, "",
 		},
@@ -153,14 +159,14 @@ func TestMessagesNameNextStep(t *testing.T) {
 			[]string{"The engine sends no login", "sign in once with the right password"},
 			"Oracle rejected",
 		},
-		"many of somebody else's": {[]accounttest.Change{accounttest.WithForeign(3)}, []string{"rejected 3 logins"}, "before the account locks"},
+		"many of somebody else's": {[]accounttest.Change{accounttest.WithForeign(3)}, []string{"rejected 3 logins"}, "One more failed login"},
 		"active again, budget spent": {
 			[]accounttest.Change{
 				withRefusals(2), accounttest.WithView(accounttest.Uncounted(oracle.No)),
 				accounttest.WithView(accounttest.Uncounted(oracle.Yes)),
 			},
 			[]string{"action=release"},
-			"logs in at",
+			"It tries at",
 		},
 		"never verified": {[]accounttest.Change{never}, []string{"The next scheduled check", "<vault write -f erp/check/gl>"}, ""},
 		"never verified, held": {

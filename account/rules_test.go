@@ -73,29 +73,30 @@ func TestPasswordSet(t *testing.T) {
 	tests := map[string]struct {
 		alter       func(*account.Snapshot)
 		byDirectory bool
+		want        time.Time
 	}{
-		"the directory knows":    {func(*account.Snapshot) {}, true},
-		"it does not say":        {func(s *account.Snapshot) { s.Ledger.Observation.Status.PasswordSet = time.Time{} }, false},
-		"of the password before": {func(s *account.Snapshot) { s.Integration.CredentialVersion++ }, false},
-		"of another integration": {func(s *account.Snapshot) { s.Integration.ID = "other" }, false},
+		"the directory knows":    {func(*account.Snapshot) {}, true, inDirectory},
+		"it does not say":        {func(s *account.Snapshot) { s.Ledger.Observation.Status.PasswordSet = time.Time{} }, false, accounttest.Start},
+		"of the password before": {func(s *account.Snapshot) { s.Integration.CredentialVersion++ }, false, accounttest.Start},
+		"of another integration": {func(s *account.Snapshot) { s.Integration.ID = "other" }, false, accounttest.Start},
 		"before a login was accepted": {func(s *account.Snapshot) {
 			s.Ledger = s.Ledger.PasswordWritten("p", s.Policy.Limits, accounttest.Start)
-		}, false},
-		"nothing was seen":              {func(s *account.Snapshot) { s.Ledger.Observation = nil }, false},
-		"reported by another directory": {func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }, false},
+		}, false, accounttest.Start},
+		"nothing was seen":              {func(s *account.Snapshot) { s.Ledger.Observation = nil }, false, accounttest.Start},
+		"reported by another directory": {func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }, false, accounttest.Start},
 		"set elsewhere, and refused": {func(s *account.Snapshot) {
 			withRefusals(1)(s)
 			accounttest.WithView(accounttest.PasswordSetAt(time.Hour))(s)
-		}, false},
+		}, false, accounttest.Start},
 		"refused, and set before it was ours": {func(s *account.Snapshot) {
 			withRefusals(1)(s)
 			accounttest.WithView(accounttest.PasswordSetAt(-20 * account.Day))(s)
-		}, true},
+		}, true, inDirectory},
 		"refused, and it logged in since": {func(s *account.Snapshot) {
 			withRefusals(1)(s)
 			s.Record.LastSuccess = accounttest.Start.Add(2 * time.Hour)
 			accounttest.WithView(accounttest.PasswordSetAt(time.Hour))(s)
-		}, true},
+		}, true, accounttest.Start.Add(time.Hour)},
 	}
 
 	for name, tt := range tests {
@@ -107,11 +108,8 @@ func TestPasswordSet(t *testing.T) {
 		if byDirectory != tt.byDirectory {
 			t.Errorf("%s: by the directory: %v", name, byDirectory)
 		}
-		if !byDirectory && !at.Equal(accounttest.Start) {
-			t.Errorf("%s: set at %v, want %v", name, at, accounttest.Start)
-		}
-		if name == "the directory knows" && !at.Equal(inDirectory) {
-			t.Errorf("%s: set at %v, want %v", name, at, inDirectory)
+		if !at.Equal(tt.want) {
+			t.Errorf("%s: set at %v, want %v", name, at, tt.want)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package oracle_test
 import (
 	"bytes"
 	"encoding/json"
+	"html"
 	"io"
 	"mime"
 	"net/http"
@@ -427,10 +428,11 @@ func FuzzSetting(f *testing.F) {
 
 		wantResult(t, said, fusion)
 
+		echoed := strings.Contains(string(body), fresh) || strings.Contains(html.UnescapeString(string(body)), fresh)
 		for _, got := range []oracle.Setting{fusion, inDomain} {
 			wantPresentable(t, "detail", got.Answer.Detail)
 			for _, canary := range []string{fresh, "Canary-New-9Kx"} {
-				if strings.Contains(got.Answer.Detail, canary) && strings.Contains(string(body), fresh) {
+				if echoed && strings.Contains(got.Answer.Detail, canary) {
 					t.Errorf("detail %q holds the password", got.Answer.Detail)
 				}
 			}

@@ -193,6 +193,11 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
 
+	// The unlock has cleared some evidence, so set it again.
+	full = full.Rejected("p", accounttest.Start)
+	full.SeenLocked = true
+	full.DirectoryCountedRefusal = true
+
 	l := full.PasswordWritten("new", defaultLimits, accounttest.Start).Accepted()
 
 	want := lockout.Ledger{Revision: 2, DirectorySeesLogins: true}
