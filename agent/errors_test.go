@@ -19,8 +19,20 @@ func TestIncompleteReportIsDiscarded(t *testing.T) {
 
 		s := run(t, map[string]*mount{"m": m})
 		got := s.mount(t, "m")
-		if got.Up || got.Revision != "" || len(got.Statuses) != 0 || s.Ready() || got.Fault != "the connection was reset" {
-			t.Errorf("the first report broke off, and is known as %q with %d, fault %q", got.Revision, len(got.Statuses), got.Fault)
+		if got.Up {
+			t.Error("the mount is up after half a report, want it down")
+		}
+		if got.Revision != "" {
+			t.Errorf("revision after half a report = %q, want none", got.Revision)
+		}
+		if len(got.Statuses) != 0 {
+			t.Errorf("got %d statuses from half a report, want none", len(got.Statuses))
+		}
+		if want := "the connection was reset"; got.Fault != want {
+			t.Errorf("fault = %q, want %q", got.Fault, want)
+		}
+		if s.Ready() {
+			t.Error("Ready() = true after half a report, want false")
 		}
 
 		s.vault.change(func() { m.pagesLeft = -1 })
@@ -44,8 +56,14 @@ func TestIncompleteReportIsDiscarded(t *testing.T) {
 		s.vault.change(func() { m.pagesLeft = -1 })
 		s.advance(time.Minute)
 		got = s.mount(t, "m")
-		if !got.Up || len(got.Statuses) != 1199 || got.Statuses[0].Seq != 1201 || got.Statuses[699].Seq != 1900 {
-			t.Errorf("after all of it: %d, revision %s", len(got.Statuses), got.Revision)
+		if !got.Up {
+			t.Errorf("the mount is down (%s), want it up", got.Fault)
+		}
+		if len(got.Statuses) != 1199 {
+			t.Fatalf("got %d statuses, want 1199", len(got.Statuses))
+		}
+		if first, last := got.Statuses[0].Seq, got.Statuses[699].Seq; first != 1201 || last != 1900 {
+			t.Errorf("the changed statuses have Seq %d to %d, want 1201 to 1900", first, last)
 		}
 		s.stop()
 	})

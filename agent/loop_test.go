@@ -119,8 +119,20 @@ func TestSealedVaultIsLoggedOnceAndKeepsLastReport(t *testing.T) {
 		}
 
 		got := s.mount(t, "m")
-		if got.Up || got.Fault != errSealed.Text || len(got.Statuses) != 2 || got.ReadAt != readAt || got.Revision != "p-2" {
-			t.Errorf("after an hour: %+v", got)
+		if got.Up {
+			t.Error("the mount is up while Vault is sealed, want it down")
+		}
+		if got.Fault != errSealed.Text {
+			t.Errorf("fault = %q, want %q", got.Fault, errSealed.Text)
+		}
+		if len(got.Statuses) != 2 {
+			t.Errorf("got %d statuses, want 2", len(got.Statuses))
+		}
+		if got.ReadAt != readAt {
+			t.Errorf("ReadAt = %s, want %s", got.ReadAt, readAt)
+		}
+		if got.Revision != "p-2" {
+			t.Errorf("revision = %q, want p-2", got.Revision)
 		}
 		if requests := len(m.requests); requests != 1 {
 			t.Errorf("got %d reports, want only the one from before the seal", requests)
@@ -311,9 +323,25 @@ func TestSnapshotIsImmutable(t *testing.T) {
 		s.advance(minuteAndPhase)
 		s.vault.change(func() { m.fault = errSealed })
 		s.advance(time.Minute)
-		if got := before.Mounts[0]; !slices.Equal(names(got), []string{"a", "b"}) || got.Statuses[1].Seq != 2 || !got.Up ||
-			got.Version != "v1" || got.Counts[account.StateOK] != 2 || before.Taken != taken {
-			t.Errorf("it became %+v", got)
+
+		old := before.Mounts[0]
+		if diff := cmp.Diff([]string{"a", "b"}, names(old)); diff != "" {
+			t.Fatalf("names in the old snapshot (-want +got):\n%s", diff)
+		}
+		if got := old.Statuses[1].Seq; got != 2 {
+			t.Errorf("Seq of b in the old snapshot = %d, want 2", got)
+		}
+		if !old.Up {
+			t.Error("the mount is down in the old snapshot, want it up")
+		}
+		if old.Version != "v1" {
+			t.Errorf("version in the old snapshot = %q, want v1", old.Version)
+		}
+		if got := old.Counts[account.StateOK]; got != 2 {
+			t.Errorf("the old snapshot counts %d as ok, want 2", got)
+		}
+		if before.Taken != taken {
+			t.Errorf("time of the old snapshot = %s, want %s", before.Taken, taken)
 		}
 
 		mine := s.Snapshot()
@@ -412,7 +440,15 @@ func TestAccessorsBeforeFirstPoll(t *testing.T) {
 	if got := s.Config(); got.Mounts[0] != "m" || got.Interval != time.Minute {
 		t.Errorf("got %+v", got)
 	}
-	if got := s.Snapshot().Mounts; len(got) != 1 || got[0].Path != "m" || got[0].Up || got[0].Fault == "" {
-		t.Errorf("before the first visit: %+v", got)
+
+	mounts := s.Snapshot().Mounts
+	if len(mounts) != 1 || mounts[0].Path != "m" {
+		t.Fatalf("mounts = %+v, want only m", mounts)
+	}
+	if mounts[0].Up {
+		t.Error("the mount is up before the first poll, want it down")
+	}
+	if mounts[0].Fault == "" {
+		t.Error("the mount has no fault before the first poll, want one")
 	}
 }

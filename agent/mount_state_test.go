@@ -82,10 +82,12 @@ func TestFailedPollShowsItsError(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			read := estate.Mount{Revision: "p-1", Up: true}
+
 			after, _ := agent.ApplyPoll(agent.NewMountState(read, "", ""), nil, row.fault, nil, noon)
 			if got := after.Mount(); got.Up || got.Fault != row.text {
 				t.Errorf("got %+v", got)
 			}
+
 			if _, lines := agent.ApplyPoll(agent.NewMountState(read.Down(row.text), row.same, ""), nil, row.fault, nil, noon); len(lines) > 0 {
 				t.Errorf("it is of another kind than %s: %q", row.same, lines)
 			}

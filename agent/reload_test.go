@@ -72,9 +72,18 @@ func TestFailedReloadChangesNothing(t *testing.T) {
 				if err == nil || !strings.Contains(err.Error(), row.says) || !strings.Contains(err.Error(), "the previous one stays active") {
 					t.Errorf("got %v, want an error that says %q", err, row.says)
 				}
-				if s.ReloadedOK() || !s.Ready() || !s.Healthy() || s.vault.sessionsStarted != 1 || s.vault.sessions != 1 {
-					t.Errorf("good %t, ready %t, healthy %t, sessions %d of %d",
-						s.ReloadedOK(), s.Ready(), s.Healthy(), s.vault.sessions, s.vault.sessionsStarted)
+
+				if s.ReloadedOK() {
+					t.Error("ReloadedOK() = true, want false")
+				}
+				if !s.Ready() {
+					t.Error("Ready() = false, want true")
+				}
+				if !s.Healthy() {
+					t.Error("Healthy() = false, want true")
+				}
+				if s.vault.sessions != 1 || s.vault.sessionsStarted != 1 {
+					t.Errorf("%d of %d sessions are running, want 1 of 1", s.vault.sessions, s.vault.sessionsStarted)
 				}
 				if diff := cmp.Diff(before, s.Snapshot()); diff != "" || s.Config().Interval != time.Minute || s.Config().Mounts[0] != "m" {
 					t.Errorf("config %+v, known:\n%s", s.Config(), diff)
@@ -124,10 +133,19 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		if err := s.Reload(); err != nil {
 			t.Fatal(err)
 		}
-		if got := s.Snapshot(); len(got.Mounts) != 2 || got.Mounts[0].Path != "comes" || got.Mounts[0].Revision != "" || s.Config().Interval != 10*time.Minute {
-			t.Errorf("got %+v", got)
-		} else if diff := cmp.Diff(before, got.Mounts[1]); diff != "" {
+
+		mounts := s.Snapshot().Mounts
+		if len(mounts) != 2 || mounts[0].Path != "comes" {
+			t.Fatalf("mounts = %+v, want comes and stays", mounts)
+		}
+		if got := mounts[0].Revision; got != "" {
+			t.Errorf("revision of the new mount = %q, want none", got)
+		}
+		if diff := cmp.Diff(before, mounts[1]); diff != "" {
 			t.Errorf("the mount that stays (-before +after):\n%s", diff)
+		}
+		if got := s.Config().Interval; got != 10*time.Minute {
+			t.Errorf("interval = %s, want 10m", got)
 		}
 
 		if at, known := s.TokenExpiry(); !known || at != s.expiry {
@@ -233,10 +251,12 @@ func TestReloadWithAnotherVaultForgetsMounts(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := run(t, map[string]*mount{"m": newMount("a")})
 				s.vault.change(func() { s.vault.mounts["m"].hangs = true }) // the first poll after the reload must not refill the mount
+
 				row.move(&s.config.Vault)
 				if err := s.Reload(); err != nil {
 					t.Fatal(err)
 				}
+
 				if got := len(s.mount(t, "m").Statuses); got != row.kept {
 					t.Errorf("%d integrations are kept, want %d", got, row.kept)
 				}

@@ -78,10 +78,20 @@ func TestListenNoneDisablesHTTP(t *testing.T) {
 	for text, serves := range map[string]bool{"none": false, ":0": true, "localhost:9720": true, "[::]:9720": true} {
 		file := must(config.Parse("agent.yaml", []byte("listen: \""+text+"\"\n"), noEnvironment))(t)
 		flagged := must(config.Load("", noEnvironment, flagFor("listen", text)))(t)
-		if file.Serves() != serves || flagged.Serves() != serves || (file.Listen == "") == serves || file.Check() != nil || flagged.Check() != nil {
-			t.Errorf("%s: %v, %v", text, file.Check(), flagged.Check())
+
+		if (file.Listen != "") != serves {
+			t.Errorf("%s: Listen = %q, want an address: %t", text, file.Listen, serves)
+		}
+		for source, c := range map[string]config.Config{"file": file, "flag": flagged} {
+			if got := c.Serves(); got != serves {
+				t.Errorf("%s from a %s: Serves() = %t, want %t", text, source, got, serves)
+			}
+			if err := c.Check(); err != nil {
+				t.Errorf("%s from a %s: Check() = %v, want nil", text, source, err)
+			}
 		}
 	}
+
 	if (config.Config{Listen: config.ListenNone}).Serves() {
 		t.Error("none serves")
 	}

@@ -15,6 +15,7 @@ func TestPathologicalFilesParseQuickly(t *testing.T) {
 	fill := func(head, body string) string {
 		return head + strings.Repeat(body, (config.MaxSize-len(head))/len(body))
 	}
+
 	for name, text := range map[string]string{
 		"open lists":         fill("", "["),
 		"open mappings":      fill("", "{a: "),
@@ -42,6 +43,7 @@ func TestPathologicalFilesParseQuickly(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			began := time.Now()
 			_, err := config.Parse("agent.yaml", []byte(text), noEnvironment)
+
 			if took := time.Since(began); took > 30*time.Second {
 				t.Errorf("took %v", took)
 			} else {

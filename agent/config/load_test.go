@@ -45,8 +45,17 @@ func TestEmptyConfigurationYieldsDefaults(t *testing.T) {
 	}
 
 	got := must(config.Load("", noEnvironment))(t)
-	if !got.Equal(want) || !got.Equal(config.Defaults()) || got.Check() != nil || got.Validate() != nil {
-		t.Errorf("without a file: got %+v, %v, %v", got, got.Check(), got.Validate())
+	if !got.Equal(want) {
+		t.Errorf("without a file: got %+v, want %+v", got, want)
+	}
+	if defaults := config.Defaults(); !got.Equal(defaults) {
+		t.Errorf("without a file: got %+v, want the defaults %+v", got, defaults)
+	}
+	if err := got.Check(); err != nil {
+		t.Errorf("Check() = %v, want nil", err)
+	}
+	if err := got.Validate(); err != nil {
+		t.Errorf("Validate() = %v, want nil", err)
 	}
 }
 
@@ -143,6 +152,7 @@ func TestAuthMethodsGetTheirDefaults(t *testing.T) {
 	} {
 		text := "vault:\n  auth: " + row.auth + "\n"
 		c := must(config.Parse("agent.yaml", []byte(text), noEnvironment))(t)
+
 		if diff := cmp.Diff(row.want, c.Vault.Auth); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
@@ -274,10 +284,19 @@ func TestRelativePathStartsAtConfigDirectory(t *testing.T) {
 func TestInvalidErrorListsEveryFault(t *testing.T) {
 	t.Parallel()
 	_, err := config.Load("testdata/bad/several.yaml", noEnvironment)
+
 	var invalid *config.InvalidError
-	if !errors.As(err, &invalid) || len(invalid.Faults) != 4 || invalid.Faults[1].Key != "log_level" ||
-		invalid.Faults[1].Place != "testdata/bad/several.yaml:2" {
-		t.Errorf("got %+v", invalid)
+	if !errors.As(err, &invalid) {
+		t.Fatalf("error = %v, want an InvalidError", err)
+	}
+	if len(invalid.Faults) != 4 {
+		t.Fatalf("faults = %+v, want 4", invalid.Faults)
+	}
+	if got, want := invalid.Faults[1].Key, "log_level"; got != want {
+		t.Errorf("key of the second fault = %q, want %q", got, want)
+	}
+	if got, want := invalid.Faults[1].Place, "testdata/bad/several.yaml:2"; got != want {
+		t.Errorf("place of the second fault = %q, want %q", got, want)
 	}
 }
 

@@ -209,8 +209,17 @@ func TestLoginFailureBecomesFault(t *testing.T) {
 			_, _, checkErr := e.Check(t.Context(), "m", "x")
 			for _, err := range []error{reportErr, checkErr} {
 				var fault *engine.Fault
-				if !errors.As(err, &fault) || fault.Kind != c.kind || fault.Text != c.wantText || !errors.Is(err, c.failure) {
-					t.Errorf("got %v, want %s and %q", err, c.kind, c.wantText)
+				if !errors.As(err, &fault) {
+					t.Fatalf("error = %v, want a Fault", err)
+				}
+				if fault.Kind != c.kind {
+					t.Errorf("kind = %s, want %s", fault.Kind, c.kind)
+				}
+				if fault.Text != c.wantText {
+					t.Errorf("text = %q, want %q", fault.Text, c.wantText)
+				}
+				if !errors.Is(err, c.failure) {
+					t.Errorf("error = %v, want it to wrap %v", err, c.failure)
 				}
 			}
 

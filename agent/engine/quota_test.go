@@ -55,9 +55,25 @@ func TestOnlyQuotaRefusalsAreRetried(t *testing.T) {
 			})
 
 			err := test.send(e.WaitForQuota(time.Minute, nil))
-			if test.repeated && (err != nil || len(*requests) != 2 || (*requests)[1].body["a"] != (*requests)[0].body["a"]) ||
-				!test.repeated && (engine.FaultOf(err).Status != test.status || len(*requests) != 1) {
-				t.Errorf("got %v after the requests %v", err, *requests)
+
+			if !test.repeated {
+				if got := engine.FaultOf(err).Status; got != test.status {
+					t.Errorf("status = %d (%v), want %d", got, err, test.status)
+				}
+				if len(*requests) != 1 {
+					t.Errorf("requests = %v, want 1", *requests)
+				}
+				return
+			}
+
+			if err != nil {
+				t.Fatal(err)
+			}
+			if len(*requests) != 2 {
+				t.Fatalf("requests = %v, want 2", *requests)
+			}
+			if got, want := (*requests)[1].body["a"], (*requests)[0].body["a"]; got != want {
+				t.Errorf("field of the repeated request = %v, want %v", got, want)
 			}
 		})
 	}

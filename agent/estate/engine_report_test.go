@@ -30,8 +30,17 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 
 	known, step := report(0)
 	signer := known.Signers[0]
-	if step != estate.StepSigner || known.Access[account.AccessPassword] != 1 || known.PasswordEnd == nil || !signer.Permits(known.Statuses[0]) {
-		t.Errorf("with a password only: %s, %+v", step, known)
+	if step != estate.StepSigner {
+		t.Errorf("step with a password only = %s, want %s", step, estate.StepSigner)
+	}
+	if got := known.Access[account.AccessPassword]; got != 1 {
+		t.Errorf("got %d integrations with a password only, want 1", got)
+	}
+	if known.PasswordEnd == nil {
+		t.Error("PasswordEnd = nil, want a date")
+	}
+	if !signer.Permits(known.Statuses[0]) {
+		t.Errorf("signer = %+v, want it to permit %s", signer, known.Statuses[0].Name)
 	}
 
 	ends := signer.CertificateEnds()

@@ -30,6 +30,7 @@ func namesOf(all []estate.Status) []string {
 func TestMountWithAppliesReportPages(t *testing.T) {
 	t.Parallel()
 	known := estate.Mount{Path: "m", Revision: "p-1", Statuses: statuses("a", "b", "c")}
+
 	for name, row := range map[string]struct {
 		from  estate.Mount
 		pages []estate.Report
@@ -70,7 +71,9 @@ func TestMountWithAppliesReportPages(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			before := slices.Clone(row.from.Statuses)
+
 			got := row.from.With(row.pages...)
+
 			if diff := cmp.Diff(row.names, namesOf(got.Statuses)); diff != "" || got.Revision != row.since {
 				t.Errorf("revision %q, names (-want +got):\n%s", got.Revision, diff)
 			}

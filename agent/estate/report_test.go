@@ -193,8 +193,18 @@ func TestReadStatusDefaultsToRequestedName(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got, err := estate.ReadStatus("m", "asked", []byte(row.data))
-			if err != nil || got.Name != row.want || got.Mount != "m" || string(got.Raw) != row.data {
-				t.Errorf("got %+v and %v", got, err)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if got.Name != row.want {
+				t.Errorf("name = %q, want %q", got.Name, row.want)
+			}
+			if got.Mount != "m" {
+				t.Errorf("mount = %q, want m", got.Mount)
+			}
+			if string(got.Raw) != row.data {
+				t.Errorf("raw status = %s, want %s", got.Raw, row.data)
 			}
 		})
 	}

@@ -29,8 +29,19 @@ func TestInventoryCountsEventsOfPeriod(t *testing.T) {
 	failed.Result = account.ResultFailed
 	events := []Event{event("rotation", 70, 0), failed, failed, event("rotation", 150, 70), event("roles", 160, 150)}
 	d, _ := write(t, exportOf(t, fakeEngine{events: events}, Period{From: day(100)}, 150, ""))
-	if u := d.Inventory[0]; u.Rotations != 1 || u.FailedRotations != 2 || u.RoleChanges != 1 || u.OldestDays != 80 {
-		t.Errorf("got %+v", u)
+
+	u := d.Inventory[0]
+	if u.Rotations != 1 {
+		t.Errorf("Rotations = %v, want 1", u.Rotations)
+	}
+	if u.FailedRotations != 2 {
+		t.Errorf("FailedRotations = %v, want 2", u.FailedRotations)
+	}
+	if u.RoleChanges != 1 {
+		t.Errorf("RoleChanges = %v, want 1", u.RoleChanges)
+	}
+	if u.OldestDays != 80 {
+		t.Errorf("OldestDays = %v, want 80", u.OldestDays)
 	}
 }
 

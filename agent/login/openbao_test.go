@@ -70,10 +70,19 @@ func (c serverCase) run(t *testing.T) {
 	if err == nil {
 		err = session.Login(t.Context())
 	}
+
+	if c.wantErr == "" {
+		if err != nil {
+			t.Errorf("error = %v, want nil", err)
+		}
+	} else if err == nil || !strings.Contains(err.Error(), c.wantErr) {
+		t.Errorf("error = %v, want %q in it", err, c.wantErr)
+	}
+
 	mu.Lock()
 	defer mu.Unlock()
-	if got != c.want || (err == nil) != (c.wantErr == "") || err != nil && !strings.Contains(err.Error(), c.wantErr) {
-		t.Errorf("got requests %q and error %v, want %q and %q", got, err, c.want, c.wantErr)
+	if got != c.want {
+		t.Errorf("requests = %q, want %q", got, c.want)
 	}
 }
 

@@ -95,8 +95,18 @@ func TestPacerGivesUpInTime(t *testing.T) {
 				requests++
 				return test.err
 			})
-			if err == nil || login.IsQuota(err) != login.IsQuota(test.err) || requests != test.requests || time.Since(start) > test.limit {
-				t.Errorf("%#v: got %v after %d requests and %s", test.err, err, requests, time.Since(start))
+
+			if err == nil {
+				t.Fatalf("%#v: got nil, want an error", test.err)
+			}
+			if got, want := login.IsQuota(err), login.IsQuota(test.err); got != want {
+				t.Errorf("%#v: IsQuota(%v) = %t, want %t", test.err, err, got, want)
+			}
+			if requests != test.requests {
+				t.Errorf("%#v: got %d requests, want %d", test.err, requests, test.requests)
+			}
+			if took := time.Since(start); took > test.limit {
+				t.Errorf("%#v: took %s, want at most %s", test.err, took, test.limit)
 			}
 		})
 	}

@@ -61,6 +61,7 @@ func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
 	const store, rotate = "change-password i000 --mount m", "vault write -f m/rotate/i000"
 	const byVault = "| vault patch m/integrations/i000 password=-)"
 	pair := func(s *estate.Status) { s.Standby, s.AutoRotate = &estate.Status{Username: "B"}, new(false) }
+
 	for name, row := range map[string]struct {
 		change func(*estate.Status)
 		want   string // the end of the command
@@ -78,6 +79,7 @@ func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
 	} {
 		for _, n := range []int{1, 12} {
 			m := newRestartingPlanner(t, defaultReceiver())(1, 0, many(n, ok, 1, expires(start.Add(20*day)), row.change)...)[0]
+
 			got := m.Action
 			if n > 1 {
 				got = m.Members[0].Action

@@ -56,6 +56,7 @@ func rotatesAt(left time.Duration) func(*estate.Status, time.Duration) {
 func TestRemindersOfAnExpiry(t *testing.T) {
 	t.Parallel()
 	const critical = "3 expiry critical, 1 expiry critical"
+
 	for name, row := range map[string]struct {
 		change     func(s *estate.Status, left time.Duration)
 		all, pager string
@@ -101,6 +102,7 @@ func TestRemindersOfAnExpiry(t *testing.T) {
 		if diff := cmp.Diff([]string{row.all, row.pager}, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
+
 		if got := timeline(countDown(onlyCritical(), 12, row.change)); got != row.pager {
 			t.Errorf("%s, 12 passwords: the pager got %q", name, got)
 		}
@@ -120,8 +122,11 @@ func TestMaximumAgeIsNotCalledAnExpiry(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{1, 12} {
 		for _, m := range countDown(defaultReceiver(), n, func(s *estate.Status, _ time.Duration) { s.Rules.MaxAgeEnforced = new(false) }) {
-			if m.Kind == receiver.Expiry && !strings.Contains(m.Title, "maximum age") || m.Expiry != nil && !m.ExpiryMisleads {
-				t.Errorf("%d passwords: %s shows an expiry: %s", n, m.ID, m.Title)
+			if m.Kind == receiver.Expiry && !strings.Contains(m.Title, "maximum age") {
+				t.Errorf("%d passwords: title of %s = %q, want it to name the maximum age", n, m.ID, m.Title)
+			}
+			if m.Expiry != nil && !m.ExpiryMisleads {
+				t.Errorf("%d passwords: %s has an expiry and ExpiryMisleads = false, want true", n, m.ID)
 			}
 		}
 	}
@@ -150,10 +155,20 @@ func TestCriticalReminderReturnsAfterAnotherProblem(t *testing.T) {
 	afterLock := expect(2, 2*time.Minute, integration("gl", expiring, 3, soon))[1]
 	afterWarning := expect(2, 3*time.Minute, integration("gl", limited, 4, soon))[1]
 	expect(0, 4*time.Minute, integration("gl", limited, 4, soon))
+
 	for _, m := range []receiver.Message{afterLock, afterWarning} {
-		if m.Kind != receiver.Expiry || m.Severity != account.SeverityCritical || m.ID == first.ID || afterLock.ID == afterWarning.ID {
-			t.Errorf("got %+v", m)
+		if m.Kind != receiver.Expiry {
+			t.Errorf("kind of %s = %s, want %s", m.ID, m.Kind, receiver.Expiry)
 		}
+		if m.Severity != account.SeverityCritical {
+			t.Errorf("severity of %s = %s, want critical", m.ID, m.Severity)
+		}
+		if m.ID == first.ID {
+			t.Errorf("ID = %s as in the first reminder, want a new one", m.ID)
+		}
+	}
+	if afterLock.ID == afterWarning.ID {
+		t.Errorf("both later reminders have the ID %s, want different IDs", afterLock.ID)
 	}
 }
 

@@ -48,8 +48,17 @@ func TestFailingReceiverShowsAtOnceAndIsToldAfterFiveMinutes(t *testing.T) {
 		want := func(when string, failing bool, told string) {
 			t.Helper()
 			state := s.Snapshot().Notifications.Receivers
-			if state[0].Failing() != failing || (state[0].Fault != "") != failing || state[1].Failing() || aboutReceivers(pager) != told {
-				t.Errorf("%s: the receivers are %+v, and the pager was told %q", when, state, aboutReceivers(pager))
+			if got := state[0].Failing(); got != failing {
+				t.Errorf("%s: Failing() of the mail = %t, want %t", when, got, failing)
+			}
+			if got := state[0].Fault; (got != "") != failing {
+				t.Errorf("%s: fault of the mail = %q, want a fault: %t", when, got, failing)
+			}
+			if state[1].Failing() {
+				t.Errorf("%s: the pager is failing (%s), want it to work", when, state[1].Fault)
+			}
+			if got := aboutReceivers(pager); got != told {
+				t.Errorf("%s: the pager was told %q, want %q", when, got, told)
 			}
 		}
 

@@ -453,8 +453,14 @@ func TestOnlyRefreshersGetOpenIncidentsAgain(t *testing.T) {
 		advance(3*time.Minute + time.Second)
 
 		got := r.messages()
-		if len(got) != 8 || got[0].ID != got[2].ID && got[0].ID != got[3].ID || len(once.messages()) != 2 {
-			t.Errorf("got %v, and %v", ids(got), ids(once.messages()))
+		if len(got) != 8 {
+			t.Fatalf("the refresher got %v, want 8 messages", ids(got))
+		}
+		if refreshed := ids(got[2:4]); !slices.Contains(refreshed, got[0].ID) {
+			t.Errorf("first refresh = %v, want %s in it", refreshed, got[0].ID)
+		}
+		if got := once.messages(); len(got) != 2 {
+			t.Errorf("the other receiver got %v, want 2 messages", ids(got))
 		}
 		for _, m := range got {
 			if strings.HasPrefix(m.Key, "together/") && m.MemberCount != 20 {

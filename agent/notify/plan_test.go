@@ -295,8 +295,16 @@ func TestSimilarIncidentsOfOneServerAreGrouped(t *testing.T) {
 		},
 		{3 * day, snapshotOf(many(200, ok, 5)...), nil},
 	})
-	if m := messages[0]; m.MemberCount != 200 || len(m.Members) != 50 || m.Title != "pod.example.com: 200 locked" || m.Name != "" {
-		t.Errorf("got %d of %d members, title %q, name %q", len(m.Members), m.MemberCount, m.Title, m.Name)
+
+	group := messages[0]
+	if len(group.Members) != 50 || group.MemberCount != 200 {
+		t.Errorf("the group lists %d of %d members, want 50 of 200", len(group.Members), group.MemberCount)
+	}
+	if want := "pod.example.com: 200 locked"; group.Title != want {
+		t.Errorf("title = %q, want %q", group.Title, want)
+	}
+	if group.Name != "" {
+		t.Errorf("name = %q, want none", group.Name)
 	}
 
 	if m := messages[3]; m.MemberCount != 198 || m.Text == "" {

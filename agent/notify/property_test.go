@@ -63,8 +63,11 @@ func (r *reader) read(m receiver.Message) {
 		r.t.Errorf("%s reminds of what was not told", m.ID)
 	}
 
-	if quiet := notify.Quiet(r.to.QuietHours, m.Time); quiet && m.Severity != account.SeverityCritical && (m.Kind != receiver.Resolved || !r.critical[m.Key]) {
-		r.t.Errorf("%s disturbs at night", m.ID)
+	if notify.Quiet(r.to.QuietHours, m.Time) {
+		endsCritical := m.Kind == receiver.Resolved && r.critical[m.Key]
+		if m.Severity != account.SeverityCritical && !endsCritical {
+			r.t.Errorf("got %s (%s, %s) in quiet hours, want only critical messages and their resolutions", m.ID, m.Kind, m.Severity)
+		}
 	}
 
 	r.critical[m.Key] = m.Severity == account.SeverityCritical

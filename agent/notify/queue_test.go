@@ -195,6 +195,7 @@ func TestPermanentRefusalDoesNotIncreaseBackoff(t *testing.T) {
 func TestOutboxKeepsNewestMessageAndResolutionPerKey(t *testing.T) {
 	t.Parallel()
 	trouble, reminder, end := receiver.Trouble, receiver.Reminder, receiver.Resolved
+
 	for name, row := range map[string]struct {
 		waits, adds []receiver.Message
 		want        []string
@@ -222,6 +223,7 @@ func TestOutboxKeepsNewestMessageAndResolutionPerKey(t *testing.T) {
 	} {
 		before := notify.Outbox{Pending: row.waits}
 		after, dropped, lost := before.With(row.adds...)
+
 		if diff := cmp.Diff(row.want, ids(after.Pending)); diff != "" || dropped != row.dropped || lost != 0 {
 			t.Errorf("%s: dropped %d (-want +got):\n%s", name, dropped, diff)
 		}

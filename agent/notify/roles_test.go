@@ -43,10 +43,21 @@ func TestRoleChangeIsSentOnce(t *testing.T) {
 	t.Parallel()
 	expect := newRestartingPlanner(t, defaultReceiver())
 	status := integration("gl", account.StateOK, 2, gains)
-	if m := expect(1, 0, status)[0]; m.Kind != receiver.Roles || m.Name != "gl" ||
-		!strings.Contains(m.Title, "GL_B") || !strings.Contains(m.Text, "Added: ADMIN") {
-		t.Errorf("got %+v", m)
+
+	m := expect(1, 0, status)[0]
+	if m.Kind != receiver.Roles {
+		t.Errorf("kind = %s, want %s", m.Kind, receiver.Roles)
 	}
+	if m.Name != "gl" {
+		t.Errorf("name = %q, want gl", m.Name)
+	}
+	if want := "GL_B"; !strings.Contains(m.Title, want) {
+		t.Errorf("title = %q, want %q in it", m.Title, want)
+	}
+	if want := "Added: ADMIN"; !strings.Contains(m.Text, want) {
+		t.Errorf("text = %q, want %q in it", m.Text, want)
+	}
+
 	expect(0, time.Minute) // the row is missing for a moment
 	for days := range time.Duration(50) {
 		expect(0, time.Hour+days*day, status)

@@ -150,8 +150,12 @@ func TestRotate(t *testing.T) {
 				result, err := once.Rotate(ctx, e, once.Name{Mount: "of", Name: "gl"}, func(s once.Update) {
 					reported = append(reported, string(s.Phase)+strings.Join(s.Warnings, ""))
 				})
-				if wantErr := fmt.Sprint(err); test.wantErr != "" && wantErr != test.wantErr || test.wantErr == "" && err != nil {
-					t.Errorf("error %v, want %q", err, test.wantErr)
+
+				if test.wantErr == "" && err != nil {
+					t.Errorf("error = %v, want nil", err)
+				}
+				if test.wantErr != "" && fmt.Sprint(err) != test.wantErr {
+					t.Errorf("error = %v, want %q", err, test.wantErr)
 				}
 
 				known := []once.Outcome{once.Rotated, once.NotRotated, once.Unresolved, once.Running}

@@ -74,13 +74,17 @@ func TestCheckLimitsConcurrencyAndKeepsOrder(t *testing.T) {
 		}
 
 		for i, a := range answers {
-			switch {
-			case a.Name != names(20)[i]:
-				t.Errorf("answer %d is of %v", i, a.Name)
-			case i == 3 && a.Fault != "not_found it is":
-				t.Errorf("the one that fails: %+v", a)
-			case i != 3 && (a.Fault != "" || a.Status.Name != a.Name.Name || !slices.Equal(a.Warnings, []string{"about " + a.Name.Name})):
-				t.Errorf("answer %d: %+v", i, a)
+			name := names(20)[i]
+			want := once.Answer{Name: name}
+			if i == 3 {
+				want.Fault = "not_found it is"
+			} else {
+				want.Status = estate.Status{Mount: name.Mount, Name: name.Name}
+				want.Warnings = []string{"about " + name.Name}
+			}
+
+			if diff := cmp.Diff(want, a); diff != "" {
+				t.Errorf("answer %d (-want +got):\n%s", i, diff)
 			}
 		}
 	})
@@ -147,9 +151,18 @@ func TestStatuses(t *testing.T) {
 	}}
 
 	answers := once.Statuses(t.Context(), e, names(3))
-	if len(answers) != 3 || answers[0].Status.Name != "u00" || answers[1].Fault != "denied it is" || answers[2].Status.Name != "u02" {
-		t.Errorf("%+v", answers)
+	if len(answers) != 3 {
+		t.Fatalf("answers = %+v, want 3", answers)
 	}
+	for i, want := range map[int]string{0: "u00", 2: "u02"} {
+		if got := answers[i].Status.Name; got != want {
+			t.Errorf("answer %d has the status of %q, want %q", i, got, want)
+		}
+	}
+	if got, want := answers[1].Fault, "denied it is"; got != want {
+		t.Errorf("fault of answer 1 = %q, want %q", got, want)
+	}
+
 	if none := once.Statuses(t.Context(), e, nil); len(none) != 0 {
 		t.Errorf("of no name: %+v", none)
 	}

@@ -64,6 +64,7 @@ func TestHeadline(t *testing.T) {
 func TestPerformanceData(t *testing.T) {
 	t.Parallel()
 	const rules = `,"rules":{"expiry_warning":1209600}`
+
 	for name, test := range map[string]struct {
 		e    output.Estate
 		want string
@@ -138,8 +139,18 @@ func TestNagiosOutputFitsIn8KB(t *testing.T) {
 
 		text := render(t, e, output.Nagios, output.Style{})
 		lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-		if len(text) >= 8192 || !utf8.ValidString(text) || !strings.HasSuffix(text, "\n") || !perfdata.MatchString(text) {
-			t.Errorf("%s: %d bytes that end with %q", name, len(text), lines[len(lines)-1])
+
+		if len(text) >= 8192 {
+			t.Errorf("%s: got %d bytes, want fewer than 8192", name, len(text))
+		}
+		if !utf8.ValidString(text) {
+			t.Errorf("%s: output = %q, want valid UTF-8", name, text)
+		}
+		if !strings.HasSuffix(text, "\n") {
+			t.Errorf("%s: last line = %q, want a newline after it", name, lines[len(lines)-1])
+		}
+		if !perfdata.MatchString(text) {
+			t.Errorf("%s: output = %q, want a match of %s", name, text, perfdata)
 		}
 		if each := strings.Count(lines[0], " days'=") == row.n; each != row.each {
 			t.Errorf("%s: each is measured: %t", name, each)

@@ -48,8 +48,14 @@ func TestEqualProblemsOfPodAreExplainedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if len(got.Integrations) != 62 || got.Integrations[0].Owner != "Treasury" || len(got.Problems) != 1 || len(got.Problems[0].Names) != 60 {
-		t.Errorf("got %+v", got)
+	if len(got.Integrations) != 62 {
+		t.Fatalf("got %d integrations, want 62", len(got.Integrations))
+	}
+	if owner := got.Integrations[0].Owner; owner != "Treasury" {
+		t.Errorf("owner = %q, want Treasury", owner)
+	}
+	if len(got.Problems) != 1 || len(got.Problems[0].Names) != 60 {
+		t.Errorf("shared problems = %+v, want one with 60 names", got.Problems)
 	}
 }
 

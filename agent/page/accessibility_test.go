@@ -222,8 +222,13 @@ func TestEveryPageObeysContentSecurityPolicy(t *testing.T) {
 					}
 
 					link, err := url.Parse(a.Val)
-					if err != nil || link.IsAbs() || link.Host != "" || strings.HasPrefix(a.Val, "/") {
-						t.Errorf("<%s %s> leads to %q", n.Data, a.Key, a.Val)
+					switch {
+					case err != nil:
+						t.Errorf("<%s %s> = %q, want a URL: %v", n.Data, a.Key, a.Val, err)
+					case link.IsAbs() || link.Host != "":
+						t.Errorf("<%s %s> = %q, want no scheme or host", n.Data, a.Key, a.Val)
+					case strings.HasPrefix(a.Val, "/"):
+						t.Errorf("<%s %s> = %q, want a relative path", n.Data, a.Key, a.Val)
 					}
 				}
 			}

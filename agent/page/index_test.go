@@ -20,6 +20,7 @@ func TestHeadline(t *testing.T) {
 	trouble := locked("gl")
 	unproved := pagetest.OK("new").With(fields{"state": "unchecked", "severity": "unknown", "reason": "never_checked"})
 	rejected := pagetest.Directory("domain").With(fields{"state": "rejected", "message": "Give it its password."})
+
 	for name, tt := range map[string]struct {
 		snapshot estate.Snapshot
 		want     string
@@ -239,13 +240,26 @@ func TestExpiriesAreCountedByWeek(t *testing.T) {
 	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil,
 		at(-time.Second), at(0), at(time.Second), at(7*day24-time.Second), at(7*day24), at(12*7*day24-time.Second), at(12*7*day24),
 		pagetest.OK("never").With(fields{"password_expiry_time": nil}))))
+
 	h := v.Expiries
-	if h.Past != 2 || h.Later != 1 || h.NoDate != 1 || h.Weeks[0].Count != 2 || h.Weeks[1].Count != 1 || h.Weeks[11].Count != 1 {
-		t.Errorf("got %+v", h)
+	if h.Past != 2 {
+		t.Errorf("Past = %d, want 2", h.Past)
+	}
+	if h.Later != 1 {
+		t.Errorf("Later = %d, want 1", h.Later)
+	}
+	if h.NoDate != 1 {
+		t.Errorf("NoDate = %d, want 1", h.NoDate)
+	}
+	for week, want := range map[int]int{0: 2, 1: 1, 11: 1} {
+		if got := h.Weeks[week].Count; got != want {
+			t.Errorf("count of week %d = %d, want %d", week, got, want)
+		}
 	}
 	if h.Weeks[0].Height != 100 || h.Weeks[1].Height != 50 || h.Weeks[2].Height != 0 {
 		t.Errorf("the bars are %d, %d and %d high", h.Weeks[0].Height, h.Weeks[1].Height, h.Weeks[2].Height)
 	}
+
 	if none := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("never").With(fields{"password_expiry_time": nil})))).Expiries; none != nil {
 		t.Errorf("without a date it is %+v", none)
 	}

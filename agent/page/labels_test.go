@@ -116,6 +116,7 @@ func TestDaysUntilExpiryUseCurrentTime(t *testing.T) {
 func TestGuardOf(t *testing.T) {
 	two, five := 2, 5
 	later, past := now.Add(time.Hour), now.Add(-time.Hour)
+
 	for name, tt := range map[string]struct {
 		status       estate.Status
 		word, detail string

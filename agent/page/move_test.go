@@ -114,6 +114,7 @@ func TestMoveProgress(t *testing.T) {
 func TestPasswordDeadlineTextAndTone(t *testing.T) {
 	read := pagetest.OK("a").With(fields{"access": "password"}).With(pagetest.ReadBy("x"))
 	unread := pagetest.OK("a").With(fields{"access": "password"})
+
 	for name, row := range map[string]struct {
 		end  any
 		one  fields

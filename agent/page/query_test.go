@@ -70,8 +70,10 @@ func TestQueryLinkRoundTrips(t *testing.T) {
 
 func TestChangingSortReturnsToFirstPage(t *testing.T) {
 	q := query{Sort: byName, Page: 7, Size: 100, Mount: "m", Text: "x"}
-	if down := q.sorted(byName); !down.Down || down.Page != 1 || down.Mount != "m" || down.Text != "x" || down.Size != 100 {
-		t.Errorf("the same column is %+v", down)
+
+	want := query{Sort: byName, Down: true, Page: 1, Size: 100, Mount: "m", Text: "x"}
+	if got := q.sorted(byName); got != want {
+		t.Errorf("sorted by the same column = %+v, want %+v", got, want)
 	}
 	if up := q.sorted(byName).sorted(byName); up.Down {
 		t.Errorf("the same column twice is %+v", up)

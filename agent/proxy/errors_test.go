@@ -136,10 +136,18 @@ func TestSOAPClientGetsAFault(t *testing.T) {
 			}
 
 			a := f.want(502, post(erp, envelope("", ""), "Content-Type: "+media))
-			err := xml.Unmarshal([]byte(a.Body), &fault)
-			if err != nil || (fault.V11 != "") != (media == "text/xml") ||
-				!strings.Contains(fault.V11+fault.V12, "<sealed> & away") || !strings.HasPrefix(a.Header.Get("Content-Type"), media) {
-				t.Errorf("%v: %+v", err, a)
+			if err := xml.Unmarshal([]byte(a.Body), &fault); err != nil {
+				t.Fatalf("%s: body = %q, want XML: %v", media, a.Body, err)
+			}
+
+			if want := media == "text/xml"; (fault.V11 != "") != want {
+				t.Errorf("%s: fault = %+v, want SOAP 1.1: %t", media, fault, want)
+			}
+			if got, want := fault.V11+fault.V12, "<sealed> & away"; !strings.Contains(got, want) {
+				t.Errorf("%s: fault = %q, want %q in it", media, got, want)
+			}
+			if got := a.Header.Get("Content-Type"); !strings.HasPrefix(got, media) {
+				t.Errorf("Content-Type = %q, want %s", got, media)
 			}
 		}
 	})

@@ -103,8 +103,14 @@ func run(t *testing.T, c config.Proxy, test func(*testing.T, *fixture)) {
 			f.front.Close()
 			f.pod.Close()
 			time.Sleep(24 * time.Hour)
-			if f.logged("Live") || f.logged("Stale") || f.logged("For-the-proxy") || f.proxy.Waiting() != 0 {
-				t.Errorf("%d requests still wait, or the log has a password:\n%s", f.proxy.Waiting(), &f.log)
+
+			for _, password := range []string{"Live", "Stale", "For-the-proxy"} {
+				if f.logged(password) {
+					t.Errorf("the log contains %q, want no password:\n%s", password, &f.log)
+				}
+			}
+			if got := f.proxy.Waiting(); got != 0 {
+				t.Errorf("%d requests still wait, want 0", got)
 			}
 		}()
 		test(t, f)

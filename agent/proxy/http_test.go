@@ -151,10 +151,22 @@ func TestProxyAddsNoViaOrDateAndKeepsMaxForwards(t *testing.T) {
 		}
 
 		a := f.want(200, head("OPTIONS", "/x", "Max-Forwards: 0", "Via: 1.1 first"))
-		got := f.take()[0].Header
-		if got.Get("Max-Forwards") != "0" || strings.Join(got["Via"], ",") != "1.1 first" ||
-			a.Header.Get("Via")+a.Header.Get("Date") != "" || a.Interim != 0 {
-			t.Errorf("the pod got %v, and the program %+v", got, a)
+
+		sent := f.take()[0].Header
+		if got := sent.Get("Max-Forwards"); got != "0" {
+			t.Errorf("Max-Forwards at the pod = %q, want 0", got)
+		}
+		if got, want := strings.Join(sent["Via"], ","), "1.1 first"; got != want {
+			t.Errorf("Via at the pod = %q, want %q", got, want)
+		}
+
+		for _, header := range []string{"Via", "Date"} {
+			if got := a.Header.Get(header); got != "" {
+				t.Errorf("%s of the response = %q, want none", header, got)
+			}
+		}
+		if a.Interim != 0 {
+			t.Errorf("Interim = %d, want 0", a.Interim)
 		}
 	})
 }

@@ -50,10 +50,22 @@ func TestRefusedRequestIsRepeatedUnlessItsBodyIsGone(t *testing.T) {
 			f.want(200, get(rest))
 			f.take()
 			f.set(func() { f.served, f.live, f.readsFirst = 2, 2, c.readsFirst })
+
 			f.want(c.status, post(rest, noise(c.length)))
-			if got := f.take(); f.most != 1 || c.status == 200 && (len(got) != 1 || got[0].Body != noise(c.length)) {
-				t.Errorf("%+v: %d failed logins, %d requests", c, f.most, len(got))
+
+			got := f.take()
+			if f.most != 1 {
+				t.Errorf("%+v: got %d failed logins, want 1", c, f.most)
 			}
+			if c.status == 200 {
+				if len(got) != 1 {
+					t.Fatalf("%+v: got %d requests, want 1", c, len(got))
+				}
+				if body, want := got[0].Body, noise(c.length); body != want {
+					t.Errorf("%+v: body = %.40q (%d bytes), want %.40q (%d bytes)", c, body, len(body), want, len(want))
+				}
+			}
+
 			f.want(200, get(rest))
 		})
 	}

@@ -139,6 +139,7 @@ func TestSessionEnds(t *testing.T) {
 			runWithSession(t, func(_ *testing.T, f *fixture) {
 				end(f)
 				time.Sleep(11 * time.Second)
+
 				f.want(401, inSession("keepAlive", "session-1"))
 				f.want(401, inSession("keepAlive", "", "Cookie: JSESSIONID=cookie-no-1"))
 				f.want(200, logon("API_GL", f.connector))

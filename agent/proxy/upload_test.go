@@ -95,8 +95,18 @@ func TestEarlyAnswerReachesASlowProgram(t *testing.T) {
 				request := []string{post(rest, data), chunked(rest, data)}[variant/4]
 				began := time.Now()
 				a := f.wantSlowly(c.status, request, 20_000)
-				if c.status != 502 && (a.Body != c.body || a.CutOff) || time.Since(began) > 3*time.Minute {
-					t.Errorf("%.20q, variant %d: got %.40q after %s", c.response, variant, a.Body, time.Since(began))
+
+				if took := time.Since(began); took > 3*time.Minute {
+					t.Errorf("%.20q, variant %d: took %s, want at most 3m", c.response, variant, took)
+				}
+				if c.status == 502 {
+					return // the body is the proxy's own
+				}
+				if a.Body != c.body {
+					t.Errorf("%.20q, variant %d: body = %.40q, want %.40q", c.response, variant, a.Body, c.body)
+				}
+				if a.CutOff {
+					t.Errorf("%.20q, variant %d: the response is cut off, want all of it", c.response, variant)
 				}
 			})
 		}
@@ -351,7 +361,18 @@ func TestEarlyAnswerEndsAnHTTP2Stream(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer response.Body.Close()
-	if body, err := io.ReadAll(response.Body); response.ProtoMajor != 2 || response.StatusCode != 429 || string(body) != "no" || err != nil {
-		t.Errorf("got %s %s %q, %v", response.Proto, response.Status, body, err)
+	body, err := io.ReadAll(response.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if response.ProtoMajor != 2 {
+		t.Errorf("protocol = %s, want HTTP/2", response.Proto)
+	}
+	if response.StatusCode != http.StatusTooManyRequests {
+		t.Errorf("status = %d, want 429", response.StatusCode)
+	}
+	if want := "no"; string(body) != want {
+		t.Errorf("body = %q, want %q", body, want)
 	}
 }

@@ -42,9 +42,14 @@ func TestIncidentIsOneAlertmanagerAlert(t *testing.T) {
 
 	m := locked()
 	first, now := send(m)
-	if len(first) != 1 || !first[0].StartsAt.Equal(began) ||
-		first[0].EndsAt.Sub(now) < 3*receiver.RefreshEvery || first[0].EndsAt.Sub(now) > receiver.FiresFor {
-		t.Errorf("a trouble is %+v", first)
+	if len(first) != 1 {
+		t.Fatalf("alerts = %+v, want 1", first)
+	}
+	if got := first[0].StartsAt; !got.Equal(began) {
+		t.Errorf("StartsAt = %s, want %s", got, began)
+	}
+	if left := first[0].EndsAt.Sub(now); left < 3*receiver.RefreshEvery || left > receiver.FiresFor {
+		t.Errorf("the alert ends in %s, want %s to %s", left, 3*receiver.RefreshEvery, receiver.FiresFor)
 	}
 
 	m.ID = "x/18"
@@ -59,8 +64,17 @@ func TestIncidentIsOneAlertmanagerAlert(t *testing.T) {
 
 	m.Severity = account.SeverityWarning
 	eased, now := send(m)
-	if len(eased) != 2 || eased[0].Labels["severity"] != "warning" || !maps.Equal(eased[1].Labels, first[0].Labels) || eased[1].EndsAt.After(now) {
-		t.Errorf("less severe, it is %+v", eased)
+	if len(eased) != 2 {
+		t.Fatalf("alerts after a change of severity = %+v, want 2", eased)
+	}
+	if got := eased[0].Labels["severity"]; got != "warning" {
+		t.Errorf("severity of the new alert = %q, want warning", got)
+	}
+	if got, want := eased[1].Labels, first[0].Labels; !maps.Equal(got, want) {
+		t.Errorf("labels of the old alert = %v, want %v", got, want)
+	}
+	if got := eased[1].EndsAt; got.After(now) {
+		t.Errorf("the old alert ends at %s, want %s at the latest", got, now)
 	}
 
 	m.Kind, m.Severity = receiver.Resolved, account.SeverityOK
@@ -105,10 +119,19 @@ func TestRefreshSendsOpenAlertsInOneRequest(t *testing.T) {
 	}
 
 	alerts, now := lastAlerts(t, fake)
-	if len(fake.Delivered()) != requests+1 || len(alerts) != 2 ||
-		!maps.Equal(alerts[0].Labels, first[0].Labels) || !maps.Equal(alerts[1].Labels, first[1].Labels) ||
-		alerts[0].EndsAt.Sub(now) < 3*receiver.RefreshEvery {
-		t.Errorf("%d letters, the last %+v", len(fake.Delivered())-requests, alerts)
+	if got := len(fake.Delivered()) - requests; got != 1 {
+		t.Errorf("the refresh took %d requests, want 1", got)
+	}
+	if len(alerts) != 2 {
+		t.Fatalf("alerts = %+v, want 2", alerts)
+	}
+	for i, a := range alerts {
+		if !maps.Equal(a.Labels, first[i].Labels) {
+			t.Errorf("labels of alert %d = %v, want %v", i, a.Labels, first[i].Labels)
+		}
+		if left := a.EndsAt.Sub(now); left < 3*receiver.RefreshEvery {
+			t.Errorf("alert %d ends in %s, want at least %s", i, left, 3*receiver.RefreshEvery)
+		}
 	}
 
 	two.Severity = account.SeverityWarning
@@ -150,9 +173,17 @@ func TestExpiryAndTestAlertsEndByThemselves(t *testing.T) {
 		}
 
 		alerts, now := lastAlerts(t, fake)
-		if len(alerts) != 1 || !alerts[0].StartsAt.Equal(m.Time) || alerts[0].EndsAt.Sub(now) > time.Hour ||
-			alerts[0].Labels["alertname"] == "OracleFinancialsTrouble" {
-			t.Errorf("%s: %+v", kind, alerts)
+		if len(alerts) != 1 {
+			t.Fatalf("%s: alerts = %+v, want 1", kind, alerts)
+		}
+		if got := alerts[0].StartsAt; !got.Equal(m.Time) {
+			t.Errorf("%s: StartsAt = %s, want %s", kind, got, m.Time)
+		}
+		if left := alerts[0].EndsAt.Sub(now); left > time.Hour {
+			t.Errorf("%s: the alert ends in %s, want at most 1h", kind, left)
+		}
+		if got := alerts[0].Labels["alertname"]; got == "OracleFinancialsTrouble" {
+			t.Errorf("%s: alertname = %s, want another name than an incident's", kind, got)
 		}
 
 		m.Kind, m.Severity = receiver.Trouble, account.SeverityWarning

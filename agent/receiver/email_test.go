@@ -52,13 +52,27 @@ func TestEmailSendsPasswordOnlyOverVerifiedTLS(t *testing.T) {
 				}
 			}).Send(t.Context(), locked())
 
-			switch {
-			case outcomeOf(err) != row.want:
-				t.Errorf("%s: %s (%v), want %s", name, outcomeOf(err), err, row.want)
-			case err == nil && (server.Logins() != 1 || !(<-s.inbox).TLS):
-				t.Errorf("%s: it was delivered without a login or without TLS", name)
-			case err != nil && (server.Logins() > 0 || len(s.inbox) > 0 || !strings.Contains(err.Error(), row.advice)):
-				t.Errorf("%s: %d logins and %d messages after %v", name, server.Logins(), len(s.inbox), err)
+			if got := outcomeOf(err); got != row.want {
+				t.Fatalf("%s: %s (%v), want %s", name, got, err, row.want)
+			}
+			if err == nil {
+				if got := server.Logins(); got != 1 {
+					t.Fatalf("%s: got %d logins, want 1", name, got)
+				}
+				if !(<-s.inbox).TLS {
+					t.Errorf("%s: the mail came in plain text, want TLS", name)
+				}
+				return
+			}
+
+			if !strings.Contains(err.Error(), row.advice) {
+				t.Errorf("%s: error = %v, want %q in it", name, err, row.advice)
+			}
+			if got := server.Logins(); got > 0 {
+				t.Errorf("%s: got %d logins, want none", name, got)
+			}
+			if got := len(s.inbox); got > 0 {
+				t.Errorf("%s: got %d mails, want none", name, got)
 			}
 		})
 	}
@@ -174,8 +188,15 @@ func TestEmailEndsInTimeWhereverServerStalls(t *testing.T) {
 					began := time.Now()
 					err := s.receiver(mode, s.logIn).Send(ctx, locked())
 					done = err == nil || writes > 100 // it first succeeds when only the reply to QUIT is missing
-					if time.Since(began) != limit || err != nil && !errors.Is(err, want) || err == nil && len(s.inbox) != 1 {
-						t.Errorf("%s, after %d writes: %v after %s", mode, writes, err, time.Since(began))
+
+					if err != nil && !errors.Is(err, want) {
+						t.Errorf("%s, after %d writes: error = %v, want %v", mode, writes, err, want)
+					}
+					if took := time.Since(began); took != limit {
+						t.Errorf("%s, after %d writes: took %s, want %s", mode, writes, took, limit)
+					}
+					if err == nil && len(s.inbox) != 1 {
+						t.Errorf("%s, after %d writes: got %d mails, want 1", mode, writes, len(s.inbox))
 					}
 				})
 			}

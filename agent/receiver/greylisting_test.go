@@ -133,8 +133,14 @@ func TestGreylistingCallsNobody(t *testing.T) {
 			const step = 10 * time.Second
 			for at := step; at < time.Hour; at += step {
 				calls, fault := c.after(step)
-				if calls != "" || at <= row.lasts && !strings.Contains(fault, "450") || at > row.lasts+5*time.Minute && fault != "" {
-					t.Fatalf("%s, after %s: the calls are %q, and the fault is %q", name, at, calls, fault)
+				if calls != "" {
+					t.Fatalf("%s, after %s: calls = %q, want none", name, at, calls)
+				}
+				if at <= row.lasts && !strings.Contains(fault, "450") {
+					t.Fatalf("%s, after %s: fault = %q, want 450 in it", name, at, fault)
+				}
+				if at > row.lasts+5*time.Minute && fault != "" {
+					t.Fatalf("%s, after %s: fault = %q, want none", name, at, fault)
 				}
 			}
 			if len(c.server.inbox) > 0 {

@@ -22,9 +22,19 @@ import (
 // wantFailure checks the outcome of err, and that it is one line with the advice and without the client secret.
 func wantFailure(t *testing.T, name string, err error, want outcome, advice string) {
 	t.Helper()
+	if got := outcomeOf(err); got != want {
+		t.Errorf("%s: %s (%v), want %s", name, got, err, want)
+	}
+
 	text := fmt.Sprint(err)
-	if outcomeOf(err) != want || !strings.Contains(text, advice) || strings.Contains(text, "\n") || strings.Contains(strings.ToLower(text), "canary") {
-		t.Errorf("%s: %s (%v), want %s and %q", name, outcomeOf(err), err, want, advice)
+	if !strings.Contains(text, advice) {
+		t.Errorf("%s: error = %q, want %q in it", name, text, advice)
+	}
+	if strings.Contains(text, "\n") {
+		t.Errorf("%s: error = %q, want one line", name, text)
+	}
+	if strings.Contains(strings.ToLower(text), "canary") {
+		t.Errorf("%s: error = %q, want no secret in it", name, text)
 	}
 }
 
@@ -233,6 +243,7 @@ func TestTokenIsSentOnlyOverVerifiedTLSToAServerThatTakesIt(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			m := newTenant(t)
 			err := m.receiver(func(cfg *config.Receiver) { row.change(m, cfg) }).Send(t.Context(), locked())
+
 			wantFailure(t, name, err, row.want, row.advice)
 			if m.counts()[1] > 0 {
 				t.Errorf("%s: the token was sent", name)

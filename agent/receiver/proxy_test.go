@@ -35,9 +35,17 @@ func TestProxyRefusalIsExplained(t *testing.T) {
 		client.Transport.(*http.Transport).Proxy = http.ProxyURL(address)
 
 		err = newReceiver(t, settings(t, config.ReceiverWebhook, row.scheme+"://hooks.example.com/x"), client).Send(t.Context(), locked())
-		if err == nil || !strings.Contains(err.Error(), "the proxy") || !strings.Contains(err.Error(), row.says) ||
-			!strings.Contains(err.Error(), "NO_PROXY") || strings.Contains(err.Error(), "canary") {
-			t.Errorf("%s, %d: %v", row.scheme, row.status, err)
+
+		if err == nil {
+			t.Fatalf("%s, %d: got nil, want an error", row.scheme, row.status)
+		}
+		for _, want := range []string{"the proxy", row.says, "NO_PROXY"} {
+			if !strings.Contains(err.Error(), want) {
+				t.Errorf("%s, %d: error = %q, want %q in it", row.scheme, row.status, err, want)
+			}
+		}
+		if strings.Contains(err.Error(), "canary") {
+			t.Errorf("%s, %d: error = %q, want no password in it", row.scheme, row.status, err)
 		}
 	}
 }

@@ -159,8 +159,17 @@ func TestRepeatedMessageHasSameID(t *testing.T) {
 		}
 
 		got := fake.Delivered()
-		if len(got) != 2 || got[0].ID != got[1].ID || got[0].Key != got[1].Key || got[0].Key == "" {
-			t.Errorf("%s: %+v", kind, got)
+		if len(got) != 2 {
+			t.Fatalf("%s: got %d deliveries, want 2", kind, len(got))
+		}
+		if got[1].ID != got[0].ID {
+			t.Errorf("%s: second ID = %q, want %q", kind, got[1].ID, got[0].ID)
+		}
+		if got[0].Key == "" {
+			t.Errorf("%s: got no key, want one", kind)
+		}
+		if got[1].Key != got[0].Key {
+			t.Errorf("%s: second key = %q, want %q", kind, got[1].Key, got[0].Key)
 		}
 	}
 }

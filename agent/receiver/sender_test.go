@@ -126,8 +126,15 @@ func TestEndlessResponseIsCutOff(t *testing.T) {
 	t.Parallel()
 	server := &endless{}
 	err := newReceiver(t, settings(t, config.ReceiverSlack, "https://slack.example.com"), &http.Client{Transport: server}).Send(t.Context(), locked())
-	if err == nil || len(err.Error()) > 1000 || !strings.Contains(err.Error(), "no no") || server.read > 64<<10 {
-		t.Errorf("after %d bytes: %v", server.read, err)
+
+	if want := "no no"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Fatalf("error = %v, want %q in it", err, want)
+	}
+	if got := len(err.Error()); got > 1000 {
+		t.Errorf("the error has %d bytes, want at most 1000", got)
+	}
+	if server.read > 64<<10 {
+		t.Errorf("read %d bytes, want at most 64 KiB", server.read)
 	}
 }
 

@@ -30,8 +30,16 @@ func TestSignatureMatchesStandardWebhooks(t *testing.T) {
 	}
 
 	got, err := receiver.Signatures(signingSecret+"\n\n"+other+"\n", id, seconds, []byte(body))
-	if first, second, two := strings.Cut(got, " "); err != nil || !two || first != want || second == want || !strings.HasPrefix(second, "v1,") {
-		t.Errorf("two secrets sign %q, %v", got, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	first, second, _ := strings.Cut(got, " ")
+	if first != want {
+		t.Errorf("first signature = %q, want %q", first, want)
+	}
+	if second == want || !strings.HasPrefix(second, "v1,") {
+		t.Errorf("second signature = %q, want a v1 signature that differs from the first", second)
 	}
 }
 
@@ -60,8 +68,15 @@ func TestInvalidSigningSecretIsExplained(t *testing.T) {
 		"nothing":                 {" \n ", "no secret"},
 	} {
 		got, err := receiver.Signatures(test.file, "id", "1", nil)
-		if err == nil || got != "" || !strings.Contains(err.Error(), test.says) || strings.Contains(err.Error(), "canary") {
-			t.Errorf("%s: %q, %v", name, got, err)
+
+		if err == nil || !strings.Contains(err.Error(), test.says) {
+			t.Fatalf("%s: error = %v, want %q in it", name, err, test.says)
+		}
+		if strings.Contains(err.Error(), "canary") {
+			t.Errorf("%s: error = %q, want no secret in it", name, err)
+		}
+		if got != "" {
+			t.Errorf("%s: signatures = %q, want none", name, got)
 		}
 	}
 }

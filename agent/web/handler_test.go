@@ -126,6 +126,7 @@ func TestRoutes(t *testing.T) {
 func TestReloadIsRefusedToBrowsers(t *testing.T) {
 	t.Parallel()
 	reloadErr := errors.New("the configuration was not reloaded, and the one before stays in force: mounts: is empty")
+
 	for name, row := range map[string]struct {
 		reloadErr error
 		headers   []string
@@ -148,6 +149,7 @@ func TestReloadIsRefusedToBrowsers(t *testing.T) {
 			t.Parallel()
 			a := &fakeAgent{reloadErr: row.reloadErr}
 			answer := send(handler(a), "POST", "/-/reload", row.headers...)
+
 			if got := answer.Body.String(); answer.Code != row.status || !strings.Contains(got, row.wantText) || a.reloads != row.reloads {
 				t.Errorf("got %d after %d reloads: %s", answer.Code, a.reloads, got)
 			} else if row.status != 200 && strings.Contains(got, "was reloaded") {
