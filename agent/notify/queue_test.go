@@ -221,14 +221,14 @@ func TestOutboxKeepsNewestMessageAndResolutionPerKey(t *testing.T) {
 			1,
 		},
 	} {
-		before := notify.Outbox{Pending: row.waits}
+		before := notify.Outbox{Pending: slices.Clone(row.waits)}
 		after, dropped, lost := before.With(row.adds...)
 
 		if diff := cmp.Diff(row.want, ids(after.Pending)); diff != "" || dropped != row.dropped || lost != 0 {
 			t.Errorf("%s: dropped %d (-want +got):\n%s", name, dropped, diff)
 		}
-		if len(before.Pending) != len(row.waits) {
-			t.Errorf("%s: the box before was changed", name)
+		if diff := cmp.Diff(ids(row.waits), ids(before.Pending)); diff != "" {
+			t.Errorf("%s: the original outbox (-want +got):\n%s", name, diff)
 		}
 	}
 }

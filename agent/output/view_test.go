@@ -68,7 +68,7 @@ func TestViewAgreesWithState(t *testing.T) {
 		"rotation ahead":      {ok, account.StateOK, rotation + `"held":false`, "77d", "guard"},
 		"rotation held":       {critical, account.StateLocked, rotation + `"held":true`, "until a person acts", "77d"},
 		"hold ends in time":   {critical, account.StateRejected, next + `"held":true,"held_until":"2026-11-23T13:00:00Z"`, "in 60m", "guard"},
-		"disabled":            {critical, account.StateDisabled, next + `"disabled":true`, "in 60m", "none while"},
+		"disabled":            {critical, account.StateDisabled, next + `"disabled":true`, "in 60m", "Next check  none"},
 		"paused":              {ok, account.StatePaused, next + `"reason":"paused"`, "in 60m", "What to do  "},
 		"never checked":       {account.SeverityUnknown, account.StateUnchecked, `"held":false`, "none yet", "Expiry"},
 		"rotation running":    {warning, account.StateUnverified, `"rotation_phase":"sent"`, "after the rotation", "person"},
@@ -77,7 +77,8 @@ func TestViewAgreesWithState(t *testing.T) {
 			warning, account.StateOK, `"standby":{"username":"B","state":"locked","severity":"critical","action":"repair B"}`, "repair B\n", "B: ok",
 		},
 		"standby with the same action": {
-			warning, account.StateOK, `"action":"repair B","standby":{"state":"locked","severity":"critical","action":"repair B"}`, "repair B", "B: ok",
+			warning, account.StateOK, `"action":"repair B","standby":{"username":"B","state":"locked","severity":"critical","action":"repair B"}`,
+			"repair B", "B: ok",
 		},
 		"standby with the same diagnosis": {
 			warning, account.StateOK, `"standby":{"state":"locked","severity":"critical","message":"What to do about gl. Wait."}`, " Wait.\n", "gl. Wait",

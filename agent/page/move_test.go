@@ -209,8 +209,13 @@ func TestEveryTokenReasonHasVerdictText(t *testing.T) {
 	} {
 		state, severity := reason.ShownAs()
 		words := verdictWords(row{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
-		if strings.Contains(words, "password has expired") || strings.Contains(words, "pod could not") || words == "" {
-			t.Errorf("%s becomes %q", reason, words)
+		general := verdictWords(row{Status: &estate.Status{State: state, Severity: severity}})
+
+		if words == "" || words == general {
+			t.Errorf("verdict of %s = %q, want a sentence of its own", reason, words)
+		}
+		if strings.Contains(words, "password has expired") || strings.Contains(words, "pod is unreachable") {
+			t.Errorf("verdict of %s = %q, want it to blame neither the password's age nor the connection", reason, words)
 		}
 	}
 }

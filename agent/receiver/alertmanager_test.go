@@ -233,7 +233,13 @@ func TestFutureTimestampsYieldValidAlerts(t *testing.T) {
 // The path is appended to a reverse proxy's prefix, but not twice.
 func TestAlertmanagerAPIPathIsAppended(t *testing.T) {
 	t.Parallel()
-	for _, path := range []string{"", "/", "/alertmanager", "/alertmanager/", "/alertmanager/api/v2/alerts"} {
+	for path, want := range map[string]string{
+		"":                            "/api/v2/alerts",
+		"/":                           "/api/v2/alerts",
+		"/alertmanager":               "/alertmanager/api/v2/alerts",
+		"/alertmanager/":              "/alertmanager/api/v2/alerts",
+		"/alertmanager/api/v2/alerts": "/alertmanager/api/v2/alerts",
+	} {
 		fake := &receiverfake.Fake{Type: "alertmanager"}
 		seen := ""
 		cfg := settings(t, config.ReceiverAlertmanager, serve(t, fake, &seen)+path)
@@ -241,8 +247,8 @@ func TestAlertmanagerAPIPathIsAppended(t *testing.T) {
 			t.Errorf("%q: %v", path, err)
 		}
 
-		if seen != "/api/v2/alerts" && seen != "/alertmanager/api/v2/alerts" {
-			t.Errorf("%q: it went to %q", path, seen)
+		if seen != want {
+			t.Errorf("%q: path = %q, want %q", path, seen, want)
 		}
 	}
 }

@@ -178,9 +178,15 @@ func TestFakeInjectsEachFault(t *testing.T) {
 			t.Errorf("fault %d: %v, %d taken", i, err, len(fake.Delivered())-before)
 		}
 
-		var refused *receiver.Refused
-		if errors.As(err, &refused) && (refused.Permanent || refused.RetryAfter != test.wait) {
-			t.Errorf("fault %d: %+v", i, refused)
+		var wait time.Duration
+		if refused, ok := errors.AsType[*receiver.Refused](err); ok {
+			wait = refused.RetryAfter
+			if refused.Permanent {
+				t.Errorf("fault %d: got the permanent refusal %v, want a temporary one", i, refused)
+			}
+		}
+		if wait != test.wait {
+			t.Errorf("fault %d: RetryAfter = %s, want %s", i, wait, test.wait)
 		}
 	}
 }
