@@ -60,8 +60,12 @@ func FuzzPolicyWrite(f *testing.F) {
 		for name, value := range data {
 			for _, said := range []any{name, value} {
 				// Short strings can appear in an error by chance, and field names are meant to appear.
-				if word, ok := said.(string); ok && len(word) > 12 && strings.Contains(rest, word) && !isField(word) {
-					t.Errorf("error repeats %q: %q", word, message)
+				word, _ := said.(string)
+				if len(word) <= 12 || isField(word) {
+					continue
+				}
+				if strings.Contains(rest, word) {
+					t.Errorf("error = %q, want it without %q", message, word)
 				}
 			}
 		}

@@ -50,7 +50,9 @@ func TestNonASCIIPasswordCausesWarning(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
+
 			warnings := strings.Join(m.Ok(test.operation, test.path, test.data(m)).Warnings, "\n")
+
 			if warned := strings.Contains(warnings, "UTF-8"); warned != (test.names != "") || !strings.Contains(warnings, test.names) {
 				t.Errorf("it warns %q", warnings)
 			}

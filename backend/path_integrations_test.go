@@ -239,9 +239,13 @@ func TestPatchNullRestoresDefault(t *testing.T) {
 
 	m.Patch("integrations/gl", map[string]any{"timeout": nil, "retry_attempts": nil, "paused_until": nil})
 	got := m.Read("integrations/gl")
-	if got["timeout"] != int64(30) || got["retry_attempts"] != 3 || got["paused_until"] != nil || got["pause_reason"] != nil {
-		t.Errorf("read %v", got)
-	}
+	mounttest.AssertExactFields(t, got, map[string]any{
+		"timeout":        int64(30),
+		"retry_attempts": 3,
+		"paused_until":   nil,
+		"pause_reason":   nil,
+	})
+
 	for _, field := range []string{"server_url", "username", "password"} {
 		m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{field: nil})
 	}

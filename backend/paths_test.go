@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
@@ -19,11 +20,14 @@ func TestConfig(t *testing.T) {
 	m.Delete("config")
 
 	config := m.Read("config")
-	hosts := config["allowed_hosts"].([]string)
-	if len(hosts) != 1 || hosts[0] != "*.oraclecloud.com" || config["max_concurrent_checks"] != 16 ||
-		config["max_concurrent_checks_per_host"] != 4 || config["disable_automated_sweep"] != false {
-		t.Errorf("the defaults are %v", config)
+	if diff := cmp.Diff([]string{"*.oraclecloud.com"}, config["allowed_hosts"]); diff != "" {
+		t.Errorf("default allowed_hosts (-want +got):\n%s", diff)
 	}
+	mounttest.AssertExactFields(t, config, map[string]any{
+		"max_concurrent_checks":          16,
+		"max_concurrent_checks_per_host": 4,
+		"disable_automated_sweep":        false,
+	})
 
 	m.Put("config", map[string]any{"max_concurrent_checks": 3})
 	if config := m.Read("config"); config["max_concurrent_checks"] != 3 || config["max_concurrent_checks_per_host"] != 4 {
@@ -66,16 +70,21 @@ func TestPolicies(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Put("policies/night", map[string]any{"check_schedule": "30 2 * * *", "password_max_age": "9999d"})
 	night := m.Read("policies/night")
-	if night["check_schedule"] != "30 2 * * *" || night["check_period"] != nil ||
-		night["password_max_age"] != int64(9999*86400) || night["hold_period"] != int64(86400) {
-		t.Errorf("read %v", night)
-	}
+	mounttest.AssertExactFields(t, night, map[string]any{
+		"check_schedule":   "30 2 * * *",
+		"check_period":     nil,
+		"password_max_age": int64(9999 * 86400),
+		"hold_period":      int64(86400),
+	})
+
 	m.Patch("policies/night", map[string]any{"check_schedule": nil, "password_max_age": nil})
 	night = m.Read("policies/night")
-	if night["check_schedule"] != nil ||
-		night["check_period"] != int64(3600) || night["password_max_age"] != int64(90*86400) {
-		t.Errorf("after patching null, read %v", night)
-	}
+	mounttest.AssertExactFields(t, night, map[string]any{
+		"check_schedule":   nil,
+		"check_period":     int64(3600),
+		"password_max_age": int64(90 * 86400),
+	})
+
 	m.Write(map[string]any{"policy": "night"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "policies/night", nil, "gl")
 	m.Patch("integrations/gl", map[string]any{"policy": nil})
@@ -166,8 +175,11 @@ func TestUsageCountsReaders(t *testing.T) {
 	}
 
 	got := m.Read("status/gl")["usage"].(map[string]any)
-	if got["reads_24h"] != int64(3) || got["readers_24h"] != 2 || got["last_read_time"] == nil || got["since"] == nil {
-		t.Errorf("usage is %v", got)
+	mounttest.AssertExactFields(t, got, map[string]any{"reads_24h": int64(3), "readers_24h": 2})
+	for _, field := range []string{"last_read_time", "since"} {
+		if got[field] == nil {
+			t.Errorf("usage = %v, want a time in %s", got, field)
+		}
 	}
 }
 
@@ -180,10 +192,14 @@ func TestReportPagesAndChanges(t *testing.T) {
 
 	first := m.ReadWith("report", map[string]any{"limit": "2"})
 	second := m.ReadWith("report", map[string]any{"limit": "2", "after": "i1"})
-	if mounttest.ReportNames(first) != "i0 i1" || mounttest.ReportNames(second) != "i2 i3" ||
-		first["full"] != true || first["counts"].(map[string]any)["ok"] != 5 {
-		t.Errorf("pages: %s | %s, counts %v", mounttest.ReportNames(first), mounttest.ReportNames(second), first["counts"])
+	if got, want := mounttest.ReportNames(first), "i0 i1"; got != want {
+		t.Errorf("first page = %q, want %q", got, want)
 	}
+	if got, want := mounttest.ReportNames(second), "i2 i3"; got != want {
+		t.Errorf("second page = %q, want %q", got, want)
+	}
+	mounttest.AssertExactFields(t, first, map[string]any{"full": true})
+	mounttest.AssertExactFields(t, first["counts"].(map[string]any), map[string]any{"ok": 5})
 
 	row := first["integrations"].([]any)[0].(map[string]any)
 	if row["username"] != "API_0" || row["policy"] != "default" || fmt.Sprint(row["modules_selected"]) != "[GL]" {
@@ -242,8 +258,11 @@ func TestPathsHaveHelpAndSchemas(t *testing.T) {
 			if field.Description == "" {
 				t.Errorf("%s: %s has no description", path, name)
 			}
-			if (name == "password" || name == "client_secret") && (field.DisplayAttrs == nil || !field.DisplayAttrs.Sensitive) {
-				t.Errorf("%s: %s is not marked sensitive", path, name)
+			if name != "password" && name != "client_secret" {
+				continue
+			}
+			if field.DisplayAttrs == nil || !field.DisplayAttrs.Sensitive {
+				t.Errorf("%s: display attributes of %s = %+v, want Sensitive", path, name, field.DisplayAttrs)
 			}
 		}
 	}

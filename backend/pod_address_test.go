@@ -20,6 +20,7 @@ func TestRESTAddressIsShortenedToThePod(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	pod := m.Sim.URL()
 	const other = "https://localhost:1"
+
 	for _, test := range []struct {
 		path, field, want string
 		data              map[string]any
@@ -32,6 +33,7 @@ func TestRESTAddressIsShortenedToThePod(t *testing.T) {
 	} {
 		test.data[test.field] = test.want + restPath
 		warnings := m.Put(test.path, test.data).Warnings
+
 		named := slices.ContainsFunc(warnings, func(w string) bool { return strings.HasPrefix(w, test.field) && strings.Contains(w, test.want) })
 		if !named || strings.Contains(strings.Join(warnings, " "), mounttest.Canary) {
 			t.Errorf("%s warns %q, want the field and the address without its path", test.path, warnings)

@@ -95,6 +95,7 @@ func accountProblems() []problem {
 	lock := domainShows(func(v *oracle.UserStatus) { v.Locked = oracle.Yes })
 	deactivate := domainShows(func(v *oracle.UserStatus) { v.Active = oracle.No })
 	typo := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Other: true}
+
 	return []problem{
 		{"expires in ten days", "age", hasPassword, expiresIn(10 * account.Day)},
 		{"expires in two days", "age", hasPassword, expiresIn(2 * account.Day)},

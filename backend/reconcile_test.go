@@ -2,6 +2,7 @@ package backend_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,9 +31,13 @@ func TestReconcileRejectsInvalidAction(t *testing.T) {
 		{"action": nil},
 	} {
 		text := m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "reconcile/gl", data)
-		if !strings.Contains(text, "release") && !strings.Contains(text, "action") && !strings.Contains(text, "account") ||
-			strings.Contains(text, mounttest.Canary) {
-			t.Errorf("%v is told %q", data, text)
+
+		hints := []string{"release", "action", "account"}
+		if !slices.ContainsFunc(hints, func(hint string) bool { return strings.Contains(text, hint) }) {
+			t.Errorf("%v: error = %q, want one of %q in it", data, text, hints)
+		}
+		if strings.Contains(text, mounttest.Canary) {
+			t.Errorf("%v: error = %q, want it without the value that was sent", data, text)
 		}
 	}
 

@@ -70,9 +70,17 @@ func TestSecretFromFileIsNormalizedOrRefused(t *testing.T) {
 		err = input.CheckSecret("client_secret", read)
 		switch {
 		case len(test.says) == 0:
-			if err != nil || test.says == nil && read != right || test.says != nil && read != test.sent {
-				t.Errorf("%s: %q, %v", name, read, err)
+			if err != nil {
+				t.Errorf("%s: error = %v, want none", name, err)
 			}
+			want := test.sent
+			if test.says == nil {
+				want = right
+			}
+			if read != want {
+				t.Errorf("%s: secret = %q, want %q", name, read, want)
+			}
+
 		case err == nil:
 			t.Errorf("%s: it is taken, want %q", name, test.says)
 

@@ -69,6 +69,7 @@ func TestInvalidCredentialIsRejected(t *testing.T) {
 		if data != nil {
 			v.serve(1, data)
 		}
+
 		_, err := newClient(t, v, newPasswordPod(1), nil).Credential(t.Context())
 		if err == nil || !strings.Contains(err.Error(), credsPath) || strings.Contains(err.Error(), canary) {
 			t.Errorf("%s: %v, want a sentence with the path and no value", name, err)

@@ -106,9 +106,20 @@ func TestFallbackIsUsedOnlyForMissingCredential(t *testing.T) {
 	} {
 		c, v, d := newFallbackClient(t)
 		v.tokens.err, v.tokens.nothing = tc.err, tc.err == nil
+
 		_, err := get(t, c, server+"/x")
-		if (err == nil) != tc.falls || (len(d.byPassword.logins()) == 1) != tc.falls || !tc.falls && !errors.Is(err, tc.err) {
-			t.Errorf("%s: %v after the logins %v, want the password to be used: %t", name, err, d.byPassword.logins(), tc.falls)
+
+		wantErr := tc.err
+		wantLogins := 0
+		if tc.falls {
+			wantErr = nil
+			wantLogins = 1
+		}
+		if !errors.Is(err, wantErr) {
+			t.Errorf("%s: error = %v, want %v", name, err, wantErr)
+		}
+		if logins := d.byPassword.logins(); len(logins) != wantLogins {
+			t.Errorf("%s: logins with the password = %v, want %d of them", name, logins, wantLogins)
 		}
 	}
 

@@ -76,9 +76,21 @@ func TestInvalidTokenIsRejected(t *testing.T) {
 	} {
 		c, s, g := newTokenClient(t, nil)
 		s.other = wrong
+
 		_, err := get(t, c, server+"/x")
-		if err == nil || !strings.Contains(err.Error(), tokenPath) || strings.Contains(err.Error(), canary) || len(g.seen) > 0 {
-			t.Errorf("%s: %v, want a sentence with the path and no value, and nothing sent", name, err)
+		if err == nil {
+			t.Errorf("%s: the request succeeded, want an error", name)
+			continue
+		}
+
+		if !strings.Contains(err.Error(), tokenPath) {
+			t.Errorf("%s: error = %q, want %q in it", name, err, tokenPath)
+		}
+		if strings.Contains(err.Error(), canary) {
+			t.Errorf("%s: error = %q, want it without any value of the answer", name, err)
+		}
+		if len(g.seen) > 0 {
+			t.Errorf("%s: sent %v, want nothing", name, g.seen)
 		}
 	}
 }
@@ -184,8 +196,14 @@ func TestCachedTokenIsUsedDuringOutage(t *testing.T) {
 
 				time.Sleep(10 * time.Second)
 				_, err := get(t, c, server+"/x")
-				if err == nil || errors.Is(err, client.ErrRefused) || s.err != nil && !errors.Is(err, sealed) || g.expired > 0 {
-					t.Errorf("after the end of the token: %v, want what Vault says, and nothing sent", err)
+				if err == nil || errors.Is(err, client.ErrRefused) {
+					t.Errorf("error after the token expired = %v, want one other than ErrRefused", err)
+				}
+				if s.err != nil && !errors.Is(err, sealed) {
+					t.Errorf("error after the token expired = %v, want %v", err, sealed)
+				}
+				if g.expired > 0 {
+					t.Errorf("requests with an expired token = %d, want 0", g.expired)
 				}
 
 				s.set(func(s *tokenVault) { s.err, s.down, s.delay = nil, false, 0 })
@@ -224,8 +242,21 @@ func TestTokenGoesToItsServerOnly(t *testing.T) {
 	t.Parallel()
 	for _, address := range []string{"http://pod.example.com/x", server + ":8443/x", "https://example.com/x", "https://pod.example.com@evil.example/x"} {
 		c, _, g := newTokenClient(t, nil)
-		if status, err := get(t, c, address); err == nil || len(g.sent()) > 0 || g.other > 0 || strings.Contains(err.Error(), canary) {
-			t.Errorf("%s: status %d (%v), want an error without the token, and nothing sent", address, status, err)
+
+		status, err := get(t, c, address)
+		if err == nil {
+			t.Errorf("%s: status = %d, want an error", address, status)
+			continue
+		}
+
+		if strings.Contains(err.Error(), canary) {
+			t.Errorf("%s: error = %q, want it without the token", address, err)
+		}
+		if sent := g.sent(); len(sent) > 0 {
+			t.Errorf("%s: tokens sent = %v, want none", address, sent)
+		}
+		if g.other > 0 {
+			t.Errorf("%s: other requests = %d, want 0", address, g.other)
 		}
 	}
 }

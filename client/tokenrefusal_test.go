@@ -155,8 +155,11 @@ func TestTokenOfAnotherUserIsTriedAtOnce(t *testing.T) {
 			time.Sleep(time.Minute)
 
 			status, err := get(t, c, server+"/x")
-			if other != nil && status != 200 || other == nil && !errors.Is(err, client.ErrRefused) {
-				t.Errorf("%s: status %d (%v)", name, status, err)
+			if other == nil && !errors.Is(err, client.ErrRefused) {
+				t.Errorf("%s: error = %v, want %v", name, err, client.ErrRefused)
+			}
+			if other != nil && status != 200 {
+				t.Errorf("%s: status = %d (%v), want 200", name, status, err)
 			}
 		})
 	}

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -116,9 +118,13 @@ func wantGrant(t *testing.T, got reply, status int, code, before, want string) {
 		wantStatus(t, got, http.StatusOK)
 		return
 	}
-	body := decodeJSON(t, got.body)
-	if got.status != status || body["error"] != code || body["error_description"] != before+want+"." || len(body) != 2 {
-		t.Errorf("%d %s, want %d %s: %s%s.", got.status, got.body, status, code, before, want)
+
+	if got.status != status {
+		t.Errorf("status = %d, want %d; body %q", got.status, status, got.body)
+	}
+	wantBody := map[string]any{"error": code, "error_description": before + want + "."}
+	if diff := cmp.Diff(wantBody, decodeJSON(t, got.body)); diff != "" {
+		t.Errorf("body (-want +got):\n%s", diff)
 	}
 }
 

@@ -139,14 +139,30 @@ func TestBearerTokenValidity(t *testing.T) {
 				if accepted != (got.status == http.StatusOK) {
 					t.Errorf("status = %d", got.status)
 				}
-				if !accepted && (got.status != 401 || got.body != "" || got.header.Get("Www-Authenticate") != `Basic realm="owsm", Bearer, oit`) {
-					t.Errorf("refused by %d %q %v", got.status, got.body, got.header)
+				if !accepted {
+					wantStatus(t, got, http.StatusUnauthorized)
+					if got.body != "" {
+						t.Errorf("body = %q, want none", got.body)
+					}
+					if got, want := got.header.Get("Www-Authenticate"), `Basic realm="owsm", Bearer, oit`; got != want {
+						t.Errorf("challenge = %q, want %q", got, want)
+					}
 				}
 
 				log := pod.BearerRequests(test.whose)
-				if len(log) != 1 || log[0].Reason != test.want || log[0].Accepted != accepted || log[0].Path != ledgers ||
-					log[0].Method != "GET" || !log[0].Time.Equal(pod.Now()) {
-					t.Errorf("log = %+v, want one that is %s", log, test.want)
+				if len(log) != 1 {
+					t.Fatalf("log = %+v, want one request", log)
+				}
+				wantLogged := oraclesim.BearerRequest{
+					Time:     pod.Now(),
+					Method:   "GET",
+					Path:     ledgers,
+					Accepted: accepted,
+					Reason:   test.want,
+					TokenID:  log[0].TokenID, // checked below
+				}
+				if diff := cmp.Diff(wantLogged, log[0]); diff != "" {
+					t.Errorf("logged request (-want +got):\n%s", diff)
 				}
 				if named := log[0].TokenID != ""; named != (test.whose != "") {
 					t.Errorf("token id = %q", log[0].TokenID)

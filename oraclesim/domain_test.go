@@ -74,12 +74,28 @@ func TestTokens(t *testing.T) {
 			wantStatus(t, got, test.status)
 
 			body := decodeJSON(t, got.body)
-			if test.error != "" && (body["error"] != test.error || body["error_description"] == "" || len(body) != 2) {
-				t.Errorf("body = %v, want error %q", body, test.error)
+			if test.error != "" {
+				if body["error"] != test.error {
+					t.Errorf("error = %v, want %q", body["error"], test.error)
+				}
+				if body["error_description"] == "" {
+					t.Errorf("body = %v, want a text in error_description", body)
+				}
+				if len(body) != 2 {
+					t.Errorf("body = %v, want 2 fields", body)
+				}
+			} else {
+				if body["token_type"] != "Bearer" {
+					t.Errorf("token_type = %v, want Bearer", body["token_type"])
+				}
+				if body["expires_in"] != 3600.0 {
+					t.Errorf("expires_in = %v, want 3600", body["expires_in"])
+				}
+				if token := body["access_token"].(string); len(token) < 20 {
+					t.Errorf("access_token = %q, want at least 20 characters", token)
+				}
 			}
-			if test.error == "" && (body["token_type"] != "Bearer" || body["expires_in"] != 3600.0 || len(body["access_token"].(string)) < 20) {
-				t.Errorf("body = %v", body)
-			}
+
 			if got.header.Get("X-Oracle-Dms-Ecid") == "" || got.header.Get("Content-Type") != "application/json" {
 				t.Errorf("header = %v", got.header)
 			}

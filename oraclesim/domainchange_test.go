@@ -228,10 +228,20 @@ func TestAuthenticationCodes(t *testing.T) {
 				if got.status != 200 || answer["status"] != "success" {
 					t.Errorf("%d %v", got.status, answer)
 				}
-			} else if cause := answer["cause"].([]any)[0].(map[string]any); got.status != 401 || cause["code"] != test.want ||
-				answer["status"] != "failed" || answer["requestState"] != "s" {
-				t.Errorf("%d %v, want %s", got.status, answer, test.want)
+			} else {
+				wantStatus(t, got, http.StatusUnauthorized)
+				cause := answer["cause"].([]any)[0].(map[string]any)
+				if cause["code"] != test.want {
+					t.Errorf("code = %v, want %q", cause["code"], test.want)
+				}
+				if answer["status"] != "failed" {
+					t.Errorf("status = %v, want failed", answer["status"])
+				}
+				if answer["requestState"] != "s" {
+					t.Errorf("requestState = %v, want s", answer["requestState"])
+				}
 			}
+
 			if got := len(sim.Pod().Logins(test.user)); test.user == user && got != 1 {
 				t.Errorf("%d logins, want 1: it is one", got)
 			}

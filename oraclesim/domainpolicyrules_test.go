@@ -164,6 +164,7 @@ func TestAmbiguousDomainRulesFollowSwitches(t *testing.T) {
 			t.Parallel()
 			pod := startSCIM(t, test.switches).Pod()
 			pod.Domain.SetDomainRules(test.rules)
+
 			must(t, pod.Domain.JudgePassword(user, test.good))
 			if pod.Domain.JudgePassword(user, test.refused) == nil {
 				t.Errorf("%q is taken", test.refused)

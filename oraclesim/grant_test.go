@@ -132,15 +132,28 @@ func TestGrants(t *testing.T) {
 			}
 
 			got := requestToken(t, sim, test.id, test.secret, form())
+			wantStatus(t, got, test.status)
+
 			body := decodeJSON(t, got.body)
-			if got.status != test.status || test.code != "" && (body["error"] != test.code || body["error_description"] != test.description) {
-				t.Errorf("%d %s, want %d %s %q", got.status, got.body, test.status, test.code, test.description)
-			}
-			if test.status == 200 && (body["token_type"] != "Bearer" || body["expires_in"] != 300.0 || len(body) != 3) {
-				t.Errorf("body = %v", body)
+			if test.code != "" {
+				if body["error"] != test.code {
+					t.Errorf("error = %v, want %q", body["error"], test.code)
+				}
+				if body["error_description"] != test.description {
+					t.Errorf("error_description = %v, want %q", body["error_description"], test.description)
+				}
 			}
 
 			if test.status == 200 {
+				if body["token_type"] != "Bearer" {
+					t.Errorf("token_type = %v, want Bearer", body["token_type"])
+				}
+				if body["expires_in"] != 300.0 {
+					t.Errorf("expires_in = %v, want 300", body["expires_in"])
+				}
+				if len(body) != 3 {
+					t.Errorf("body = %v, want 3 fields", body)
+				}
 				return
 			}
 

@@ -61,8 +61,17 @@ func TestSCIMPasswordIsSet(t *testing.T) {
 	}
 
 	s := state(t, sim, user)
-	if s.Expired || !s.PasswordSet.Equal(pod.Now()) || !s.PasswordExpiry.Equal(pod.Now().Add(90*day)) || s.MustChange {
-		t.Errorf("state = %+v, want an age that starts anew", s)
+	if s.Expired {
+		t.Error("Expired = true, want false")
+	}
+	if s.MustChange {
+		t.Error("MustChange = true, want false")
+	}
+	if want := pod.Now(); !s.PasswordSet.Equal(want) {
+		t.Errorf("PasswordSet = %v, want %v", s.PasswordSet, want)
+	}
+	if want := pod.Now().Add(90 * day); !s.PasswordExpiry.Equal(want) {
+		t.Errorf("PasswordExpiry = %v, want %v", s.PasswordExpiry, want)
 	}
 
 	want := []oraclesim.PasswordChange{{Time: pod.Now(), By: "scim:ROTATOR"}}

@@ -61,6 +61,7 @@ func TestPasswordFileAsEditorsSaveIt(t *testing.T) {
 	t.Parallel()
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(password + "\r\n")
 	must(t, err)
+
 	for name, test := range map[string]struct {
 		text     string
 		accepted bool
@@ -79,6 +80,7 @@ func TestPasswordFileAsEditorsSaveIt(t *testing.T) {
 		"two lines":        {user + "\n" + password, false},
 	} {
 		set, err := readSettings(sourceOf(given("PASSWORD", "", "PASSWORD_FILE", write(t, test.text))))
+
 		switch {
 		case (err == nil) != test.accepted:
 			t.Errorf("%s: error %v", name, err)

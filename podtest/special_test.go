@@ -96,12 +96,23 @@ func TestUnansweredPasswordStaysKnown(t *testing.T) {
 		fault.Skip = 1
 		fault.Count = 1
 		must(t, p.sim.Pod().Inject(fault))
+
 		got := p.run(t)
 
+		if !got.ended() {
+			t.Errorf("%s: error = %v, want %v", fault.Kind, got.err, ErrEnded)
+		}
+		if want := "may have changed"; !strings.Contains(got.shown, want) {
+			t.Errorf("%s: want %q in the output:\n%s", fault.Kind, want, got.shown)
+		}
+
 		known := p.knownPasswords(t, got)
+		if len(known) != 3 {
+			t.Fatalf("%s: %d known passwords, want 3", fault.Kind, len(known))
+		}
 		works := func(text string) bool { return p.sim.Pod().HasPassword(user, text) }
-		if len(known) != 3 || !slices.ContainsFunc(known[1:], works) || !got.ended() || !strings.Contains(got.shown, "may have changed") {
-			t.Errorf("%s: error %v, %d known passwords:\n%s", fault.Kind, got.err, len(known), got.shown)
+		if !slices.ContainsFunc(known[1:], works) {
+			t.Errorf("%s: neither new password works, want one that does", fault.Kind)
 		}
 	}
 }

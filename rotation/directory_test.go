@@ -102,10 +102,11 @@ func TestDirectoryWriteKeepsOmittedFields(t *testing.T) {
 	}
 
 	got := m.Read("directories/d")
-	if got["timeout"] != int64(9) || fmt.Sprint(got["allowed_usernames"]) != "[INT_* API_*]" ||
-		fmt.Sprint(got["allowed_server_hosts"]) != "[localhost]" || got["state"] != "ok" {
-		t.Errorf("read %v", got)
-	}
+	mounttest.AssertExactFields(t, got, map[string]any{"timeout": int64(9), "state": "ok"})
+	mounttest.AssertFields(t, "after the writes", got, map[string]any{
+		"allowed_usernames":    []string{"INT_*", "API_*"},
+		"allowed_server_hosts": []string{"localhost"},
+	})
 
 	m.Patch("directories/d", map[string]any{"timeout": nil, "verify_connection": nil})
 	if got := m.Read("directories/d")["timeout"]; got != int64(30) {

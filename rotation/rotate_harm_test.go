@@ -129,6 +129,7 @@ func TestNewModuleIsVerifiedForStandby(t *testing.T) {
 func TestScheduleForSingleAccountWarnsOnce(t *testing.T) {
 	t.Parallel()
 	const phrase = "a pair of accounts"
+
 	for _, mode := range mounttest.RotationModes() {
 		runRotation(t, "", mode, func(f *fixture) {
 			for _, tt := range []struct {

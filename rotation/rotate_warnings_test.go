@@ -104,6 +104,7 @@ func TestPauseThatOutlastsThePasswordWarns(t *testing.T) {
 		runRotation(t, name, domain, func(f *fixture) {
 			const words = "the pause postpones"
 			f.setPolicy(tt.policy())
+
 			warned := f.warns(words, "integrations/gl", fields{"paused_until": mounttest.FormatTime(time.Now().Add(tt.pause)), "pause_reason": "close"})
 			if shown := strings.Contains(fmt.Sprint(f.Read("status/gl")["warnings"]), words); warned != tt.warns || shown != tt.warns {
 				f.T.Errorf("the write warns: %t, the status warns: %t", warned, shown)

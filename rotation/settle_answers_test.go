@@ -224,6 +224,7 @@ func TestRotationFailsBeforeChange(t *testing.T) {
 func TestCandidateIsSentAgain(t *testing.T) {
 	one := keep(time.Hour, "kept")
 	applied := func(f *tracer) { mounttest.Must(f.t, f.pod.SetPassword(f.user, keptPassword("kept"))) }
+
 	runScenarios(t, []scenario{
 		{
 			name: "accepted", mode: fusion, given: given(one),

@@ -160,9 +160,18 @@ func (f *tracer) sendChange(call *mounttest.Call) {
 	if answer := call.Setting.Answer; answer.Delivery == oracle.NotSent || answer.Outcome == "" {
 		return
 	}
+
 	password := call.Password.Reveal()
 	f.record("set %s %s", f.name(password), call.Setting.Result)
-	if progress == nil || progress.Phase != account.PhaseSent || progress.Password.Reveal() != password || started.After(progress.Deadline) {
-		f.t.Errorf("a password was sent too late, or without being stored as sent: %s", f.state())
+
+	switch {
+	case progress == nil:
+		f.t.Errorf("a password was sent with no rotation in storage, want one: %s", f.state())
+	case progress.Phase != account.PhaseSent:
+		f.t.Errorf("a password was sent in the stored phase %q, want %q", progress.Phase, account.PhaseSent)
+	case progress.Password.Reveal() != password:
+		f.t.Errorf("sent the password %s, want the stored one, %s", f.name(password), f.name(progress.Password.Reveal()))
+	case started.After(progress.Deadline):
+		f.t.Errorf("a password was sent at %v, want no later than %v", started, progress.Deadline)
 	}
 }

@@ -235,9 +235,12 @@ func (f *tracer) assertStopsIfOvertaken(point string, resume func()) {
 	trace := f.takeTrace()
 
 	mayLogIn := slices.Contains([]string{"before login", "before ping", "after ping"}, point)
+	if !mayLogIn && strings.Contains(trace, "login ") {
+		f.t.Errorf("overtaken at %q, the process sent %q, want no login", point, trace)
+	}
 	maySet := before.Phase() == account.PhaseSent && point != "after set"
-	if strings.Contains(trace, "login ") && !mayLogIn || strings.Contains(trace, "set ") && !maySet {
-		f.t.Errorf("overtaken at %q, the process sent %s", point, trace)
+	if !maySet && strings.Contains(trace, "set ") {
+		f.t.Errorf("overtaken at %q, the process sent %q, want no password change", point, trace)
 	}
 	if f.entry().Rotation.Revision != before.Revision {
 		f.t.Errorf("overtaken at %q, the process stored %s", point, f.state())

@@ -83,6 +83,9 @@ func TestStorageFailureAtEachWrite(t *testing.T) {
 		},
 	}
 
+	// These requests can take effect before a later write fails them.
+	mayFailHalfway := map[string]bool{"a directory is deleted": true, "an integration is deleted": true, "a check sees a lock": true}
+
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -108,9 +111,9 @@ func TestStorageFailureAtEachWrite(t *testing.T) {
 					if !refused && !tt.done(m) {
 						t.Errorf("%s: it said that it was done: %v", point, answer)
 					}
-					if refused && !applied && name != "a directory is deleted" &&
-						name != "an integration is deleted" && !strings.HasPrefix(name, "a check") && tt.done(m) {
-						t.Errorf("%s: it said that it failed (%v), and was made", point, err)
+					wantNoEffect := refused && !applied && !mayFailHalfway[name]
+					if wantNoEffect && tt.done(m) {
+						t.Errorf("%s: the request failed (%v) and took effect, want no effect", point, err)
 					}
 
 					for path, secret := range map[string]string{"integrations/gl": mounttest.Password, "directories/domain": mounttest.ClientKey} {

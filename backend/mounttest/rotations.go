@@ -118,10 +118,21 @@ func NewRotatingMount(t *testing.T, mode RotationMode, switches oraclesim.Switch
 func (m *Mount) Rotate() {
 	m.T.Helper()
 	before := m.Read("creds/gl")["password"]
+
 	answer := m.Put("rotate/gl", nil)
+
+	if got := answer.Data["rotated"]; got != true {
+		m.T.Fatalf("rotated = %v, want true; answer %v, warnings %q", got, answer.Data, answer.Warnings)
+	}
+	if got := answer.Data["state"]; got != "ok" {
+		m.T.Fatalf("state after the rotation = %v, want ok; answer %v, warnings %q", got, answer.Data, answer.Warnings)
+	}
 	warnings := slices.DeleteFunc(answer.Warnings, func(warning string) bool { return strings.Contains(warning, "served with a ttl") })
-	if answer.Data["rotated"] != true || answer.Data["state"] != "ok" || len(warnings) != 0 || m.Read("creds/gl")["password"] == before {
-		m.T.Fatalf("it answered %v %v", answer.Data, warnings)
+	if len(warnings) != 0 {
+		m.T.Fatalf("warnings of the rotation = %q, want none", warnings)
+	}
+	if m.Read("creds/gl")["password"] == before {
+		m.T.Fatal("creds/gl serves the old password after the rotation, want a new one")
 	}
 }
 

@@ -26,6 +26,7 @@ func TestFlagSyntax(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer sim.Close()
+
 			got := runProgram(t, "", strings.Fields(strings.ReplaceAll(line, "ADDRESS", sim.ControlURL()))...)
 			if first, _, _ := strings.Cut(got.out, "\n"); got.code != exitOK || first != want {
 				t.Errorf("got %+v, want exit code 0 and %q", got, want)

@@ -90,9 +90,17 @@ func TestEveryCommandHasHelpAndValidExample(t *testing.T) {
 		if got.code != exitOK || got.err != "" || got.out == "" {
 			t.Errorf("%s: %+v", c.name, got)
 		}
+
 		found, rest, err := newRoot(t.Context(), streams{}).Find(strings.Fields(c.example))
-		if err != nil || found.CommandPath() != program+" "+c.name || len(c.args) > 0 && len(rest) == 0 {
-			t.Errorf("the example of %q does not run it: %v", c.name, err)
+		if err != nil {
+			t.Errorf("example of %q: %v", c.name, err)
+			continue
+		}
+		if got, want := found.CommandPath(), program+" "+c.name; got != want {
+			t.Errorf("example %q runs %q, want %q", c.example, got, want)
+		}
+		if len(c.args) > 0 && len(rest) == 0 {
+			t.Errorf("example %q has no arguments, want %v", c.example, c.args)
 		}
 	}
 }

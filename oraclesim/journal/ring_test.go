@@ -1,7 +1,6 @@
 package journal
 
 import (
-	"slices"
 	"testing"
 )
 
@@ -14,9 +13,12 @@ func TestRingKeepsNewestEntries(t *testing.T) {
 	}
 
 	got := r.All()
-	first, last := got[0], got[len(got)-1]
-	if len(got) != maxLogged || first != added-maxLogged || last != added-1 || !slices.IsSorted(got) {
-		t.Errorf("ring holds %d entries from %d to %d, want %d from %d to %d, in order",
-			len(got), first, last, maxLogged, added-maxLogged, added-1)
+	if len(got) != maxLogged {
+		t.Fatalf("ring holds %d entries, want %d", len(got), maxLogged)
+	}
+	for i, entry := range got {
+		if want := added - maxLogged + i; entry != want {
+			t.Fatalf("entry %d = %d, want %d", i, entry, want)
+		}
 	}
 }

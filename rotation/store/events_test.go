@@ -70,9 +70,14 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 		for _, event := range b.Take() {
 			got = append(got, fmt.Sprint(strings.TrimPrefix(event.Kind, "oracle-financials/"),
 				" ", event.Data["path"], " ", event.Data["state"], " ", event.Data["reason"]))
-			if event.Data["data_path"] != "status/gl" || event.Data["name"] != "gl" ||
-				event.Data["modified"] != "true" || !strings.HasPrefix(event.Kind, "oracle-financials/") {
-				t.Errorf("%s: %s says %v", step.what, event.Kind, event.Data)
+
+			if want := "oracle-financials/"; !strings.HasPrefix(event.Kind, want) {
+				t.Errorf("%s: kind = %q, want the prefix %q", step.what, event.Kind, want)
+			}
+			for field, want := range map[string]string{"data_path": "status/gl", "name": "gl", "modified": "true"} {
+				if event.Data[field] != want {
+					t.Errorf("%s: %s of %s = %#v, want %q", step.what, field, event.Kind, event.Data[field], want)
+				}
 			}
 			for _, secret := range []string{mounttest.Password, "Second-Horse-9", "Wrong-Horse-9", mounttest.AdminSecret, mounttest.ClientKey} {
 				if strings.Contains(event.Text, secret) {

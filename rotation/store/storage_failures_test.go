@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,9 +70,10 @@ func TestFailedDeleteCanBeRepeated(t *testing.T) {
 	m.Read("creds/gl")
 	m.Delete("integrations/gl")
 
+	mayRemain := []string{"config", "fingerprint_key", "audit/", "former_password/"}
 	for key := range m.Stored() {
-		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") && !strings.HasPrefix(key, "former_password/") {
-			t.Errorf("left in storage: %s", key)
+		if top := strings.SplitAfter(key, "/")[0]; !slices.Contains(mayRemain, top) {
+			t.Errorf("%s is left in storage, want only %q", key, mayRemain)
 		}
 	}
 }

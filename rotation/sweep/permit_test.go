@@ -44,8 +44,17 @@ func TestPreparingNeedsNoPermit(t *testing.T) {
 		if took, most := last.Sub(began), 27*time.Second; took > most { // the pods alone take 25 s
 			t.Errorf("it took %v, want at most %v", took, most)
 		}
-		if w.maxTotal != 16 || w.maxLoading > 2*16 || w.denied != 0 || len(w.ran) != 400 {
-			t.Errorf("%d ran, %d asked at once, %d got ready at once, %d in vain", len(w.ran), w.maxTotal, w.maxLoading, w.denied)
+		if len(w.ran) != 400 {
+			t.Errorf("jobs run = %d, want 400", len(w.ran))
+		}
+		if w.maxTotal != 16 {
+			t.Errorf("jobs asking a pod at once = %d, want 16", w.maxTotal)
+		}
+		if most := 2 * 16; w.maxLoading > most {
+			t.Errorf("jobs preparing at once = %d, want at most %d", w.maxLoading, most)
+		}
+		if w.denied != 0 {
+			t.Errorf("permits denied = %d, want 0", w.denied)
 		}
 	})
 }

@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock/clocktest"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
@@ -345,8 +347,10 @@ func TestRequestedSweep(t *testing.T) {
 
 		first := s.Begin(plan, 3)
 		<-first.Done()
-		if p := first.Progress(); p.Checked != 3 || p.Due != 3 || p.Skipped != 1 || p.Remaining != 0 {
-			t.Errorf("with a limit: %+v", p)
+		counts := first.Progress()
+		counts.Results = nil
+		if diff := cmp.Diff(sweep.Progress{Due: 3, Checked: 3, Skipped: 1}, counts); diff != "" {
+			t.Errorf("progress with a limit (-want +got):\n%s", diff)
 		}
 
 		second := s.Begin(plan, 0)

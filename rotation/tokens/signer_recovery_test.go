@@ -218,9 +218,19 @@ func TestDeletingSignerRemovesCertificates(t *testing.T) {
 				}
 
 				aliases := strings.Fields(trustedAliases(m))
+				if len(aliases) == 0 {
+					t.Error("the domain trusts no certificate before the deletion, want at least one")
+				}
+
 				warned := strings.Join(m.Delete("signers/fin").Warnings, " ")
-				if len(aliases) == 0 || !tt.left && (warned != "" || trustedAliases(m) != "") {
-					t.Errorf("the domain trusted %v and now %q; it warns %q", aliases, trustedAliases(m), warned)
+
+				if !tt.left {
+					if warned != "" {
+						t.Errorf("warnings = %q, want none", warned)
+					}
+					if trusted := trustedAliases(m); trusted != "" {
+						t.Errorf("trusted certificates = %q, want none", trusted)
+					}
 				}
 				for _, alias := range aliases {
 					if tt.left && !strings.Contains(warned, alias) {
