@@ -78,7 +78,7 @@ func TestTokens(t *testing.T) {
 				if body["error"] != test.error {
 					t.Errorf("error = %v, want %q", body["error"], test.error)
 				}
-				if body["error_description"] == "" {
+				if text, _ := body["error_description"].(string); text == "" {
 					t.Errorf("body = %v, want a text in error_description", body)
 				}
 				if len(body) != 2 {

@@ -50,9 +50,16 @@ func TestRequestsBlockedBeforeLogin(t *testing.T) {
 
 			for _, path := range []string{ledgers, scimUsers} {
 				got := get(path).do(t, sim)
-				contentType := got.header.Get("Content-Type")
-				if got.status != test.status || contentType != test.contentType && contentType != "application/json" {
-					t.Errorf("%s: %d %s", path, got.status, contentType)
+				if got.status != test.status {
+					t.Errorf("%s: status = %d, want %d", path, got.status, test.status)
+				}
+
+				wantType := test.contentType
+				if path == scimUsers && wantType == adfCollection { // not blocked, so SCIM itself answers
+					wantType = "application/json"
+				}
+				if got := got.header.Get("Content-Type"); got != wantType {
+					t.Errorf("%s: Content-Type = %q, want %q", path, got, wantType)
 				}
 				for header, want := range test.header {
 					if got.header.Get(header) != want {

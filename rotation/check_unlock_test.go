@@ -1,6 +1,7 @@
 package rotation_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -32,18 +33,23 @@ func TestLoginAfterUnlockWaitsForDelay(t *testing.T) {
 		t.Run(what, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, tt.directory)
+			scheduled := m.Read("status/gl")["next_check_time"].(string)
 			mounttest.Must(t, tt.do(m.Sim.Pod()))
 			m.Check()
 			mounttest.Must(t, tt.undo(m.Sim.Pod()))
 
+			before := time.Now()
 			status := m.Check()
+			after := time.Now()
+
 			mounttest.AssertFields(t, what, status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
 			if text := status["action"].(string); !strings.Contains(text, "check/gl") {
 				t.Errorf("it says %q", text)
 			}
-			if status["held_until"] != status["next_check_time"] && status["held_until"] == nil {
-				t.Errorf("the next check is at %v, the hold ends at %v", status["next_check_time"], status["held_until"])
-			}
+
+			// The hold lasts for unlock_delay. The hourly check is due sooner, and keeps its time because it can ask the directory.
+			assertTimeBetween(t, status, "held_until", before.Add(time.Hour), after.Add(time.Hour))
+			mounttest.AssertExactFields(t, status, map[string]any{"next_check_time": scheduled})
 
 			m.SkipTime(50 * time.Minute)
 			mounttest.AssertFields(t, "soon after", m.Check(), map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
@@ -51,12 +57,31 @@ func TestLoginAfterUnlockWaitsForDelay(t *testing.T) {
 				t.Errorf("%d logins before unlock_delay was over", n)
 			}
 
+			// That check did not prolong the hold. A check that is scheduled for later is brought forward to the hold's end.
+			m.Patch("policies/default", map[string]any{"check_period": "24h"})
+			status = m.Read("status/gl")
+			assertTimeBetween(t, status, "held_until", before.Add(10*time.Minute), after.Add(10*time.Minute))
+			mounttest.AssertExactFields(t, status, map[string]any{"next_check_time": status["held_until"]})
+
 			m.SkipTime(11 * time.Minute)
 			mounttest.AssertFields(t, "after unlock_delay", m.Check(), map[string]any{"state": "ok", "held": false, "reason": "logged_in"})
 			if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 1 {
 				t.Errorf("the recovery cost %d logins", n)
 			}
 		})
+	}
+}
+
+// assertTimeBetween checks that a time of the status, which shows whole seconds, is neither before earliest nor after latest.
+func assertTimeBetween(t *testing.T, status map[string]any, field string, earliest, latest time.Time) {
+	t.Helper()
+	got, err := time.Parse(time.RFC3339, fmt.Sprint(status[field]))
+	if err != nil {
+		t.Fatalf("%s = %v, want a time", field, status[field])
+	}
+
+	if got.Before(earliest.Truncate(time.Second)) || got.After(latest) {
+		t.Errorf("%s = %v, want between %v and %v", field, got, earliest.UTC(), latest.UTC())
 	}
 }
 

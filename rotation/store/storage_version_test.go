@@ -36,9 +36,7 @@ func TestNewerStorageVersionIsLeftAlone(t *testing.T) {
 			}
 
 			if served {
-				if creds := m.Read("creds/gl"); creds["password"] == "" {
-					t.Errorf("creds/ answered %v", creds)
-				}
+				mounttest.AssertExactFields(t, m.Read("creds/gl"), map[string]any{"password": mounttest.Password})
 			} else {
 				m.Refused(500, logical.ReadOperation, "creds/gl", nil)
 			}
