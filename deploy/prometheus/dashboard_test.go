@@ -65,9 +65,20 @@ func readDashboard(t *testing.T) dashboard {
 	if err := json.Unmarshal(content, &board); err != nil {
 		t.Fatalf("%s: %v", dashboardFile, err)
 	}
-	if board.Title == "" || board.UID == "" || board.Schema == 0 || len(board.Panels) == 0 {
-		t.Fatalf("%s lacks a title, a uid, a schemaVersion or panels", dashboardFile)
+
+	if board.Title == "" {
+		t.Fatalf("%s has no title, want one", dashboardFile)
 	}
+	if board.UID == "" {
+		t.Fatalf("%s has no uid, want one", dashboardFile)
+	}
+	if board.Schema == 0 {
+		t.Fatalf("%s has no schemaVersion, want one", dashboardFile)
+	}
+	if len(board.Panels) == 0 {
+		t.Fatalf("%s has no panels, want at least one", dashboardFile)
+	}
+
 	return board
 }
 
@@ -79,10 +90,16 @@ func TestPanelsFitGridAndUseDatasource(t *testing.T) {
 		if ids[p.ID] || p.ID == 0 {
 			t.Errorf("panel %q has the id %d, which is taken or none", p.Title, p.ID)
 		}
-
 		ids[p.ID] = true
-		if p.Title == "" || p.Place.W < 1 || p.Place.H < 1 || p.Place.X < 0 || p.Place.X+p.Place.W > width {
-			t.Errorf("panel %d, %q, has no title, or does not fit the grid: %+v", p.ID, p.Title, p.Place)
+
+		if p.Title == "" {
+			t.Errorf("panel %d has no title, want one", p.ID)
+		}
+		if p.Place.W < 1 || p.Place.H < 1 {
+			t.Errorf("panel %q: size = %dx%d, want at least 1x1", p.Title, p.Place.W, p.Place.H)
+		}
+		if left, right := p.Place.X, p.Place.X+p.Place.W; left < 0 || right > width {
+			t.Errorf("panel %q spans the columns %d to %d, want it within 0 to %d", p.Title, left, right, width)
 		}
 
 		for x := p.Place.X; x < p.Place.X+p.Place.W; x++ {

@@ -65,8 +65,11 @@ func (w *world) checkInvalidated(x export) {
 		if claimed && w.refusedLogin(entry.Username) && slices.ContainsFunc(it.planted, w.works) {
 			w.errorf(it, "the export has password_invalidated after a refused login, and a planted password logs in")
 		}
-		if !claimed && w.command.endsPasswords() && it.result.succeeded() && !entry.HasPassword && it.hasDirectory() {
-			w.errorf(it, "the export lacks password_invalidated")
+
+		ended := w.command.endsPasswords() && it.result.succeeded()
+		canInvalidate := !entry.HasPassword && it.hasDirectory()
+		if ended && canInvalidate && !claimed {
+			w.errorf(it, "password_invalidated in the export = false, want true")
 		}
 	}
 }
@@ -133,8 +136,13 @@ func (w *world) checkCompliance(it *integration, x export) {
 			w.errorf(it, "%s is compliant, but its password in Oracle is older than the limit", user)
 		}
 
-		if !compliant && len(overdue) == 0 && !setByOthers && (entry.HasPassword || rows[0].Invalidated) {
-			w.errorf(it, "%s is %s (%s), but the engine has set its password within the limit", user, rows[0].Compliance, rows[0].Reason)
+		if len(overdue) > 0 || setByOthers {
+			continue
+		}
+		accountedFor := entry.HasPassword || rows[0].Invalidated
+		if accountedFor && !compliant {
+			w.errorf(it, "%s is %s (%s), want compliant: the engine has set its password within the limit",
+				user, rows[0].Compliance, rows[0].Reason)
 		}
 	}
 }

@@ -263,8 +263,11 @@ func (w *world) compare(plan, got report, obeys bool) {
 	for _, it := range w.integrations {
 		planned, r := plan.results[it.name], got.results[it.name]
 		foreseeable := obeys && !w.perIntegration() && (it.Way != SelfManaged || len(it.planted) == 0)
-		if r.succeeded() && !planned.succeeded() || !r.succeeded() && planned.succeeded() && foreseeable {
-			w.errorf(it, "the result is %s, but that of the dry run was %s", r.Result, planned.Result)
+		if r.succeeded() && !planned.succeeded() {
+			w.errorf(it, "result = %s, want a failure as in the dry run (%s)", r.Result, planned.Result)
+		}
+		if foreseeable && planned.succeeded() && !r.succeeded() {
+			w.errorf(it, "result = %s, want a success as in the dry run (%s)", r.Result, planned.Result)
 		}
 		if planned.Result == "unchanged" {
 			changesNoPassword(w, it)

@@ -70,8 +70,9 @@ func provesAccess(w *world, it *integration) {
 	doubtful := len(it.overdue) > 0 || w.behaviour.start != nil
 	for _, user := range w.readEntry(it).users() {
 		warned := slices.ContainsFunc(it.result.Warnings, func(warning string) bool { return strings.Contains(warning, user) })
-		if it.result.Result == "done" && !w.accepted(it, user) && (!doubtful || !warned) {
-			w.errorf(it, "the pod has accepted no login of %s", user)
+		excused := doubtful && warned
+		if it.result.Result == "done" && !w.accepted(it, user) && !excused {
+			w.errorf(it, "the pod has accepted no login of %s, want at least one", user)
 		}
 	}
 }

@@ -66,15 +66,32 @@ func TestManifestsReadExistingFields(t *testing.T) {
 
 	unscheduled := exampleManifest(t, "vault-secrets-operator/unscheduled.yaml")
 	plain := served(unscheduled.Spec.Mount, unscheduled.Spec.Path)
-	if unscheduled.Kind != "VaultStaticSecret" || unscheduled.Spec.Type != "kv-v1" || plain["oracle-financials-password"] == nil || plain["ttl"] != nil {
-		t.Errorf("without a schedule the operator is told to read %+v", unscheduled)
+	if unscheduled.Kind != "VaultStaticSecret" {
+		t.Errorf("unscheduled.yaml: kind = %q, want VaultStaticSecret", unscheduled.Kind)
+	}
+	if unscheduled.Spec.Type != "kv-v1" {
+		t.Errorf("unscheduled.yaml: type = %q, want kv-v1", unscheduled.Spec.Type)
+	}
+	if plain["oracle-financials-password"] == nil {
+		t.Errorf("unscheduled.yaml: %s serves no oracle-financials-password, want one", unscheduled.Spec.Path)
+	}
+	if ttl := plain["ttl"]; ttl != nil {
+		t.Errorf("unscheduled.yaml: %s serves the ttl %v, want none", unscheduled.Spec.Path, ttl)
 	}
 
 	m.Patch("integrations/gl", e2etest.Fields{"policy": "monthly"}).Want(http.StatusOK)
 	scheduled := exampleManifest(t, "vault-secrets-operator/scheduled.yaml")
 	planned := served(scheduled.Spec.Mount, scheduled.Spec.Path)
-	if scheduled.Kind != "VaultDynamicSecret" || !scheduled.Spec.AllowStaticCreds || planned["ttl"] == nil || planned["rotation_period"] == nil {
-		t.Errorf("with a schedule the operator is told to read %+v", scheduled)
+	if scheduled.Kind != "VaultDynamicSecret" {
+		t.Errorf("scheduled.yaml: kind = %q, want VaultDynamicSecret", scheduled.Kind)
+	}
+	if !scheduled.Spec.AllowStaticCreds {
+		t.Error("scheduled.yaml: allowStaticCreds = false, want true")
+	}
+	for _, field := range []string{"ttl", "rotation_period"} {
+		if planned[field] == nil {
+			t.Errorf("scheduled.yaml: %s serves no %s, want one", scheduled.Spec.Path, field)
+		}
 	}
 
 	store := exampleManifest(t, "external-secrets/secretstore.yaml")

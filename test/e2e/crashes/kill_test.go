@@ -21,6 +21,7 @@ func TestNextRequestAfterAKillWorks(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
 	m, pod, password := e2etest.NewVerifiedMount(t, server)
+
 	for name, test := range map[string]struct {
 		ask  func() e2etest.Answer
 		want e2etest.Fields

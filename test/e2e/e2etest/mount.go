@@ -160,7 +160,10 @@ func (a Answer) Has(want Fields) Answer {
 	a.T.Helper()
 	for name, value := range want {
 		got, found := a.Data[name]
-		if value == nil && found || value != nil && fmt.Sprint(got) != fmt.Sprint(value) {
+		if value == nil && found {
+			a.T.Errorf("%s: %s is %v, want it absent (message: %v)", a.What, name, got, a.Data["message"])
+		}
+		if value != nil && fmt.Sprint(got) != fmt.Sprint(value) {
 			a.T.Errorf("%s: %s is %v, want %v (message: %v)", a.What, name, got, value, a.Data["message"])
 		}
 	}

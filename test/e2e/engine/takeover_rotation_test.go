@@ -145,6 +145,7 @@ func TestPairCannotTakeOverAnotherUser(t *testing.T) {
 	standby := func(username, password string) e2etest.Fields {
 		return e2etest.Fields{"standby_username": username, "standby_password": password}
 	}
+
 	for name, attack := range map[string]func(p attacker){
 		"the standby is the victim": func(p attacker) {
 			p.Write("integrations/prey",

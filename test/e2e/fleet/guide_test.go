@@ -203,10 +203,25 @@ func TestGuide(t *testing.T) {
 
 	for _, row := range evidence.Inventory {
 		u := c.users[row.Name]
-		if row.Reason != export.WithinPolicy || row.Access != "token" || !row.AutoRotate ||
-			!row.Invalidated || (row.Rotations == 1) != u.due || row.OldestDays < 9 {
-			t.Fatalf("inventory: %+v", row)
+		if row.Reason != export.WithinPolicy {
+			t.Fatalf("%s: Reason = %q, want %q", row.Name, row.Reason, export.WithinPolicy)
 		}
+		if row.Access != "token" {
+			t.Fatalf("%s: Access = %q, want token", row.Name, row.Access)
+		}
+		if !row.AutoRotate {
+			t.Fatalf("%s: AutoRotate = false, want true", row.Name)
+		}
+		if !row.Invalidated {
+			t.Fatalf("%s: Invalidated = false, want true", row.Name)
+		}
+		if once := row.Rotations == 1; once != u.due {
+			t.Fatalf("%s: rotated once = %t (%d rotations), want %t", row.Name, once, row.Rotations, u.due)
+		}
+		if row.OldestDays < 9 {
+			t.Fatalf("%s: OldestDays = %d, want at least 9", row.Name, row.OldestDays)
+		}
+
 		if e2etest.Refusals(u.pod, u.Name) > 0 || !u.opens(t, c.Read("token/"+row.Name).Want(http.StatusOK).Text("token")) || u.opens(t, "") {
 			t.Errorf("%s: want no refused login, a token that works, and a password that does not", row.Name)
 		}

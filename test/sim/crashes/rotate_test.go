@@ -20,13 +20,23 @@ func TestRotationIsVerifiedAndServed(t *testing.T) {
 				for n := range 3 {
 					before := m.Read("creds/gl")
 					answer := m.Put("rotate/gl", nil)
+
+					if got := answer.Data["state"]; got != "ok" {
+						t.Fatalf("rotation %d: state = %v (%v), want ok", n, got, answer.Data["message"])
+					}
+					if got := answer.Data["rotation_phase"]; got != "idle" {
+						t.Fatalf("rotation %d: rotation_phase = %v, want idle", n, got)
+					}
+
 					warnings := 1 // the rotation ends a password whose ttl is still running
 					if w == mounttest.AsPair && n == 0 {
 						warnings = 0 // the standby has not been served yet
 					}
-					if answer.Data["state"] != "ok" || answer.Data["rotation_phase"] != "idle" || len(answer.Warnings) != warnings ||
-						warnings > 0 && !strings.Contains(answer.Warnings[0], "ttl") {
-						t.Fatalf("rotation %d answered %v %v", n, answer.Data, answer.Warnings)
+					if len(answer.Warnings) != warnings {
+						t.Fatalf("rotation %d: warnings = %q, want %d", n, answer.Warnings, warnings)
+					}
+					if warnings > 0 && !strings.Contains(answer.Warnings[0], "ttl") {
+						t.Fatalf("rotation %d: warning = %q, want one about the ttl", n, answer.Warnings[0])
 					}
 
 					after := m.Read("creds/gl")

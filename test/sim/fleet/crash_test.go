@@ -98,8 +98,12 @@ func TestInvalidationSurvivesCrashAtEachWrite(t *testing.T) {
 
 			changed := !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password)
 			recorded := slices.ContainsFunc(auditEvents(m, nil), func(e fields) bool { return e["kind"] == "invalidation" })
-			if claimed := m.Read("status/gl")["password_invalidated"] == true; changed && !recorded || claimed && !changed {
-				t.Errorf("crash at write %d: changed = %t, recorded = %t, claimed = %t", n, changed, recorded, claimed)
+			claimed := m.Read("status/gl")["password_invalidated"] == true
+			if changed && !recorded {
+				t.Errorf("crash at write %d: the password was reset without an audit event, want an invalidation event", n)
+			}
+			if claimed && !changed {
+				t.Errorf("crash at write %d: password_invalidated = true, want false while Oracle has the password", n)
 			}
 
 			m.Put("retire/gl", fields{"invalidate": true})

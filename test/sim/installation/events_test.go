@@ -389,8 +389,18 @@ func (w *world) redirect() {
 		response, err := w.http.Post(domainURL+"/oauth2/v1/token", "application/x-www-form-urlencoded", strings.NewReader(text))
 		w.must(err)
 		response.Body.Close()
-		if w.pod.HasPassword(user, password) || user == "client" || strings.HasPrefix(text, "Bearer") || response.StatusCode == http.StatusOK {
-			w.fail("guarantee 6: another server received %.20s", text)
+
+		if w.pod.HasPassword(user, password) {
+			w.fail("guarantee 6: another server received the password of %s, want no credential", user)
+		}
+		if user == "client" {
+			w.fail("guarantee 6: another server received the login of the directory's client, want no credential")
+		}
+		if strings.HasPrefix(text, "Bearer") {
+			w.fail("guarantee 6: another server received %.20s, want no token", text)
+		}
+		if response.StatusCode == http.StatusOK {
+			w.fail("guarantee 6: another server received %.20s, which the domain accepts, want it refused", text)
 		}
 	}
 }

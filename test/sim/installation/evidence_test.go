@@ -28,8 +28,11 @@ func (w *world) wantExpiryAnnounced() {
 		if w.directory != "domain" && w.knows(w.readStatus("integrations/"+name).Username) && len(w.byHand) > 0 {
 			slack = day // without a domain, a password that was set by hand is dated when it is stored, which can be hours later
 		}
-		if ok && time.Until(expiry) < expiryWarning-slack && s.State == "ok" && !s.assumesExpiry() {
-			w.fail("guarantee 8: the password of %s expires in %d days, and its status is ok: %s", name, time.Until(expiry)/day, s.Message)
+
+		expiresSoon := ok && time.Until(expiry) < expiryWarning-slack
+		if expiresSoon && s.State == "ok" && !s.assumesExpiry() {
+			w.fail("guarantee 8: the password of %s expires in %d days, and its status is ok, want a warning: %s",
+				name, time.Until(expiry)/day, s.Message)
 		}
 	}
 }

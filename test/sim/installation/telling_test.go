@@ -73,8 +73,19 @@ func (w *world) shortLock() {
 
 	for _, b := range []*inbox{&w.mail, &w.pager} {
 		thread := slices.DeleteFunc(b.since(began), func(m receiver.Message) bool { return !isAbout(m, "gl") || m.Kind == receiver.Expiry })
-		if len(thread) != 2 || thread[1].Thread != thread[0].ID || thread[1].Severity == account.SeverityCritical || thread[1].Outcome != "" {
-			w.fail("guarantee 9: one lock caused the messages %v", titles(thread))
+		if len(thread) != 2 {
+			w.fail("guarantee 9: one lock caused the messages %v, want two", titles(thread))
+		}
+
+		lock, end := thread[0], thread[1]
+		if end.Thread != lock.ID {
+			w.fail("guarantee 9: the second of %v has the thread %q, want %q", titles(thread), end.Thread, lock.ID)
+		}
+		if end.Severity == account.SeverityCritical {
+			w.fail("guarantee 9: the second of %v is critical, want a lower severity", titles(thread))
+		}
+		if end.Outcome != "" {
+			w.fail("guarantee 9: the second of %v has the outcome %q, want none", titles(thread), end.Outcome)
 		}
 	}
 }

@@ -31,8 +31,14 @@ func (w *world) expiries() map[string]time.Time {
 // wantRotatedInTime asserts that each password was replaced before the given expiry, if that has passed (guarantee 1).
 func (w *world) wantRotatedInTime(expiries map[string]time.Time) {
 	for user, expiry := range expiries {
-		if s, _ := w.pod.State(user); expiry.Before(time.Now()) && (s.Expired || s.PasswordSet.After(expiry)) && !w.standbyMayExpire(user) {
-			w.fail("guarantee 1: the policy rotates, but the password of %s expired on %s", user, expiry.UTC().Format(time.DateOnly))
+		s, _ := w.pod.State(user)
+		if !expiry.Before(time.Now()) {
+			continue
+		}
+
+		late := s.Expired || s.PasswordSet.After(expiry)
+		if late && !w.standbyMayExpire(user) {
+			w.fail("guarantee 1: the password of %s expired on %s, want it rotated before", user, expiry.UTC().Format(time.DateOnly))
 		}
 	}
 }

@@ -64,10 +64,16 @@ func replay(t *testing.T, file string) {
 		}
 		got := send(want)
 		must(t, json.NewEncoder(&recorded).Encode(got))
+		if *record || want.Regression {
+			continue
+		}
 
+		if got.Status != want.Status {
+			t.Errorf("%s %s %s: status = %d, want %d", want.Operation, want.Path, want.Data, got.Status, want.Status)
+		}
 		missing := slices.DeleteFunc(want.Fields, func(field string) bool { return slices.Contains(got.Fields, field) })
-		if !*record && !want.Regression && (got.Status != want.Status || len(missing) > 0) {
-			t.Errorf("%s %s %s: status %d, was %d; missing fields: %v", want.Operation, want.Path, want.Data, got.Status, want.Status, missing)
+		if len(missing) > 0 {
+			t.Errorf("%s %s %s: fields = %v, want also %v", want.Operation, want.Path, want.Data, got.Fields, missing)
 		}
 	}
 

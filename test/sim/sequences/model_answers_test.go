@@ -161,9 +161,13 @@ func (w *world) checkRetryAllowed(p *process, name, password string, isWrite boo
 	if injected, _ := p.injector.state(); a.needsPing || a.needsPingAfterChange && injected == p.faultsHandled {
 		w.checker.failf("promise 2: a login of %s left after a request that was not answered, without a ping", name)
 	}
-	at, known := a.refused[password]
-	if known && isWrite && w.directory != domainDirectory && w.engineTime().Sub(at) < time.Hour {
-		w.checker.failf("promise 3: a verified write spent a login on a password that was refused %v ago", w.engineTime().Sub(at))
+
+	if !isWrite || w.directory == domainDirectory {
+		return
+	}
+	if at, known := a.refused[password]; known && w.engineTime().Sub(at) < time.Hour {
+		w.checker.failf("promise 3: a verified write spent a login on a password that was refused %v ago, want at least an hour",
+			w.engineTime().Sub(at))
 	}
 }
 

@@ -94,12 +94,19 @@ func (w *world) observeRotation(s storedChange, name string, before, next stored
 // must change together, and only by a promotion, a write or a reconcile.
 func (w *world) checkCredentialChange(p *process, before, next storedIntegration) {
 	moved := before.Password != next.Password || !strings.EqualFold(before.Username, next.Username)
+	wantVersion := before.Version
+	if moved {
+		wantVersion++
+	}
+	if next.Version != wantVersion {
+		w.checker.failf("promise 11: version = %d, want %d (user name or password changed: %t)", next.Version, wantVersion, moved)
+	}
 
 	// Two changes at the same instant have the same date.
 	sameTime := before.BecameCurrent.Equal(next.BecameCurrent) && (!moved || time.Since(before.BecameCurrent) > time.Second)
-	if moved != (before.Version != next.Version) || moved == sameTime || moved && next.Version != before.Version+1 {
-		w.checker.failf("promise 11: user name or password moved: %v; version %d to %d, last_vault_rotation %v to %v",
-			moved, before.Version, next.Version, before.BecameCurrent, next.BecameCurrent)
+	if moved == sameTime {
+		w.checker.failf("promise 11: last_vault_rotation changed = %t (%v to %v), want %t",
+			!sameTime, before.BecameCurrent, next.BecameCurrent, moved)
 	}
 	if !moved {
 		return

@@ -204,7 +204,12 @@ func (w *world) checkLoginAllowed(p *process, name string) {
 	if view.Locked == oracle.Yes {
 		w.checker.failf("promise 2: a login left although the directory, just asked, showed the account locked")
 	}
-	if view.LoginAttempts != nil && view.Rules.LockAfter != nil && *view.Rules.LockAfter > 0 && *view.Rules.LockAfter-*view.LoginAttempts <= 1 {
-		w.checker.failf("promise 2: a login left although the directory, just asked, counted %d of %d", *view.LoginAttempts, *view.Rules.LockAfter)
+
+	if view.LoginAttempts == nil || view.Rules.LockAfter == nil {
+		return
+	}
+	if failed, limit := *view.LoginAttempts, *view.Rules.LockAfter; limit > 0 && limit-failed <= 1 {
+		w.checker.failf("promise 2: a login left although the directory, just asked, counted %d of %d, want at least 2 to spare",
+			failed, limit)
 	}
 }

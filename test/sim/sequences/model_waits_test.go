@@ -80,9 +80,14 @@ func (w *world) checkWaited(p *process, name, password string, by party) {
 	w.Lock()
 	defer w.Unlock()
 	a := w.user(name)
-	if held := a.waits.refused; !watched && !settling && !held.IsZero() && !a.waits.lagIsOver(policy, now) &&
-		(policy.HoldPeriod == 0 || now.Before(held.Add(policy.HoldPeriod))) {
-		w.checker.failf("promise 2: the engine logged in %v after a refusal, hold_period is %v", now.Sub(held), policy.HoldPeriod)
+
+	if held := a.waits.refused; !held.IsZero() {
+		exempt := watched || settling || a.waits.lagIsOver(policy, now)
+		holdLasts := policy.HoldPeriod == 0 || now.Before(held.Add(policy.HoldPeriod))
+		if holdLasts && !exempt {
+			w.checker.failf("promise 2: the engine logged in %v after a refusal, want no login during the hold (hold_period is %v)",
+				now.Sub(held), policy.HoldPeriod)
+		}
 	}
 
 	agree := w.podClockOffset >= -clock.MaxStep // otherwise the domain's date makes a lock look expired too early

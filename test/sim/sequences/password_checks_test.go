@@ -80,12 +80,18 @@ func (w *world) checkCreds() {
 	}
 
 	same := before["password"] == got.data["password"] && before["username"] == got.data["username"]
-	sameTime := before["last_vault_rotation"] == got.data["last_vault_rotation"]
-	steps := got.data["credential_version"].(int) - before["credential_version"].(int)
+	dateBefore, date := before["last_vault_rotation"], got.data["last_vault_rotation"]
+	versionBefore, version := before["credential_version"].(int), got.data["credential_version"].(int)
 
 	// Two changes may lead back to the same credential. Each of them was checked when it was stored.
-	if steps < 0 || steps == 0 && (!same || !sameTime) || steps == 1 && same {
-		w.checker.failf("promise 11: creds moved from version %v, %v, to %v, %v, and the password is the same: %v", before["credential_version"],
-			before["last_vault_rotation"], got.data["credential_version"], got.data["last_vault_rotation"], same)
+	switch {
+	case version < versionBefore:
+		w.checker.failf("promise 11: creds serve version %d, want at least %d", version, versionBefore)
+	case version == versionBefore && !same:
+		w.checker.failf("promise 11: creds serve another credential as version %d, want a new version", version)
+	case version == versionBefore && date != dateBefore:
+		w.checker.failf("promise 11: last_vault_rotation of version %d = %v, want %v", version, date, dateBefore)
+	case version == versionBefore+1 && same:
+		w.checker.failf("promise 11: creds serve the same credential as version %d, want %d", version, versionBefore)
 	}
 }

@@ -52,9 +52,19 @@ func (v *spy) setPassword(call *mounttest.Call) {
 func (v *spy) beginChange(ctx context.Context, directory oracle.Directory, name, password string) (request *setRequest, lives bool) {
 	w := v.w
 	_, _, turn, found := w.storedFor(name)
-	if !v.process.injector.isDead() && (!found || turn == nil || turn.Phase != "sent" || turn.Password != password) && v.process != w.suspended {
-		w.checker.failf("promise 9: a password is about to be sent for %s that is not stored as sent", name)
+	var instead string
+	switch {
+	case !found || turn == nil:
+		instead = "no rotation"
+	case turn.Phase != "sent":
+		instead = "a rotation in the phase " + turn.Phase
+	case turn.Password != password:
+		instead = "a rotation with another password"
 	}
+	if !v.process.injector.isDead() && instead != "" && v.process != w.suspended {
+		w.checker.failf("promise 9: a password is about to be sent for %s, and storage has %s, want it stored as sent", name, instead)
+	}
+
 	w.checkSettleAllowed(v.process, name, password)
 	request = &setRequest{user: name, password: password, expired: ctx.Err() != nil}
 	deadline, deleted := w.deletedSince(v.process, name, password)
@@ -193,8 +203,14 @@ func (w *world) checkPermitted(directory oracle.Directory, name string) {
 	switch own := strings.EqualFold(directory.Login.Username, name); {
 	case own && exists && strings.EqualFold(d.User, name): // the directory's own user
 	case own && gl.SelfManaged && strings.EqualFold(gl.Username, name):
-	case own || !exists || gl.Directory != "d" || !permits(d.Allowed, name):
-		w.checker.failf("promise 13: a password is set for %s, whom the directory does not permit: %v", name, d.Allowed)
+	case own:
+		w.checker.failf("promise 13: %s sets its own password, want that only of a directory's user or a self-managed one", name)
+	case !exists:
+		w.checker.failf("promise 13: a password is set for %s without a stored directory, want one", name)
+	case gl.Directory != "d":
+		w.checker.failf("promise 13: a password is set for %s, whose directory is %q, want d", name, gl.Directory)
+	case !permits(d.Allowed, name):
+		w.checker.failf("promise 13: a password is set for %s, want a user that the directory permits: %v", name, d.Allowed)
 	}
 }
 

@@ -14,8 +14,19 @@ func TestQuietRounds(t *testing.T) {
 		m := newMount(t, unobserved)
 		must(t, m.write("policies/default", engine.Fields{"check_period": "24h"}))
 		m.fill()
-		if got := m.takeTraffic(); got.PodRequests < *size || got.OtherWrites < *size || got.ClientLogins == 0 || got.DirectoryWrites == 0 {
-			t.Fatalf("the counters missed logins or writes of %d new integrations: %+v", *size, got)
+
+		filled := m.takeTraffic()
+		if filled.PodRequests < *size {
+			t.Fatalf("PodRequests of the new integrations = %d, want at least %d", filled.PodRequests, *size)
+		}
+		if filled.OtherWrites < *size {
+			t.Fatalf("OtherWrites of the new integrations = %d, want at least %d", filled.OtherWrites, *size)
+		}
+		if filled.ClientLogins == 0 {
+			t.Fatal("ClientLogins of the new integrations = 0, want at least 1")
+		}
+		if filled.DirectoryWrites == 0 {
+			t.Fatal("DirectoryWrites of the new integrations = 0, want at least 1")
 		}
 
 		time.Sleep(2 * time.Hour)
