@@ -3,6 +3,7 @@ package deploy_test
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -88,24 +89,23 @@ func TestServiceLoadsEveryConfiguredSecret(t *testing.T) {
 func TestUnitsHaveRequiredSettings(t *testing.T) {
 	for name, wanted := range map[string]map[string]string{
 		"oracle-financials-agent.service": {
-			"Service.Type":                  "notify",
-			"Service.ExecStart":             "/usr/local/bin/oracle-financials-agent run --config /etc/oracle-financials-agent/agent.yaml",
-			"Service.ExecReload":            "/bin/kill -HUP $MAINPID",
-			"Service.Restart":               "always",
-			"Service.WatchdogSec":           "2min",
-			"Service.StateDirectory":        "oracle-financials-agent",
-			"Unit.StartLimitIntervalSec":    "0", // never stop restarting
-			"Service.Environment":           "ORACLE_FINANCIALS_AGENT_STATE_DIR=%S/oracle-financials-agent",
-			"Install.WantedBy":              "multi-user.target",
-			"Service.SuccessExitStatus":     "",
-			"Service.StateDirectoryMode":    "0700",
-			"Service.LoadCredential":        "role-id:/etc/oracle-financials-agent/role-id secret-id:/etc/oracle-financials-agent/secret-id",
-			"Service.SystemCallFilter":      "@system-service ~@privileged @resources",
-			"Service.ProtectSystem":         "strict",
-			"Service.NoNewPrivileges":       "yes",
-			"Service.DynamicUser":           "yes",
-			"Service.LimitCORE":             "0",
-			"Service.CapabilityBoundingSet": "",
+			"Service.Type":               "notify",
+			"Service.ExecStart":          "/usr/local/bin/oracle-financials-agent run --config /etc/oracle-financials-agent/agent.yaml",
+			"Service.ExecReload":         "/bin/kill -HUP $MAINPID",
+			"Service.Restart":            "always",
+			"Service.WatchdogSec":        "2min",
+			"Service.StateDirectory":     "oracle-financials-agent",
+			"Unit.StartLimitIntervalSec": "0", // never stop restarting
+			"Service.Environment":        "ORACLE_FINANCIALS_AGENT_STATE_DIR=%S/oracle-financials-agent",
+			"Install.WantedBy":           "multi-user.target",
+			"Service.SuccessExitStatus":  "",
+			"Service.StateDirectoryMode": "0700",
+			"Service.LoadCredential":     "role-id:/etc/oracle-financials-agent/role-id secret-id:/etc/oracle-financials-agent/secret-id",
+			"Service.SystemCallFilter":   "@system-service ~@privileged @resources",
+			"Service.ProtectSystem":      "strict",
+			"Service.NoNewPrivileges":    "yes",
+			"Service.DynamicUser":        "yes",
+			"Service.LimitCORE":          "0",
 		},
 		"oracle-financials-sweep.service": {
 			"Service.Type":              "oneshot",
@@ -143,6 +143,12 @@ func TestUnitsHaveRequiredSettings(t *testing.T) {
 				t.Errorf("%s: %s is %q, and should be %q", name, setting, got, want)
 			}
 		}
+	}
+
+	// An empty value drops every capability, but a missing setting drops none.
+	got := readUnit(t, "oracle-financials-agent.service")["Service.CapabilityBoundingSet"]
+	if want := []string{""}; !slices.Equal(got, want) {
+		t.Errorf("the agent's CapabilityBoundingSet = %q, want %q", got, want)
 	}
 }
 

@@ -43,7 +43,7 @@ func TestChecksDetectFaultyPage(t *testing.T) {
 			t.Errorf("nothing is said of %s:\n%s", part, all)
 		}
 	}
-	if len(foreign) == 0 && !strings.Contains(all, "x.png") {
-		t.Error("a request to somebody else is not found")
+	if want := other.URL + "/x.png"; !slices.Contains(foreign, want) {
+		t.Errorf("requests to other servers = %q, want %s among them", foreign, want)
 	}
 }

@@ -3,6 +3,7 @@
 package crashes_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -52,19 +53,22 @@ func TestHistorySurvivesCrash(t *testing.T) {
 		}},
 	}
 
+	admitsLoss := func(warning string) bool { return strings.Contains(warning, "not the result of its check") }
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
+			var arranged int64 // the number of the last event before the request
 			var acknowledged bool
 			mounttest.ForEachCrashPoint(t, func(m *mounttest.Mount) {
 				m.Write()
 				tt.arrange(m)
+				arranged = m.Read("status/gl")["event_seq"].(int64)
 			}, func(m *mounttest.Mount) {
 				answer, err := tt.what(m)
-				acknowledged = err == nil && !answer.IsError() && len(answer.Warnings) == 0
+				acknowledged = err == nil && !answer.IsError() && !slices.ContainsFunc(answer.Warnings, admitsLoss)
 			}, func(m *mounttest.Mount, point string) {
 				before := m.Read("status/gl")
-				if acknowledged && strings.HasPrefix(name, "a") && before["event_seq"].(int64) < 2 {
-					m.T.Errorf("%s: what was acknowledged is not counted: %v", point, before)
+				if got := before["event_seq"].(int64); acknowledged && got <= arranged {
+					m.T.Errorf("%s: event_seq after an acknowledged request = %d, want more than %d", point, got, arranged)
 				}
 
 				m.Check()

@@ -3,9 +3,7 @@
 package installation_test
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -231,11 +229,14 @@ func (w *world) wantTrueStatus(checks int) {
 
 	for _, name := range failing {
 		s := w.readStatus("status/" + name)
-		report, err := w.asPerson(read, "report", nil)
+		answer, err := w.asPerson(read, "report", nil)
 		w.must(err)
-		text, _ := json.Marshal(report.Data["integrations"])
-		if s.Severity == "critical" && !bytes.Contains(text, []byte(`"severity":"critical"`)) {
-			w.fail("guarantee 2: %s is critical in its status, but not in the report", name)
+
+		type row struct{ Name, Severity string }
+		var report struct{ Integrations []row }
+		w.decode(answer, &report)
+		if s.Severity == "critical" && !slices.Contains(report.Integrations, row{name, "critical"}) {
+			w.fail("guarantee 2: the report has %v, want %s critical as in its status", report.Integrations, name)
 		}
 
 		if err := w.failure(name); err != nil && s.Severity != "critical" {
