@@ -3,12 +3,14 @@ package backend
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -23,7 +25,7 @@ func integrationContent() map[string]*framework.FieldSchema {
 		"retry_attempts": intField("How often a request is repeated after a temporary failure, 0 to 10 (default 3). A failed login is never repeated."),
 		"modules": {
 			Type:        framework.TypeCommaStringSlice,
-			Description: "Finance modules to verify: GL, AP, AR, FA, CM, PA, or their full names (default GL).",
+			Description: "Finance modules to verify: " + strings.Join(oracle.ModuleCodes(), ", ") + ", or their full names (default GL).",
 		},
 		"probes": {
 			Type: framework.TypeKVPairs,

@@ -1,7 +1,6 @@
 package oracle
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -26,6 +25,15 @@ func Modules() []Module {
 	return []Module{GeneralLedger, Payables, Receivables, FixedAssets, CashManagement, ProjectAccounting}
 }
 
+// ModuleCodes returns the code of every module, for help texts and errors.
+func ModuleCodes() []string {
+	var codes []string
+	for _, m := range Modules() {
+		codes = append(codes, string(m))
+	}
+	return codes
+}
+
 // Title returns the module's name in Oracle's menus.
 func (m Module) Title() string {
 	switch m {
@@ -46,7 +54,7 @@ func (m Module) Title() string {
 	return string(m)
 }
 
-var errModule = errors.New("a module must be one of GL, AP, AR, FA, CM, PA, or its full name such as General Ledger")
+var errModule = fmt.Errorf("a module must be one of %s, or its full name such as General Ledger", strings.Join(ModuleCodes(), ", "))
 
 // moduleLabel matches two names of a module, the second in brackets. In a checklist, a box precedes them.
 var moduleLabel = regexp.MustCompile(`^[\s☐☑☒]*([^()]+)\(([^()]+)\)\s*$`)
@@ -91,7 +99,7 @@ func ParseModules(texts []string) ([]Module, error) {
 	}
 
 	if len(list) == 0 {
-		return nil, fmt.Errorf("select at least one module of GL, AP, AR, FA, CM, PA")
+		return nil, fmt.Errorf("select at least one module of %s", strings.Join(ModuleCodes(), ", "))
 	}
 	return list, nil
 }

@@ -96,7 +96,9 @@ func parseModules(text string) (string, error) {
 		for _, name := range names {
 			module, err := oracle.ParseModule(name)
 			if err != nil {
-				return "", errors.New("must be a list of GL, AP, AR, FA, CM and PA")
+				known := oracle.ModuleCodes()
+				last := len(known) - 1
+				return "", fmt.Errorf("must be a list of %s and %s", strings.Join(known[:last], ", "), known[last])
 			}
 			codes = append(codes, string(module))
 		}

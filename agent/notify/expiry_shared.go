@@ -13,7 +13,12 @@ import (
 
 // sharesReminders reports whether people read the receiver's messages.
 func (p *planner) sharesReminders() bool {
-	return slices.Contains([]config.ReceiverType{config.ReceiverEmail, config.ReceiverSlack, config.ReceiverTeams}, p.settings.Type)
+	switch p.settings.Type { // without a default, so that the linter asks about a new type
+	case config.ReceiverEmail, config.ReceiverSlack, config.ReceiverTeams:
+		return true
+	case config.ReceiverWebhook, config.ReceiverPagerDuty, config.ReceiverAlertmanager:
+	}
+	return false
 }
 
 // leftToReminders reports whether i only warns of an expiry of which this receiver is reminded anyway.

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // accountCard is the template data for an integration's current or standby account.
@@ -130,7 +132,7 @@ func moduleLines(r row) []moduleLine {
 
 	var lines []moduleLine
 	for _, code := range codes {
-		l := moduleLine{Code: code, Title: moduleTitle(code), Result: "not known", Tone: toneUnknown}
+		l := moduleLine{Code: code, Title: oracle.Module(code).Title(), Result: "not known", Tone: toneUnknown}
 		if m, probed := r.Modules[code]; probed {
 			l.Result = resultWords(m.Result)
 			l.HTTP = m.HTTPStatus
@@ -151,25 +153,6 @@ func moduleLines(r row) []moduleLine {
 	}
 
 	return lines
-}
-
-func moduleTitle(code string) string {
-	switch code {
-	case "GL":
-		return "General Ledger"
-	case "AP":
-		return "Payables"
-	case "AR":
-		return "Receivables"
-	case "FA":
-		return "Fixed Assets"
-	case "CM":
-		return "Cash Management"
-	case "PA":
-		return "Project Accounting"
-	}
-
-	return code
 }
 
 func resultWords(result string) string {

@@ -67,17 +67,36 @@ func TestEveryFieldOfAboutIsSanitized(t *testing.T) {
 	}
 }
 
+// noMarkup stands for a receiver that interprets no markup in any text.
+const noMarkup = ""
+
+// plainElements has, for each type of receiver, the type of JSON element in which it shows text as it is.
+var plainElements = map[config.ReceiverType]string{
+	config.ReceiverEmail:        noMarkup,
+	config.ReceiverWebhook:      noMarkup,
+	config.ReceiverSlack:        "plain_text",
+	config.ReceiverTeams:        "TextRun",
+	config.ReceiverPagerDuty:    noMarkup,
+	config.ReceiverAlertmanager: noMarkup,
+}
+
 func TestNoFieldOfAboutArrivesAsMarkup(t *testing.T) {
 	t.Parallel()
 	m := markedWith("*")
 	m.MemberCount = 1
 	m.Members = []receiver.Member{{Name: "gl", About: filledAbout(func(field string) string { return "_value-of-" + field + "_" })}}
-	bodies := deliveredBodies(t, m)
 
-	// These are the types of elements in which Slack and Teams show text as it is.
-	for kind, plainType := range map[config.ReceiverType]string{config.ReceiverSlack: "plain_text", config.ReceiverTeams: "TextRun"} {
+	for kind, body := range deliveredBodies(t, m) {
+		plainType, known := plainElements[kind]
+		if !known {
+			t.Errorf("%s is not in plainElements: add the element in which it shows text as it is", kind)
+		}
+		if plainType == noMarkup {
+			continue
+		}
+
 		var document any
-		if err := json.Unmarshal([]byte(bodies[kind]), &document); err != nil {
+		if err := json.Unmarshal([]byte(body), &document); err != nil {
 			t.Fatalf("%s: %v", kind, err)
 		}
 

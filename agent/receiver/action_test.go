@@ -102,12 +102,18 @@ func TestPeopleSeeTheNamespaceAndReadableTimes(t *testing.T) {
 	m := locked()
 	m.Namespace = "admin/finance"
 	m.Text = "The lock ends on 2027-01-09T06:05:00Z."
-	for _, kind := range []config.ReceiverType{config.ReceiverSlack, config.ReceiverTeams, config.ReceiverPagerDuty, config.ReceiverAlertmanager} {
-		if text := strings.Join(shown(t, kind, m), " "); !strings.Contains(text, m.Namespace) || !strings.Contains(text, "9 Jan 2027, 06:05 UTC") {
-			t.Errorf("%s shows %q", kind, text)
+
+	for _, kind := range httpTypes() {
+		wantTime := "9 Jan 2027, 06:05 UTC"
+		if kind == config.ReceiverWebhook { // programs read it
+			wantTime = m.Text
 		}
-	}
-	if text := strings.Join(shown(t, config.ReceiverWebhook, m), " "); !strings.Contains(text, m.Namespace) || !strings.Contains(text, m.Text) {
-		t.Errorf("a program gets %q", text)
+
+		text := strings.Join(shown(t, kind, m), " ")
+		for _, want := range []string{m.Namespace, wantTime} {
+			if !strings.Contains(text, want) {
+				t.Errorf("%s shows %q, want %q in it", kind, text, want)
+			}
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/receiver/receiverfake"
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
 )
@@ -23,8 +24,15 @@ type receivers struct {
 	yaml  string // their part of the agent's configuration
 }
 
+// receiverTypes returns every type that is reached over HTTP.
 func receiverTypes() []string {
-	return []string{"webhook", "slack", "teams", "pagerduty", "alertmanager"}
+	var types []string
+	for _, kind := range config.ReceiverTypes() {
+		if kind != config.ReceiverEmail {
+			types = append(types, string(kind))
+		}
+	}
+	return types
 }
 
 // startReceivers starts the fake receivers, and writes the agent's secret files for them. Each secret URL contains
@@ -53,6 +61,8 @@ func (a *agentProcess) startReceivers() *receivers {
 			fmt.Fprintf(&text, "    url: %s\n    routing_key_file: %s\n", server.URL, a.writeFile("pagerduty-key", routing))
 		case "alertmanager":
 			fmt.Fprintf(&text, "    url: %s\n", server.URL)
+		default:
+			a.t.Fatalf("startReceivers has no settings for the type %s: add them", kind)
 		}
 	}
 
