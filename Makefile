@@ -92,7 +92,7 @@ CONCURRENT = ./backend ./rotation/... ./oracle ./client ./internal/memnet ./inte
 SEARCHES = ./test/sim/proxies ./test/sim/sequences
 
 # With -short, the searches play fewer cases. In the smoke tests, the plugin and the agent are built with the race detector too.
-# Tests in fake time need -cpu 1, or the race detector can crash; see "Test tiers" in CONTRIBUTING.md.
+# Tests in fake time need -cpu 1, or the race detector can crash; see "Test tiers" in docs/contributors/testing.md.
 .PHONY: race
 race: export CGO_ENABLED = 1
 race: ## Run the concurrent packages, the searches and the main job on a real Vault with the race detector

@@ -91,7 +91,7 @@
 //	retiring a password               backend/path_retire.go; rotation/invalidate.go makes the password unusable in Oracle
 //	requests to Oracle                package oracle
 //	the order of steps                package rotation: check.go, login.go, rotate*.go, settle.go and write.go
-//	a stored field, a kind of entry   package rotation/store; CONTRIBUTING.md lists the steps
+//	a stored field, a kind of entry   package rotation/store; docs/contributors/recipes.md lists the steps
 //	the API                           package backend, with one path_NOUN.go for each path
 //	the agent's output                package agent and its subpackages
 package account

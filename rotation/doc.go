@@ -14,5 +14,5 @@
 //
 // Each change is stored before it is cached or sent to Oracle, so that another process can always continue from the stored state.
 //
-// CONTRIBUTING.md explains where to add a field, a reason or a kind of entry.
+// docs/contributors/recipes.md explains where to add a field, a reason or a kind of entry.
 package rotation

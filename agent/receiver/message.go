@@ -92,7 +92,7 @@ type Member struct {
 }
 
 // About holds an integration's Oracle user, and its free-text owner and description.
-// For a group, Owner is set only if all members have the same owner. CONTRIBUTING.md lists the steps for a new field.
+// For a group, Owner is set only if all members have the same owner. docs/contributors/recipes.md lists the steps for a new field.
 type About struct {
 	Username    string `json:"username,omitempty"`
 	Owner       string `json:"owner,omitempty"`

@@ -77,7 +77,7 @@ type markdownFile struct{ path, text string }
 func readPages(t *testing.T) []markdownFile {
 	t.Helper()
 	var all []markdownFile
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "docs/*/*/*.md", "deploy/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "docs/*/*/*.md", "deploy/*.md", "test/*.md"} {
 		paths, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("no page is %s (%v)", pattern, err)

@@ -1,4 +1,4 @@
-// This file does not use mounttest, so that it also compiles in the releases that it records. See ../README.md.
+// This file does not use mounttest, so that it also compiles in the releases that it records. See test/README.md.
 package releases_test
 
 import (
