@@ -200,7 +200,7 @@ func TestCachedTokenIsUsedDuringOutage(t *testing.T) {
 					t.Errorf("error after the token expired = %v, want one other than ErrRefused", err)
 				}
 				if s.err != nil && !errors.Is(err, sealed) {
-					t.Errorf("error after the token expired = %v, want %v", err, sealed)
+					t.Errorf("error after the token expired = %q, want one that wraps %q", err, sealed)
 				}
 				if g.expired > 0 {
 					t.Errorf("requests with an expired token = %d, want 0", g.expired)

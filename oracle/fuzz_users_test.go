@@ -24,6 +24,7 @@ func FuzzUsers(f *testing.F) {
 
 	for _, text := range []string{
 		counted(whole), list(whole), counted(), list(), counted(whole, whole), `{"totalResults":1,"Resources":[null]}`, `{"Resources":null}`, "null", "[]", "",
+		counted(domainUser("", "", "")),
 		strings.ToUpper(counted(whole)), `{"totalResults":0,"Resources":[],"Resources":[` + whole + `]}`,
 		counted(`{"userName":"` + someone + `","userName":"x"}`),
 		counted(domainUser(`,"active":1,"id":"..","roles":[1,{}]`, `"locked":true,"loginAttempts":1e9`, `"lastSuccessfulSetDate":"9999-12-31T23:59:59-23:59"`)),

@@ -241,3 +241,16 @@ func BenchmarkSurvey(b *testing.B) {
 		}
 	}
 }
+
+func TestSimulatorServesEveryModule(t *testing.T) {
+	t.Parallel()
+	for _, m := range oracle.Modules() {
+		p := startSim(t)
+
+		findings := newClient(t).Survey(within(t, patience), p.endpoint, login(), []oracle.Plan{oracle.PlanFor(m, "")})
+
+		if got, want := resultOf(findings, p).Modules, string(m)+" accessible 200"; got != want {
+			t.Errorf("result = %q, want %q", got, want)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package config_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
@@ -158,6 +159,32 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 				if got := validateBySchema(schema, []byte(text)); (err == nil) != valid || (got == nil) != valid {
 					t.Errorf("%s\nwanted to be taken: %v\nloader: %v\nschema: %v", text, valid, err, got)
 				}
+			}
+		}
+	}
+}
+
+func TestSchemaAndLoaderAgreeOnKeysOfEveryReceiverType(t *testing.T) {
+	t.Parallel()
+	schema := compileSchema(t)
+	var spellings []string
+	for _, kind := range config.ReceiverTypes() {
+		spellings = append(spellings, string(kind), strings.ToUpper(string(kind)))
+	}
+
+	for _, kind := range spellings {
+		for _, keys := range []string{
+			"",
+			"url: https://a",
+			"url_file: /a",
+			"url_file: /a, secret_file: /s",
+			"url_file: /a, routing_key_file: /k",
+			"smtp_server: 'a:587', from: a@example.com, to: [b@example.com]",
+		} {
+			text := fmt.Appendf(nil, "state_dir: /s\nreceivers: [{name: a, type: %s, %s}]", kind, keys)
+			_, want := config.Parse("agent.yaml", text, noEnvironment)
+			if got := validateBySchema(schema, text); (got == nil) != (want == nil) {
+				t.Errorf("%s with the keys {%s}: the schema says %v, want the loader's verdict: %v", kind, keys, got, want)
 			}
 		}
 	}

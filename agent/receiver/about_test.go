@@ -3,6 +3,7 @@ package receiver_test
 import (
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,7 +29,7 @@ func deliveredBodies(t *testing.T, m receiver.Message) map[config.ReceiverType]s
 		to, fake := withFake(t, kind)
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Errorf("%s refuses the message: %.500s\nA new field of About must be in deploy/agent/webhook.schema.json, "+
-				"both in data and in members.", kind, fake.Problems())
+				"both in data and in members. A new type needs a schema in receiverfake.", kind, fake.Problems())
 			continue
 		}
 		bodies[kind] = string(fake.Delivered()[0].Body)
@@ -68,7 +69,7 @@ func TestEveryFieldOfAboutIsSanitized(t *testing.T) {
 }
 
 // noMarkup stands for a receiver that interprets no markup in any text.
-const noMarkup = ""
+const noMarkup = "(no markup)"
 
 // plainElements has, for each type of receiver, the type of JSON element in which it shows text as it is.
 var plainElements = map[config.ReceiverType]string{
@@ -80,23 +81,26 @@ var plainElements = map[config.ReceiverType]string{
 	config.ReceiverAlertmanager: noMarkup,
 }
 
+// chatTypes returns the types of receivers that interpret markup.
+func chatTypes() []config.ReceiverType {
+	return slices.DeleteFunc(config.ReceiverTypes(), func(kind config.ReceiverType) bool { return plainElements[kind] == noMarkup })
+}
+
 func TestNoFieldOfAboutArrivesAsMarkup(t *testing.T) {
 	t.Parallel()
 	m := markedWith("*")
 	m.MemberCount = 1
 	m.Members = []receiver.Member{{Name: "gl", About: filledAbout(func(field string) string { return "_value-of-" + field + "_" })}}
+	bodies := deliveredBodies(t, m)
 
-	for kind, body := range deliveredBodies(t, m) {
-		plainType, known := plainElements[kind]
-		if !known {
-			t.Errorf("%s is not in plainElements: add the element in which it shows text as it is", kind)
-		}
-		if plainType == noMarkup {
-			continue
+	for _, kind := range chatTypes() {
+		plainType := plainElements[kind]
+		if plainType == "" {
+			t.Errorf("%s has no element in plainElements: add it, or assert here that the encoder escapes the marks", kind)
 		}
 
 		var document any
-		if err := json.Unmarshal([]byte(body), &document); err != nil {
+		if err := json.Unmarshal([]byte(bodies[kind]), &document); err != nil {
 			t.Fatalf("%s: %v", kind, err)
 		}
 

@@ -1,7 +1,9 @@
 package receiver_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -96,7 +98,7 @@ func TestGroupListsFirstMembersAndCountsRest(t *testing.T) {
 
 func TestChatMessagesMarkResolution(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []config.ReceiverType{config.ReceiverSlack, config.ReceiverTeams} {
+	for _, kind := range chatTypes() {
 		to, fake := withFake(t, kind)
 		m := locked()
 		m.Kind = receiver.Resolved
@@ -123,9 +125,14 @@ func TestPauseClosesAlertWithoutSayingResolved(t *testing.T) {
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(err)
 		}
-		got, chat := fake.Delivered()[0], kind == config.ReceiverSlack || kind == config.ReceiverTeams
-		if got.Resolved == chat || chat && got.Title != "⚪ Paused: gl-prod: locked" {
-			t.Errorf("%s: %+v", kind, got)
+
+		got := fake.Delivered()[0]
+		chat := slices.Contains(chatTypes(), kind)
+		if got.Resolved == chat {
+			t.Errorf("%s: Resolved = %t, want %t", kind, got.Resolved, !chat)
+		}
+		if want := "⚪ Paused: gl-prod: locked"; chat && got.Title != want {
+			t.Errorf("%s: title = %q, want %q", kind, got.Title, want)
 		}
 	}
 }
@@ -142,9 +149,31 @@ func TestMarkupAndControlCharactersAreEscaped(t *testing.T) {
 		if strings.ContainsAny(got.Title+got.Text, "\x00\x1b\u202e\u2066\u200b\u2028") || !strings.Contains(got.Text, "ü") {
 			t.Errorf("%s: %q", kind, got.Text)
 		}
-		if body := string(got.Body); strings.Contains(body, "<!channel>") || kind == config.ReceiverSlack && !strings.Contains(got.Text, "<!channel>") {
-			t.Errorf("%s: %s", kind, body)
+
+		const mention = "<!channel>"
+		if strings.Contains(string(got.Body), mention) {
+			t.Errorf("%s: body = %s, want JSON's escapes for HTML", kind, got.Body)
 		}
+		if kind == config.ReceiverSlack && !strings.Contains(got.Text, mention) {
+			t.Errorf("Slack shows %q, want %q in it as text", got.Text, mention)
+		}
+		if !slices.Contains(chatTypes(), kind) {
+			continue
+		}
+
+		// A chat decodes the JSON before it interprets markup.
+		var document any
+		if err := json.Unmarshal(got.Body, &document); err != nil {
+			t.Fatalf("%s: %v", kind, err)
+		}
+		eachText(document, func(elementType, text string) {
+			if elementType == "message" || elementType == "AdaptiveCard" {
+				return // Teams' summary and fallbackText have no choice of element
+			}
+			if want := plainElements[kind]; strings.Contains(text, mention) && elementType != want {
+				t.Errorf("%s gets %q in an element of the type %q, want it escaped or in %q", kind, text, elementType, want)
+			}
+		})
 	}
 }
 

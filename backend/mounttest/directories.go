@@ -110,7 +110,7 @@ func AssertFields(t *testing.T, what string, got, want map[string]any) {
 	t.Helper()
 	for name, value := range want {
 		if fmt.Sprint(got[name]) != fmt.Sprint(value) {
-			t.Errorf("%s: %s is %v, not %v (%v: %v)", what, name, got[name], value, got["state"], got["message"])
+			t.Errorf("%s: %s is %v, want %v (%v: %v)", what, name, got[name], value, got["state"], got["message"])
 		}
 	}
 }

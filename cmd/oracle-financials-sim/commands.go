@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/oraclesim/users"
 )
 
 // commands returns all commands in the order of the help text.
@@ -47,7 +49,7 @@ func podCommands() []command {
 			name:    "module remove",
 			args:    "MODULE",
 			summary: "return 404 for all resources of a module",
-			details: "Modules: GL, AP, AR, FA, CM, PA; PO (suppliers) and COMMON.",
+			details: "Modules: " + users.FinancialCodes() + "; PO (suppliers) and COMMON.",
 			example: "module remove FA",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.remove(ctx, s, "/modules/", args[0])

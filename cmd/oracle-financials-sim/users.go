@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"vault-plugin-secrets-oracle-financials/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oraclesim/users"
 )
 
 func userCommands() []command {
@@ -36,7 +37,7 @@ func userCommands() []command {
 			name:    "user privilege",
 			args:    "NAME MODULE ACCESS",
 			summary: "set the access of a user to a module",
-			details: "Modules: GL, AP, AR, FA, CM, PA, PO (suppliers).\n" +
+			details: "Modules: " + users.FinancialCodes() + ", PO (suppliers).\n" +
 				"Accesses: granted (200 with rows), denied (403), no_data (200 without rows).",
 			example: "user privilege INT_GL AP denied",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
@@ -72,7 +73,7 @@ func addUserCommand() command {
 			mustChange := flags.Bool("must-change", false, "require the user to change the password")
 			federated := flags.Bool("federated", false, "do not let the user log in with a password, as with single sign-on")
 			roles := flags.String("roles", "", "`LIST` of role codes (default: Financial Integration Specialist)")
-			access := flags.String("access", "", "`LIST` of MODULE=ACCESS; other modules are denied (default: the six modules are granted)")
+			access := flags.String("access", "", "`LIST` of MODULE=ACCESS; other modules are denied (default: the financial modules are granted)")
 
 			return func(ctx context.Context, s streams, c *client, args []string) error {
 				password, err := readPassword(*passwordFile, s.in)

@@ -3,12 +3,14 @@ package users
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 )
 
 // Module is the code of a Fusion product whose resources share a privilege.
 type Module string
 
-// The six financial modules, and two others that financial connectors use.
+// The financial modules, and two others that financial connectors use.
 const (
 	GeneralLedger     Module = "GL"
 	Payables          Module = "AP"
@@ -22,9 +24,18 @@ const (
 	Common Module = "COMMON"
 )
 
-// FinancialModules returns the six modules of Oracle Fusion Financials, in their usual order.
+// FinancialModules returns the modules of Oracle Fusion Financials, in their usual order.
 func FinancialModules() []Module {
 	return []Module{GeneralLedger, Payables, Receivables, FixedAssets, CashManagement, ProjectAccounting}
+}
+
+// FinancialCodes returns the codes of FinancialModules, separated by commas.
+func FinancialCodes() string {
+	var codes []string
+	for _, m := range FinancialModules() {
+		codes = append(codes, string(m))
+	}
+	return strings.Join(codes, ", ")
 }
 
 // Access is a user's level of access to the resources of one module.
@@ -58,9 +69,8 @@ func validateAccess(module Module, access Access) error {
 
 // Validate returns an error if m is not a known module.
 func (m Module) Validate() error {
-	switch m {
-	case GeneralLedger, Payables, Receivables, FixedAssets, CashManagement, ProjectAccounting, Procurement, Common:
+	if slices.Contains(FinancialModules(), m) || m == Procurement || m == Common {
 		return nil
 	}
-	return fmt.Errorf("module %q is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON", m)
+	return fmt.Errorf("module %q is unknown: use %s, PO or COMMON", m, FinancialCodes())
 }

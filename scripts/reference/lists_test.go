@@ -42,9 +42,14 @@ func TestManualHasEveryModule(t *testing.T) {
 			t.Fatalf("%s has no probe, want at least one", module)
 		}
 		resource := path.Base(oracle.ProbePath(probes[0]))
+		privilege := oracle.Privilege(resource)
+		if privilege == "" {
+			t.Errorf("oracle.Privilege(%q) is empty, want the code that opens %s", resource, module)
+		}
 
 		wantInPage(t, "docs/setup.md", fmt.Sprintf("`%s`", module))
 		wantInPage(t, "docs/oracle-administrator.md", fmt.Sprintf("| %s | `%s`", module, resource))
+		wantInPage(t, "docs/oracle-administrator.md", privilege)
 		wantInPage(t, "docs/contributors/oracle.md", fmt.Sprintf("| %s | `%s`", module.Title(), resource))
 	}
 }
