@@ -48,7 +48,7 @@ func TestAnsibleRunsThePlaybook(t *testing.T) {
 
 	literal := "!unsafe '" + password + "'"
 	play("'{{ undefined_variable }}'", "No request was sent")
-	play("!unsafe '"+password+"wrong'", "Oracle refused")
+	play("!unsafe '"+password+"wrong'", "HTTP 401")
 	play(literal, "changed=1")
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password, "modules": []string{"GL", "AP"}, "timeout": 45})
 
