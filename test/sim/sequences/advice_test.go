@@ -42,6 +42,10 @@ func (w *world) finish(rt *rapid.T) {
 			w.logStatus(answer{data: status})
 			message := w.message(status)
 			w.log("  %v", message)
+
+			if status["state"] == "limited" {
+				w.grantPrivilege(rt)
+			}
 			w.follow(rt, message)
 			if w.becomesOK(p.UnlockDelay + p.OperatorLoginWindow + p.CheckPeriod + slack) {
 				w.counters.add("ends in ok by following the message", 1)
@@ -55,6 +59,13 @@ func (w *world) finish(rt *rapid.T) {
 	})(rt)
 
 	w.invariants(rt)
+}
+
+// grantPrivilege lets the current account and any standby read Fixed Assets. The other modules are granted from the start.
+func (w *world) grantPrivilege(rt *rapid.T) {
+	for _, name := range w.users() {
+		must(rt, w.pod.SetPrivilege(name, oraclesim.FixedAssets, oraclesim.AccessGranted))
+	}
 }
 
 // longestRetry is the engine's longest wait between two attempts to settle a rotation.
@@ -167,10 +178,6 @@ func (w *world) adviceIn(rt *rapid.T, name, message string) []advice {
 // followWarning follows the advice in the warning or error of a response.
 func (w *world) followWarning(rt *rapid.T, got answer) {
 	w.logStatus(got)
-	if containsAny(got.text, "grant the user its roles") {
-		// The other modules are granted from the start.
-		must(rt, w.pod.SetPrivilege(w.accountInTrouble(), oraclesim.FixedAssets, oraclesim.AccessGranted))
-	}
 	if w.followingWarning {
 		return
 	}
