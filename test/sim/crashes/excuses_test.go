@@ -98,9 +98,12 @@ func (tr *trial) followDirectory() string {
 	}
 
 	live, message := tr.live(mounttest.AdminUser), mounttest.AdviceOf(shown)
+	command, _ := mounttest.ParseCommand(mounttest.VaultAction(shown))
+	asksForSecret := command.Path == "directories/idm" && command.Secret != ""
+
 	for _, action := range d.validActions(d.storedUser, live) {
 		switch {
-		case action == actWrite || action == "release" && strings.Contains(message, "to directories/idm"):
+		case action == actWrite || (action == "release" && asksForSecret):
 			_, _ = tr.Do(logical.PatchOperation, "directories/idm", map[string]any{"password": live})
 			return actWrite
 		case strings.Contains(message, action):
