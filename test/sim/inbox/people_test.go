@@ -73,7 +73,7 @@ func (o *operator) Ask(_ context.Context, question string) (string, error) {
 	switch {
 	case strings.Contains(question, "(done/"):
 		return o.workInFusion()
-	case strings.Contains(question, "/change") || strings.Contains(question, "(change/"):
+	case strings.Contains(question, "/change"):
 		return "change", nil
 	case strings.Contains(question, "YYYY-MM-DD"):
 		return "today", nil
