@@ -78,13 +78,18 @@ func (r Refusal) MayConcernUser() bool { return r == AssertionRefused || r == Ot
 // UserToken requests an access token for a user, without retries. If the identity domain refuses, the Refusal says why and the Answer has
 // Oracle's message. An empty token with NotRefused means that the request failed for another reason, such as an outage.
 func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refusal, Answer) {
-	// One assertion names the user, and the other authenticates the application.
 	began := time.Now()
-	userAssertion, err := r.assertion(r.Username, began)
+	signer, err := r.signer()
 	if err != nil {
 		return UserToken{}, NotRefused, unsent(err.Error())
 	}
-	clientAssertion, err := r.assertion(r.ClientID, began)
+
+	// One assertion names the user, and the other authenticates the application.
+	userAssertion, err := r.assertion(signer, r.Username, began)
+	if err != nil {
+		return UserToken{}, NotRefused, unsent(err.Error())
+	}
+	clientAssertion, err := r.assertion(signer, r.ClientID, began)
 	if err != nil {
 		return UserToken{}, NotRefused, unsent(err.Error())
 	}
@@ -186,15 +191,15 @@ type claims struct {
 	Expires  int64  `json:"exp"`
 }
 
-// assertion returns a signed JWT for subject, which is a user or the application itself.
-func (r TokenRequest) assertion(subject string, now time.Time) (secret.Value, error) {
+// signer returns a signer with the request's private key.
+func (r TokenRequest) signer() (jose.Signer, error) {
 	der, err := base64.StdEncoding.DecodeString(r.Key.Private.Reveal())
 	if err != nil {
-		return secret.Value{}, errors.New("the signing key cannot be read")
+		return nil, errors.New("the signing key cannot be read")
 	}
 	private, err := x509.ParsePKCS8PrivateKey(der)
 	if err != nil {
-		return secret.Value{}, errors.New("the signing key cannot be read")
+		return nil, errors.New("the signing key cannot be read")
 	}
 
 	signer, err := jose.NewSigner(
@@ -202,9 +207,13 @@ func (r TokenRequest) assertion(subject string, now time.Time) (secret.Value, er
 		(&jose.SignerOptions{}).WithType("JWT"),
 	)
 	if err != nil {
-		return secret.Value{}, fmt.Errorf("the signing key is of another kind than RSA: %w", err)
+		return nil, fmt.Errorf("the signing key is of another kind than RSA: %w", err)
 	}
+	return signer, nil
+}
 
+// assertion returns a signed JWT for subject, which is a user or the application itself.
+func (r TokenRequest) assertion(signer jose.Signer, subject string, now time.Time) (secret.Value, error) {
 	text, err := jwt.Signed(signer).Claims(claims{
 		Issuer:   r.ClientID,
 		Subject:  subject,

@@ -38,21 +38,10 @@ func (m Mount) With(pages ...Report) Mount {
 	last := pages[len(pages)-1]
 
 	// A report of changes is applied to the known statuses, and a full one replaces them.
-	statuses := map[string]Status{}
-	if !first.Full {
-		for _, status := range m.Statuses {
-			statuses[status.Name] = status
-		}
+	if first.Full {
+		m.Statuses = nil
 	}
-	for _, page := range pages {
-		for _, name := range page.Deleted {
-			delete(statuses, name)
-		}
-		for _, status := range page.Statuses {
-			statuses[status.Name] = status
-		}
-	}
-	m.Statuses = slices.SortedFunc(maps.Values(statuses), func(a, z Status) int { return strings.Compare(a.Name, z.Name) })
+	m.Statuses = applyPages(m.Statuses, pages)
 
 	// What concerns the whole mount comes from the newest page.
 	m.Directories = last.Directories
@@ -70,6 +59,28 @@ func (m Mount) With(pages ...Report) Mount {
 	m.Up = true
 	m.Fault = ""
 	return m
+}
+
+// applyPages returns the statuses after the changes in pages, sorted by name. It returns known itself if there are none.
+func applyPages(known []Status, pages []Report) []Status {
+	hasChanges := func(page Report) bool { return len(page.Statuses) > 0 || len(page.Deleted) > 0 }
+	if !slices.ContainsFunc(pages, hasChanges) {
+		return known
+	}
+
+	statuses := map[string]Status{}
+	for _, status := range known {
+		statuses[status.Name] = status
+	}
+	for _, page := range pages {
+		for _, name := range page.Deleted {
+			delete(statuses, name)
+		}
+		for _, status := range page.Statuses {
+			statuses[status.Name] = status
+		}
+	}
+	return slices.SortedFunc(maps.Values(statuses), func(a, z Status) int { return strings.Compare(a.Name, z.Name) })
 }
 
 // Down returns a copy of m that records a failed read.
