@@ -2,6 +2,7 @@ package domain
 
 import (
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -21,7 +22,8 @@ const lockedFilter = userStateSchema + ":locked.on eq true"
 
 // users serves GET Users and GET Users/{id}.
 func (c *call) users() {
-	filter := c.r.URL.Query().Get("filter")
+	query := c.r.URL.Query()
+	filter := query.Get("filter")
 	onlyLocked := strings.EqualFold(filter, lockedFilter)
 	terms := scim.SplitAtOr(filter)
 	joined := len(terms) > 1
@@ -33,12 +35,12 @@ func (c *call) users() {
 		terms = []string{""}
 	}
 
-	attributes := scim.AttributeNames(c.r.URL.Query().Get("attributes"))
+	attributes := scim.AttributeNames(query.Get("attributes"))
 	var found []map[string]any
 	var part scim.Window
 	seen := map[string]bool{}
 	for _, term := range slices.Backward(terms) { // a domain does not promise the order of the terms
-		wanted, window, ok := c.queryWith(term, "userName")
+		wanted, window, ok := c.queryWith(query, term, "userName")
 		if !ok {
 			return
 		}
@@ -58,18 +60,19 @@ func isBlank(text string) bool { return strings.TrimSpace(text) == "" }
 // query returns the request's filter and page. The filter may use the ID or the attribute with the given name. On failure query
 // writes an error response and returns false.
 func (c *call) query(name string) (scim.Filter, scim.Window, bool) {
-	return c.queryWith(c.r.URL.Query().Get("filter"), name)
+	query := c.r.URL.Query()
+	return c.queryWith(query, query.Get("filter"), name)
 }
 
 // queryWith is like query, with the given filter in place of the request's.
-func (c *call) queryWith(filter, name string) (scim.Filter, scim.Window, bool) {
+func (c *call) queryWith(query url.Values, filter, name string) (scim.Filter, scim.Window, bool) {
 	wanted, err := scim.ParseFilter(filter, name)
 	if err != nil {
 		failDomain(c.w, http.StatusBadRequest, "Invalid filter: "+err.Error()+".", "")
 		return scim.Filter{}, scim.Window{}, false
 	}
 
-	part, err := scim.ParseWindow(c.r.URL.Query(), domainPage)
+	part, err := scim.ParseWindow(query, domainPage)
 	if err != nil {
 		failDomain(c.w, http.StatusBadRequest, "Invalid request: "+err.Error()+".", "")
 		return scim.Filter{}, scim.Window{}, false

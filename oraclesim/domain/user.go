@@ -113,8 +113,9 @@ func domainTime(t time.Time) any {
 func (c *call) domainUser(a *users.Account, host string, now time.Time, wanted []string) map[string]any {
 	user := map[string]any{"id": a.DomainID, "schemas": []string{coreUserSchema, userStateSchema, passwordStateSchema}}
 	for schema, attributes := range c.attributesOf(a, host, now) {
+		selected := selectionIn(schema, wanted)
 		for _, attribute := range attributes {
-			if attribute.value != nil && attribute.isReturned(schema, wanted) {
+			if attribute.value != nil && selected.includes(attribute) {
 				setAttribute(user, schema, attribute)
 			}
 		}
@@ -122,27 +123,42 @@ func (c *call) domainUser(a *users.Account, host string, now time.Time, wanted [
 	return user
 }
 
-// isReturned reports whether the response includes the attribute. The wanted list may name the attribute, its extension schema, or
+// A selection is what a request asks for in one schema.
+type selection struct {
+	defaults bool     // the request names no attribute at all
+	whole    bool     // it names the extension schema
+	names    []string // the paths that it names below the schema
+}
+
+// selectionIn returns what the wanted attributes select in a schema.
+func selectionIn(schema string, wanted []string) selection {
+	s := selection{defaults: len(wanted) == 0}
+	prefix := schema + ":"
+	for _, name := range wanted {
+		name = strings.TrimPrefix(name, coreUserSchema+":")
+		switch {
+		case schema == "":
+			top, _, _ := strings.Cut(name, ".") // "name.familyName" selects all of "name"
+			s.names = append(s.names, top)
+		case strings.EqualFold(name, schema):
+			s.whole = true
+		case len(name) > len(prefix) && strings.EqualFold(name[:len(prefix)], prefix):
+			s.names = append(s.names, name[len(prefix):])
+		}
+	}
+	return s
+}
+
+// includes reports whether the response includes the attribute. The request may name the attribute, its extension schema, or
 // its parent ("locked" for "locked.on"). Naming the parent is not enough if a.onRequest is set.
-func (a attribute) isReturned(schema string, wanted []string) bool {
-	if len(wanted) == 0 {
+func (s selection) includes(a attribute) bool {
+	if s.defaults {
 		return !a.onRequest
 	}
 
-	prefix := ""
-	if schema != "" {
-		prefix = schema + ":"
-	}
-
-	full := prefix + a.name
-	parent, _, nested := strings.Cut(a.name, ".")
-	parent = prefix + parent
-
-	return slices.ContainsFunc(wanted, func(name string) bool {
-		name = strings.TrimPrefix(name, coreUserSchema+":")
-		top, _, _ := strings.Cut(name, ".") // "name.familyName" selects all of "name"
-		return strings.EqualFold(name, full) || (schema != "" && strings.EqualFold(name, schema)) ||
-			(nested && !a.onRequest && strings.EqualFold(name, parent)) || (schema == "" && strings.EqualFold(top, full))
+	parent, _, _ := strings.Cut(a.name, ".")
+	return s.whole || slices.ContainsFunc(s.names, func(name string) bool {
+		return strings.EqualFold(name, a.name) || (!a.onRequest && strings.EqualFold(name, parent))
 	})
 }
 
