@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 duration=${1:?name the time for each target, such as 20s}
 
-targets=$(grep -ro --include='*_test.go' '^func Fuzz[[:alnum:]_]*' ./* | sort) || {
+targets=$(grep -ro --include='*_test.go' --exclude-dir=bin '^func Fuzz[[:alnum:]_]*' ./* | sort) || {
     echo "error: no test file has a fuzz target" >&2
     exit 1
 }

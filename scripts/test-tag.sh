@@ -8,7 +8,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 tag=${1:?name a build tag, such as sim or e2e}
 shift
 
-files=$(grep -rlE --include='*_test.go' "^//go:build (.* )?$tag( |\$)" ./* | grep -v '^\./tools/') || {
+files=$(grep -rlE --include='*_test.go' --exclude-dir=bin "^//go:build (.* )?$tag( |\$)" ./* | grep -v '^\./tools/') || {
     echo "error: no test file has the build tag $tag" >&2
     exit 1
 }

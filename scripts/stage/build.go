@@ -4,21 +4,13 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
-const (
-	simulatorName    = "oracle-financials-sim"
-	simulatorPackage = "vault-plugin-secrets-oracle-financials/cmd/oracle-financials-sim"
-	agentPackage     = "vault-plugin-secrets-oracle-financials/cmd/oracle-financials-agent"
-	podTestPackage   = "vault-plugin-secrets-oracle-financials/cmd/oracle-financials-podtest"
-	// pluginVersion is the version of a plugin that is built from the working tree.
-	pluginVersion = "v0.1.0-dev"
-)
+// pluginVersion is the version of a plugin that is built from the working tree.
+const pluginVersion = "v0.1.0-dev"
 
 // installTools puts vault, the agent, the pod test and the simulator into BinDir, and returns the original path of vault.
 func (s *Stage) installTools(ctx context.Context) (string, error) {
@@ -30,10 +22,11 @@ func (s *Stage) installTools(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("link vault: %w", err)
 	}
 
-	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags", "-s -w",
-		"-o", s.bin+string(filepath.Separator), simulatorPackage, agentPackage, podTestPackage)
-	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build the programs: %w\n%s", err, strings.TrimSpace(string(out)))
+	for _, name := range []string{vaultdev.SimulatorProgram, vaultdev.AgentProgram, vaultdev.PodTestProgram} {
+		program := vaultdev.Program{Name: name}
+		if _, err := program.Build(ctx, s.bin); err != nil {
+			return "", err
+		}
 	}
 	return binary, nil
 }

@@ -76,7 +76,7 @@ func (s *Stage) open(ctx context.Context, name string) error {
 		return err
 	}
 
-	s.oracle, err = startOracle(ctx, s.work, filepath.Join(s.bin, simulatorName), filepath.Join(s.dir, "oracle.log"))
+	s.oracle, err = startOracle(ctx, s.work, filepath.Join(s.bin, vaultdev.SimulatorProgram), filepath.Join(s.dir, "oracle.log"))
 	return err
 }
 

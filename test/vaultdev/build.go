@@ -9,58 +9,125 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"time"
+
+	"github.com/gofrs/flock"
 )
 
+const modulePath = "vault-plugin-secrets-oracle-financials"
+
+// The names of the programs in cmd.
 const (
-	modulePath = "vault-plugin-secrets-oracle-financials"
-	pluginName = "vault-plugin-secrets-oracle-financials"
+	PluginProgram    = "vault-plugin-secrets-oracle-financials"
+	AgentProgram     = "oracle-financials-agent"
+	PodTestProgram   = "oracle-financials-podtest"
+	SimulatorProgram = "oracle-financials-sim"
 )
 
 // Binary returns the path of the Vault to run: VAULT_BIN, or else one on the PATH, or else the one that `make vault` got. It asks
 // scripts/tool.sh, so that this order is defined in one place.
 func Binary(ctx context.Context) (string, error) {
-	module, err := output(ctx, nil, "go", "env", "GOMOD")
+	root, err := sourceRoot(ctx)
 	if err != nil {
 		return "", fmt.Errorf("find vault: %w", err)
 	}
 
-	script := filepath.Join(filepath.Dir(module), "scripts", "tool.sh")
-	if _, err := os.Stat(script); err != nil {
-		return "", fmt.Errorf("find vault: not inside the source tree of this project: %w", err)
-	}
-
-	path, err := output(ctx, nil, script, "--print", "vault")
+	path, err := output(ctx, nil, filepath.Join(root, "scripts", "tool.sh"), "--print", "vault")
 	if err != nil {
 		return "", fmt.Errorf("find vault: %w", err)
 	}
 	return path, nil
 }
 
-// BuildPlugin builds the plugin of this source tree into dir as it is released: static and with -trimpath. The file name includes
-// the version, so that one plugin directory can hold several.
+// A Program is a program of this source tree. It is built as it is released: static and with -trimpath.
+type Program struct {
+	// Name is the program's folder in cmd.
+	Name string
+	// Version is what the plugin reports. The file name includes it, so that one plugin directory can hold several.
+	Version string
+	// Race adds the race detector, which needs a C compiler. RaceReport returns its findings in a plugin.
+	Race bool
+}
+
+// BuildPlugin puts the plugin with the given version into dir, and returns its path.
 func BuildPlugin(ctx context.Context, dir, version string) (string, error) {
-	binary := filepath.Join(dir, pluginName+"-"+version)
-	return binary, buildPlugin(ctx, binary, version, []string{"CGO_ENABLED=0"}, "-trimpath")
+	return Program{Name: PluginProgram, Version: version}.Build(ctx, dir)
 }
 
-// BuildPluginRace is like BuildPlugin, but with the race detector, which needs a C compiler. RaceReport returns its findings.
-func BuildPluginRace(ctx context.Context, dir, version string) (string, error) {
-	binary := filepath.Join(dir, pluginName+"-"+version+"-race")
-	// Leave -trimpath to GOFLAGS, to reuse the packages compiled for `go test -race`.
-	return binary, buildPlugin(ctx, binary, version, []string{"CGO_ENABLED=1"}, "-race")
+// Build puts a copy of the program into dir, and returns its path. The original stays in bin/.cache, where go build links it again
+// only if it is out of date. Several processes may call Build at once.
+func (p Program) Build(ctx context.Context, dir string) (string, error) {
+	file := p.Name
+	if p.Version != "" {
+		file += "-" + p.Version
+	}
+
+	target := filepath.Join(dir, file)
+	if err := p.copyFromCache(ctx, target); err != nil {
+		return "", fmt.Errorf("build %s: %w", p.Name, err)
+	}
+	return target, nil
 }
 
-func buildPlugin(ctx context.Context, binary, version string, env []string, flags ...string) error {
-	args := append([]string{"build"}, flags...)
-	args = append(args,
+// copyFromCache brings the cached program up to date, and copies it to target.
+func (p Program) copyFromCache(ctx context.Context, target string) error {
+	root, err := sourceRoot(ctx)
+	if err != nil {
+		return err
+	}
+	cached := filepath.Join(root, "bin", ".cache", filepath.Base(target))
+	if p.Race {
+		cached += "-race"
+	}
+	if err := os.MkdirAll(filepath.Dir(cached), 0o755); err != nil { //nolint:gosec // G301: programs are no secret
+		return err
+	}
+
+	lock := flock.New(cached + ".lock")
+	if _, err := lock.TryLockContext(ctx, 50*time.Millisecond); err != nil {
+		return err
+	}
+	defer lock.Close() //nolint:errcheck // the end of the process releases it too
+
+	if err := p.goBuild(ctx, cached); err != nil {
+		return err
+	}
+
+	// If this process wrote the copy, a child that it starts meanwhile could keep the file open, and running the copy would fail with ETXTBSY.
+	_, err = output(ctx, nil, "cp", cached, target)
+	return err
+}
+
+// goBuild runs go build with binary as its output.
+func (p Program) goBuild(ctx context.Context, binary string) error {
+	cgo := "CGO_ENABLED=0"
+	mode := "-trimpath"
+	if p.Race { // leave -trimpath to GOFLAGS, to reuse the packages compiled for go test -race
+		cgo = "CGO_ENABLED=1"
+		mode = "-race"
+	}
+
+	ldflags := "-s -w"
+	if p.Version != "" {
+		ldflags += " -X " + modulePath + "/plugin.version=" + p.Version
+	}
+
+	// Within one file system, go build renames the finished program, so an interrupted build cannot leave half of one.
+	env := []string{cgo, "GOTMPDIR=" + filepath.Dir(binary)}
+	_, err := output(ctx, env, "go", "build", mode,
 		// Otherwise the build would fail in a checkout that Git distrusts, and each commit would cause a new build.
 		"-buildvcs=false",
-		"-ldflags", "-s -w -X "+modulePath+"/plugin.version="+version,
-		"-o", binary, modulePath+"/cmd/"+pluginName)
-	if _, err := output(ctx, env, "go", args...); err != nil {
-		return fmt.Errorf("build the plugin: %w", err)
+		"-ldflags", ldflags, "-o", binary, modulePath+"/cmd/"+p.Name)
+	return err
+}
+
+// sourceRoot returns the top folder of this project.
+func sourceRoot(ctx context.Context) (string, error) {
+	root, err := output(ctx, nil, "go", "list", "-m", "-f", "{{.Dir}}", modulePath)
+	if err != nil {
+		return "", fmt.Errorf("find the source tree of this project: %w", err)
 	}
-	return nil
+	return root, nil
 }
 
 // output runs a command and returns its standard output. An error includes its standard error.

@@ -4,10 +4,13 @@ package vaultdev_test
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/sync/errgroup"
 
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
@@ -65,4 +68,46 @@ func pathWithoutVault(t *testing.T) string {
 		return err == nil
 	})
 	return strings.Join(dirs, string(filepath.ListSeparator))
+}
+
+func TestConcurrentBuildsReuseTheProgram(t *testing.T) {
+	t.Parallel()
+	program := vaultdev.Program{Name: vaultdev.SimulatorProgram}
+	cached := filepath.Join("..", "..", "bin", ".cache", program.Name)
+
+	// A test may change its copy.
+	first, err := program.Build(t.Context(), t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Truncate(first, 0); err != nil {
+		t.Fatal(err)
+	}
+
+	// While the file is open, no new one can get its inode.
+	original, err := os.Open(cached)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer original.Close()
+
+	var builds errgroup.Group
+	for range 3 {
+		builds.Go(func() error {
+			binary, err := program.Build(t.Context(), t.TempDir())
+			if err != nil {
+				return err
+			}
+			return exec.CommandContext(t.Context(), binary, "--help").Run()
+		})
+	}
+	if err := builds.Wait(); err != nil {
+		t.Fatal(err)
+	}
+
+	before, _ := original.Stat()
+	after, err := os.Stat(cached)
+	if err != nil || !os.SameFile(before, after) {
+		t.Errorf("the program was linked again (%v), want the same file", err)
+	}
 }

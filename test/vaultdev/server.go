@@ -125,7 +125,7 @@ func (s *Server) Kill() error {
 	return err
 }
 
-// RaceReport returns the race detector's findings in plugins built by BuildPluginRace, or "". They go to separate files, because
+// RaceReport returns the race detector's findings in plugins built with Program.Race, or "". They go to separate files, because
 // Vault would log them only at the level debug.
 func (s *Server) RaceReport() (string, error) {
 	paths, err := filepath.Glob(s.layout.racePath() + ".*")

@@ -28,7 +28,7 @@ var semantic = regexp.MustCompile(`^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-
 func run(ctx context.Context, args []string) error {
 	var b build
 	var source, out, only string
-	var quick, once bool
+	var quick, compare, once bool
 	flags := flag.NewFlagSet("release", flag.ContinueOnError)
 	flags.StringVar(&b.version, "version", "", "semantic version with a v")
 	flags.StringVar(&b.commit, "commit", "", "commit that is built")
@@ -37,6 +37,7 @@ func run(ctx context.Context, args []string) error {
 	flags.StringVar(&out, "out", "", "folder for what is made; emptied first")
 	flags.StringVar(&only, "only", "", "one platform, such as linux_amd64, instead of all")
 	flags.BoolVar(&quick, "quick", false, "build the second time with the same cache: for tests, it compares less")
+	flags.BoolVar(&compare, "compare", true, "build a second time and compare the programs; tests of the images turn that off")
 	flags.BoolVar(&once, "once", false, "build once, and put the archives into -out beside what is there")
 
 	if err := flags.Parse(args); err != nil {
@@ -77,6 +78,7 @@ func run(ctx context.Context, args []string) error {
 		out:     out,
 		scratch: scratch,
 		cache:   filepath.Join(scratch, "cache"),
+		compare: compare,
 		targets: targets(),
 	}
 	if quick {
@@ -101,10 +103,11 @@ type release struct {
 	out     string
 	scratch string
 	cache   string // build cache of the second build; empty for the user's
+	compare bool   // whether there is a second build
 	targets []target
 }
 
-// make builds everything twice, and leaves the files to publish in r.out.
+// make builds everything, and leaves the files to publish in r.out.
 func (r release) make(ctx context.Context) error {
 	if err := errors.Join(os.RemoveAll(r.out), os.MkdirAll(r.out, 0o755)); err != nil { //nolint:gosec // G301: it is published
 		return fmt.Errorf("empty the folder: %w", err)
@@ -115,7 +118,13 @@ func (r release) make(ctx context.Context) error {
 		return err
 	}
 	for _, t := range r.targets {
-		if err := r.buildTwice(ctx, again, t); err != nil {
+		if err := compile(ctx, r.source, filepath.Join(r.out, t.String()), "", t, r.build); err != nil {
+			return err
+		}
+		if !r.compare {
+			continue
+		}
+		if err := r.buildAgain(ctx, again, t); err != nil {
 			return err
 		}
 	}
@@ -161,13 +170,10 @@ func (r release) makeOnce(ctx context.Context) error {
 	return err
 }
 
-// buildTwice builds a target from the source tree, then from a copy with this release's own cache, and compares the programs.
-func (r release) buildTwice(ctx context.Context, again string, t target) error {
+// buildAgain builds a target from a copy of the source with this release's own cache, and compares the programs.
+func (r release) buildAgain(ctx context.Context, again string, t target) error {
 	first := filepath.Join(r.out, t.String())
 	second := filepath.Join(r.scratch, t.String())
-	if err := compile(ctx, r.source, first, "", t, r.build); err != nil {
-		return err
-	}
 	if err := compile(ctx, again, second, r.cache, t, r.build); err != nil {
 		return err
 	}

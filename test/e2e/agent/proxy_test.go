@@ -202,7 +202,7 @@ var highWater = regexp.MustCompile(`VmHWM:\s+(\d+) kB`)
 // wantLittleMemory compares the proxy's peak memory with memoryLimit. It does so only on Linux and without the race detector.
 func (p *proxyProcess) wantLittleMemory() {
 	p.t.Helper()
-	if runtime.GOOS != "linux" || len(e2etest.RaceFlag) > 0 {
+	if runtime.GOOS != "linux" || e2etest.Race {
 		return
 	}
 

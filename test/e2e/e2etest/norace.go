@@ -2,9 +2,5 @@
 
 package e2etest
 
-import "vault-plugin-secrets-oracle-financials/test/vaultdev"
-
-var buildPlugin = vaultdev.BuildPlugin
-
-// RaceFlag holds the flags that build a program with the race detector if the tests use it.
-var RaceFlag []string
+// Race reports whether the tests use the race detector, and so build the plugin and the agent with it.
+const Race = false

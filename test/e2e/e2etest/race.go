@@ -2,10 +2,5 @@
 
 package e2etest
 
-import "vault-plugin-secrets-oracle-financials/test/vaultdev"
-
-// With -race, the plugin is built with the race detector too.
-var buildPlugin = vaultdev.BuildPluginRace
-
-// RaceFlag holds the flags that build a program with the race detector if the tests use it.
-var RaceFlag = []string{"-race"}
+// Race reports whether the tests use the race detector, and so build the plugin and the agent with it.
+const Race = true

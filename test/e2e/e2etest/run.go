@@ -5,16 +5,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"sync"
 	"testing"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
-
-const modulePath = "vault-plugin-secrets-oracle-financials"
 
 // StartLimit bounds the time to build a program or to start a Vault on a busy machine.
 const StartLimit = 5 * time.Minute
@@ -47,8 +43,8 @@ func Run(m *testing.M) (code int) {
 // resources holds what the tests share. Each resource is created on first use, so that listing the tests starts nothing.
 type resources struct {
 	mu    sync.Mutex
-	dir   string           // directory of the binaries
-	built map[string]build // by version
+	dir   string // directory of the binaries
+	built map[vaultdev.Program]build
 	vault *vaultdev.Server
 }
 
@@ -58,75 +54,59 @@ type build struct {
 	err    error
 }
 
-var shared = resources{built: map[string]build{}}
+var shared = resources{built: map[vaultdev.Program]build{}}
 
 // PluginBinary returns the path of the plugin with the given version, which it builds on first use.
-func PluginBinary(version string) (string, error) { return shared.binary(version) }
-
-// binary builds a version of the plugin once.
-func (s *resources) binary(version string) (string, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.build(version)
-}
-
-func (s *resources) build(version string) (string, error) {
-	done, found := s.built[version]
-	if !found {
-		done = s.buildNow(version)
-		s.built[version] = done
-	}
-	return done.binary, done.err
-}
-
-func (s *resources) buildNow(version string) build {
-	if s.dir == "" {
-		dir, err := os.MkdirTemp("", "e2e-")
-		if err != nil {
-			return build{err: fmt.Errorf("make a directory for the plugins: %w", err)}
-		}
-		s.dir = dir
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), StartLimit)
-	defer cancel()
-	binary, err := buildPlugin(ctx, s.dir, version)
-	return build{binary, err}
+func PluginBinary(version string) (string, error) {
+	return shared.binary(vaultdev.Program{Name: vaultdev.PluginProgram, Version: version, Race: Race})
 }
 
 // AgentProgram returns the path of the agent, which it builds on first use.
 func AgentProgram(t *testing.T) string {
 	t.Helper()
-	binary, err := PluginBinary(FirstVersion) // creates the directory
+	binary, err := shared.binary(vaultdev.Program{Name: vaultdev.AgentProgram, Race: Race})
 	MustDo(t, err)
-	shared.mu.Lock()
-	defer shared.mu.Unlock()
+	return binary
+}
 
-	done, found := shared.built["agent"]
+// binary builds a program once.
+func (s *resources) binary(program vaultdev.Program) (string, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	done, found := s.built[program]
 	if !found {
-		done.binary = filepath.Join(filepath.Dir(binary), "oracle-financials-agent")
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), StartLimit)
-		defer cancel()
-		args := append(append([]string{"build"}, RaceFlag...), "-ldflags", "-s -w", "-o", done.binary, modulePath+"/cmd/oracle-financials-agent")
-		if said, err := exec.CommandContext(ctx, "go", args...).CombinedOutput(); err != nil {
-			done.err = fmt.Errorf("build the agent: %w\n%s", err, said)
+		done = s.build(program)
+		s.built[program] = done
+	}
+	return done.binary, done.err
+}
+
+func (s *resources) build(program vaultdev.Program) build {
+	if s.dir == "" {
+		dir, err := os.MkdirTemp("", "e2e-")
+		if err != nil {
+			return build{err: fmt.Errorf("make a directory for the programs: %w", err)}
 		}
-		shared.built["agent"] = done
+		s.dir = dir
 	}
 
-	MustDo(t, done.err)
-	return done.binary
+	// Only the timeout of go test limits this, because the first build compiles every dependency.
+	binary, err := program.Build(context.Background(), s.dir)
+	return build{binary, err}
 }
 
 // server returns the shared Vault, which it starts on first use.
 func (s *resources) server() (*vaultdev.Server, error) {
+	binary, err := PluginBinary(FirstVersion)
+	if err != nil {
+		return nil, err
+	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.vault != nil {
 		return s.vault, nil
-	}
-	binary, err := s.build(FirstVersion)
-	if err != nil {
-		return nil, err
 	}
 
 	ctx, cancel := context.WithTimeout(context.Background(), StartLimit)

@@ -33,7 +33,7 @@ func SharedVault(t *testing.T) *vaultdev.Server {
 // OwnVault starts a Vault that this test may kill, reload and restart.
 func OwnVault(t *testing.T, how Start) *vaultdev.Server {
 	t.Helper()
-	binary, err := shared.binary(FirstVersion)
+	binary, err := PluginBinary(FirstVersion)
 	if err != nil {
 		t.Fatal(err)
 	}

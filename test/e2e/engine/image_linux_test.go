@@ -28,7 +28,7 @@ type image struct {
 func buildImage(t *testing.T, clone shell, version string) image {
 	t.Helper()
 	out := shell{t, t.TempDir(), os.Environ()}
-	clone.with("OUT=" + out.dir).run(`go run -C tools/release . -quick -out "$OUT" -only linux_` + runtime.GOARCH +
+	clone.with("OUT=" + out.dir).run(`go run -C tools/release . -compare=false -out "$OUT" -only linux_` + runtime.GOARCH +
 		" -version " + version + " -commit " + imageCommit + " -time 2026-11-20T12:00:00Z")
 	out.run("grep oci.tar SHA256SUMS | sha256sum --check && tar -xf vault-plugin-secrets-oracle-financials_*.oci.tar")
 

@@ -101,9 +101,8 @@ func TestServicesUnderSystemd(t *testing.T) {
 	work := t.TempDir()
 	r.run(anonymous, "mkdir "+work+"/bin && cp -L bin/vault "+work+"/bin/ && cp -rL deploy ca.pem "+smtpCA+" "+work)
 	// Build the agent as it is released, even under -race.
-	agent := exec.CommandContext(t.Context(), "go", "build", "-C", root, "-o", work+"/bin/", "./cmd/oracle-financials-agent")
-	agent.Env, agent.Stderr = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=false"), t.Output()
-	e2etest.MustDo(t, agent.Run())
+	_, err := vaultdev.Program{Name: vaultdev.AgentProgram}.Build(t.Context(), work+"/bin")
+	e2etest.MustDo(t, err)
 	runUnderSystemd(t, work, r.servicesScript(smtpServer, monitor.URL))
 
 	r.wantIn(strings.Join(inbox(), ""), "Subject: [test]")
