@@ -119,13 +119,10 @@ func (r realVault) startSession(t *testing.T, cfg config.Vault) (*login.Session,
 	return session, log
 }
 
-// awaitLimit is far longer than any wait takes on an idle machine.
-const awaitLimit = 30 * time.Second
-
 // await polls until done returns true.
 func await(t *testing.T, what string, done func() bool) {
 	t.Helper()
-	limit := time.NewTimer(awaitLimit)
+	limit := time.NewTimer(vaultdev.WaitLimit)
 	defer limit.Stop()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -134,7 +131,7 @@ func await(t *testing.T, what string, done func() bool) {
 		select {
 		case <-tick.C:
 		case <-limit.C:
-			t.Fatalf("waited %s in vain for %s", awaitLimit, what)
+			t.Fatalf("waited %s in vain for %s", vaultdev.WaitLimit, what)
 		}
 	}
 }

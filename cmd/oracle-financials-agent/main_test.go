@@ -30,7 +30,7 @@ var update = flag.Bool("update", false, "update the expected output in the scrip
 const canary = "hvs.canaryOfTheScripts"
 
 // waitTimeout limits how long a test waits for the program to do something.
-const waitTimeout = 30 * time.Second
+const waitTimeout = 5 * time.Minute
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){program: main})

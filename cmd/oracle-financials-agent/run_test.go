@@ -32,7 +32,7 @@ func TestDaemonOutlivesTheReaderOfItsLog(t *testing.T) {
 	if err := daemon.Start(); err != nil {
 		t.Fatal(err)
 	}
-	_ = socket.SetReadDeadline(time.Now().Add(30 * time.Second))
+	_ = socket.SetReadDeadline(time.Now().Add(waitTimeout))
 	_, notReady := socket.Read(make([]byte, 64)) // it logs its start before it is ready
 	_ = daemon.Process.Signal(syscall.SIGTERM)
 	if err := daemon.Wait(); err != nil || notReady != nil {

@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // childVariable makes the test binary run main, so that the test can send it a signal.
@@ -45,7 +47,7 @@ func start(t *testing.T, name string, args ...string) *dev {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), vaultdev.WaitLimit)
 	t.Cleanup(cancel)
 	d := &dev{dir: dir, envFile: filepath.Join(dir, "dev.env")}
 	d.Cmd = exec.CommandContext(ctx, name, append(args, "-env", d.envFile)...)

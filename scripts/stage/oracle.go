@@ -11,15 +11,16 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 const (
 	// oracleReady is the last line that the simulator prints before it serves.
 	oracleReady = "serving until interrupted"
 	// readyFile is where the simulator writes its addresses.
-	readyFile        = "pod.ready"
-	oracleStartLimit = 20 * time.Second
-	oracleStopLimit  = 5 * time.Second
+	readyFile       = "pod.ready"
+	oracleStopLimit = 5 * time.Second
 	// Application is the application in the identity domain that may request tokens for users. It has no certificate at first.
 	Application = "vault-signer"
 )
@@ -86,7 +87,7 @@ func tryOracle(ctx context.Context, dir, binary, logPath, arguments string) (*or
 
 // awaitReady waits until the simulator serves, and reads its addresses.
 func (o *oracle) awaitReady(ctx context.Context, logPath, readyPath string) error {
-	ctx, cancel := context.WithTimeout(ctx, oracleStartLimit)
+	ctx, cancel := context.WithTimeout(ctx, vaultdev.WaitLimit)
 	defer cancel()
 
 	tick := time.NewTicker(20 * time.Millisecond)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // childVariable makes the test binary call Open, print the two addresses, and wait to be killed.
@@ -96,7 +97,7 @@ func TestServersEndWithKilledParent(t *testing.T) {
 
 func awaitClosed(t *testing.T, hostPort string) {
 	t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
+	deadline := time.Now().Add(vaultdev.WaitLimit)
 	for {
 		conn, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", hostPort)
 		if err != nil {

@@ -18,15 +18,8 @@ type Cluster struct {
 	relays *relays
 }
 
-const (
-	// joinTimeout bounds the time in which a new node becomes a standby.
-	joinTimeout = 60 * time.Second
-	// electionTimeout bounds the time until a cluster agrees on a leader. A node that was suspended during a TLS handshake blocks
-	// its peer's listener for a minute, and on a busy machine the first election may fail.
-	electionTimeout = 3 * time.Minute
-	// tryTimeout limits one round of requests to the nodes.
-	tryTimeout = 10 * time.Second
-)
+// tryTimeout limits one round of requests to the nodes.
+const tryTimeout = 10 * time.Second
 
 // StartCluster starts a raft cluster of size Vaults, initialized and unsealed. The first is active. The context bounds the start;
 // the cluster then runs until Close.
@@ -113,7 +106,7 @@ func (c *Cluster) startNode(ctx context.Context, s *Server, opts Options, n int)
 	s.member = true
 	s.mu.Unlock()
 	s.setRootToken(token)
-	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
+	ctx, cancel := context.WithTimeout(ctx, WaitLimit)
 	defer cancel()
 
 	// The node cannot be unsealed until it has reached the leader.
@@ -221,9 +214,9 @@ func (c *Cluster) follow(ctx context.Context, leader string, index uint64) error
 	return nil
 }
 
-// await calls try until it succeeds. After electionTimeout it returns the last error and a description of the nodes.
+// await calls try until it succeeds. After WaitLimit it returns the last error and a description of the nodes.
 func (c *Cluster) await(ctx context.Context, what string, try func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
+	ctx, cancel := context.WithTimeout(ctx, WaitLimit)
 	defer cancel()
 
 	tick := time.NewTicker(50 * time.Millisecond)

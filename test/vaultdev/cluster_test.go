@@ -118,7 +118,7 @@ func TestPartitionedNodeRejoinsCluster(t *testing.T) {
 	}
 
 	// The node serves what was stored during the partition as soon as it has connected to the active node.
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(vaultdev.WaitLimit); ; time.Sleep(50 * time.Millisecond) {
 		_, err := before.Client().Sys().GetMountWithContext(t.Context(), "there")
 		if err == nil {
 			return

@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// startTimeout bounds the wait for a Vault, unless the caller's context ends sooner.
-const startTimeout = 90 * time.Second
+// WaitLimit bounds a wait for another process, unless the caller's context ends sooner. Only a hang should reach it, even on a busy
+// machine. Elections take longest: a node that was suspended during a TLS handshake blocks its peer's listener for a minute.
+const WaitLimit = 5 * time.Minute
 
 // Options configures a Vault. The zero value works.
 type Options struct {

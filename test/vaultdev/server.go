@@ -197,7 +197,7 @@ func (s *Server) setRootToken(token string) {
 
 // waitFor polls ready until it succeeds, Vault exits or the context ends.
 func (s *Server) waitFor(ctx context.Context, what string, ready func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	ctx, cancel := context.WithTimeout(ctx, WaitLimit)
 	defer cancel()
 
 	tick := time.NewTicker(50 * time.Millisecond)

@@ -69,7 +69,7 @@ func echo(t *testing.T, server *vaultdev.Server) (pid int, greeting string) {
 // awaitRestart sends requests until Vault has started a new plugin process, and returns its ID.
 func awaitRestart(t *testing.T, server *vaultdev.Server) int {
 	t.Helper()
-	deadline := time.After(10 * time.Second)
+	deadline := time.After(vaultdev.WaitLimit)
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for {
@@ -108,7 +108,7 @@ func alive(pid int) bool {
 // awaitGone fails the test if a process doesn't end soon.
 func awaitGone(t *testing.T, pid int) {
 	t.Helper()
-	deadline := time.After(10 * time.Second)
+	deadline := time.After(vaultdev.WaitLimit)
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for alive(pid) {

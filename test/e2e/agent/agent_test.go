@@ -61,13 +61,13 @@ func TestSmokeAgentReportsAccountStates(t *testing.T) {
 		a.wantShown("/integrations/"+m.Path+"/gl", "newest first", incident.state, e2etest.User)
 
 		e2etest.MustDo(t, incident.undo())
-		e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
+		e2etest.Await(t, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
 		a.awaitState("gl", "ok")
 		a.wantExit(0, "check", "gl")
 	}
 
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
-	e2etest.Await(t, updateLimit, "the series of what was deleted to go", func() bool {
+	e2etest.Await(t, "the series of what was deleted to go", func() bool {
 		_, all := a.get("/metrics")
 		return !strings.Contains(all, `name="gl"`)
 	})
@@ -85,7 +85,7 @@ func TestDaemonStartsDueCheckWithoutAutomatedSweep(t *testing.T) {
 
 	m.Write("policies/default", e2etest.Fields{"check_period": 60}).Want(http.StatusNoContent)
 
-	e2etest.Await(t, e2etest.DueLimit, "the due check", func() bool { return e2etest.Logins(pod, e2etest.User) > before })
+	e2etest.Await(t, "the due check", func() bool { return e2etest.Logins(pod, e2etest.User) > before })
 }
 
 // A timer or a CronJob can run the due checks with the sweep command, without the daemon.
@@ -99,7 +99,7 @@ func TestSweepCommandRunsDueCheck(t *testing.T) {
 	a.wantExit(0, "plan")
 
 	before := e2etest.Logins(pod, e2etest.User)
-	e2etest.Await(t, 3*time.Minute, "a check to be due", func() bool {
+	e2etest.Await(t, "a check to be due", func() bool {
 		output := a.wantExit(0, "plan", "--output", "json")
 		e2etest.Pause(t, time.Second)
 		return strings.Contains(output, `"check"`)

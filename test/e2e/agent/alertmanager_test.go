@@ -14,7 +14,6 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/ports"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -52,7 +51,7 @@ func TestRealAlertmanagerRoutesAndResolves(t *testing.T) {
 	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGSTOP))
 	t.Cleanup(func() { _ = a.cmd.Process.Signal(syscall.SIGCONT) }) // a suspended agent would not exit
 	e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
-	e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
+	e2etest.Await(t, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
 	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGCONT))
 	want[fromAgent], want[fromRules] = "resolved", "resolved"
 	manager.await(t, want)
@@ -122,7 +121,7 @@ func (a *alertmanager) await(t *testing.T, want map[routedAlert]string) {
 	t.Helper()
 	var got map[routedAlert]string
 	defer func() { t.Logf("the receivers have %v", got) }()
-	e2etest.Await(t, 3*time.Minute, fmt.Sprint(want), func() bool {
+	e2etest.Await(t, fmt.Sprint(want), func() bool {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		got = maps.Clone(a.status)

@@ -134,7 +134,7 @@ func TestBulkReplaceContinuesAfterAKill(t *testing.T) {
 	first := exec.Command(e2etest.AgentProgram(t), append(strings.Fields(line), "--config", filepath.Join(f.operator.dir, "agent.yaml"))...)
 	first.Env = []string{"HOME=" + f.operator.dir}
 	e2etest.MustDo(t, first.Start())
-	e2etest.AwaitRequest(t, f.pod, programLimit, "the first password change", e2etest.SetsPassword)
+	e2etest.AwaitRequest(t, f.pod, "the first password change", e2etest.SetsPassword)
 	_ = first.Process.Kill()
 	_ = first.Wait()
 
@@ -239,14 +239,14 @@ func TestBulkDisableReplaceAndEnableBehindAProxy(t *testing.T) {
 	f.Write("rotate/gl", nil).Want(http.StatusOK)
 	second, leaked := f.served("gl"), connector()
 	f.wantAtPod(http.StatusOK, first, second)
-	e2etest.Await(t, time.Minute, "the proxy to work", func() bool { return ask(leaked) == http.StatusOK })
+	e2etest.Await(t, "the proxy to work", func() bool { return ask(leaked) == http.StatusOK })
 
 	f.runIdle("set gl policy=missing --dry-run", 2, "gl=failed")
 	f.runIdle("set --owner treasury disabled=true --dry-run", 0, "gl=planned")
 	f.run("set --owner treasury disabled=true", 0, "gl=done")
 	f.runIdle("set --directory gl disabled=true modules=GL", 0, "gl=unchanged")
 	f.Read("creds/gl").Want(http.StatusForbidden)
-	e2etest.Await(t, time.Minute, "the proxy to stop", func() bool { return ask(leaked) != http.StatusOK })
+	e2etest.AwaitWithin(t, withdrawalLimit, "the proxy to stop", func() bool { return ask(leaked) != http.StatusOK })
 
 	line := "replace gl" + beforeNow()
 	f.runIdle(line+" --dry-run", 0, "gl=planned")
@@ -255,7 +255,7 @@ func TestBulkDisableReplaceAndEnableBehindAProxy(t *testing.T) {
 	f.wantAtPod(http.StatusUnauthorized, first, second)
 	f.run("set --state disabled disabled=false", 0, "gl=done")
 	fresh := connector()
-	e2etest.Await(t, time.Minute, "the proxy to work again", func() bool { return ask(fresh) == http.StatusOK })
+	e2etest.Await(t, "the proxy to work again", func() bool { return ask(fresh) == http.StatusOK })
 	if status := ask(leaked); status != http.StatusUnauthorized {
 		t.Errorf("the proxy answers the leaked login with %d", status)
 	}
@@ -322,8 +322,8 @@ func TestDisabledSignerStopsAProxyThatCouldUseThePassword(t *testing.T) {
 	f.addSigner()
 	proxy := f.proxy()
 	works := func() bool { return proxy.ask(t, ledgersPath, "", "") == http.StatusOK }
-	e2etest.Await(t, time.Minute, "the proxy to work", works)
+	e2etest.Await(t, "the proxy to work", works)
 	f.WithPolicy(e2etest.AdminPolicy).Patch("signers/fin", e2etest.Fields{"disabled": true}).Want(http.StatusOK)
-	e2etest.Await(t, time.Minute, "the proxy to stop", func() bool { return !works() })
+	e2etest.AwaitWithin(t, withdrawalLimit, "the proxy to stop", func() bool { return !works() })
 	f.wantAtPod(http.StatusOK, f.served("gl"))
 }

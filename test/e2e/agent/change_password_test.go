@@ -56,7 +56,7 @@ func (s *transcript) String() string {
 // await reads up to the end of text.
 func (s *transcript) await(t *testing.T, text string) {
 	t.Helper()
-	e2etest.Await(t, updateLimit, text, func() bool {
+	e2etest.Await(t, text, func() bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		_, rest, found := strings.Cut(s.unread, text)
@@ -208,11 +208,11 @@ func TestMainJobWithoutDirectory(t *testing.T) {
 	wantWorking := func() {
 		for _, successes := range programs {
 			before := successes.Load()
-			e2etest.Await(t, updateLimit, "a program to get in", func() bool { return successes.Load() > before })
+			e2etest.Await(t, "a program to get in", func() bool { return successes.Load() > before })
 		}
 	}
 	mails := mailTo(m)
-	e2etest.Await(t, updateLimit, "a scheduled check", func() bool { return m.Read("status/gl").Text("last_success_time") != written })
+	e2etest.Await(t, "a scheduled check", func() bool { return m.Read("status/gl").Text("last_success_time") != written })
 	m.Patch("integrations/gl", e2etest.Fields{"password_set_time": time.Now().AddDate(0, 0, -80).Format(time.RFC3339)}).Want(http.StatusOK)
 	mails.await(t, "Subject: [warning] gl: ")
 	commands := regexp.MustCompile(`(?m)^ {4}\S.*`).FindAllString(mails.String(), -1)

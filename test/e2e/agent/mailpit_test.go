@@ -50,7 +50,7 @@ func TestRealMailpitGetsLockoutAndItsEndInOneThread(t *testing.T) {
 
 	a.kill(func() {
 		e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
-		e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
+		e2etest.Await(t, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
 	})
 	var header mail.Header
 	pit.get("message/"+pit.await("[resolved] gl: locked").ID+"/headers", &header)
@@ -129,7 +129,7 @@ func (a *agentProcess) startMailpit(program, mode string, flags ...string) mailp
 	).Replace(excerpt(t, "deploy/agent/config.example.yaml", `(  - name: oracle-admins\n(?:    .*\n)+)`))
 	a.addReceivers(&receivers{yaml: "state_dir: ./state\nreceivers:\n" + receiver})
 	pit := mailpit{t, addresses[0]}
-	e2etest.Await(t, e2etest.StartLimit, "Mailpit", func() bool { return pit.get("messages", new(any)) && accepts(addresses[1]) })
+	e2etest.Await(t, "Mailpit", func() bool { return pit.get("messages", new(any)) && accepts(addresses[1]) })
 	return pit
 }
 
@@ -152,7 +152,7 @@ func (p mailpit) get(path string, into any) bool {
 // await returns the newest message, once its subject begins with the given text.
 func (p mailpit) await(subject string) (m mailpitMessage) {
 	p.t.Helper()
-	e2etest.Await(p.t, updateLimit, "the e-mail "+subject, func() bool {
+	e2etest.Await(p.t, "the e-mail "+subject, func() bool {
 		return p.get("message/latest", &m) && strings.HasPrefix(m.Subject, subject)
 	})
 	return m

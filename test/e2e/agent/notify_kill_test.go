@@ -100,11 +100,11 @@ func TestAgentNotifiesWithoutStateDir(t *testing.T) {
 	l.await(first, false)
 
 	a.kill(func() { e2etest.MustDo(t, os.RemoveAll(state)) })
-	e2etest.Await(t, updateLimit, "Slack to be told once more", func() bool { return len(l.messages("slack", first, false)) == 2 })
+	e2etest.Await(t, "Slack to be told once more", func() bool { return len(l.messages("slack", first, false)) == 2 })
 	l.await(first, false)
 	l.wantOnce(first, false, "slack", "teams")
 
-	e2etest.Await(t, e2etest.AnswerLimit, "the folder to go while the agent runs", func() bool { return os.RemoveAll(state) == nil })
+	e2etest.Await(t, "the folder to go while the agent runs", func() bool { return os.RemoveAll(state) == nil })
 	second := lock(1)
 	l.await(second, false)
 	l.wantOnce(second, false)
@@ -117,16 +117,16 @@ func TestAgentNotifiesWithoutStateDir(t *testing.T) {
 		{file, func() error { return os.Mkdir(file, 0o700) }},       // a file that cannot be replaced
 		{state, func() error { return os.Symlink("/proc", state) }}, // a directory in which not even root can create a file
 	} {
-		e2etest.Await(t, e2etest.AnswerLimit, "a moment at which nothing is written", func() bool {
+		e2etest.Await(t, "a moment at which nothing is written", func() bool {
 			return os.RemoveAll(spoil.gone) == nil && spoil.do() == nil
 		})
 		third := lock(2 + i)
 		l.await(third, false)
 		saying := func(text string) {
-			e2etest.Await(t, updateLimit, "the log to say once more "+text, func() bool { return strings.Count(a.log(), text) > i })
+			e2etest.Await(t, "the log to say once more "+text, func() bool { return strings.Count(a.log(), text) > i })
 		}
 		saying("notifications are not stored")
-		e2etest.Await(t, updateLimit, "the metrics to say that it was not stored", func() bool { return a.unstored("slack") > i })
+		e2etest.Await(t, "the metrics to say that it was not stored", func() bool { return a.unstored("slack") > i })
 		e2etest.MustDo(t, os.Remove(spoil.gone))
 		saying("notifications are stored again")
 	}

@@ -83,7 +83,7 @@ func incidentMount(t *testing.T) (e2etest.Mount, []incident) {
 			},
 			func() error {
 				rotating.Pod().ClearFaults()
-				e2etest.Await(t, e2etest.AnswerLimit, "the time in which a lost login may arrive", func() bool {
+				e2etest.Await(t, "the time in which a lost login may arrive", func() bool {
 					return m.Write("reconcile/cm", e2etest.Fields{"action": "release"}).Data["state"] == "ok"
 				})
 				return nil
@@ -126,7 +126,7 @@ func TestAgentNotifiesEveryReceiverOnce(t *testing.T) {
 
 		e2etest.MustDo(t, s.undo())
 		for _, f := range s.findings {
-			e2etest.Await(t, e2etest.AnswerLimit, "the recovery of "+f.name, func() bool { return m.CheckWhenAllowed(f.name).Data["state"] == "ok" })
+			e2etest.Await(t, "the recovery of "+f.name, func() bool { return m.CheckWhenAllowed(f.name).Data["state"] == "ok" })
 		}
 		l.await(s.end, true)
 	}

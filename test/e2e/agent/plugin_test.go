@@ -34,7 +34,7 @@ func TestPluginThatCannotStartIsAnOutage(t *testing.T) {
 
 	wantOutage := func(status int) {
 		t.Helper()
-		e2etest.Await(t, time.Minute, "Vault to fail", func() bool { return b.Read("creds/gl").Status == status })
+		e2etest.Await(t, "Vault to fail", func() bool { return b.Read("creds/gl").Status == status })
 		e2etest.Pause(t, 2*time.Second) // until the cached password is stale
 
 		// A wrong login makes the proxy read connector/ again.
@@ -74,5 +74,5 @@ func TestPluginThatCannotStartIsAnOutage(t *testing.T) {
 	a.wantExit(0, "check", "gl")
 
 	e2etest.MustDo(t, server.Client().Sys().UnmountWithContext(t.Context(), b.Path))
-	e2etest.Await(t, 30*time.Second, "the proxy to stop", func() bool { return ask(password) == http.StatusBadGateway })
+	e2etest.AwaitWithin(t, withdrawalLimit, "the proxy to stop", func() bool { return ask(password) == http.StatusBadGateway })
 }

@@ -23,14 +23,8 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-const (
-	// agentInterval is the shortest interval that the agent's configuration accepts.
-	agentInterval = time.Second
-	// updateLimit is the time within which a change in the engine must reach the agent's metrics on a busy machine.
-	updateLimit = 3 * time.Minute
-	// askLimit is the timeout of one HTTP request to the agent, which answers from memory.
-	askLimit = 10 * time.Second
-)
+// agentInterval is the shortest interval that the agent's configuration accepts.
+const agentInterval = time.Second
 
 // agentProcess is an agent with its files.
 type agentProcess struct {
@@ -108,7 +102,7 @@ func (a *agentProcess) end(log *os.File) {
 		if err != nil {
 			a.t.Errorf("the agent ended with %v", err)
 		}
-	case <-time.After(updateLimit):
+	case <-time.After(e2etest.WaitLimit):
 		a.t.Error("the agent does not end when it is told to")
 		_ = a.cmd.Process.Kill()
 	}
@@ -132,7 +126,7 @@ func (a *agentProcess) log() string { return string(e2etest.ReadAll(a.t, filepat
 // command runs one command of the agent as a scheduler would, and returns its exit code and output.
 func (a *agentProcess) command(args ...string) (code int, stdout string) {
 	a.t.Helper()
-	ctx, cancel := context.WithTimeout(a.t.Context(), e2etest.StartLimit)
+	ctx, cancel := context.WithTimeout(a.t.Context(), e2etest.WaitLimit)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, e2etest.AgentProgram(a.t), append(args, "--config", filepath.Join(a.dir, "agent.yaml"))...)
 	var out, complaint bytes.Buffer
@@ -172,7 +166,7 @@ func (a *agentProcess) address() string {
 // get sends an HTTP request to the agent. The status is 0 if there is no response.
 func (a *agentProcess) get(path string) (status int, body string) {
 	a.t.Helper()
-	ctx, cancel := context.WithTimeout(a.t.Context(), askLimit)
+	ctx, cancel := context.WithTimeout(a.t.Context(), e2etest.WaitLimit)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+a.address()+path, nil)
 	e2etest.MustDo(a.t, err)
@@ -207,7 +201,7 @@ func (a *agentProcess) awaitMetric(name, labels, value string) {
 			a.t.Logf("the agent's metrics were:\n%s", last)
 		}
 	}()
-	e2etest.Await(a.t, updateLimit, "the metric "+line, func() bool {
+	e2etest.Await(a.t, "the metric "+line, func() bool {
 		_, last = a.get("/metrics")
 		return strings.Contains(last, line)
 	})
@@ -234,7 +228,7 @@ func (a *agentProcess) awaitState(name, state string) {
 // awaitLog waits for a line of the agent's log.
 func (a *agentProcess) awaitLog(text string) {
 	a.t.Helper()
-	e2etest.Await(a.t, updateLimit, "the log to say "+text, func() bool { return strings.Contains(a.log(), text) })
+	e2etest.Await(a.t, "the log to say "+text, func() bool { return strings.Contains(a.log(), text) })
 }
 
 // appRole creates an AppRole with the agent's shipped policy, and returns the auth section of the configuration.

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/ports"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -50,7 +49,7 @@ func TestPrometheusFiresTheShippedRules(t *testing.T) {
 		}
 	}
 	e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
-	e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
+	e2etest.Await(t, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
 	prometheus.awaitAlerts(t, "OracleFinancialsWatchdog")
 }
 
@@ -108,7 +107,7 @@ func startProgram(t *testing.T, binary string, args ...string) {
 // prometheusProgram returns the path of Prometheus, which it downloads if necessary.
 func prometheusProgram(t *testing.T) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), e2etest.StartLimit)
+	ctx, cancel := context.WithTimeout(t.Context(), e2etest.WaitLimit)
 	defer cancel()
 	find := exec.CommandContext(ctx, "../../../scripts/tool.sh", "prometheus")
 	find.Stderr = os.Stderr
@@ -120,7 +119,7 @@ func prometheusProgram(t *testing.T) string {
 // awaitAlerts waits until exactly the named alerts fire, and returns them.
 func (p prometheusProcess) awaitAlerts(t *testing.T, want ...string) (alerts []firing) {
 	t.Helper()
-	e2etest.Await(t, 3*time.Minute, fmt.Sprintf("the alerts %v and no others", want), func() bool {
+	e2etest.Await(t, fmt.Sprintf("the alerts %v and no others", want), func() bool {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, p.url+"/api/v1/alerts", nil)
 		e2etest.MustDo(t, err)
 		response, err := http.DefaultClient.Do(request)

@@ -60,7 +60,7 @@ func TestReplicasSurviveRotationsAndRestarts(t *testing.T) {
 				rotation.Wait()
 
 				// On a busy machine, the rotation can outlast its request.
-				e2etest.Await(t, e2etest.DueLimit, "the rotation to end", func() bool {
+				e2etest.Await(t, "the rotation to end", func() bool {
 					status := b.Read("status/gl")
 					return status.Text("rotation_phase") == "idle" && status.Text("credential_version") == strconv.Itoa(n+2)
 				})

@@ -26,8 +26,8 @@ const (
 	proxyPolicy = "proxy"
 	// trustedApplication is the application in the domain that may request tokens for users.
 	trustedApplication = "app-0a1b2c"
-	// programLimit is the timeout for one run of an external program on a busy machine.
-	programLimit = 2 * time.Minute
+	// withdrawalLimit is the 30 seconds within which the proxy promises to stop after Vault withdraws access, and a margin.
+	withdrawalLimit = time.Minute
 )
 
 // behindProxy is an integration whose programs reach the pod through a proxy.
@@ -141,7 +141,7 @@ func externalPrograms() []externalProgram {
 // run runs the program and checks its output. It skips the test if the machine lacks the program.
 func (s externalProgram) run(t *testing.T, arguments ...string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), programLimit)
+	ctx, cancel := context.WithTimeout(t.Context(), e2etest.WaitLimit)
 	defer cancel()
 	environment := []string{"HOME=" + t.TempDir(), "PATH=" + os.Getenv("PATH")}
 	needed := exec.CommandContext(ctx, "sh", "-c", s.needs)

@@ -113,7 +113,7 @@ func (l *receivers) await(title string, resolved bool) {
 				l.t.Logf("%s took %s", kind, l.titles(kind))
 			}
 		}()
-		e2etest.Await(l.t, updateLimit, fmt.Sprintf("%s to be told of %q (over: %v)", kind, title, resolved), func() bool {
+		e2etest.Await(l.t, fmt.Sprintf("%s to be told of %q (over: %v)", kind, title, resolved), func() bool {
 			return len(l.messages(kind, title, resolved)) > 0
 		})
 	}

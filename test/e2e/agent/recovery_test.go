@@ -51,7 +51,7 @@ func TestAgentRecoversFromVaultFailures(t *testing.T) {
 
 	// After its tokens are revoked, the agent logs in exactly once more, even with the reloads below.
 	e2etest.MustDo(t, m.Client.Sys().RevokePrefixWithContext(t.Context(), "auth/"+m.Path+"-approle/login"))
-	e2etest.Await(t, updateLimit, "a second login", func() bool { return strings.Count(a.log(), "logged in to Vault") >= 2 })
+	e2etest.Await(t, "a second login", func() bool { return strings.Count(a.log(), "logged in to Vault") >= 2 })
 	a.awaitMetric("source_up", "", "1")
 
 	// The mount is moved. An invalid configuration changes nothing, and a valid one finds the mount.
@@ -61,7 +61,7 @@ func TestAgentRecoversFromVaultFailures(t *testing.T) {
 	a.awaitMetric("source_up", "", "0")
 	a.writeFile("agent.yaml", "mounts: nonsense: here")
 	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGHUP))
-	e2etest.Await(t, updateLimit, "the bad configuration to be refused", func() bool {
+	e2etest.Await(t, "the bad configuration to be refused", func() bool {
 		_, all := a.get("/metrics")
 		return strings.Contains(all, "oracle_financials_config_last_reload_successful 0\n")
 	})

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
 	"vault-plugin-secrets-oracle-financials/test/mailbox"
@@ -138,7 +137,7 @@ func (l *receivers) addMailbox() <-chan mailbox.Message {
 // nextMail returns the next mail, whose subject must have the given beginning.
 func nextMail(t *testing.T, inbox <-chan mailbox.Message, subject string) mailbox.Message {
 	t.Helper()
-	e2etest.Await(t, 3*time.Minute, "the mail "+subject, func() bool { return len(inbox) > 0 })
+	e2etest.Await(t, "the mail "+subject, func() bool { return len(inbox) > 0 })
 
 	mail := <-inbox
 	if got := mail.Get("Subject"); !strings.HasPrefix(got, subject) {

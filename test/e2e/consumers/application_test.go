@@ -122,7 +122,7 @@ func (a *application) note(version string, status int) {
 // await waits until the application has logged in with this credential version.
 func (a *application) await(version string) {
 	a.T.Helper()
-	limit := time.NewTimer(time.Minute)
+	limit := time.NewTimer(e2etest.WaitLimit)
 	defer limit.Stop()
 	for {
 		a.mu.Lock()
@@ -160,7 +160,7 @@ func rotateUnder(t *testing.T, w e2etest.RotationMode, rotations int, meet func(
 			longest = max(longest, time.Since(lastChange(pod, r)))
 		}
 		a.await(version) // also if the engine had to settle the rotation
-		e2etest.Await(t, time.Minute, "the rotation to end", func() bool { return e2etest.Settled(m.Read("status/gl")) })
+		e2etest.Await(t, "the rotation to end", func() bool { return e2etest.Settled(m.Read("status/gl")) })
 		e2etest.Pause(t, time.Duration(random.Int64N(int64(readEvery))))
 	}
 

@@ -103,7 +103,7 @@ func (c *caller) note(ctx context.Context, loop, version int, err error) {
 // could span two rotations and be refused twice, which the client returns as an error.
 func (c *caller) awaitVersion(t *testing.T, version int) {
 	t.Helper()
-	e2etest.Await(t, time.Minute, fmt.Sprintf("the application to use version %d", version), func() bool {
+	e2etest.Await(t, fmt.Sprintf("the application to use version %d", version), func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		return !slices.ContainsFunc(c.versions, func(v int) bool { return v != version })
@@ -168,7 +168,7 @@ func TestClientFollowsScheduleOfPair(t *testing.T) {
 	m.Write("policies/each", e2etest.Fields{"rotation_period": "60s"}).Want(http.StatusOK)
 	m.Patch("integrations/gl", e2etest.Fields{"policy": "each"}).Want(http.StatusOK)
 	c := call(t, m, pod, 1, client.Options{})
-	e2etest.Await(t, 4*time.Minute, "two scheduled rotations", func() bool {
+	e2etest.Await(t, "two scheduled rotations", func() bool {
 		e2etest.Pause(t, time.Second)
 		return m.Read("creds/gl").Text("credential_version") == "3"
 	})
@@ -214,7 +214,7 @@ func TestClientWithWrongPasswordDoesNotLockAccount(t *testing.T) {
 	c.awaitVersion(t, 1)
 	elsewhere := e2etest.ChangeInOracle(t, pod, e2etest.User)
 
-	e2etest.Await(t, time.Minute, "the client to withhold a hundred requests", func() bool {
+	e2etest.Await(t, "the client to withhold a hundred requests", func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		return c.withheld > 100

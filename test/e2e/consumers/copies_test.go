@@ -180,7 +180,7 @@ func TestCopiesJobWaitsForAnUnfinishedRotation(t *testing.T) {
 
 	j.pod.Pod().ClearFaults()
 	j.Write("reconcile/gl", e2etest.Fields{"action": "release", "account": "standby"}).Want(http.StatusOK)
-	e2etest.Await(t, time.Minute, "the end of the rotation", func() bool { return j.Read("status/gl").Text("rotation_phase") == "idle" })
+	e2etest.Await(t, "the end of the rotation", func() bool { return j.Read("status/gl").Text("rotation_phase") == "idle" })
 	j.want("0", declines, false, 2)
 	j.want("0", updates, true, 2)
 }
@@ -206,7 +206,7 @@ func TestCopiesJobRunsOnceAtATime(t *testing.T) {
 	j.want("0", updates, false, 2)
 
 	j.writeFile("continue", "")
-	e2etest.Await(t, time.Minute, "the end of the lock", func() bool {
+	e2etest.Await(t, "the end of the lock", func() bool {
 		succeeded, _ := j.run("0", updates)
 		return succeeded
 	})

@@ -128,7 +128,7 @@ func (p *exampleProcess) call(want string) string {
 	p.t.Helper()
 	_, err := fmt.Fprintln(p.input, exampleFilter)
 	e2etest.MustDo(p.t, err)
-	e2etest.MustDo(p.t, p.output.SetReadDeadline(time.Now().Add(clientTimeout)))
+	e2etest.MustDo(p.t, p.output.SetReadDeadline(time.Now().Add(e2etest.WaitLimit)))
 
 	line, err := p.lines.ReadString('\n')
 	for _, secret := range p.secrets {

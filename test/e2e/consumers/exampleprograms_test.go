@@ -32,7 +32,7 @@ func TestExampleProgramsFollowAPair(t *testing.T) {
 		for n := range ttlRotations(t) {
 			e.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 2})
 			current := pair.Users[(n+1)%2]
-			e2etest.Await(t, renderLimit, "a login as "+current, func() bool {
+			e2etest.AwaitWithin(t, renderLimit, "a login as "+current, func() bool {
 				e2etest.Pause(t, time.Second)
 				p.call(printsLedgers)
 				requests := e.requests()
@@ -57,7 +57,7 @@ func TestExampleProgramsReplaceTokens(t *testing.T) {
 		requireTokens(e.Mount, e.pod)
 		e.Patch("signers/fin", e2etest.Fields{"token_ttl": lifetime.String()}).Want(http.StatusOK)
 		var expires time.Time
-		e2etest.Await(t, time.Minute, "a token with the short lifetime", func() bool {
+		e2etest.Await(t, "a token with the short lifetime", func() bool {
 			token := e.ReadWith("token/gl", map[string][]string{"min_ttl": {"1h"}}).Want(http.StatusOK)
 			e2etest.MustDo(t, expires.UnmarshalText([]byte(token.Text("expires_time"))))
 			return time.Until(expires) <= lifetime
@@ -144,7 +144,7 @@ func TestExampleProgramsSendCarefully(t *testing.T) {
 		stray := oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized, Path: restPath, Count: 1}
 		e2etest.Inject(t, e.pod, stray)
 		p.call(printsRefusal)
-		e2etest.Await(t, time.Minute, "the program to continue", func() bool { return strings.Contains(p.call(""), printsLedgers) })
+		e2etest.Await(t, "the program to continue", func() bool { return strings.Contains(p.call(""), printsLedgers) })
 		e.wantRequests(6)
 
 		// The engine checks nothing during a pause, so only the program's own memory holds the password back.

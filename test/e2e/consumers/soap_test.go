@@ -16,18 +16,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/ports"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
 )
 
-const (
-	erpService = "/fscmService/ErpIntegrationService"
-	// clientTimeout limits one run of a client on a busy machine.
-	clientTimeout = 2 * time.Minute
-)
+const erpService = "/fscmService/ErpIntegrationService"
 
 // A soapClient is a program in testdata/soap. Its arguments are the address of a WSDL, a user name, a password, the file to
 // upload and the file to download into. It prints the ID of the upload.
@@ -169,7 +164,7 @@ func startProxy(m e2etest.Mount, pod *oraclesim.Server, mode proxyMode) string {
 		}
 	})
 
-	e2etest.Await(t, e2etest.StartLimit, "the proxy to listen", func() bool {
+	e2etest.Await(t, "the proxy to listen", func() bool {
 		if len(exited) > 0 {
 			t.Fatal("the proxy exited")
 		}
@@ -182,7 +177,7 @@ func startProxy(m e2etest.Mount, pod *oraclesim.Server, mode proxyMode) string {
 // runClient runs a command in testdata/soap and returns its standard output.
 func runClient(t *testing.T, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), clientTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), e2etest.WaitLimit)
 	defer cancel()
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)

@@ -113,7 +113,7 @@ func (w *worker) login(h held) {
 func (w *worker) awaitCurrent(m e2etest.Mount, limit time.Duration) {
 	w.t.Helper()
 	want := m.Read("creds/gl").Want(http.StatusOK)
-	e2etest.Await(w.t, limit, "the application to hold version "+want.Text("credential_version"), func() bool {
+	e2etest.AwaitWithin(w.t, limit, "the application to hold version "+want.Text("credential_version"), func() bool {
 		h := w.now()
 		return h.Username == want.Text("username") && h.Password == want.Text("password")
 	})
@@ -133,7 +133,7 @@ func (w *worker) wantNoneRefused() {
 // rotateUnderWorker rotates several times, and waits after each rotation until the worker has the new credential.
 func rotateUnderWorker(m e2etest.Mount, w *worker, rotations int) {
 	m.T.Helper()
-	w.awaitCurrent(m, e2etest.StartLimit)
+	w.awaitCurrent(m, e2etest.WaitLimit)
 	for n := range rotations {
 		began := time.Now()
 		m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 2, "rotation_phase": "idle"})
@@ -207,9 +207,9 @@ func TestVaultAgentFollowsTheScheduleByTTL(t *testing.T) {
 	p.example(server, "vault-agent/gl-prod.ctmpl")
 	p.start("agent", p.example(server, "vault-agent/agent.hcl", asInExamples, `static_secret_render_interval = "1h"`))
 	w := work(t, pod, func() held { return heldIn(t, filepath.Join(p.dir, "credential.json")) })
-	e2etest.Await(t, e2etest.StartLimit, "the first file", func() bool { return w.now().Password != "" })
+	e2etest.Await(t, "the first file", func() bool { return w.now().Password != "" })
 	for first, n := w.now(), 0; n < ttlRotations(t); n++ {
-		e2etest.Await(t, 2*time.Minute+renderLimit, "the file after a scheduled rotation", func() bool { return w.now() != first })
+		e2etest.AwaitWithin(t, 2*time.Minute+renderLimit, "the file after a scheduled rotation", func() bool { return w.now() != first })
 		first = w.now()
 	}
 	w.wantNoneRefused()
@@ -241,7 +241,7 @@ func TestVaultAgentRendersEveryField(t *testing.T) {
 	p.start("agent", p.example(server, "vault-agent/agent.hcl", asInExamples, renderInterval), p.writeFile("every-field.hcl", config.String()))
 	for _, path := range []string{"creds/gl", "creds/scheduled", "connector/gl"} {
 		want, file := m.Read(path).Want(http.StatusOK), filepath.Join(p.dir, strings.ReplaceAll(path, "/", "-"))
-		e2etest.Await(t, e2etest.StartLimit, "the file of "+path, func() bool {
+		e2etest.Await(t, "the file of "+path, func() bool {
 			_, err := os.Stat(file)
 			return err == nil
 		})
@@ -254,5 +254,5 @@ func TestVaultAgentRendersEveryField(t *testing.T) {
 			}
 		}
 	}
-	e2etest.Await(t, e2etest.StartLimit, "the file of the example", func() bool { return heldIn(t, filepath.Join(p.dir, "credential.json")).Password == odd })
+	e2etest.Await(t, "the file of the example", func() bool { return heldIn(t, filepath.Join(p.dir, "credential.json")).Password == odd })
 }

@@ -69,7 +69,7 @@ func TestVaultProxyServesNoOldCredential(t *testing.T) {
 		}
 		return got
 	}
-	e2etest.Await(t, e2etest.StartLimit, "the proxy to have logged in", func() bool {
+	e2etest.Await(t, "the proxy to have logged in", func() bool {
 		got, err := p.viaProxy(address, http.MethodGet, m.Path+"/creds/gl", "")
 		return err == nil && got.status == http.StatusOK
 	})

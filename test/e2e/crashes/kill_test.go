@@ -55,7 +55,7 @@ func TestSweepResumesAfterKill(t *testing.T) {
 
 	// From here on, the test sends no request to the mount.
 	before := len(pod.Pod().Requests())
-	e2etest.Await(t, wakeLimit, "a login of the sweep, without any request of ours", func() bool { return e2etest.Logins(pod, e2etest.User) > 1 })
+	e2etest.AwaitWithin(t, wakeLimit, "a login of the sweep, without any request of ours", func() bool { return e2etest.Logins(pod, e2etest.User) > 1 })
 	if got := pod.Pod().Requests()[before]; !got.HadPassword {
 		t.Errorf("the first request after the kill pinged, and nothing had gone unanswered: %+v", got)
 	}
@@ -81,7 +81,7 @@ func TestLoginInterruptedByKillIsCounted(t *testing.T) {
 	for name, pod := range asked {
 		pod.Pod().ResetLogs()
 		inFlight.Go(func() { m.Write("check/"+name, nil) }) // Vault's response does not matter
-		e2etest.AwaitRequest(t, pod, 10*time.Second, "the login of "+name, func(r oraclesim.Request) bool { return r.HadPassword })
+		e2etest.AwaitRequest(t, pod, "the login of "+name, func(r oraclesim.Request) bool { return r.HadPassword })
 	}
 	e2etest.KillPlugin(t, server)
 	inFlight.Wait()
@@ -130,7 +130,7 @@ func TestKilledWriteStoresNothingButCountsLogin(t *testing.T) {
 	written := e2etest.Integration(pod, e2etest.User, password)
 	var inFlight sync.WaitGroup
 	inFlight.Go(func() { m.Write("integrations/gl", written) })
-	e2etest.AwaitRequest(t, pod, 10*time.Second, "the login of the write", func(r oraclesim.Request) bool { return r.HadPassword })
+	e2etest.AwaitRequest(t, pod, "the login of the write", func(r oraclesim.Request) bool { return r.HadPassword })
 	e2etest.KillPlugin(t, server)
 	inFlight.Wait()
 	e2etest.FirstAfterKill(t, func() e2etest.Answer { return m.Read("creds/gl") }).Want(http.StatusNotFound)
@@ -141,7 +141,7 @@ func TestKilledWriteStoresNothingButCountsLogin(t *testing.T) {
 		m.Write(path, written).Want(http.StatusBadRequest).HasMessage("may be running until")
 	}
 
-	e2etest.Await(t, e2etest.AnswerLimit, "the end of the lost login's time", func() bool {
+	e2etest.Await(t, "the end of the lost login's time", func() bool {
 		return m.Write("integrations/gl", written).Status == http.StatusOK
 	})
 

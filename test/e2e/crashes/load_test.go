@@ -90,6 +90,20 @@ func (l *load) start() {
 	}
 }
 
+// needsFault reports whether a test that has caused done of the wanted faults should cause another. On a busy machine they can all
+// miss the rotations, so up to five times as many are caused until one has interrupted a rotation.
+func (l *load) needsFault(done, wanted int) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	for phase := range l.found {
+		if phase != "idle" {
+			return done < wanted
+		}
+	}
+	return done < 5*wanted
+}
+
 // end waits until the running rotations are settled, and logs the results.
 func (l *load) end() {
 	l.t.Helper()

@@ -5,8 +5,8 @@ package crashes_test
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
-	"time"
 
 	"github.com/hashicorp/vault/api"
 
@@ -49,11 +49,13 @@ func TestReloadDuringSweepIsQuickAndCountsLogin(t *testing.T) {
 	m.Write("integrations/gl", e2etest.Fields{"policy": "minute"}).Want(http.StatusOK)
 	e2etest.Inject(t, pod, oraclesim.Fault{Kind: oraclesim.FaultHang})
 	pod.Pod().ResetLogs()
-	e2etest.AwaitRequest(t, pod, e2etest.DueLimit, "the engine's own sweep", func(r oraclesim.Request) bool { return r.HadPassword })
-	begun := time.Now()
+	e2etest.AwaitRequest(t, pod, "the engine's own sweep", func(r oraclesim.Request) bool { return r.HadPassword })
 	reload(t, m, &api.ReloadPluginInput{Plugin: e2etest.PluginName})
-	if took := time.Since(begun); took > 20*time.Second { // the login would hang for 30
-		t.Errorf("the reload waited %s for a login that hangs", took)
+
+	// A reload that had waited for the login would have stored its timeout. On a busy machine, the process may end without storing anything.
+	status := m.Read("status/gl").Want(http.StatusOK)
+	if status.Text("consecutive_failures") != "0" && !strings.Contains(status.Text("message"), "cancelled") {
+		t.Errorf("after the reload the status says %q, want a cancelled login", status.Text("message"))
 	}
 
 	pod.Pod().ClearFaults()

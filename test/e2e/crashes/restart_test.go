@@ -52,7 +52,7 @@ func TestPowerCutKeepsCredentialsAndHold(t *testing.T) {
 	}
 	// The engine's own sweep checks the other integration again.
 	before := e2etest.Logins(pod, "API_AP")
-	e2etest.Await(t, wakeLimit, "the sweep to be back", func() bool { return e2etest.Logins(pod, "API_AP") > before })
+	e2etest.AwaitWithin(t, wakeLimit, "the sweep to be back", func() bool { return e2etest.Logins(pod, "API_AP") > before })
 }
 
 // powerCut kills Vault while a check of the integration "hung" waits for its pod, and starts it again.
@@ -68,7 +68,7 @@ func powerCut(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *oracl
 		}
 	})
 
-	e2etest.AwaitRequest(t, pod, 10*time.Second, "the login", func(r oraclesim.Request) bool { return r.HadPassword })
+	e2etest.AwaitRequest(t, pod, "the login", func(r oraclesim.Request) bool { return r.HadPassword })
 	if err := server.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -21,8 +21,8 @@ func TestKillsDuringRotationsLoseNothing(t *testing.T) {
 	random := rand.New(rand.NewPCG(l.seed, l.seed))
 	l.start()
 
-	ofPlugin := 0
-	for range kills {
+	var done, ofPlugin int
+	for ; l.needsFault(done, kills); done++ {
 		if random.IntN(2) == 0 { // either at any moment, or while Oracle is setting a password
 			e2etest.Pause(t, time.Duration(random.Int64N(int64(2*time.Second))))
 		} else {
@@ -42,7 +42,7 @@ func TestKillsDuringRotationsLoseNothing(t *testing.T) {
 	}
 
 	l.end()
-	t.Logf("%d kills, %d of them of the plugin alone", kills, ofPlugin)
+	t.Logf("%d kills, %d of them of the plugin alone", done, ofPlugin)
 }
 
 // perMode returns how many integrations of each mode rotate at once. Some must be rotating at every kill, although those that an

@@ -71,7 +71,7 @@ func TestLostLeadersDuringRotationsLoseNothing(t *testing.T) {
 	l.start()
 
 	came := map[string]int{}
-	for n := range losses {
+	for n := 0; l.needsFault(n, losses); n++ {
 		kind := kinds[n%len(kinds)]
 		active, term := onActiveNode(t, cluster, func(active *vaultdev.Server) {
 			l.ask(m.On(active))
@@ -102,7 +102,7 @@ func TestLostLeadersDuringRotationsLoseNothing(t *testing.T) {
 	e2etest.MustDo(t, err)
 	l.ask(m.On(active))
 	l.end()
-	t.Logf("the active node was lost %d times: %v", losses, came)
+	t.Logf("the active node was lost in these ways: %v", came)
 }
 
 // onActiveNode calls do with the active node of a healthy cluster, and returns that node and its term. On a busy machine raft may

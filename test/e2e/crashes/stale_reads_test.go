@@ -40,7 +40,7 @@ func numberedPassword(n int64) string { return fmt.Sprintf("Fresh-Horse-%06d", n
 // next writes the next password, and retries until the write succeeds.
 func (n *numbered) next(active *vaultdev.Server) {
 	n.T.Helper()
-	e2etest.Await(n.T, time.Minute, "a write to be answered", func() bool {
+	e2etest.Await(n.T, "a write to be answered", func() bool {
 		number := n.tried.Add(1)
 		got, err := n.On(active).Try(n.T.Context(), "write", "integrations/gl", func(ctx context.Context, c *api.Logical, full string) error {
 			_, err := c.WriteWithContext(ctx, full, n.fields.With(e2etest.Fields{"password": numberedPassword(number)}))
@@ -85,7 +85,7 @@ func (n *numbered) read(ctx context.Context, node *vaultdev.Server) (number int6
 func (n *numbered) readEverywhere(cluster *vaultdev.Cluster) {
 	n.T.Helper()
 	for _, node := range cluster.Nodes() {
-		e2etest.Await(n.T, time.Minute, "a node to answer", func() bool {
+		e2etest.Await(n.T, "a node to answer", func() bool {
 			_, answered := n.read(n.T.Context(), node)
 			return answered
 		})
@@ -164,13 +164,13 @@ func TestCredentialsFollowRestoredSnapshot(t *testing.T) {
 	e2etest.MustDo(t, sys.RaftSnapshotRestoreWithContext(t.Context(), &snapshot, false))
 
 	// Vault answers before it applies the snapshot. The policy shows when it has, without asking the engine.
-	e2etest.Await(t, time.Minute, "Vault to apply the snapshot", func() bool {
+	e2etest.Await(t, "Vault to apply the snapshot", func() bool {
 		policy, err := sys.GetPolicyWithContext(t.Context(), "later")
 		return err == nil && policy == ""
 	})
 	n.written.Store(1)
 	var number int64
-	e2etest.Await(t, time.Minute, "Vault to answer again", func() (answered bool) {
+	e2etest.Await(t, "Vault to answer again", func() (answered bool) {
 		number, answered = n.read(t.Context(), server)
 		return answered
 	})

@@ -51,14 +51,14 @@ func awaitReads(t *testing.T, pollers []*poller) {
 	t.Helper()
 	for _, p := range pollers {
 		before := p.reads.Load()
-		e2etest.Await(t, settleLimit, "ten more reads of "+p.path, func() bool { return p.reads.Load() >= before+10 })
+		e2etest.Await(t, "ten more reads of "+p.path, func() bool { return p.reads.Load() >= before+10 })
 	}
 }
 
 // awaitAnswer repeats a request until it ends with a status below 500. On a busy machine, raft can hold an election at any time.
 func awaitAnswer(m e2etest.Mount, verb, path string) (got e2etest.Answer) {
 	m.T.Helper()
-	e2etest.Await(m.T, settleLimit, "an answer from "+path, func() bool {
+	e2etest.Await(m.T, "an answer from "+path, func() bool {
 		var err error
 		got, err = try(m.T.Context(), m, verb, path, nil)
 		return err == nil && got.Status < http.StatusInternalServerError
@@ -69,7 +69,7 @@ func awaitAnswer(m e2etest.Mount, verb, path string) (got e2etest.Answer) {
 // awaitRenewal waits until the current certificate of the signer "fin" has another alias than old, and returns that alias.
 func awaitRenewal(m e2etest.Mount, old string) (alias string) {
 	m.T.Helper()
-	e2etest.Await(m.T, settleLimit, "the domain to trust the next certificate", func() bool {
+	e2etest.Await(m.T, "the domain to trust the next certificate", func() bool {
 		certificate := awaitAnswer(m, "read", "signers/fin/certificate")
 		alias = certificate.Text("alias")
 		return certificate.Status == http.StatusOK && certificate.Text("phase") == "current" && alias != old

@@ -27,7 +27,7 @@ func TestUnmountStopsRunningSweep(t *testing.T) {
 	// Responses are slow and checks run one at a time, so that the unmount falls into the middle of the sweep.
 	e2etest.Inject(t, silenced.pod, oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: time.Second})
 	silenced.pod.Pod().ResetLogs() // a whole sweep may have run during the setup
-	e2etest.Await(t, e2etest.DueLimit, "the sweep to begin", func() bool { return silenced.checked() > 0 })
+	e2etest.Await(t, "the sweep to begin", func() bool { return silenced.checked() > 0 })
 	if err := silenced.Client.Sys().UnmountWithContext(t.Context(), silenced.Path); err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +38,7 @@ func TestUnmountStopsRunningSweep(t *testing.T) {
 	}
 
 	seen := witness.rounds()
-	e2etest.Await(t, e2etest.DueLimit, "each check of the other mount to be made once more", func() bool {
+	e2etest.Await(t, "each check of the other mount to be made once more", func() bool {
 		for name, n := range witness.rounds() {
 			if n == seen[name] {
 				return false

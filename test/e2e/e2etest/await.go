@@ -8,8 +8,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
-// Await polls done until it returns true, and fails the test after limit. The text what completes the sentence "waited … for".
-func Await(t *testing.T, limit time.Duration, what string, done func() bool) {
+// Await polls done until it returns true, and fails the test after WaitLimit. The text what completes the sentence "waited … for".
+func Await(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	AwaitWithin(t, WaitLimit, what, done)
+}
+
+// AwaitWithin is like Await, for a time that the product promises.
+func AwaitWithin(t *testing.T, limit time.Duration, what string, done func() bool) {
 	t.Helper()
 	deadline := time.NewTimer(limit)
 	defer deadline.Stop()
@@ -26,12 +32,12 @@ func Await(t *testing.T, limit time.Duration, what string, done func() bool) {
 }
 
 // AwaitRequest waits for a matching request in the pod's log. It sends nothing to Vault or the plugin.
-func AwaitRequest(t *testing.T, pod *oraclesim.Server, limit time.Duration, what string, match func(oraclesim.Request) bool) {
+func AwaitRequest(t *testing.T, pod *oraclesim.Server, what string, match func(oraclesim.Request) bool) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), limit)
+	ctx, cancel := context.WithTimeout(t.Context(), WaitLimit)
 	defer cancel()
 	if _, err := pod.Pod().AwaitRequest(ctx, match); err != nil {
-		t.Fatalf("waited %s in vain for %s: %v", limit, what, err)
+		t.Fatalf("waited %s in vain for %s: %v", WaitLimit, what, err)
 	}
 }
 

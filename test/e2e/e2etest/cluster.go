@@ -18,7 +18,7 @@ func OwnCluster(t *testing.T) *vaultdev.Cluster {
 	t.Helper()
 	binary, err := PluginBinary(FirstVersion)
 	MustDo(t, err)
-	ctx, cancel := context.WithTimeout(t.Context(), StartLimit)
+	ctx, cancel := context.WithTimeout(t.Context(), WaitLimit)
 	defer cancel()
 	cluster, err := vaultdev.StartCluster(ctx, vaultdev.Options{LogLevel: "trace"}, clusterSize)
 	MustDo(t, err)

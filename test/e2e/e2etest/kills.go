@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
@@ -24,7 +23,7 @@ func ReloadPlugin(ctx context.Context, node *vaultdev.Server) error {
 // process can no longer arrive.
 func AwaitLostLogin(t *testing.T, m Mount, name string) {
 	t.Helper()
-	Await(t, 2*AnswerLimit, "the end of the lost login's time", func() bool {
+	Await(t, "the end of the lost login's time", func() bool {
 		return len(m.Write("check/"+name, nil).Want(http.StatusOK).Warnings) == 0
 	})
 }
@@ -37,7 +36,7 @@ func KillPlugin(t *testing.T, server *vaultdev.Server) (killed []int) {
 	if n, err := server.KillPlugins(t.Context()); err != nil || n != 1 {
 		t.Fatalf("killed %d plugins, want 1: %v", n, err)
 	}
-	Await(t, 10*time.Second, "Vault to notice the kill", func() bool { return exits(t, server) > noticed })
+	Await(t, "Vault to notice the kill", func() bool { return exits(t, server) > noticed })
 	return killed
 }
 
@@ -45,7 +44,7 @@ func KillPlugin(t *testing.T, server *vaultdev.Server) (killed []int) {
 // dead process and answers 500 itself.
 func FirstAfterKill(t *testing.T, ask func() Answer) (got Answer) {
 	t.Helper()
-	Await(t, 5*time.Second, "Vault to start the plugin again", func() bool {
+	Await(t, "Vault to start the plugin again", func() bool {
 		got = ask()
 		lost := bytes.Contains(got.Raw, []byte("code = Unavailable")) || bytes.Contains(got.Raw, []byte("* internal error"))
 		return got.Status != http.StatusInternalServerError || !lost

@@ -1,9 +1,13 @@
 package e2etest
 
-import "time"
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
+)
 
 // AnswerLimit is the time within which the engine promises to answer every request, whatever Oracle does.
 const AnswerLimit = 45 * time.Second
 
-// DueLimit is the shortest check period, one minute, plus a margin for a busy machine.
-const DueLimit = 140 * time.Second
+// WaitLimit bounds every wait whose length is no promise of the product.
+const WaitLimit = vaultdev.WaitLimit

@@ -196,7 +196,7 @@ func (a Answer) VaultAction() string {
 // CheckWhenAllowed repeats a check until the lockout guard allows its login. An unanswered login blocks the next one for a moment.
 func (m Mount) CheckWhenAllowed(name string) (got Answer) {
 	m.T.Helper()
-	Await(m.T, AnswerLimit, "the end of the time in which a lost login may arrive", func() bool {
+	Await(m.T, "the end of the time in which a lost login may arrive", func() bool {
 		got = m.Write("check/"+name, nil).Want(http.StatusOK)
 		return !slices.ContainsFunc(got.Warnings, func(w string) bool { return strings.Contains(w, "may be running until") })
 	})

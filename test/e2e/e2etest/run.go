@@ -7,13 +7,9 @@ import (
 	"os"
 	"sync"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
-
-// StartLimit bounds the time to build a program or to start a Vault on a busy machine.
-const StartLimit = 5 * time.Minute
 
 // parallelTests is how many tests of a package run at once. Go's default, the number of processors, is too low, because the tests
 // mostly wait for schedules, timeouts and processes. Several packages also run at once.
@@ -21,15 +17,10 @@ const parallelTests = "12"
 
 // Run implements TestMain. It runs the tests, stops the shared Vault, and fails if that Vault's files show a password or a data race.
 func Run(m *testing.M) (code int) {
-	flag.Parse()
-	chosen := false
-	flag.Visit(func(f *flag.Flag) { chosen = chosen || f.Name == "test.parallel" })
-
-	if !chosen {
-		if err := flag.Set("test.parallel", parallelTests); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return 1
-		}
+	// m.Run parses the flags, so -parallel overrides this.
+	if err := flag.Set("test.parallel", parallelTests); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
 	}
 
 	code = m.Run()
@@ -109,7 +100,7 @@ func (s *resources) server() (*vaultdev.Server, error) {
 		return s.vault, nil
 	}
 
-	ctx, cancel := context.WithTimeout(context.Background(), StartLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), WaitLimit)
 	defer cancel()
 	server, err := StartWithPlugin(ctx, vaultdev.StartDev, binary)
 	s.vault = server

@@ -37,7 +37,7 @@ func OwnVault(t *testing.T, how Start) *vaultdev.Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), StartLimit)
+	ctx, cancel := context.WithTimeout(t.Context(), WaitLimit)
 	defer cancel()
 	server, err := StartWithPlugin(ctx, how, binary)
 	if err != nil {

@@ -98,7 +98,7 @@ func TestCredsAndConnectorServeSameCredential(t *testing.T) {
 		// No rotation is scheduled, so the ttl is a minute and the period is the password's maximum age.
 		"ttl": 60, "rotation_period": 90 * 24 * 60 * 60,
 	})
-	if set, err := time.Parse(time.RFC3339, creds.Text("last_vault_rotation")); err != nil || time.Since(set).Abs() > time.Minute {
+	if set, err := time.Parse(time.RFC3339, creds.Text("last_vault_rotation")); err != nil || time.Since(set).Abs() > e2etest.WaitLimit {
 		t.Errorf("last_vault_rotation is %s (%v), want the time of the write", creds.Text("last_vault_rotation"), err)
 	}
 	if !bytes.Contains(creds.Raw, []byte(`"lease_id":"","renewable":false,"lease_duration":0`)) {

@@ -51,7 +51,7 @@ func TestGeneratedPasswordsNeverLeak(t *testing.T) {
 	rotations.Wait()
 	s.rotateWithEcho(pod)
 	s.readAll()
-	e2etest.Await(t, 2*e2etest.AnswerLimit, "the rotation that was killed to be settled", func() bool {
+	e2etest.Await(t, "the rotation that was killed to be settled", func() bool {
 		return s.Read("status/killed").Text("rotation_phase") == "idle"
 	})
 	s.collect("killed")
@@ -166,7 +166,7 @@ func (s *collector) rotateWithFaults(pod *oraclesim.Server, r e2etest.Rotating) 
 		e2etest.Inject(s.T, pod, fault)
 		s.Write("rotate/"+r.Name, nil).Want(http.StatusOK)
 		s.interfere(r, second)
-		e2etest.Await(s.T, e2etest.AnswerLimit, "the rotation to be settled", func() bool {
+		e2etest.Await(s.T, "the rotation to be settled", func() bool {
 			status := s.Read("status/" + r.Name).Want(http.StatusOK)
 			return status.Text("rotation_phase") == "idle" && status.Text("state") == "ok"
 		})
@@ -258,7 +258,7 @@ func (s *collector) killDuringRotation(server *vaultdev.Server, pod *oraclesim.S
 	})
 	var inFlight sync.WaitGroup
 	inFlight.Go(func() { s.Write("rotate/"+r.Name, nil) })
-	e2etest.AwaitRequest(s.T, pod, 10*time.Second, "the new password to be sent", e2etest.SetsPassword)
+	e2etest.AwaitRequest(s.T, pod, "the new password to be sent", e2etest.SetsPassword)
 	e2etest.KillPlugin(s.T, server)
 	inFlight.Wait()
 	e2etest.FirstAfterKill(s.T, func() e2etest.Answer { return s.Read("status/" + r.Name) }).Want(http.StatusOK).Has(e2etest.Fields{"rotation_phase": "sent"})

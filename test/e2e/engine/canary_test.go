@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
@@ -105,7 +104,7 @@ func usePassword(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *or
 	done := make(chan e2etest.Answer)
 	sent := len(pod.Pod().Requests())
 	go func() { done <- m.Write("check/right", nil) }()
-	e2etest.Await(t, 10*time.Second, "the login", func() bool { return len(pod.Pod().Requests()) > sent })
+	e2etest.Await(t, "the login", func() bool { return len(pod.Pod().Requests()) > sent })
 	e2etest.KillPlugin(t, server)
 	<-done
 	e2etest.FirstAfterKill(t, func() e2etest.Answer { return m.Read("status/right") }).Want(http.StatusOK)

@@ -113,7 +113,7 @@ func TestFailingDirectoryDoesNotChangeState(t *testing.T) {
 	}
 
 	held := m.Read("directories/domain").Want(http.StatusOK).Has(e2etest.Fields{"state": "held"})
-	if since, err := time.Parse(time.RFC3339, held.Text("held_since")); err != nil || time.Since(since) > time.Minute {
+	if since, err := time.Parse(time.RFC3339, held.Text("held_since")); err != nil || time.Since(since) > e2etest.WaitLimit {
 		t.Errorf("held_since is %q", held.Text("held_since"))
 	}
 }

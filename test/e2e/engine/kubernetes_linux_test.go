@@ -90,7 +90,7 @@ func TestUpgradeByImages(t *testing.T) {
 		set := installImage(t, older)
 		reads := set.startApplication()
 		set.replace(set.standbysFirst(), newer)
-		e2etest.Await(t, e2etest.StartLimit, "a read that finds no mount", func() bool { return reads.missing.Load() > 0 })
+		e2etest.Await(t, "a read that finds no mount", func() bool { return reads.missing.Load() > 0 })
 		set.replace(set.standbysFirst(), older, newer)
 		set.wantServing(older, reads)
 
@@ -154,7 +154,7 @@ func (s statefulSet) run(img image, commands string) string {
 // active waits until the cluster is healthy, and returns its active node.
 func (s statefulSet) active() *vaultdev.Server {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), e2etest.StartLimit)
+	ctx, cancel := context.WithTimeout(s.t.Context(), e2etest.WaitLimit)
 	defer cancel()
 	active, err := s.cluster.AwaitHealthy(ctx)
 	e2etest.MustDo(s.t, err)
@@ -188,7 +188,7 @@ func (s statefulSet) replace(nodes []*vaultdev.Server, images ...image) {
 			img.runInitContainer(s.t, node.PluginDir())
 		}
 
-		e2etest.Await(s.t, e2etest.StartLimit, "an active node", func() bool { return s.cluster.Active(s.t.Context()) != nil })
+		e2etest.Await(s.t, "an active node", func() bool { return s.cluster.Active(s.t.Context()) != nil })
 		e2etest.MustDo(s.t, node.Restart(s.t.Context()))
 		s.active()
 	}
@@ -199,7 +199,7 @@ func (s statefulSet) wantServing(img image, reads *readCounts) {
 	s.t.Helper()
 	s.mount().Read("info").Want(http.StatusOK).Has(e2etest.Fields{"version": img.version})
 	before := reads.answered.Load()
-	e2etest.Await(s.t, e2etest.StartLimit, "the application's reads", func() bool { return reads.answered.Load() > before+10 })
+	e2etest.Await(s.t, "the application's reads", func() bool { return reads.answered.Load() > before+10 })
 }
 
 // readCounts counts an application's reads by their result. A read fails if its node is down or no node is active.

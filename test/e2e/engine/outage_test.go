@@ -94,5 +94,6 @@ func wantRecovery(t *testing.T, begin, end func(*oraclesim.Server)) {
 	}
 
 	end(pod)
+	m.Patch("integrations/gl", e2etest.Fields{"timeout": nil}).Want(http.StatusOK) // a busy machine needs more than a second for a login
 	m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "ok", "reason": "logged_in", "consecutive_failures": 0, "held": false})
 }

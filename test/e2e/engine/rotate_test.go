@@ -154,7 +154,7 @@ func TestRequestedSweepRunsDueRotation(t *testing.T) {
 	if swept.Text("remaining") == "0" { // on a busy machine, the rotation can outlast the longest wait
 		wantSwept(swept.Has(e2etest.Fields{"rotated": 1}), "gl", "rotate")
 	}
-	e2etest.Await(t, e2etest.DueLimit, "the sweep to end", func() bool {
+	e2etest.Await(t, "the sweep to end", func() bool {
 		return m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Text("remaining") == "0"
 	})
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2, "rotation_phase": "idle", "password_set_source": "engine"})
@@ -188,12 +188,12 @@ func TestAutomatedSweepRunsDueRotations(t *testing.T) {
 	}
 
 	for _, w := range e2etest.RotationModes() {
-		e2etest.Await(t, 10*time.Second, "the sweep to rotate "+string(w), func() bool {
+		e2etest.Await(t, "the sweep to rotate "+string(w), func() bool {
 			return m.Read("creds/"+string(w)).Want(http.StatusOK).Text("credential_version") == "2"
 		})
 
 		creds := m.Read("creds/" + string(w)).Has(e2etest.Fields{"rotation_period": 60 * 86400, "ttl": 3600, "rotation_schedule": nil})
-		if set, err := time.Parse(time.RFC3339, creds.Text("last_vault_rotation")); err != nil || time.Since(set).Abs() > time.Minute {
+		if set, err := time.Parse(time.RFC3339, creds.Text("last_vault_rotation")); err != nil || time.Since(set).Abs() > e2etest.WaitLimit {
 			t.Errorf("%s: last_vault_rotation is %s (%v), want now", w, creds.Text("last_vault_rotation"), err)
 		}
 

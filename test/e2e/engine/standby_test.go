@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/hashicorp/vault/api"
 
@@ -40,7 +39,7 @@ func TestReadersAtStandbyAreListed(t *testing.T) {
 		_, err = cluster.AwaitHealthy(t.Context())
 		e2etest.MustDo(t, err)
 		standby := m.On(nodes[reader.node])
-		e2etest.Await(t, time.Minute, "the mount on the standby", func() bool {
+		e2etest.Await(t, "the mount on the standby", func() bool {
 			got, _ := standby.Try(t.Context(), "read", "integrations/gl", func(ctx context.Context, c *api.Logical, path string) error {
 				_, err := c.ReadWithContext(ctx, path)
 				return err

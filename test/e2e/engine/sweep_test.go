@@ -20,7 +20,7 @@ func TestSmokeScheduledCheckFindsChangedPassword(t *testing.T) {
 	m.Write("policies/default", e2etest.Fields{"check_schedule": soonestSchedule("gl", time.Now())}).Want(http.StatusNoContent)
 
 	// Reading the status starts no check.
-	e2etest.Await(t, e2etest.DueLimit, "the scheduled check", func() bool { return m.Read("status/gl").Text("state") != "ok" })
+	e2etest.Await(t, "the scheduled check", func() bool { return m.Read("status/gl").Text("state") != "ok" })
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true, "refused_logins": 1})
 	if n := e2etest.Logins(pod, e2etest.User); n != 2 {
 		t.Errorf("the write and the scheduled check sent %d logins, want 2", n)
@@ -55,7 +55,7 @@ func TestRequestedSweepRunsDueCheck(t *testing.T) {
 	m.Write("policies/minute", e2etest.Fields{"check_period": 60}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Fields{"policy": "minute"}).Want(http.StatusOK)
 	due := m.Read("status/gl").Want(http.StatusOK).Text("next_check_time")
-	e2etest.Await(t, e2etest.DueLimit, "the check to come due", func() bool {
+	e2etest.Await(t, "the check to come due", func() bool {
 		return m.Write("sweep", e2etest.Fields{"dry_run": true}).Want(http.StatusOK).Text("due") == "1"
 	})
 	m.Write("sweep", e2etest.Fields{"dry_run": true}).Want(http.StatusOK).Has(e2etest.Fields{
@@ -91,7 +91,7 @@ func TestSweepSkipsPausedAndHeldIntegrations(t *testing.T) {
 	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("integrations/gl", e2etest.Fields{"policy": "minute"}).Want(http.StatusOK)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true})
-	e2etest.Await(t, e2etest.DueLimit, "both checks to be passed over", func() bool {
+	e2etest.Await(t, "both checks to be passed over", func() bool {
 		return m.Write("sweep", e2etest.Fields{"dry_run": true}).Want(http.StatusOK).Text("skipped") == "2"
 	})
 

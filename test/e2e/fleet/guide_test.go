@@ -161,7 +161,7 @@ func TestGuide(t *testing.T) {
 			}
 		},
 		"agent retire": func() {
-			deadline := time.Now().Add(2 * time.Minute)
+			deadline := time.Now().Add(e2etest.WaitLimit)
 			for name, u := range c.users {
 				for u.due && c.Read("status/" + name).Data["last_rotation_time"] == nil {
 					sweep()

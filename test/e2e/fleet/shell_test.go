@@ -99,7 +99,7 @@ func (s *shell) put(kvVersion, path string, data e2etest.Fields) {
 	if kvVersion == "2" {
 		path, data = "data/"+path, e2etest.Fields{"data": data}
 	}
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(e2etest.WaitLimit); ; time.Sleep(50 * time.Millisecond) {
 		if _, err := s.Client.Logical().Write(s.kv+"/"+path, data); err == nil || time.Now().After(deadline) {
 			e2etest.MustDo(s.T, err)
 			return

@@ -6,7 +6,6 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
 )
@@ -34,7 +33,7 @@ func (r *reader) startAgent(role, command string) {
 // awaitSubject waits until the inbox has a mail whose subject begins with prefix.
 func awaitSubject(t *testing.T, inbox func() []string, prefix string) {
 	t.Helper()
-	e2etest.Await(t, 2*time.Minute, "the mail "+prefix, func() bool {
+	e2etest.Await(t, "the mail "+prefix, func() bool {
 		return strings.Contains(strings.Join(inbox(), ""), "Subject: "+prefix)
 	})
 }

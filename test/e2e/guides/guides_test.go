@@ -190,7 +190,7 @@ func (r *reader) renewKey() {
 	r.follow(automatically)
 	operator.Write("signers/fin/rotate", nil).Want(http.StatusOK)
 	operator.Write("sweep", nil).Want(http.StatusOK)
-	e2etest.Await(r.t, 2*time.Minute, "the directory to import the next key", func() bool { return renewed(old) })
+	e2etest.Await(r.t, "the directory to import the next key", func() bool { return renewed(old) })
 }
 
 // endPasswordLogins checks the table "If Oracle ends password logins", and the command below it.

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/ports"
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
@@ -56,6 +55,8 @@ func TestTutorialFromPackage(t *testing.T) {
 // makePackage runs the commands in a copy of the working tree, moves the one file that they build to dir, and deletes the copy.
 func makePackage(t *testing.T, commands block, dir string) {
 	t.Helper()
+	e2etest.MustDo(t, os.MkdirAll(filepath.Join(root, "bin"), 0o755)) // tar would fail if another test created it meanwhile
+
 	source := t.TempDir()
 	cmd := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c",
 		`tar -c --exclude=./bin --exclude=./.git . | tar -x -C "$1"; cd "$1"`+"\n"+commands.text+`test -f bin/*; mv bin/* "$2"`, "bash", source, dir)
@@ -106,11 +107,11 @@ func startPractice(first, second *terminal, page string) (inbox func() []string)
 		return strings.Split(string(e2etest.ReadAll(t, screen)), strings.Repeat("=", 72)+"\n")
 	}
 	first.enter(block{text: "(\n" + blocks[0].text + ") > '" + screen + "' 2>&1 &"})
-	e2etest.Await(t, time.Minute, "the simulator", func() bool { return strings.Contains(parts()[0], "serving") })
+	e2etest.Await(t, "the simulator", func() bool { return strings.Contains(parts()[0], "serving") })
 	wantShown(t, blocks[1], parts()[0])
 
 	second.enter(blocks[2])
-	e2etest.Await(t, time.Minute, "Vault", func() bool {
+	e2etest.Await(t, "Vault", func() bool {
 		_, code := second.run("vault token lookup > /dev/null")
 		return code == 0
 	})

@@ -161,7 +161,7 @@ func (r *reader) environment(role string) []string {
 // run returns the output of the commands, all of which must succeed.
 func (r *reader) run(role, commands string) string {
 	r.t.Helper()
-	ctx, cancel := context.WithTimeout(r.t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(r.t.Context(), e2etest.WaitLimit)
 	defer cancel()
 	output, err := r.shell(ctx, role, commands).CombinedOutput()
 	r.t.Logf("as %q:\n%s\n%s", role, commands, output)
@@ -216,7 +216,7 @@ func (r *reader) startProxy(role, command string) {
 		port.Close()
 	})
 
-	e2etest.Await(r.t, time.Minute, "the proxy to listen", func() bool {
+	e2etest.Await(r.t, "the proxy to listen", func() bool {
 		conn, err := (&net.Dialer{}).DialContext(r.t.Context(), "tcp", r.proxy)
 		return err == nil && conn.Close() == nil
 	})

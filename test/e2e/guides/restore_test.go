@@ -79,7 +79,7 @@ func TestRestore(t *testing.T) {
 	r.resetInFusion("INT_AP", "discarded.txt")
 	restored := time.Now().UTC().Format(time.RFC3339)
 	r.follow(asInstaller(restore))
-	e2etest.Await(t, time.Minute, "the restored engine", func() bool {
+	e2etest.Await(t, "the restored engine", func() bool {
 		creds, err := r.vault.Client().Logical().ReadWithContext(t.Context(), "oracle-financials/creds/ap-prod")
 		return err == nil && creds != nil && creds.Data["password"] == r.password
 	})
@@ -90,7 +90,7 @@ func TestRestore(t *testing.T) {
 	last := len(directories) - 1
 	r.follow(directories[:2])
 	// The domain answers once the engine has its current client secret. Nobody has requested a check of gl-prod.
-	e2etest.Await(t, 3*time.Minute, "gl-prod to show its replaced password", func() bool {
+	e2etest.Await(t, "gl-prod to show its replaced password", func() bool {
 		status := r.as("operator").Read("status/gl-prod")
 		return status.Text("severity") == "critical" && status.Text("reason") == "password_set_elsewhere"
 	})
@@ -122,12 +122,12 @@ func TestDrill(t *testing.T) {
 	drill.follow(steps[:1])
 	sys := drill.vault.Client().Sys()
 	unseal := func() {
-		e2etest.Await(t, time.Minute, "the copy to be sealed", func() bool {
+		e2etest.Await(t, "the copy to be sealed", func() bool {
 			health, err := sys.HealthWithContext(t.Context())
 			return err == nil && health.Sealed
 		})
 
-		e2etest.Await(t, time.Minute, "the copy to be active", func() bool {
+		e2etest.Await(t, "the copy to be active", func() bool {
 			_, unsealErr := sys.UnsealWithContext(t.Context(), original.vault.UnsealKey())
 			health, err := sys.HealthWithContext(t.Context())
 			return unsealErr == nil && err == nil && !health.Sealed && !health.Standby

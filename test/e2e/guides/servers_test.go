@@ -46,7 +46,7 @@ func startDev(t *testing.T, dir string) (greeting string, inbox func() []string)
 
 	separator := regexp.MustCompile(`(?m)^=+\n`)
 	parts := func() []string { return separator.Split(string(e2etest.ReadAll(t, screen.Name())), -1) }
-	e2etest.Await(t, 5*time.Minute, "the greeting of make dev", func() bool { return strings.Contains(parts()[0], "Ctrl-C") })
+	e2etest.Await(t, "the greeting of make dev", func() bool { return strings.Contains(parts()[0], "Ctrl-C") })
 	return strings.ReplaceAll(parts()[0], dir+"/", ""), func() []string { return parts()[1:] }
 }
 

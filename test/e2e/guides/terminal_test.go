@@ -13,7 +13,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
 )
@@ -30,7 +29,7 @@ type terminal struct {
 func newTerminal(t *testing.T, dir string, env []string) *terminal {
 	t.Helper()
 	term := &terminal{t: t, dir: t.TempDir()}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), e2etest.WaitLimit)
 	t.Cleanup(cancel)
 	bash := exec.CommandContext(ctx, "bash", "-uo", "pipefail")
 	bash.Dir, bash.Env, bash.Stderr = dir, env, t.Output()

@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
 )
@@ -58,7 +57,7 @@ func (term *terminal) enter(b block) string {
 // awaitMail waits until the inbox has more than n mails, and returns the first after those.
 func awaitMail(t *testing.T, inbox func() []string, n int) string {
 	t.Helper()
-	e2etest.Await(t, time.Minute, "a mail", func() bool { return len(inbox()) > n })
+	e2etest.Await(t, "a mail", func() bool { return len(inbox()) > n })
 	mail := inbox()[n]
 	t.Logf("mail:\n%s", mail)
 	return mail
