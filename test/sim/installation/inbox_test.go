@@ -4,7 +4,6 @@ package installation_test
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"sync"
 	"time"
@@ -14,13 +13,14 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
 // agentDelay is the longest time that the agent needs, with default settings, from a change in Vault to its message.
-const agentDelay = time.Minute + notify.LookEvery
+var agentDelay = config.Defaults().Interval + notify.LookEvery
 
 // An inbox is a receiver whose messages a person reads.
 type inbox struct {
@@ -99,6 +99,7 @@ func (w *world) startAgent() {
 	ctx := w.t.Context()
 	go notifier.Run(ctx)
 
+	reports := engine.New(w.vault)
 	go func() {
 		for ctx.Err() == nil {
 			select {
@@ -108,7 +109,7 @@ func (w *world) startAgent() {
 			case <-ctx.Done():
 			}
 
-			next := w.readReport(ctx, source().Mounts[0])
+			next := readReport(ctx, reports, source().Mounts[0])
 			mu.Lock()
 			mount = next
 			mu.Unlock()
@@ -118,13 +119,8 @@ func (w *world) startAgent() {
 }
 
 // readReport returns the mount with the changes since its last report.
-func (w *world) readReport(ctx context.Context, mount estate.Mount) estate.Mount {
-	secret, err := w.vault.Request(ctx, read, "report", fields{"since": mount.Revision})
-	if err != nil {
-		return mount.Down(err.Error())
-	}
-	data, _ := json.Marshal(secret.Data)
-	report, err := estate.ReadReport(mount.Path, data)
+func readReport(ctx context.Context, source *engine.Engine, mount estate.Mount) estate.Mount {
+	report, err := source.Report(ctx, mount.Path, mount.Revision, "")
 	if err != nil {
 		return mount.Down(err.Error())
 	}
