@@ -113,7 +113,13 @@ func (w *world) refuseWrites() {
 	if s := w.readStatus("status/gl"); s.Severity != "warning" && s.Severity != "critical" {
 		w.fail("guarantee 8: no result can be stored, and gl is %s: %s", s.Severity, s.Message)
 	}
-	w.advance(pick(w, time.Hour, 20*time.Hour))
+
+	// The engine repeats a check that it cannot store every minute, so a long fault costs as much as months without one.
+	length := time.Hour
+	if w.rand.IntN(16) == 15 {
+		length = 20 * time.Hour
+	}
+	w.advance(length)
 	w.note("the storage accepts writes")
 	w.storage.SetHook(nil)
 	w.wantTrueStatus(1)
