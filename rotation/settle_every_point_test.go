@@ -144,14 +144,13 @@ func (f *tracer) assertRecovers() {
 	f.Stop()
 	f.startProcess().write("config", fields{"disable_automated_sweep": false})
 	f.setPolicy(fields{"rotation_period": 0})
-	time.Sleep(150 * time.Minute)
-	synctest.Wait()
+	f.wait(150 * time.Minute)
 
 	for _, statement := range []account.Statement{account.UsePending, account.UseCurrent, account.UsePrevious} {
 		if f.isSettled() {
 			break
 		}
-		time.Sleep(61 * time.Minute)
+		f.wait(61 * time.Minute)
 		data := fields{"action": string(statement)}
 		if isPair(f.mode) {
 			data["account"] = "standby"

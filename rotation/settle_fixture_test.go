@@ -59,11 +59,19 @@ func (f *tracer) write(path string, data fields) *logical.Response {
 	return f.Put(path, data)
 }
 
+// wait lets hours pass in which the test does nothing.
+func (f *tracer) wait(d time.Duration) {
+	if usesDomain(f.mode) {
+		f.Idle(d)
+	} else {
+		f.Advance(d)
+	}
+}
+
 // reset lets two hours pass and clears the trace. It names the password that the next rotation replaces "old", and the one that a pair
 // serves meanwhile "other".
 func (f *tracer) reset() {
-	time.Sleep(2 * time.Hour)
-	synctest.Wait()
+	f.wait(2 * time.Hour)
 	entry := f.entry()
 	rotating := cmp.Or(entry.Standby, &entry.PasswordsEntry)
 	f.takeTrace()

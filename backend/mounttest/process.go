@@ -67,6 +67,13 @@ func (p *ProcessStorage) Arm(fault Fault, n int) {
 	p.fault, p.left, p.fired = fault, n, false
 }
 
+// IsArmed reports whether a fault is yet to happen.
+func (p *ProcessStorage) IsArmed() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.fault != NoFault
+}
+
 // Disarm cancels the fault, and reports whether it has happened.
 func (p *ProcessStorage) Disarm() bool {
 	p.mu.Lock()

@@ -73,7 +73,9 @@ func (tr *trial) afterCall(d *mounttest.ProcessStorage) {
 
 // deliverLate lets the delayed requests reach Oracle after the given time.
 func (tr *trial) deliverLate(after time.Duration) {
+	tr.delayed.Add(1)
 	tr.late.Go(func() {
+		defer tr.delayed.Add(-1)
 		time.Sleep(after)
 		tr.pod().ReleaseLate()
 		tr.checkInvariants("after a late arrival")

@@ -93,6 +93,7 @@ func firstPoints(w mounttest.RotationMode) []point {
 func (sc scenario) try(t *testing.T, first point, then ...point) (result outcome) {
 	t.Helper()
 	sc.start.play(t, func(tr *trial) {
+		tr.fullPace = first.n%10 == 3 // about a tenth; even short operations reach the third instant
 		tr.arm(first)
 		sc.run(tr)
 		result.reached = tr.disarm()
@@ -181,7 +182,14 @@ func awaitRotation(tr *trial) {
 	tr.advance(time.Until(due) - time.Minute)
 }
 
-// advanceWithoutRevive lets time pass, but does not replace a process that dies.
+// advanceWithoutRevive lets time pass, but does not replace a process that dies. The time after the armed fault is idle.
 func (tr *trial) advanceWithoutRevive(d time.Duration) {
-	time.Sleep(d)
+	end := time.Now().Add(d)
+	for tr.hasFault() && time.Now().Before(end) {
+		tr.Advance(min(time.Until(end), time.Minute))
+		if tr.disk.IsDead() {
+			tr.Stop() // its rounds would go on, without any effect
+		}
+	}
+	tr.advance(time.Until(end))
 }

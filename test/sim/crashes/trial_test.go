@@ -3,6 +3,7 @@ package crashes_test
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,10 +19,12 @@ type trial struct {
 	*mounttest.Mount // the current process
 	way              mounttest.RotationMode
 	began            time.Time
+	fullPace         bool // long waits keep the default pace
 
-	base logical.Storage // shared by all processes
-	disk *mounttest.ProcessStorage
-	late sync.WaitGroup // delayed requests and suspended processes
+	base    logical.Storage // shared by all processes
+	disk    *mounttest.ProcessStorage
+	late    sync.WaitGroup // delayed requests and suspended processes
+	delayed atomic.Int32   // the requests that deliverLate has yet to deliver
 
 	mu              sync.Mutex
 	passwords       map[string][]string // by user: every password that it may have
@@ -106,12 +109,26 @@ func (tr *trial) revive() {
 
 // advance lets time pass, replaces a process that dies meanwhile, and checks the invariants.
 func (tr *trial) advance(d time.Duration) {
+	if tr.way != mounttest.ThroughDomain || tr.fullPace || tr.hasFault() {
+		tr.sleep(d)
+	} else {
+		mounttest.Idle(d, tr.sleep, func(pace mounttest.Pace) { tr.Put("config", pace.Config()) })
+	}
+	tr.checkInvariants("in time")
+}
+
+// hasFault reports whether a fault lasts, or is yet to happen.
+func (tr *trial) hasFault() bool {
+	return mounttest.HasFault(tr.pod()) || tr.disk.IsArmed() || tr.disk.IsDead() || tr.delayed.Load() > 0
+}
+
+// sleep lets time pass, and replaces a process that dies meanwhile.
+func (tr *trial) sleep(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		time.Sleep(min(time.Until(end), max(d/4, time.Minute)))
 		synctest.Wait()
 		tr.revive()
 	}
-	tr.checkInvariants("in time")
 }
 
 // end waits for delayed work, and stops the process.

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -50,16 +50,26 @@ type site struct {
 	engine   *engine.Engine
 	notifier *notify.Notifier
 
+	began   time.Time
+	idle    bool        // see mounttest.Idle
+	written atomic.Bool // the engine has written to its storage since the last poll
+
 	mu    sync.Mutex
 	mount estate.Mount
 }
 
 // newSite returns a site without integrations. The caller must be in a new synctest bubble.
 func newSite(t *testing.T) *site {
-	s := &site{
-		Mount: mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{}),
-		mount: estate.Mount{Path: mountPath},
-	}
+	s := &site{mount: estate.Mount{Path: mountPath}}
+	storage := mounttest.NewStorage(nil, func(op *mounttest.Op) error {
+		if op.IsWrite() {
+			s.written.Store(true)
+		}
+		return op.Do()
+	})
+
+	s.Mount = mounttest.NewRunningMount(t, oraclesim.Switches{}, storage)
+	s.began = time.Now()
 	s.Client.NoJitter = true // a check that ends a moment later can move a mail to the next poll
 	s.pod = s.Sim.Pod()
 	s.vault = enginetest.NewVault(t, mountPath, func(ctx context.Context, request *logical.Request) (*logical.Response, error) {
@@ -121,36 +131,6 @@ func (s *site) install(more fields) {
 func (s *site) installWithDomain() {
 	s.Put("directories/domain", s.DomainFields(nil))
 	s.install(fields{"directory": "domain"})
-}
-
-// pass lets time pass while the agent polls at its default interval.
-func (s *site) pass(length time.Duration) { s.pollEvery(config.Defaults().Interval, length) }
-
-// skip is like pass with fewer polls, for weeks in which only dates approach.
-func (s *site) skip(length time.Duration) { s.pollEvery(10*time.Minute, length) }
-
-func (s *site) pollEvery(interval, length time.Duration) {
-	for end := time.Now().Add(length); time.Now().Before(end); {
-		next := time.Now().Truncate(interval).Add(interval)
-		s.Advance(time.Until(clock.Earlier(next, end)))
-		if time.Now().Equal(next) {
-			s.poll()
-		}
-	}
-}
-
-func (s *site) poll() {
-	mount := s.snapshot().Mounts[0]
-	report, err := s.engine.Report(s.T.Context(), mountPath, mount.Revision, "")
-	s.must(err)
-
-	s.mu.Lock()
-	s.mount = mount.With(report)
-	s.mu.Unlock()
-
-	s.notifier.Look(time.Now())
-	synctest.Wait()
-	s.pod.ForgetRequests()
 }
 
 func (s *site) snapshot() estate.Snapshot {

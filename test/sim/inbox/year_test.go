@@ -169,7 +169,13 @@ func (y *year) run() {
 
 func (y *year) idleUntil(end time.Time) {
 	y.setPeriods("1d", "13h")
-	y.skip(time.Until(end))
+	advance := func(d time.Duration) { y.pollEvery(skipInterval, d) }
+	mounttest.Idle(time.Until(end), advance, func(pace mounttest.Pace) {
+		y.idle = pace != mounttest.DefaultPace
+		if y.idle {
+			y.setPeriods("5d", "13h") // until the next event
+		}
+	})
 }
 
 func (y *year) setPeriods(checks, lookups string) {

@@ -15,38 +15,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// These seeds play cases that found bugs, but are too rare for the seeds that TestSearchForLockout plays by default.
-func TestRareStories(t *testing.T) {
-	playSeeds(t, drawSingle, []uint64{
-		939, 3961, // a proxy restarts after it has reported failed logins
-		1848,   // a check waits while the right password is written
-		6098,   // a test is lost while two slow requests are in flight
-		8474,   // logins fail with the previous password
-		12055,  // a late fault answers an abandoned request
-		101635, // a rotation repairs four failed logins
-	})
-
-	playSeeds(t, drawAny, []uint64{
-		1750,  // tests prove nothing after unclear answers, and then a pair swaps
-		51873, // logins with the previous password are still in flight
-	})
-
-	playSeeds(t, drawWithRotations, []uint64{
-		388,      // a first rotation repairs four failed logins, and the pod accepts its password late
-		846,      // the tests of two replicas are refused before a login has verified a rotation
-		1537,     // the engine would try a rotation's refused password again after four failed logins
-		14096239, // a replica fails twice with a replaced password while Vault is down, and the new password has changed too
-		25078233, // a refusal and lost logins use up the budget, and the status advises change-password
-	})
-}
-
-func playSeeds(t *testing.T, draw func(*rand.Rand) story, seeds []uint64) {
+// playSeeds plays the story of each seed. Those that are a multiple of fullPaceEvery keep the default pace in long waits.
+func playSeeds(t *testing.T, draw func(*rand.Rand) story, fullPaceEvery uint64, seeds []uint64) {
 	t.Helper()
 	var stopped, failedCalls int
 	locks := map[exception]int{}
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := draw(rand.New(rand.NewPCG(seed, 0)))
+			s.fullPace = seed%fullPaceEvery == 0
 			r := play(t, s)
 			failedCalls += r.failedCalls
 			if r.stopped {
@@ -186,6 +163,18 @@ func (w *world) rotate() {
 
 const day = 24 * time.Hour
 
+// idle lets time pass without a fault or a request.
+func (w *world) idle(d time.Duration) {
+	if w.directory != "identity_domain" || w.fullPace {
+		time.Sleep(d)
+		return
+	}
+	mounttest.Idle(d, time.Sleep, func(pace mounttest.Pace) {
+		_, err := w.vault.Request(w.t.Context(), logical.UpdateOperation, "config", pace.Config())
+		mounttest.Must(w.t, err)
+	})
+}
+
 // finish ends the faults, and lets the engine make its own checks and its second try while programs go on.
 func (w *world) finish() {
 	w.note("the faults end")
@@ -195,7 +184,7 @@ func (w *world) finish() {
 		_, _ = w.operate(logical.PatchOperation, "policies/default", fields{"rotation_period": "20h"})
 	}
 	w.judgeRecovery()
-	time.Sleep(2 * day)
+	w.idle(2 * day)
 	w.judgeRecovery()
 
 	if !w.pod.HasPassword(w.stored()) && w.knowsPassword() {

@@ -34,5 +34,30 @@ func TestSearchForLockout(t *testing.T) {
 	for seed := first; seed < first+count; seed++ {
 		seeds = append(seeds, seed)
 	}
-	playSeeds(t, drawWithRotations, seeds)
+	playSeeds(t, drawWithRotations, 10, seeds)
+}
+
+// These seeds play cases that found bugs, but are too rare for the seeds that TestSearchForLockout plays by default.
+func TestRareStories(t *testing.T) {
+	playSeeds(t, drawSingle, 1, []uint64{
+		939, 3961, // a proxy restarts after it has reported failed logins
+		1848,   // a check waits while the right password is written
+		6098,   // a test is lost while two slow requests are in flight
+		8474,   // logins fail with the previous password
+		12055,  // a late fault answers an abandoned request
+		101635, // a rotation repairs four failed logins
+	})
+
+	playSeeds(t, drawAny, 1, []uint64{
+		1750,  // tests prove nothing after unclear answers, and then a pair swaps
+		51873, // logins with the previous password are still in flight
+	})
+
+	playSeeds(t, drawWithRotations, 1, []uint64{
+		388,      // a first rotation repairs four failed logins, and the pod accepts its password late
+		846,      // the tests of two replicas are refused before a login has verified a rotation
+		1537,     // the engine would try a rotation's refused password again after four failed logins
+		14096239, // a replica fails twice with a replaced password while Vault is down, and the new password has changed too
+		25078233, // a refusal and lost logins use up the budget, and the status advises change-password
+	})
 }

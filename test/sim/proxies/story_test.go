@@ -24,6 +24,7 @@ type setup struct {
 	// rotationPeriod is the policy's field of that name until the faults end, or "" for no schedule.
 	rotationPeriod string
 	rotatedBefore  bool // an operator has made a trial rotation
+	fullPace       bool // long waits keep the default pace
 
 	// The remaining fields select behaviour that is unknown for a real pod.
 	soapFaults      bool // a refused SOAP login gets the fault FailedAuthentication instead of a 401

@@ -162,7 +162,7 @@ func (w *world) install() {
 	write("integrations/gl", integration)
 	if w.rotatedBefore {
 		write("rotate/gl", nil)
-		time.Sleep(2 * time.Hour) // if the pod refused a standby's new password, the engine tries again after unlock_delay
+		w.idle(2 * time.Hour) // if the pod refused a standby's new password, the engine tries again after unlock_delay
 	}
 	if w.rotationPeriod != "" {
 		write("policies/default", fields{"rotation_period": w.rotationPeriod})

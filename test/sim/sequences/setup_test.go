@@ -3,6 +3,8 @@
 package sequences_test
 
 import (
+	"fmt"
+	"hash/crc32"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -24,8 +26,12 @@ func (w *world) setUp(rt *rapid.T) {
 	}
 
 	w.usualSwitches = w.switches(rt)
+
+	// A fifth of the sequences keep the default pace. A draw of its own would change what every seed plays.
+	w.fullPace = crc32.ChecksumIEEE(fmt.Append(nil, w.usualSwitches))%5 == 0
+
 	w.endOutages(rt)
-	w.log("%s, %s, %+v", w.kind, w.directory, w.usualSwitches)
+	w.log("%s, %s, full pace %t, %+v", w.kind, w.directory, w.fullPace, w.usualSwitches)
 	w.addUsers(rt)
 	w.boot()
 	w.mustAnswer(rt, logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost"}, nil)

@@ -23,6 +23,7 @@ type world struct {
 	directory      string // the type of the directory, or noDirectory
 	pair           bool
 	people, others bool // whether operators and other clients log in, besides the engine
+	fullPace       bool // long waits keep the default pace
 	checker        *checker
 	began          time.Time
 
@@ -79,8 +80,28 @@ func (w *world) log(format string, values ...any) {
 	w.rt.Logf("%12v  %s", time.Since(w.began).Round(time.Second), fmt.Sprintf(format, values...))
 }
 
-// sleep lets time pass, and replaces a process that dies meanwhile.
+// sleep lets time pass, with fewer rounds of lookups if the wait is long and has no fault.
 func (w *world) sleep(d time.Duration) {
+	if w.directory != domainDirectory || w.fullPace || w.hasFault() {
+		w.advance(d)
+		return
+	}
+	mounttest.Idle(d, w.advance, func(pace mounttest.Pace) {
+		w.mustAnswer(w.rt, logical.UpdateOperation, "config", pace.Config(), nil)
+		synctest.Wait()
+	})
+}
+
+// hasFault reports whether a fault of the pod or of a process lasts, or is yet to happen.
+func (w *world) hasFault() bool {
+	w.Lock()
+	delayedChanges := w.held
+	w.Unlock()
+	return mounttest.HasFault(w.pod) || delayedChanges > 0 || !w.noFaultPending() || w.injector.isSuspended() || w.suspended != nil
+}
+
+// advance lets time pass, and replaces a process that dies meanwhile.
+func (w *world) advance(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		time.Sleep(min(time.Until(end), max(d/8, time.Minute)))
 		synctest.Wait()
