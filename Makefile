@@ -30,7 +30,7 @@ vault: ## Find a Vault to test with, or get one, once: from conda-forge with mic
 MODULES = tools/chart tools/openapi tools/release tools/bench tools/browser
 TIERS = test test-all test-slow test-unit test-smoke test-sim test-e2e test-browser
 # The packages with smoke tests, which the other tiers skip. ./* leaves out hidden folders, which --exclude-dir cannot do on macOS.
-SMOKE = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func TestSmoke' ./*)))
+SMOKE = $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir=bin '^func TestSmoke' ./*)))
 
 # These are the flags of a release, so each package is compiled once for all these targets, and no C compiler is needed.
 # Tests open thousands of short connections, and post-quantum key exchanges would take a seventh of their time.
@@ -43,10 +43,12 @@ $(COMPILING) soak-%: export GOGC = 400
 $(TESTING) soak-%: export GODEBUG = tlsmlkem=0
 
 # The tiers skip go test's own vet, because make lint runs all of it. Tests that build or start programs need -count=1, because the
-# test cache does not see those programs. The two parts of test run in turn, because together each would compile every dependency.
+# test cache does not see those programs. The two parts of test run together, after a build of what each would otherwise compile too.
 .PHONY: $(TIERS)
 test: ## Run the unit tests, a short simulation, and the main job on a real Vault
-	@if $(MAKE) --no-print-directory -s -k test-unit test-smoke; then echo "PASS: all tests passed in $${SECONDS}s"; \
+	@echo 'Compiling'
+	@if go build ./plugin ./agent ./backend/mounttest && $(MAKE) --no-print-directory -s -k -j2 test-unit test-smoke; \
+	then echo "PASS: all tests passed in $${SECONDS}s"; \
 	else echo "FAIL: a test failed or could not run; see above"; exit 1; fi
 
 test-all: test ## Run the tests of every tier
@@ -57,7 +59,7 @@ test-slow: ## Run what test-all adds to test: test-sim, test-e2e and test-browse
 
 # One package more than there are processors, because some tests wait.
 test-unit:
-	@echo 'Compiling and running the unit tests'
+	@echo 'Running the unit tests'
 	go test -vet=off -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) ./... | grep --line-buffered -vF '[no test files]'
 
 test-smoke:
@@ -171,7 +173,7 @@ compat: ## Run the tests that need a Vault on each version in COMPAT, from conda
 	if [[ -n $$failed ]]; then echo "failed on:$$failed" >&2; exit 1; fi
 
 .PHONY: soak
-soak: ## Run the long tests, within an hour; soak-PART runs one part, and SEED repeats the choices of a run
+soak: ## Run the long tests; soak-PART runs one part, and SEED repeats the choices of a run
 	@scripts/soak.sh
 
 soak-%:

@@ -2,7 +2,6 @@ package rotation_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -92,34 +91,6 @@ func TestOutageAfterUnlockIsRetriedWithBackoff(t *testing.T) {
 			f.pod.ClearFaults()
 			f.Advance(2 * time.Hour)
 			wantStatus(f.Mount, "after the outage", fields{"state": "ok"})
-		})
-	})
-}
-
-func TestLastAnswerOfUnreachableDirectoryBlocksNoLogin(t *testing.T) {
-	t.Parallel()
-	each(t, map[string]func(*fixture){
-		"locked":           (*fixture).lock,
-		"one attempt left": func(f *fixture) { f.FailLogins(mounttest.User, 4) },
-		"inactive":         (*fixture).disable,
-		"no problem":       func(*fixture) {},
-	}, func(t *testing.T, arrange func(*fixture)) {
-		runCheck(t, domain, func(t *testing.T, f *fixture) {
-			f.must(f.pod.SetSwitches(oraclesim.Switches{NoAPILockLag: true}))
-			arrange(f)
-			view := fmt.Sprint(f.Check()["directory_view"])
-			f.must(f.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Domain: true}))
-			f.must(f.pod.Unlock(mounttest.User))
-			f.must(f.pod.Enable(mounttest.User))
-			f.enableSweep()
-			for _, wait := range []time.Duration{3 * time.Hour, 24 * time.Hour} {
-				f.Advance(wait)
-				wantStatus(f.Mount, fmt.Sprint("after ", wait), fields{"state": "ok", "held": false, "directory_view": view})
-			}
-
-			if message := fmt.Sprint(f.Read("status/gl")["message"]); !strings.Contains(message, "did not respond") {
-				t.Errorf("the message does not mention the directory: %s", message)
-			}
 		})
 	})
 }

@@ -107,22 +107,6 @@ func TestSweepRecoversAfterUnlock(t *testing.T) {
 	})
 }
 
-func TestUnreachableDomainDoesNotStopChecks(t *testing.T) {
-	withDomainPod(t, func(t *testing.T, m *mounttest.Mount) {
-		mounttest.Must(t, m.Sim.Pod().SetDomainDown(true))
-		time.Sleep(48 * time.Hour)
-		mounttest.AssertFields(t, "its user", m.Read("status/gl"), map[string]any{"state": "ok"})
-		mounttest.AssertFields(t, "the directory", m.Read("directories/d"), map[string]any{"state": "unreachable"})
-		if n := m.Logins(); n < 45 {
-			t.Errorf("in two days the user logged in %d times", n)
-		}
-
-		mounttest.Must(t, m.Sim.Pod().SetDomainDown(false))
-		time.Sleep(2 * time.Hour)
-		mounttest.AssertFields(t, "the directory", m.Read("directories/d"), map[string]any{"state": "ok"})
-	})
-}
-
 // A directory cannot be deleted between the last check that it exists and the write of an integration that names it.
 func TestDirectoryIsNotDeletedDuringWriteThatUsesIt(t *testing.T) {
 	withDomainPod(t, func(t *testing.T, m *mounttest.Mount) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -18,6 +19,11 @@ import (
 // Storage fails permanently at each write of a rotation in turn. The next process then reads, changes or deletes the integration.
 func TestCrashLosesNoRotationEvent(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, crashAtEachWriteOfRotation)
+}
+
+func crashAtEachWriteOfRotation(t *testing.T) {
+	mounttest.StartClock()
 	for _, next := range []logical.Operation{read, patch, remove} {
 		m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
 		directory := m.Read("integrations/gl")["directory"]
@@ -26,8 +32,11 @@ func TestCrashLosesNoRotationEvent(t *testing.T) {
 			events := eventsCausedBy(m, func() {
 				before = m.Read("creds/gl")
 				crash := &mounttest.FailNth{N: n, Forever: true}
+				m.Advance(time.Second) // events of different processes are sorted by their time
 				failing := m.WrapStorage(crash.Hook)
 				_, _ = m.Do(write, "rotate/gl", nil)
+
+				m.Advance(time.Second)
 				m.Storage, reached = failing.Inner, crash.Reached()
 				m.SkipTime(10 * time.Minute)
 				if m.Read("status/gl")["rotation_phase"] != "idle" {

@@ -25,6 +25,7 @@ func TestInstallation(t *testing.T) {
 
 	var setups []setup
 	for name := range strings.FieldsSeq(cmp.Or(os.Getenv("SETUP"), `
+		pair-password-domain-expiry-hand-proxy-never
 		pair-password-fusion-expiry-hand-proxy-never pair-both-domain-expiry-automatic-direct-late
 		single-password-self-monthly-hand-direct-never single-password-none-manual-hand-direct-never
 		single-password-domain-quarter-hand-client-never single-password-fusion-manual-hand-copy-never
@@ -35,7 +36,7 @@ func TestInstallation(t *testing.T) {
 	}
 
 	if testing.Short() {
-		setups = setups[:min(len(setups), 6)]
+		setups = setups[:min(len(setups), 7)]
 	}
 	if years > 0 && os.Getenv("SETUP") == "" {
 		setups = allPairs()
@@ -50,11 +51,10 @@ func TestInstallation(t *testing.T) {
 	}
 }
 
-// TestSmokeInstallation is the short run for make test, and plays each kind of event. Days with tokens are several times as
-// expensive, so those setups play only the events that the first lacks. They were chosen to begin with a short quiet period.
-// TestInstallation plays none of these setups by default.
+// TestSmokeInstallation is the short run for make test. The first setup plays the commonest events, and TestInstallation plays it in full.
+// Days with tokens are several times as expensive, so the others play only their own events, and begin with a short quiet period.
 func TestSmokeInstallation(t *testing.T) {
-	simulate(t, parseSetup("pair-password-domain-expiry-hand-proxy-never"), 0, "", 0)
+	simulate(t, parseSetup("pair-password-domain-expiry-hand-proxy-never"), 0, "outage,scriptLocks,shortLock,restart", 0)
 	simulate(t, parseSetup("single-token-domain-manual-automatic-client-never"), 0,
 		"signerTrouble,withdraw,retireUser,lockTokenUser,loseTrust", 0)
 	simulate(t, parseSetup("single-both-none-manual-hand-direct-last"), 0, "approachExpiry", 0)

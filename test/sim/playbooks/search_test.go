@@ -20,12 +20,14 @@ import (
 //   - no expiry moves later without a warning, and none at all through a new policy or a new name
 //   - a person who follows the errors can store the valid password
 //
-// SEEDS sets the number of stories. A failure prints its story, and -run with the subtest's name repeats it.
+// SEED sets the first seed, and SEEDS their number. A failure prints its story, and SEED with the subtest's number and SEEDS=1 repeats it.
 func TestOrdinaryWritesInAnyOrder(t *testing.T) {
+	first, err := strconv.Atoi(cmp.Or(os.Getenv("SEED"), "0"))
+	mounttest.Must(t, err)
 	stories, err := strconv.Atoi(cmp.Or(os.Getenv("SEEDS"), "150"))
 	mounttest.Must(t, err)
 
-	for seed := range stories {
+	for seed := first; seed < first+stories; seed++ {
 		t.Run(fmt.Sprint("seed-", seed), func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) { newStory(t, seed).play() })

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"reflect"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
@@ -32,24 +34,30 @@ func TestPodSwitches(t *testing.T) {
 	for field, s := range switchCases() {
 		t.Run(field, func(t *testing.T) {
 			t.Parallel()
-			early := s.on
-			if s.late {
-				early = oraclesim.Switches{}
-			}
-			m := mounttest.NewDirectoryMount(t, early, "")
-			m.Put("policies/default", map[string]any{"failure_threshold": 1})
-
-			if s.directory == "" {
-				m.Write()
-			} else {
-				m.Write(map[string]any{"directory": s.directory})
-			}
-
-			mounttest.Must(t, m.Sim.Pod().SetSwitches(s.on))
-			m.Sim.Pod().ResetLogs()
-			s.run(m, m.Sim.Pod())
+			synctest.Test(t, s.play)
 		})
 	}
+}
+
+func (s switchCase) play(t *testing.T) {
+	mounttest.StartClock()
+	early := s.on
+	if s.late {
+		early = oraclesim.Switches{}
+	}
+	m := mounttest.NewDirectoryMount(t, early, "")
+	m.Put("policies/default", map[string]any{"failure_threshold": 1})
+
+	if s.directory == "" {
+		m.Write()
+	} else {
+		m.Write(map[string]any{"directory": s.directory})
+	}
+
+	m.Advance(time.Second) // the password is no longer new
+	mounttest.Must(t, m.Sim.Pod().SetSwitches(s.on))
+	m.Sim.Pod().ResetLogs()
+	s.run(m, m.Sim.Pod())
 }
 
 // A new switch of the simulator needs a case that shows how the engine behaves with it.
