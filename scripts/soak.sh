@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the long tests, each part within its time budget, and ends with a summary. A failure skips no other part.
+# Runs the long tests, and ends with a summary. A failure skips no other part.
 #
 #   make soak             all parts, with a new seed
 #   make soak-PART        one part
@@ -7,13 +7,15 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-# Each part with its budget in minutes. The budgets add up to an hour.
-budgets=(setups:4 years:3 crashes:9 keys:2 sequences:3 proxies:3 commands:3 samples:2 kills:4 clusters:4 alerts:2 browser:2 race:4
-    race-sample:8 vault:7)
+parts=(setups years crashes keys sequences proxies playbooks pace commands samples kills clusters alerts browser race race-sample vault)
+
+# Only a test that hangs should reach this limit, even on a slow machine. go test then prints its goroutines.
+hang_limit=2h
 
 seed=${SEED:-$((RANDOM + 1))}
 unset SEED # the tests read it too
 export SOAK_SEED=$seed RAPID_SEED=${seed}00000
+export FULL_PACE=1 # see mounttest.Idle
 
 # run_part NAME runs the tests of one part.
 run_part() {
@@ -24,6 +26,8 @@ run_part() {
     keys) RAPID_CHECKS=20 go_test -run '^TestNoKeyIsLost|^TestTokensInAnyOrder$' ./rotation/tokens ;;
     sequences) RAPID_CHECKS=150 go_test -run '^TestGuardInAnyOrder$' ./test/sim/sequences ;;
     proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearchForLockout$' ./test/sim/proxies ;;
+    playbooks) SEED=${seed}000 SEEDS=1000 go_test ./test/sim/playbooks ;;
+    pace) go_test -skip '^TestNoPasswordIsLost' ./test/sim/inbox ./test/sim/crashes ./rotation ;;
     commands) SEED=$seed go_test -run '^TestCommandsKeepPromises$' ./cmd/oracle-financials-agent ;;
     samples) go_test ./agent/notify ./internal/generator ;;
     kills)
@@ -35,13 +39,15 @@ run_part() {
             ./test/e2e/fleet ./test/e2e/engine ./test/vaultdev
         ;;
     alerts) SOAK=1 go_test -run '^TestAlertUnitTestsPass$' ./deploy/prometheus ;;
-    browser) SOAK=1 scripts/tool.sh chromium axe -- go test -C tools/browser -vet=off -count=1 -run 'EveryPage|Pictures' . ;;
+    browser)
+        SOAK=1 scripts/tool.sh chromium axe -- go test -C tools/browser -vet=off -count=1 -timeout "$hang_limit" -run 'EveryPage|Pictures' .
+        ;;
     race)
         # shellcheck disable=SC2046 # each package is an argument
         race_test -tags= $(go list ./test/sim/... ./cmd/... ./podtest | awk "NR % 2 == $seed % 2")
         ;;
     race-sample)
-        # The skipped tests would exceed the budget. Shorter tests of their packages run the same code.
+        # The skipped tests are too slow with the race detector. Shorter tests of their packages run the same code.
         local long='^TestInstallation$|HealthyYear|NoPasswordIsLostAtAnyCrashPoint|SweepLeavesNothingDue|ResumedProcessLosesNoPassword'
         # shellcheck disable=SC2046 # each package is an argument
         race_test -short -skip "$long" "$(pick $(tagged_packages))"
@@ -50,14 +56,13 @@ run_part() {
     esac
 }
 
-# go_test ARGS... has a timeout just below the part's budget, so that a test that hangs prints its goroutines.
 go_test() {
     echo "go test $*"
-    scripts/tool.sh vault -- go test -vet=off -tags sim,e2e -count=1 -timeout $((minutes * 60 - 15))s "$@"
+    scripts/tool.sh vault -- go test -vet=off -tags sim,e2e -count=1 -timeout "$hang_limit" "$@"
 }
 
-# race_test ARGS... passes -cpu 1 for the same reason as make race.
-race_test() { scripts/tool.sh cc jq >/dev/null && CGO_ENABLED=1 go_test -race -cpu 1 "$@"; }
+# race_test ARGS... passes -cpu 1 for the same reason as make race. The full pace is left to the other parts, where it costs far less.
+race_test() { scripts/tool.sh cc jq >/dev/null && CGO_ENABLED=1 FULL_PACE='' go_test -race -cpu 1 "$@"; }
 
 tagged_packages() {
     grep -rlE --include='*_test.go' '^//go:build (sim|e2e)' ./agent ./backend ./cmd ./oracle ./podtest ./rotation ./test/e2e ./test/sim |
@@ -70,39 +75,25 @@ pick() {
     echo "$1"
 }
 
-# run_within NAME MINUTES runs a part, stops it at the end of its budget, and sets result.
-run_within() {
-    set -m # each job gets a process group, so that a signal reaches its children too
-    run_part "$1" </dev/null &
-    job=$!
-    (sleep $(($2 * 60)) && trap '' TERM && kill -- "-$job" && sleep 5 && { kill -KILL -- "-$job" || true; }) 2>/dev/null &
-    timer=$!
-    set +m
-    result=ok
-    wait "$job" || result=FAILED
-    kill -- "-$timer" 2>/dev/null || true
-    if wait "$timer" 2>/dev/null; then
-        result='OUT OF TIME'
-    fi
-}
-
 die() {
     echo "error: $*" >&2
     exit 2
 }
 
 [[ $seed =~ ^[1-9][0-9]{0,8}$ ]] || die "SEED must be a number from 1 to 999999999"
-job='' timer='' summary='' failed=''
-trap 'kill -- "-$job" "-$timer" 2>/dev/null || true; exit 130' INT TERM HUP
-for entry in "${budgets[@]}"; do
-    name=${entry%:*} minutes=${entry#*:} began=$SECONDS
+summary='' failed=''
+trap 'exit 130' INT # go test catches the signal, so the next part would start
+for name in "${parts[@]}"; do
     [[ ${1:-$name} == "$name" ]] || continue
     echo "== make soak-$name SEED=$seed"
-    run_within "$name" "$minutes"
-    printf -v summary '%s%-18s %4ds of %3ds  %s\n' "$summary" "soak-$name" $((SECONDS - began)) $((minutes * 60)) "$result"
-    [[ $result == ok ]] || failed+=" soak-$name"
+    began=$SECONDS result=ok
+    if ! run_part "$name" </dev/null; then
+        result=FAILED
+        failed+=" soak-$name"
+    fi
+    printf -v summary '%s%-18s %4ds  %s\n' "$summary" "soak-$name" $((SECONDS - began)) "$result"
 done
-[[ -n $summary ]] || die "there is no part $1: choose one of ${budgets[*]%:*}"
+[[ -n $summary ]] || die "there is no part $1: choose one of ${parts[*]}"
 
 printf '\n%s' "$summary"
 if [[ -n $failed ]]; then

@@ -6,12 +6,11 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 )
 
-var summaryLine = regexp.MustCompile(`(?m)^soak-(\S+) +\d+s of +(\d+)s  (.*)$`)
+var summaryLine = regexp.MustCompile(`(?m)^soak-(\S+) +\d+s  (.*)$`)
 
 // otherGoCommands answers every command of go but test. A build leaves an empty file.
 const otherGoCommands = `case $1 in
@@ -34,33 +33,35 @@ func soak(t *testing.T, folder, goTest, seed string, args ...string) (string, er
 	return string(out), err
 }
 
-func TestSoakContinuesAfterFailureAndFitsInAnHour(t *testing.T) {
+func TestSoakContinuesAfterFailure(t *testing.T) {
 	out, err := soak(t, t.TempDir(), `[ -z "$YEARS" ]`, "7")
 	if err == nil || !strings.HasSuffix(out, "make -k soak-years SEED=7\n") || !strings.Contains(out, "\nsoak-vault ") {
 		t.Fatalf("it ends with %v, and prints:\n%s", err, out)
 	}
 
-	total := 0
-	for _, line := range summaryLine.FindAllStringSubmatch(out, -1) {
-		budget, _ := strconv.Atoi(line[2])
-		total += budget
-		if (line[3] == "FAILED") != (line[1] == "years") {
-			t.Errorf("the summary has %q", line[0])
-		}
+	lines := summaryLine.FindAllStringSubmatch(out, -1)
+	if parts := strings.Count(out, "== make soak-"); len(lines) != parts {
+		t.Errorf("the summary has %d lines, want %d", len(lines), parts)
 	}
-
-	if total == 0 || total > 3600 {
-		t.Errorf("the budgets add up to %d seconds", total)
+	for _, line := range lines {
+		if (line[2] == "FAILED") != (line[1] == "years") {
+			t.Errorf("the summary has %q, want only soak-years to fail", line[0])
+		}
 	}
 }
 
-// A child that survived would keep the output open, and add a line to it.
-func TestSoakStopsPartAtItsBudget(t *testing.T) {
-	folder := t.TempDir()
-	program(t, folder, "sleep", "/bin/sleep 1", 0o755)
-	out, err := soak(t, folder, `trap '' TERM; /bin/sleep 30; echo survived`, "7", "proxies")
-	if err == nil || !strings.Contains(out, "OUT OF TIME") || strings.Contains(out, "survived") {
-		t.Errorf("it ends with %v, and prints:\n%s", err, out)
+// Go's default of ten minutes would fail a slow machine.
+func TestSoakGivesEachTestHoursBeforeItCountsAsHung(t *testing.T) {
+	if out, err := soak(t, t.TempDir(), `echo "$@" | grep -e '-timeout [1-9]h'`, "7"); err != nil {
+		t.Errorf("it ends with %v, want a -timeout of hours in each part:\n%s", err, out)
+	}
+}
+
+func TestSoakPlaysLongWaitsAtFullPace(t *testing.T) {
+	for _, part := range []string{"crashes", "sequences", "proxies", "pace"} {
+		if out, err := soak(t, t.TempDir(), `[ -n "$FULL_PACE" ]`, "7", part); err != nil {
+			t.Errorf("soak-%s ends with %v, want FULL_PACE to be set:\n%s", part, err, out)
+		}
 	}
 }
 
