@@ -57,7 +57,6 @@ run_part() {
 }
 
 go_test() {
-    echo "go test $*"
     scripts/tool.sh vault -- go test -vet=off -tags sim,e2e -count=1 -timeout "$hang_limit" "$@"
 }
 
