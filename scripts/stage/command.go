@@ -11,11 +11,9 @@ import (
 	"slices"
 	"strings"
 	"syscall"
-	"time"
-)
 
-// commandTimeout is more than the engine's own limit for a request.
-const commandTimeout = time.Minute
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
+)
 
 // Result is the exit code and output of a command.
 type Result struct {
@@ -27,7 +25,7 @@ type Result struct {
 // Run runs a program of BinDir in the working directory. It splits line at spaces and does not interpret quotes.
 // It returns an error only if the command could not be run, not for an exit code.
 func (s *Stage) Run(ctx context.Context, line string) (Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	ctx, cancel := context.WithTimeout(ctx, vaultdev.WaitLimit)
 	defer cancel()
 
 	cmd := s.command(ctx, line)

@@ -35,7 +35,7 @@ func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	}
 	vault := commandLine(t, server, dir)
 	gl := m.Path + "/integrations/gl"
-	written := []string{"server_url=" + pod.URL(), "username=" + e2etest.User, "ca_cert=@ca.pem", "modules=GL,Accounts Payable", "timeout=10s"}
+	written := []string{"server_url=" + pod.URL(), "username=" + e2etest.User, "ca_cert=@ca.pem", "modules=GL,Accounts Payable", "timeout=40s"}
 
 	vault(true, append([]string{"write", gl, "password=@editor.txt"}, written...)...)
 	// The password is the same in each encoding that an editor may use.
@@ -45,7 +45,7 @@ func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password, "credential_version": 1})
 	vault(true, "patch", gl, "probes=GL=11.13.18.05/ledgersLOV?limit=1", "probes=AP=11.13.18.05/invoices?limit=1", "retry_attempts=1")
 	m.Read("integrations/gl").Want(http.StatusOK).Has(e2etest.Fields{
-		"timeout": 10, "retry_attempts": 1, "modules": []string{"GL", "AP"},
+		"timeout": 40, "retry_attempts": 1, "modules": []string{"GL", "AP"},
 		"probes": map[string]any{"GL": "11.13.18.05/ledgersLOV?limit=1", "AP": "11.13.18.05/invoices?limit=1"},
 	})
 	if got := vault(true, "read", "-field=password", m.Path+"/creds/gl"); got != password {

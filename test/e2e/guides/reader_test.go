@@ -146,7 +146,9 @@ func (r *reader) as(role string) e2etest.Mount {
 // shell returns a bash that runs the commands in a role, and answers a prompt with the password.
 func (r *reader) shell(ctx context.Context, role, commands string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", r.exports+commands)
-	cmd.Dir, cmd.Stdin, cmd.WaitDelay = r.dir, strings.NewReader(r.password+"\n"), time.Second
+	cmd.Dir = r.dir
+	cmd.Stdin = strings.NewReader(r.password + "\n")
+	cmd.WaitDelay = e2etest.WaitLimit
 	cmd.Env = r.environment(role)
 	return cmd
 }
