@@ -5,6 +5,7 @@ package sequences_test
 import (
 	"fmt"
 	"hash/crc32"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -109,7 +110,10 @@ func (w *world) createDisabled(rt *rapid.T) {
 	fields := w.creationFields(rt)
 	fields["disabled"] = true
 	w.put(rt, logical.UpdateOperation, fields, mounttest.User, "right")
-	w.ask(logical.PatchOperation, "integrations/gl", map[string]any{"disabled": false}, nil)
+
+	// The first check starts at once, and stores the entry. The engine would refuse a write that overlaps it as a conflict.
+	synctest.Wait()
+	w.mustAnswer(rt, logical.PatchOperation, "integrations/gl", map[string]any{"disabled": false}, nil)
 }
 
 func (w *world) creationFields(rt *rapid.T) map[string]any {
