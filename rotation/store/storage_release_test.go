@@ -1,7 +1,10 @@
 package store_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
@@ -14,7 +17,7 @@ import (
 // whose directory has rotated its own password, a retired password, and a hold.
 func TestStorageOfReleasesOpens(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5"} {
+	for _, commit := range []string{"511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19"} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			openRelease(t, "testdata/storage-"+commit+".json")
@@ -92,7 +95,7 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 // TestReleasedSettingsAndLockSurviveUpgrade checks what the mounts of d24cafb7 and later store beyond those of earlier releases.
 func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"d24cafb7", "26a7c401", "7e167ad5"} {
+	for _, commit := range []string{"d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19"} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			checkSettingsAndLock(t, "testdata/storage-"+commit+".json")
@@ -121,7 +124,7 @@ func checkSettingsAndLock(t *testing.T, file string) {
 // TestReleasedChangeByHandSurvivesUpgrade finishes a change of a password that began with a released commit.
 func TestReleasedChangeByHandSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"26a7c401", "7e167ad5"} {
+	for _, commit := range []string{"26a7c401", "7e167ad5", "a6eb7c19"} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			finishChangeByHand(t, "testdata/storage-"+commit+".json")
@@ -149,8 +152,18 @@ func finishChangeByHand(t *testing.T, file string) {
 
 func TestReleasedProbeSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
+	for _, commit := range []string{"7e167ad5", "a6eb7c19"} {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			checkProbe(t, "testdata/storage-"+commit+".json")
+		})
+	}
+}
+
+func checkProbe(t *testing.T, file string) {
+	t.Helper()
 	const probe = "11.13.18.05/erpintegrations?limit=1"
-	m, _ := openGolden(t, "testdata/storage-7e167ad5.json")
+	m, _ := openGolden(t, file)
 
 	opened := m.Read("status/probed")
 	checked := m.Put("check/probed", nil).Data
@@ -164,7 +177,17 @@ func TestReleasedProbeSurvivesUpgrade(t *testing.T) {
 
 func TestReleasedForbiddenModuleSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	m, _ := openGolden(t, "testdata/storage-7e167ad5.json")
+	for _, commit := range []string{"7e167ad5", "a6eb7c19"} {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			checkForbiddenModule(t, "testdata/storage-"+commit+".json")
+		})
+	}
+}
+
+func checkForbiddenModule(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
 
 	opened := m.Read("status/forbidden")
 	checked := m.Put("check/forbidden", nil).Data
@@ -175,6 +198,84 @@ func TestReleasedForbiddenModuleSurvivesUpgrade(t *testing.T) {
 	// The new simulator denies nothing, so a check sees that the privilege is back.
 	mounttest.AssertFields(t, "checked", checked, map[string]any{"state": "ok", "reason": "logged_in"})
 	mounttest.AssertFields(t, "checked, AP", moduleOf(checked, "AP"), map[string]any{"result": "accessible", "http_status": 200})
+}
+
+func TestReleasedExplanationsSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	const lockWords = "Locked by the help desk"
+	m, _ := openGolden(t, "testdata/storage-a6eb7c19.json")
+
+	// Oracle rejected a check with other words, and then a release with these.
+	mounttest.AssertFields(t, "the password", m.Read("status/explained"), map[string]any{
+		"state": "rejected", "held": true, "refused_logins": 2, "oracle_message": lockWords, "release_refused": true,
+	})
+	mounttest.AssertFields(t, "the token", m.Read("status/token"), map[string]any{"state": "rejected", "reason": "token_refused"})
+
+	for name, words := range map[string]string{
+		"explained": lockWords,
+		"token":     "The token's audience is wrong",
+		"forbidden": "You may not have the necessary roles and privileges",
+	} {
+		if advice := mounttest.AdviceOf(m.Read("status/" + name)); !strings.Contains(advice, words) {
+			t.Errorf("status/%s says %q, want %q in it", name, advice, words)
+		}
+	}
+}
+
+func TestReleasedFaultsSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	m, _ := openGolden(t, "testdata/storage-a6eb7c19.json")
+	report := m.Read("report")
+
+	// The signer failed twice. Of a directory's failures, only the first is stored.
+	for list, want := range map[string]time.Duration{"signers": 3 * time.Second, "directories": 0} {
+		row := rowOf(t, report, list, "down")
+		mounttest.AssertFields(t, list, row, map[string]any{"state": "unreachable"})
+
+		failures, _ := row["failures"].(map[string]any)
+		first, err := time.Parse(time.RFC3339, fmt.Sprint(failures["first_time"]))
+		mounttest.Must(t, err)
+		mounttest.AssertFields(t, list, failures, map[string]any{"last_time": mounttest.FormatTime(first.Add(want))})
+	}
+
+	// This directory's fault ended with the answer to a ping.
+	mounttest.AssertFields(t, "pinged", rowOf(t, report, "directories", "pinged"), map[string]any{"state": "unchecked", "failures": nil})
+}
+
+func TestReleasedMissedWindowSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	m, _ := openGolden(t, "testdata/storage-a6eb7c19.json")
+
+	opened := m.Read("status/window")
+	rotated := m.Put("rotate/window", nil).Data
+
+	// Five rotations failed, which stops them only because their window has closed.
+	mounttest.AssertFields(t, "opened", opened, map[string]any{"state": "ok", "severity": "warning", "reason": "rotation_stopped"})
+	mounttest.AssertFields(t, "rotated", rotated, map[string]any{"state": "ok", "severity": "ok", "credential_version": 2})
+}
+
+func TestReleasedInheritedLifetimeSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	m, _ := openGolden(t, "testdata/storage-a6eb7c19.json")
+
+	// The policy default had 60 days when the other was created.
+	for name, days := range map[string]int{"inherited": 60, "default": 90} {
+		mounttest.AssertFields(t, name, m.Read("policies/"+name), map[string]any{"password_max_age": days * 24 * 60 * 60})
+	}
+}
+
+// rowOf returns the named row in one of a report's lists.
+func rowOf(t *testing.T, report map[string]any, list, name string) map[string]any {
+	t.Helper()
+	rows, _ := mounttest.AsJSON(t, report)[list].([]any)
+	for _, row := range rows {
+		if fields, _ := row.(map[string]any); fields["name"] == name {
+			return fields
+		}
+	}
+
+	t.Fatalf("the report's %s are %v, want %s among them", list, rows, name)
+	return nil
 }
 
 // moduleOf returns what a status says about a module, or nil.

@@ -87,7 +87,7 @@ func start(t *testing.T) func(exchange) exchange {
 	t.Helper()
 	const password = "Correct-Horse-9"
 	users := []oraclesim.User{{Name: "ADMIN", Password: password, IdentityAdmin: true}}
-	for _, name := range []string{"API_GL", "API_A", "API_B", "API_C", "API_TOKEN"} {
+	for _, name := range []string{"API_GL", "API_A", "API_B", "API_C", "API_D", "API_TOKEN"} {
 		users = append(users, oraclesim.User{Name: name, Password: password})
 	}
 
@@ -104,8 +104,11 @@ func start(t *testing.T) func(exchange) exchange {
 	t.Cleanup(func() { b.Cleanup(context.Background()) })
 
 	scope, trust := application(t, sim)
+	gatewayURL, gatewayCA := gateway(t)
 	values := strings.NewReplacer("$POD", sim.URL(), "$ALIAS", strings.Replace(sim.URL(), "localhost", "127.0.0.1", 1), "$DOMAIN", sim.DomainURL(),
-		"$CA", strings.ReplaceAll(string(sim.CACertPEM()), "\n", `\n`), "$PASSWORD", password, "$SCOPE", scope)
+		"$CA", strings.ReplaceAll(string(sim.CACertPEM()), "\n", `\n`), "$PASSWORD", password, "$SCOPE", scope,
+		"$BARE_ALIAS", strings.Replace(sim.URL(), "https://localhost", "127.0.0.1", 1),
+		"$GATEWAY_URL", gatewayURL, "$GATEWAY_CA", strings.ReplaceAll(string(gatewayCA), "\n", `\n`))
 	return func(e exchange) exchange {
 		req := &logical.Request{Operation: e.Operation, Path: e.Path, Storage: config.StorageView, MountPoint: "oracle-financials/"}
 		if e.Data != nil {
