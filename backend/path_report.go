@@ -77,9 +77,10 @@ func pathReport(b *backend) *framework.Path {
 						Description: "Names of integrations deleted since the given revision.",
 					},
 					"sweep": {
-						Type:        framework.TypeMap,
-						Required:    true,
-						Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due.",
+						Type:     framework.TypeMap,
+						Required: true,
+						Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due. " +
+							"A report with nothing due counts as an empty sweep.",
 					},
 					"version": {Type: framework.TypeString, Required: true, Description: "Version of the plugin."},
 				})),
@@ -189,8 +190,14 @@ func addFailures(row map[string]any, fault account.Fault) {
 	}
 }
 
+// sweepHealth returns the state of the sweep. A report with nothing due counts as an empty sweep, because the agent then requests none, and
+// monitors watch the last sweep's times.
 func (b *backend) sweepHealth(now time.Time) map[string]any {
 	due, lag := b.sweeper.Backlog(now)
+	if due == 0 {
+		b.sweeper.RecordEmpty(now)
+	}
+
 	health := map[string]any{"due": due, "lag_seconds": seconds(lag)}
 	times := b.sweeper.Times()
 	addTimes(health, map[string]time.Time{"last_started_time": times.Started, "last_finished_time": times.Finished})

@@ -44,7 +44,7 @@ type mountLine struct {
 	Stale    string // the age of the data, if the mount cannot be read
 	Count    int
 	Version  string
-	Finished moment // when the engine's last sweep finished, which is long ago if nothing has been due
+	Finished moment // when the engine's last sweep finished
 	Due      int
 	Lag      string // the age of the oldest overdue task, or empty
 	Late     bool   // the lag is at least lateLag

@@ -73,6 +73,15 @@ func (s *Sweeper) awaitRunning(now time.Time) {
 	}
 }
 
+// RecordEmpty records a sweep that had nothing to do, unless one is running.
+func (s *Sweeper) RecordEmpty(now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.current == nil {
+		s.last = LastSweep{Started: now, Finished: now}
+	}
+}
+
 // Times returns when the last sweep started and finished.
 func (s *Sweeper) Times() LastSweep {
 	s.mu.Lock()
