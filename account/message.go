@@ -137,7 +137,7 @@ func (t messageInput) podReleaseNote() string {
 		return ""
 	}
 	return orRun("If the whole pod had an outage that is over",
-		t.Mount.Write("release", "server_url="+shell.Quote(t.Integration.ServerURL), countReset))
+		t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL), countReset))
 }
 
 // neverChecked returns the diagnosis for a password or token that has not been verified.

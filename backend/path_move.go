@@ -134,7 +134,7 @@ func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move
 
 // renewCommand returns the command that permits an expired move again.
 func renewCommand(name string, move store.Move) string {
-	fields := []string{"server_url=" + shell.Quote(move.From), "new_server_url=" + shell.Quote(move.To)}
+	fields := []string{"server_url=" + shell.Pod(move.From), "new_server_url=" + shell.Pod(move.To)}
 	if move.CACert != nil && *move.CACert == "" {
 		fields = append(fields, "new_ca_cert=")
 	} else if move.CACert != nil {

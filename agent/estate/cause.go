@@ -109,7 +109,7 @@ func PodAdvice(mount, serverURL, first string, reason account.Reason, released b
 			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
 				"a block of Vault's address, or a refresh. Change no password yet. When the pod accepts logins, test each user once. " +
 				"If that fails, or after a refresh, follow the runbook.",
-			Action: shell.Mount(mount).Write("release", "server_url="+shell.Quote(serverURL)), // it leaves out paused integrations
+			Action: shell.Mount(mount).Write("release", "server_url="+shell.Pod(serverURL)), // it leaves out paused integrations
 		}, true
 	case account.ReasonSetElsewhere:
 		return account.Advice{

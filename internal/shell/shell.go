@@ -23,6 +23,9 @@ func Quote(text string) string {
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
+// Pod is like Quote, for the URL of a pod. It omits https://, because mail filters replace links, even within a command.
+func Pod(serverURL string) string { return Quote(strings.TrimPrefix(serverURL, "https://")) }
+
 // A Mount is the path at which Vault runs the engine, with or without a slash at its end. Its methods return vault commands for a path
 // below the mount. They quote the path, but not the fields, which have the form key=value.
 type Mount string

@@ -129,11 +129,12 @@ func checkEnds(t *testing.T, story story, messages []receiver.Message) {
 }
 
 var (
-	command     = regexp.MustCompile(`\b(vault (read|write|patch|list)|oracle-financials-agent [a-z-]+) `)
-	commandLine = regexp.MustCompile(`(?m)^ +(vault|oracle-financials-agent|\(printf) `)
-	quotation   = regexp.MustCompile(`Oracle says: "[^"]*"\.|\(HTTP 400: [^)]*\)`)
-	randomAlias = regexp.MustCompile(`vault-fin-[\w-]+`)
-	machineTime = regexp.MustCompile(`\dT\d\d:\d\d:\d\dZ`)
+	command       = regexp.MustCompile(`\b(vault (read|write|patch|list)|oracle-financials-agent [a-z-]+) `)
+	commandLine   = regexp.MustCompile(`(?m)^ +(vault|oracle-financials-agent|\(printf) `)
+	linkInCommand = regexp.MustCompile(`(?m)^ {4}\S.*://`)
+	quotation     = regexp.MustCompile(`Oracle says: "[^"]*"\.|\(HTTP 400: [^)]*\)`)
+	randomAlias   = regexp.MustCompile(`vault-fin-[\w-]+`)
+	machineTime   = regexp.MustCompile(`\dT\d\d:\d\d:\d\dZ`)
 )
 
 // checkMail checks that a mail is short, has at most one command on a line of its own, and shows its times for people.
@@ -147,6 +148,9 @@ func checkMail(t *testing.T, mail mailbox.Message) {
 	commands := len(command.FindAllString(mail.Body, -1))
 	if commands > 1 || commands != len(commandLine.FindAllString(mail.Body, -1)) {
 		t.Errorf("%s has %d commands, or one within a sentence", subject, commands)
+	}
+	if linkInCommand.MatchString(mail.Body) {
+		t.Errorf("%s has a link in its command, which mail filters would replace", subject)
 	}
 	if machineTime.MatchString(mail.Body) {
 		t.Errorf("%s has a time for programs", subject)
