@@ -31,6 +31,7 @@ type diagnosis struct {
 	notes  []string // other repairs and other problems, the most important first
 
 	guidedStep string // what a person has to do with guided, unless that is repairStep
+	mayBeLock  bool   // an unlock alone may be the repair
 }
 
 // because returns a diagnosis with a cause, and nothing to do yet.
@@ -99,6 +100,9 @@ const (
 	reminderStep = "Change it with this command, before you do anything in Fusion."
 )
 
+// unlockToo follows the step of change-password if an unlock alone may be the repair.
+const unlockToo = "It also leads through an unlock."
+
 // withoutAgent begins the warning that has the repair for people who cannot run change-password.
 const withoutAgent = "Without the agent: "
 
@@ -112,6 +116,7 @@ func WarningsForAgent(warnings []string) []string {
 func (d diagnosis) advice() Advice {
 	// If change-password leads through the repair, it becomes the action, and the manual repair a warning.
 	var warnings []string
+	offersUnlock := d.guided != "" && d.guidedStep == "" && d.mayBeLock
 	if d.guided != "" {
 		if d.action != "" {
 			warnings = append(warnings, withoutAgent+d.step+" "+orRun("To store the password", d.action))
@@ -134,8 +139,11 @@ func (d diagnosis) advice() Advice {
 		}
 	}
 
-	// The quotation is counted only from here, so that no server's text can displace a caution.
+	// The quotation and the unlock are counted only from here, so that they displace no caution.
 	causes = append(causes, d.quote)
+	if offersUnlock {
+		notes = append(notes, unlockToo)
+	}
 	for _, note := range sentences(d.notes) {
 		hasCommand := strings.Contains(note, runs)
 		if fits(note) && !hasCommand {

@@ -107,6 +107,9 @@ func (o Owner) deniedPassword(d lockout.Decision, side Side, writeWith func(fiel
 	return Denied(d) + store
 }
 
+// Release returns the command that logs in with the stored password of one of the owner's accounts, with shell.AnyMount for the mount.
+func (o Owner) Release(side Side) string { return o.target(side).release() }
+
 // statusAdvice returns the end of a sentence that refers to the owner's status, which has the next step.
 func (o Owner) statusAdvice() string {
 	return "; for the next step, run `" + shell.AnyMount.Read(o.StatusPath()) + "`"

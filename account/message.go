@@ -107,7 +107,7 @@ func (t messageInput) inARow(d diagnosis) diagnosis {
 	case t.passwordEnded():
 		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).caution(inARowCause)
 	case t.record.Login == LoginRefused && !t.managed() && !t.verdict.byToken:
-		return t.byHand(d, resetCount+", and enter the valid password", t.target().adopt(countReset)).caution(inARowCause)
+		return t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset)).caution(inARowCause)
 	}
 	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).caution(inARowCause)
 	d.notes = slices.Concat([]string{orRun("If another password is valid", t.target().reconcile("action=adopt", "password=@FILE", countReset))}, d.notes)

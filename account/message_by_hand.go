@@ -14,6 +14,7 @@ import (
 
 const (
 	setAndStore = "set a new password in Fusion, and store it"
+	enterValid  = "enter the valid password, or nothing if it is unknown" // the error for an empty one names the release
 	resetCount  = "unlock the account or sign in once with the right password"
 )
 
@@ -40,6 +41,8 @@ func (t messageInput) byHand(d diagnosis, steps, action string) diagnosis {
 	default:
 		restart = Paragraph(t.unlockWait(), restart)
 	}
+
+	d.mayBeLock = t.record.Login == LoginRefused && !t.passwordEnded()
 	return t.orGuided(d.do(sentence(t.stopPrograms()+", "+steps)+" "+restart+".", action))
 }
 

@@ -147,7 +147,7 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 		stopped := t.whileStopped(d, first+"rotate the password", "")
 		return t.rotated(d, stopped.step).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
-		return t.orRotated(t.byHand(d, first+"enter the valid password", t.target().adopt()).note(right))
+		return t.orRotated(t.byHand(d, first+enterValid, t.target().adopt()).note(right))
 	case t.Ledger.ReleaseMayLock():
 		return t.askForPassword(d, first)
 	}

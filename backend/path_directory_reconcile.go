@@ -54,13 +54,12 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	}
 
 	// Any other release logs in with the current password, as use_current does.
-	options := account.ReconcileOptions{Statement: account.UseCurrent}
+	options := account.ReconcileOptions{Statement: account.UseCurrent, Side: account.SideCurrent}
 	if !isRelease {
-		if options, err = statementOf(req.fields); err != nil {
+		if options, err = statementOf(req.fields, owner, account.SideCurrent); err != nil {
 			return nil, err
 		}
 	}
-	options.Side = account.SideCurrent
 	options.Actor = req.actor
 	dateRemark, err := b.applyStatement(ctx, owner, options, directory.Entry.URL)
 	if err != nil {

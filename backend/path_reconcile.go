@@ -143,13 +143,13 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 		return nil, usererror.New(usererror.NoPassword,
 			"this integration has no password to reconcile: to give it one again, run `vault patch MOUNT/integrations/%s password=@FILE`", req.name)
 	}
-	options, err := statementOf(req.fields)
+
+	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
+	options, err := statementOf(req.fields, owner, side)
 	if err != nil {
 		return nil, err
 	}
-	options.Side = side
 	options.Actor = req.actor
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	dateRemark, err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL)
 	if err != nil {
 		return nil, err
@@ -210,20 +210,25 @@ func reconcileSide(f fields) (account.Side, error) {
 }
 
 // statementOf parses the action and password fields, with which an operator tells the engine which password is valid.
-func statementOf(f fields) (account.ReconcileOptions, error) {
+func statementOf(f fields, owner account.Owner, side account.Side) (account.ReconcileOptions, error) {
 	action := get(f, "action", "")
 	sent := get(f, "password", "")
 	for _, statement := range account.Statements() {
 		if action != string(statement) {
 			continue
 		}
-		if adopt := statement == account.Adopt; adopt != (sent != "") {
-			return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password, and no other action accepts it")
+
+		switch adopt := statement == account.Adopt; {
+		case adopt && sent == "":
+			return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password: to log in with the stored one instead, run `%s`; "+
+				"if that is wrong and nobody knows the valid one, set a new password in Fusion, and send that", owner.Release(side))
+		case !adopt && sent != "":
+			return account.ReconcileOptions{}, usererror.BadRequest("password is allowed only with action=adopt")
 		}
 		if err := input.CheckSecret("password", sent); err != nil {
 			return account.ReconcileOptions{}, err
 		}
-		return account.ReconcileOptions{Statement: statement, Password: secret.New(sent)}, nil
+		return account.ReconcileOptions{Statement: statement, Side: side, Password: secret.New(sent)}, nil
 	}
 
 	return account.ReconcileOptions{}, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))

@@ -215,3 +215,20 @@ func TestCheckSeesWritesOfAnotherProcess(t *testing.T) {
 	mounttest.AssertFields(t, "checked by the first process", m.Check(), map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "its status", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2})
 }
+
+func TestEmptyPasswordNamesTheRelease(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addDomain(m)
+		m.Patch("integrations/gl", map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		before := m.Logins()
+
+		for side, want := range map[string]string{"current": "reconcile/gl action=release", "standby": "account=standby action=release"} {
+			got := m.Refused(400, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "account": side, "password": ""})
+			if !strings.Contains(got, want) {
+				m.T.Errorf("the error is %q, want %q in it", got, want)
+			}
+		}
+		m.AssertLogins(before)
+	})
+}

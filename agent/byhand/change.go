@@ -1,4 +1,4 @@
-// Package byhand leads a person through the change of a password in Fusion, for the command change-password.
+// Package byhand leads a person through the change of a password or an unlock in Fusion, for the command change-password.
 //
 // The integration is disabled while Fusion and Vault may have different passwords, so that no application can lock the account. Its
 // checks are paused for the same reason. All progress is kept in Vault, so anybody can continue a change that was interrupted.
@@ -26,7 +26,7 @@ type change struct {
 	verified bool // Oracle has accepted the stored password in this run
 	enabled  bool // this run has enabled the integration
 
-	sawRefusalOrLock bool // the status has shown a refusal or a lock, or a login of this run has met one
+	sawRefusalOrLock bool // the status, a login of this run or the answer keep has shown a refusal or a lock
 
 	locked   bool      // the directory has shown a lock, and the wait after its unlock has not begun
 	waitEnds time.Time // until when Oracle may refuse the right password after an unlock, or zero
@@ -112,7 +112,7 @@ const openFusion = "Open the user in Fusion (Tools > Security Console > Users), 
 func (c *change) resume(ctx context.Context) (step, error) {
 	if end := c.storedWaitEnd(); !end.IsZero() && !c.refusedSince(end) {
 		c.waitEnds = end
-		c.person.Step("4. Verify the password that is stored in Vault")
+		c.person.Step(verifyStep)
 		return c.awaitUnlock, nil
 	}
 
@@ -187,31 +187,50 @@ func cachedFor(s estate.Status, now time.Time) time.Duration {
 	return left + lastRequests
 }
 
-// setInFusion waits until the person has set the password.
-func (c *change) setInFusion(ctx context.Context) (step, error) {
+// setInFusion says what to do in Fusion.
+func (c *change) setInFusion(context.Context) (step, error) {
 	c.noteRefusalOrLock()
 
-	c.person.Step("3. Set the password in Fusion")
+	c.person.Step("3. Unlock the user or set the password in Fusion")
 	how := "with Reset Password"
 	if c.status.View.MustChange { // Oracle may demand another change after an administrator's reset
-		how = "by signing in as that user"
+		how = "by signing in as that user, after Reset Password if nobody knows the old one"
 	}
-	c.sayf("Give %s a new password %s, unless it has a valid one that you want to store. Unlock the user if it is locked.", c.entry.Username, how)
+	if !c.storedPasswordEnded() {
+		c.sayf("If %s is only locked or inactive, unlock or activate the user, and answer keep. That tests the password in Vault, "+
+			"which you need not know.", c.entry.Username)
+	}
+	c.sayf("To change the password, give %s a new one %s, unless it has a valid one that you want to store. "+
+		"Unlock or activate the user if necessary, and answer done.", c.entry.Username, how)
 	if c.sawRefusalOrLock {
-		c.sayf("Then sign in to Fusion once with that password, so that Oracle counts failed logins from 0 again.")
+		c.sayf("If you set a password, sign in to Fusion once with it, so that Oracle counts failed logins from 0 again.")
 	}
+	return c.awaitFusion, nil
+}
 
-	answer, err := c.choose(ctx, "Is that done?", "done", "quit")
-	if answer != "done" {
+// storedPasswordEnded reports whether the directory shows that the stored password has expired or was replaced.
+func (c *change) storedPasswordEnded() bool {
+	s := c.status
+	return s.View.Expired || s.View.MustChange || (s.PasswordReplaced != nil && *s.PasswordReplaced)
+}
+
+// awaitFusion waits until the person has finished in Fusion.
+func (c *change) awaitFusion(ctx context.Context) (step, error) {
+	answer, err := c.choose(ctx, "Is that done?", "done", "keep", "quit")
+	if err != nil || answer == "quit" {
 		return c.decide, err
 	}
 
-	if c.refresh(ctx) == nil && !c.status.Disabled { // after an error, the write of the password offers a retry
+	if c.refresh(ctx) == nil && !c.status.Disabled { // after an error, the next request offers a retry or ends the run
 		c.sayf("Somebody has enabled %s meanwhile, so it is being disabled again. Applications may have locked the user.", c.name)
 		return c.withdraw, nil
 	}
 
 	c.noteRefusalOrLock()
+	if answer == "keep" {
+		return c.keep, nil
+	}
+
 	c.setAt = c.now()
 	if c.sawRefusalOrLock || c.resumed { // the password may have been set before this run, so askHistory asks for its date
 		c.setAt = time.Time{}

@@ -177,6 +177,10 @@ func (f *fixture) next() (string, error) {
 			mounttest.Must(f.T, f.pod.Lock(user))
 		case "UNLOCK":
 			mounttest.Must(f.T, f.pod.Unlock(user))
+		case "ACTIVATE":
+			mounttest.Must(f.T, f.pod.Enable(user))
+		case "NOTHING":
+			return "", nil
 		case "COLLEAGUE-ENABLES":
 			f.Patch("integrations/gl", fields{"disabled": false})
 		default:

@@ -85,15 +85,12 @@ func (c *change) menu(ctx context.Context, options ...option) (step, error) {
 	return options[slices.Index(words, answer)].next, nil
 }
 
-// askPassword asks until the same password was entered twice.
+// askPassword asks until the same password was entered twice, or none.
 func (c *change) askPassword(ctx context.Context) (secret.Value, error) {
 	for {
 		first, err := c.person.AskSecret(ctx, "Password:")
-		if err != nil {
+		if err != nil || first.IsZero() {
 			return secret.Value{}, err
-		}
-		if first.IsZero() {
-			continue
 		}
 
 		second, err := c.person.AskSecret(ctx, "Once more:")

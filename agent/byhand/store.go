@@ -20,6 +20,10 @@ func (c *change) enter(ctx context.Context) (next step, err error) {
 	c.replaces = c.status.Version
 	c.verified = false
 	c.password, err = c.askPassword(ctx)
+	if err == nil && c.password.IsZero() {
+		c.sayf("You entered no password. To test the one in Vault, answer keep. To enter another, answer done.")
+		return c.awaitFusion, nil
+	}
 	return c.storeVerified, err
 }
 

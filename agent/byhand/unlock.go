@@ -42,8 +42,8 @@ func (c *change) askUnlock(ctx context.Context) error {
 	if c.unlockDelay > time.Minute {
 		period = fmt.Sprintf("%.0f minutes", math.Ceil(c.unlockDelay.Minutes()))
 	}
-	c.sayf("Oracle can reject the right password of a user who was just unlocked.")
-	unlocked, err := c.confirm(ctx, "Did somebody unlock the user in the last "+period+"?")
+	c.sayf("Oracle can reject the right password of a user who was just unlocked or activated.")
+	unlocked, err := c.confirm(ctx, "Did somebody unlock or activate the user in the last "+period+"?")
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
+// verifyStep is the title of the fourth step if no password has to be entered.
+const verifyStep = "4. Verify the password that is stored in Vault"
+
+// keep tests the stored password, unless Oracle is expected to refuse it.
+func (c *change) keep(context.Context) (step, error) {
+	c.person.Step(verifyStep)
+	c.sawRefusalOrLock = true // the person may have ended a lock that no check has met
+
+	if c.storedPasswordEnded() {
+		c.sayf("The directory has shown that this password has expired or was replaced, so an unlock is not enough: choose change.")
+		return c.decide, nil
+	}
+	return c.askAndTest, nil
+}
+
 // decide asks what to do while the integration is disabled, and its stored password is not verified.
 func (c *change) decide(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {

@@ -32,9 +32,11 @@ const (
 const changeHelp = `Leads you through changing a password in Fusion by hand, so that no application locks the account
 with the old one. It disables the integration, waits until applications have dropped the password,
 and tells you when to set the new one. It then stores that, and enables the integration when Oracle
-has accepted a login. Applications get no credential in between. Use it too after you have unlocked
-a user, or if somebody has already changed the password. After an unlock it waits for the policy's
-unlock_delay before it logs in.
+has accepted a login. Applications get no credential in between. Use it too if somebody has already
+changed the password.
+
+It also leads through an unlock, for which you need no password: answer keep in step 3. After an
+unlock it waits for the policy's unlock_delay before it logs in.
 
 The last line says what applications get. If you interrupt the command, the integration stays
 disabled, and running it again continues. It stops after 24h, or after the time in --timeout.

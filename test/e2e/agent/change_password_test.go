@@ -223,7 +223,7 @@ func TestMainJobWithoutDirectory(t *testing.T) {
 
 	d := startPasted(m, m.Token(e2etest.OperatorPolicy, false), strings.TrimSpace(commands[0]))
 	d.answer("(yes/no)", "yes", " left", "") // a stray Enter does not end the wait
-	d.screen.await(t, "(done/quit)")
+	d.screen.await(t, "(done/keep/quit)")
 	password := e2etest.ChangeInOracle(t, pod, e2etest.User)
 	e2etest.Pause(t, 6*time.Second) // long enough for each program to lock the account
 	d.answer("", "done", "Password:", password, "Once more:", password)
@@ -244,7 +244,7 @@ func TestChangePasswordIsInterruptedAtEachStep(t *testing.T) {
 	t.Parallel()
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	password := e2etest.NewPassword()
-	steps := []string{"(yes/no)", "yes", " left", "skip", "(done/quit)", "done", "Password:", password, "Once more:", password}
+	steps := []string{"(yes/no)", "yes", " left", "skip", "(done/keep/quit)", "done", "Password:", password, "Once more:", password}
 
 	ctrlC := func(d *dialogue) { fmt.Fprint(d.keyboard, "\x03") }
 	terminate := func(d *dialogue) { e2etest.MustDo(t, d.cmd.Process.Signal(syscall.SIGTERM)) }
@@ -291,7 +291,7 @@ func TestChangePasswordAfterUnlockWithEarlierDate(t *testing.T) {
 	d := startChange(m)
 	d.answer("(yes/no)", "yes", " left", "skip")
 	e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
-	d.answer("(done/quit)", "done", "Password:", password, "Once more:", password, "YYYY-MM-DD)", date, "unlock the user", "yes")
+	d.answer("(done/keep/quit)", "done", "Password:", password, "Once more:", password, "YYYY-MM-DD)", date, "Did somebody unlock", "yes")
 
 	d.wantEnd(0, served)
 	m.Read("status/gl").Has(e2etest.Fields{"state": "ok", "password_set_time": date + "T00:00:00Z"})
@@ -324,7 +324,7 @@ func TestChangePasswordTakesPasteWithLineBreak(t *testing.T) {
 	t.Parallel()
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	d := startChange(m)
-	d.answer("(yes/no)", "y", " left", "skip", "(done/quit)", "y")
+	d.answer("(yes/no)", "y", " left", "skip", "(done/keep/quit)", "y")
 
 	password := e2etest.ChangeInOracle(t, pod, e2etest.User)
 	for _, prompt := range []string{"Password:", "Once more:"} {
@@ -367,7 +367,7 @@ func TestChangePasswordWithShortToken(t *testing.T) {
 			d.answer("(yes/no)", "yes", " left", "skip")
 			password := e2etest.ChangeInOracle(t, pod, e2etest.User)
 			e2etest.Pause(t, ttl+time.Second)
-			d.answer("(done/quit)", "done", "Password:", password, "Once more:", password)
+			d.answer("(done/keep/quit)", "done", "Password:", password, "Once more:", password)
 			d.wantEnd(0, served)
 			if warned := strings.Contains(d.screen.String(), "Vault token"); warned != tt.warned {
 				t.Errorf("the screen mentions the token: %t, want %t", warned, tt.warned)

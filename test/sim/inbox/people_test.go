@@ -5,6 +5,7 @@ package inbox_test
 import (
 	"context"
 	"io"
+	"net/http"
 	"strings"
 	"time"
 
@@ -23,7 +24,7 @@ const newPassword = "Fresh-Horse-27"
 type operator struct {
 	site     *site
 	user     string
-	password string // the new one
+	password string // the new one, or empty if the operator only unlocks the user
 
 	leaves   bool // the terminal is closed after the step in Fusion
 	unlocked bool
@@ -38,6 +39,19 @@ func (s *site) changePassword(m receiver.Message, n int, leaves bool) int {
 
 	s.pass(10 * time.Minute)
 	return s.runChangePassword(n, newPassword, leaves)
+}
+
+// unlock is like changePassword, for an operator who knows no password and sets none.
+func (s *site) unlock(m receiver.Message, n int) {
+	s.T.Helper()
+	if commandOf(m) != shell.Mount(mountPath).ChangePassword(nameOf(n)) || !strings.Contains(m.Text, "unlock") {
+		s.T.Errorf("the mail %q offers %q, want change-password for an unlock", m.Text, commandOf(m))
+	}
+
+	s.pass(10 * time.Minute)
+	if code := s.runChangePassword(n, "", false); code != 0 {
+		s.T.Errorf("change-password has ended with %d, want 0", code)
+	}
 }
 
 func (s *site) runChangePassword(n int, password string, leaves bool) int {
@@ -55,6 +69,20 @@ func (s *site) paste(m receiver.Message) {
 
 	s.pass(10 * time.Minute)
 	s.Ok(command.Operation, command.Path, command.Fields)
+}
+
+// pasteWithoutPassword enters nothing at the prompt of a mail's command, and runs the command that its error names.
+func (s *site) pasteWithoutPassword(m receiver.Message) {
+	s.T.Helper()
+	command, _ := mounttest.ParseCommand(commandOf(m))
+	if command.Secret == "" {
+		s.T.Fatalf("the mail %q offers %q, want a command that asks for a password", m.Title, commandOf(m))
+	}
+
+	command.Fields[command.Secret] = ""
+	_, next, _ := strings.Cut(s.Refused(http.StatusBadRequest, command.Operation, command.Path, command.Fields), "`")
+	next, _, _ = strings.Cut(next, "`")
+	s.paste(receiver.Message{Title: m.Title, Action: next})
 }
 
 // commandOf returns the command that a mail shows.
@@ -98,6 +126,9 @@ func (o *operator) workInFusion() (string, error) {
 	if state.Locked {
 		s.must(s.pod.Unlock(o.user))
 		o.unlocked = true
+	}
+	if o.password == "" {
+		return "keep", nil
 	}
 	if !s.pod.HasPassword(o.user, o.password) {
 		s.must(s.pod.SetPassword(o.user, o.password))

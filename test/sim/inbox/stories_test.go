@@ -45,6 +45,7 @@ var stories = []story{
 	{name: "eleven-expire", mails: 2, play: elevenExpire},
 	{name: "pod-released", mails: 7, critical: 4, unrepaired: true, play: podReleased},
 	{name: "refusal", mails: 2, critical: 1, play: refusal},
+	{name: "one-refused-with-domain", mails: 2, critical: 1, play: oneRefusedWithDomain},
 	{name: "lock-with-domain", mails: 2, critical: 1, play: lockWithDomain},
 	{name: "four-locks", mails: 8, critical: 4, play: fourLocks},
 	{name: "pair-with-copies", mails: 2, play: pairWithCopies},
@@ -201,6 +202,16 @@ func podRefusesWithDomain(s *site) {
 	s.refuseEverybody()
 }
 
+// oneRefusedWithDomain lets the pod refuse one user for a while, which its identity domain does not explain.
+func oneRefusedWithDomain(s *site) {
+	s.installWithDomain()
+	fault := refusesLogins
+	fault.User = userOf(1)
+	s.failFor(70*time.Minute, fault)
+	s.pasteWithoutPassword(s.received()[0])
+	s.pass(10 * time.Minute)
+}
+
 func podRefusesAfterThreeRefused(s *site) {
 	s.install(nil)
 	for n := 1; n <= 3; n++ {
@@ -232,7 +243,7 @@ func lockRepaired(s *site) {
 	s.keepLocks()
 	s.install(nil)
 	s.lock(1)
-	s.changePassword(s.awaitMail(time.Hour), 1, false)
+	s.unlock(s.awaitMail(time.Hour), 1)
 	s.pass(3 * time.Hour)
 }
 
