@@ -12,6 +12,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding/charmap"
+
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -23,6 +25,8 @@ const (
 	maxEcho = 20 * maxDetail
 	// echoPrefix is how many characters from the beginning of a secret count as an echo, because servers shorten what they repeat.
 	echoPrefix = 12
+	// minEcho is the fewest characters of a secret that count as an echo if the others have changed. Fewer would match ordinary texts.
+	minEcho = 5
 )
 
 // Redacted replaces a whole message that contains a credential. If only the credential were masked, a reader could guess it
@@ -45,16 +49,38 @@ func sanitize(text string, auth credential) string {
 // quotable is like sanitize, for the text of an error, which becomes part of the engine's own messages. It also looks for a secret
 // that the server has altered, and replaces backticks, which mark a command in those messages.
 func quotable(text string, auth credential) string {
+	line := oneLine(text)
 	var altered []string
 	for _, form := range auth.forms() {
 		prefix := fmt.Sprintf("%.*s", echoPrefix, form)
+		if !isASCII(prefix) && containsRecoded(line, prefix) {
+			return Redacted
+		}
 		altered = append(altered, prefix, strings.ToLower(form), strings.ToUpper(form))
 	}
 
-	if containsAny(oneLine(text), altered) {
+	if containsAny(line, altered) {
 		return Redacted
 	}
 	return strings.ReplaceAll(sanitize(text, auth), "`", "'")
+}
+
+// containsRecoded reports whether line contains a password whose characters outside ASCII the server has changed, because it reads or
+// writes another character set.
+func containsRecoded(line, password string) bool {
+	latin1, _ := charmap.ISO8859_1.NewDecoder().String(password) // both decoders accept every byte
+	windows, _ := charmap.Windows1252.NewDecoder().String(password)
+	if containsAny(line, []string{latin1, windows}) {
+		return true
+	}
+
+	// In any other case, look for the rest of the password. An escape such as \u00c3\u00bc has 12 characters.
+	bare := stripSpace(password)
+	if len(nonASCII.ReplaceAllString(bare, "")) < minEcho {
+		return false
+	}
+	rest := regexp.MustCompile("(?i)" + nonASCII.ReplaceAllString(regexp.QuoteMeta(bare), ".{0,12}"))
+	return slices.ContainsFunc(readings(line), rest.MatchString)
 }
 
 // oneLine removes unprintable characters, collapses white space and truncates text to maxEcho characters.
@@ -87,20 +113,27 @@ func oneLine(text string) string {
 // containsSecret reports whether line contains a secret of the credential.
 func containsSecret(line string, auth credential) bool { return containsAny(line, auth.forms()) }
 
-// containsAny reports whether line contains one of the forms. It undoes up to two layers of escaping, and ignores white space because
-// servers wrap long tokens.
+// containsAny reports whether a reading of line contains one of the forms.
 func containsAny(line string, forms []string) bool {
 	if len(forms) == 0 {
 		return false
 	}
-	for _, reading := range withUnescaped(withUnescaped([]string{line})) {
-		bare := stripSpace(reading)
-		if slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(bare, stripSpace(form)) }) {
+	for _, reading := range readings(line) {
+		if slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(reading, stripSpace(form)) }) {
 			return true
 		}
 	}
 
 	return false
+}
+
+// readings returns line with up to two layers of escaping undone. They have no white space, because servers wrap long tokens.
+func readings(line string) []string {
+	all := withUnescaped(withUnescaped([]string{line}))
+	for i, reading := range all {
+		all[i] = stripSpace(reading)
+	}
+	return all
 }
 
 // forms returns the credential's secrets in clear text and in the encodings in which they may be sent.
@@ -129,6 +162,7 @@ func (c credential) forms() []string {
 }
 
 var (
+	nonASCII        = regexp.MustCompile(`[[:^ascii:]]`)
 	percentEscapes  = regexp.MustCompile(`(?:%[0-9A-Fa-f]{2})+`)
 	backslashEscape = regexp.MustCompile(`\\(?:u[0-9A-Fa-f]{4}|x[0-9A-Fa-f]{2}|.)`)
 )
