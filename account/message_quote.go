@@ -3,6 +3,7 @@ package account
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -10,6 +11,9 @@ import (
 
 // This file quotes the words with which Oracle has explained a 401 or 403. No decision reads them, because a text such as "2 attempts
 // remain until the account is locked" cannot be classified safely.
+
+// opensQuote precedes Oracle's words in a message. They end at the next quotation mark.
+const opensQuote = `Oracle says: "`
 
 // Quote returns the sentence that quotes Oracle's explanation, or "" if there is none.
 func Quote(explanation string) string {
@@ -19,15 +23,38 @@ func Quote(explanation string) string {
 	case oracle.Redacted:
 		return "Oracle's explanation is not shown, because it repeats a credential."
 	}
-	return `Oracle says: "` + strings.TrimSuffix(strings.ReplaceAll(explanation, `"`, "'"), ".") + `".`
+	return opensQuote + strings.TrimSuffix(strings.ReplaceAll(explanation, `"`, "'"), ".") + `".`
 }
 
-// QuoteForbidden is like Quote, for the explanations of the modules that return 403.
+// QuotedIn returns the words of the first Quote in a message, or "" if it has none.
+func QuotedIn(message string) string {
+	_, rest, _ := strings.Cut(message, opensQuote)
+	words, _, _ := strings.Cut(rest, `"`)
+	return words
+}
+
+// SameExplanation reports whether two explanations differ only in words that contain one of the names, or a digit, as a request ID does.
+func SameExplanation(a, b string, names ...string) bool {
+	varies := func(word string) bool {
+		inWord := func(name string) bool { return name != "" && strings.Contains(word, strings.ToLower(name)) }
+		return strings.ContainsFunc(word, unicode.IsDigit) || slices.ContainsFunc(names, inWord)
+	}
+	fixedWords := func(text string) []string { return slices.DeleteFunc(strings.Fields(strings.ToLower(text)), varies) }
+
+	return slices.Equal(fixedWords(a), fixedWords(b))
+}
+
+// QuoteForbidden is like Quote, for the explanations of the modules that return 403. It quotes each explanation once.
 func QuoteForbidden(findings []oracle.Finding) string {
+	var quoted []oracle.Finding
 	var quotes []string
 	for _, f := range findings {
-		if quote := Quote(f.Detail); f.Result == oracle.NoPrivilege && !slices.Contains(quotes, quote) {
-			quotes = append(quotes, quote)
+		same := func(earlier oracle.Finding) bool {
+			return SameExplanation(f.Detail, earlier.Detail, oracle.ResourceName(f.Probe), oracle.ResourceName(earlier.Probe))
+		}
+		if f.Result == oracle.NoPrivilege && f.Detail != "" && !slices.ContainsFunc(quoted, same) {
+			quoted = append(quoted, f)
+			quotes = append(quotes, Quote(f.Detail))
 		}
 	}
 	return Paragraph(quotes...)

@@ -72,17 +72,19 @@ func Gather[T any](problems []T, began func(T) time.Time) (series [][]T, rest []
 	return series, rest
 }
 
+// An Explanation holds what Oracle has said about the rejected user of the integration with the given name.
+type Explanation struct{ Name, Username, Words string }
+
 // WithQuote returns the message of PodAdvice, followed by what Oracle has said about the first member for which it has said anything.
-// The function said returns a member's name and Oracle's words.
-func WithQuote[T any](message string, members []T, said func(T) (name, words string)) string {
-	quoted := ""
+func WithQuote[T any](message string, members []T, said func(T) Explanation) string {
+	var quoted Explanation
 	for _, member := range members {
-		switch name, words := said(member); {
-		case words == "" || words == quoted:
-		case quoted == "":
-			quoted = words
-			message += " For " + name + ", " + account.Quote(words)
-		default:
+		switch e := said(member); {
+		case e.Words == "":
+		case quoted.Words == "":
+			quoted = e
+			message += " For " + e.Name + ", " + account.Quote(e.Words)
+		case !account.SameExplanation(e.Words, quoted.Words, e.Username, quoted.Username):
 			return message + " Its words differ for others, so read their status first."
 		}
 	}

@@ -107,7 +107,7 @@ func (p Problem) Advice(whole Rejections) (advice account.Advice, forAll bool) {
 	shared := len(p) > 1 && p.Shared()
 	podAdvice, isRefusal := PodAdvice(first.Mount, first.ServerURL, first.Name, first.Reason, p.released() || cause.released())
 	if isRefusal && (shared || cause != nil) {
-		podAdvice.Message = WithQuote(podAdvice.Message, p, func(s Status) (string, string) { return s.Name, s.OracleMessage })
+		podAdvice.Message = WithQuote(podAdvice.Message, p, func(s Status) Explanation { return Explanation{s.Name, s.Username, s.OracleMessage} })
 		return podAdvice, shared || !slices.ContainsFunc(p, func(s Status) bool { return whole.causeOf(s) == nil })
 	}
 

@@ -41,7 +41,7 @@ func (p *planner) announcedEntry(i Incident, baseID string) Entry {
 	if before.isReminder() && !aboutExpiry {
 		e.Thread = ""
 	}
-	e.Title = e.titleAfter(before, i.Title, i.Severity)
+	e.Title, e.Quotation = e.subjectAfter(before, i.Title, i.quotation(), i.Severity)
 
 	e.Fingerprint = fingerprint
 	e.State = i.State
@@ -67,15 +67,16 @@ func (p *planner) announcedEntry(i Incident, baseID string) Entry {
 
 // repeat adds a reminder for an open incident.
 func (p *planner) repeat(i Incident) {
-	// During a repair, the reminder keeps the title of the problem that is being repaired.
-	e := p.ledger.Entries[i.Key]
-	if e.continuedBy(i) {
-		i.Title = e.Title
-	}
-
-	e = e.markRepeated(i, p.now)
+	e := p.ledger.Entries[i.Key].markRepeated(i, p.now)
 	p.ledger.Entries[i.Key] = e
-	p.messages = append(p.messages, messageOf(i, receiver.Reminder, p.reminderID(e), e.thread(), p.now))
+
+	// During a repair, the reminder keeps the subject of the problem that is being repaired.
+	m := messageOf(i, receiver.Reminder, p.reminderID(e), e.thread(), p.now)
+	if e.continuedBy(i) {
+		m.Title = e.Title
+		m.Quotation = e.Quotation
+	}
+	p.messages = append(p.messages, m)
 }
 
 // reminderID returns the ID of a reminder. It holds the time instead of a count, which would start over if the ledger is lost, because
@@ -111,6 +112,7 @@ func messageOf(i Incident, kind receiver.Kind, id, thread string, now time.Time)
 		Kind:           kind,
 		Severity:       i.Severity,
 		Title:          i.Title,
+		Quotation:      i.quotation(),
 		Text:           i.Text,
 		Action:         i.Action,
 		Time:           now,

@@ -270,7 +270,7 @@ func (p *planner) announceReminder(m receiver.Message, day string, members []str
 	fingerprint := StateExpiry + "/" + day
 	e := before.markSent(fingerprint, p.now).withNewID(m.ID).reopened()
 	e.Thread = m.Thread
-	e.Title = e.titleAfter(before, m.Title, m.Severity)
+	e.Title, e.Quotation = e.subjectAfter(before, m.Title, m.Quotation, m.Severity)
 
 	e.Fingerprint = fingerprint
 	e.State = m.State

@@ -205,6 +205,7 @@ func (p *planner) recordMembers(groupKey string, incidents []Incident) {
 
 		if member.Own {
 			member.Title = before.Title // its end has the subject of its own message
+			member.Quotation = before.Quotation
 		} else {
 			member.Thread = p.ledger.Entries[groupKey].thread()
 		}
@@ -253,7 +254,7 @@ func (i Incident) withMembers(members []Incident) Incident {
 	released := slices.ContainsFunc(members, followsRefusedRelease)
 	advice, isRefusal := estate.PodAdvice(i.Mount, i.URL, members[0].Name, account.Reason(i.Reason), released)
 	if isRefusal && (len(members) > 1 || members[0].hasWiderCause()) {
-		i.Text = estate.WithQuote(advice.Message, members, func(m Incident) (string, string) { return m.Name, m.OracleMessage })
+		i.Text = estate.WithQuote(advice.Message, members, Incident.explanation)
 		for n := range i.Members {
 			i.Members[n].Action = advice.Action
 		}

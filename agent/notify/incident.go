@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
@@ -73,6 +74,18 @@ type Host struct {
 }
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
+
+func (i Incident) explanation() estate.Explanation {
+	return estate.Explanation{Name: i.Name, Username: i.About.Username, Words: i.OracleMessage}
+}
+
+// quotation returns Oracle's words in the text, for the subject of a mail. A group has none, because its members may get other words.
+func (i Incident) quotation() string {
+	if i.isGroup() {
+		return ""
+	}
+	return account.QuotedIn(i.Text)
+}
 
 // The fingerprints of a lock whose message asks for another password, and of an integration that is both disabled and paused.
 const (

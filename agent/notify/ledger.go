@@ -33,7 +33,8 @@ type Entry struct {
 	State       string           `json:"state"`
 	Reason      string           `json:"reason,omitempty"`
 	Severity    account.Severity `json:"severity"`
-	Title       string           `json:"title"` // of the message that began the alert; its end has the same
+	Title       string           `json:"title"`               // of the message that began the alert; its end has the same
+	Quotation   string           `json:"quotation,omitempty"` // likewise
 	Mount       string           `json:"mount"`
 	Name        string           `json:"name,omitempty"`
 	URL         string           `json:"url,omitempty"`
@@ -197,13 +198,13 @@ func (e Entry) reopened() Entry {
 	return e
 }
 
-// titleAfter returns the value of Title for an entry that follows before, with a message of the given title and severity. Another
-// thread or severity begins another alert.
-func (e Entry) titleAfter(before Entry, title string, severity account.Severity) string {
+// subjectAfter returns the values of Title and Quotation for an entry that follows before, with a message of the given title, quotation
+// and severity. Another thread or severity begins another alert.
+func (e Entry) subjectAfter(before Entry, title, quotation string, severity account.Severity) (string, string) {
 	if e.Thread != "" && before.hasOwnAlert() && before.Severity == severity {
-		return before.Title
+		return before.Title, before.Quotation
 	}
-	return title
+	return title, quotation
 }
 
 // announcedBefore reports whether the member e was announced alone before its group was.

@@ -134,6 +134,7 @@ func (p *planner) resolvedMessage(key string, e Entry) receiver.Message {
 		Severity:    account.SeverityOK,
 		State:       p.findings.States[key],
 		Title:       e.Title,
+		Quotation:   e.Quotation,
 		Time:        p.now,
 		Since:       e.Since,
 		Mount:       e.Mount,

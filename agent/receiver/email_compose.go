@@ -24,6 +24,9 @@ func (e *email) compose(m Message) *mail.Msg {
 	if m.Username != "" {
 		topic = m.Title + " (Oracle user " + m.Username + ")"
 	}
+	if m.Quotation != "" {
+		topic += `: "` + m.Quotation + `"`
+	}
 
 	out.Subject(headerText("[" + m.emailTag() + "] " + topic))
 	out.SetGenHeader("Thread-Topic", headerText(topic))

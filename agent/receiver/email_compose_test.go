@@ -50,10 +50,11 @@ func TestEmailHeadersKeepUsersTextAsText(t *testing.T) {
 		strings.Repeat("x", 5000), strings.Repeat("🔒", 5000), hostile,
 	} {
 		m := hostileMessage(1)
-		m.Title, m.Username, m.Owner, m.Description = text, text, text, text
+		m.Title, m.Username, m.Owner, m.Description, m.Quotation = text, text, text, text, text
+		topic := receiver.OneLine(text, 150) + " (Oracle user " + receiver.OneLine(text, 300) + `): "` + receiver.OneLine(text, 50) + `"`
 
 		got := received(t, m)[0]
-		if got.Get("Subject") != "[critical] "+receiver.OneLine(text, 150)+" (Oracle user "+receiver.OneLine(text, 300)+")" ||
+		if got.Get("Subject") != "[critical] "+topic || got.Get("Thread-Topic") != topic ||
 			!strings.Contains(got.Body, " "+receiver.OneLine(text, 300)+"\n") {
 			t.Errorf("%.40q arrived as\n%s", text, got.Text())
 		}

@@ -55,6 +55,9 @@ type Message struct {
 	Time     time.Time        `json:"time"`             // when the message was created
 	Since    time.Time        `json:"since"`            // when the problem began, or zero if unknown
 
+	// Quotation holds Oracle's words about the problem, with which the subject of a mail ends. No other receiver gets it.
+	Quotation string `json:"quotation,omitempty"`
+
 	Namespace string `json:"namespace,omitempty"` // the Vault namespace that Mount and Action need
 	Mount     string `json:"mount"`
 	Name      string `json:"name,omitempty"` // an integration's name, directories/NAME or signers/NAME; empty for a group or mount

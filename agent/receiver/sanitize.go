@@ -18,6 +18,8 @@ const (
 
 	maxAction = 1000 // a longer command is left out, not cut
 
+	maxQuotation = 50 // Oracle's words in the subject of a mail
+
 	maxDescription = 1000 // the longest description that the engine accepts
 )
 
@@ -89,6 +91,7 @@ func truncate(text string, limit int) string {
 // sanitized returns a copy of m whose text is safe to display. Every receiver's format is built from this copy.
 func (m Message) sanitized() Message {
 	m.Title = oneLine(m.Title, maxTitle)
+	m.Quotation = oneLine(m.Quotation, maxQuotation)
 	m.Text = cleanLines(m.Text, maxText)
 	m.Action = pasteable(m.Action)
 	m.Link = webLink(m.Link)

@@ -109,15 +109,15 @@ func checkBudget(t *testing.T, story story, messages []receiver.Message) {
 
 // checkEnds checks that each problem of a story that ends well is resolved, under the subject of a mail that announced it.
 func checkEnds(t *testing.T, story story, messages []receiver.Message) {
-	open := map[string][]string{} // the titles, by key
+	open := map[string][]string{} // the subjects, by key
 	for _, m := range messages {
 		if m.Kind != receiver.Resolved {
-			open[m.Key] = append(open[m.Key], m.Title)
+			open[m.Key] = append(open[m.Key], m.Title+m.Quotation)
 			continue
 		}
 
 		expected := m.Outcome == "" || (story.split && m.Outcome == receiver.PartlyResolved)
-		if !expected || !slices.Contains(open[m.Key], m.Title) {
+		if !expected || !slices.Contains(open[m.Key], m.Title+m.Quotation) {
 			t.Errorf("%q ends %q with the outcome %q", m.Title, open[m.Key], m.Outcome)
 		}
 		delete(open, m.Key)
