@@ -16,7 +16,7 @@ const (
 	NeverLoggedIn     Failure = "never_logged_in"      // no stored password of this user has worked on this server yet
 	LoginsCharged     Failure = "logins_refused"       // a login of the account failed or got no response
 	LoginHeldBack     Failure = "login_held_back"      // the lockout guard allows no login
-	TooManyCandidates Failure = "too_many_candidates"  // too many requests to set a password got no response
+	TooManyCandidates Failure = "too_many_candidates"  // too many requests to set a password were not confirmed
 	GeneratorFailed   Failure = "generator_failed"     // no password could be generated
 	DirectorySilent   Failure = "directory_unanswered" // the directory did not respond
 	DirectoryRefused  Failure = "directory_refused"    // 401 or 403: Oracle rejected the user or client that sets the password
@@ -26,8 +26,8 @@ const (
 	NotDone           Failure = "not_done"             // nothing was sent, or Oracle reported that it changed nothing
 	NotOwnPassword    Failure = "password_not_own"     // Oracle rejects the stored password, so a scheduled rotation does not replace it
 	PodSilent         Failure = "pod_unanswered"       // the pod did not respond to the login or the ping that precedes a rotation
-	AnswerLost        Failure = "answer_lost"          // the request got no response, and the engine has to find out which password is valid
-	NotApplied        Failure = "not_applied"          // the request got no response, and the stored password is still valid
+	AnswerLost        Failure = "answer_lost"          // the request was not confirmed, and the engine has to find out which password is valid
+	NotApplied        Failure = "not_applied"          // the request was not confirmed, and the stored password is still valid
 	NotProved         Failure = "not_proved"           // Oracle reported that it set the new password, but that password does not work
 	CurrentRefused    Failure = "current_refused"      // with self_managed, Oracle rejected the stored password
 	OutcomeUnknown    Failure = "outcome_unknown"      // no password works, or the login budget is used up

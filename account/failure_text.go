@@ -11,12 +11,15 @@ import (
 
 // RotationErrorText describes why the last rotation failed, or returns "" if it did not fail.
 func RotationErrorText(i Integration) string {
-	r := i.Rotation
-	text := errorText(r.Error, i)
-	if text != "" && r.Detail != "" {
-		text += " (" + strings.TrimRight(r.Detail, ".") + ")"
+	return WithDetail(errorText(i.Rotation.Error, i), i.Rotation.Detail)
+}
+
+// WithDetail returns a clause followed by the detail in brackets, unless either is empty.
+func WithDetail(clause, detail string) string {
+	if clause == "" || detail == "" {
+		return clause
 	}
-	return text
+	return clause + " (" + strings.TrimRight(detail, ".") + ")"
 }
 
 // RefusedToRotate returns the message for a requested rotation that did not start.
@@ -62,7 +65,7 @@ func errorText(why Failure, i Integration) string {
 	case LoginHeldBack:
 		return "the lockout guard allows no login now"
 	case TooManyCandidates:
-		return fmt.Sprintf("%d requests to set a password got no response within a day, and Oracle may still carry them out: "+
+		return fmt.Sprintf("%d requests to set a password were not confirmed within a day, and Oracle may still carry them out: "+
 			"wait until the oldest is a day old",
 			maxCandidates)
 	case GeneratorFailed:
@@ -94,9 +97,9 @@ func errorText(why Failure, i Integration) string {
 	case NotDone:
 		return "Oracle reported that it changed nothing, or the request could not be sent"
 	case AnswerLost:
-		return "the request that sets the password got no response, and the engine finds out soon which one is valid"
+		return "the request that sets the password was not confirmed, and the engine finds out soon which one is valid"
 	case NotApplied:
-		return "the request got no response, and the password before is still valid"
+		return "the request that sets the password was not confirmed, and the password before is still valid"
 	case NotProved:
 		return "Oracle reported that it set the new password, but that password does not work"
 	case CurrentRefused:

@@ -61,7 +61,7 @@ func (t messageInput) unverified() diagnosis {
 }
 
 func (t messageInput) unsettled() diagnosis {
-	return because(fmt.Sprintf("The request to set a new password for %s got no response, and no login could tell yet which one is valid.",
+	return because(fmt.Sprintf("The request to set a new password for %s was not confirmed, and no login could tell yet which one is valid.",
 		t.Integration.Username)).
 		do("Check whether the pod is up and the account is unlocked.", t.target().release()).
 		note(tryText(t.Snapshot, t.now))

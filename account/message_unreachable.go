@@ -117,7 +117,12 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 	return ""
 }
 
-const firewallAdvice = "have Vault's outgoing address allowed in the access control list of the Fusion environment"
+// The next steps after a 403 from Oracle's firewall, and after one whose sender is unknown.
+const (
+	firewallAdvice = "have Vault's outgoing address allowed in the access control list of the Fusion environment"
+	blockedAdvice  = "grant the user the privilege, or set probes to a resource that it may read; " +
+		"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
+)
 
 // unreachableText returns a clause that says what is wrong with a pod that gave no usable answer, and a clause with the next step.
 // Both are empty for any other reason.
@@ -154,8 +159,7 @@ func unreachableText(reason Reason, detail string) (cause, next string) {
 		next = firewallAdvice
 	case ReasonBlocked:
 		cause = "returns 403 without Fusion's own error"
-		next = "grant the user the privilege, or set probes to a resource that it may read; " +
-			"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
+		next = blockedAdvice
 	case ReasonUnexpected:
 		return unexpectedText(detail)
 	default: // the pod answered
@@ -170,6 +174,8 @@ func unexpectedText(detail string) (cause, next string) {
 	switch {
 	case strings.HasPrefix(detail, "HTTP 400"):
 		return "rejected the request", "correct probes, because some resources need a finder or a query; without probes, check server_url"
+	case strings.HasPrefix(detail, "HTTP 403"):
+		return unexpected, blockedAdvice
 	case strings.HasSuffix(detail, lacksItems) && !strings.HasPrefix(detail, "HTTP 200: "): // the body is neither a page nor a message
 		return unexpected, "check that server_url is the pod's URL, or set probes to a collection"
 	}

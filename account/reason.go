@@ -96,7 +96,7 @@ const (
 	// or rejected one
 	ReasonUnverified Reason = "rotation_unverified"
 
-	ReasonUnsettled       Reason = "rotation_unsettled"   // a password change got no response, and no login could tell yet which password is valid
+	ReasonUnsettled       Reason = "rotation_unsettled"   // a password change was not confirmed, and no login could tell yet which password is valid
 	ReasonUnconfirmed     Reason = "rotation_unconfirmed" // a password change was sent some seconds ago, and its outcome is not known yet
 	ReasonRotationStopped Reason = "rotation_stopped"     // the login works, but rotations failed ten times, or until their window closed
 	ReasonStandby         Reason = "standby_trouble"      // the login works, but the standby account does not, lacks a module or its rows, or expires soon

@@ -72,10 +72,7 @@ func notRotatedError(owner account.Owner, i account.Integration, outcome rotatio
 		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
 	}
 
-	words := account.RefusedToRotate(i, outcome.Error)
-	if outcome.Detail != "" {
-		words += " (" + strings.TrimRight(outcome.Detail, ".") + ")"
-	}
+	words := account.WithDetail(account.RefusedToRotate(i, outcome.Error), outcome.Detail)
 	if outcome.Denial != lockout.Allowed {
 		words += "; no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}

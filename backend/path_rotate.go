@@ -159,10 +159,8 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 		setButUntested := phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0
 		if setButUntested {
 			why = "Oracle reported that it set the new password, but no login could test it"
-			if outcome.Detail != "" {
-				why += " (" + outcome.Detail + ")"
-			}
 		}
+		why = account.WithDetail(why, outcome.Detail)
 
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 		answer.AddWarning("not rotated: " + why + owner.FailureAdvice(outcome.Error, snapshot.Integration.Directory))

@@ -12,7 +12,7 @@ import (
 )
 
 // Each case is an HTTP response from a pod or its gateway. The client may retry once, and logins is the number of requests with
-// the password that must arrive.
+// the password that must arrive. A 403 that is not Fusion's own is requested once more.
 func TestAnswers(t *testing.T) {
 	t.Parallel()
 	const (
@@ -100,21 +100,21 @@ func TestAnswers(t *testing.T) {
 			pod: serving(breakInBody(401)), want: answer(oracle.Refused, 401, ""), logins: 1,
 		},
 		"403 from ADF":      {pod: prepared(access(oraclesim.AccessDenied)), want: answer(oracle.Forbidden, 403, "roles and privileges"), logins: 1},
-		"403 with nothing":  {pod: status(oraclesim.Fault{Status: 403}), want: answer(oracle.Blocked, 403, ""), logins: 1},
-		"403 in plain text": {pod: status(oraclesim.Fault{Status: 403, Body: "plain"}), want: answer(oracle.Blocked, 403, ""), logins: 1},
-		"403 with a page":   {pod: status(oraclesim.Fault{Status: 403, Body: "html"}), want: answer(oracle.UnexpectedContent, 403, "403 Forbidden"), logins: 1},
+		"403 with nothing":  {pod: status(oraclesim.Fault{Status: 403}), want: answer(oracle.Blocked, 403, ""), logins: 2},
+		"403 in plain text": {pod: status(oraclesim.Fault{Status: 403, Body: "plain"}), want: answer(oracle.Blocked, 403, ""), logins: 2},
+		"403 with a page":   {pod: status(oraclesim.Fault{Status: 403, Body: "html"}), want: answer(oracle.UnexpectedContent, 403, "403 Forbidden"), logins: 2},
 		"403 with a page called JSON": {
 			pod:  serving(body(403, "application/json", "\n "+html)),
-			want: answer(oracle.UnexpectedContent, 403, "Sign In"), logins: 1,
+			want: answer(oracle.UnexpectedContent, 403, "Sign In"), logins: 2,
 		},
 		"403 with a page after a BOM": {
 			pod:  serving(body(403, "text/plain", "\ufeff"+html)),
-			want: answer(oracle.UnexpectedContent, 403, "Sign In"), logins: 1,
+			want: answer(oracle.UnexpectedContent, 403, "Sign In"), logins: 2,
 		},
-		"403 with JSON called HTML": {pod: serving(body(403, "text/html", denied)), want: answer(oracle.UnexpectedContent, 403, "HTML"), logins: 1},
+		"403 with JSON called HTML": {pod: serving(body(403, "text/html", denied)), want: answer(oracle.UnexpectedContent, 403, "HTML"), logins: 2},
 		"403 of a proxy's XHTML": {
 			pod:  serving(body(403, "application/xhtml+xml", "blocked")),
-			want: answer(oracle.UnexpectedContent, 403, "HTML"), logins: 1,
+			want: answer(oracle.UnexpectedContent, 403, "HTML"), logins: 2,
 		},
 		"404 in plain text": {pod: prepared(without("ledgersLOV")), want: answer(oracle.NotFound, 404, "Not Found"), logins: 1},
 		"404 with a page": {

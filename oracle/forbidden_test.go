@@ -1,10 +1,12 @@
 package oracle_test
 
 import (
+	"cmp"
 	"net/http"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 const firewallText = "W4S-402: Blocked by WAF4SaaS"
@@ -55,5 +57,72 @@ func TestOnlyFusions403ProvesLogin(t *testing.T) {
 				t.Errorf("Probe = %q, want the first resource", got.Probe)
 			}
 		})
+	}
+}
+
+func TestSurveyRepeatsOnlyA403ThatMayBeStray(t *testing.T) {
+	t.Parallel()
+	const ap, fa, gl = oracle.Payables, oracle.FixedAssets, oracle.GeneralLedger
+	type fault = oraclesim.Fault
+
+	stray := fault{Status: http.StatusForbidden, Count: 1}
+	invoices := fault{Status: http.StatusForbidden, Path: oracle.ResourcesPath + "11.13.18.05/invoices"}
+	for name, test := range map[string]struct {
+		modules []oracle.Module
+		faults  []fault
+		want    surveyResult
+	}{
+		"a fallback proves the login": {
+			[]oracle.Module{ap}, []fault{stray},
+			surveyResult{"accepted", false, "rows", "AP accessible 200", "invoices payablesPayments invoices"},
+		},
+		"the next module proves the login": {
+			[]oracle.Module{fa, gl}, []fault{stray},
+			surveyResult{"accepted", false, "rows", "FA accessible 200, GL accessible 200", "fixedAssetBooksLOV ledgersLOV fixedAssetBooksLOV"},
+		},
+		"the only resource": {
+			[]oracle.Module{fa}, []fault{stray},
+			surveyResult{"accepted", false, "rows", "FA accessible 200", "fixedAssetBooksLOV fixedAssetBooksLOV"},
+		},
+		"the pod lacks the main resource": {
+			[]oracle.Module{ap}, []fault{stray, {Status: http.StatusNotFound, Path: invoices.Path}},
+			surveyResult{"accepted", false, "not_found", "AP accessible 200", "invoices payablesPayments invoices"},
+		},
+		"the main resource stays forbidden": {
+			[]oracle.Module{ap, gl}, []fault{invoices},
+			surveyResult{"accepted", false, "", "AP error 403, GL accessible 200", "invoices payablesPayments ledgersLOV invoices"},
+		},
+		"a 401 ends the survey": {
+			[]oracle.Module{ap}, []fault{stray, {Status: http.StatusUnauthorized}},
+			surveyResult{"refused", false, "refused", "", "invoices payablesPayments"},
+		},
+		"several 403s, and nothing proves the login": {
+			[]oracle.Module{fa, "PA"}, []fault{{Status: http.StatusForbidden}},
+			surveyResult{"unproved", false, "", "", "fixedAssetBooksLOV projects"},
+		},
+	} {
+		for form, outcome := range map[oraclesim.BodyForm]oracle.Outcome{"empty": oracle.Blocked, "html": oracle.UnexpectedContent} {
+			t.Run(name+"/"+string(form), func(t *testing.T) {
+				t.Parallel()
+				p := startSim(t)
+				for _, f := range test.faults {
+					f.Kind = oraclesim.FaultStatus
+					f.Body = form
+					must(t, p.sim.Pod().Inject(f))
+				}
+				var plans []oracle.Plan
+				for _, m := range test.modules {
+					plans = append(plans, oracle.PlanFor(m, ""))
+				}
+
+				got := resultOf(newClient(t).Survey(within(t, patience), p.endpoint, login(), plans), p)
+
+				want := test.want
+				want.Cause = cmp.Or(want.Cause, outcome)
+				if got != want {
+					t.Errorf("got  %v\nwant %v", got, want)
+				}
+			})
+		}
 	}
 }

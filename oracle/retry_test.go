@@ -38,7 +38,7 @@ func TestRetries(t *testing.T) {
 		"ten allowed, all needed":     {[]oraclesim.Fault{always}, 10, patience, answered(oracle.Unavailable, 503), 11},
 		"a refusal ends it":           {[]oraclesim.Fault{unavailable, refused}, 10, patience, answered(oracle.Refused, 401), 2},
 		"a refusal is never repeated": {[]oraclesim.Fault{refused}, 10, patience, answered(oracle.Refused, 401), 1},
-		"a 403 is never repeated":     {[]oraclesim.Fault{{Kind: "status", Status: 403, Count: 1}}, 10, patience, answered(oracle.Blocked, 403), 1},
+		"a 403 is repeated only once": {[]oraclesim.Fault{{Kind: "status", Status: 403}}, 10, patience, answered(oracle.Blocked, 403), 2},
 		"a page is never repeated":    {[]oraclesim.Fault{{Kind: "sso_page", Count: 1}}, 10, patience, answered(oracle.UnexpectedContent, 200), 1},
 		"a lost reply ends it":        {[]oraclesim.Fault{throttled, {Kind: "lost_reply", Count: 1}}, 10, patience, unanswered, 2},
 		"a reset ends it":             {[]oraclesim.Fault{unavailable, {Kind: "reset", Count: 1}}, 10, patience, unanswered, 2},

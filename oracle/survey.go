@@ -3,6 +3,7 @@ package oracle
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
@@ -57,7 +58,8 @@ type Findings struct {
 }
 
 // Survey reads one row of each module, one request at a time. It stops at a 401, or if a request may have reached Oracle but got no
-// response. Until a response has shown that the login works, Survey also stops at any failure other than 400, 403 or 404.
+// response. Until a response has shown that the login works, Survey also stops at any failure other than 400, 403 or 404. At the end, it
+// repeats the requests whose 403 may have been a stray one.
 func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []Plan) Findings {
 	return c.survey(ctx, endpoint, credential{login: login}, plans)
 }
@@ -75,21 +77,12 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential,
 		},
 	}
 
-	for i, plan := range plans {
-		s.module(plan)
-		if s.ended {
-			s.skip(plans[i+1:])
-			break
-		}
+	for _, plan := range plans {
+		s.modules = append(s.modules, s.tryResources(plan))
 	}
+	s.repeatStray403s()
 
-	if s.findings.Login == LoginUnproved && s.blocked != nil {
-		return *s.blocked
-	}
-	if s.findings.Login != LoginAccepted && s.ended {
-		s.findings.Modules = nil
-	}
-	return s.findings
+	return s.result(plans)
 }
 
 // A survey holds the state of one call of Survey.
@@ -97,49 +90,98 @@ type survey struct {
 	ask      func(resource string) Answer
 	findings Findings
 	ended    bool
-	blocked  *Findings // the result after the first 403 that did not prove the login
+	saw403   bool        // an inconclusive one
+	modules  [][]attempt // the requests for each plan
 }
 
-// module requests the plan's resources in order until one exists on the pod, and records the module's result.
-func (s *survey) module(plan Plan) {
-	finding := Finding{Module: plan.Module, Result: Missing}
+// An attempt is the request for a resource, with its latest answer.
+type attempt struct {
+	resource string
+	answer   Answer
+}
+
+// tryResources requests the plan's resources in order until one exists on the pod.
+func (s *survey) tryResources(plan Plan) (attempts []attempt) {
 	for _, resource := range plan.Candidates {
-		answer := s.ask(resource)
-		s.findings.Cause = answer
-		s.findings.Probe = resource
-		if s.blocked == nil && isInconclusive403(answer) {
-			s.blocked = &Findings{Login: LoginUnproved, Cause: answer, Probe: resource}
+		if s.ended {
+			break
 		}
-		s.recordLogin(answer)
-		finding = finding.with(resource, answer)
-		if s.ended || !shouldTryNext(answer) {
+
+		answer := s.request(resource)
+		attempts = append(attempts, attempt{resource, answer})
+		if !shouldTryNext(answer) {
 			break
 		}
 	}
+	return attempts
+}
 
-	s.findings.Modules = append(s.findings.Modules, finding)
+// repeatStray403s repeats each module's first request that got an inconclusive 403, because gateways send stray ones. If nothing has
+// proved the login, it does so only after a single 403: a gateway may be hiding a 401, and more requests could then lock the account.
+func (s *survey) repeatStray403s() {
+	if s.findings.Login != LoginAccepted && len(s.blocked()) > 1 {
+		return
+	}
+
+	for _, attempts := range s.modules {
+		if i := slices.IndexFunc(attempts, attempt.blocked); i >= 0 && !s.ended {
+			attempts[i].answer = s.request(attempts[i].resource)
+		}
+	}
+}
+
+func (a attempt) blocked() bool { return isInconclusive403(a.answer) }
+
+// blocked returns the attempts of all modules that got an inconclusive 403.
+func (s *survey) blocked() []attempt {
+	return slices.DeleteFunc(slices.Concat(s.modules...), func(a attempt) bool { return !a.blocked() })
+}
+
+// result returns the findings of a survey that has sent all its requests.
+func (s *survey) result(plans []Plan) Findings {
+	if blocked := s.blocked(); s.findings.Login == LoginUnproved && len(blocked) > 0 {
+		return Findings{Login: LoginUnproved, Cause: blocked[0].answer, Probe: blocked[0].resource}
+	}
+	if s.findings.Login != LoginAccepted && s.ended {
+		return s.findings
+	}
+
+	findings := s.findings
+	for i, plan := range plans {
+		findings.Modules = append(findings.Modules, findingOf(plan.Module, s.modules[i]))
+	}
+	return findings
+}
+
+// findingOf returns what the attempts show about a module.
+func findingOf(module Module, attempts []attempt) Finding {
+	finding := Finding{Module: module, Result: ModuleInError, Detail: "not queried, because an earlier request got no response"}
+	for _, a := range attempts {
+		finding = finding.with(a.resource, a.answer)
+		if !shouldTryNext(a.answer) { // after a stray 403, the fallbacks do not count
+			break
+		}
+	}
+	return finding
 }
 
 // with returns a module's finding after the answer for one more of its resources.
 func (f Finding) with(resource string, answer Answer) Finding {
 	rows := answer.Outcome == OK || answer.Outcome == NoRows
 	switch {
-	case f.Result == NoPrivilege && rows:
+	case f.HTTPStatus == http.StatusForbidden && rows:
 		// The module's main resource may be forbidden, and the others need different privileges, so they do not make it accessible.
 		f.Result = ModuleInError
 		return f
-	case f.HTTPStatus == http.StatusForbidden && !rows, f.Probe != "" && answer.Outcome == NotFound:
+	case f.HTTPStatus == http.StatusForbidden, f.Probe != "" && answer.Outcome == NotFound:
 		return f
 	}
-	return findingOf(f.Module, resource, answer)
-}
 
-func findingOf(module Module, probe string, answer Answer) Finding {
 	return Finding{
-		Module:     module,
+		Module:     f.Module,
 		Result:     resultOf(answer),
 		HTTPStatus: answer.HTTPStatus,
-		Probe:      probe,
+		Probe:      resource,
 		Detail:     answer.Detail,
 	}
 }
@@ -155,13 +197,18 @@ func isInconclusive403(answer Answer) bool {
 	return answer.HTTPStatus == http.StatusForbidden && !answer.Outcome.ProvesLogin()
 }
 
-// recordLogin updates the login result from a response, and ends the survey if necessary.
-func (s *survey) recordLogin(answer Answer) {
+// request sends one request, updates the login result from its answer, and ends the survey if necessary.
+func (s *survey) request(resource string) Answer {
+	answer := s.ask(resource)
+	s.findings.Cause = answer
+	s.findings.Probe = resource
+	s.saw403 = s.saw403 || isInconclusive403(answer)
+
 	accepted := s.findings.Login == LoginAccepted
 	switch result := loginResultOf(answer, false); {
 	case result == LoginUnproved:
 		// A catalogue answers 200 without a login. After a 403 that must not keep the survey from the other modules.
-		catalogue := s.blocked != nil && answer.HTTPStatus == http.StatusOK
+		catalogue := s.saw403 && answer.HTTPStatus == http.StatusOK
 		s.ended = !accepted && !shouldTryNext(answer) && !catalogue
 	case result == LoginUnanswered && accepted:
 		s.findings.LastUnanswered = true
@@ -170,17 +217,7 @@ func (s *survey) recordLogin(answer Answer) {
 		s.findings.Login = result
 		s.ended = result != LoginAccepted
 	}
-}
-
-// skip records an error for each module that the survey did not reach.
-func (s *survey) skip(plans []Plan) {
-	for _, plan := range plans {
-		s.findings.Modules = append(s.findings.Modules, Finding{
-			Module: plan.Module,
-			Result: ModuleInError,
-			Detail: "not queried, because an earlier request got no response",
-		})
-	}
+	return answer
 }
 
 func resultOf(answer Answer) ModuleResult {

@@ -61,18 +61,6 @@ func TestSurvey(t *testing.T) {
 			modules: []oracle.Module{ap, "FA"}, faults: []fault{{Kind: "status", Status: 403, Body: "html"}},
 			want: surveyResult{"unproved", false, "unexpected_content", "", "invoices payablesPayments suppliers suppliers fixedAssetBooksLOV"},
 		},
-		"an empty 403, then the next module proves the login": {
-			modules: []oracle.Module{"FA", gl}, faults: []fault{{Kind: "status", Status: 403, Count: 1}},
-			want: surveyResult{"accepted", false, "rows", "FA forbidden 403, GL accessible 200", "fixedAssetBooksLOV ledgersLOV"},
-		},
-		"an empty 403, then the next resource proves the login but not the module": {
-			modules: []oracle.Module{ap}, faults: []fault{{Kind: "status", Status: 403, Count: 1}},
-			want: surveyResult{"accepted", false, "rows", "AP error 403", "invoices payablesPayments"},
-		},
-		"an empty 403, then 404s": {
-			modules: []oracle.Module{ap}, faults: []fault{{Kind: "status", Status: 403, Count: 1}, {Kind: "status", Status: 404}},
-			want: surveyResult{"unproved", false, "blocked", "", "invoices payablesPayments suppliers suppliers"},
-		},
 		"an empty 403, then 401": {
 			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 403, Count: 1}}, wrong: true,
 			want: surveyResult{"refused", false, "refused", "", "invoices payablesPayments"},

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -133,7 +134,7 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 	if err != nil {
 		domainTime = now
 	}
-	refusal := refusalOf(answer, objectFrom(lastReply.body).text("error"))
+	refusal := refusalOf(answer, lastReply.body)
 	if refusal != NotRefused {
 		answer.Detail = strings.TrimSpace(answer.Detail + clockAdvice(now.Sub(domainTime)))
 	} else if answer.Outcome == Throttled || answer.Outcome == Unavailable {
@@ -164,11 +165,13 @@ func parseRetryAfter(value string, serverTime time.Time) time.Duration {
 }
 
 // refusalOf returns why the identity domain refused a token request, or NotRefused if the request failed in another way. The OAuth error
-// code may be empty, because some domains and gateways omit it.
-func refusalOf(answer Answer, code string) Refusal {
+// code may be empty, because some domains and gateways omit it. But a 403 without JSON comes from a gateway or a firewall.
+func refusalOf(answer Answer, body []byte) Refusal {
+	code := objectFrom(body).text("error")
+	forbidden := answer.Outcome.MayLackPrivilege() && json.Valid(body)
+
 	switch {
-	case answer.Outcome == Firewall,
-		answer.Outcome != Refused && answer.HTTPStatus != http.StatusBadRequest && answer.HTTPStatus != http.StatusForbidden:
+	case answer.Outcome != Refused && answer.HTTPStatus != http.StatusBadRequest && !forbidden:
 		return NotRefused
 	case code == string(ClientRefused) || code == "unauthorized_client":
 		return ClientRefused

@@ -208,7 +208,7 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 	// The reset stays unproved if no login can or may be sent.
 	switch blocked := account.ProofBlocked(target.Ledger, user.Status); {
 	case target.LoginsEnded && outcome.Error == account.AnswerLost:
-		return target.Unverified("the directory's response was lost (" + outcome.Detail + ")"), outcome.Error, nil
+		return target.Unverified("the directory did not confirm the request (" + outcome.Detail + ")"), outcome.Error, nil
 	case target.LoginsEnded:
 		return target.Untestable(), account.NoFailure, nil
 	case blocked != "":

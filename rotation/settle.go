@@ -116,9 +116,17 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 
 	// An unchanged date proves that the password was not set. A new date proves nothing, because anybody may have set one.
 	if !progress.SetBefore.IsZero() && user.Status.PasswordSet.Equal(progress.SetBefore) {
-		return r.abandon(ctx, cred, Outcome{Error: account.NotApplied})
+		return r.abandon(ctx, cred, notApplied(cred))
 	}
 	return r.settleByLogin(ctx, cred)
+}
+
+// notApplied returns the outcome of a request that has not set the password, with what its response or its failure has shown.
+func notApplied(cred account.Credential) Outcome {
+	if cred.LastError != account.AnswerLost { // the detail is about a later login, or an earlier rotation
+		return Outcome{Error: account.NotApplied}
+	}
+	return Outcome{Error: account.NotApplied, Detail: cred.LastErrorDetail}
 }
 
 // settleByLogin finds out which password is valid, on the engine's login budget.
@@ -182,7 +190,7 @@ func (r *Rotator) saveSettlingResult(
 		next := cred.Abandoned()
 		*next.Rotating() = next.Rotating().Verified(result.Began)
 		next.Rotating().LoginRevision = next.NextLoginRevision() // a new revision invalidates earlier check results
-		return r.fail(ctx, cred, next, Outcome{Error: account.NotApplied}, &result)
+		return r.fail(ctx, cred, next, notApplied(cred), &result)
 	case result.Accepted():
 		return r.promote(ctx, cred, test.password, &result)
 	}

@@ -60,7 +60,7 @@ func reasonWords(reason account.Reason) string {
 	case account.ReasonSignerDisabled:
 		return "Its signer is disabled in Vault."
 	case account.ReasonUnsettled:
-		return "A password change got no response, and it is not known yet which password is current."
+		return "A password change was not confirmed, and it is not known yet which password is current."
 	case account.ReasonUnconfirmed:
 		return "Oracle has not confirmed a password change yet."
 	case account.ReasonFirewall:

@@ -140,8 +140,9 @@ func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (or
 
 		failures++
 		outage := answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.NoConnection || answer.Outcome == oracle.Timeout
-		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as a truncated body
-		transient := refusal == oracle.NotRefused && (outage || damaged)
+		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as a page, or a truncated body
+		blocked := answer.Outcome == oracle.Blocked || answer.Outcome == oracle.Firewall           // gateways send stray 403s
+		transient := refusal == oracle.NotRefused && (outage || damaged || blocked)
 		if !transient || failures >= c.attempts || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
 			return oracle.UserToken{}, NoTokenError{refusal, answer}
 		}
