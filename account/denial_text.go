@@ -15,7 +15,7 @@ func Denied(d lockout.Decision) string {
 		return fmt.Sprintf("another login of this user may be running until %s, and only one may run at a time", clock.Stamp(d.Until))
 	case lockout.DenyHeld:
 		return fmt.Sprintf("Oracle rejected the last login, so the engine does not log in again until %s, "+
-			"or until another password is written",
+			"unless it gets a release or another password",
 			clock.Stamp(d.Until))
 	case lockout.DenyWaits:
 		return "Oracle rejected the last logins, so the engine waits for another password, or for a release"
@@ -46,7 +46,7 @@ func Denied(d lockout.Decision) string {
 	case lockout.DenyReplaced:
 		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.Since))
 	case lockout.DenyPeopleBudget:
-		return fmt.Sprintf("operator_login_budget is used up, and one more failed login could lock the account: try again after %s", clock.Stamp(d.Until))
+		return fmt.Sprintf("operator_login_budget is used up: try again after %s", clock.Stamp(d.Until))
 	case lockout.Allowed:
 	}
 

@@ -255,7 +255,7 @@ func TestDenied(t *testing.T) {
 	until := accounttest.Start.Add(time.Hour)
 	for denial, says := range map[lockout.Denial]string{
 		lockout.DenyInFlight:     "until 2026-03-02T07:00:00Z",
-		lockout.DenyHeld:         "or until another password is written",
+		lockout.DenyHeld:         "a release or another password",
 		lockout.DenyWaits:        "`vault write MOUNT/reconcile/gl action=release`",
 		lockout.DenyPeopleBudget: "try again after 2026-03-02T07:00:00Z",
 		lockout.DenyUnanswered:   "action=release",

@@ -14,8 +14,9 @@ import (
 func (t messageInput) noAnswer() diagnosis {
 	cause, next := unanswered(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail)
 	d := because(cause+".").do(sentence(next), t.checkCommand())
-	if name := t.Integration.Name; t.verdict.Reason == ReasonTLSFailure && !t.Integration.NoPassword { // a write of ca_cert needs the password
-		permit := t.Mount.Write("moves/"+name, "server_url="+shell.Quote(t.Integration.ServerURL), "new_ca_cert=@FILE")
+	mayHaveNewCA := t.verdict.Reason == ReasonTLSFailure && unknownAuthority(t.record.CauseDetail)
+	if name := t.Integration.Name; mayHaveNewCA && !t.Integration.NoPassword { // a write of ca_cert needs the password
+		permit := t.Mount.Write("moves/"+name, "server_url="+shell.Pod(t.Integration.ServerURL), "new_ca_cert=@FILE")
 		d = d.do("Check server_url; if the pod has a new CA, make a move with new_ca_cert.", d.action).
 			note(orRun("To permit that move as an administrator", permit), orRun("To carry it out", t.Mount.Write("move/"+name)))
 	}
@@ -124,6 +125,11 @@ const (
 		"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
 )
 
+// unknownAuthority reports whether the text of a TLS error says that no trusted CA has signed the certificate. The second phrase is that of macOS.
+func unknownAuthority(detail string) bool {
+	return strings.Contains(detail, "unknown authority") || strings.Contains(detail, "certificate is not trusted")
+}
+
 // unreachableText returns a clause that says what is wrong with a pod that gave no usable answer, and a clause with the next step.
 // Both are empty for any other reason.
 func unreachableText(reason Reason, detail string) (cause, next string) {
@@ -140,7 +146,10 @@ func unreachableText(reason Reason, detail string) (cause, next string) {
 		next = "check whether the pod is down, and then server_url, the network and the egress proxy"
 	case ReasonTLSFailure:
 		cause = "has a TLS error"
-		next = "if the pod has a private CA, add ca_cert=@FILE; otherwise check server_url"
+		next = "check that server_url has the host and port of the pod's HTTPS service, and that its certificate is valid for that host"
+		if unknownAuthority(detail) {
+			next = "if the pod has a private CA, add ca_cert=@FILE; otherwise check server_url"
+		}
 	case ReasonTimeout:
 		cause = "did not respond in time"
 		next = "check whether the pod is in maintenance; if only this resource is slow, " +
