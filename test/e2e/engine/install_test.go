@@ -54,6 +54,25 @@ func TestGoInstallFromClone(t *testing.T) {
 }
 
 // Each replace line on the page is enough to build the example in Go.
+func TestPackageForAnotherPlatformIsNotRegistered(t *testing.T) {
+	t.Parallel()
+	const plugin = "vault-plugin-secrets-oracle-financials"
+	server := emptyVault(t)
+	dir := t.TempDir()
+	path := filepath.Join(dir, "bin") + ":" + programs(t, "vault") + ":" + os.Getenv("PATH")
+	admin := shell{t, dir, []string{"HOME=" + dir, "PATH=" + path, "VAULT_ADDR=" + server.Address(), "VAULT_TOKEN=" + server.RootToken()}}
+	admin.run(`mkdir bin; printf '\317\372\355\376\0\n' >bin/` + plugin + "; chmod +x bin/*") // begins like a program for macOS
+
+	for page, heading := range map[string]string{installPage: "Register the plugin", upgradePage: "Upgrade the engine"} {
+		pasted := strings.Join(shellBlocks(t, page, heading), "")
+		admin.with("PASTED=" + pasted).run(`printf %s "$PASTED" | sh -i || true`) // an interactive shell continues after an error
+
+		if catalog := admin.run("vault plugin list secret"); strings.Contains(catalog, plugin) {
+			t.Fatalf("%s has registered a program that does not run:\n%s", page, catalog)
+		}
+	}
+}
+
 func TestPackageClientInAnotherModule(t *testing.T) {
 	t.Parallel()
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
