@@ -21,8 +21,9 @@ func integrationContent() map[string]*framework.FieldSchema {
 			"The engine adds a missing https://, and removes the path from the URL of a REST resource or a Fusion page. Required."),
 		"username": textField("Name of the Oracle integration user, spelled as in Fusion. " +
 			"A user can have only one integration per pod. Required."),
-		"timeout":        {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
-		"retry_attempts": intField("How often a request is repeated after a temporary failure, 0 to 10 (default 3). A failed login is never repeated."),
+		"timeout": {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
+		"retry_attempts": intField("How often a request is repeated after a temporary failure, such as 502 or 504, 0 to 10 (default 3). " +
+			"It is never repeated after a 401."),
 		"modules": {
 			Type:        framework.TypeCommaStringSlice,
 			Description: "Finance modules to verify: " + strings.Join(oracle.ModuleCodes(), ", ") + ", or their full names (default GL).",

@@ -16,10 +16,11 @@ type exception string
 
 // These are the exceptions of docs/guarantees.md, in its words.
 const (
-	lostRefusals exception = "Rejections get lost"
-	lateLogins   exception = "A service checks logins late"
-	unreported   exception = "Vault has not heard of the failed logins"
-	wrongRepair  exception = "An operator tries a wrong password"
+	lostRefusals  exception = "Rejections get lost"
+	hiddenRefusal exception = "A gateway hides a rejection" // it excuses no lock of the search, which has no such gateway
+	lateLogins    exception = "A service checks logins late"
+	unreported    exception = "Vault has not heard of the failed logins"
+	wrongRepair   exception = "An operator tries a wrong password"
 
 	noException exception = "none"
 )
@@ -33,7 +34,7 @@ func TestManualListsTheAllowedLocks(t *testing.T) {
 	for _, item := range regexp.MustCompile(`(?m)^- \**([^.]*)`).FindAllStringSubmatch(section, -1) {
 		listed = append(listed, exception(item[1]))
 	}
-	if want := []exception{lostRefusals, lateLogins, unreported, wrongRepair}; !slices.Equal(listed, want) {
+	if want := []exception{lostRefusals, hiddenRefusal, lateLogins, unreported, wrongRepair}; !slices.Equal(listed, want) {
 		t.Errorf("the manual lists %q, but the search allows %q", listed, want)
 	}
 }
