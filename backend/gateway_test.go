@@ -33,6 +33,13 @@ func behindGateway(t *testing.T, name string, test func(m *mounttest.Mount, forb
 	}
 }
 
+func wantFaultsMet(m *mounttest.Mount) {
+	m.T.Helper()
+	if left := m.Sim.Pod().Faults(); len(left) > 0 {
+		m.T.Errorf("no request has met the faults %v", left)
+	}
+}
+
 func TestLasting403OfTheMainResourceLimitsTheModule(t *testing.T) {
 	t.Parallel()
 	behindGateway(t, "", func(m *mounttest.Mount, forbid func(oraclesim.Fault)) {
@@ -77,6 +84,11 @@ func TestStray403FailsNoRequest(t *testing.T) {
 		"a check of a standby":  {prepare: pair, fault: ofStandby, path: "check/gl"},
 		"a swap":                {prepare: pair, fault: ofStandby, path: "rotate/gl", want: map[string]any{"username": mounttest.StandbyUser}},
 		"a check of the signer": {prepare: map[string]any{"signer": "fin"}, fault: ofDomain, path: "signers/fin/check", want: map[string]any{"state": "ok"}},
+		"a rotation's look-up": {
+			fault: oraclesim.Fault{Domain: true, Path: "/admin/v1/Users", Count: 1},
+			path:  "rotate/gl",
+			want:  map[string]any{"rotated": true},
+		},
 		"a retirement": {
 			prepare: map[string]any{"signer": "fin"},
 			fault:   stray,
@@ -96,9 +108,21 @@ func TestStray403FailsNoRequest(t *testing.T) {
 
 			mounttest.AssertFields(m.T, "the answer", answer.Data, tt.want)
 			mounttest.AssertFields(m.T, "the status", m.Read("status/gl"), map[string]any{"severity": "ok", "consecutive_failures": 0})
-			if left := m.Sim.Pod().Faults(); len(left) > 0 {
-				m.T.Errorf("no request has met the faults %v", left)
-			}
+			wantFaultsMet(m)
+		})
+	}
+}
+
+func TestStray403FailsNoWriteOfADirectory(t *testing.T) {
+	t.Parallel()
+	for path, kind := range map[string]string{"/hcmRestApi": "fusion", "/oauth2": "identity_domain", "/admin": "identity_domain"} {
+		behindGateway(t, path, func(m *mounttest.Mount, forbid func(oraclesim.Fault)) {
+			forbid(oraclesim.Fault{Domain: kind == "identity_domain", Path: path, Count: 1})
+
+			m.Put("directories/idm", m.DirectoryKinds()[kind])
+
+			mounttest.AssertFields(m.T, "the directory", m.Read("directories/idm"), map[string]any{"state": "ok"})
+			wantFaultsMet(m)
 		})
 	}
 }

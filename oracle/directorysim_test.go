@@ -91,7 +91,7 @@ func TestLookUpFailuresOnSimulator(t *testing.T) {
 		"fusion, no privilege, said by a page": {
 			kind: "fusion", switches: oraclesim.Switches{ForbiddenBody: oraclesim.BodyHTML},
 			setUp: func(p *oraclesim.Pod) error { return p.SetIdentityAdmin(rotator, false) },
-			login: "unproved", outcome: "unexpected_content", delivery: "answered", requests: "Users",
+			login: "unproved", outcome: "unexpected_content", delivery: "answered", requests: "Users Users",
 		},
 		"fusion in maintenance": {
 			kind: "fusion", switches: oraclesim.Switches{Maintenance: oraclesim.MaintenancePage},

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"context"
 	"net/http"
 
 	"vault-plugin-secrets-oracle-financials/internal/evidence"
@@ -17,6 +18,20 @@ func classifyForbidden(header http.Header, body []byte) (Outcome, string) {
 		return Forbidden, ""
 	}
 	return Blocked, ""
+}
+
+// isInconclusive403 reports whether the answer is a 403 that proves no login. Another resource may still prove it.
+func isInconclusive403(answer Answer) bool {
+	return answer.HTTPStatus == http.StatusForbidden && !answer.Outcome.ProvesLogin()
+}
+
+// doPastStray403 is like do, but repeats the request once after an inconclusive 403, because gateways send stray ones. The request must
+// change nothing in Oracle.
+func (c *Client) doPastStray403(ctx context.Context, endpoint Endpoint, req request) Answer {
+	if answer := c.do(ctx, endpoint, req); !isInconclusive403(answer) {
+		return answer
+	}
+	return c.do(ctx, endpoint, req)
 }
 
 // deniedWithNewToken returns the answer to a request whose token an identity domain has just issued. The domain answers 401, not 403,

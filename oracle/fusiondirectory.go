@@ -14,7 +14,7 @@ const fusionUsersPath = "/hcmRestApi/scim/Users"
 func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username string) LookUp {
 	var list userList
 	auth := credential{login: directory.Login}
-	answer := c.do(ctx, directory.Endpoint, request{
+	answer := c.doPastStray403(ctx, directory.Endpoint, request{
 		method: http.MethodGet,
 		place:  fusionUsersPath + userQuery([]string{username}),
 		accept: acceptSCIM,

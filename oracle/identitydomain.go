@@ -74,7 +74,7 @@ func (c *Client) queryDomain(ctx context.Context, directory Directory, auth cred
 func (c *Client) queryUsers(ctx context.Context, endpoint Endpoint, auth credential, usernames []string) ([]object, Answer) {
 	var list userList
 	var header http.Header
-	answer := c.do(ctx, endpoint, request{
+	answer := c.doPastStray403(ctx, endpoint, request{
 		method: http.MethodGet,
 		place:  domainUsersPath + userQuery(usernames, domainAttributes()...),
 		accept: acceptSCIM,
@@ -100,7 +100,7 @@ func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth creden
 		return rules
 	}
 
-	c.do(ctx, endpoint, request{
+	c.doPastStray403(ctx, endpoint, request{
 		method: http.MethodGet,
 		place:  domainPoliciesPath + id,
 		accept: acceptSCIM,

@@ -192,11 +192,6 @@ func shouldTryNext(answer Answer) bool {
 	return answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest || isInconclusive403(answer)
 }
 
-// isInconclusive403 reports whether the answer is a 403 that proves no login. Another resource may still prove it.
-func isInconclusive403(answer Answer) bool {
-	return answer.HTTPStatus == http.StatusForbidden && !answer.Outcome.ProvesLogin()
-}
-
 // request sends one request, updates the login result from its answer, and ends the survey if necessary.
 func (s *survey) request(resource string) Answer {
 	answer := s.ask(resource)

@@ -61,7 +61,7 @@ func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential,
 // the same, because Oracle's IDs and secrets contain only letters, digits, - and _.
 func (c *Client) requestToken(ctx context.Context, directory Directory) (issuedToken, Answer) {
 	var grant issuedToken
-	answer := c.do(ctx, directory.Endpoint, tokenRequest(directory.Login, &grant))
+	answer := c.doPastStray403(ctx, directory.Endpoint, tokenRequest(directory.Login, &grant))
 	return grant, answer
 }
 

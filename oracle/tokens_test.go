@@ -64,12 +64,12 @@ func TestTokenAnswers(t *testing.T) {
 		},
 		"401, another scope":  {json(401, `{"error":"invalid_scope"}`), oracle.LoginUnproved, answered(oracle.Forbidden, 401, "invalid_scope"), 1},
 		"400, another grant":  {json(400, `{"error":"unauthorized_client"}`), oracle.LoginUnproved, answered(oracle.Forbidden, 400, "unauthorized_client"), 1},
-		"403 of the firewall": {body(403, "text/plain", firewallText), oracle.LoginUnproved, answered(oracle.Firewall, 403, "W4S-402"), 1},
+		"403 of the firewall": {body(403, "text/plain", firewallText), oracle.LoginUnproved, answered(oracle.Firewall, 403, "W4S-402"), 2},
 		"400, another client in text": {
 			body(400, "text/plain", `{"error":"invalid_client"}`), oracle.LoginUnproved,
 			answered(oracle.UnexpectedContent, 400, "invalid_client"), 1,
 		},
-		"403":        {json(403, `{"error":"x"}`), oracle.LoginUnproved, answered(oracle.Blocked, 403, "x"), 1},
+		"403":        {json(403, `{"error":"x"}`), oracle.LoginUnproved, answered(oracle.Blocked, 403, "x"), 2},
 		"404":        {nil, oracle.LoginUnproved, answered(oracle.NotFound, 404, "not found"), 1},
 		"a redirect": {redirectTo("/x"), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 302, "redirect"), 1},
 		"a redirect of the POST": {

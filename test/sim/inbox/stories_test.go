@@ -36,6 +36,7 @@ var stories = []story{
 	{name: "pod-refuses-with-domain", mails: 7, critical: 4, play: podRefusesWithDomain},
 	{name: "pod-refuses-after-three-refused", mails: 7, critical: 4, earlier: 3, unrepaired: true, play: podRefusesAfterThreeRefused},
 	{name: "module-fails", mails: 7, play: moduleFails},
+	{name: "module-gets-a-page", mails: 7, play: moduleGetsAPage},
 	{name: "lock-repaired", mails: 3, critical: 2, play: lockRepaired},
 	{name: "locked-each-hour", mails: 1, critical: 1, unrepaired: true, play: lockedEachHour},
 	{name: "directory-expires", mails: 6, critical: 2, play: directoryExpires},
