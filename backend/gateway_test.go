@@ -84,6 +84,7 @@ func TestStray403FailsNoRequest(t *testing.T) {
 		"a check of a standby":  {prepare: pair, fault: ofStandby, path: "check/gl"},
 		"a swap":                {prepare: pair, fault: ofStandby, path: "rotate/gl", want: map[string]any{"username": mounttest.StandbyUser}},
 		"a check of the signer": {prepare: map[string]any{"signer": "fin"}, fault: ofDomain, path: "signers/fin/check", want: map[string]any{"state": "ok"}},
+		"a rotation's ping":     {fault: stray, path: "rotate/gl", want: map[string]any{"rotated": true}},
 		"a rotation's look-up": {
 			fault: oraclesim.Fault{Domain: true, Path: "/admin/v1/Users", Count: 1},
 			path:  "rotate/gl",

@@ -73,31 +73,38 @@ func TestSurveyRepeatsOnlyA403ThatMayBeStray(t *testing.T) {
 		want    surveyResult
 	}{
 		"a fallback proves the login": {
-			[]oracle.Module{ap}, []fault{stray},
+			[]oracle.Module{ap},
+			[]fault{stray},
 			surveyResult{"accepted", false, "rows", "AP accessible 200", "invoices payablesPayments invoices"},
 		},
 		"the next module proves the login": {
-			[]oracle.Module{fa, gl}, []fault{stray},
+			[]oracle.Module{fa, gl},
+			[]fault{stray},
 			surveyResult{"accepted", false, "rows", "FA accessible 200, GL accessible 200", "fixedAssetBooksLOV ledgersLOV fixedAssetBooksLOV"},
 		},
 		"the only resource": {
-			[]oracle.Module{fa}, []fault{stray},
+			[]oracle.Module{fa},
+			[]fault{stray},
 			surveyResult{"accepted", false, "rows", "FA accessible 200", "fixedAssetBooksLOV fixedAssetBooksLOV"},
 		},
 		"the pod lacks the main resource": {
-			[]oracle.Module{ap}, []fault{stray, {Status: http.StatusNotFound, Path: invoices.Path}},
+			[]oracle.Module{ap},
+			[]fault{stray, {Status: http.StatusNotFound, Path: invoices.Path}},
 			surveyResult{"accepted", false, "not_found", "AP accessible 200", "invoices payablesPayments invoices"},
 		},
 		"the main resource stays forbidden": {
-			[]oracle.Module{ap, gl}, []fault{invoices},
+			[]oracle.Module{ap, gl},
+			[]fault{invoices},
 			surveyResult{"accepted", false, "", "AP error 403, GL accessible 200", "invoices payablesPayments ledgersLOV invoices"},
 		},
 		"a 401 ends the survey": {
-			[]oracle.Module{ap}, []fault{stray, {Status: http.StatusUnauthorized}},
+			[]oracle.Module{ap},
+			[]fault{stray, {Status: http.StatusUnauthorized}},
 			surveyResult{"refused", false, "refused", "", "invoices payablesPayments"},
 		},
 		"several 403s, and nothing proves the login": {
-			[]oracle.Module{fa, "PA"}, []fault{{Status: http.StatusForbidden}},
+			[]oracle.Module{fa, "PA"},
+			[]fault{{Status: http.StatusForbidden}},
 			surveyResult{"unproved", false, "", "", "fixedAssetBooksLOV projects"},
 		},
 	} {
