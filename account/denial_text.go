@@ -41,8 +41,12 @@ func Denied(d lockout.Decision) string {
 		}
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
 	case lockout.DenyInARow:
-		return fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
+		text := fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
 			"stop all applications that use it, then %s, so that Oracle counts from 0 again", lockout.MaxInARow, resetCount)
+		if !d.Until.IsZero() {
+			text += ", and wait until " + clock.Stamp(d.Until) + ", because operator_login_budget is used up too"
+		}
+		return text
 	case lockout.DenyReplaced:
 		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.Since))
 	case lockout.DenyPeopleBudget:

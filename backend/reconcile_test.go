@@ -232,3 +232,22 @@ func TestEmptyPasswordNamesTheRelease(t *testing.T) {
 		m.AssertLogins(before)
 	})
 }
+
+func TestCountResetThatComesTooEarlySaysWhenItWorks(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		mounttest.Must(m.T, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401}))
+		m.Advance(72 * time.Hour)
+		works := time.Now().Add(time.Hour)
+		releaseGL(m)
+		releaseGL(m)
+		m.Sim.Pod().ClearFaults()
+		reset := map[string]any{"action": "release", "count_reset": true}
+
+		if got := strings.Join(m.Put("reconcile/gl", reset).Warnings, " "); !strings.Contains(got, mounttest.FormatTime(works)) {
+			m.T.Errorf("the warnings are %q, want the time %s in them", got, works)
+		}
+		m.Advance(time.Hour)
+		mounttest.AssertFields(m.T, "the release at that time", m.Put("reconcile/gl", reset).Data, map[string]any{"state": "ok"})
+	})
+}

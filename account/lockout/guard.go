@@ -13,7 +13,11 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 		return Decision{Denial: denial}
 	}
 	if l.InARowSpent() {
-		return Decision{Denial: DenyInARow}
+		denied := Decision{Denial: DenyInARow}
+		if by == ByPerson { // CountReset keeps the charges of the operators' budget, so it helps no sooner
+			denied.Until = l.allowPerson(limits, now).Until
+		}
+		return denied
 	}
 
 	if by == ByPerson {
