@@ -82,7 +82,7 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 	case t.PasswordLoginsEnded():
 	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow:
 		return t.inARow(d)
-	case !t.Ledger.ReleaseMayLock() || t.Ledger.AnyPending():
+	case !t.Ledger.ReleaseMayLock(t.Policy.Limits) || t.Ledger.AnyPending():
 	default:
 		return d.caution("After the failed logins of applications, a wrong password would lock the account, so test it in Fusion first.")
 	}

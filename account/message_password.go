@@ -148,7 +148,7 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 		return t.rotated(d, stopped.step).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(t.byHand(d, first+enterValid, t.target().adopt()).note(right))
-	case t.Ledger.ReleaseMayLock():
+	case t.Ledger.ReleaseMayLock(t.Policy.Limits):
 		return t.askForPassword(d, first)
 	}
 	return t.orRotated(t.afterRelease(t.whileStopped(d, first+"release the hold", release)).note(t.byHandNote()))

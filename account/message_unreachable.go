@@ -29,7 +29,7 @@ func (t messageInput) noAnswer() diagnosis {
 
 // loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
 func (t messageInput) loginUnanswered() diagnosis {
-	if t.Ledger.ReleaseMayLock() {
+	if t.Ledger.ReleaseMayLock(t.Policy.Limits) {
 		d := because("An application reported failed logins, so the password may be wrong, which can be tested only when the pod is up.")
 		return t.askForPassword(d, "wait until the pod is up, and ")
 	}

@@ -63,11 +63,20 @@ func (l Ledger) SpentWithReaders() bool {
 	return l.ReaderFailures+len(l.Charges) >= MaxInARow
 }
 
-// ReleaseMayLock reports whether applications have left so few attempts that a release with a wrong password would lock the account.
-func (l Ledger) ReleaseMayLock() bool { return l.SpentWithReaders() && l.Lifted.IsZero() }
+// StoppedByReaders is like SpentWithReaders, unless an unlock or a release has followed.
+func (l Ledger) StoppedByReaders() bool { return l.SpentWithReaders() && l.Lifted.IsZero() }
+
+// ReleaseMayLock reports whether applications have left so few attempts that a release with a wrong password would lock the account. It
+// counts the engine's retry after a refused release too.
+func (l Ledger) ReleaseMayLock(limits Limits) bool {
+	if l.ReaderFailures > 0 && limits.UnlockDelay > 0 && !l.EngineBudgetSpent(limits) {
+		l.ReaderFailures++
+	}
+	return l.StoppedByReaders()
+}
 
 // overspentWithReaders reports whether not even a rotation may log in before an unlock or a release. A rotation may verify a new
 // password after MaxInARow failures, but only once.
 func (l Ledger) overspentWithReaders() bool {
-	return l.ReleaseMayLock() && l.ReaderFailures+len(l.Charges) > MaxInARow
+	return l.StoppedByReaders() && l.ReaderFailures+len(l.Charges) > MaxInARow
 }

@@ -134,3 +134,26 @@ func TestReportedRefusalIsRecordedAsTheReaders(t *testing.T) {
 		}
 	})
 }
+
+func TestStatusWarnsIfAReleaseAndItsRetryWouldLock(t *testing.T) {
+	t.Parallel()
+	for failures, wantLock := range map[int]bool{1: false, 2: true} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.Advance(time.Hour)
+			mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
+			m.FailLogins(mounttest.User, failures)
+			m.ReadWith("creds/gl", map[string]any{"watch": true, "refused_version": 1, "refused_logins": failures})
+			m.Advance(10 * time.Minute)
+			warned := strings.Contains(mounttest.AdviceOf(m.Read("status/gl")), "would lock the account")
+
+			m.Put("reconcile/gl", map[string]any{"action": "release"})
+			m.Advance(61 * time.Minute)
+
+			state, err := m.Sim.Pod().State(mounttest.User)
+			mounttest.Must(m.T, err)
+			if state.Locked != wantLock || warned != wantLock {
+				m.T.Errorf("after %d failures, locked is %t and warned is %t, want %t for both", failures, state.Locked, warned, wantLock)
+			}
+		})
+	}
+}
