@@ -95,7 +95,8 @@ func TestKeepEnablesNoPasswordThatHasEnded(t *testing.T) {
 			mounttest.Must(f.T, end(f))
 			f.lock(false)
 
-			f.wantExit(2, "yes wait UNLOCK keep quit")
+			f.wantExit(0, "yes wait keep change skip SET UNLOCK done"+twice+"today yes wait")
+			f.wantServed()
 			f.wantFailedLogins(0)
 		})
 	}

@@ -52,13 +52,13 @@ func TestReminderDuringARepairKeepsTheQuotation(t *testing.T) {
 func TestOnlyMessagesAboutOneIntegrationHaveAQuotation(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	s.set(0, 1, rejected, explained("Suspended")).sends(1)
+	s.set(0, 1, account.StateLimited, explained("No role")).sends(1)
 	wantQuotation(t, s.at(10).set(0, 4, rejected, explained("Suspended until noon")).sends(1), "")
 
 	for _, m := range s.at(20).set(0, 4, ok).sends(2) {
 		want := ""
 		if m.Name != "" {
-			want = "Suspended"
+			want = "No role"
 		}
 		wantQuotation(t, []receiver.Message{m}, want)
 	}
