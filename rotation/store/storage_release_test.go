@@ -78,8 +78,8 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 
 	for month := range 2 {
 		m.SkipTime(31 * account.Day)
-		m.Sweep()
-		m.Sweep() // a check may have been due first
+		sweepToTheEnd(m)
+		sweepToTheEnd(m) // a check may have been due first
 
 		for _, name := range []string{"gl", "other"} {
 			creds := m.Read("creds/" + name)
@@ -89,6 +89,15 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 			}
 		}
 		m.Backend.Cleanup(t.Context())
+	}
+}
+
+// sweepToTheEnd is like Mount.Sweep, but also waits for work that outlasts the request's ten seconds, as it can with the race detector.
+func sweepToTheEnd(m *mounttest.Mount) {
+	m.T.Helper()
+	m.Sweep()
+	for remaining := ""; remaining != "0"; {
+		remaining = fmt.Sprint(m.Put("sweep", map[string]any{"wait": 10}).Data["remaining"])
 	}
 }
 
