@@ -266,10 +266,17 @@ func (s Snapshot) retryFutile() bool {
 	return refusedBoth && s.Integration.Directory == ""
 }
 
-// rotatesBeforeExpiry reports whether a scheduled rotation lies between now and the password's expiry, and the last one did not fail.
-func (s Snapshot) rotatesBeforeExpiry(now time.Time) bool {
-	next := s.NextRotation(now)
-	return next.After(now) && next.Before(s.Expiry()) && s.Integration.Rotation.Error == NoFailure
+// LateAfter is the delay at which a check or rotation counts as overdue. The Prometheus rules use the same value.
+const LateAfter = 15 * time.Minute
+
+// RotatesInTime reports whether a rotation is expected to prevent an expiry: it is scheduled before that and is not overdue, and the last
+// one did not fail. A zero time is none. The Prometheus rules repeat this, because they must work without the agent's notifications.
+func RotatesInTime(next, expiry time.Time, failed bool, now time.Time) bool {
+	return !failed && !next.IsZero() && next.Before(expiry) && now.Sub(next) <= LateAfter
+}
+
+func (s Snapshot) rotatesInTime(now time.Time) bool {
+	return RotatesInTime(s.NextRotation(now), s.Expiry(), s.Integration.Rotation.Error != NoFailure, now)
 }
 
 // firstOf returns the earliest of the times that are not zero, or zero if there is none.

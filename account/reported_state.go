@@ -117,9 +117,9 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	}
 
 	// While a rotation is scheduled before the expiry, another warning may be shown in place of password_expiring. Once that rotation
-	// is due, the expiry no longer counts as prevented, and its warning may take over.
+	// is overdue, the expiry no longer counts as prevented, and its warning may take over.
 	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.WarnFrom()) {
-		instants = append(instants, s.NextRotation(now))
+		instants = append(instants, s.NextRotation(now).Add(LateAfter+time.Second))
 	}
 
 	// The severity of a credential's problem depends on whether that credential is still in use.

@@ -212,7 +212,7 @@ func assess(s Snapshot, now time.Time) assessment {
 	if !s.Integration.NoPassword {
 		a.password = judgePassword(s, now)
 	}
-	a.expiryPrevented = a.password.Reason == ReasonExpiring && s.rotatesBeforeExpiry(now)
+	a.expiryPrevented = a.password.Reason == ReasonExpiring && s.rotatesInTime(now)
 	a.passwordOK = a.password.Severity == SeverityOK || a.expiryPrevented
 	return a
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
@@ -86,7 +87,7 @@ func fetch(ctx context.Context, conn Engine, t target) pollResult {
 	})
 
 	// Work that only waited for this sweep must not be announced as late.
-	if sweepErr == nil && time.Duration(backlog.Lag)*time.Second > estate.LateAfter {
+	if sweepErr == nil && time.Duration(backlog.Lag)*time.Second > account.LateAfter {
 		pages, err = readReport(ctx, conn, t)
 	}
 	return pollResult{pages: pages, fault: err, sweep: sweepErr}
