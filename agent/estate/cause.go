@@ -5,11 +5,10 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// This file decides when the problems of several integrations on a pod have one cause, for every output. Checks are spread over an hour,
-// so one cause shows in one integration after another.
+// This file decides when the problems of several integrations on a pod have one cause, for every output and receiver. Checks are spread
+// out, so one cause shows in one integration after another.
 
 const (
 	// CauseWindow is the longest time between two problems with the same reason that still have one cause.
@@ -27,110 +26,112 @@ func Gathers(state account.State, reason account.Reason) bool {
 	return state == account.StateRejected || state == account.StateLimited || reason == account.ReasonRotationStopped
 }
 
-// StoppedBy returns why scheduled rotations fail, if that is the integration's problem. Other failures are other causes.
-func (s Status) StoppedBy() account.Failure {
-	if s.Reason != account.ReasonRotationStopped {
-		return account.NoFailure
-	}
-	return s.RotationFailure()
+// A Symptom holds the facts about an integration's problem that decide its cause and the advice for its pod.
+type Symptom struct {
+	Kind
+	Name     string
+	Username string
+	// Began is when the integration got its state, because the engine reports no time for a reason. It is zero for the state ok, which is
+	// older than its problem. A caller that has seen the reason appear sets that time.
+	Began time.Time
+	// ReleaseRefused means that Oracle has rejected the login after a release too.
+	ReleaseRefused bool
+	// OracleMessage is what Oracle has said about the rejection.
+	OracleMessage string
 }
 
-// Gather returns each series of at least GatherFrom problems that began less than CauseWindow apart, and the remaining problems. It keeps
-// the order of the problems within each result.
-func Gather[T any](problems []T, began func(T) time.Time) (series [][]T, rest []T) {
-	starts := make([]time.Time, len(problems))
-	for i, problem := range problems {
-		starts[i] = began(problem)
-	}
+// A Kind holds what similar problems have in common.
+type Kind struct {
+	Mount     string
+	ServerURL string
+	State     account.State
+	Severity  account.Severity
+	Reason    account.Reason
+	StoppedBy account.Failure // why scheduled rotations fail, if that is the problem
+}
 
-	// A series begins at each time that is not close to the one before.
-	var seriesStarts []time.Time
-	sorted := slices.SortedFunc(slices.Values(starts), time.Time.Compare)
-	for i, at := range sorted {
-		if i == 0 || at.Sub(sorted[i-1]) >= CauseWindow {
-			seriesStarts = append(seriesStarts, at)
+// Symptom returns the facts about the integration's problem.
+func (s Status) Symptom() Symptom {
+	symptom := Symptom{
+		Kind:           Kind{Mount: s.Mount, ServerURL: s.ServerURL, State: s.State, Severity: s.Severity, Reason: s.Reason},
+		Name:           s.Name,
+		Username:       s.Username,
+		ReleaseRefused: s.ReleaseRefused,
+		OracleMessage:  s.OracleMessage,
+	}
+	if s.Reason == account.ReasonRotationStopped {
+		symptom.StoppedBy = s.RotationFailure()
+	}
+	if s.Since != nil && s.State != account.StateOK {
+		symptom.Began = *s.Since
+	}
+	return symptom
+}
+
+// Follows reports whether s has the cause of a similar problem that began at the given time.
+func (s Symptom) Follows(previous time.Time) bool { return s.Began.Sub(previous) < CauseWindow }
+
+// A Cause lists at least GatherFrom problems that one fault of their pod explains, the earliest first.
+type Cause []Symptom
+
+// Causes holds the cause of each integration that shares one with others, by mount and name.
+type Causes map[[2]string]Cause
+
+// Of returns the cause of an integration, or nil.
+func (c Causes) Of(mount, name string) Cause { return c[[2]string{mount, name}] }
+
+// CausesIn returns the causes among the integrations.
+func CausesIn(statuses []Status) Causes {
+	var symptoms []Symptom
+	for _, s := range statuses {
+		if Gathers(s.State, s.Reason) && s.ServerURL != "" {
+			symptoms = append(symptoms, s.Symptom())
 		}
 	}
+	return Gather(symptoms)
+}
 
-	// A problem belongs to the last series that began no later than it did.
-	candidates := make([][]T, len(seriesStarts))
-	for i, problem := range problems {
-		n, beginsSeries := slices.BinarySearchFunc(seriesStarts, starts[i], time.Time.Compare)
-		if !beginsSeries {
-			n--
-		}
-		candidates[n] = append(candidates[n], problem)
-	}
+// Gather returns the causes among problems for which Gathers is true. Each is a series of one kind, in which a problem follows the last.
+func Gather(symptoms []Symptom) Causes {
+	symptoms = slices.Clone(symptoms)
+	slices.SortStableFunc(symptoms, func(a, z Symptom) int { return a.Began.Compare(z.Began) })
 
-	for _, candidate := range candidates {
-		if len(candidate) >= GatherFrom {
-			series = append(series, candidate)
+	series := map[Kind][]Cause{}
+	for n, kind := range kindsOf(symptoms) {
+		s := symptoms[n]
+		all := series[kind]
+		if last := len(all) - 1; last >= 0 && s.Follows(all[last][len(all[last])-1].Began) {
+			all[last] = append(all[last], s)
 		} else {
-			rest = append(rest, candidate...)
+			series[kind] = append(all, Cause{s})
 		}
 	}
-	return series, rest
+
+	causes := Causes{}
+	for _, all := range series {
+		for _, cause := range slices.DeleteFunc(all, func(c Cause) bool { return len(c) < GatherFrom }) {
+			for _, s := range cause {
+				causes[[2]string{s.Mount, s.Name}] = cause
+			}
+		}
+	}
+	return causes
 }
 
-// An Explanation holds what Oracle has said about the rejected user of the integration with the given name.
-type Explanation struct{ Name, Username, Words string }
-
-// WithQuote returns the message of PodAdvice, followed by what Oracle has said about the first member for which it has said anything.
-func WithQuote[T any](message string, members []T, said func(T) Explanation) string {
-	var quoted Explanation
-	for _, member := range members {
-		switch e := said(member); {
-		case e.Words == "":
-		case quoted.Words == "":
-			quoted = e
-			message += " For " + e.Name + ", " + account.Quote(e.Words)
-		case !account.SameExplanation(e.Words, quoted.Words, e.Username, quoted.Username):
-			return message + " Its words differ for others, so read their status first."
-		}
+// kindsOf returns the kind of each problem. A rejected release changes the reason of one user after another, but not their cause, so the
+// pod's refusals then have one kind.
+func kindsOf(symptoms []Symptom) (kinds []Kind) {
+	waits := func(s Symptom) bool { return s.ReleaseRefused && s.Reason == account.ReasonUnlockedWaiting }
+	released := map[string]bool{}
+	for _, s := range symptoms {
+		released[s.ServerURL] = released[s.ServerURL] || waits(s)
 	}
-	return message
-}
 
-// PodAdvice returns the advice for a pod that refuses the passwords of several users, and reports whether the reason is such a refusal.
-// The advice of each integration would have people change passwords that may be right. The first of them has the given name. Set released if
-// Oracle has rejected a release of any.
-func PodAdvice(mount, serverURL, first string, reason account.Reason, released bool) (account.Advice, bool) {
-	const shown = " For each of them, status NAME shows the next step."
-	show := Command("status", mount, first)
-
-	switch reason { //nolint:exhaustive // the others concern one user, or no password
-	case account.ReasonRefused, account.ReasonWrongPassword:
-		if released {
-			return account.Advice{
-				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after a release. Look in Fusion for " +
-					"locks, and for expired or changed passwords. If the whole pod was failing, release it again when it works." + shown,
-				Action: show,
-			}, true
+	for _, s := range symptoms {
+		if waits(s) || (s.Reason == account.ReasonWrongPassword && released[s.ServerURL]) {
+			s.Reason = account.ReasonRefused
 		}
-		return account.Advice{
-			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
-				"a block of Vault's address, or a refresh. Change no password yet. When the pod accepts logins, test each user once. " +
-				"If that fails, or after a refresh, follow the runbook.",
-			Action: shell.Mount(mount).Write("release", "server_url="+shell.Pod(serverURL)), // it leaves out paused integrations
-		}, true
-	case account.ReasonSetElsewhere:
-		return account.Advice{
-			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod. " +
-				"After a refresh, follow the runbook, which replaces them all." + shown,
-			Action: show,
-		}, true
-	case account.ReasonUnlockedWaiting:
-		return account.Advice{
-			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can reject " +
-				"them for a while longer. Stop all applications whose logins fail." + shown,
-			Action: show,
-		}, true
-	case account.ReasonPasswordsEnded:
-		return account.Advice{
-			Message: "Applications that read passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
-				"their tokens, so it may have ended password logins. Let applications read tokens." + shown,
-			Action: show,
-		}, true
+		kinds = append(kinds, s.Kind)
 	}
-	return account.Advice{}, false
+	return kinds
 }

@@ -135,7 +135,7 @@ func SplitName(text string) (mount, name string) {
 	return strings.Trim(text[:max(slash, 0)], "/"), strings.TrimSpace(text[slash+1:])
 }
 
-// PodOf normalizes a URL or host name to a lower-case host. It keeps any port other than 443.
+// PodOf is like oracle.Host, for any spelling of a URL, a host name or a pattern.
 func PodOf(address string) string {
 	address = strings.ToLower(strings.TrimSpace(address))
 	if _, rest, found := strings.Cut(address, "://"); found {

@@ -74,7 +74,7 @@ func (p *planner) remindOfBatch(passwords []Expiring) {
 
 // groupKey returns the key of the passwords that can share a reminder with e.
 func (e Expiring) groupKey() string {
-	return fmt.Sprintln(e.Mount, hostOf(e.URL), e.day(), e.Threshold, e.OnlyMaxAge)
+	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.day(), e.Threshold, e.OnlyMaxAge)
 }
 
 // needsReminder reports whether a reminder of the password's expiry is due for this receiver.
@@ -118,8 +118,7 @@ func (p *planner) postponed(due Expiring) bool {
 	}
 
 	// It also waits while the pod is unreachable or the signer is failing, until the last days.
-	_, covered := p.findings.Covered[due.Key]
-	return covered && due.Threshold > estate.UrgentDays
+	return p.findings.Covered[due.Key] && due.Threshold > estate.UrgentDays
 }
 
 // announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
@@ -224,7 +223,7 @@ func (p *planner) announceGroupReminder(m receiver.Message, first Expiring, keys
 // groupReminderOf returns the reminder for a group of passwords, without an ID.
 func (p *planner) groupReminderOf(passwords []Expiring) receiver.Message {
 	first := passwords[0]
-	key := keyOf("expiry", first.Mount, hostOf(first.URL), first.day())
+	key := keyOf("expiry", first.Mount, estate.PodOf(first.URL), first.day())
 	verb := "expire"
 	if first.OnlyMaxAge {
 		key += "/max-age"
@@ -249,7 +248,7 @@ func (p *planner) groupReminderOf(passwords []Expiring) receiver.Message {
 		Kind:           receiver.Expiry,
 		Severity:       first.Severity,
 		State:          StateExpiry,
-		Title:          fmt.Sprintf("%s: %d passwords %s %s", hostOf(first.URL), len(passwords), verb, inDays(first.Threshold)),
+		Title:          fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.URL), len(passwords), verb, inDays(first.Threshold)),
 		Text:           first.Text,
 		Action:         sharedAction(members),
 		Time:           p.now,

@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // People change a pod's passwords in one sitting, so those expire minutes apart. A receiver that people read gets one reminder for all
@@ -35,7 +36,7 @@ func (e Expiring) dateKey() string {
 	if e.OfDirectory {
 		return e.Key
 	}
-	return fmt.Sprintln(e.Mount, hostOf(e.URL), e.day(), e.OnlyMaxAge)
+	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.day(), e.OnlyMaxAge)
 }
 
 // remindByDate adds one reminder for each pod and date of the due passwords. It includes the others that have yet to get that reminder.

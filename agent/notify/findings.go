@@ -1,9 +1,7 @@
 package notify
 
 import (
-	"cmp"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -38,7 +36,7 @@ func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 // Look returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
 func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 	f := Findings{
-		Covered:    map[string]string{},
+		Covered:    map[string]bool{},
 		Explained:  map[string]bool{},
 		Unread:     map[string]bool{},
 		Mounts:     map[string]bool{},
@@ -61,7 +59,7 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 
 	slices.SortFunc(f.Incidents, byKey)
 	slices.SortFunc(f.Expiries, func(a, z Expiring) int { return strings.Compare(a.Key, z.Key) })
-	f.causes = findCauses(f.Incidents)
+	f.gathering = filter(f.Incidents, (*Incident).canShareCause)
 	return f
 }
 
@@ -69,7 +67,7 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 type failingByHost map[string][]Incident
 
 func (h failingByHost) add(i Incident) {
-	host := hostOf(i.URL)
+	host := estate.PodOf(i.URL)
 	h[host] = append(h[host], i)
 }
 
@@ -115,8 +113,7 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 
 // addUnreadableMount adds an incident for a mount that is down, once it has been so for SourceDownAfter.
 func (f *Findings) addUnreadableMount(mount estate.Mount, down Outages, now time.Time) {
-	key := keyOf("source", mount.Path)
-	f.Covered[keyOf("sweep", mount.Path)] = key // it is unknown whether the checks are still late
+	f.Covered[keyOf("sweep", mount.Path)] = true // it is unknown whether the checks are still late
 
 	since, known := down[mount.Path]
 	if !known || now.Sub(since) < SourceDownAfter {
@@ -124,7 +121,7 @@ func (f *Findings) addUnreadableMount(mount estate.Mount, down Outages, now time
 	}
 
 	f.Incidents = append(f.Incidents, Incident{
-		Key:      key,
+		Key:      keyOf("source", mount.Path),
 		State:    StateSourceDown,
 		Severity: account.SeverityCritical,
 		Mount:    mount.Path,
@@ -188,7 +185,7 @@ func (f *Findings) addStorage(mount estate.Mount) {
 func (f *Findings) addHost(mount, name string, failing []Incident) {
 	for _, i := range failing {
 		if i.State == string(account.StateUnreachable) {
-			f.Covered[i.Key] = keyOf("host", mount, name)
+			f.Covered[i.Key] = true
 		}
 	}
 	f.Hosts = append(f.Hosts, Host{Mount: mount, Name: name, Failing: failing})
@@ -220,12 +217,3 @@ func problemName(state, reason string) string {
 func titleOf(name, problem string) string { return name + ": " + withSpaces(problem) }
 
 func withSpaces(word string) string { return strings.ReplaceAll(word, "_", " ") }
-
-// hostOf returns the host and port of a URL, or the whole string if it has no host.
-func hostOf(address string) string {
-	parsed, err := url.Parse(address)
-	if err != nil {
-		return address
-	}
-	return strings.ToLower(cmp.Or(parsed.Host, address))
-}

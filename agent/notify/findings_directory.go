@@ -27,7 +27,7 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 	standing := directory.Standing()
 	if standing == estate.DirectoryExpiring && !answeredSinceExpiry(directory) {
 		if !now.Before(*directory.Expiry) {
-			f.Covered[key] = key // there is no wider incident, but a covered key stays open
+			f.Covered[key] = true
 		}
 		return
 	}
@@ -57,7 +57,7 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 
 	// A directory is unreachable after one lookup. Its retry shows whether that lasts. While the checks of its pod fail too, they
 	// decide whether the pod has an outage.
-	incident.Suspected = directory.InShortFault(now) || slices.ContainsFunc(failing[hostOf(directory.URL)], isSuspected)
+	incident.Suspected = directory.InShortFault(now) || slices.ContainsFunc(failing[estate.PodOf(directory.URL)], isSuspected)
 	failing.add(incident)
 }
 

@@ -30,13 +30,10 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 		return
 	}
 
-	cover := coverOf(key, status, now)
 	signer := status.FaultySigner()
 	switch {
-	case cover != "":
-		f.Covered[key] = cover
-	case faults.shortModules[status.Name]:
-		f.Covered[key] = key
+	case isInconclusive(status, now), faults.shortModules[status.Name]:
+		f.Covered[key] = true
 	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now)):
 		// A critical reminder takes the warning's place, or nobody needs to act.
 	case mount.ExpiringDirectory(status) != "":
@@ -46,7 +43,7 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 		// The signer is reported once, not for each of its integrations. An earlier incident of the integration stays open meanwhile,
 		// unless the integration is ok or expiring.
 		if status.State != account.StateOK && status.State != account.StateExpiring {
-			f.Covered[key] = keyOf("signer", status.Mount, signer)
+			f.Covered[key] = true
 		}
 	case status.State == account.StateUnreachable:
 		failing.add(incidentOf(key, status, now))
@@ -55,22 +52,19 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 	}
 }
 
-// coverOf returns the value of Findings.Covered for a status that is no incident yet, and no evidence that an earlier one is over.
-// Otherwise it returns "".
-func coverOf(key string, status estate.Status, now time.Time) string {
+// isInconclusive reports whether a status is no incident yet, and no evidence that an earlier one is over.
+func isInconclusive(status estate.Status, now time.Time) bool {
 	beganWithin := func(period time.Duration) bool { return status.Since != nil && now.Sub(*status.Since) < period }
 
 	switch {
-	case status.Reason == account.ReasonStorageFailing:
-		return keyOf("storage", status.Mount)
-	case status.Reason == account.ReasonExpiring && !status.Critical() && status.PastExpiry(now): // the status is outdated
-		return key
-	case status.Reason == account.ReasonUnconfirmed && !status.Critical() && beganWithin(unconfirmedAfter):
-		return key
-	case status.InPlannedChange(now) && beganWithin(estate.PlannedFor):
-		return key
+	case status.Reason == account.ReasonStorageFailing: // the mount has that incident
+		return true
+	case status.Reason == account.ReasonExpiring && !status.Critical(): // past the expiry, the status is outdated
+		return status.PastExpiry(now)
+	case status.Reason == account.ReasonUnconfirmed && !status.Critical():
+		return beganWithin(unconfirmedAfter)
 	}
-	return ""
+	return status.InPlannedChange(now) && beganWithin(estate.PlannedFor)
 }
 
 // incidentOf returns the incident for the problem that a status shows.
@@ -92,9 +86,7 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 		URL:            status.ServerURL,
 		About:          aboutOf(status),
 		Expiry:         status.Expiry,
-		OracleMessage:  status.OracleMessage,
-		StoppedBy:      status.StoppedBy(),
-		ReleaseRefused: status.ReleaseRefused,
+		Symptom:        status.Symptom(),
 		Groupable:      true,
 		ExpiryMisleads: status.ExpiryMisleads(now) || unenforcedExpiry,
 		PasswordEnded:  status.PasswordEnded(now),

@@ -18,9 +18,6 @@ func (f *Findings) within(s, last scope) Findings {
 	own.Incidents = filter(f.Incidents, func(i *Incident) bool { return !own.excludes(i.Key) })
 	own.Expiries = filter(f.Expiries, func(e *Expiring) bool { return s[e.Key] })
 	own.RoleChanges = filter(f.RoleChanges, func(i *Incident) bool { return s.Includes(i.Mount, i.Name) })
-	for _, c := range f.causes {
-		own.noteWiderCause(c)
-	}
 
 	// The advice about failing storage is from one integration's status, which may belong to another team.
 	for n := range own.Incidents {

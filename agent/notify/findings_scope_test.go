@@ -238,7 +238,7 @@ func TestTeamGetsPodAdviceOnlyForOneCause(t *testing.T) {
 		"one other":            {many(1, rejected, 1), false},
 		"two others":           {many(2, rejected, 1), true},
 		"nine, hours apart":    {checkedDaily[1:], false},
-		"ten, hours apart":     {checkedDaily, true},
+		"ten, hours apart":     {checkedDaily, false},
 		"others of yesterday":  {many(12, rejected, 1, startingAt(-day)), false},
 		"others on a test pod": {many(5, rejected, 1, on("https://test.example.com")), false},
 	} {

@@ -13,24 +13,21 @@ import (
 )
 
 // This file announces similar incidents of a pod as one group, and follows the group to its end. Each member keeps its own entry in the
-// ledger. Package estate says which incidents have one cause.
+// ledger.
 
 // announceNew announces the new incidents, in groups where they have one cause or are many.
 func (p *planner) announceNew() {
 	for _, similar := range partition(p.unannounced, Incident.groupKey) {
-		// Incidents with one cause join an open group, or form a new one.
 		if similar[0].canShareCause() {
 			similar = p.joinOpenGroups(similar)
-			similar = p.announceWiderCauses(similar)
-			similar = p.announceCommonCauses(similar)
 		}
 
-		// The others share a message only if they are many.
+		// Many share one message, whatever their causes.
 		if len(similar) > estate.GroupAbove {
 			p.announceGroup(similar)
 			continue
 		}
-		for _, i := range similar {
+		for _, i := range p.announceCauses(similar) {
 			p.announce(i)
 		}
 	}
@@ -41,10 +38,10 @@ func (i Incident) groupKey() string {
 	if !i.Groupable {
 		return i.Key
 	}
-	if i.StoppedBy != account.NoFailure {
-		return keyOf("together", i.Mount, hostOf(i.URL), i.fingerprint(), string(i.StoppedBy))
+	if i.Symptom.StoppedBy != account.NoFailure {
+		return keyOf("together", i.Mount, estate.PodOf(i.URL), i.fingerprint(), string(i.Symptom.StoppedBy))
 	}
-	return keyOf("together", i.Mount, hostOf(i.URL), i.fingerprint())
+	return keyOf("together", i.Mount, estate.PodOf(i.URL), i.fingerprint())
 }
 
 // canShareCause reports whether a fault of the pod can be the cause of i, so that i can join a group that began before it.
@@ -52,25 +49,6 @@ func (i Incident) canShareCause() bool { return i.Groupable && i.gathers() }
 
 func (i Incident) gathers() bool {
 	return estate.Gathers(account.State(i.State), account.Reason(i.Reason))
-}
-
-// startOf returns when i got its reason. The engine reports only when the state began.
-func (p *planner) startOf(i Incident) time.Time {
-	e := p.ledger.Entries[i.Key]
-	switch {
-	case i.State == string(account.StateOK) && !e.hasAnnounced(i): // the state ok is older than its problem
-		return p.now
-	case !e.isOpen() || e.State != i.State: // the reason came with the state
-		return earliest(i.Since, p.now)
-	case e.Reason != i.Reason: // the reason has just changed
-		return p.now
-	}
-	return cmp.Or(e.Onset, e.Since)
-}
-
-// admits reports whether a problem that began at start can have the cause of the group or outage e.
-func (e Entry) admits(start time.Time) bool {
-	return start.Sub(cmp.Or(e.Onset, e.Since)) < estate.CauseWindow
 }
 
 // joinOpenGroups adds similar incidents to the open groups that have their cause, without a message. It returns the others.
@@ -87,8 +65,9 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 	group := p.ledger.Entries[key]
 	var joining []Incident
 	for _, i := range similar {
-		if start := p.startOf(i); group.admits(start) || (i.hasWiderCause() && group.admits(i.wider.began)) {
-			group.Onset = clock.Later(group.Onset, start)
+		symptom := p.symptomOf(i)
+		if cause := p.causeOf(i); group.admits(symptom) || (cause != nil && group.admits(cause[0])) {
+			group.Onset = clock.Later(group.Onset, symptom.Began)
 			joining = append(joining, i)
 		} else {
 			others = append(others, i)
@@ -111,34 +90,6 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 	p.ledger.Entries[key] = group
 	p.recordMembers(key, joining)
 	return others
-}
-
-// announceCommonCauses announces a group for each cause that similar new incidents share with each other, or with incidents that were
-// announced alone. It returns the new incidents that remain.
-func (p *planner) announceCommonCauses(similar []Incident) []Incident {
-	// More than GroupAbove become one group, whatever their causes.
-	if len(similar) == 0 || len(similar) > estate.GroupAbove {
-		return similar
-	}
-
-	// The first incidents of a cause were too few for a group, so they were announced alone.
-	groupKey := similar[0].groupKey()
-	candidates := slices.Clone(similar)
-	for _, i := range p.current {
-		if p.announcedAlone(i) && i.groupKey() == groupKey {
-			candidates = append(candidates, i)
-		}
-	}
-	slices.SortFunc(candidates, byKey)
-
-	isNew := func(i Incident) bool { return !p.announcedAlone(i) }
-	causes, rest := estate.Gather(candidates, p.startOf)
-	for _, incidents := range causes {
-		if slices.ContainsFunc(incidents, isNew) {
-			p.announceGroup(incidents)
-		}
-	}
-	return slices.DeleteFunc(rest, p.announcedAlone)
 }
 
 // announcedAlone reports whether i has an open alert, and belongs to no group.
@@ -177,7 +128,7 @@ func (p *planner) announceGroup(incidents []Incident) {
 
 	e := p.announcedEntry(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
 	e.Members = members
-	if slices.ContainsFunc(incidents, followsRefusedRelease) { // the message has the advice that follows a release
+	if p.causes.Released(symptomsOf(incidents)) { // the message has the advice that follows a release
 		e = e.markSent(releasedFingerprint, p.now)
 	}
 	p.ledger.Entries[group.Key] = e
@@ -229,19 +180,19 @@ func (p *planner) mergeIncidents(incidents []Incident) Incident {
 		group.Since = earliest(group.Since, i.Since)
 		group.Onset = clock.Later(group.Onset, p.startOf(i))
 	}
-	return group.withMembers(incidents)
+	return p.withMembers(group, incidents)
 }
 
 // withMembers returns the group i with its members, its title and its advice.
-func (i Incident) withMembers(members []Incident) Incident {
+func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	// A group that can grow has no count in its title, so that its messages have one subject.
 	count := fmt.Sprint(len(members))
 	if i.gathers() {
 		count = "several integrations"
 	}
-	i.Title = fmt.Sprintf("%s: %s %s", hostOf(i.URL), count, problemName(i.State, i.Reason))
+	i.Title = fmt.Sprintf("%s: %s %s", estate.PodOf(i.URL), count, problemName(i.State, i.Reason))
 	if i.Reason == string(account.ReasonRotationStopped) {
-		i.Title = fmt.Sprintf("%s: %s for %s", hostOf(i.URL), problemName(i.State, i.Reason), count)
+		i.Title = fmt.Sprintf("%s: %s for %s", estate.PodOf(i.URL), problemName(i.State, i.Reason), count)
 	}
 
 	// The text is that of the first member that has one.
@@ -250,18 +201,15 @@ func (i Incident) withMembers(members []Incident) Incident {
 		i.Text = cmp.Or(i.Text, member.Text)
 	}
 
-	// If the pod refuses several users, their own advice would have people change passwords that may be right.
-	released := slices.ContainsFunc(members, followsRefusedRelease)
-	advice, isRefusal := estate.PodAdvice(i.Mount, i.URL, members[0].Name, account.Reason(i.Reason), released)
-	if isRefusal && (len(members) > 1 || members[0].hasWiderCause()) {
-		i.Text = estate.WithQuote(advice.Message, members, Incident.explanation)
+	if advice, applies := p.causes.PodAdvice(account.Reason(i.Reason), symptomsOf(members)); applies {
+		i.Text = advice.Message
 		for n := range i.Members {
 			i.Members[n].Action = advice.Action
 		}
 	}
 
 	i.About = sharedAbout(i.Members)
-	if members[0].hasWiderCause() { // the subject must not name a sole member's user, because others can join
+	if p.causeOf(members[0]) != nil { // the subject must not name a sole member's user, because others can join
 		i.About = receiver.About{Owner: i.About.Owner}
 	}
 	i.Action = sharedAction(i.Members)
@@ -322,6 +270,7 @@ func (p *planner) groupIncident(key string, e Entry, remaining []string) Inciden
 		if !current {
 			last := p.ledger.Entries[member]
 			i = Incident{Key: member, Name: last.Name, State: last.State, About: last.About}
+			i.Symptom = estate.Symptom{Kind: estate.Kind{Mount: e.Mount, ServerURL: e.URL}, Name: last.Name}
 		}
 		members = append(members, i)
 	}
@@ -335,7 +284,7 @@ func (p *planner) groupIncident(key string, e Entry, remaining []string) Inciden
 		URL:      e.URL,
 		Since:    e.Since,
 	}
-	return group.withMembers(members)
+	return p.withMembers(group, members)
 }
 
 // partition returns the items that have the same key, for each key in the order of its first item.

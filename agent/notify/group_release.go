@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -15,7 +16,7 @@ const releaseSettles = 15 * time.Second
 
 // releaseLeftFew reports whether a release has left too few members of a group for a fault of the pod.
 func (p *planner) releaseLeftFew(key string, group Entry, remaining []string) bool {
-	onPod := len(remaining) + p.widerCauseOf(remaining).others
+	onPod := len(remaining) + len(p.otherTeamsWith(remaining...))
 	return onPod < estate.GatherFrom && p.rejectedReleases(key, group, remaining) > 0
 }
 
@@ -27,17 +28,13 @@ func (p *planner) releaseLeftMany(key string, group Entry, remaining []string) b
 
 // rejectedReleases counts the remaining members whose release Oracle has rejected, including those of other teams. It returns 0 while
 // a message about them has to wait.
-func (p *planner) rejectedReleases(key string, group Entry, remaining []string) (n int) {
+func (p *planner) rejectedReleases(key string, group Entry, remaining []string) int {
 	if group.State != string(account.StateRejected) || p.quietFor(group.Severity) || p.shrankWithin(releaseSettles, key, group) {
 		return 0
 	}
 
-	for _, member := range remaining {
-		if i := p.current[member]; i.ReleaseRefused && !i.Planned {
-			n++
-		}
-	}
-	return n + p.widerCauseOf(remaining).releaseRefused
+	rejected := slices.Concat(symptomsOf(p.leftBehind(remaining)), p.otherTeamsWith(remaining...))
+	return len(filter(rejected, func(s *estate.Symptom) bool { return s.ReleaseRefused }))
 }
 
 // leftBehind returns the incidents of the remaining members that can be announced. A planned change keeps the alert that it has.

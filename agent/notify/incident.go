@@ -37,12 +37,8 @@ type Incident struct {
 	About    receiver.About
 	Expiry   *time.Time
 	Members  []Member // set for a group or an outage
-	// OracleMessage is what Oracle has said about a rejected password. Text quotes it, but the advice for a whole pod replaces Text.
-	OracleMessage string
-	// StoppedBy is why scheduled rotations fail, if that is the problem.
-	StoppedBy account.Failure
-	// ReleaseRefused means that Oracle has rejected the password after a release too.
-	ReleaseRefused bool
+	// Symptom is set for the problem of an integration.
+	Symptom estate.Symptom
 	// Groupable means that the incident may share one message with similar incidents.
 	Groupable bool
 	// ExpiryMisleads means that the password is out of use before Expiry, or that Oracle does not expire it.
@@ -53,14 +49,9 @@ type Incident struct {
 	Planned bool
 	// Suspected means that a check of a member of a Host has failed, which is no problem of its own yet.
 	Suspected bool
-
-	wider widerCause // set by Findings.within
 }
 
 func byKey(a, z Incident) int { return strings.Compare(a.Key, z.Key) }
-
-// followsRefusedRelease reports whether Oracle has rejected the release of i, or of another team's integration with its cause.
-func followsRefusedRelease(i Incident) bool { return i.ReleaseRefused || i.wider.releaseRefused > 0 }
 
 func isSuspected(i Incident) bool { return i.Suspected }
 
@@ -74,10 +65,6 @@ type Host struct {
 }
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
-
-func (i Incident) explanation() estate.Explanation {
-	return estate.Explanation{Name: i.Name, Username: i.About.Username, Words: i.OracleMessage}
-}
 
 // quotation returns Oracle's words in the text, for the subject of a mail. A group has none, because its members may get other words.
 func (i Incident) quotation() string {
@@ -154,10 +141,9 @@ type Findings struct {
 	Hosts     []Host
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident
-	// Covered maps the key of an integration, directory or signer to the key of a wider incident that hides its state. The wider incident
-	// is an unreachable host or a failing signer. An unreadable mount likewise hides its late checks. While a key is in Covered, an earlier
-	// incident with that key stays open.
-	Covered map[string]string
+	// Covered is the set of keys whose state is hidden, as by an unreachable host, a failing signer or an unreadable mount, or is no
+	// incident yet. An earlier incident with such a key stays open.
+	Covered map[string]bool
 	// Explained is the set of integrations whose configuration trouble is left to the expiry of their directory. Only an earlier incident
 	// with that reason stays open.
 	Explained map[string]bool
@@ -178,7 +164,7 @@ type Findings struct {
 	// Namespaces holds the Vault namespace in which the agent reads each mount, by mount.
 	Namespaces map[string]string
 
-	causes    []cause // those of Incidents, for Findings.within
-	scope     scope   // nil unless the findings were narrowed for a receiver
-	lastScope scope   // that of the previous look
+	gathering []Incident // those of all teams that can share a cause
+	scope     scope      // nil unless the findings were narrowed for a receiver
+	lastScope scope      // that of the previous look
 }

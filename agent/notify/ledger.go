@@ -25,49 +25,48 @@ type Ledger struct {
 
 // Entry records what a receiver was last told about one incident.
 type Entry struct {
-	ID          string           `json:"id"`               // ID of the message that opened the incident
-	Thread      string           `json:"thread,omitempty"` // ID of the first message about the problem, if that is not ID
-	Base        string           `json:"base"`             // the prefix of ID; see baseID
-	Turn        int              `json:"turn,omitempty"`   // number of earlier messages with the same Base
-	Fingerprint string           `json:"facts"`            // the announced state, reason and severity; see Incident.fingerprint
+	// The problem, as it was last announced.
+
+	Fingerprint string           `json:"facts"` // the announced state, reason and severity; see Incident.fingerprint
 	State       string           `json:"state"`
 	Reason      string           `json:"reason,omitempty"`
 	Severity    account.Severity `json:"severity"`
-	Title       string           `json:"title"`               // of the message that began the alert; its end has the same
-	Quotation   string           `json:"quotation,omitempty"` // likewise
 	Mount       string           `json:"mount"`
 	Name        string           `json:"name,omitempty"`
 	URL         string           `json:"url,omitempty"`
+	About       receiver.About   `json:"about,omitzero"` // for the end of the incident, when the integration may be deleted
 	Since       time.Time        `json:"since,omitzero"`
-	Onset       time.Time        `json:"onset,omitzero"` // when the incident, or the latest member of its group or outage, got its reason
-	At          time.Time        `json:"at"`             // time of the last message, including reminders
-	Changed     time.Time        `json:"changed"`        // time of the last message that reported a change
-	Resolved    bool             `json:"over,omitempty"`
-	// About keeps the user, owner and description for the message that resolves the incident. The integration may be deleted by then.
-	About receiver.About `json:"about,omitzero"`
-	// Gone is when the problem disappeared. It is set only while the message that resolves the incident is being held back.
-	Gone time.Time `json:"gone,omitzero"`
-	// Flaps counts how many times in a row the incident came back within a day of its previous announcement.
-	Flaps int `json:"flaps,omitempty"`
-	// Recent maps each Fingerprint value of the last day to the time of its announcement. It limits repeated messages about a problem that
-	// comes and goes.
-	Recent map[string]time.Time `json:"recent,omitempty"`
-	// Group is the key of the incident's group, if it has one. A group's members are announced together and resolved together.
-	Group string `json:"group,omitempty"`
-	// Own means that this group member was also announced individually, so it must also be resolved individually.
-	Own bool `json:"own,omitempty"`
-	// Interrupted is the warning of an expiry that this group member had when it joined. That alert continues when the member leaves.
+	Day         string           `json:"day,omitempty"` // the date of the expiry, only if the entry was created for its reminder
+
+	// The alert and its thread.
+
+	ID        string   `json:"id"`                  // ID of the message that opened the incident
+	Thread    string   `json:"thread,omitempty"`    // ID of the first message about the problem, if that is not ID
+	Base      string   `json:"base"`                // the prefix of ID; see baseID
+	Turn      int      `json:"turn,omitempty"`      // number of earlier messages with the same Base
+	Title     string   `json:"title"`               // of the message that began the alert; its end has the same
+	Quotation string   `json:"quotation,omitempty"` // likewise
+	Resolved  bool     `json:"over,omitempty"`
+	Ended     []Ending `json:"ended,omitempty"` // recently resolved alerts, whose ends are resent in case the receiver missed them
+
+	// The times that pace reminders, and limit the messages about a problem that comes and goes.
+
+	At      time.Time            `json:"at"`               // time of the last message, including reminders
+	Changed time.Time            `json:"changed"`          // time of the last message that reported a change
+	Gone    time.Time            `json:"gone,omitzero"`    // when the problem disappeared; set only while its end is held back
+	Flaps   int                  `json:"flaps,omitempty"`  // how often in a row it came back within a day of its previous announcement
+	Recent  map[string]time.Time `json:"recent,omitempty"` // when each Fingerprint of the day up to Changed was announced
+
+	// Groups and outages. A group's members are announced together and resolved together, but each has an entry too.
+
+	Onset    time.Time `json:"onset,omitzero"`     // when the incident, or the latest member of its group or outage, got its reason
+	Members  []string  `json:"members,omitempty"`  // of a group: the keys of all that have joined it
+	Affected []string  `json:"affected,omitempty"` // of an outage: the keys of all that its messages have named
+	Named    []string  `json:"told,omitempty"`     // those in Affected that have been failing ever since, or those in Members that were named
+	Group    string    `json:"group,omitempty"`    // of a member: the key of its group
+	Own      bool      `json:"own,omitempty"`      // the member was also announced alone, so it must also be resolved alone
+	// Interrupted is the warning of an expiry that the member had when it joined. That alert continues when the member leaves.
 	Interrupted *Entry `json:"interrupted,omitempty"`
-	// Members is set if the entry is for a group of similar incidents. It holds the keys of all that have joined the group.
-	Members []string `json:"members,omitempty"`
-	// Affected is set if the entry is for an outage. It holds the keys of all that its messages have named.
-	Affected []string `json:"affected,omitempty"`
-	// Named holds the keys in Affected that have been failing ever since, or the keys in Members that a message has named.
-	Named []string `json:"told,omitempty"`
-	// Day is the date on which the password expires. It is set only in entries that were created for an expiry reminder.
-	Day string `json:"day,omitempty"`
-	// Ended lists recently resolved alerts. The messages that resolved them are resent, in case the receiver missed them.
-	Ended []Ending `json:"ended,omitempty"`
 }
 
 // Ending records when an alert ended.

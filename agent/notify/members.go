@@ -33,6 +33,13 @@ func membersOf(incidents []Incident) (members []Member) {
 	return members
 }
 
+func symptomsOf(incidents []Incident) (symptoms []estate.Symptom) {
+	for _, i := range incidents {
+		symptoms = append(symptoms, i.Symptom)
+	}
+	return symptoms
+}
+
 // keysOf returns the members' keys, sorted.
 func keysOf(members []Member) (keys []string) {
 	for _, member := range members {

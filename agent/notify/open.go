@@ -12,6 +12,7 @@ import (
 // receiver.Refresher such as Alertmanager, which would otherwise treat the open incidents as resolved.
 func Open(ledger Ledger, findings Findings, now time.Time) []receiver.Message {
 	p := &planner{findings: findings, now: now, ledger: ledger, current: map[string]Incident{}}
+	p.causes = p.findCauses()
 	for _, i := range p.incidents() {
 		p.current[i.Key] = i
 	}

@@ -70,7 +70,7 @@ func (p *planner) findEntry(keys []string, matches func(Entry) bool) (string, bo
 // joinsOutage reports whether i has the cause of the open outage e. Directories, signers and mixed outages have no reason.
 func (p *planner) joinsOutage(i Incident, e Entry) bool {
 	sameReason := i.Suspected || i.Reason == "" || e.Reason == "" || i.Reason == e.Reason
-	return sameReason && e.admits(p.startOf(i))
+	return sameReason && e.admits(p.symptomOf(i))
 }
 
 // outage returns the incident for members of a host. It has the advice of the most severe member.
@@ -121,7 +121,7 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 
 // failsForOthers reports whether a failure at the given time can have the cause for which another team's integration is unreachable.
 func (h Host) failsForOthers(at time.Time) bool {
-	return h.other != nil && at.Sub(h.other.Since) < estate.CauseWindow
+	return h.other != nil && estate.Symptom{Began: at}.Follows(h.other.Since)
 }
 
 // withOtherTeams returns the outage of members with what another team's integration shows about its cause. The outage has the entry e.
@@ -135,7 +135,7 @@ func (h Host) withOtherTeams(outage Incident, members []Incident, e Entry) Incid
 	}
 
 	// The other integration extends the time in which the next member can join, as a member does.
-	if !e.isOpen() || e.admits(h.other.Since) {
+	if !e.isOpen() || e.admits(h.other.Symptom) {
 		outage.Title = titleOf(h.Name, outage.State)
 		outage.About = receiver.About{Owner: outage.About.Owner}
 		outage.Onset = clock.Later(outage.Onset, h.other.Since)

@@ -99,7 +99,7 @@ func (p *planner) expiryReached(key string, e Entry) bool {
 // subjectsOutcome is like outcome, for a problem of integrations, directories or signers. Only their states can show that it is over.
 func (p *planner) subjectsOutcome(subjects []string, e Entry) (receiver.Outcome, string) {
 	isOver := func(subject string) bool { return p.outcomeFor(subject, e) == "" }
-	mayWork := func(subject string) bool { return !p.current[subject].ReleaseRefused }
+	mayWork := func(subject string) bool { return !p.current[subject].Symptom.ReleaseRefused }
 	unproven := slices.DeleteFunc(slices.Clone(subjects), isOver)
 	problem := problemName(e.State, e.Reason)
 	notKnown := fmt.Sprintf("It is not known whether the problem (%s) is over.", problem)

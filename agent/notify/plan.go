@@ -23,6 +23,7 @@ type planner struct {
 	quiet    bool // now is within the receiver's quiet hours
 
 	ledger      Ledger
+	causes      estate.Causes
 	current     map[string]Incident // incidents that reach the receiver's minimum severity, by key
 	held        map[string]bool     // keys whose open alert stays as it is, whatever their status says
 	unannounced []Incident          // new or changed incidents, which announceNew sends alone or in groups
@@ -41,6 +42,7 @@ func Next(ledger Ledger, findings Findings, settings config.Receiver, now time.T
 		held:     map[string]bool{},
 	}
 	p.ledger.Filled = p.filledMounts()
+	p.causes = p.findCauses()
 
 	// Select the incidents for this receiver. Its own failure is reported only to the others.
 	for _, incident := range p.incidents() {
@@ -160,10 +162,10 @@ func (p *planner) planIncident(i Incident) {
 
 // awaitsRestOfPod reports whether i is the failed rotation of an integration that has just recovered, while others on its pod have not.
 func (p *planner) awaitsRestOfPod(i Incident) bool {
-	if i.StoppedBy == account.NoFailure || elapsed(i.Since, p.now) >= estate.CauseWindow {
+	if i.Symptom.StoppedBy == account.NoFailure || elapsed(i.Since, p.now) >= estate.CauseWindow {
 		return false
 	}
-	return slices.ContainsFunc(p.findings.Hosts, func(h Host) bool { return h.Mount == i.Mount && h.Name == hostOf(i.URL) })
+	return slices.ContainsFunc(p.findings.Hosts, func(h Host) bool { return h.Mount == i.Mount && h.Name == estate.PodOf(i.URL) })
 }
 
 // followUp adds the message that is due for an announced incident, if any: one that names an outage's new members, or a reminder.

@@ -46,9 +46,8 @@ func (p *planner) mayContinue(key string, e Entry) bool {
 		return true
 	}
 
-	_, covered := p.findings.Covered[key]
 	leftToDirectory := p.findings.Explained[key] && e.Reason == string(account.ReasonConfiguration)
-	return covered || leftToDirectory || p.findings.Unread[e.Mount] || p.stateIsOutdated(key, e)
+	return p.findings.Covered[key] || leftToDirectory || p.findings.Unread[e.Mount] || p.stateIsOutdated(key, e)
 }
 
 // stillExpires reports whether e is a reminder or a warning of an expiry that still lies ahead. Such an entry stays open when a rotation

@@ -56,13 +56,13 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 // announceRoleChanges announces each role change once. The same change of many users on a pod becomes one message.
 func (p *planner) announceRoleChanges() {
 	messages := slices.Clone(p.ledger.Delayed)
-	sameChange := func(i Incident) string { return keyOf("roles", i.Mount, hostOf(i.URL), i.Text) }
+	sameChange := func(i Incident) string { return keyOf("roles", i.Mount, estate.PodOf(i.URL), i.Text) }
 	for _, batch := range batches(p.recordNewRoleChanges(), sameChange) {
 		i := batch[0]
 		if len(batch) > 1 {
 			i = p.mergeIncidents(batch)
 			i.Key = batch[0].Key + "/group"
-			i.Title = fmt.Sprintf("%s: roles of %d users changed", hostOf(i.URL), len(batch))
+			i.Title = fmt.Sprintf("%s: roles of %d users changed", estate.PodOf(i.URL), len(batch))
 		}
 		messages = append(messages, messageOf(i, receiver.Roles, i.Key, "", p.now))
 	}

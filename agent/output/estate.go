@@ -29,7 +29,7 @@ type Estate struct {
 	Now       time.Time
 	Detailed  bool // the text format shows a view of each integration instead of a table
 
-	Rejections estate.Rejections // those of the whole mounts, if Statuses is a selection
+	Causes estate.Causes // those of the whole mounts, if Statuses is a selection
 
 	Services      []estate.Service // the directories and signers in trouble
 	CountServices bool             // Services affect the exit code; otherwise they are only shown

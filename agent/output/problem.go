@@ -68,7 +68,7 @@ func (e Estate) explain(p estate.Problem) []line {
 		lines = append(lines, line{text: "Affected: " + e.names(p) + "."})
 	}
 
-	advice, forAll := p.Advice(e.Rejections)
+	advice, forAll := p.Advice(e.Causes)
 	lines = append(lines, line{text: advice.Message})
 	if advice.Action != "" {
 		lines = append(lines, line{text: advice.Action, command: true})

@@ -46,7 +46,7 @@ func accountOf(r row, s details, now time.Time) accountCard {
 		diagnosis:  diagnosisOf(r.Message, r.Action, r.Warnings),
 		Mark:       badgeOf(r),
 		Username:   r.Username,
-		Host:       hostOf(r.ServerURL),
+		Host:       oracle.Host(r.ServerURL),
 		Verdict:    verdictWords(r),
 		Reason:     string(r.Reason),
 		Confidence: confidenceWords(r.Confidence),

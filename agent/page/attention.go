@@ -73,7 +73,7 @@ func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, bl
 }
 
 // itemOf returns the view of a problem: its first integration in full, and up to maxNamed others and owners by name.
-func itemOf(s estate.Snapshot, p estate.Problem, whole estate.Rejections, q query, now time.Time) item {
+func itemOf(s estate.Snapshot, p estate.Problem, whole estate.Causes, q query, now time.Time) item {
 	advice, adviceFitsAll := p.Advice(whole)
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
 	first := row{&p[0], mount}
@@ -117,10 +117,6 @@ func (i item) Count() int { return 1 + len(i.Others) + i.OthersMore }
 // LastOther returns the last index of Others, so that the template can omit the comma after the last name.
 func (i item) LastOther() int { return len(i.Others) - 1 }
 
-func hostOf(serverURL string) string {
-	return strings.TrimSuffix(strings.TrimPrefix(serverURL, "https://"), "/")
-}
-
 // trouble is an entry in the Problems section. Exactly one field is set.
 type trouble struct {
 	Item      *item
@@ -155,9 +151,9 @@ func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Ti
 	}
 
 	// A filter may hide that the pod rejects others too.
-	var whole estate.Rejections
+	var whole estate.Causes
 	if slices.ContainsFunc(problems, func(p estate.Problem) bool { return p[0].State == account.StateRejected }) {
-		whole = estate.RejectionsIn(s.All())
+		whole = estate.CausesIn(s.All())
 	}
 
 	for i, p := range problems {

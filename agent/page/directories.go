@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // directoriesOf returns the directories of all mounts, the worst first, and the number that have a problem.
@@ -24,7 +25,7 @@ func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, in
 				Name:        d.Name,
 				Mount:       m.Path,
 				Type:        directoryTypeWords(d.Type),
-				Host:        hostOf(d.URL),
+				Host:        oracle.Host(d.URL),
 				diagnosis:   diagnosisOf(message, action, d.Warnings),
 				LastSuccess: momentOf(d.LastSuccess, now),
 				HeldSince:   momentOf(d.HeldSince, now),

@@ -51,7 +51,7 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 			t.Fatalf("%s: got %d problems, want 1", reason, len(problems))
 		}
 		wantText(t, problems[0], "12 integrations on test.example", "Treasury")
-		if _, ofPod := estate.PodAdvice("m", "https://test.example", "u0", reason, false); !ofPod {
+		if _, ofPod := (estate.Causes{}).PodAdvice(reason, make([]estate.Symptom, 2)); !ofPod {
 			wantText(t, problems[0], "For u0")
 		}
 		wantText(t, f.follow(t, problems[0]), "of 12 that match")

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // line is the template data for one row in the table of integrations.
@@ -39,7 +40,7 @@ func lineOf(r row, now time.Time) line {
 		Link:         pathOf(r.mount.Path, r.Name),
 		Mount:        r.mount.Path,
 		Username:     r.Username,
-		Host:         hostOf(r.ServerURL),
+		Host:         oracle.Host(r.ServerURL),
 		Owner:        r.Owner,
 		Description:  r.Description,
 		RolesChanged: r.RolesChange != nil,

@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 type signerLine struct {
@@ -35,7 +36,7 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 				Mark:        mark{Tone: toneOf("", severity), Word: signerWord(standing), Says: string(severity)},
 				Name:        s.Name,
 				Mount:       m.Path,
-				Host:        hostOf(s.URL),
+				Host:        oracle.Host(s.URL),
 				LastSuccess: momentOf(s.LastSuccess, now),
 				Ends:        momentOf(s.CertificateEnds(), now),
 				EndsTone:    toneQuiet,

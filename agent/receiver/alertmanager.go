@@ -220,7 +220,8 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 	return out
 }
 
-// serverLabel returns the lower-case host of a URL, with its port unless that is 443. It returns "" if there is no host.
+// serverLabel returns the lower-case host of a URL, with its port unless that is 443. Unlike oracle.Host, it returns "" for other
+// text, because a receiver trusts no field of a message.
 func serverLabel(serverURL string) string {
 	at, err := url.Parse(serverURL)
 	if err != nil {

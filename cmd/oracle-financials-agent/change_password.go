@@ -96,7 +96,8 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	}
 
 	// If the pod refuses several users, this password may be right.
-	if advice, refused := estate.PodRefusal(t.all.All(), t.selected[0]); refused {
+	symptom := t.selected[0].Symptom()
+	if advice, refused := estate.CausesIn(t.all.All()).PodAdvice(symptom.Reason, []estate.Symptom{symptom}); refused {
 		c.warn("%s", advice.Message)
 	}
 

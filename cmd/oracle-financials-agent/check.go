@@ -117,7 +117,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	whole := c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
 	shown.Services = whole.Services
 	if !selection.All {
-		shown.Rejections = estate.RejectionsIn(whole.Statuses)
+		shown.Causes = estate.CausesIn(whole.Statuses)
 		shown.Services = usedBy(selected.Statuses, shown.Services)
 	}
 	return c.show(shown)

@@ -35,7 +35,7 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
 func (c *connection) readSelected(ctx context.Context, selection fleet.Selection) (shown output.Estate, err error) {
 	shown = c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
 	if !selection.All {
-		shown.Rejections = estate.RejectionsIn(shown.Statuses)
+		shown.Causes = estate.CausesIn(shown.Statuses)
 		shown.Statuses, err = selection.Select(shown.Statuses)
 		shown.Services = usedBy(shown.Statuses, shown.Services)
 	}

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func TestPodRefusalCoversOnlyRefusalsLessThanAnHourApart(t *testing.T) {
+func TestPodAdviceCoversOnlyRefusalsLessThanAnHourApart(t *testing.T) {
 	t.Parallel()
 	start := time.Date(2026, 11, 23, 8, 0, 0, 0, time.UTC)
 	var all []estate.Status
@@ -26,8 +26,8 @@ func TestPodRefusalCoversOnlyRefusalsLessThanAnHourApart(t *testing.T) {
 	}
 
 	for i, s := range all {
-		if _, got := estate.PodRefusal(all, s); got != (i > 0) {
-			t.Errorf("PodRefusal(%s) reports %t", s.Name, got)
+		if _, got := estate.CausesIn(all).PodAdvice(s.Reason, []estate.Symptom{s.Symptom()}); got != (i > 0) {
+			t.Errorf("%s gets the pod's advice: %t, want %t", s.Name, got, i > 0)
 		}
 	}
 }

@@ -3,14 +3,18 @@ package estate_test
 import (
 	"testing"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 func TestPodsAdviceSaysOnlyIfExplanationsDiffer(t *testing.T) {
 	t.Parallel()
-	said := func(e estate.Explanation) estate.Explanation { return e }
-	first := estate.Explanation{Name: "gl", Username: "API_GL", Words: "Login failed for api_gl, request 0a1b-77 at 10:15:02."}
-	alone := estate.WithQuote("Advice.", []estate.Explanation{first}, said)
+	first := estate.Symptom{Name: "gl", Username: "API_GL", OracleMessage: "Login failed for api_gl, request 0a1b-77 at 10:15:02."}
+	adviceWith := func(second estate.Symptom) string {
+		advice, _ := estate.Causes{}.PodAdvice(account.ReasonRefused, []estate.Symptom{first, second})
+		return advice.Message
+	}
+	alone := adviceWith(first)
 
 	for _, test := range []struct {
 		user, words string
@@ -21,9 +25,7 @@ func TestPodsAdviceSaysOnlyIfExplanationsDiffer(t *testing.T) {
 		{user: "API_AP"},
 		{user: "API_AP", words: "Account API_AP is locked, request 9c2d-ef at 10:47:40.", differs: true},
 	} {
-		second := estate.Explanation{Name: "ap", Username: test.user, Words: test.words}
-
-		got := estate.WithQuote("Advice.", []estate.Explanation{first, second}, said)
+		got := adviceWith(estate.Symptom{Name: "ap", Username: test.user, OracleMessage: test.words})
 
 		if differs := got != alone; differs != test.differs {
 			t.Errorf("with %q the advice is %q, want a difference named: %t", test.words, got, test.differs)

@@ -1,0 +1,89 @@
+package estate
+
+import (
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+)
+
+// PodAdvice returns the advice for rejected integrations that are reported as one, and reports whether it replaces their own, which would
+// have people change passwords that may be right. It does if they are several, or if the first shares its cause with others. Two members
+// are enough, because the last two of a pod's refusals may only be waiting for the release.
+func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (account.Advice, bool) {
+	first := members[0]
+	cause := c.Of(first.Mount, first.Name)
+	if cause != nil {
+		first.ServerURL = cause[0].ServerURL // the answer to a check may have none
+	} else if len(members) == 1 {
+		return account.Advice{}, false
+	}
+
+	advice, isRefusal := refusalAdvice(reason, first, c.Released(members))
+	advice.Message += quoteOf(members)
+	return advice, isRefusal
+}
+
+// Released reports whether Oracle has rejected a release of one of the members, or of an integration with the first one's cause.
+func (c Causes) Released(members []Symptom) bool {
+	refused := func(s Symptom) bool { return s.ReleaseRefused }
+	return slices.ContainsFunc(members, refused) || slices.ContainsFunc(c.Of(members[0].Mount, members[0].Name), refused)
+}
+
+// quoteOf returns a space and what Oracle has said about the first member for which it has said anything, or "".
+func quoteOf(members []Symptom) (text string) {
+	var quoted Symptom
+	for _, s := range members {
+		switch {
+		case s.OracleMessage == "":
+		case text == "":
+			quoted = s
+			text = " For " + s.Name + ", " + account.Quote(s.OracleMessage)
+		case !account.SameExplanation(s.OracleMessage, quoted.OracleMessage, s.Username, quoted.Username):
+			return text + " Its words differ for others, so read their status first."
+		}
+	}
+	return text
+}
+
+// refusalAdvice returns the advice for a pod that rejects several users, and reports whether the reason is such a refusal.
+func refusalAdvice(reason account.Reason, first Symptom, released bool) (account.Advice, bool) {
+	const shown = " For each of them, status NAME shows the next step."
+	show := Command("status", first.Mount, first.Name)
+
+	switch reason { //nolint:exhaustive // the others concern one user, or no password
+	case account.ReasonRefused, account.ReasonWrongPassword:
+		if released {
+			return account.Advice{
+				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after a release. Look in Fusion for " +
+					"locks, and for expired or changed passwords. If the whole pod was failing, release it again when it works." + shown,
+				Action: show,
+			}, true
+		}
+		return account.Advice{
+			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
+				"a block of Vault's address, or a refresh. Change no password yet. When the pod accepts logins, test each user once. " +
+				"If that fails, or after a refresh, follow the runbook.",
+			Action: shell.Mount(first.Mount).Write("release", "server_url="+shell.Pod(first.ServerURL)), // it leaves out paused integrations
+		}, true
+	case account.ReasonSetElsewhere:
+		return account.Advice{
+			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod. " +
+				"After a refresh, follow the runbook, which replaces them all." + shown,
+			Action: show,
+		}, true
+	case account.ReasonUnlockedWaiting:
+		return account.Advice{
+			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can reject " +
+				"them for a while longer. Stop all applications whose logins fail." + shown,
+			Action: show,
+		}, true
+	case account.ReasonPasswordsEnded:
+		return account.Advice{
+			Message: "Applications that read passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
+				"their tokens, so it may have ended password logins. Let applications read tokens." + shown,
+			Action: show,
+		}, true
+	}
+	return account.Advice{}, false
+}

@@ -1,0 +1,102 @@
+package notify
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// This file asks package estate for the causes on the whole mount, and announces a group for each. For a receiver with a match, such a
+// group may have one member.
+
+// findCauses returns the causes of all incidents, including those of other teams.
+func (p *planner) findCauses() estate.Causes {
+	var symptoms []estate.Symptom
+	for _, i := range p.findings.gathering {
+		symptoms = append(symptoms, p.symptomOf(i))
+	}
+	return estate.Gather(symptoms)
+}
+
+func (p *planner) causeOf(i Incident) estate.Cause { return p.causes.Of(i.Mount, i.Name) }
+
+// symptomOf returns the symptom of i, with the time at which it got its reason.
+func (p *planner) symptomOf(i Incident) estate.Symptom {
+	symptom := i.Symptom
+	symptom.Began = p.startOf(i)
+	return symptom
+}
+
+// startOf returns when i got its reason. A status shows only when the state began, but the ledger shows what the receiver has seen since.
+func (p *planner) startOf(i Incident) time.Time {
+	e := p.ledger.Entries[i.Key]
+	switch {
+	case i.State == string(account.StateOK) && !e.hasAnnounced(i): // the state ok is older than its problem
+		return p.now
+	case !e.isOpen() || e.State != i.State: // the reason came with the state
+		return earliest(i.Since, p.now)
+	case e.Reason != i.Reason && !e.continuedBy(i): // the reason has just changed
+		return p.now
+	}
+	return cmp.Or(e.Onset, e.Since)
+}
+
+// admits reports whether a problem can have the cause of the group or outage e, whose members may have recovered since.
+func (e Entry) admits(s estate.Symptom) bool { return s.Follows(cmp.Or(e.Onset, e.Since)) }
+
+// announceCauses announces a group for each cause of similar new incidents. It returns the incidents that have none.
+func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
+	firstOfCause := func(i Incident) string {
+		if cause := p.causeOf(i); cause != nil {
+			return cause[0].Name
+		}
+		return ""
+	}
+
+	for _, members := range partition(similar, firstOfCause) {
+		cause := p.causeOf(members[0])
+		if cause == nil {
+			rest = members
+			continue
+		}
+
+		// The first incidents of a cause were too few for a group, so they were announced alone.
+		groupKey := members[0].groupKey()
+		members = slices.DeleteFunc(members, p.announcedAlone)
+		for _, s := range cause {
+			if i := p.current[keyOf("integration", s.Mount, s.Name)]; p.announcedAlone(i) && i.groupKey() == groupKey {
+				members = append(members, i)
+			}
+		}
+		slices.SortFunc(members, byKey)
+		p.announceGroup(members)
+	}
+	return rest
+}
+
+// lacksPodAdvice reports whether i was announced with advice of its own, before other teams' incidents showed a fault of the pod.
+func (p *planner) lacksPodAdvice(i Incident) bool {
+	if !p.announcedAlone(i) || p.ledger.Entries[i.Key].continuedBy(i) || len(p.otherTeamsWith(i.Key)) == 0 {
+		return false
+	}
+	_, applies := p.causes.PodAdvice(i.Symptom.Reason, []estate.Symptom{i.Symptom})
+	return applies
+}
+
+// otherTeamsWith returns the problems outside the receiver's scope that have the cause of the given members of a group.
+func (p *planner) otherTeamsWith(members ...string) []estate.Symptom {
+	for _, member := range members {
+		if cause := p.causeOf(p.current[member]); cause != nil && p.findings.scope != nil {
+			return filter(cause, func(s *estate.Symptom) bool { return !p.findings.scope.Includes(s.Mount, s.Name) })
+		}
+	}
+	return nil
+}
+
+// onlyOthersRecovered reports whether the group e ends although all its members are still rejected, because other teams' no longer are.
+func (p *planner) onlyOthersRecovered(key string, e Entry) bool {
+	return e.isGroup() && e.State == string(account.StateRejected) && len(p.remainingMembers(key, e)) == len(e.Members)
+}
