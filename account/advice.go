@@ -29,6 +29,7 @@ type diagnosis struct {
 	action string   // the command that carries out or completes step
 	guided string   // the change-password command, if it leads through step; step and action then become a warning
 	notes  []string // other repairs and other problems, the most important first
+	others []string // a sentence for each further warning; they end the message
 
 	guidedStep string // what a person has to do with guided, unless that is repairStep
 	mayBeLock  bool   // an unlock alone may be the repair
@@ -111,8 +112,8 @@ func WarningsForAgent(warnings []string) []string {
 	return slices.DeleteFunc(slices.Clone(warnings), func(warning string) bool { return strings.HasPrefix(warning, withoutAgent) })
 }
 
-// advice returns d as an Advice. The message has the effect, the first cause, the quotation and the step, and as many further causes and
-// notes as fit into maxWords. Notes that offer a command are always warnings.
+// advice returns d as an Advice. The message has the effect, the first cause, the quotation, the step and the other warnings, and as many
+// further causes and notes as fit into maxWords. Notes that offer a command are always warnings.
 func (d diagnosis) advice() Advice {
 	// If change-password leads through the repair, it becomes the action, and the manual repair a warning.
 	var warnings []string
@@ -125,9 +126,9 @@ func (d diagnosis) advice() Advice {
 	}
 
 	// Fill the message with causes and then notes. What does not fit becomes a warning.
-	var causes, notes []string
+	var causes, notes, others []string
 	message := func(more ...string) string {
-		return Paragraph(slices.Concat([]string{d.effect}, causes, []string{d.step}, notes, more)...)
+		return Paragraph(slices.Concat([]string{d.effect}, causes, []string{d.step}, notes, more, others)...)
 	}
 	fits := func(text string) bool { return len(strings.Fields(message(text))) <= maxWords }
 
@@ -139,7 +140,8 @@ func (d diagnosis) advice() Advice {
 		}
 	}
 
-	// The quotation and the unlock are counted only from here, so that they displace no caution.
+	// The quotation, the unlock and the other warnings are counted only from here, so that they displace no caution.
+	others = d.others
 	causes = append(causes, d.quote)
 	if offersUnlock {
 		notes = append(notes, unlockToo)

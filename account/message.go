@@ -37,6 +37,7 @@ func (t messageInput) repair() diagnosis { return t.withoutFutileLogin(t.unblock
 // diagnose returns the diagnosis of an integration: that of its reason, and what else a person has to know.
 func (t messageInput) diagnose() diagnosis {
 	d := t.withDoubts(t.repair().affecting(t.effect()))
+	d.others = t.otherWarnings()
 	return t.withDirectory(d.note(t.standbyExpiryNote(), t.tokenNote(), t.deadlineNote())).note(t.podReleaseNote(), t.overtakenNote()).withRole(t.Mount)
 }
 
@@ -45,7 +46,7 @@ func (t messageInput) overtakenNote() string {
 	if !slices.Contains([]Reason{ReasonPastExpiry, ReasonForeignFailures, ReasonLoginsHeld}, t.verdict.Reason) {
 		return ""
 	}
-	other := t.worstOf(t.record, t.now, podUnreachable, moduleProblem)
+	other := t.worstOf(t.record, t.now, podUnreachable, moduleForbidden, moduleMissing, moduleError)
 	if !other.warning() {
 		return ""
 	}
@@ -56,7 +57,7 @@ func (t messageInput) overtakenNote() string {
 // withDoubts returns d with the reasons why it may be outdated. A check without a result takes the place of the effect, which it puts
 // in doubt.
 func (t messageInput) withDoubts(d diagnosis) diagnosis {
-	if t.StorageFailing && t.verdict.Reason != ReasonStorageFailing {
+	if t.StorageFailing && !t.verdict.warning() { // a warning names it among the others
 		d.notes = slices.Concat([]string{storageCause}, d.notes)
 	}
 	if failed := failedCheckText(t.Snapshot, t.record, t.verdict); failed != "" {

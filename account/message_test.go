@@ -451,7 +451,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 				monthly, afterTenFailures,
 				func(s *account.Snapshot) { s.Record.Modules = accounttest.Findings("accessible", "accessible") },
 			},
-			"Solve that, then rotate the password. <vault write -f erp/rotate/gl>",
+			"Solve that, then rotate the password. The scheduled rotation has failed too. <vault write -f erp/rotate/gl>",
 		},
 	}
 

@@ -130,7 +130,7 @@ type reasonRow struct {
 }
 
 // reasonRows lists all reasons. A new reason needs a documented constant above, a row here, a rule in verdict.go and a case in
-// message_reason.go.
+// message_reason.go. A warning also needs one in message_others.go.
 var reasonRows = []reasonRow{
 	{ReasonLoggedIn, StateOK, SeverityOK},
 	{ReasonNoRows, StateOK, SeverityOK},

@@ -9,7 +9,7 @@ import (
 // This file decides which of several problems a status shows, in three steps:
 //
 //  1. judgePassword and tokenReason each find one reason for their credential, the first of the most severe.
-//  2. problem picks the first problem of the whole integration, from those two and the others.
+//  2. problem picks the first problem of the whole integration, from those two and the other warnings.
 //  3. visible looks further if there is no problem, or if a pause or a rotation hides it.
 //
 // The conditions of the rules are in verdict_rules.go, and the meaning of each reason is in reason.go.
@@ -52,8 +52,6 @@ func judge(s Snapshot, now time.Time) Verdict {
 
 // problem returns the integration's first problem. If there is none, it returns logged_in, no_rows or never_checked.
 func (a assessment) problem() Verdict {
-	loginWorks := a.password.State.LoginWorks()
-
 	// These are critical.
 	switch {
 	case a.Integration.Disabled: // An operator has disabled the integration.
@@ -64,54 +62,91 @@ func (a assessment) problem() Verdict {
 		return a.token
 	}
 
-	// These are warnings. Those about an imminent lock precede the password's own, which can last for weeks.
-	switch {
-	case a.password.critical(): // The password fails, but applications use only tokens, which work.
-		return verdictOf(ReasonPasswordTrouble, a.password.Confidence)
-	case loginWorks && a.Ledger.AtLastAttempt(a.now): // One more failed login locks the account.
-		return verdictOf(ReasonForeignFailures, Inferred)
-	case loginWorks && foreignFailures(a.Current()) > 0: // Another client's logins fail.
-		return verdictOf(ReasonForeignFailures, Confirmed)
-	case loginWorks && a.heldIndefinitely(a.now): // The engine's logins wait for an operator.
-		return verdictOf(ReasonLoginsHeld, Inferred)
-	case a.password.warning() && !a.expiryPrevented: // The password has a warning.
-		return a.password
-	case a.passwordOK && a.rotationStopped(a.now): // Rotations have failed too often, or until their window closed.
-		return verdictOf(ReasonRotationStopped, Confirmed)
-	case a.passwordOK && a.standbyInTrouble(a.now): // The standby fails, is held, lacks a module or its rows, or expires in a copy.
-		return verdictOf(ReasonStandby, Confirmed)
-	case a.token.warning() && a.tokensUsed() && a.password.Reason != ReasonNeverChecked: // Tokens in use have a warning.
-		return a.token
-	case a.passwordOK && a.token.critical() && !a.tokenLeftToOutage(): // Tokens fail, but no application uses them.
-		return verdictOf(ReasonTokenTrouble, Confirmed)
-	case (a.passwordOK || a.primary().Severity == SeverityOK) && a.misconfigured(a.now): // Only the settings have a problem.
-		return verdictOf(ReasonConfiguration, Confirmed)
+	if warnings := a.warnings(); len(warnings) > 0 {
+		return warnings[0]
 	}
-
 	return a.primary()
 }
+
+// A warningList collects the warnings that hold. The status shows the first as its reason, and its message names the others.
+type warningList []Verdict
+
+func (l *warningList) addIf(holds bool, reason Reason, confidence Confidence) {
+	if holds {
+		*l = append(*l, verdictOf(reason, confidence))
+	}
+}
+
+// warnings returns the warnings of an integration without a critical problem. A pause hides them.
+func (a assessment) warnings() (l warningList) {
+	loginWorks := a.password.State.LoginWorks()
+	lastAttempt := a.Ledger.AtLastAttempt(a.now)
+	checked := a.primary().Reason != ReasonNeverChecked
+	passwordChecked := checked && !a.Integration.NoPassword
+
+	// The password fails, but applications use only tokens, which work.
+	l.addIf(a.password.critical(), ReasonPasswordTrouble, a.password.Confidence)
+
+	// The warnings about an imminent lock precede the password's own, which can last for weeks.
+	l.addIf(loginWorks && lastAttempt, ReasonForeignFailures, Inferred)
+	l.addIf(loginWorks && foreignFailures(a.Current()) > 0, ReasonForeignFailures, Confirmed)
+	l.addIf(loginWorks && !lastAttempt && a.heldIndefinitely(a.now), ReasonLoginsHeld, Inferred)
+	if a.password.warning() {
+		l = append(l, a.warningsWith(a.password, a.Current(), passwordRules())...)
+	}
+	l.addIf(passwordChecked && a.rotationStopped(a.now), ReasonRotationStopped, Confirmed)
+	l.addIf(passwordChecked && a.standbyInTrouble(a.now), ReasonStandby, Confirmed)
+
+	// A warning about tokens matters if they are in use. If they fail and are not in use, that is a warning.
+	if a.token.warning() && a.tokensUsed() && checked {
+		l = append(l, a.warningsWith(a.token, a.TokenRecord(), tokenRules())...)
+	}
+	l.addIf(passwordChecked && a.token.critical() && !a.tokenLeftToOutage(), ReasonTokenTrouble, Confirmed)
+
+	l.addIf(checked && a.misconfigured(a.now), ReasonConfiguration, Confirmed)
+	return l
+}
+
+// warningsWith returns the verdict of a credential, and the further warnings of its rules. It omits an expiry that a rotation prevents.
+func (a assessment) warningsWith(first Verdict, r Record, rules []rule) []Verdict {
+	all := []Verdict{first}
+	for _, applies := range rules {
+		if v, found := applies(a.Snapshot, r, a.now); found && v.Reason != first.Reason {
+			v.byToken = first.byToken
+			all = append(all, v.classified())
+		}
+	}
+	return slices.DeleteFunc(all, func(v Verdict) bool { return !v.warning() || a.isPrevented(v) })
+}
+
+// isPrevented reports whether v is the warning of an expiry that a scheduled rotation will prevent.
+func (a assessment) isPrevented(v Verdict) bool {
+	return v.Reason == ReasonExpiring && a.rotatesInTime(a.now)
+}
+
+// engineWarnings returns the warnings that no pause hides. They follow the others.
+func (a assessment) engineWarnings() (l warningList) {
+	l.addIf(a.Integration.Rotation.unconfirmed(a.now), ReasonUnconfirmed, NoConfidence)
+	l.addIf(a.StorageFailing, ReasonStorageFailing, NoConfidence)
+	return l
+}
+
+func (a assessment) paused() bool { return a.now.Before(a.Integration.PausedUntil) }
 
 // visible returns the problem, unless there is none or a pause hides it. Then the list continues with the cases that no pause hides.
 // An expiry that a rotation prevents comes last, because nobody is told of it.
 func (a assessment) visible(problem Verdict) Verdict {
-	paused := a.now.Before(a.Integration.PausedUntil)
-	prevented := a.expiryPrevented && problem.Reason == ReasonExpiring
-	switch {
-	case a.alerts(problem, a.now), problem.warning() && !paused && !prevented:
-		return problem
-
-	// These are warnings.
-	case a.Integration.Rotation.unconfirmed(a.now): // The outcome of a password change has been unknown for some seconds.
-		return verdictOf(ReasonUnconfirmed, NoConfidence)
-	case a.StorageFailing: // Results cannot be stored.
-		return verdictOf(ReasonStorageFailing, NoConfidence)
-
-	// These need nobody.
-	case paused: // An operator has paused the checks.
-		return verdictOf(ReasonPaused, problem.Confidence)
-	default: // The login works, or was never checked.
+	if a.alerts(problem, a.now) || (problem.warning() && !a.paused() && !a.isPrevented(problem)) {
 		return problem
 	}
+	if warnings := a.engineWarnings(); len(warnings) > 0 {
+		return warnings[0]
+	}
+
+	if a.paused() {
+		return verdictOf(ReasonPaused, problem.Confidence)
+	}
+	return problem // the login works, or was never checked
 }
 
 // judgePassword returns the verdict for the password that applications read.
@@ -121,17 +156,23 @@ func judgePassword(s Snapshot, now time.Time) Verdict {
 		return ended.classified() // it explains the refusal, which is critical only if the password is in use
 	}
 
-	return s.worstOf(r, now,
+	return s.worstOf(r, now, passwordRules()...)
+}
+
+func passwordRules() []rule {
+	return []rule{
 		unresolvedRotation, // critical: rotation_unresolved
 		observedProblem,    // critical: account_locked, then inactive, password_must_change and password_expired
 		loginRefused,       // critical: unlocked_waiting, then a known cause of a 401, then login_refused
 		unverifiedRotation, // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
 		podUnreachable,     // the state unreachable: host_not_allowed is a warning; login_unanswered, timeout and the like are critical
-		moduleProblem,      // all_modules_forbidden is critical; module_forbidden, module_not_found and module_error are warnings
+		moduleForbidden,    // all_modules_forbidden is critical; module_forbidden is a warning
+		moduleMissing,      // a warning: module_not_found
+		moduleError,        // a warning: module_error
 		nearExpiry,         // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
 		expiredUnchecked,   // never_checked, raised to critical
 		loggedIn,           // ok: logged_in or no_rows
-	)
+	}
 }
 
 // worstOf returns the verdict of the first rule that alerts, or else of the first that holds, or else never_checked.
@@ -194,7 +235,11 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 		return ReasonTokenDenied
 	}
 
-	return s.worstOf(r, now, tokenUnreachable, moduleProblem, certificateExpiring, loggedIn).Reason
+	return s.worstOf(r, now, tokenRules()...).Reason
+}
+
+func tokenRules() []rule {
+	return []rule{tokenUnreachable, moduleForbidden, moduleMissing, moduleError, certificateExpiring, loggedIn}
 }
 
 // An assessment holds the verdict for each credential of an integration.
@@ -202,8 +247,6 @@ type assessment struct {
 	Snapshot
 	now             time.Time
 	password, token Verdict // neither critical nor a warning if the integration has no such credential
-	expiryPrevented bool    // the password's verdict is password_expiring, but a scheduled rotation precedes the expiry
-	passwordOK      bool    // the password's verdict is ok, or expiryPrevented is set
 }
 
 // assess judges the password and the token separately.
@@ -212,8 +255,6 @@ func assess(s Snapshot, now time.Time) assessment {
 	if !s.Integration.NoPassword {
 		a.password = judgePassword(s, now)
 	}
-	a.expiryPrevented = a.password.Reason == ReasonExpiring && s.rotatesInTime(now)
-	a.passwordOK = a.password.Severity == SeverityOK || a.expiryPrevented
 	return a
 }
 

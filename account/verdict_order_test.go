@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func TestEarlierOfTwoProblemsIsShown(t *testing.T) {
+func TestEarlierOfTwoProblemsIsShownAndNamesLaterWarning(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(account.Day)
 	tokens := func(read time.Time, change func(*account.Record)) accounttest.Change {
@@ -51,8 +51,18 @@ func TestEarlierOfTwoProblemsIsShown(t *testing.T) {
 			accounttest.WithToken()(&s)
 			later.change(&s)
 			earlier.change(&s)
-			if got := account.Judge(s, now).Reason; got != earlier.reason {
-				t.Errorf("%s and %s are shown as %s", earlier.reason, later.reason, got)
+			v := account.Judge(s, now)
+			if v.Reason != earlier.reason {
+				t.Errorf("%s and %s are shown as %s", earlier.reason, later.reason, v.Reason)
+			}
+
+			want := 0
+			pairIsUnconfirmed := earlier.reason == account.ReasonStandby && later.reason == account.ReasonUnconfirmed // it never is
+			if v.Severity == account.SeverityWarning && later.reason != earlier.reason && !pairIsUnconfirmed {
+				want = 1
+			}
+			if _, others := account.CutOtherWarnings(v.Message); len(others) != want {
+				t.Errorf("with %s and %s the message is %q, want %d further warnings", earlier.reason, later.reason, v.Message, want)
 			}
 		}
 	}

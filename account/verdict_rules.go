@@ -164,29 +164,27 @@ func (r Record) unreachable(p Policy) bool {
 	return r.Failures > 0 && (permanent || r.Failures >= p.FailureThreshold)
 }
 
-// moduleProblem returns a verdict if the login works, but a selected module is forbidden, missing or returns an error.
-func moduleProblem(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
-	if r.Login != LoginAccepted {
-		return Verdict{}, false
+// moduleForbidden returns a verdict if the login works, but a selected module is forbidden.
+func moduleForbidden(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
+	if countResults(r, oracle.NoPrivilege)+countResults(r, oracle.Missing) == len(r.Modules) {
+		return r.limitedBy(oracle.NoPrivilege, ReasonAllModulesForbidden)
 	}
+	return r.limitedBy(oracle.NoPrivilege, ReasonModuleForbidden)
+}
 
-	limited := Verdict{Confidence: Confirmed}
-	forbidden := countResults(r, oracle.NoPrivilege)
-	missing := countResults(r, oracle.Missing)
-	switch {
-	case forbidden > 0 && forbidden+missing == len(r.Modules):
-		limited.Reason = ReasonAllModulesForbidden
-	case forbidden > 0:
-		limited.Reason = ReasonModuleForbidden
-	case missing > 0:
-		limited.Reason = ReasonModuleMissing
-	case countResults(r, oracle.ModuleInError) > 0:
-		limited.Reason = ReasonModuleError
-	default:
-		return Verdict{}, false
-	}
+// moduleMissing returns a verdict if the login works, but the pod has no resource for a selected module.
+func moduleMissing(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
+	return r.limitedBy(oracle.Missing, ReasonModuleMissing)
+}
 
-	return limited, true
+// moduleError returns a verdict if the login works, but a selected module returns an error.
+func moduleError(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
+	return r.limitedBy(oracle.ModuleInError, ReasonModuleError)
+}
+
+// limitedBy returns the verdict with the given reason, and reports whether the login works and a module has the given result.
+func (r Record) limitedBy(result oracle.ModuleResult, reason Reason) (Verdict, bool) {
+	return Verdict{Reason: reason, Confidence: Confirmed}, r.Login == LoginAccepted && countResults(r, result) > 0
 }
 
 // nearExpiry returns a verdict if a verified password expires soon by its age, or is past its expiry and still works.
