@@ -47,12 +47,19 @@ func (r Record) withoutContradicted(l lockout.Ledger) Record {
 	return r
 }
 
-// CheckDue returns the record with a check due at once.
-func CheckDue(s Snapshot, now time.Time) Record {
-	r := s.storedRecord()
-	r.Slot = now
-	r.SlotKey = s.Policy.ScheduleKey()
-	return r
+// CheckDue returns s with a check due at once, because a lookup has shown a change. That ends the wait after a refused token, unless only
+// the count of failed logins has grown, to which that token may have added.
+func CheckDue(s Snapshot, change LookupChange, now time.Time) Snapshot {
+	if s.TokenRecord().Login == LoginRefused && !change.OnlyFailures() {
+		token := *s.Token
+		token.Record.RetryAt = now
+		s.Token = &token
+	}
+
+	s.Record = s.storedRecord()
+	s.Record.Slot = now
+	s.Record.SlotKey = s.Policy.ScheduleKey()
+	return s
 }
 
 // AcceptedElsewhere returns the record after Oracle accepted the stored password outside a check. This happens when the engine logs in to

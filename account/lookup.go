@@ -80,8 +80,10 @@ func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (c
 	otherDate := (known || afterStart) && !status.PasswordSet.Equal(last.PasswordSet)
 	// After a start, the last report may be from a write or rotation that was interrupted.
 	unverifiedDate := afterStart && s.Ledger.PasswordDateChanged(status) && s.Current().Login == LoginAccepted
+	// A check without the directory's answer has made the status forget a problem that still holds.
+	forgotten := s.Current().DirectorySilent && change.facts != accountFacts{}
 	switch {
-	case change.facts != factsOf(last), otherDate, unverifiedDate:
+	case change.facts != factsOf(last), otherDate, unverifiedDate, forgotten:
 		return change, true
 	case failuresOf(status) > failuresOf(last):
 		change.failures = failuresOf(status)

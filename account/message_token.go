@@ -20,9 +20,8 @@ func (t messageInput) ofTokenReason() diagnosis {
 	case ReasonTokenRefused:
 		return t.tokenRefused()
 	case ReasonTokenDenied:
-		return because(fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users.",
-			t.Integration.Username, t.record.CauseDetail)).
-			do("Check that the user is in that domain with the same spelling, active and not locked.", t.checkCommand()).
+		return because(fmt.Sprintf("The identity domain issues no token for %s (%s).", t.Integration.Username, t.record.CauseDetail)).
+			do("Check that the user is in that domain with the same spelling, active and not locked. If so, check the signer.", t.checkCommand()).
 			note("The engine tries again an hour after each rejection.")
 	case ReasonNotSigned:
 		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed))

@@ -93,6 +93,14 @@ func (s Snapshot) refusedInRotation() bool {
 	return s.Barred() && r.Served && r.Refusals > 0
 }
 
+// ReleaseRefused reports whether Oracle refuses the stored password or the token, and has done so after a release too.
+func (s Snapshot) ReleaseRefused() bool {
+	if s.Refusal().Refused {
+		return s.Ledger.ReleaseRefused()
+	}
+	return s.TokenRecord().Login == LoginRefused && s.Ledger.TokenReleaseRefused()
+}
+
 // Since returns the time of the first refusal that the ledger holds, or zero.
 func (r Refusal) Since() time.Time { return r.first }
 

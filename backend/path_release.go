@@ -2,10 +2,15 @@ package backend
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
@@ -37,6 +42,7 @@ func pathRelease(b *backend) *framework.Path {
 		HelpDescription: `
 Works like reconcile with action=release for each held integration and fusion directory of
 the pod. Each login counts against operator_login_budget. Paused integrations are skipped.
+If the lockout guard allows no login for an account, a warning says why, and when it will.
 
     vault write oracle-financials/release server_url=https://abcd.fa.us2.oraclecloud.com
 `,
@@ -49,7 +55,7 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 		return nil, err
 	}
 
-	released, held, err := b.engine.ReleasePod(ctx, serverURL, rotation.ReleaseOptions{
+	result, err := b.engine.ReleasePod(ctx, serverURL, rotation.ReleaseOptions{
 		Actor:      req.actor,
 		CountReset: get(req.fields, "count_reset", false),
 	})
@@ -57,9 +63,56 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 		return nil, err
 	}
 
-	if len(held) > 0 {
-		warnings = append(warnings, "no login was accepted for "+usererror.SomeOf(held)+", and about five failed logins lock an account: "+
-			"before you repeat this command, run `vault read MOUNT/status/"+held[0]+"`")
+	data := map[string]any{"released": result.Released, "held": result.Held}
+	return &logical.Response{Data: data, Warnings: append(warnings, releaseWarnings(result)...)}, nil
+}
+
+// releaseWarnings says for which accounts a release has sent no login, and for which Oracle has accepted none.
+func releaseWarnings(r rotation.PodRelease) []string {
+	if len(r.Released)+len(r.Held)+len(r.Denials) == 0 {
+		return []string{"no login was sent for an integration, because none on this pod is held, except perhaps paused ones"}
 	}
-	return &logical.Response{Data: map[string]any{"released": released, "held": held}, Warnings: warnings}, nil
+
+	warnings := denialWarnings(r.Denials)
+	if len(r.Untested) > 0 {
+		warnings = append(warnings, "there is no result yet for "+usererror.SomeOf(r.Untested)+", and the release continues: "+
+			"in a minute, run `vault read MOUNT/status/"+r.Untested[0]+"`")
+	}
+
+	tried := slices.DeleteFunc(slices.Clone(r.Held), func(name string) bool {
+		isDenied := func(d rotation.Denial) bool {
+			return d.Owner == account.Owner{Kind: account.OwnerIntegration, Name: name}
+		}
+		return slices.Contains(r.Untested, name) || slices.ContainsFunc(r.Denials, isDenied)
+	})
+	if len(tried) > 0 {
+		warnings = append(warnings, "no login was accepted for "+usererror.SomeOf(tried)+", and about five failed logins lock an account: "+
+			"before you repeat this command, run `vault read MOUNT/status/"+tried[0]+"`")
+	}
+	return warnings
+}
+
+// denialWarnings returns one warning for each reason of the denials, with the time from which a release can test all its accounts.
+func denialWarnings(denials []rotation.Denial) (warnings []string) {
+	for len(denials) > 0 {
+		first := denials[0]
+		var names []string
+		var others []rotation.Denial
+		for _, d := range denials {
+			if d.Decision.Denial != first.Decision.Denial {
+				others = append(others, d)
+				continue
+			}
+			names = append(names, strings.TrimPrefix(d.Owner.StatusPath(), "status/"))
+			first.Decision.Until = clock.Later(first.Decision.Until, d.Decision.Until)
+		}
+
+		why := first.Owner.Denied(first.Decision, "")
+		if first.Decision.Denial == lockout.DenyInARow {
+			why = account.Denied(first.Decision) + "; then repeat this command with count_reset=true"
+		}
+		warnings = append(warnings, "no login was sent for "+usererror.SomeOf(names)+": "+why)
+		denials = others
+	}
+	return warnings
 }

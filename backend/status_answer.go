@@ -109,9 +109,9 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, setSource
 	if snapshot.Refusal().Refused {
 		data["password_refused"] = true
 		addTexts(data, map[string]string{"oracle_message": snapshot.Explanation()})
-		if snapshot.Ledger.ReleaseRefused() {
-			data["release_refused"] = true
-		}
+	}
+	if snapshot.ReleaseRefused() {
+		data["release_refused"] = true
 	}
 	if checkResults.ExcessProbed {
 		data["excess_modules"] = moduleCodes(checkResults.Excess)

@@ -36,7 +36,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"held_since":       timeField("Start of the hold."),
 		"held_until":       timeField("End of the hold. Absent while the engine waits for a person."),
 		"password_refused": boolField("True if Oracle rejected the last login with the stored password, whatever the state. Absent otherwise."),
-		"release_refused":  boolField("With password_refused: true if Oracle also rejected the password after a release or an unlock. Absent otherwise."),
+		"release_refused":  boolField("True if Oracle rejects the password or the token, and also did so after a release or an unlock. Absent otherwise."),
 		"oracle_message":   textField("With password_refused: the text with which Oracle explained its 401, which message quotes. Absent if there was none."),
 		"password_replaced": boolField("True if the directory shows that somebody has set a newer password than the stored one. " +
 			"Absent if no password is stored."),

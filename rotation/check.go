@@ -110,8 +110,8 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 				return lockout.Decision{}, err
 			}
 		}
-		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || tokenOnly() {
-			return lockout.Decision{}, err
+		if denial, err := e.tokenChecker.checkToken(ctx, name, options); err != nil || tokenOnly() {
+			return denial, err
 		}
 	}
 
@@ -131,7 +131,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	outageEnded := before.TokenSharesOutage() && after.Current().LastSuccess.After(before.Current().LastSuccess)
 	released := options.Side == account.SideCurrent && after.TokenRecord().Login == account.LoginRefused
 	if outageEnded || released {
-		err = e.tokenChecker.checkToken(ctx, name, options)
+		_, err = e.tokenChecker.checkToken(ctx, name, options)
 	}
 	return decision, err
 }

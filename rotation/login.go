@@ -304,7 +304,7 @@ func (v *Verifier) storeOutcome(
 // VerifyToken probes a pod with a token, and counts a refusal as a failed login. If several tokens were already refused, it first
 // queries the directory to learn whether one more refusal could lock the account.
 func (v *Verifier) VerifyToken(
-	ctx context.Context, user account.ID, a Attempt, survey func(context.Context) oracle.Findings,
+	ctx context.Context, user account.ID, by lockout.Initiator, a Attempt, survey func(context.Context) oracle.Findings,
 ) (oracle.Findings, lockout.Decision, error) {
 	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
@@ -340,7 +340,7 @@ func (v *Verifier) VerifyToken(
 		ID:       rand.Text(),
 		Other:    true,
 		Token:    true,
-		By:       lockout.ByEngine,
+		By:       by,
 		Time:     now,
 		Deadline: deadline.UTC().Round(0),
 	}

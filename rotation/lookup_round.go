@@ -208,7 +208,7 @@ func (r *round) checkIfChanged(ctx context.Context, s account.Snapshot, status o
 	if !isNew {
 		return false
 	}
-	if err := r.engine.store.MakeCheckDue(ctx, i.Name); err != nil {
+	if err := r.engine.store.MakeCheckDue(ctx, i.Name, change); err != nil {
 		r.noteUnanswered(i) // the next round tries again
 		return false
 	}

@@ -220,8 +220,8 @@ func TestRoundRepeatsCheckThatTheDomainDidNotAnswer(t *testing.T) {
 	})
 }
 
-// The check of a refused token waits for an hour, however often it is made due.
-func TestChangeMakesWaitingCheckDueOnlyOnce(t *testing.T) {
+// Each refused token may count as a failed login, so failed logins must not lead to the next token.
+func TestOnlyChangeOfUserEndsWaitAfterRefusedToken(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
@@ -229,7 +229,9 @@ func TestChangeMakesWaitingCheckDueOnlyOnce(t *testing.T) {
 		entry := m.Fields(fields{"username": "API_NEW", "signer": "fin", "directory": "idm"})
 		delete(entry, "password")
 		m.Put("integrations/new", entry)
-		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized, Path: "/fscmRestApi"}))
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{
+			Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized, Path: "/fscmRestApi", AfterLogin: true,
+		}))
 		mounttest.AssertFields(t, "after a 401", m.Put("check/new", nil).Data, fields{"reason": "token_refused"})
 
 		var writes atomic.Int32
@@ -238,12 +240,15 @@ func TestChangeMakesWaitingCheckDueOnlyOnce(t *testing.T) {
 			return op.Do()
 		}))
 		m.Advance(time.Minute)
-		mounttest.Must(t, m.Sim.Pod().Disable("API_NEW"))
+		m.FailLogins("API_NEW", 1)
 		m.Advance(6 * round)
-
 		if writes.Load() != 1 {
-			t.Errorf("the record was written %d times", writes.Load())
+			t.Errorf("after a failed login, the record was written %d times, want once", writes.Load())
 		}
+
+		mounttest.Must(t, m.Sim.Pod().Lock("API_NEW"))
+		m.Advance(round)
+		mounttest.AssertFields(t, "after a lock", m.Read("status/new"), fields{"state": "locked"})
 	})
 }
 

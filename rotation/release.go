@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -22,47 +23,109 @@ type ReleaseOptions struct {
 	CountReset bool // the operator states that Oracle has reset its failure counts
 }
 
-// ReleasePod tries to lift the holds on a pod's accounts, with one login each from the operator's login budget. It waits up to
-// rotateWait, and returns the integrations that are no longer on hold and those that still are.
-func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOptions) (released, held []string, err error) {
+// A PodRelease is the result of ReleasePod.
+type PodRelease struct {
+	Released []string // the integrations that are no longer on hold
+	Held     []string // those that still are
+	Untested []string // those in Held whose release had not ended in time
+	Denials  []Denial // the integrations and directories for which the guard allowed no login, sorted
+}
+
+// A Denial says why a release has sent no login for an integration or directory.
+type Denial struct {
+	Owner    account.Owner
+	Decision lockout.Decision
+}
+
+// ReleasePod tries to lift the holds on a pod's accounts, with one login each from the operator's login budget. It waits up to rotateWait.
+func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOptions) (PodRelease, error) {
 	if err := e.cache.Load(ctx); err != nil {
-		return nil, nil, err
+		return PodRelease{}, err
 	}
 
 	names := e.cache.NamesWith(func(entry store.IntegrationEntry) bool { return entry.ServerURL == serverURL })
 	if len(names) == 0 {
-		return nil, nil, usererror.New(usererror.MissingReference,
+		return PodRelease{}, usererror.New(usererror.MissingReference,
 			"no integration has this server_url: to see the pods, run `vault list -detailed MOUNT/status`")
 	}
 
 	names = slices.DeleteFunc(names, func(name string) bool { return len(e.heldAccounts(name)) == 0 })
-	_, err = e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
+	directories := e.heldDirectories(serverURL)
+	var decisions releaseDecisions
+	_, err := e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
 		// The directories go first, because the checks of the integrations ask them.
-		if err := e.releaseDirectories(ctx, serverURL, o); err != nil {
-			return Outcome{}, err
+		for _, name := range directories {
+			decision, err := e.releaseDirectory(ctx, name, o)
+			if err := decisions.note(account.Owner{Kind: account.OwnerDirectory, Name: name}, decision, err); err != nil {
+				return Outcome{}, err
+			}
 		}
 
 		var group errgroup.Group
 		group.SetLimit(e.Limits().PerHost)
 		for _, name := range names {
 			releaseCtx, _ := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
-			group.Go(func() error { return e.releaseIntegration(releaseCtx, name, o) })
+			group.Go(func() error { return e.releaseIntegration(releaseCtx, name, o, &decisions) })
 		}
 		return Outcome{}, group.Wait()
 	})
+	return e.podRelease(directories, names, &decisions), err
+}
 
-	// The work may have failed or may still be running, so report what the cache shows at this moment.
-	released = []string{}
-	held = []string{}
-	for _, name := range names {
-		if len(e.heldAccounts(name)) == 0 {
-			released = append(released, name)
-		} else {
-			held = append(held, name)
-		}
+// releaseDecisions collects the guard's decisions on the logins of a release. It is safe for concurrent use.
+type releaseDecisions struct {
+	mu      sync.Mutex
+	byOwner map[account.Owner]lockout.Decision
+}
+
+// note records the result for one account, and returns err unless that only says that a rotation is running. For a pair, a denial stays.
+func (d *releaseDecisions) note(owner account.Owner, decision lockout.Decision, err error) error {
+	if errors.Is(err, ErrRunning) {
+		decision = lockout.Decision{Denial: lockout.DenyRotating}
+	} else if err != nil {
+		return err
 	}
 
-	return released, held, err
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.byOwner == nil {
+		d.byOwner = map[account.Owner]lockout.Decision{}
+	}
+	if d.byOwner[owner].Denial == lockout.Allowed {
+		d.byOwner[owner] = decision
+	}
+	return nil
+}
+
+// podRelease returns what the cache shows at this moment, because the work of the release may have failed or may still be running.
+func (e *Engine) podRelease(directories, names []string, decisions *releaseDecisions) PodRelease {
+	decisions.mu.Lock()
+	defer decisions.mu.Unlock()
+
+	result := PodRelease{Released: []string{}, Held: []string{}}
+	noteDenial := func(owner account.Owner) {
+		if decision := decisions.byOwner[owner]; decision.Denial != lockout.Allowed {
+			result.Denials = append(result.Denials, Denial{Owner: owner, Decision: decision})
+		}
+	}
+	for _, name := range directories {
+		noteDenial(account.Owner{Kind: account.OwnerDirectory, Name: name})
+	}
+
+	for _, name := range names {
+		if len(e.heldAccounts(name)) == 0 {
+			result.Released = append(result.Released, name)
+			continue
+		}
+
+		result.Held = append(result.Held, name)
+		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+		noteDenial(owner)
+		if _, ended := decisions.byOwner[owner]; !ended {
+			result.Untested = append(result.Untested, name)
+		}
+	}
+	return result
 }
 
 // heldAccounts returns the integration's accounts whose logins are on hold. It returns nil for a paused integration.
@@ -76,78 +139,61 @@ func (e *Engine) heldAccounts(name string) (held []account.Snapshot) {
 	return held
 }
 
+// heldDirectories returns the names of the pod's fusion directories whose logins are on hold.
+func (e *Engine) heldDirectories(serverURL string) []string {
+	return slices.DeleteFunc(e.cache.DirectoryNames(), func(name string) bool {
+		cached, _ := e.cache.Directory(name)
+		onThisPod := cached.Entry.Kind == oracle.FusionDirectory && cached.Entry.URL == serverURL
+		return !onThisPod || !e.cache.DirectorySnapshot(name, cached).NeedsRelease(time.Now())
+	})
+}
+
 // releaseIntegration tries to release the hold on each of an integration's accounts.
-func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseOptions) error {
+func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseOptions, decisions *releaseDecisions) error {
+	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 	for _, s := range e.heldAccounts(name) {
-		if err := e.releaseAccount(ctx, name, s, o); err != nil && !errors.Is(err, ErrRunning) {
+		decision, err := e.releaseAccount(ctx, owner, s, o)
+		if err := decisions.note(owner, decision, err); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// releaseAccount tries to release the hold on the account s of the named integration, by a check or by resuming its rotation.
-func (e *Engine) releaseAccount(ctx context.Context, name string, s account.Snapshot, o ReleaseOptions) error {
+// releaseDirectory tries to release the hold on a fusion directory's own account.
+func (e *Engine) releaseDirectory(ctx context.Context, name string, o ReleaseOptions) (lockout.Decision, error) {
+	cached, found := e.cache.Directory(name)
+	if !found {
+		return lockout.Decision{}, nil
+	}
+	return e.releaseAccount(ctx, account.Owner{Kind: account.OwnerDirectory, Name: name}, e.cache.DirectorySnapshot(name, cached), o)
+}
+
+// releaseAccount tries to release the hold on the owner's account s, by a login or by resuming its rotation.
+func (e *Engine) releaseAccount(ctx context.Context, owner account.Owner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
 	if err := ctx.Err(); err != nil {
-		return err
+		return lockout.Decision{}, err
 	}
 	if o.CountReset {
 		if err := e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy); err != nil {
-			return err
+			return lockout.Decision{}, err
 		}
-	}
-
-	// While a rotation of the account is unfinished, only that rotation may log in.
-	if s.Barred() {
-		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-		_, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
-		return err
 	}
 
 	side := account.SideCurrent
 	if s.Integration.Rotation.Standby {
 		side = account.SideStandby
 	}
-	_, err := e.CheckBoth(ctx, name, CheckOptions{By: lockout.ByPerson, Kind: account.EventRelease, Actor: o.Actor, Side: side})
-	return err
-}
 
-// releaseDirectories tries to release the holds on a pod's fusion directories, by logging in with each held directory.
-func (e *Engine) releaseDirectories(ctx context.Context, serverURL string, o ReleaseOptions) error {
-	for _, name := range e.cache.DirectoryNames() {
-		cached, _ := e.cache.Directory(name)
-		s := e.cache.DirectorySnapshot(name, cached)
-		onThisPod := cached.Entry.Kind == oracle.FusionDirectory && cached.Entry.URL == serverURL
-		if !onThisPod || !s.NeedsRelease(time.Now()) {
-			continue
-		}
-
-		if err := e.releaseDirectory(ctx, name, s, o); err != nil && !errors.Is(err, ErrRunning) {
-			return err
-		}
+	switch {
+	case s.Barred(): // While a rotation of the account is unfinished, only that rotation may log in.
+		outcome, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
+		return lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}, err
+	case owner.Kind == account.OwnerDirectory: // Choosing the stored password logs in with it, and counts as a release.
+		result, err := e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{Statement: account.UseCurrent, Side: side, Actor: o.Actor})
+		return result.Decision, err
 	}
-	return nil
-}
-
-// releaseDirectory is like releaseAccount for the named fusion directory, whose own account is s.
-func (e *Engine) releaseDirectory(ctx context.Context, name string, s account.Snapshot, o ReleaseOptions) error {
-	if o.CountReset {
-		if err := e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy); err != nil {
-			return err
-		}
-	}
-
-	// While a rotation of the account is unfinished, only that rotation may log in.
-	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
-	if s.Barred() {
-		_, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
-		return err
-	}
-
-	// Choosing the stored password logs in with it, and counts as a release.
-	useStored := account.ReconcileOptions{Statement: account.UseCurrent, Side: account.SideCurrent, Actor: o.Actor}
-	_, err := e.rotator.Reconcile(ctx, owner, useStored)
-	return err
+	return e.CheckBoth(ctx, owner.Name, CheckOptions{By: lockout.ByPerson, Kind: account.EventRelease, Actor: o.Actor, Side: side})
 }
 
 // ReleaseClient tries to release the hold on an identity domain's directory. It logs in once with the stored client secret, which counts

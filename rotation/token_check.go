@@ -18,14 +18,15 @@ import (
 // tokenChecker checks that an integration's pod accepts its tokens.
 type tokenChecker struct{ services }
 
-// checkToken checks token access, stores the result, and schedules the next check.
-func (c *tokenChecker) checkToken(ctx context.Context, name string, options CheckOptions) error {
+// checkToken checks token access, stores the result, and schedules the next check. It returns the lockout guard's denial if an operator
+// has asked for a token that was not sent.
+func (c *tokenChecker) checkToken(ctx context.Context, name string, options CheckOptions) (denial lockout.Decision, err error) {
 	limited, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
 
 	entry, found := c.cache.EntryOf(name)
 	if !found {
-		return usererror.UnknownIntegration(name)
+		return denial, usererror.UnknownIntegration(name)
 	}
 
 	snapshot, _ := c.cache.Snapshot(name)
@@ -37,14 +38,17 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	// Refused tokens and refused passwords share one limit, so the engine leaves the remaining attempts to the password.
 	verified := unasked(errTokenYields)
 	if options.By == lockout.ByPerson || !snapshot.TokenYields() {
-		verified = c.verifyByToken(limited, entry, name, plans)
+		verified = c.verifyByToken(limited, entry, name, options.By, plans)
+	}
+	if options.By == lockout.ByPerson {
+		denial = verified.decision
 	}
 
 	saveCtx, cancelLate := jobs.SaveContext(limited)
 	defer cancelLate()
 	defer c.tokens.TryPinPod(saveCtx, entry.Signer)
 
-	return c.saveTokenRecord(saveCtx, name, snapshot.TokenSubject(), account.Change{
+	return denial, c.saveTokenRecord(saveCtx, name, snapshot.TokenSubject(), account.Change{
 		At:    time.Now(),
 		Kind:  options.Kind,
 		Actor: options.Actor,
@@ -56,7 +60,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 
 // recordAfterTokenCheck returns the token's record with the result of a check.
 func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, leastPrivilege bool, now time.Time) account.Record {
-	if verified.held {
+	if verified.decision.Denial != lockout.Allowed {
 		return account.TokenHeld(s)
 	}
 
@@ -157,10 +161,10 @@ const tokenCheckLimit = 15 * time.Second
 // tokenVerification is the result of a token check.
 type tokenVerification struct {
 	findings oracle.Findings
-	refusal  oracle.Refusal // why the domain refused to issue a token
-	err      error          // why no request was sent
-	atDomain bool           // the check failed at the identity domain, which issued no token
-	held     bool           // the lockout guard held the token back, so it was not sent to the pod
+	refusal  oracle.Refusal   // why the domain refused to issue a token
+	err      error            // why no request was sent
+	atDomain bool             // the check failed at the identity domain, which issued no token
+	decision lockout.Decision // a denial if the lockout guard held the token back, so that it was not sent to the pod
 }
 
 // unasked returns the result of a check that sent no request.
@@ -180,7 +184,9 @@ func unasked(err error) tokenVerification {
 
 // verifyByToken probes the modules with the user's token. If the pod refuses a cached token, that token may have been revoked, so
 // verifyByToken retries with a new token.
-func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.IntegrationEntry, name string, plans []oracle.Plan) tokenVerification {
+func (c *tokenChecker) verifyByToken(
+	ctx context.Context, entry store.IntegrationEntry, name string, by lockout.Initiator, plans []oracle.Plan,
+) tokenVerification {
 	limited, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
 
@@ -190,7 +196,7 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 		return withoutToken(err)
 	}
 
-	verified := c.surveyByToken(ctx, name, entry, token, plans)
+	verified := c.surveyByToken(ctx, name, entry, by, token, plans)
 	if verified.findings.Login != oracle.LoginRefused {
 		return verified
 	}
@@ -204,7 +210,7 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 	if token, err = c.tokens.UserToken(limited, name, entry, 0); err != nil {
 		return withoutToken(err)
 	}
-	return c.surveyByToken(ctx, name, entry, token, plans)
+	return c.surveyByToken(ctx, name, entry, by, token, plans)
 }
 
 // withoutToken returns the result of a check that got no token.
@@ -222,13 +228,13 @@ func withoutToken(err error) tokenVerification {
 
 // surveyByToken probes the modules with a token, if the lockout guard allows it.
 func (c *tokenChecker) surveyByToken(
-	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, plans []oracle.Plan,
+	ctx context.Context, name string, entry store.IntegrationEntry, by lockout.Initiator, token oracle.UserToken, plans []oracle.Plan,
 ) tokenVerification {
 	ctx, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
 
 	snapshot := c.cache.SnapshotWith(name, entry)
-	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), c.attempt(snapshot), func(ctx context.Context) oracle.Findings {
+	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), by, c.attempt(snapshot), func(ctx context.Context) oracle.Findings {
 		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, plans)
 	})
 	switch {
@@ -236,7 +242,7 @@ func (c *tokenChecker) surveyByToken(
 		return unasked(err)
 	case decision.Denial != lockout.Allowed:
 		held := unasked(errors.New(account.Denied(decision)))
-		held.held = true
+		held.decision = decision
 		return held
 	}
 

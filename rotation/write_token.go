@@ -48,7 +48,7 @@ func (w *Writer) verifyToken(ctx context.Context, name string, entry store.Integ
 		return nil, err
 	}
 
-	verified := w.tokenChecker.verifyByToken(ctx, entry, name, entry.ToAccount(name).Plans())
+	verified := w.tokenChecker.verifyByToken(ctx, entry, name, lockout.ByEngine, entry.ToAccount(name).Plans())
 	f := verified.findings
 	switch {
 	case usererror.Is(verified.err), errors.As(verified.err, new(tokens.PacedError)):

@@ -35,11 +35,11 @@ func (l Ledger) budgetUsed(by Initiator, since time.Time) int {
 	return l.countCharges(func(c Charge) bool { return c.By == by && !c.Token && c.Time.After(since) })
 }
 
-// oldestCharge returns the time of an initiator's first charge after since, or zero.
+// oldestCharge returns the time of an initiator's first password login after since, or zero.
 func (l Ledger) oldestCharge(by Initiator, since time.Time) time.Time {
 	var oldest time.Time
 	for _, c := range l.Charges {
-		if c.By != by || !c.Time.After(since) {
+		if c.By != by || c.Token || !c.Time.After(since) {
 			continue
 		}
 		if oldest.IsZero() || c.Time.Before(oldest) {

@@ -76,3 +76,8 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 func (l Ledger) RefusedTokens() int {
 	return l.countCharges(func(c Charge) bool { return c.Token && c.State == ChargeRefused })
 }
+
+// TokenReleaseRefused reports whether the pod has refused a token that an operator's release sent, and has accepted none since.
+func (l Ledger) TokenReleaseRefused() bool {
+	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Token && c.By == ByPerson && c.State == ChargeRefused })
+}

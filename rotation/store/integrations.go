@@ -135,7 +135,7 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 }
 
 // MakeCheckDue brings the next check of an integration forward to now.
-func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
+func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.LookupChange) error {
 	return s.Update(ctx, IntegrationRef(name), func(tx *Tx) error {
 		before, found := s.cache.Snapshot(name)
 		if !found {
@@ -143,8 +143,7 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
 		}
 
 		now := time.Now()
-		after := before
-		after.Record = account.CheckDue(before, now)
+		after := account.CheckDue(before, change, now)
 		after.Record.Reported = account.StateAfter(before, after, now)
 
 		return tx.PutRecords(ctx, before, after, account.Change{

@@ -102,16 +102,22 @@ func (t *keyTrial) dropUserRefusals() {
 
 // tokenFor requests a token for a user. After a refusal it may try other users, to learn whether the user or the key is at fault.
 // Refusals that may be specific to the user are removed from t.results, so that they do not count against a key.
-func (t *keyTrial) tokenFor(ctx context.Context, username string, candidates func() []string) (oracle.UserToken, error) {
-	token, err := t.tryUser(ctx, username)
+func (t *keyTrial) tokenFor(ctx context.Context, mount *store.Cache, entry store.IntegrationEntry) (oracle.UserToken, error) {
+	token, err := t.tryUser(ctx, entry.Username)
 	if !isTokenRefusal(err) || len(t.keys) == 0 || !t.cache.claimCrossCheck(t.signer.Signer.ID) {
 		t.dropUserRefusals()
 		return token, err
 	}
 
-	users := candidates()
+	users := t.candidates(mount, entry.Signer)
 	_ = t.tryUsers(ctx, users) // only fills t.results; the caller gets the original refusal either way
-	if len(t.users) == 1 && (len(users) == 0 || t.signer.Signer.Health.WorkedRecently(time.Now())) {
+
+	// If no directory can rule out a lock, invalid_grant for the only user says too little against a key that has worked.
+	user, _ := mount.LedgerOf(entry.Account()).Evidence()
+	health := t.signer.Signer.Health
+	none, _ := errors.AsType[NoTokenError](err)
+	mayBeLocked := user.Locked != oracle.No && none.Refusal == oracle.AssertionRefused && health.State == account.SignerOK
+	if len(t.users) == 1 && (len(users) == 0 || mayBeLocked || health.WorkedRecently(time.Now())) {
 		t.dropUserRefusals()
 	}
 	return token, err
@@ -123,7 +129,8 @@ func isTokenRefusal(err error) bool {
 }
 
 // candidates returns the users with which the signer's keys can be tested. Users who recently got a token come first, and users
-// who were recently refused come last. Wildcard patterns in AllowedUsernames are skipped.
+// who were recently refused come last. Wildcard patterns in AllowedUsernames are skipped. So are users whom a directory shows as locked or
+// inactive, because their refusal says nothing about a key.
 func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 	var users []string
 	last := map[string]userResult{}
@@ -144,6 +151,9 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 		}
 		if cached.Entry.Signer != signerName {
 			cached.Token = nil // another signer's record says nothing about this one
+		}
+		if mount.LedgerOf(cached.Entry.Account()).ShowsLockedOrInactive() {
+			last[cached.Entry.Username] = userResult{} // it counts as listed
 		}
 		add(cached.Entry.Username, cached.Token)
 	}

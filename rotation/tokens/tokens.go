@@ -203,7 +203,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
 	m.tokens.showProgress(&trial.client, cached)
-	token, err := trial.tokenFor(ctx, entry.Username, func() []string { return trial.candidates(m.cache, entry.Signer) })
+	token, err := trial.tokenFor(ctx, m.cache, entry)
 	m.tokens.set(cached, func(k *cachedToken) {
 		if err == nil {
 			k.token = token
