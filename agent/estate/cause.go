@@ -11,7 +11,7 @@ import (
 // out, so one cause shows in one integration after another.
 
 const (
-	// CauseWindow is the longest time between two problems with the same reason that still have one cause.
+	// CauseWindow is the time within which two problems with the same reason have one cause. It is the default period of checks.
 	CauseWindow = time.Hour
 
 	// GatherFrom is the fewest problems of a state that Gathers which have one cause. Two may be a coincidence.
@@ -34,6 +34,8 @@ type Symptom struct {
 	// Began is when the integration got its state, because the engine reports no time for a reason. It is zero for the state ok, which is
 	// older than its problem. A caller that has seen the reason appear sets that time.
 	Began time.Time
+	// LastLogin is when Oracle last accepted the password or token that it rejects. It is zero if that is unknown, or for other problems.
+	LastLogin time.Time
 	// ReleaseRefused means that Oracle has rejected the login after a release too.
 	ReleaseRefused bool
 	// OracleMessage is what Oracle has said about the rejection.
@@ -62,14 +64,25 @@ func (s Status) Symptom() Symptom {
 	if s.Reason == account.ReasonRotationStopped {
 		symptom.StoppedBy = s.RotationFailure()
 	}
-	if s.Since != nil && s.State != account.StateOK {
-		symptom.Began = *s.Since
+	if s.State != account.StateOK {
+		symptom.Began = orZero(s.Since)
+	}
+
+	switch {
+	case s.State != account.StateRejected:
+	case s.Token != nil && s.Token.Reason == s.Reason:
+		symptom.LastLogin = orZero(s.Token.LastSuccess)
+	default:
+		symptom.LastLogin = orZero(s.LastSuccess)
 	}
 	return symptom
 }
 
-// Follows reports whether s has the cause of a similar problem that began at the given time.
-func (s Symptom) Follows(previous time.Time) bool { return s.Began.Sub(previous) < CauseWindow }
+// Follows reports whether s has the cause of a similar problem that began at the given time. With rare checks, a rejection may be just
+// as old, if its user has not logged in since.
+func (s Symptom) Follows(previous time.Time) bool {
+	return s.Began.Sub(previous) < CauseWindow || (!s.LastLogin.IsZero() && s.LastLogin.Before(previous))
+}
 
 // A Cause lists at least GatherFrom problems that one fault of their pod explains, the earliest first.
 type Cause []Symptom

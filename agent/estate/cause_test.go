@@ -31,3 +31,35 @@ func TestPodAdviceCoversOnlyRefusalsLessThanAnHourApart(t *testing.T) {
 		}
 	}
 }
+
+func TestRejectionsHoursApartHaveOneCauseIfNobodyHasLoggedInBetween(t *testing.T) {
+	t.Parallel()
+	start := time.Date(2026, 11, 23, 8, 0, 0, 0, time.UTC)
+	before := new(start.Add(-time.Minute))
+	for name, test := range map[string]struct {
+		reason          account.Reason
+		password, token *time.Time // the last accepted logins
+		want            bool
+	}{
+		"daily checks":                {reason: account.ReasonRefused, password: before, want: true},
+		"never verified":              {reason: account.ReasonRefused},
+		"logins after the first":      {reason: account.ReasonRefused, password: new(start.Add(time.Minute))},
+		"modules":                     {reason: account.ReasonModuleForbidden, password: before},
+		"tokens, but not passwords":   {reason: account.ReasonTokenRefused, password: new(start.Add(account.Day)), token: before, want: true},
+		"tokens that were never sent": {reason: account.ReasonTokenRefused, password: before},
+	} {
+		var all []estate.Status
+		for i := range estate.GatherFrom {
+			s := estate.Status{Mount: "m", Name: fmt.Sprint("app-", i), ServerURL: "https://test.example", Reason: test.reason}
+			s.State, s.Severity = test.reason.ShownAs()
+			s.Since = new(start.Add(time.Duration(i) * 5 * time.Hour))
+			s.LastSuccess = test.password
+			s.Token = &estate.Token{Reason: account.ReasonTokenRefused, LastSuccess: test.token}
+			all = append(all, s)
+		}
+
+		if got := estate.GroupCauses(all)[0].Shared(); got != test.want {
+			t.Errorf("%s: they have one cause: %t, want %t", name, got, test.want)
+		}
+	}
+}

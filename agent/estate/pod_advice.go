@@ -50,8 +50,9 @@ func quoteOf(members []Symptom) (text string) {
 func refusalAdvice(reason account.Reason, first Symptom, released bool) (account.Advice, bool) {
 	const shown = " For each of them, status NAME shows the next step."
 	show := Command("status", first.Mount, first.Name)
+	release := shell.Mount(first.Mount).Write("release", "server_url="+shell.Pod(first.ServerURL)) // it leaves out paused integrations
 
-	switch reason { //nolint:exhaustive // the others concern one user, or no password
+	switch reason { //nolint:exhaustive // the others concern one user, or the signer
 	case account.ReasonRefused, account.ReasonWrongPassword:
 		if released {
 			return account.Advice{
@@ -64,7 +65,20 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (account
 			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
 				"a block of Vault's address, or a refresh. Change no password yet. When the pod accepts logins, test each user once. " +
 				"If that fails, or after a refresh, follow the runbook.",
-			Action: shell.Mount(first.Mount).Write("release", "server_url="+shell.Pod(first.ServerURL)), // it leaves out paused integrations
+			Action: release,
+		}, true
+	case account.ReasonTokenRefused:
+		if released {
+			return account.Advice{
+				Message: "Applications that read tokens cannot log in. This pod still rejects several users' tokens after a release. Check the " +
+					"signer's scope, and look in Fusion for locks. If the whole pod was failing, release it again when it works." + shown,
+				Action: show,
+			}, true
+		}
+		return account.Advice{
+			Message: "Applications that read tokens cannot log in. This pod rejects the tokens of several users, which points to an outage, " +
+				"a block of Vault's address, or a signer's wrong scope. When the pod accepts logins, test each user once.",
+			Action: release,
 		}, true
 	case account.ReasonSetElsewhere:
 		return account.Advice{

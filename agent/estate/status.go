@@ -60,7 +60,7 @@ type Status struct {
 	Warnings      []string          `json:"warnings"`
 
 	PasswordRefused  bool                `json:"password_refused"`  // Oracle refused the last login with the stored password, whatever the state
-	ReleaseRefused   bool                `json:"release_refused"`   // Oracle refused it after a release too
+	ReleaseRefused   bool                `json:"release_refused"`   // Oracle refused it, or the token, after a release too
 	OracleMessage    string              `json:"oracle_message"`    // Oracle's words for that refusal, or ""
 	PasswordReplaced *bool               `json:"password_replaced"` // nil with older engines; see PasswordEnded
 	View             View                `json:"directory_view"`

@@ -3,6 +3,7 @@ package notify
 import (
 	"maps"
 	"math"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -87,6 +88,15 @@ func (e Entry) inCooldownFor(i Incident, now time.Time) bool {
 func (e Entry) withoutCooldown() Entry {
 	e.Recent = maps.Clone(e.Recent)
 	delete(e.Recent, e.Fingerprint)
+	return e
+}
+
+// withoutOtherWarnings returns e without the records of earlier warnings, so that they count as new when they return.
+func (e Entry) withoutOtherWarnings() Entry {
+	e.Recent = maps.Clone(e.Recent)
+	maps.DeleteFunc(e.Recent, func(fingerprint string, _ time.Time) bool {
+		return fingerprint != e.Fingerprint && strings.HasSuffix(fingerprint, "/"+string(account.SeverityWarning))
+	})
 	return e
 }
 

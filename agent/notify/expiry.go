@@ -233,7 +233,8 @@ func (p *planner) groupReminderOf(passwords []Expiring) receiver.Message {
 	var members []Member
 	for _, password := range passwords {
 		members = append(members, Member{
-			Key: password.Key,
+			Key:  password.Key,
+			Text: password.Text,
 			Member: receiver.Member{
 				Name:   password.Name,
 				State:  p.findings.States[password.Key],
@@ -249,7 +250,7 @@ func (p *planner) groupReminderOf(passwords []Expiring) receiver.Message {
 		Severity:       first.Severity,
 		State:          StateExpiry,
 		Title:          fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.URL), len(passwords), verb, inDays(first.Threshold)),
-		Text:           first.Text,
+		Text:           sharedText(members),
 		Action:         sharedAction(members),
 		Time:           p.now,
 		Since:          p.now,

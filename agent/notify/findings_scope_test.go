@@ -18,6 +18,10 @@ func startingAt(after time.Duration) func(*estate.Status) {
 	return func(s *estate.Status) { s.Since = new(start.Add(after)) }
 }
 
+func loggedInAt(after time.Duration) func(*estate.Status) {
+	return func(s *estate.Status) { s.LastSuccess = new(start.Add(after)) }
+}
+
 func failedCheckAt(after time.Duration) func(*estate.Status) {
 	return func(s *estate.Status) {
 		s.Failures = 1
@@ -226,10 +230,12 @@ func TestHandoverClosesOutageWithoutAnotherCheck(t *testing.T) {
 
 func TestTeamGetsPodAdviceOnlyForOneCause(t *testing.T) {
 	t.Parallel()
-	checkedDaily := many(10, rejected, 1)
-	for i := range checkedDaily {
-		startingAt(-time.Duration(i+1) * 2 * time.Hour)(&checkedDaily[i])
+	hoursApart := many(10, rejected, 1)
+	for i := range hoursApart {
+		startingAt(-time.Duration(i+1) * 2 * time.Hour)(&hoursApart[i])
 	}
+	checkedDaily := slices.Clone(hoursApart[:2])
+	checkedDaily[0].LastSuccess = new(start.Add(-day))
 
 	for name, test := range map[string]struct {
 		others []estate.Status
@@ -237,13 +243,13 @@ func TestTeamGetsPodAdviceOnlyForOneCause(t *testing.T) {
 	}{
 		"one other":            {many(1, rejected, 1), false},
 		"two others":           {many(2, rejected, 1), true},
-		"nine, hours apart":    {checkedDaily[1:], false},
-		"ten, hours apart":     {checkedDaily, false},
+		"ten, hours apart":     {hoursApart, false},
+		"two, checked daily":   {checkedDaily, true},
 		"others of yesterday":  {many(12, rejected, 1, startingAt(-day)), false},
 		"others on a test pod": {many(5, rejected, 1, on("https://test.example.com")), false},
 	} {
 		o := newOffice(t, team("tax"))
-		own := integration("vat", rejected, 1, ofTeam("tax"))
+		own := integration("vat", rejected, 1, ofTeam("tax"), loggedInAt(-3*time.Hour))
 
 		o.see(0, own)
 		o.see(time.Minute, append(test.others, own)...)

@@ -1,7 +1,6 @@
 package notify
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -73,23 +72,30 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 			others = append(others, i)
 		}
 	}
-	if len(joining) == 0 {
-		return others
+	if len(joining) > 0 {
+		p.addMembers(key, group, joining)
 	}
+	return others
+}
 
-	// A member whose own end was announced has to be named again.
+// addMembers records that the incidents join the open group with this key. The group's next message names them.
+func (p *planner) addMembers(key string, group Entry, joining []Incident) {
+	// A member that returns has to be named again if the problem is critical, or if its own end was announced.
 	joiningKeys := keysOf(membersOf(joining))
-	group.Named = slices.DeleteFunc(slices.Clone(group.namedMembers()), func(member string) bool {
+	named := slices.DeleteFunc(slices.Clone(group.namedMembers()), func(member string) bool {
 		e := p.ledger.Entries[member]
 		neverLeft := e.isOpen() && e.Group == key
-		return e.Own && !neverLeft && hasKey(joiningKeys, member)
+		return (group.isCritical() || e.Own) && !neverLeft && hasKey(joiningKeys, member)
 	})
+	if len(named) == 0 { // an empty list would be stored like none, which means all
+		named = []string{key}
+	}
 
+	group.Named = named
 	group.Members = union(group.Members, joiningKeys)
 	group.Gone = time.Time{}
 	p.ledger.Entries[key] = group
 	p.recordMembers(key, joining)
-	return others
 }
 
 // announcedAlone reports whether i has an open alert, and belongs to no group.
@@ -103,15 +109,13 @@ func (p *planner) announceGroup(incidents []Incident) {
 	group := p.mergeIncidents(incidents)
 	members := keysOf(group.Members)
 
-	// If the problem is back before its end was sent, and has no new member, the open alert continues without a message.
+	// If the problem is back before its end was sent, and has no new member, the open alert continues.
 	before := p.ledger.Entries[group.Key]
 	aboutToEnd := before.isOpen() && len(p.remainingMembers(group.Key, before)) == 0
 	noNewMember := len(union(before.Members, members)) == len(before.Members)
 	if aboutToEnd && noNewMember {
-		before.Gone = time.Time{}
 		before.Onset = group.Onset
-		p.ledger.Entries[group.Key] = before
-		p.recordMembers(group.Key, incidents)
+		p.addMembers(group.Key, before, incidents)
 		return
 	}
 
@@ -195,12 +199,8 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 		i.Title = fmt.Sprintf("%s: %s for %s", estate.PodOf(i.URL), problemName(i.State, i.Reason), count)
 	}
 
-	// The text is that of the first member that has one.
 	i.Members = membersOf(members)
-	for _, member := range members {
-		i.Text = cmp.Or(i.Text, member.Text)
-	}
-
+	i.Text = sharedText(i.Members)
 	if advice, applies := p.causes.PodAdvice(account.Reason(i.Reason), symptomsOf(members)); applies {
 		i.Text = advice.Message
 		for n := range i.Members {

@@ -77,20 +77,25 @@ func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
 	return rest
 }
 
-// lacksPodAdvice reports whether i was announced with advice of its own, before other teams' incidents showed a fault of the pod.
+// lacksPodAdvice reports whether i was announced with advice of its own, which a fault of the pod has outdated. That is corrected when
+// another team's integration shows the fault, or else in place of the reminder.
 func (p *planner) lacksPodAdvice(i Incident) bool {
-	if !p.announcedAlone(i) || p.ledger.Entries[i.Key].continuedBy(i) || len(p.otherTeamsWith(i.Key)) == 0 {
+	e := p.ledger.Entries[i.Key]
+	cause := p.causeOf(i)
+	if cause == nil || !p.announcedAlone(i) || e.continuedBy(i) {
 		return false
 	}
+
 	_, applies := p.causes.PodAdvice(i.Symptom.Reason, []estate.Symptom{i.Symptom})
-	return applies
+	justShown := p.findings.scope != nil && elapsed(cause[len(cause)-1].Began, p.now) < estate.CauseWindow
+	return applies && (justShown || p.reminderDue(e))
 }
 
-// otherTeamsWith returns the problems outside the receiver's scope that have the cause of the given members of a group.
-func (p *planner) otherTeamsWith(members ...string) []estate.Symptom {
+// causeOfAny returns the cause of the first of a group's members that has one, or nil.
+func (p *planner) causeOfAny(members []string) estate.Cause {
 	for _, member := range members {
-		if cause := p.causeOf(p.current[member]); cause != nil && p.findings.scope != nil {
-			return filter(cause, func(s *estate.Symptom) bool { return !p.findings.scope.Includes(s.Mount, s.Name) })
+		if cause := p.causeOf(p.current[member]); cause != nil {
+			return cause
 		}
 	}
 	return nil

@@ -1,7 +1,6 @@
 package notify
 
 import (
-	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -16,8 +15,7 @@ const releaseSettles = 15 * time.Second
 
 // releaseLeftFew reports whether a release has left too few members of a group for a fault of the pod.
 func (p *planner) releaseLeftFew(key string, group Entry, remaining []string) bool {
-	onPod := len(remaining) + len(p.otherTeamsWith(remaining...))
-	return onPod < estate.GatherFrom && p.rejectedReleases(key, group, remaining) > 0
+	return len(remaining) < estate.GatherFrom && p.causeOfAny(remaining) == nil && p.rejectedReleases(key, group, remaining) > 0
 }
 
 // releaseLeftMany reports whether Oracle has rejected the release of enough members to stay a group, and no message has said so.
@@ -26,15 +24,17 @@ func (p *planner) releaseLeftMany(key string, group Entry, remaining []string) b
 	return !told && p.rejectedReleases(key, group, remaining) >= estate.GatherFrom
 }
 
-// rejectedReleases counts the remaining members whose release Oracle has rejected, including those of other teams. It returns 0 while
-// a message about them has to wait.
+// rejectedReleases counts the remaining members, or the integrations with their cause, whose release Oracle has rejected. It returns 0
+// while a message about them has to wait.
 func (p *planner) rejectedReleases(key string, group Entry, remaining []string) int {
 	if group.State != string(account.StateRejected) || p.quietFor(group.Severity) || p.shrankWithin(releaseSettles, key, group) {
 		return 0
 	}
 
-	rejected := slices.Concat(symptomsOf(p.leftBehind(remaining)), p.otherTeamsWith(remaining...))
-	return len(filter(rejected, func(s *estate.Symptom) bool { return s.ReleaseRefused }))
+	count := func(all []estate.Symptom) int {
+		return len(filter(all, func(s *estate.Symptom) bool { return s.ReleaseRefused }))
+	}
+	return max(count(symptomsOf(p.leftBehind(remaining))), count(p.causeOfAny(remaining)))
 }
 
 // leftBehind returns the incidents of the remaining members that can be announced. A planned change keeps the alert that it has.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
@@ -51,6 +52,67 @@ func TestMemberThatReturnsAfterItsOwnEndIsNamedAgain(t *testing.T) {
 	if m := s.at(65).sends(1)[0]; m.Members[0].Name != "i000" {
 		t.Errorf("got %+v", m)
 	}
+}
+
+func TestMemberThatReturnsIsNamedAgainIfGroupIsCritical(t *testing.T) {
+	t.Parallel()
+	for state, want := range map[account.State]int{rejected: 1, limited: 0} {
+		s := newSite(t)
+		s.set(0, 3, state).sends(1)
+		s.at(10).set(3, 4, state).sends(0)
+
+		// The group then has no member left that was named.
+		s.at(20).set(0, 3, ok).sends(0)
+		s.at(30).set(0, 3, state).set(3, 4, ok).sends(0)
+
+		s.at(60).sends(want)
+		s.at(200).sends(0)
+	}
+}
+
+func TestGroupOfWarningsIsNotOverWhileAnotherWarningMayHideIt(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.set(0, 3, limited).sends(1)
+	s.at(10).set(0, 1, ok, warnsOf(account.ReasonForeignFailures)).sends(1)
+
+	if end := s.at(20).set(1, 3, ok).sends(1)[0]; end.Outcome != receiver.PartlyResolved {
+		t.Errorf("the group ends with the outcome %q, want partly resolved", end.Outcome)
+	}
+}
+
+func TestSharedReminderNamesWarningsOfEveryMember(t *testing.T) {
+	t.Parallel()
+	const standby = "The standby account has a problem too."
+	const rotation = "The scheduled rotation has failed too."
+	statuses := many(3, expiring, 1, expires(start.Add(10*day)), func(s *estate.Status) { s.Message = "Change it. " + rotation })
+	statuses[2].Message += " " + standby
+	settings := defaultReceiver()
+	settings.Type = config.ReceiverEmail
+
+	sent, _ := notify.Next(notify.Ledger{}, notify.Look(snapshotOf(statuses...), nil, start), settings, start)
+
+	want := "Change it. " + rotation + " For i002, the standby account has a problem too."
+	if len(sent) != 1 || sent[0].Text != want {
+		t.Errorf("got %+v, want one message with the text %q", sent, want)
+	}
+}
+
+func TestReminderGivesPodAdviceToRejectionsThatWereAnnouncedAlone(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	for i := range 3 {
+		s.at(300*i).set(i, i+1, rejected, guided).sends(1)
+	}
+	for i := range 3 { // an earlier agent did not read this
+		loggedInAt(-time.Hour)(&s.statuses[i])
+	}
+
+	s.at(1439).sends(0)
+	if m := s.at(1440).sends(1)[0]; m.MemberCount != 3 || !strings.Contains(m.Action, "/release ") {
+		t.Errorf("got %+v, want the release for all three", m)
+	}
+	s.at(2500).sends(0)
 }
 
 func TestOwnAlertOfAMemberEndsWithItsSubject(t *testing.T) {

@@ -95,3 +95,23 @@ func TestForeignFailuresHideNoLock(t *testing.T) {
 	s.at(60).set(0, 1, ok).sends(0)
 	s.at(61).set(0, 1, locked).sends(1)
 }
+
+func TestForeignFailuresLetEachNewWarningThroughOnce(t *testing.T) {
+	t.Parallel()
+	foreign := warnsOf(account.ReasonForeignFailures)
+	s := newSite(t)
+	s.set(0, 1, ok, foreign).sends(1)
+	s.at(60).set(0, 1, limited).sends(1)
+	s.at(360).set(0, 1, ok, foreign).sends(1)
+
+	// While both last, there is one reminder a day.
+	for days := range 3 {
+		s.at(420+days*1440).set(0, 1, limited).sends(0)
+		s.at(1200+days*1440).set(0, 1, ok, foreign).sends(0)
+		s.at(1800 + days*1440).sends(1)
+	}
+
+	// After its repair, the module counts as new.
+	s.at(4740).set(0, 1, ok).sends(0)
+	s.at(4800).set(0, 1, limited).sends(1)
+}

@@ -25,10 +25,15 @@ type office struct {
 
 func newOffice(t *testing.T, others ...config.Receiver) *office {
 	t.Helper()
+	return newOfficeOn(t, notify.Nowhere{}, others...)
+}
+
+func newOfficeOn(t *testing.T, disk notify.Disk, others ...config.Receiver) *office {
+	t.Helper()
 	o := &office{}
 	notifier, err := notify.New(notify.Options{
 		Source: func() estate.Snapshot { return o.snapshot },
-		Disk:   notify.Nowhere{},
+		Disk:   disk,
 		Log:    hclog.New(&hclog.LoggerOptions{Output: &o.log}),
 	}, nil)
 	if err != nil {

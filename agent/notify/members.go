@@ -1,21 +1,27 @@
 package notify
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // Member is an integration, directory or signer in a group.
 type Member struct {
-	Key string
+	Key  string
+	Text string
 	receiver.Member
 }
 
 func memberOf(i Incident) Member {
 	return Member{
-		Key: i.Key,
+		Key:  i.Key,
+		Text: i.Text,
 		Member: receiver.Member{
 			Name:   i.Name,
 			State:  i.State,
@@ -74,6 +80,28 @@ func sharedAction(members []Member) string {
 		return ""
 	}
 	return members[0].Action
+}
+
+// sharedText returns the text of a message about several members, which is the first one's. The further warnings of all members follow
+// it, because they get no reminders of their own.
+func sharedText(members []Member) string {
+	var shared string
+	affected := map[string][]string{}
+	for _, member := range members {
+		text, warnings := account.CutOtherWarnings(member.Text)
+		shared = cmp.Or(shared, text)
+		for _, warning := range warnings {
+			affected[warning] = append(affected[warning], member.Name)
+		}
+	}
+
+	for _, warning := range sortedKeys(affected) {
+		if names := affected[warning]; len(names) < len(members) {
+			warning = "For " + usererror.SomeOf(names) + ", " + strings.ToLower(warning[:1]) + warning[1:]
+		}
+		shared += " " + warning
+	}
+	return shared
 }
 
 // namedMembers returns the members of the group e that a message has named.

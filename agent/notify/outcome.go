@@ -26,6 +26,8 @@ func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
 		return receiver.Deleted
 	case p.findings.excludes(subject):
 		return receiver.Closed
+	case p.mayBeHidden(subject, e):
+		return receiver.Changed
 	case e.isReminder(), provesOver(e.State, state), p.onlyExpiryRemains(subject, e):
 		return ""
 	case state == string(account.StatePaused):
@@ -35,6 +37,13 @@ func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
 	}
 
 	return receiver.Changed
+}
+
+// mayBeHidden reports whether e is a warning that may still hold, because the subject has an incident with the state ok.
+func (p *planner) mayBeHidden(subject string, e Entry) bool {
+	at, found := slices.BinarySearchFunc(p.findings.Incidents, Incident{Key: subject}, byKey)
+	isWarning := e.Severity == account.SeverityWarning && e.State != string(account.StateUnreachable) && !e.isReminder()
+	return isWarning && found && p.findings.Incidents[at].State == string(account.StateOK)
 }
 
 // onlyExpiryRemains reports whether the subject's status warns of an expiry, although it would show the problem of e first.

@@ -85,7 +85,8 @@ func (p *planner) hold(key string) {
 }
 
 // holdForeignFailures keeps each warning about another program's failed logins open until a day has passed without one. Each check resets
-// Oracle's count, so the status shows them only until the next check. As in the status, they take precedence over other warnings.
+// Oracle's count, so the status shows them only until the next check. Another warning is announced once meanwhile, and then left to the
+// reminders, which name both.
 func (p *planner) holdForeignFailures() {
 	const reason = string(account.ReasonForeignFailures)
 	for key, e := range p.ledger.Entries {
@@ -95,9 +96,17 @@ func (p *planner) holdForeignFailures() {
 		}
 
 		// The usual rules apply while the status shows the failed logins or a critical problem, and once it is no longer watched.
-		i := p.current[key]
+		i, current := p.current[key]
 		if i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
 			continue
+		}
+
+		// They also apply to a new warning. An expiry is none, because it has its own reminders.
+		if _, announced := e.Recent[i.fingerprint()]; current && !announced && i.Reason != string(account.ReasonExpiring) {
+			continue
+		}
+		if !current && p.findings.States[key] == string(account.StateOK) {
+			e = e.withoutOtherWarnings()
 		}
 
 		e.Gone = cmp.Or(e.Gone, p.now)

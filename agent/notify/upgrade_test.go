@@ -151,3 +151,82 @@ func TestStateOf7e167ad5SendsNothingTwice(t *testing.T) {
 		t.Errorf("got %q, want %q", ended, opened)
 	}
 }
+
+// overlappingProblems returns the statuses of which the agent of commit a6eb7c19 has told two receivers, in testdata. It looked at each
+// hour up to start. It found no common cause of the users that are checked daily, and had no advice for a pod that refuses tokens.
+func overlappingProblems(after time.Duration) (statuses []estate.Status) {
+	add := func(prefix string, n int, state account.State, gap time.Duration, changes ...func(*estate.Status)) {
+		for i, s := range many(n, state, 2, changes...) {
+			began := -time.Duration(i)*gap - 2*time.Hour
+			s.Name = prefix + s.Name
+			s.Since = new(start.Add(began))
+			if i == n-1 {
+				s.Owner = "tax"
+			}
+			if began <= after {
+				statuses = append(statuses, s)
+			}
+		}
+	}
+	withStandby := func(s *estate.Status) { s.Message += " The standby account has a problem too." }
+
+	add("daily", 4, rejected, 2*time.Hour, loggedInAt(-day))
+	add("token", 4, rejected, 20*time.Minute, because(account.ReasonTokenRefused))
+	add("released", 5, rejected, 0, releaseRefused, on("https://test.example.com"))
+	add("limited", 4, limited, time.Minute, withStandby)
+	add("rotation", 3, ok, 0, warnsOf(account.ReasonRotationStopped))
+	add("foreign", 1, ok, 0, warnsOf(account.ReasonForeignFailures), withStandby)
+	add("down", 3, unreachable, time.Minute, on("https://other.example.com"))
+	add("locked", 2, locked, time.Hour)
+	add("expiring", 3, expiring, 0, expires(start.Add(10*day)), withStandby)
+	return statuses
+}
+
+func TestStateOfA6eb7c19SendsNothingTwice(t *testing.T) {
+	t.Parallel()
+	data, err := os.ReadFile("testdata/stored-by-a6eb7c19.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	disk := notify.Dir(t.TempDir())
+	if err := disk.Write(data); err != nil {
+		t.Fatal(err)
+	}
+	o := newOfficeOn(t, disk, team("tax"))
+
+	open := map[string]bool{}
+	for _, name := range []string{"admins", "tax"} {
+		for _, m := range o.Take(name) {
+			open[name+" "+m.Key] = true
+		}
+	}
+	if len(open) == 0 {
+		t.Fatal("the stored state has no message")
+	}
+
+	for after := time.Minute; after < 12*time.Hour; after += 10 * time.Minute {
+		o.see(after, overlappingProblems(after)...)
+	}
+	if sent := slices.Concat(o.Take("admins"), o.Take("tax")); len(sent) > 0 {
+		t.Fatalf("got %+v, want no message", sent)
+	}
+
+	// Each alert of the earlier agent ends once.
+	healthy := overlappingProblems(0)
+	for i, s := range healthy {
+		healthy[i] = integration(s.Name, ok, 3, ofTeam(s.Owner), startingAt(12*time.Hour))
+	}
+	o.see(12*time.Hour, healthy...)
+	o.see(12*time.Hour+day, healthy...)
+	for _, name := range []string{"admins", "tax"} {
+		for _, m := range o.Take(name) {
+			if m.Kind != receiver.Resolved || m.Outcome != "" || !open[name+" "+m.Key] {
+				t.Errorf("%s got %+v, want the end of an open alert", name, m)
+			}
+			delete(open, name+" "+m.Key)
+		}
+	}
+	if len(open) > 0 {
+		t.Errorf("these alerts have no end: %v", open)
+	}
+}

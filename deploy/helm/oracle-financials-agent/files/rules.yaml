@@ -370,6 +370,7 @@ groups:
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
 
       # "for" is longer than the default check_period (1h), so that a module that failed once is checked again before the alert fires.
+      # The agent's notifications wait only five minutes, because they see the time of each failure, which no metric has.
       - alert: OracleFinancialsModulesLimited
         expr: |-
           max without (state, instance, pod) (oracle_financials_credential_state{state="limited"}) == 1
