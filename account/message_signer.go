@@ -125,7 +125,7 @@ func (s signerInput) unreachable() diagnosis {
 
 // NoTrialUser returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
 func NoTrialUser(name string) string {
-	return fmt.Sprintf("the signer needs a user to request a token for, who is not locked: write an integration with signer=%s, "+
+	return fmt.Sprintf("the signer needs a user to request a token for: write an integration with signer=%s, "+
 		"which verifies the key, or add a full name to allowed_usernames",
 		name)
 }

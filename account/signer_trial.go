@@ -12,6 +12,7 @@ type KeyResult struct {
 	User    string
 	Refusal oracle.Refusal
 	Answer  oracle.Answer
+	OfUser  bool // the user explains the refusal, which therefore says nothing against the key
 }
 
 // AfterRequests returns the signer updated with the results of token requests, and reports whether the change is worth storing. The results
@@ -31,6 +32,15 @@ func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Sign
 
 	result, asked := results[key.Alias]
 	if !asked {
+		return s, false
+	}
+
+	// The refusal of a user shows only that an outage is over.
+	if result.OfUser && s.Health.State == SignerUnreachable {
+		s.Health = SignerHealth{State: SignerOK, Since: now, LastSuccess: s.Health.LastSuccess}
+		return s, true
+	}
+	if result.OfUser {
 		return s, false
 	}
 

@@ -117,3 +117,20 @@ func TestUnverifiedRotationPromisesNoLoginThatTheGuardDenies(t *testing.T) {
 		"a fusion directory": {[]accounttest.Change{accounttest.WithDirectory, stopped}, []string{"action=release>"}, "The engine logs in"},
 	})
 }
+
+func TestExpiryTakesOverWhenRotationIsOverdue(t *testing.T) {
+	t.Parallel()
+	s := accounttest.Snapshot()
+	s.Policy.RotateBeforeExpiry = 2 * account.Day
+	s.Integration.BecameCurrent = accounttest.Start
+	s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, KnownUser: true}
+	s.Violations = []string{"A rule is broken."}
+	due := s.NextRotation(accounttest.Start.Add(80 * account.Day))
+
+	late := account.Judge(s, due.Add(account.LateAfter))
+	overdue := account.Judge(s, late.ChangesAt)
+
+	if late.Reason != account.ReasonConfiguration || overdue.Reason != account.ReasonExpiring {
+		t.Errorf("got %s and then %s, want configuration_trouble and then password_expiring", late.Reason, overdue.Reason)
+	}
+}

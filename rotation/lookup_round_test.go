@@ -220,6 +220,23 @@ func TestRoundRepeatsCheckThatTheDomainDidNotAnswer(t *testing.T) {
 	})
 }
 
+func TestLockShowsAgainAfterOutageOfDomain(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{LockDuration: 24 * time.Hour}, func(m *mounttest.Mount) {
+		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
+		m.Advance(round)
+		wantStatus(m, "after a round", fields{"state": "locked"})
+
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 500, Domain: true}))
+		m.Check()
+		wantStatus(m, "after a check without the domain", fields{"state": "rejected"})
+
+		m.Sim.Pod().ClearFaults()
+		m.Advance(2 * round)
+		wantStatus(m, "after the outage", fields{"state": "locked"})
+	})
+}
+
 // Each refused token may count as a failed login, so failed logins must not lead to the next token.
 func TestOnlyChangeOfUserEndsWaitAfterRefusedToken(t *testing.T) {
 	t.Parallel()

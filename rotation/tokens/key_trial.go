@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -27,6 +28,7 @@ type keyTrial struct {
 	keys     []store.SigningKey           // the keys that are still worth trying, in order
 	results  map[string]account.KeyResult // the last answer for each key, by alias
 	users    []string                     // the users tried so far
+	ledgers  map[string]lockout.Ledger    // those of the candidates that have an integration, by user
 	issued   bool
 	sequence int64 // sequence number of the last request
 }
@@ -111,16 +113,28 @@ func (t *keyTrial) tokenFor(ctx context.Context, mount *store.Cache, entry store
 
 	users := t.candidates(mount, entry.Signer)
 	_ = t.tryUsers(ctx, users) // only fills t.results; the caller gets the original refusal either way
-
-	// If no directory can rule out a lock, invalid_grant for the only user says too little against a key that has worked.
-	user, _ := mount.LedgerOf(entry.Account()).Evidence()
-	health := t.signer.Signer.Health
-	none, _ := errors.AsType[NoTokenError](err)
-	mayBeLocked := user.Locked != oracle.No && none.Refusal == oracle.AssertionRefused && health.State == account.SignerOK
-	if len(t.users) == 1 && (len(users) == 0 || mayBeLocked || health.WorkedRecently(time.Now())) {
+	if len(t.users) == 1 && (len(users) == 0 || t.signer.Signer.Health.WorkedRecently(time.Now())) {
 		t.dropUserRefusals()
 	}
+	t.excuseLockedUsers(true)
 	return token, err
+}
+
+// excuseLockedUsers marks the refusals that a lock explains, so that they do not count against a key that has worked. That is so if a
+// directory shows each tried user as locked or inactive. With guess, it is also so for invalid_grant to the only user, unless a directory
+// rules out a lock.
+func (t *keyTrial) excuseLockedUsers(guess bool) {
+	if t.signer.Signer.Health.LastSuccess.IsZero() {
+		return
+	}
+
+	allLocked := !slices.ContainsFunc(t.users, func(user string) bool { return !t.ledgers[user].ShowsLockedOrInactive() })
+	for alias, result := range t.results {
+		shown, _ := t.ledgers[result.User].Evidence()
+		mayBeLocked := len(t.users) == 1 && result.Refusal == oracle.AssertionRefused && shown.Locked != oracle.No
+		result.OfUser = result.Refusal.MayConcernUser() && (allLocked || (guess && mayBeLocked))
+		t.results[alias] = result
+	}
 }
 
 func isTokenRefusal(err error) bool {
@@ -129,8 +143,7 @@ func isTokenRefusal(err error) bool {
 }
 
 // candidates returns the users with which the signer's keys can be tested. Users who recently got a token come first, and users
-// who were recently refused come last. Wildcard patterns in AllowedUsernames are skipped. So are users whom a directory shows as locked or
-// inactive, because their refusal says nothing about a key.
+// who were recently refused come last. Wildcard patterns in AllowedUsernames are skipped.
 func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 	var users []string
 	last := map[string]userResult{}
@@ -152,10 +165,8 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 		if cached.Entry.Signer != signerName {
 			cached.Token = nil // another signer's record says nothing about this one
 		}
-		if mount.LedgerOf(cached.Entry.Account()).ShowsLockedOrInactive() {
-			last[cached.Entry.Username] = userResult{} // it counts as listed
-		}
 		add(cached.Entry.Username, cached.Token)
+		t.ledgers[cached.Entry.Username] = mount.LedgerOf(cached.Entry.Account())
 	}
 
 	for _, pattern := range t.signer.Signer.AllowedUsernames {
@@ -215,7 +226,7 @@ func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEnt
 	if _, trusted := signer.Key(account.KeyCurrent); trusted || !permitted {
 		return nil
 	}
-	_, err := m.trySignerAs(ctx, entry.Signer, entry.Username)
+	_, err := m.trySignerAs(ctx, entry.Signer, entry.Username, false)
 	return err
 }
 
@@ -226,6 +237,7 @@ func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPha
 		cache:    &m.tokens,
 		request:  m.tokenRequest,
 		results:  map[string]account.KeyResult{},
+		ledgers:  map[string]lockout.Ledger{},
 		sequence: m.tokens.sequence.Add(1),
 		client:   pacedClient{client: m.oracle, pacer: m.tokens.pacerOf(signer.Signer.URL), attempts: tokenAttempts},
 	}

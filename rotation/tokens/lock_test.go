@@ -54,3 +54,42 @@ func TestRecoveryAfterLockMistakenForEndOfPasswordLogins(t *testing.T) {
 		}
 	}
 }
+
+func TestLockOfOnlyUserDoesNotCountAgainstKey(t *testing.T) {
+	t.Parallel()
+	for _, directory := range []any{"domain", nil} {
+		mounttest.InFakeTime(t, oraclesim.Switches{LockDuration: 48 * time.Hour}, func(m *mounttest.Mount) {
+			want := func(when, signer, reason string) {
+				t.Helper()
+				m.Put("check/gl", nil)
+				mounttest.AssertFields(t, when, m.Read("signers/fin"), map[string]any{"state": signer})
+				mounttest.AssertFields(t, when, m.Read("status/gl"), map[string]any{"reason": reason})
+			}
+			locked := map[any]string{"domain": "account_locked", nil: "token_denied"}[directory]
+			m.AddDirectories("")
+			m.AddSigner(nil)
+			m.Patch("integrations/gl", map[string]any{"signer": "fin", "directory": directory})
+			m.Patch("integrations/gl", map[string]any{"password": nil})
+
+			mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
+			m.Advance(5 * time.Hour)
+			want("after the lock", "ok", locked)
+
+			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Domain: true}))
+			m.Advance(2 * time.Hour)
+			want("during an outage", "unreachable", "signer_trouble")
+			m.Sim.Pod().ClearFaults()
+			m.Advance(2 * time.Hour)
+			want("after the outage", "ok", locked)
+
+			if directory != nil {
+				mounttest.AssertFields(t, "a check of the signer", m.Put("signers/fin/check", nil).Data, map[string]any{"state": "ok"})
+			}
+
+			// The lock does not hide that the domain has lost the certificate.
+			alias, _ := m.Read("signers/fin/certificate")["alias"].(string)
+			mounttest.Must(t, m.Sim.Pod().Domain.RemoveCertificate(alias))
+			mounttest.AssertFields(t, "without the certificate", m.Put("signers/fin/check", nil).Data, map[string]any{"state": "refused"})
+		})
+	}
+}

@@ -53,7 +53,7 @@ func (m *Manager) runStep(ctx context.Context, name string, step account.SignerS
 	case account.MakeKey:
 		return m.makeNextKey(ctx, name, now)
 	case account.TryKey:
-		_, err := m.TrySigner(ctx, name)
+		_, err := m.trySignerAs(ctx, name, "", true)
 		return err
 	case account.DestroyKey:
 		return m.destroyKeys(ctx, name, now)
@@ -197,11 +197,12 @@ type SignerTrial struct {
 // TrySigner requests a token with the signer's pending key (KeyNext), and promotes that key to KeyCurrent on success. If the pending
 // key is missing or refused, TrySigner tests the key that is already in use.
 func (m *Manager) TrySigner(ctx context.Context, name string) (SignerTrial, error) {
-	return m.trySignerAs(ctx, name, "")
+	return m.trySignerAs(ctx, name, "", false)
 }
 
-// trySignerAs is like TrySigner. If user is not empty, the first token is requested for that user.
-func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTrial, error) {
+// trySignerAs is like TrySigner. If user is not empty, the first token is requested for that user. Set scheduled if nobody has asked
+// for the test.
+func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled bool) (SignerTrial, error) {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil || !signer.Signer.Configured() {
 		return SignerTrial{}, err
@@ -240,6 +241,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 		return result, fmt.Errorf("try the signer's keys: %w", err)
 	}
 
+	trial.excuseLockedUsers(scheduled)
 	for _, key := range signer.Keys {
 		if r, tried := trial.results[key.Alias]; tried && r.Answer.Outcome != oracle.OK {
 			result.Warnings = slices.Compact(append(result.Warnings, r.Warning(key.Phase)))
