@@ -2,7 +2,6 @@ package backend
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -67,43 +66,49 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 	return &logical.Response{Data: data, Warnings: append(warnings, releaseWarnings(result)...)}, nil
 }
 
-// releaseWarnings says for which accounts a release has sent no login, and for which Oracle has accepted none.
-func releaseWarnings(r rotation.PodRelease) []string {
-	if len(r.Released)+len(r.Held)+len(r.Denials) == 0 {
-		return []string{"no login was sent for an integration, because none on this pod is held, except perhaps paused ones"}
+// releaseWarnings says for which accounts a release has sent no login, and which still fail.
+func releaseWarnings(r rotation.PodRelease) (warnings []string) {
+	if len(r.Released)+len(r.Held) == 0 {
+		warnings = append(warnings, "no login was sent for an integration, because none on this pod is held, except perhaps paused ones")
 	}
+	warnings = append(warnings, denialWarnings(r.Denials)...)
 
-	warnings := denialWarnings(r.Denials)
 	if len(r.Untested) > 0 {
-		warnings = append(warnings, "there is no result yet for "+usererror.SomeOf(r.Untested)+", and the release continues: "+
-			"in a minute, run `vault read MOUNT/status/"+r.Untested[0]+"`")
+		warnings = append(warnings, "there is no result yet for "+someOwners(r.Untested)+", and the release continues: "+
+			"in a minute, run `vault read MOUNT/"+r.Untested[0].StatusPath()+"`")
 	}
-
-	tried := slices.DeleteFunc(slices.Clone(r.Held), func(name string) bool {
-		isDenied := func(d rotation.Denial) bool {
-			return d.Owner == account.Owner{Kind: account.OwnerIntegration, Name: name}
-		}
-		return slices.Contains(r.Untested, name) || slices.ContainsFunc(r.Denials, isDenied)
-	})
-	if len(tried) > 0 {
-		warnings = append(warnings, "no login was accepted for "+usererror.SomeOf(tried)+", and about five failed logins lock an account: "+
-			"before you repeat this command, run `vault read MOUNT/status/"+tried[0]+"`")
+	if len(r.Refused) > 0 {
+		warnings = append(warnings, "no login was accepted for "+someOwners(r.Refused)+", and about five failed logins lock an account: "+
+			"before you repeat this command, run `vault read MOUNT/"+r.Refused[0].StatusPath()+"`")
+	}
+	if len(r.Critical) > 0 {
+		warnings = append(warnings, "the hold is lifted for "+someOwners(r.Critical)+", but a critical problem remains: "+
+			"run `vault read MOUNT/"+r.Critical[0].StatusPath()+"`")
 	}
 	return warnings
+}
+
+// someOwners lists the first of the owners, each as NAME or directories/NAME.
+func someOwners(owners []account.Owner) string {
+	var names []string
+	for _, owner := range owners {
+		names = append(names, strings.TrimPrefix(owner.StatusPath(), "status/"))
+	}
+	return usererror.SomeOf(names)
 }
 
 // denialWarnings returns one warning for each reason of the denials, with the time from which a release can test all its accounts.
 func denialWarnings(denials []rotation.Denial) (warnings []string) {
 	for len(denials) > 0 {
 		first := denials[0]
-		var names []string
+		var owners []account.Owner
 		var others []rotation.Denial
 		for _, d := range denials {
 			if d.Decision.Denial != first.Decision.Denial {
 				others = append(others, d)
 				continue
 			}
-			names = append(names, strings.TrimPrefix(d.Owner.StatusPath(), "status/"))
+			owners = append(owners, d.Owner)
 			first.Decision.Until = clock.Later(first.Decision.Until, d.Decision.Until)
 		}
 
@@ -111,7 +116,7 @@ func denialWarnings(denials []rotation.Denial) (warnings []string) {
 		if first.Decision.Denial == lockout.DenyInARow {
 			why = account.Denied(first.Decision) + "; then repeat this command with count_reset=true"
 		}
-		warnings = append(warnings, "no login was sent for "+usererror.SomeOf(names)+": "+why)
+		warnings = append(warnings, "no login was sent for "+someOwners(owners)+": "+why)
 		denials = others
 	}
 	return warnings

@@ -23,12 +23,15 @@ type ReleaseOptions struct {
 	CountReset bool // the operator states that Oracle has reset its failure counts
 }
 
-// A PodRelease is the result of ReleasePod.
+// A PodRelease is the result of ReleasePod. Its lists of owners begin with the directories.
 type PodRelease struct {
 	Released []string // the integrations that are no longer on hold
 	Held     []string // those that still are
-	Untested []string // those in Held whose release had not ended in time
-	Denials  []Denial // the integrations and directories for which the guard allowed no login, sorted
+
+	Untested []account.Owner // those whose release had not ended in time
+	Refused  []account.Owner // those that were tested, and are still held
+	Critical []account.Owner // those that are no longer held, but have a critical problem
+	Denials  []Denial        // those for which the guard allowed no login
 }
 
 // A Denial says why a release has sent no login for an integration or directory.
@@ -50,11 +53,10 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 	}
 
 	names = slices.DeleteFunc(names, func(name string) bool { return len(e.heldAccounts(name)) == 0 })
-	directories := e.heldDirectories(serverURL)
 	var decisions releaseDecisions
 	_, err := e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
 		// The directories go first, because the checks of the integrations ask them.
-		for _, name := range directories {
+		for _, name := range e.heldDirectories(serverURL) {
 			decision, err := e.releaseDirectory(ctx, name, o)
 			if err := decisions.note(account.Owner{Kind: account.OwnerDirectory, Name: name}, decision, err); err != nil {
 				return Outcome{}, err
@@ -69,7 +71,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		}
 		return Outcome{}, group.Wait()
 	})
-	return e.podRelease(directories, names, &decisions), err
+	return e.podRelease(serverURL, names, &decisions), err
 }
 
 // releaseDecisions collects the guard's decisions on the logins of a release. It is safe for concurrent use.
@@ -98,31 +100,37 @@ func (d *releaseDecisions) note(owner account.Owner, decision lockout.Decision, 
 }
 
 // podRelease returns what the cache shows at this moment, because the work of the release may have failed or may still be running.
-func (e *Engine) podRelease(directories, names []string, decisions *releaseDecisions) PodRelease {
+func (e *Engine) podRelease(serverURL string, names []string, decisions *releaseDecisions) PodRelease {
 	decisions.mu.Lock()
 	defer decisions.mu.Unlock()
 
 	result := PodRelease{Released: []string{}, Held: []string{}}
-	noteDenial := func(owner account.Owner) {
-		if decision := decisions.byOwner[owner]; decision.Denial != lockout.Allowed {
+	noteHeld := func(kind account.OwnerKind, name string) {
+		owner := account.Owner{Kind: kind, Name: name}
+		switch decision, ended := decisions.byOwner[owner]; {
+		case !ended:
+			result.Untested = append(result.Untested, owner)
+		case decision.Denial != lockout.Allowed:
 			result.Denials = append(result.Denials, Denial{Owner: owner, Decision: decision})
+		default:
+			result.Refused = append(result.Refused, owner)
 		}
 	}
-	for _, name := range directories {
-		noteDenial(account.Owner{Kind: account.OwnerDirectory, Name: name})
+
+	for _, name := range e.heldDirectories(serverURL) {
+		noteHeld(account.OwnerDirectory, name)
 	}
 
 	for _, name := range names {
-		if len(e.heldAccounts(name)) == 0 {
-			result.Released = append(result.Released, name)
+		if len(e.heldAccounts(name)) > 0 {
+			result.Held = append(result.Held, name)
+			noteHeld(account.OwnerIntegration, name)
 			continue
 		}
 
-		result.Held = append(result.Held, name)
-		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-		noteDenial(owner)
-		if _, ended := decisions.byOwner[owner]; !ended {
-			result.Untested = append(result.Untested, name)
+		result.Released = append(result.Released, name)
+		if s, found := e.cache.Snapshot(name); found && account.Judge(s, time.Now()).Severity == account.SeverityCritical {
+			result.Critical = append(result.Critical, account.Owner{Kind: account.OwnerIntegration, Name: name})
 		}
 	}
 	return result
@@ -187,13 +195,29 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.Owner, s acco
 
 	switch {
 	case s.Barred(): // While a rotation of the account is unfinished, only that rotation may log in.
-		outcome, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
-		return lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}, err
+		return e.releaseRotation(ctx, owner, s, o)
 	case owner.Kind == account.OwnerDirectory: // Choosing the stored password logs in with it, and counts as a release.
 		result, err := e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{Statement: account.UseCurrent, Side: side, Actor: o.Actor})
 		return result.Decision, err
 	}
 	return e.CheckBoth(ctx, owner.Name, CheckOptions{By: lockout.ByPerson, Kind: account.EventRelease, Actor: o.Actor, Side: side})
+}
+
+// releaseRotation resumes the rotation of the account s. That sends no login while its request may still arrive, or if Oracle has already
+// refused both passwords.
+func (e *Engine) releaseRotation(ctx context.Context, owner account.Owner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
+	before := e.cache.LedgerOf(s.Integration.Account()).Refusals()
+	outcome, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
+	loggedIn := outcome.Detail != "" || e.cache.LedgerOf(s.Integration.Account()).Refusals() > before
+
+	switch {
+	case outcome.Denial != lockout.Allowed:
+	case outcome.Error == account.AnswerLost:
+		outcome.Denial = lockout.DenyRotating
+	case outcome.Error == account.OutcomeUnknown && !loggedIn:
+		return lockout.Decision{Denial: lockout.DenyRotating}, err
+	}
+	return lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}, err
 }
 
 // ReleaseClient tries to release the hold on an identity domain's directory. It logs in once with the stored client secret, which counts

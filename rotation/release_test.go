@@ -71,3 +71,48 @@ func TestReleaseSaysIfItSentNoToken(t *testing.T) {
 		mounttest.AssertFields(t, "a reset", m.Read("status/gl"), fields{"state": "ok", "release_refused": nil})
 	})
 }
+
+func TestReleaseOfPodSaysIfRotationSentNoLogin(t *testing.T) {
+	t.Parallel()
+	for _, state := range []string{sent, unverified, served, unresolved} {
+		runRotation(t, state, fusion, func(f *fixture) {
+			f.reach(state)
+			for n := range 4 {
+				before := len(f.pod.Logins(f.user))
+				warnings := strings.Join(f.Put("release", fields{"server_url": f.Sim.URL()}).Warnings, " ")
+
+				loggedIn := len(f.pod.Logins(f.user)) > before
+				if strings.HasPrefix(warnings, "no login was sent") == loggedIn {
+					f.T.Errorf("release %d has logged in: %t, and warns %q", n+1, loggedIn, warnings)
+				}
+				f.Advance(time.Second)
+			}
+		})
+	}
+}
+
+func TestReleaseOfPodNamesLockedTokenUserAndRejectedDirectory(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddDirectories("domain")
+		m.AddSigner(nil)
+		m.Patch("integrations/gl", fields{"signer": "fin"})
+		m.Patch("integrations/gl", fields{"password": nil})
+		m.Put("integrations/other", m.Fields(fields{
+			"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "directory": "fusion",
+		}))
+
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized}))
+		m.Put("check/gl", nil)
+		m.Put("check/other", nil)
+		m.Sim.Pod().ClearFaults()
+		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
+		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.AdminUser))
+
+		warnings := m.Put("release", fields{"server_url": m.Sim.URL()}).Warnings
+
+		if len(warnings) != 2 || !strings.Contains(warnings[0], "for directories/fusion,") || !strings.Contains(warnings[1], "for gl,") {
+			t.Errorf("the release warns %q, want the directory and gl named", warnings)
+		}
+	})
+}

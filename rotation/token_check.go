@@ -40,7 +40,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	if options.By == lockout.ByPerson || !snapshot.TokenYields() {
 		verified = c.verifyByToken(limited, entry, name, options.By, plans)
 	}
-	if options.By == lockout.ByPerson {
+	if options.By == lockout.ByPerson && !verified.retried {
 		denial = verified.decision
 	}
 
@@ -165,6 +165,7 @@ type tokenVerification struct {
 	err      error            // why no request was sent
 	atDomain bool             // the check failed at the identity domain, which issued no token
 	decision lockout.Decision // a denial if the lockout guard held the token back, so that it was not sent to the pod
+	retried  bool             // the pod has refused a cached token before
 }
 
 // unasked returns the result of a check that sent no request.
@@ -210,7 +211,9 @@ func (c *tokenChecker) verifyByToken(
 	if token, err = c.tokens.UserToken(limited, name, entry, 0); err != nil {
 		return withoutToken(err)
 	}
-	return c.surveyByToken(ctx, name, entry, by, token, plans)
+	verified = c.surveyByToken(ctx, name, entry, by, token, plans)
+	verified.retried = true
+	return verified
 }
 
 // withoutToken returns the result of a check that got no token.

@@ -150,7 +150,8 @@ func countOnPod(statuses []estate.Status, d estate.Directory) (count int) {
 
 // releaseDirectory releases the directory's pod, and reads the directory again to see whether its hold has ended.
 func releaseDirectory(ctx context.Context, e *engine.Engine, d estate.Directory, countReset bool) Result {
-	if _, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil); err != nil {
+	warnings, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil)
+	if err != nil {
 		return Failure(err)
 	}
 	if err := e.Read(ctx, d.Mount, "directories/"+d.Name, nil, &d); err != nil {
@@ -158,7 +159,7 @@ func releaseDirectory(ctx context.Context, e *engine.Engine, d estate.Directory,
 	}
 
 	if d.State == account.DirectoryHeld {
-		return Resultf(Failed, "still held: %s", d.Message).WithAction(d.Action)
+		return Resultf(Failed, "still held: %s", d.Message).WithAction(d.Action).withWarnings(warnings...)
 	}
 	return Resultf(Done, "released; the state is %s", d.State)
 }
