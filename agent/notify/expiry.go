@@ -250,7 +250,7 @@ func (p *planner) groupReminderOf(passwords []Expiring) receiver.Message {
 		Severity:       first.Severity,
 		State:          StateExpiry,
 		Title:          fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.URL), len(passwords), verb, inDays(first.Threshold)),
-		Text:           sharedText(members),
+		Text:           sharedText("", members),
 		Action:         sharedAction(members),
 		Time:           p.now,
 		Since:          p.now,

@@ -200,9 +200,9 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	}
 
 	i.Members = membersOf(members)
-	i.Text = sharedText(i.Members)
+	i.Text = sharedText("", i.Members)
 	if advice, applies := p.causes.PodAdvice(account.Reason(i.Reason), symptomsOf(members)); applies {
-		i.Text = advice.Message
+		i.Text = sharedText(advice.Message, i.Members)
 		for n := range i.Members {
 			i.Members[n].Action = advice.Action
 		}

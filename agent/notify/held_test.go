@@ -115,3 +115,15 @@ func TestForeignFailuresLetEachNewWarningThroughOnce(t *testing.T) {
 	s.at(4740).set(0, 1, ok).sends(0)
 	s.at(4800).set(0, 1, limited).sends(1)
 }
+
+func TestEndOfOtherWarningDoesNotEndForeignFailures(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.set(0, 1, ok, warnsOf(account.ReasonForeignFailures)).sends(1)
+	s.at(1440).sends(1)
+	s.at(1500).set(0, 1, limited).sends(1)
+
+	s.at(1560).set(0, 1, ok).sends(0)
+	s.at(1500 + 1439).sends(0)
+	s.at(1500 + 1440).sends(1)
+}

@@ -74,10 +74,12 @@ func (i Incident) quotation() string {
 	return account.QuotedIn(i.Text)
 }
 
-// The fingerprints of a lock whose message asks for another password, and of an integration that is both disabled and paused.
+// The fingerprints of a lock whose message asks for another password, of an integration that is both disabled and paused, and of another
+// program's failed logins.
 const (
 	lockedByEndedPassword = "locked/password_ended/critical"
 	plannedChange         = "disabled/paused/critical"
+	foreignFailures       = "ok/foreign_failed_logins/warning"
 )
 
 // fingerprint summarizes the incident's state, reason and severity. A changed fingerprint causes a new message. A group's fingerprint omits

@@ -82,10 +82,10 @@ func sharedAction(members []Member) string {
 	return members[0].Action
 }
 
-// sharedText returns the text of a message about several members, which is the first one's. The further warnings of all members follow
-// it, because they get no reminders of their own.
-func sharedText(members []Member) string {
-	var shared string
+// sharedText returns the text of a message about several members, which is advice, or else the first one's text. The further warnings of
+// all members follow it, because they get no reminders of their own.
+func sharedText(advice string, members []Member) string {
+	shared := advice
 	affected := map[string][]string{}
 	for _, member := range members {
 		text, warnings := account.CutOtherWarnings(member.Text)

@@ -90,28 +90,31 @@ func (p *planner) hold(key string) {
 func (p *planner) holdForeignFailures() {
 	const reason = string(account.ReasonForeignFailures)
 	for key, e := range p.ledger.Entries {
-		isWarning := e.isOpen() && e.Reason == reason && e.Name != "" && !e.isReminder()
-		if !isWarning || p.findings.Unread[e.Mount] {
-			continue
-		}
-
 		// The usual rules apply while the status shows the failed logins or a critical problem, and once it is no longer watched.
 		i, current := p.current[key]
-		if i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
+		isWarning := e.isOpen() && e.Severity == account.SeverityWarning && e.Name != "" && !e.isReminder()
+		if !isWarning || p.findings.Unread[e.Mount] || i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
 			continue
 		}
 
-		// They also apply to a new warning. An expiry is none, because it has its own reminders.
-		if _, announced := e.Recent[i.fingerprint()]; current && !announced && i.Reason != string(account.ReasonExpiring) {
+		// If another warning has taken over the alert, its end waits for the same day.
+		if e.Reason != reason {
+			if !current && e.Group == "" && e.sentWithin(account.Day, foreignFailures, p.now) {
+				p.hold(key)
+			}
 			continue
-		}
-		if !current && p.findings.States[key] == string(account.StateOK) {
-			e = e.withoutOtherWarnings()
 		}
 
 		e.Gone = cmp.Or(e.Gone, p.now)
+		_, announced := e.Recent[i.fingerprint()]
+		isNew := current && !announced && i.Reason != string(account.ReasonExpiring) // an expiry has its own reminders
+		if isNew {
+			e.Recent = e.markSent(foreignFailures, e.Gone).Recent
+		} else if !current && p.findings.States[key] == string(account.StateOK) && !e.flapping() {
+			e = e.withoutOtherWarnings()
+		}
 		p.ledger.Entries[key] = e
-		if elapsed(e.Gone, p.now) < account.Day {
+		if !isNew && elapsed(e.Gone, p.now) < account.Day {
 			p.hold(key)
 		}
 	}
