@@ -87,7 +87,8 @@ func (p *planner) lacksPodAdvice(i Incident) bool {
 	}
 
 	_, applies := p.causes.PodAdvice(i.Symptom.Reason, []estate.Symptom{i.Symptom})
-	justShown := p.findings.scope != nil && elapsed(cause[len(cause)-1].Began, p.now) < estate.CauseWindow
+	isOther := func(s estate.Symptom) bool { return !p.findings.scope.Includes(s.Mount, s.Name) }
+	justShown := elapsed(cause[len(cause)-1].Began, p.now) < estate.CauseWindow && slices.ContainsFunc(cause, isOther)
 	return applies && (justShown || p.reminderDue(e))
 }
 

@@ -86,7 +86,7 @@ func (r *reader) read(m receiver.Message) {
 	r.forgetMember(m.Name)
 }
 
-// forgetMember removes an integration that has had a later message of its own from the last message of each group.
+// forgetMember removes an integration that has had a later message of its own, or has failed again, from the last message of each group.
 func (r *reader) forgetMember(name string) {
 	for key, m := range r.last {
 		m.Members = slices.DeleteFunc(slices.Clone(m.Members), func(member receiver.Member) bool { return member.Name == name })
@@ -139,7 +139,11 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 		}
 
 		become := func(i int, state account.State) {
+			before := all[i].State
 			all[i] = integration(all[i].Name, state, all[i].Seq+1, on(all[i].ServerURL), expires(*all[i].Expiry))
+			if all[i].Critical() && state != before { // a critical group names a member again that returns
+				r.forgetMember(all[i].Name)
+			}
 		}
 		for range 150 {
 			switch state := states[draw.IntN(len(states))]; draw.IntN(10) {
