@@ -38,7 +38,7 @@ func (s Snapshot) guardedSlot(now time.Time) time.Time {
 	case lockout.Allowed:
 		due = s.soonAfterFailures(due, now)
 		due = s.soonAfterUnlock(due)
-		due = s.soonAfterOutage(due, decision.Until)
+		due = s.soonAfterOutage(s.soonAfterHold(due, now), decision.Until)
 
 	case lockout.DenyInFlight: // This denial ends soon, so an early check only has to wait for it.
 		due = clock.Later(s.soonAfterFailures(due, now), decision.Until)
@@ -54,7 +54,7 @@ func (s Snapshot) guardedSlot(now time.Time) time.Time {
 		if !canLookUp {
 			due = clock.Later(due, decision.Until)
 		}
-		due = s.soonAfterOutage(due, decision.Until)
+		due = s.soonAfterOutage(s.soonAfterHold(due, now), decision.Until)
 
 	default:
 		if !canLookUp {
@@ -80,6 +80,18 @@ func (s Snapshot) soonAfterOutage(slot, holdEnds time.Time) time.Time {
 		return slot
 	}
 	return clock.Earlier(slot, clock.Later(retry, holdEnds))
+}
+
+// soonAfterHold brings the next check forward to the end of the hold, if a scheduled check could only ask the directory and the next one
+// is more than an hour later. Otherwise a directory would delay the retry by up to a whole check_period.
+func (s Snapshot) soonAfterHold(slot, now time.Time) time.Time {
+	r := s.Current()
+	end := s.Ledger.HoldPeriodEnds(s.Policy.Limits, now)
+	skipped := s.Integration.Directory != "" && r.SlotBase.After(r.LastCheck) && r.SlotBase.Before(end)
+	if skipped && slot.After(end.Add(time.Hour)) {
+		return end
+	}
+	return slot
 }
 
 // soonAfterUnlock brings the next check forward to the end of the delay after an unlock. If that check has no result, the schedule

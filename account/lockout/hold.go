@@ -78,6 +78,12 @@ func (l Ledger) InHoldPeriod(limits Limits, now time.Time) bool {
 	return held
 }
 
+// HoldPeriodEnds returns when the last hold has run its full length, which may have passed. It is zero if there is none, or it has no end.
+func (l Ledger) HoldPeriodEnds(limits Limits, now time.Time) time.Time {
+	end, _ := l.fullHold(limits, now)
+	return end
+}
+
 // holdStart returns the time of the last refusal that starts a hold, or zero. A hold belongs to the account, and outlasts the write of
 // another password.
 func (l Ledger) holdStart() time.Time {
