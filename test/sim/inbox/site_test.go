@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -50,6 +51,8 @@ type site struct {
 	engine   *engine.Engine
 	notifier *notify.Notifier
 
+	stopAgent func()
+
 	began   time.Time
 	idle    bool        // see mounttest.Idle
 	written atomic.Bool // the engine has written to its storage since the last poll
@@ -76,19 +79,30 @@ func newSite(t *testing.T) *site {
 		return enginetest.Serve(ctx, s.Backend, s.Storage, request)
 	})
 	s.engine = engine.New(s.vault)
+	s.startAgent(notify.Nowhere{}, []notify.To{{Settings: defaultReceiver("team"), Receiver: s}})
+	return s
+}
+
+// startAgent starts a notifier with the state on disk, after it has stopped the one before.
+func (s *site) startAgent(disk notify.Disk, receivers []notify.To) {
+	if s.stopAgent != nil {
+		s.stopAgent()
+		synctest.Wait()
+	}
 
 	options := notify.Options{
 		Source: s.snapshot,
-		Disk:   notify.Nowhere{},
+		Disk:   disk,
 		Log:    hclog.NewNullLogger(),
 		Every:  1000 * day, // pass calls Look after each poll
 	}
-	notifier, err := notify.New(options, []notify.To{{Settings: defaultReceiver("team"), Receiver: s}})
+	notifier, err := notify.New(options, receivers)
 	s.must(err)
 	s.notifier = notifier
-	go notifier.Run(t.Context())
 
-	return s
+	ctx, cancel := context.WithCancel(s.T.Context())
+	s.stopAgent = cancel
+	go notifier.Run(ctx)
 }
 
 // defaultReceiver returns an e-mail receiver with default settings.
@@ -153,10 +167,13 @@ func (in *inbox) Send(_ context.Context, m receiver.Message) error {
 	return nil
 }
 
-func (in *inbox) received() []receiver.Message {
+func (in *inbox) received() []receiver.Message { return in.receivedAfter(0) }
+
+// receivedAfter returns the messages that follow the first n.
+func (in *inbox) receivedAfter(n int) []receiver.Message {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	return slices.Clone(in.messages)
+	return slices.Clone(in.messages[n:])
 }
 
 // awaitMail lets time pass until the next message arrives, and returns it. The test fails if that takes longer than limit.

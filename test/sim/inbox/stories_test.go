@@ -69,6 +69,17 @@ var stories = []story{
 	{name: "release-rejected", mails: 5, critical: 5, unrepaired: true, play: releaseRejected},
 	{name: "copy-falls-behind", mails: 2, play: copyFallsBehind},
 
+	{name: "program-and-module", mails: 6, play: programAndModule(6*time.Hour, 6*time.Hour)},
+	{name: "busy-program-and-module", mails: 5, play: programAndModule(30*time.Minute, day)},
+	{name: "group-hides-standby", mails: 4, unrepaired: true, play: groupHidesStandby},
+	{name: "locked-after-repair", mails: 7, critical: 4, unrepaired: true, play: lockedAfterRepair},
+	{name: "pod-refuses-with-six-hour-checks", mails: 11, critical: 8, play: podRefusesWithRareChecks(6*time.Hour, nil)},
+	{name: "pod-refuses-with-daily-checks", mails: 11, critical: 8, play: podRefusesWithRareChecks(day, nil)},
+	{name: "pod-refuses-with-daily-checks-and-domain", mails: 11, critical: 8, play: podRefusesWithRareChecks(day, fields{"directory": "domain"})},
+	{name: "tokens-released", mails: 9, critical: 5, split: true, play: tokensReleased},
+	{name: "only-user-locked", mails: 2, critical: 1, play: onlyUserLocked(nil)},
+	{name: "only-user-locked-with-domain", mails: 2, critical: 1, play: onlyUserLocked(fields{"directory": "domain"})},
+
 	{name: "one-afternoon", mails: 5, play: oneAfternoon},
 	{name: "one-password-forgotten", mails: 6, critical: 2, play: onePasswordForgotten},
 	{name: "reminder-during-outage", mails: 5, critical: 1, play: reminderDuringOutage},

@@ -45,11 +45,15 @@ const (
 
 func newCompany(s *site) *company {
 	c := &company{site: s, owners: map[string]string{}}
+	s.notifier.Use(c.receivers())
+	return c
+}
 
+func (c *company) receivers() []notify.To {
 	pager := defaultReceiver("on-call")
 	pager.Type = config.ReceiverPagerDuty
 	pager.MinSeverity = account.SeverityCritical
-	pager.Match.Pods = []string{s.Sim.HostPort()}
+	pager.Match.Pods = []string{c.Sim.HostPort()}
 
 	channel := defaultReceiver("treasury")
 	channel.Type = config.ReceiverTeams
@@ -58,13 +62,12 @@ func newCompany(s *site) *company {
 	list := defaultReceiver("payables")
 	list.Match.Owners = []string{payables}
 
-	s.notifier.Use([]notify.To{
-		{Settings: defaultReceiver("admins"), Receiver: s},
+	return []notify.To{
+		{Settings: defaultReceiver("admins"), Receiver: c.site},
 		{Settings: pager, Receiver: &c.onCall},
 		{Settings: channel, Receiver: &c.treasury},
 		{Settings: list, Receiver: &c.payables},
-	})
-	return c
+	}
 }
 
 func TestGalleryOfTeams(t *testing.T) {

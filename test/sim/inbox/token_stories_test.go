@@ -16,6 +16,12 @@ func (s *site) addSigner(more fields) {
 	s.AddSigner(mounttest.Merge(fields{"allowed_usernames": "API_*," + mounttest.User}, more))
 }
 
+// addSignerWithoutTrialUser is like addSigner, but the signer knows only the users of its integrations.
+func (s *site) addSignerWithoutTrialUser() {
+	s.addSigner(nil)
+	s.Patch("signers/fin", fields{"allowed_usernames": "API_*"})
+}
+
 // addTokens stores integrations of the signer fin that have no password.
 func (s *site) addTokens(count int, more fields) {
 	for n := 1; n <= count; n++ {
