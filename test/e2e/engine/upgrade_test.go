@@ -14,7 +14,7 @@ import (
 
 const (
 	upgradePage     = "../../../docs/upgrade.md"
-	earlyBuildsPage = "../../../docs/upgrade-early-builds.md"
+	earlyBuildsPage = "../../../docs/contributors/upgrade-early-builds.md"
 )
 
 // The old build is an untagged commit in a shallow clone. The new one adds an uncommitted file, so the two versions differ only
