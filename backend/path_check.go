@@ -33,7 +33,7 @@ func pathCheck(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "Check one integration now: one login, then one row from each module.",
 		HelpDescription: `
-Oracle locks an account after about five failed logins, so after one failure the engine waits
+About five failed logins are assumed to lock an account, so after one failure the engine waits
 for hold_period before it tries once more. During this hold, a check without force=true does
 not log in, and returns the status with a warning. If the integration has a directory, the
 engine queries it first, and does not log in while one more failure would lock the account.

@@ -123,10 +123,10 @@ func pathDirectories(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "A second login to Oracle that shows why a user cannot log in, and sets passwords.",
 		HelpDescription: `
-Oracle returns the same response for a wrong password and for a locked, expired or disabled
-user. Through a directory, the engine can look up the real reason. An identity domain shows
-nearly everything, and Fusion SCIM shows whether the user is active. To use a directory, name
-it in the field directory of the integration.
+Oracle is assumed to return the same response for a wrong password and for a locked, expired
+or disabled user. Through a directory, the engine can look up the real reason. An identity
+domain shows nearly everything, and Fusion SCIM shows whether the user is active. To use a
+directory, name it in the field directory of the integration.
 
 The engine can reset the password of every user that allowed_usernames matches. List only
 integration users there, and allow only administrators to write directories.

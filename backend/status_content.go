@@ -40,7 +40,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"oracle_message":   textField("With password_refused: the text with which Oracle explained its 401, which message quotes. Absent if there was none."),
 		"password_replaced": boolField("True if the directory shows that somebody has set a newer password than the stored one. " +
 			"Absent if no password is stored."),
-		"refused_logins": int64Field("Failed logins of the engine in a row since the last successful one. Oracle locks an account after about five."),
+		"refused_logins": int64Field("Failed logins of the engine in a row since the last successful one. About five are assumed to lock the account."),
 		"directory_view": mapField("Last report of the directory: " +
 			"observed_time, active, locked, expired, must_change, password_set_time, login_attempts and more. Unknown values are absent."),
 		"attempts_left":         int64Field("Failed logins left before the account locks. Only if a directory counts them."),
