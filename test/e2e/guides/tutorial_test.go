@@ -112,6 +112,10 @@ func TestTutorialOnMakeDev(t *testing.T) {
 	if password := term.enter(block{text: "cat password.txt"}); !strings.Contains(output, password) {
 		t.Error("the commands of the README do not read the password")
 	}
+	if strings.Contains(output, "WARNING") {
+		t.Error("the commands of the README print a warning")
+	}
+
 	commands := countCommands(blocks[0].text+readme.text) + newTerminal(t, dir, env).followTutorial(blocks[2:], inbox)
 	if commands > maxCommands {
 		t.Errorf("the lockout mail took %d commands, want at most %d", commands, maxCommands)
