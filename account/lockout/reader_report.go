@@ -67,12 +67,12 @@ func (l Ledger) SpentWithReaders() bool {
 func (l Ledger) StoppedByReaders() bool { return l.SpentWithReaders() && l.Lifted.IsZero() }
 
 // ReleaseMayLock reports whether applications have left so few attempts that a release with a wrong password would lock the account. It
-// counts the engine's retry after a refused release too.
+// counts the engine's retry after a refused release too. It returns false while a retry is ahead, because that needs no release.
 func (l Ledger) ReleaseMayLock(limits Limits) bool {
 	if l.ReaderFailures > 0 && limits.UnlockDelay > 0 && !l.EngineBudgetSpent(limits) {
 		l.ReaderFailures++
 	}
-	return l.StoppedByReaders()
+	return l.SpentWithReaders() && !l.AwaitsRetry(limits)
 }
 
 // overspentWithReaders reports whether not even a rotation may log in before an unlock or a release. A rotation may verify a new

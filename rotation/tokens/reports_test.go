@@ -3,6 +3,7 @@ package tokens_test
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -156,4 +157,35 @@ func TestStatusWarnsIfAReleaseAndItsRetryWouldLock(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The engine has used its own logins before the release, so no retry follows that.
+func TestStatusOffersNoSecondReleaseThatWouldLock(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
+		m.Rotate()
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
+		m.FailLogins(mounttest.User, 1)
+		m.ReadWith("creds/gl", map[string]any{"watch": true, "refused_version": 2, "refused_logins": 1})
+		for range 2 {
+			m.Check()
+			m.Advance(25 * time.Hour)
+		}
+
+		m.Put("reconcile/gl", map[string]any{"action": "release"})
+		m.Advance(2 * time.Hour)
+
+		state, err := m.Sim.Pod().State(mounttest.User)
+		mounttest.Must(t, err)
+		if want := oraclesim.DefaultLockThreshold - 1; state.FailedInARow != want {
+			t.Fatalf("the pod counts %d failed logins, want %d", state.FailedInARow, want)
+		}
+
+		status := m.Read("status/gl")
+		advice := mounttest.AdviceOf(status)
+		if strings.Contains(mounttest.VaultAction(status), "action=release") || !strings.Contains(advice, "would lock the account") {
+			t.Errorf("got %s, want a warning of the lock, and no release as the action", advice)
+		}
+	})
 }
