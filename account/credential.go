@@ -282,10 +282,12 @@ func (c Credential) Failed(why Failure, detail string, jitter float64, now time.
 	c.LastError = why
 	c.LastErrorDetail = detail
 	c.Retry = c.Retry.Failed(now, jitter)
-	// Outages are retried indefinitely.
+
+	// Outages are retried indefinitely. The backoff can outlast a rotation_window, whose successor may be months away.
 	if slices.Contains([]Failure{DirectorySilent, PodSilent, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
 		c.Retry.Failures = min(c.Retry.Failures, MaxRotationRetries-1)
 		c.Retry.Stopped = false
+		c.Retry.NotBefore = firstOf(c.Retry.NotBefore, c.Policy.lastTryInWindow(now))
 	}
 	return c
 }

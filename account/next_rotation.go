@@ -13,6 +13,8 @@ const (
 	lastYear = 9999
 	// firstRotationLead is how long before its expiry a rotation_period replaces a password that the engine did not set, at the latest.
 	firstRotationLead = 3 * Day
+	// lastTryLead is how long before the end of its rotation_window a rotation that an outage has stopped is tried again, at the latest.
+	lastTryLead = 5 * time.Minute
 )
 
 // RotationBasis is what the next rotation depends on besides the policy.
@@ -126,6 +128,20 @@ func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 
 	gap := slotAfter(schedule, slot).Sub(slot)
 	return slot.Add(spreadDays(b.Name, min(gap/spreadDivisor, maxCronSpread)))
+}
+
+// lastTryInWindow returns the time of the last try in the rotation_window that is open. It returns zero if no such time lies ahead.
+func (p Policy) lastTryInWindow(now time.Time) time.Time {
+	schedule, err := ParseCron(p.RotationSchedule)
+	if err != nil {
+		return time.Time{}
+	}
+
+	last := slotUpTo(schedule, now).Add(p.RotationWindow - lastTryLead)
+	if !last.After(now) {
+		return time.Time{}
+	}
+	return last.UTC()
 }
 
 // byExpiry returns the expiry minus rotate_before_expiry, with two exceptions that keep a new password from being due again at once.
