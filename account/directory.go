@@ -211,6 +211,7 @@ func DirectoryStatusOf(d Directory, h Health, l lockout.Ledger, p Policy, now ti
 	if lockout.Allow(l, p.Limits, lockout.ByPerson, now).Denial == lockout.DenyInARow {
 		diagnosed = directoryInARow(diagnosed, d, h)
 	}
+	diagnosed = orDirectoryRemoved(diagnosed, d, status.State)
 	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(status.State))
 	status.Advice = diagnosed.withRole(d.Mount).advice()
 	return status

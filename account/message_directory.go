@@ -112,24 +112,25 @@ func directoryRefused(d Directory, h Health, hold lockout.Hold, detail string) d
 	}
 
 	// The first repair is a new secret only if Oracle has refused the stored one.
-	var failed diagnosis
 	if h.StateOf(d) == DirectoryRejected {
-		failed = because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.User, detail, consequence)).
+		return because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.User, detail, consequence)).
 			do("Store the right secret.", d.target().store()).
 			note(orRun("If the stored one is right", d.target().release()))
-	} else {
-		failed = because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.User, consequence)).
-			do("If the stored secret is right, release the hold.", d.target().release()).
-			note(orRun("To store another one", d.target().storeFile()))
 	}
+	return because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.User, consequence)).
+		do("If the stored secret is right, release the hold.", d.target().release()).
+		note(orRun("To store another one", d.target().storeFile()))
+}
 
-	// This is part of the first cause, so that the message has it whatever the step is.
-	if d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
-		failed.causes[0] += " If Oracle has ended password logins, no password helps: " +
-			"remove this directory from its integrations, or replace it by one of type identity_domain."
-		failed.step = "Otherwise, " + strings.ToLower(failed.step)
+// orDirectoryRemoved returns diagnosed with a step that begins with the repair for a pod without password logins, if the directory's
+// own logins may fail for that reason.
+func orDirectoryRemoved(diagnosed diagnosis, d Directory, state DirectoryState) diagnosis {
+	loginsFail := (state == DirectoryHeld || state == DirectoryRejected) && !d.Rotating
+	if loginsFail && d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
+		diagnosed.step = "If Oracle has ended password logins, remove this directory from its integrations, or use the type identity_domain. " +
+			"Otherwise, " + strings.ToLower(diagnosed.step)
 	}
-	return failed
+	return diagnosed
 }
 
 // directoryInARow returns diagnosed with the repair for a directory whose last lockout.MaxInARow logins have failed.
