@@ -61,13 +61,19 @@ func (t messageInput) passwordsEnded() diagnosis {
 	if t.pastPasswordsEnd(t.now) || t.newPasswordRefused() {
 		d = t.orRotated(because(cause+"Oracle has probably ended password logins here.").
 			do(fmt.Sprintf("Let applications read %s, then remove the password.", t.tokenPath()), removalCommand(t.Snapshot)).
-			note(orRun("If other users still log in by password, which shows that only this one has changed", t.target().storeFile())))
+			note(t.onlyThisUserNote()))
 	}
 
 	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.EngineBudgetSpent(t.Policy.Limits) {
 		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
 	return d.note(t.otherPasswordsNote(false))
+}
+
+// onlyThisUserNote returns the repair for a password that is rejected although the pod still has password logins.
+func (t messageInput) onlyThisUserNote() string {
+	return Paragraph("If other users still log in by password, "+t.stopPrograms()+", and unlock the user if necessary.",
+		t.unlockWait(), orRun("Then, to store the valid password", t.target().storeFile()))
 }
 
 func (s Snapshot) tokenPath() string { return s.Mount.Path("token/" + s.Integration.Name) }

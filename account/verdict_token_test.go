@@ -2,6 +2,7 @@ package account_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -262,3 +263,16 @@ func TestRecoveredSignerAdvancesTokenCheck(t *testing.T) {
 }
 
 func tokensRead(s *account.Snapshot) { s.Usage.Token = accounttest.Start }
+
+// After password_end_date, a changed password looks like the end of password logins, and only a warning has its repair.
+func TestStoringPasswordAfterDeadlineBeginsWithStoppingApplications(t *testing.T) {
+	t.Parallel()
+	s := snapshotWith(changes{accounttest.WithToken(), passwordRefused})
+	s.PasswordsEnd = accounttest.Start
+
+	v := account.Judge(s, accounttest.Start.Add(account.Day))
+	before, _, offered := strings.Cut(strings.Join(v.Warnings, " "), "password=@FILE")
+	if !offered || !strings.Contains(before, "stop all applications") {
+		t.Errorf("got %s, want the applications stopped before a password is stored", adviceText(t, v))
+	}
+}
