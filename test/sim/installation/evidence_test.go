@@ -30,7 +30,9 @@ func (w *world) wantExpiryAnnounced() {
 		}
 
 		expiresSoon := ok && time.Until(expiry) < expiryWarning-slack
-		if expiresSoon && s.State == "ok" && !s.assumesExpiry() {
+		prevented := !s.NextRotation.IsZero() && s.NextRotation.Before(expiry)
+		givesWay := prevented && s.Severity == "warning" // such an expiry sends nothing, so it must not hide another warning
+		if expiresSoon && s.State == "ok" && !givesWay && !s.assumesExpiry() {
 			w.fail("guarantee 8: the password of %s expires in %d days, and its status is ok, want a warning: %s",
 				name, time.Until(expiry)/day, s.Message)
 		}

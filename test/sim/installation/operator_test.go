@@ -20,7 +20,6 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // rights has a pattern for "capability path" for each rule of the shipped policies of operators and administrators.
@@ -135,29 +134,19 @@ func (w *world) attend(name string) {
 	case needsPassword && guided && !strings.Contains(s.ifUnknown(), "a rotation") && pick(w, true, false):
 		w.changePassword(name, s.Message)
 	default:
-		start := w.stopApplications(name, s.Message)
 		w.follow(name, s)
-		start()
 	}
 
 	w.takeMinutes(name)
 }
 
-// follow does the step in Oracle that the message names, and then runs the action. If the action has been run without success, it tries
+// follow takes the steps that the message names, and then runs the action. If the action has been run without success, it tries
 // the commands in the warnings too. It reports whether there was anything to do.
 func (w *world) follow(name string, s status) bool {
 	s = s.withoutAgent()
-	stepped := false
-	for _, step := range steps {
-		if step.phrase.MatchString(s.Message) && step.do(w, name) {
-			stepped = true
-			w.takeMinutes(name)
-		}
-	}
+	defer w.stopApplications(name, s.Message)()
+	stepped := w.takeSteps(name, s.Message)
 
-	if stepped && strings.Contains(s.Message, "first wait 1h") && pick(w, true, false) { // others overlook that
-		w.advance(time.Hour)
-	}
 	var commands []mounttest.Command
 	if action, found := mounttest.ParseCommand(s.Action); found {
 		commands = append(commands, action)
@@ -180,6 +169,12 @@ func (w *world) follow(name string, s status) bool {
 	}
 	if s.Action == "" && w.tried[name] == 0 {
 		return stepped
+	}
+
+	// A warning has the steps that precede its command.
+	if i := slices.IndexFunc(s.Warnings, func(warning string) bool { return strings.Contains(warning, c.Line) }); i >= 0 && c.Line != s.Action {
+		defer w.stopApplications(name, s.Warnings[i])()
+		stepped = w.takeSteps(name, s.Warnings[i]) || stepped
 	}
 
 	if !stepped { // a repair in Oracle can take an hour to reach its API, so the command that follows it gets another try
@@ -364,73 +359,4 @@ func (w *world) importCertificate() {
 	_ = w.pod.Domain.ImportCertificate(c.Alias, []byte(c.Certificate)) // it may already be imported
 	_ = w.pod.Domain.AssignCertificate("app", c.Alias, []byte(c.Certificate))
 	_, _ = w.asPerson(write, "signers/fin/check", nil)
-}
-
-// usersToRepair returns an integration's users, or only its standby if the message is about that.
-func (w *world) usersToRepair(name string) []string {
-	if name == "" { // the message is about a directory
-		return []string{adminUser}
-	}
-	if s := w.readStatus("status/" + name); s.Standby != nil && strings.Contains(s.Message, "standby account") {
-		return []string{s.Standby.Username}
-	}
-	return usersOf(name)
-}
-
-// repairAccounts unlocks and activates an integration's users in Oracle, and reports whether one needed it.
-func (w *world) repairAccounts(name string) (needed bool) {
-	for _, user := range w.usersToRepair(name) {
-		if s, _ := w.pod.State(user); s.Locked || s.Disabled {
-			w.note("%s is unlocked and activated", user)
-			w.actOnAdvice(user)
-			w.must(errors.Join(w.pod.Unlock(user), w.pod.Enable(user)))
-			needed = true
-		}
-	}
-	return needed
-}
-
-// clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, and reports whether one had any.
-func (w *world) clearFailedLogins(name string) (needed bool) {
-	for _, user := range w.usersToRepair(name) {
-		if s, _ := w.pod.State(user); s.FailedInARow >= 4 || user == adminUser && s.FailedInARow > 0 {
-			w.note("%s is locked and unlocked", user)
-			w.actOnAdvice(user)
-			w.otherLocks[user]++
-			w.must(errors.Join(w.pod.Lock(user), w.pod.Unlock(user)))
-			needed = true
-		}
-	}
-	return needed
-}
-
-// grantDataAccess lets an integration's users see rows, and reports whether one could not.
-func (w *world) grantDataAccess(name string) (needed bool) {
-	for _, user := range usersOf(name) {
-		if w.pod.AccessTo(oraclesim.GeneralLedger, user) == oraclesim.AccessNoData {
-			w.note("%s gets data access", user)
-			w.must(w.pod.SetPrivilege(user, oraclesim.GeneralLedger, oraclesim.AccessGranted))
-			needed = true
-		}
-	}
-	return needed
-}
-
-// A step is something that a message asks of a person and that no command can do. do reports whether it was needed.
-type step struct {
-	phrase *regexp.Regexp
-	do     func(w *world, name string) bool
-}
-
-var steps = []step{
-	{regexp.MustCompile(`data access`), (*world).grantDataAccess},
-	{regexp.MustCompile(`(unlock|activate) the user|Look at the account|unlock or activate|active and not locked|the user is active`), (*world).repairAccounts},
-	{regexp.MustCompile(`[Uu]nlock (the account|it) or sign in once`), (*world).clearFailedLogins},
-	{regexp.MustCompile(`the application is active`), func(w *world, _ string) bool {
-		return !w.pod.Domain.Applications()[0].Active && w.pod.Domain.SetApplicationActive("app", true) == nil
-	}},
-	{regexp.MustCompile(`signer's allowed_usernames`), func(w *world, _ string) bool {
-		_, err := w.asPerson(patch, "signers/fin", fields{"allowed_usernames": "API_*"})
-		return err == nil
-	}},
 }

@@ -1,0 +1,109 @@
+//go:build sim
+
+package installation_test
+
+import (
+	"errors"
+	"regexp"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// A step is something that a message asks of a person and that no command can do. do reports whether it was needed.
+type step struct {
+	phrase *regexp.Regexp
+	do     func(w *world, name string) bool
+}
+
+var steps = []step{
+	{regexp.MustCompile(`data access`), (*world).grantDataAccess},
+	{regexp.MustCompile(`(unlock|activate) the user|Look at the account|unlock or activate|active and not locked|the user is active`), (*world).repairAccounts},
+	{regexp.MustCompile(`[Uu]nlock (the account|it) or sign in once`), (*world).clearFailedLogins},
+	{regexp.MustCompile(`remove this directory from its integrations`), (*world).removeDirectory},
+	{regexp.MustCompile(`the application is active`), func(w *world, _ string) bool {
+		return !w.pod.Domain.Applications()[0].Active && w.pod.Domain.SetApplicationActive("app", true) == nil
+	}},
+	{regexp.MustCompile(`signer's allowed_usernames`), func(w *world, _ string) bool {
+		_, err := w.asPerson(patch, "signers/fin", fields{"allowed_usernames": "API_*"})
+		return err == nil
+	}},
+}
+
+// takeSteps does what the advice asks of a person before its command, and reports whether any of that was needed.
+func (w *world) takeSteps(name, advice string) (stepped bool) {
+	for _, step := range steps {
+		if step.phrase.MatchString(advice) && step.do(w, name) {
+			stepped = true
+			w.takeMinutes(name)
+		}
+	}
+
+	if stepped && strings.Contains(advice, "first wait 1h") && pick(w, true, false) { // others overlook that
+		w.advance(time.Hour)
+	}
+	return stepped
+}
+
+// usersToRepair returns an integration's users, or only its standby if the message is about that.
+func (w *world) usersToRepair(name string) []string {
+	if name == "" { // the message is about a directory
+		return []string{adminUser}
+	}
+	if s := w.readStatus("status/" + name); s.Standby != nil && strings.Contains(s.Message, "standby account") {
+		return []string{s.Standby.Username}
+	}
+	return usersOf(name)
+}
+
+// repairAccounts unlocks and activates an integration's users in Oracle, and reports whether one needed it.
+func (w *world) repairAccounts(name string) (needed bool) {
+	for _, user := range w.usersToRepair(name) {
+		if s, _ := w.pod.State(user); s.Locked || s.Disabled {
+			w.note("%s is unlocked and activated", user)
+			w.actOnAdvice(user)
+			w.must(errors.Join(w.pod.Unlock(user), w.pod.Enable(user)))
+			needed = true
+		}
+	}
+	return needed
+}
+
+// clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, and reports whether one had any.
+func (w *world) clearFailedLogins(name string) (needed bool) {
+	for _, user := range w.usersToRepair(name) {
+		if s, _ := w.pod.State(user); s.FailedInARow >= 4 || user == adminUser && s.FailedInARow > 0 {
+			w.note("%s is locked and unlocked", user)
+			w.actOnAdvice(user)
+			w.otherLocks[user]++
+			w.must(errors.Join(w.pod.Lock(user), w.pod.Unlock(user)))
+			needed = true
+		}
+	}
+	return needed
+}
+
+// grantDataAccess lets an integration's users see rows, and reports whether one could not.
+func (w *world) grantDataAccess(name string) (needed bool) {
+	for _, user := range usersOf(name) {
+		if w.pod.AccessTo(oraclesim.GeneralLedger, user) == oraclesim.AccessNoData {
+			w.note("%s gets data access", user)
+			w.must(w.pod.SetPrivilege(user, oraclesim.GeneralLedger, oraclesim.AccessGranted))
+			needed = true
+		}
+	}
+	return needed
+}
+
+// removeDirectory takes the directory from all integrations if Oracle has ended password logins, and reports whether it did.
+func (w *world) removeDirectory(string) (removed bool) {
+	if !w.pod.Switches().PasswordLoginsEnded {
+		return false
+	}
+	for _, name := range names {
+		_, err := w.asPerson(patch, "integrations/"+name, fields{"directory": ""}) // a pair needs it until its passwords are removed
+		removed = removed || err == nil
+	}
+	return removed
+}
