@@ -176,7 +176,8 @@ func (w *world) partyOf(ctx context.Context, p *process, name, password string) 
 	return engine
 }
 
-// recentLookUp is how long a look-up counts as just made. It is longer than a look-up takes.
+// recentLookUp is how long a look-up counts as just made. It is longer than the engine waits for one, so after a
+// suspension of this length, the engine may have given up before it got the answer.
 const recentLookUp = 10 * time.Second
 
 // checkLoginAllowed checks that no other login of the user may still arrive, and that no directory has just shown the account
@@ -193,7 +194,7 @@ func (w *world) checkLoginAllowed(p *process, name string) {
 	}
 
 	look, found := a.lookUps[p]
-	if injected, _ := p.injector.state(); !found || injected > p.faultsHandled || w.engineTime().Sub(look.at).Abs() > recentLookUp {
+	if injected, _ := p.injector.state(); !found || injected > p.faultsHandled || w.engineTime().Sub(look.at).Abs() >= recentLookUp {
 		return // the engine cannot act on what it could not store
 	}
 	view := look.view
