@@ -272,7 +272,16 @@ const LateAfter = 15 * time.Minute
 // RotatesInTime reports whether a rotation is expected to prevent an expiry: it is scheduled before that and is not overdue, and the last
 // one did not fail. A zero time is none. The Prometheus rules repeat this, because they must work without the agent's notifications.
 func RotatesInTime(next, expiry time.Time, failed bool, now time.Time) bool {
-	return !failed && !next.IsZero() && next.Before(expiry) && now.Sub(next) <= LateAfter
+	return !failed && endsBefore(next, expiry) && now.Sub(next) <= LateAfter
+}
+
+// rotationDuration is the time that a rotation needs before an expiry. The Prometheus rules use the same value. A cron schedule can
+// repeat after exactly a password's lifetime, and then precedes the expiry only by the seconds that the last rotation took.
+const rotationDuration = time.Minute
+
+// endsBefore reports whether a rotation that begins at next ends before the expiry. A zero time is none.
+func endsBefore(next, expiry time.Time) bool {
+	return !next.IsZero() && next.Add(rotationDuration).Before(expiry)
 }
 
 func (s Snapshot) rotatesInTime(now time.Time) bool {

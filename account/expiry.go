@@ -109,7 +109,7 @@ func (s Snapshot) pauseOutlastsPassword(now time.Time) bool {
 	}
 	next := s.NextRotation(now)
 	s.Integration.PausedUntil = time.Time{}
-	return !next.Before(s.Expiry()) && next.After(s.NextRotation(now))
+	return !endsBefore(next, s.Expiry()) && next.After(s.NextRotation(now))
 }
 
 // longestGap returns the longest time between the next dozen scheduled rotations.

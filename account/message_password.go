@@ -272,7 +272,7 @@ func (t messageInput) renewedInTime(d diagnosis) diagnosis {
 	switch next := t.rotationBeginsAt(t.now); {
 	case lastFailed && t.canRotate() && !t.Integration.NoAutoRotate:
 		return t.retried(d)
-	case !next.IsZero() && next.Before(t.Expiry()):
+	case endsBefore(next, t.Expiry()):
 		return d.do(fmt.Sprintf("The engine rotates it at %s, so there is nothing to do.", clock.Stamp(next)), "")
 	}
 	return t.renewed(d, "Rotate it, or set rotate_before_expiry in the policy.")

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -134,4 +135,24 @@ func TestPauseInThePastWarns(t *testing.T) {
 			}
 		}
 	})
+}
+
+// A quarter can have exactly the 90 days of a password's life.
+func TestRotationAtMomentOfExpiryDoesNotPreventIt(t *testing.T) {
+	t.Parallel()
+	for lead, wantAction := range map[time.Duration]bool{5 * time.Second: true, 2 * time.Minute: false} {
+		runRotation(t, lead.String(), fusion, func(f *fixture) {
+			f.setPolicy(fields{"rotation_schedule": monthlyAt(time.Now().Add(10 * day)), "rotation_window": "4h"})
+			set := f.statusTime("next_rotation_time").Add(lead - 90*day)
+			f.Patch("integrations/gl", fields{"password_set_time": mounttest.FormatTime(set)})
+
+			status := f.Read("status/gl")
+			if strings.Contains(fmt.Sprint(status["action"]), "rotate/gl") != wantAction {
+				f.T.Errorf("got %s; want a rotation as the action: %t", mounttest.AdviceOf(status), wantAction)
+			}
+			if account.RotatesInTime(f.statusTime("next_rotation_time"), f.statusTime("password_expiry_time"), false, time.Now()) == wantAction {
+				f.T.Errorf("want reminders of the expiry: %t", wantAction)
+			}
+		})
+	}
 }

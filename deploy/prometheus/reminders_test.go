@@ -23,6 +23,7 @@ func expiringMounts() (all mounts) {
 		"timely":  func(s *estate.Status) { s.NextRotation = new(s.Expiry.Add(-time.Hour)) },
 		"running": func(s *estate.Status) { s.NextRotation = new(remindedAt.Add(-account.LateAfter)) },
 		"overdue": func(s *estate.Status) { s.NextRotation = new(remindedAt.Add(-time.Hour)) },
+		"close":   func(s *estate.Status) { s.NextRotation = new(s.Expiry.Add(-5 * time.Second)) },
 		"after":   func(s *estate.Status) { s.NextRotation = new(s.Expiry.Add(time.Hour)) },
 		"failed": func(s *estate.Status) {
 			s.NextRotation = new(s.Expiry.Add(-time.Hour))

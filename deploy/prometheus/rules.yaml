@@ -8,8 +8,8 @@
 #   A pause also hides an unreachable pod, but not the last three days before an expiry. An open warning about failed logins stays.
 # - An integration that is both disabled and paused is in a planned change, as during change-password. Its state is then disabled, so
 #   each critical rule for another state has a last branch, which reads ALERTS and keeps an open alert firing until the change ends.
-# - An expiry that a rotation will prevent has no alert until its last day. That holds while the rotation is due before the expiry, is
-#   at most 15 minutes late, and the last one did not fail. The agent's notifications follow the same rule.
+# - An expiry that a rotation will prevent has no alert until its last day. That holds while the rotation is due over a minute before
+#   the expiry, is at most 15 minutes late, and the last one did not fail. The agent's notifications follow the same rule.
 # - While a mount cannot be read, the agent exports its last known states, and the alerts for overdue work do not fire.
 # - The labels instance and pod are removed, so that a second agent or a rescheduled pod causes no duplicate alert.
 # - severity is critical (act now), warning (act today) or none (the watchdog).
@@ -191,7 +191,7 @@ groups:
             (
               (oracle_financials_credential_password_expiry_timestamp_seconds - time()) > 86400
               and
-              (oracle_financials_credential_rotation_due_timestamp_seconds >= time() - 900) < oracle_financials_credential_password_expiry_timestamp_seconds
+              (oracle_financials_credential_rotation_due_timestamp_seconds >= time() - 900) + 60 < oracle_financials_credential_password_expiry_timestamp_seconds
               unless
               oracle_financials_credential_rotation_failed == 1
             )
@@ -240,7 +240,7 @@ groups:
             (
               (oracle_financials_credential_password_expiry_timestamp_seconds - time()) > 86400
               and
-              (oracle_financials_credential_rotation_due_timestamp_seconds >= time() - 900) < oracle_financials_credential_password_expiry_timestamp_seconds
+              (oracle_financials_credential_rotation_due_timestamp_seconds >= time() - 900) + 60 < oracle_financials_credential_password_expiry_timestamp_seconds
               unless
               oracle_financials_credential_rotation_failed == 1
             )
