@@ -20,9 +20,7 @@ func (t messageInput) ofTokenReason() diagnosis {
 	case ReasonTokenRefused:
 		return t.tokenRefused()
 	case ReasonTokenDenied:
-		return because(fmt.Sprintf("The identity domain issues no token for %s (%s).", t.Integration.Username, t.record.CauseDetail)).
-			do("Check that the user is in that domain with the same spelling, active and not locked. If so, check the signer.", t.checkCommand()).
-			note("The engine tries again an hour after each rejection.")
+		return t.tokenDenied()
 	case ReasonNotSigned:
 		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed))
 	case ReasonSignerDisabled:
@@ -45,6 +43,17 @@ func (t messageInput) ofTokenReason() diagnosis {
 // signer returns the facts about the integration's signer.
 func (t messageInput) signer() signerInput {
 	return signerInput{Signer: t.Token.Signer, mount: t.Mount, name: t.Token.Name, now: t.now}
+}
+
+// tokenDenied returns the diagnosis for a user who gets no token. An application may have locked that user with a wrong password.
+func (t messageInput) tokenDenied() diagnosis {
+	step := "Check that the user is in that domain with the same spelling, active and not locked. If so, check the signer."
+	if !t.Integration.NoPassword {
+		step += " Before an unlock, stop all applications whose logins fail until the engine has logged in."
+	}
+	return because(fmt.Sprintf("The identity domain issues no token for %s (%s).", t.Integration.Username, t.record.CauseDetail)).
+		do(step, t.checkCommand()).
+		note("The engine tries again an hour after each rejection.")
 }
 
 // unusedPassword returns the diagnosis for a password that does not work, but that applications no longer read.
@@ -72,8 +81,9 @@ func (t messageInput) passwordsEnded() diagnosis {
 
 // onlyThisUserNote returns the repair for a password that is rejected although the pod still has password logins.
 func (t messageInput) onlyThisUserNote() string {
-	return Paragraph("If other users still log in by password, "+t.stopPrograms()+", and unlock the user if necessary.",
-		t.unlockWait(), orRun("Then, to store the valid password", t.target().storeFile()))
+	repair := t.byHand(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFile())
+	return Paragraph("If other users still log in by password, only this one needs a repair.", repair.step,
+		orRun("To store the password", repair.action))
 }
 
 func (s Snapshot) tokenPath() string { return s.Mount.Path("token/" + s.Integration.Name) }

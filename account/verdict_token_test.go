@@ -272,7 +272,17 @@ func TestStoringPasswordAfterDeadlineBeginsWithStoppingApplications(t *testing.T
 
 	v := account.Judge(s, accounttest.Start.Add(account.Day))
 	before, _, offered := strings.Cut(strings.Join(v.Warnings, " "), "password=@FILE")
-	if !offered || !strings.Contains(before, "stop all applications") {
-		t.Errorf("got %s, want the applications stopped before a password is stored", adviceText(t, v))
+	if !offered || !strings.Contains(before, "Stop all applications") || !strings.Contains(before, "the engine has logged in") {
+		t.Errorf("got %s, want the applications stopped until the stored password works", adviceText(t, v))
+	}
+}
+
+func TestUnlockAfterDeniedTokenStopsApplicationsWithPassword(t *testing.T) {
+	t.Parallel()
+	for hasPassword, access := range map[bool]accounttest.Change{true: accounttest.WithToken(tokenDenied), false: accounttest.TokenOnly(tokenDenied)} {
+		v := account.Judge(snapshotWith(changes{access, tokensRead}), accounttest.Start.Add(account.Day))
+		if v.Reason != account.ReasonTokenDenied || strings.Contains(v.Message, "stop all applications") != hasPassword {
+			t.Errorf("got %s: %s; want the applications stopped: %t", v.Reason, v.Message, hasPassword)
+		}
 	}
 }
