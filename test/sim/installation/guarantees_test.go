@@ -161,7 +161,7 @@ func (w *world) runNormally(d time.Duration) {
 // integrations that run unattended.
 func (w *world) attendAll(routine bool) {
 	for _, path := range w.directories() {
-		if w.mail.tellsOf(path) && w.readStatus(path).State != "ok" {
+		if w.mail.tellsOf(path) {
 			w.follow("", w.readStatus(path))
 		}
 	}

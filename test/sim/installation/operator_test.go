@@ -259,6 +259,9 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 
 	if err == nil && c.Secret != "" && name != "" {
 		w.correctPasswordDate(name)
+
+		// A release that failed with another password is worth a new try.
+		maps.DeleteFunc(w.tried, func(line string, _ int) bool { return strings.Contains(line, name+" action=release") })
 	}
 	if !strings.HasPrefix(c.Path, "directories/") { // otherwise the person has just followed that advice
 		w.repairDirectory(err)
@@ -296,6 +299,10 @@ func (w *world) secretFor(name, message string, c mounttest.Command) string {
 		w.actOnAdvice(user)
 		w.setByHand(user)
 		w.takeMinutes(name)
+	}
+
+	if strings.Contains(message, "test it in Fusion first") {
+		w.signIn(user)
 	}
 
 	for _, app := range w.apps {

@@ -107,3 +107,11 @@ func (w *world) removeDirectory(string) (removed bool) {
 	}
 	return removed
 }
+
+// signIn tests the password that a person has noted, which resets Oracle's count. The pod has no browser's login, so this uses the API,
+// unless that would reject the right password.
+func (w *world) signIn(user string) {
+	if s, _ := w.pod.State(user); !s.Locked && !time.Now().Before(s.APILockedUntil) {
+		w.note("%s signs in: %v", user, getLedgers(w.http, w.podURL, basic(user, w.known[user])))
+	}
+}
