@@ -103,6 +103,11 @@ func (r *reader) told(s *subject, matches func(receiver.Message) bool) bool {
 	return false
 }
 
+// joinsOtherGroup reports whether the integration has just left an alert unresolved. A group names its new members only after an hour.
+func (r *reader) joinsOtherGroup(s *subject) bool {
+	return time.Since(r.lapsed[s.name]) < estate.CauseWindow+pollSlack
+}
+
 // fail reports the first breach of each invariant.
 func (p *plot) fail(invariant string, r *reader, detail string) {
 	if !p.broken[invariant] {
@@ -281,8 +286,7 @@ func (p *plot) checkCritical(r *reader, s *subject) {
 		outdated := m.Name == "" && m.State != string(account.StateUnreachable) && s.worked.After(m.Time)
 		return m.Severity == account.SeverityCritical && !outdated
 	}
-	joinsOtherGroup := time.Since(r.lapsed[s.name]) < estate.CauseWindow+pollSlack
-	if s.visibleFor(cannotLogIn, p.period+estate.CauseWindow) && !joinsOtherGroup && !r.told(s, isCritical) {
+	if s.visibleFor(cannotLogIn, p.period+estate.CauseWindow) && !r.joinsOtherGroup(s) && !r.told(s, isCritical) {
 		p.fail(namedInTime, r, s.name)
 	}
 
@@ -321,7 +325,7 @@ func (p *plot) checkWarnings(r *reader, s *subject) {
 		names := func(m receiver.Message) bool {
 			return warning.words.MatchString(m.Text) || (m.Name == "" && hasReason(m))
 		}
-		if r.onlyCritical || !s.visibleFor(t, p.period+estate.CauseWindow) || r.told(s, names) {
+		if r.onlyCritical || !s.visibleFor(t, p.period+estate.CauseWindow) || r.joinsOtherGroup(s) || r.told(s, names) {
 			continue
 		}
 
