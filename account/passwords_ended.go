@@ -24,10 +24,10 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 		return false
 	case s.othersLoggedIn():
 		return false
+	case s.Ledger.AwaitsRetry(s.Policy.Limits): // Oracle may still refuse the password because of a lock that has just ended
+		return false
 	case s.pastPasswordsEnd(s.TokenRecord().LastSuccess): // the date outweighs the weaker explanations below
 		return true
-	case s.Ledger.AwaitsRetry(s.Policy.Limits):
-		return false
 	case s.storedRecord().UserRefused: // tokens failed along with the password, which points to the account
 		return false
 	}

@@ -286,3 +286,20 @@ func TestUnlockAfterDeniedTokenStopsApplicationsWithPassword(t *testing.T) {
 		}
 	}
 }
+
+// Oracle rejects the right password for an hour after an unlock, while it accepts tokens.
+func TestRetryAfterReleaseIsNotPostponedByDeadline(t *testing.T) {
+	t.Parallel()
+	s := snapshotWith(changes{accounttest.WithToken(), passwordRefused})
+	s.PasswordsEnd = accounttest.Start.Add(-account.Day)
+	s.Usage.Password = accounttest.Start
+	s.Ledger.Lifted = accounttest.Start
+	now := accounttest.Start.Add(accounttest.Shortly)
+
+	if v := account.Judge(s, now); v.Reason != account.ReasonUnlockedWaiting {
+		t.Errorf("got the reason %s, want %s", v.Reason, account.ReasonUnlockedWaiting)
+	}
+	if due, latest := s.PasswordDueAt(now), now.Add(s.Policy.UnlockDelay); due.IsZero() || due.After(latest) {
+		t.Errorf("the password is due at %v, want it by %v", due, latest)
+	}
+}
