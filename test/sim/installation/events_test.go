@@ -239,6 +239,7 @@ func (w *world) retireUser() {
 		w.fail("guarantee 4: a disabled user blocks the renewal: %s", w.readStatus("signers/fin").Message)
 	}
 	w.retired = ""
+	w.lastOutage = time.Now() // the users may have missed a rotation window
 	w.wantRepair()
 }
 
