@@ -182,9 +182,44 @@ func overlappingProblems(after time.Duration) (statuses []estate.Status) {
 	return statuses
 }
 
-func TestStateOfA6eb7c19SendsNothingTwice(t *testing.T) {
+// explainedProblems is like overlappingProblems, for the agent of commit 093c1865. That agent found the common causes, and stored Oracle's
+// words about the integration explained.
+func explainedProblems(after time.Duration) []estate.Status {
+	alone := on("https://third.example.com")
+	return append(overlappingProblems(after), integration("explained", rejected, 2, alone, startingAt(-day), explained("Account is locked")))
+}
+
+func TestStateOfTwoReceiversSendsNothingTwice(t *testing.T) {
 	t.Parallel()
-	data, err := os.ReadFile("testdata/stored-by-a6eb7c19.json")
+	for commit, problems := range map[string]func(time.Duration) []estate.Status{
+		"a6eb7c19": overlappingProblems,
+		"093c1865": explainedProblems,
+	} {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			continueAndEnd(t, officeStoredBy(t, commit), problems)
+		})
+	}
+}
+
+func TestStateOf093c1865KeepsTheQuotationForTheEnd(t *testing.T) {
+	t.Parallel()
+	o := officeStoredBy(t, "093c1865")
+	o.Take("admins")
+
+	o.see(time.Minute, append(overlappingProblems(time.Minute), integration("explained", ok, 3, startingAt(time.Minute)))...)
+
+	sent := o.Take("admins")
+	if len(sent) != 1 || sent[0].Kind != receiver.Resolved {
+		t.Fatalf("got %+v, want the end of one alert", sent)
+	}
+	wantQuotation(t, sent, "Account is locked")
+}
+
+// officeStoredBy starts a notifier with the receivers admins and tax, on the state that the agent of a commit has stored.
+func officeStoredBy(t *testing.T, commit string) *office {
+	t.Helper()
+	data, err := os.ReadFile("testdata/stored-by-" + commit + ".json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,8 +227,12 @@ func TestStateOfA6eb7c19SendsNothingTwice(t *testing.T) {
 	if err := disk.Write(data); err != nil {
 		t.Fatal(err)
 	}
-	o := newOfficeOn(t, disk, team("tax"))
+	return newOfficeOn(t, disk, team("tax"))
+}
 
+// continueAndEnd checks that the stored problems cause no message while they last, and that each alert ends once.
+func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) []estate.Status) {
+	t.Helper()
 	open := map[string]bool{}
 	for _, name := range []string{"admins", "tax"} {
 		for _, m := range o.Take(name) {
@@ -205,14 +244,14 @@ func TestStateOfA6eb7c19SendsNothingTwice(t *testing.T) {
 	}
 
 	for after := time.Minute; after < 12*time.Hour; after += 10 * time.Minute {
-		o.see(after, overlappingProblems(after)...)
+		o.see(after, problems(after)...)
 	}
 	if sent := slices.Concat(o.Take("admins"), o.Take("tax")); len(sent) > 0 {
 		t.Fatalf("got %+v, want no message", sent)
 	}
 
 	// Each alert of the earlier agent ends once.
-	healthy := overlappingProblems(0)
+	healthy := problems(0)
 	for i, s := range healthy {
 		healthy[i] = integration(s.Name, ok, 3, ofTeam(s.Owner), startingAt(12*time.Hour))
 	}

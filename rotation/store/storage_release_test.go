@@ -17,12 +17,7 @@ import (
 // whose directory has rotated its own password, a retired password, and a hold.
 func TestStorageOfReleasesOpens(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19"} {
-		t.Run(commit, func(t *testing.T) {
-			t.Parallel()
-			openRelease(t, "testdata/storage-"+commit+".json")
-		})
-	}
+	forEachRelease(t, openRelease, "511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865")
 }
 
 func openRelease(t *testing.T, file string) {
@@ -104,12 +99,7 @@ func sweepToTheEnd(m *mounttest.Mount) {
 // TestReleasedSettingsAndLockSurviveUpgrade checks what the mounts of d24cafb7 and later store beyond those of earlier releases.
 func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19"} {
-		t.Run(commit, func(t *testing.T) {
-			t.Parallel()
-			checkSettingsAndLock(t, "testdata/storage-"+commit+".json")
-		})
-	}
+	forEachRelease(t, checkSettingsAndLock, "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865")
 }
 
 func checkSettingsAndLock(t *testing.T, file string) {
@@ -133,12 +123,7 @@ func checkSettingsAndLock(t *testing.T, file string) {
 // TestReleasedChangeByHandSurvivesUpgrade finishes a change of a password that began with a released commit.
 func TestReleasedChangeByHandSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"26a7c401", "7e167ad5", "a6eb7c19"} {
-		t.Run(commit, func(t *testing.T) {
-			t.Parallel()
-			finishChangeByHand(t, "testdata/storage-"+commit+".json")
-		})
-	}
+	forEachRelease(t, finishChangeByHand, "26a7c401", "7e167ad5", "a6eb7c19", "093c1865")
 }
 
 func finishChangeByHand(t *testing.T, file string) {
@@ -161,12 +146,7 @@ func finishChangeByHand(t *testing.T, file string) {
 
 func TestReleasedProbeSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"7e167ad5", "a6eb7c19"} {
-		t.Run(commit, func(t *testing.T) {
-			t.Parallel()
-			checkProbe(t, "testdata/storage-"+commit+".json")
-		})
-	}
+	forEachRelease(t, checkProbe, "7e167ad5", "a6eb7c19", "093c1865")
 }
 
 func checkProbe(t *testing.T, file string) {
@@ -186,12 +166,7 @@ func checkProbe(t *testing.T, file string) {
 
 func TestReleasedForbiddenModuleSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"7e167ad5", "a6eb7c19"} {
-		t.Run(commit, func(t *testing.T) {
-			t.Parallel()
-			checkForbiddenModule(t, "testdata/storage-"+commit+".json")
-		})
-	}
+	forEachRelease(t, checkForbiddenModule, "7e167ad5", "a6eb7c19", "093c1865")
 }
 
 func checkForbiddenModule(t *testing.T, file string) {
@@ -211,8 +186,13 @@ func checkForbiddenModule(t *testing.T, file string) {
 
 func TestReleasedExplanationsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
+	forEachRelease(t, checkExplanations, "a6eb7c19", "093c1865")
+}
+
+func checkExplanations(t *testing.T, file string) {
+	t.Helper()
 	const lockWords = "Locked by the help desk"
-	m, _ := openGolden(t, "testdata/storage-a6eb7c19.json")
+	m, _ := openGolden(t, file)
 
 	// Oracle rejected a check with other words, and then a release with these.
 	mounttest.AssertFields(t, "the password", m.Read("status/explained"), map[string]any{
@@ -233,7 +213,12 @@ func TestReleasedExplanationsSurviveUpgrade(t *testing.T) {
 
 func TestReleasedFaultsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	m, _ := openGolden(t, "testdata/storage-a6eb7c19.json")
+	forEachRelease(t, checkFaults, "a6eb7c19", "093c1865")
+}
+
+func checkFaults(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
 	report := m.Read("report")
 
 	// The signer failed twice. Of a directory's failures, only the first is stored.
@@ -253,7 +238,12 @@ func TestReleasedFaultsSurviveUpgrade(t *testing.T) {
 
 func TestReleasedMissedWindowSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	m, _ := openGolden(t, "testdata/storage-a6eb7c19.json")
+	forEachRelease(t, checkMissedWindow, "a6eb7c19", "093c1865")
+}
+
+func checkMissedWindow(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
 
 	opened := m.Read("status/window")
 	rotated := m.Put("rotate/window", nil).Data
@@ -265,11 +255,92 @@ func TestReleasedMissedWindowSurvivesUpgrade(t *testing.T) {
 
 func TestReleasedInheritedLifetimeSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	m, _ := openGolden(t, "testdata/storage-a6eb7c19.json")
+	forEachRelease(t, checkInheritedLifetime, "a6eb7c19", "093c1865")
+}
+
+func checkInheritedLifetime(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
 
 	// The policy default had 60 days when the other was created.
 	for name, days := range map[string]int{"inherited": 60, "default": 90} {
 		mounttest.AssertFields(t, name, m.Read("policies/"+name), map[string]any{"password_max_age": days * 24 * 60 * 60})
+	}
+}
+
+func TestReleasedRefusalOfTokenSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	m, _ := openGolden(t, "testdata/storage-093c1865.json")
+
+	// The pod rejected the tokens of both, but only one was released afterwards.
+	for name, want := range map[string]any{"released": true, "token": nil} {
+		mounttest.AssertFields(t, name, m.Read("status/"+name), map[string]any{"reason": "token_refused", "release_refused": want})
+	}
+}
+
+// In this mount, two integrations have had a password and a signer for 40 days. Two days ago, applications read a token of each, and the
+// password of passwordread.
+func TestReleasedReadsSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]struct{ readers, retirement, severity string }{
+		"tokenread":    {"", "would_retire", "warning"},
+		"passwordread": {"approle-payroll entity-7, 2 days ago", "recently_read", "critical"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m, _ := openGolden(t, "testdata/storage-093c1865.json")
+			trustStoredCertificates(m)
+
+			// A check rewrites the stored reads, so they must survive that and a restart too.
+			opened := m.Read("status/" + name)
+			m.Put("check/"+name, nil)
+			m.Restart()
+
+			for what, status := range map[string]map[string]any{"opened": opened, "rewritten": m.Read("status/" + name)} {
+				days, readers := readsIn(t, status)
+				if days != 40 || readers != want.readers {
+					t.Errorf("%s: %d days of reads by %q, want 40 days by %q", what, days, readers, want.readers)
+				}
+			}
+			retirement := m.Put("retire/"+name, map[string]any{"dry_run": true}).Data
+			mounttest.AssertFields(t, "the retirement", retirement, map[string]any{"result": want.retirement})
+
+			// Only the severity shows the token's read: a rejected password is a warning if applications read nothing but tokens. The
+			// login of gl rules out the end of password logins, whatever today's date is.
+			mounttest.Must(t, m.Sim.Pod().SetPassword("API_"+name, "Somebody-Elses-1"))
+			m.Put("check/"+name, nil)
+			m.Put("check/gl", nil)
+			mounttest.AssertFields(t, "rejected", m.Read("status/"+name), map[string]any{"password_refused": true, "severity": want.severity})
+		})
+	}
+}
+
+// readsIn returns for how many days a status has recorded reads, and who has read the password when.
+func readsIn(t *testing.T, status map[string]any) (days int, readers string) {
+	t.Helper()
+	daysSince := func(stamp any) int {
+		at, err := time.Parse(time.RFC3339, fmt.Sprint(stamp))
+		mounttest.Must(t, err)
+		return int(time.Since(at) / account.Day)
+	}
+
+	usage, _ := status["usage"].(map[string]any)
+	rows, _ := usage["password_readers"].([]any)
+	for _, row := range rows {
+		reader, _ := row.(map[string]any)
+		readers += fmt.Sprintf("%s %s, %d days ago", reader["display_name"], reader["entity_id"], daysSince(reader["time"]))
+	}
+	return daysSince(usage["password_reads_since"]), readers
+}
+
+// forEachRelease runs check in a parallel subtest for each commit, with the file of the mount that it has stored.
+func forEachRelease(t *testing.T, check func(t *testing.T, file string), commits ...string) {
+	t.Helper()
+	for _, commit := range commits {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			check(t, "testdata/storage-"+commit+".json")
+		})
 	}
 }
 
