@@ -15,6 +15,7 @@ import (
 func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
+	m.Put("config", map[string]any{"password_end_date": "2027-03-31"})
 	report := func(after time.Duration) (estate.Mount, estate.Step) {
 		t.Helper()
 		raw, err := json.Marshal(m.Read("report"))

@@ -28,11 +28,16 @@ func InFakeTime(t *testing.T, switches oraclesim.Switches, body func(*Mount)) {
 func NewRunningMount(t *testing.T, switches oraclesim.Switches, storage logical.Storage) *Mount {
 	t.Helper()
 	StartClock()
-	return start(&Mount{T: t, Sim: NewPod(t, switches, Users()...), Storage: storage, Sweeps: true})
+	m := start(&Mount{T: t, Sim: NewPod(t, switches, Users()...), Storage: storage, Sweeps: true})
+	m.Put("config", map[string]any{"password_end_date": Deadline.Format(time.DateOnly)})
+	return m
 }
 
-// StartClock moves the clock of a new synctest bubble to four months before the expected end of password logins. A bubble starts on the
-// first day of 2000, and the engine ignores a directory's dates before that.
+// Deadline is the password_end_date of a mount in fake time.
+var Deadline = time.Date(2027, 3, 31, 0, 0, 0, 0, time.UTC)
+
+// StartClock moves the clock of a new synctest bubble to four months before Deadline. A bubble starts on the first day of 2000,
+// and the engine ignores a directory's dates before that.
 func StartClock() { time.Sleep(time.Until(time.Date(2026, 12, 1, 9, 30, 0, 0, time.UTC))) }
 
 // Advance lets fake time pass, and waits until the engine has done what became due.

@@ -54,11 +54,12 @@ func NewMount(t *testing.T, users ...oraclesim.User) *Mount {
 	return start(&Mount{T: t, Sim: NewPod(t, oraclesim.Switches{}, users...), Storage: &logical.InmemStorage{}})
 }
 
-// start starts the engine of a new mount, and allows the pod's host under both of its names.
+// start starts the engine of a new mount, and allows the pod's host under both of its names. It clears password_end_date, so that no
+// test in real time depends on the calendar.
 func start(m *Mount) *Mount {
 	m.T.Helper()
 	m.Restart()
-	m.Put("config", map[string]any{"allowed_hosts": "localhost,127.0.0.1"})
+	m.Put("config", map[string]any{"allowed_hosts": "localhost,127.0.0.1", "password_end_date": ""})
 	return m
 }
 

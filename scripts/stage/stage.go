@@ -133,12 +133,15 @@ func (s *Stage) writePasswords() error {
 	return nil
 }
 
-// Mount registers the plugin with Vault and mounts it.
+// Mount registers the plugin with Vault and mounts it. It clears password_end_date, so that mails and advice are the same on every day.
 func (s *Stage) Mount(ctx context.Context) error {
 	if err := vaultdev.RegisterPlugin(ctx, s.vault.Client(), s.plugin); err != nil {
 		return err
 	}
-	return vaultdev.Mount(ctx, s.vault.Client(), EngineName, EngineName, s.plugin.Version)
+	if err := vaultdev.Mount(ctx, s.vault.Client(), EngineName, EngineName, s.plugin.Version); err != nil {
+		return err
+	}
+	return s.RunAll(ctx, "vault write "+EngineName+"/config password_end_date=")
 }
 
 // WorkDir returns the directory in which commands run.

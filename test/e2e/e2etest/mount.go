@@ -25,7 +25,8 @@ type Mount struct {
 	Transcript *Transcript // may be nil
 }
 
-// NewMount mounts the engine at a path made from the test's name, and allows pods on localhost.
+// NewMount mounts the engine at a path made from the test's name, and allows pods on localhost. It clears password_end_date, so that
+// no test depends on the calendar.
 func NewMount(t *testing.T, server *vaultdev.Server, suffix string) Mount {
 	t.Helper()
 	m := Mount{T: t, Client: server.Client(), Path: strings.ToLower(strings.NewReplacer("/", "-", "Test", "").Replace(t.Name())) + suffix}
@@ -45,7 +46,7 @@ func NewMount(t *testing.T, server *vaultdev.Server, suffix string) Mount {
 		}
 	})
 
-	m.Write("config", Fields{"allowed_hosts": "localhost"}).Want(http.StatusNoContent)
+	m.Write("config", Fields{"allowed_hosts": "localhost", "password_end_date": ""}).Want(http.StatusNoContent)
 	return m
 }
 
