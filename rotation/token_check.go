@@ -82,7 +82,7 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 	return record
 }
 
-// observe asks the integration's directory about the user, who may be locked although a cached token still works.
+// observe asks the integration's directory about the user, who may be locked although the check gets a token.
 func (c *tokenChecker) observe(ctx context.Context, name string) error {
 	s, found := c.cache.Snapshot(name)
 	if !found || s.Integration.Directory == "" {

@@ -57,6 +57,7 @@ type cachedToken struct {
 	received time.Time
 	failed   time.Time
 	err      error // the error of the last failed request
+	refused  bool  // the domain has refused a request since it issued token
 
 	delayedUntil time.Time // when the rate limit lets the running request proceed
 	delayErr     error     // returned to callers that cannot wait until delayedUntil

@@ -3,8 +3,11 @@ package tokens
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
+
+	"golang.org/x/time/rate"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -17,6 +20,14 @@ const (
 	burstSize   = 8
 	burstPeriod = time.Second / 4
 	perMinute   = 950
+)
+
+// Checks get only a part of those limits, so that a reader's request never waits long behind theirs.
+const (
+	checksPerSecond = 12
+	checkBurst      = 2 * burstSize
+	// busyMinute is the number of requests in the last minute from which a check prefers the cached token.
+	busyMinute = 200
 )
 
 const (
@@ -44,6 +55,25 @@ type pacer struct {
 	pausedUntil    time.Time     // set by a 429 or by Retry-After
 	pauseCause     oracle.Answer // the answer that set pausedUntil
 	throttledSince time.Time     // when the current run of HTTP 429 answers began, or zero
+	checks         *rate.Limiter // see checkLimiter
+}
+
+// lastMinute returns the number of requests that were sent in the last minute, or are waiting for their turn.
+func (p *pacer) lastMinute(now time.Time) int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	older, _ := slices.BinarySearchFunc(p.slots, now.Add(-time.Minute), time.Time.Compare)
+	return len(p.slots) - older
+}
+
+// checkLimiter returns the limiter that a check passes before it requests a token.
+func (p *pacer) checkLimiter() *rate.Limiter {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.checks == nil {
+		p.checks = rate.NewLimiter(checksPerSecond, checkBurst)
+	}
+	return p.checks
 }
 
 // reserve returns the time at which a request may be sent. If that is too near the deadline, it reserves nothing and returns an error.

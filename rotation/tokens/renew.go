@@ -241,6 +241,10 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled 
 		return result, fmt.Errorf("try the signer's keys: %w", err)
 	}
 
+	if trial.issued { // whatever was wrong may be repaired for all users
+		m.tokens.dropFailures(signer.Signer.ID)
+	}
+
 	trial.excuseLockedUsers(scheduled)
 	for _, key := range signer.Keys {
 		if r, tried := trial.results[key.Alias]; tried && r.Answer.Outcome != oracle.OK {

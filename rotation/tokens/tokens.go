@@ -143,7 +143,12 @@ func (t *userTokens) await(
 	case time.Since(latest.delayedUntil) < minResponseTime: // the rate limit has used up the time, not the domain
 		return oracle.UserToken{}, latest.delayErr
 	}
-	return oracle.UserToken{}, NoTokenError{Answer: oracle.Answer{
+	return oracle.UserToken{}, errLate()
+}
+
+// errLate returns the error for a request that is still running.
+func errLate() error {
+	return NoTokenError{Answer: oracle.Answer{
 		Outcome:  oracle.Timeout,
 		Delivery: oracle.Unanswered,
 		Detail:   "the identity domain did not respond in time",
@@ -204,15 +209,20 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
 	m.tokens.showProgress(&trial.client, cached)
 	token, err := trial.tokenFor(ctx, m.cache, entry)
+	if trial.issued && signer.ToAccount().State() != account.SignerOK { // otherwise each failure concerns its user alone
+		m.tokens.dropFailures(signer.Signer.ID)
+	}
 	m.tokens.set(cached, func(k *cachedToken) {
 		if err == nil {
 			k.token = token
 			k.received = time.Now()
 			k.failed = time.Time{}
 			k.err = nil
+			k.refused = false
 		} else if IsNoToken(err) {
 			k.failed = time.Now()
 			k.err = err
+			k.refused = k.refused || isTokenRefusal(err)
 		}
 	})
 
@@ -264,12 +274,9 @@ func (t *userTokens) showProgress(client *pacedClient, cached *cachedToken) {
 }
 
 // saveTrial stores the outcome of trying a signer's keys, if this node may write to storage. The decide callback returns the updated
-// signer. If a token was issued, saveTrial also drops the cached token errors of the signer's users.
+// signer.
 func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, decide func(account.Signer) (account.Signer, bool)) error {
 	tried := trial.signer.Signer
-	if trial.issued {
-		m.tokens.dropFailures(tried.ID)
-	}
 	if !m.vault.WriteSafeReplicationState() {
 		return nil
 	}
@@ -333,19 +340,6 @@ func (m *Manager) LastRequest(entry store.IntegrationEntry) (refusal NoTokenErro
 		return refusal, known.failed
 	}
 	return NoTokenError{}, known.received
-}
-
-// CheckedToken is like UserToken, but does not return a cached token if the identity domain has refused a newer one and still does.
-func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.IntegrationEntry) (oracle.UserToken, error) {
-	var atLeast time.Duration
-	if last, _ := m.LastRequest(entry); last.Refusal != oracle.NotRefused {
-		atLeast = account.MaxPeriod // longer than any token lives, to get a new one
-	}
-	token, err := m.UserToken(ctx, name, entry, atLeast)
-	if last, _ := m.LastRequest(entry); err == nil && last.Refusal != oracle.NotRefused {
-		return oracle.UserToken{}, last
-	}
-	return token, err
 }
 
 // permittedSigner returns an integration's signer, or an error if the signer may not get tokens for the integration.

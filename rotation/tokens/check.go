@@ -1,0 +1,58 @@
+package tokens
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// CheckedToken returns a new token for a check, because only a request for one shows that the user is locked. If the domain is busy or
+// does not answer in time, it returns the cached token, unless that has expired or the domain has refused the user since.
+func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.IntegrationEntry) (oracle.UserToken, error) {
+	const longerThanAnyToken = account.MaxPeriod
+
+	signer, err := m.permittedSigner(ctx, name, entry)
+	if err != nil {
+		return oracle.UserToken{}, err
+	}
+
+	cached := m.tokens.entryFor(ownerOf(signer, entry))
+	known := m.tokens.peek(cached)
+	hasFallback := known.valid() && !known.refused
+	pacer := m.tokens.pacerOf(signer.Signer.URL)
+	if hasFallback && (known.serves(longerThanAnyToken) || pacer.lastMinute(time.Now()) >= busyMinute) {
+		return known.token, nil
+	}
+
+	if err := pacer.awaitCheck(ctx); err != nil {
+		if hasFallback {
+			return known.token, nil
+		}
+		return oracle.UserToken{}, err
+	}
+
+	token, err := m.UserToken(ctx, name, entry, longerThanAnyToken)
+	if latest := m.tokens.peek(cached); err == nil && latest.refused {
+		return oracle.UserToken{}, cmp.Or(latest.err, errLate())
+	}
+	return token, err
+}
+
+// awaitCheck blocks until a check may request a token. It returns a PacedError if that would leave no time for the response.
+func (p *pacer) awaitCheck(ctx context.Context) error {
+	turn := p.checkLimiter().Reserve()
+	wait := turn.Delay()
+	paced := PacedError{RetryAt: time.Now().Add(wait)}
+
+	deadline, _ := ctx.Deadline()
+	if wait > 0 && (paced.RetryAt.Add(minResponseTime).After(deadline) || !jobs.Sleep(ctx, wait)) {
+		turn.Cancel()
+		return paced
+	}
+	return nil
+}
