@@ -31,6 +31,7 @@ const (
 	needsEndedAndDomain need = "an identity domain, and an expired token of another user"
 	needsPasswords      need = "permission to set passwords (--set-passwords)"
 	needsLock           need = "permission to lock the user (--lock-and-unlock)"
+	needsLockAndToken   need = "permission to lock the user, and a token of the user"
 )
 
 func (s *session) has(n need) bool {
@@ -53,6 +54,8 @@ func (s *session) has(n need) bool {
 		return s.newPasswords != ""
 	case needsLock:
 		return s.mayLock
+	case needsLockAndToken:
+		return s.mayLock && !s.signerToken.token.IsZero()
 	case needsNothing:
 	}
 

@@ -8,10 +8,16 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // maxLockLogins limits the failed logins that may lock the user. It is twice the assumed threshold.
 const maxLockLogins = 10
+
+// tokenMargin is how long a token must still be valid, so that neither the pod's clock nor a slow request explains its refusal.
+const tokenMargin = 2 * time.Minute
 
 // What the domain is assumed to show, in the words of lockState.describeSince.
 const (
@@ -37,6 +43,14 @@ func lockChecks() []check {
 			password: true,
 			assumes:  "yes, and only locked users",
 			ask:      askLockSearch,
+		},
+		{
+			name:     "lock-token",
+			question: "Does a token from before the lock still work?",
+			needs:    needsLockAndToken,
+			password: true,
+			assumes:  "yes: token accepted",
+			ask:      askLockToken,
 		},
 		{
 			name:     "unlock-shown",
@@ -227,6 +241,38 @@ func askLockSearch(ctx context.Context, s *session) finding {
 	}
 
 	return judge(false, "no, or not at once", answer)
+}
+
+// askLockToken sends the signer's token again while the user is locked. It uses the engine's client, which stops at the first refusal
+// and never ends the run, so that the unlock follows whatever the pod answers.
+func askLockToken(ctx context.Context, s *session) finding {
+	switch ends := s.signerToken.ends; {
+	case s.endReason != "":
+		return notAsked(ErrEnded)
+	case !s.lock.isLocked():
+		return inconclusive("not asked: the domain had shown no lock", nil)
+	case !s.tokenAccepted:
+		return inconclusive("not asked: the pod had not accepted the token before the lock", nil)
+	case !ends.IsZero() && ends.Sub(s.now()) < tokenMargin:
+		return inconclusive("not asked: the token has ended, or is about to", nil)
+	}
+
+	findings := s.survey(ctx, s.signerToken)
+	if findings.Login == oracle.LoginAccepted {
+		return judge(true, "yes: token accepted", nil)
+	}
+	if findings.Login != oracle.LoginRefused {
+		return inconclusive("the token could not be tried: "+string(findings.Cause.Outcome), nil)
+	}
+
+	// The domain may have counted the refusal, which askUnlock must not take for an effect of the unlock.
+	if state, err := s.readLock(ctx); err == nil {
+		s.lock = state
+	}
+	if s.trials != nil && !s.trials.lastSet.IsZero() {
+		return inconclusive("token refused, perhaps because this run has changed the password", nil)
+	}
+	return judge(false, "no: token refused", nil)
 }
 
 // askUnlock unlocks the user after any failed login of askLock, because a lock may have begun that it did not see.

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -102,6 +104,85 @@ func TestSearchForLockedUser(t *testing.T) {
 			}
 			if f := askUnlock(t.Context(), s); f.verdict != agrees {
 				t.Errorf("the unlock afterwards: %s", f.said)
+			}
+		})
+	}
+}
+
+func TestTokenOfLockedUser(t *testing.T) {
+	t.Parallel()
+	type switches = oraclesim.Switches
+	for name, test := range map[string]struct {
+		switches switches
+		verdict  string
+		refused  int // tokens
+	}{
+		"as assumed":          {switches{}, "agrees", 0},
+		"refused":             {switches{LockedUserTokenRefused: true}, "**DIFFERS**", 1},
+		"refused and counted": {switches{LockedUserTokenRefused: true, BearerRefusalsCount: true}, "**DIFFERS**", 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := start(t, test.switches)
+			p.env["SPEND_ONE_REFUSED_LOGIN"], p.env["LOCK_AND_UNLOCK"] = "", user
+
+			got := p.run(t)
+
+			if verdict := got.verdicts()["lock-token"]; verdict != test.verdict {
+				t.Errorf("the verdict is %q, want %q: %s", verdict, test.verdict, got.said("lock-token"))
+			}
+			if verdict := got.verdicts()["unlock-shown"]; verdict != "agrees" {
+				t.Errorf("the unlock's verdict is %q, want agrees: %s", verdict, got.said("unlock-shown"))
+			}
+			refused := slices.DeleteFunc(p.sim.Pod().BearerRequests(user), func(r oraclesim.BearerRequest) bool { return r.Accepted })
+			if len(refused) != test.refused || p.refusedLogins() != 5 {
+				t.Errorf("%d tokens and %d logins were refused, want %d and 5", len(refused), p.refusedLogins(), test.refused)
+			}
+			wantNoSecrets(t, got, user, "localhost")
+		})
+	}
+}
+
+// Whatever becomes of the token, the user is unlocked afterwards.
+func TestTokenOfLockedUserNeedsEvidence(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		change func(*testing.T, pod, *session) // runs once the user is locked
+		sent   bool
+	}{
+		"never accepted": {func(_ *testing.T, _ pod, s *session) { s.tokenAccepted = false }, false},
+		"about to end":   {func(_ *testing.T, _ pod, s *session) { s.signerToken.ends = time.Now().Add(time.Second) }, false},
+		"no lock shown":  {func(_ *testing.T, _ pod, s *session) { s.lock.State.Locked.On = nil }, false},
+		"new password":   {func(_ *testing.T, _ pod, s *session) { s.trials = &trials{lastSet: time.Now()} }, true},
+		"pod unavailable": {func(t *testing.T, p pod, _ *session) {
+			must(t, p.sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusServiceUnavailable}))
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := start(t, oraclesim.Switches{LockedUserTokenRefused: true})
+			p.env["SPEND_ONE_REFUSED_LOGIN"], p.env["LOCK_AND_UNLOCK"] = "", user
+			s := p.session(t)
+			askSurvey(t.Context(), s)
+			askToken(t.Context(), s)
+			askTokenModules(t.Context(), s)
+			askLock(t.Context(), s)
+			test.change(t, p, s)
+			p.sim.Pod().ResetLogs()
+
+			f := askLockToken(t.Context(), s)
+			askUnlock(t.Context(), s)
+
+			if f.verdict != untested {
+				t.Errorf("got %s (%s), want %s", f.verdict, f.said, untested)
+			}
+			if sent := len(p.sim.Pod().BearerRequests(user)) > 0; sent != test.sent {
+				t.Errorf("the pod has judged the token: %t, want %t", sent, test.sent)
+			}
+			state, err := p.sim.Pod().State(user)
+			must(t, err)
+			if state.Locked {
+				t.Error("the user is still locked")
 			}
 		})
 	}

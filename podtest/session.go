@@ -36,6 +36,8 @@ type session struct {
 	rules       *exchange // the password policy
 	surveyed    oracle.Findings
 
+	tokenAccepted bool // the pod has accepted the signer's token
+
 	beforeTokenRefusal observation // the state of the expired token's user before its refusal
 	tokenRefused       bool
 

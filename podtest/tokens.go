@@ -81,7 +81,8 @@ func askTokenModules(ctx context.Context, s *session) finding {
 		return inconclusive("the token could not be tried: "+string(findings.Cause.Outcome), nil)
 	}
 
-	asAssumed := findings.Login == oracle.LoginAccepted
+	s.tokenAccepted = findings.Login == oracle.LoginAccepted
+	asAssumed := s.tokenAccepted
 	result := "token accepted"
 	if !asAssumed {
 		result = "token refused"
