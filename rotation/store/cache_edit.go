@@ -2,6 +2,7 @@ package store
 
 import (
 	"crypto/rand"
+	"reflect"
 	"slices"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -51,15 +52,32 @@ func setPolicy(name string, policy *account.Policy, damaged bool) cacheEdit {
 	}
 }
 
-// setSigner caches a signer, or removes it if entry is nil.
+// setSigner caches a signer, or removes it if entry is nil. A working signer is stored every hour, which affects none of its integrations.
 func setSigner(name string, entry *SignerEntry) cacheEdit {
 	return func(c *Cache) []Reference {
+		before := c.signers[name]
 		delete(c.signers, name)
 		if entry != nil {
 			c.signers[name] = entry.withoutSecrets()
 		}
-		return c.revise(slices.Concat(c.signers[name].References(), []Reference{SignerRef(name)}, c.findLocked(refersTo(SignerRef(name)))))
+
+		after := c.signers[name]
+		affected := append(after.References(), SignerRef(name))
+		if keepsWorking(before.ToAccount(), after.ToAccount()) {
+			return affected
+		}
+		return c.revise(slices.Concat(affected, c.findLocked(refersTo(SignerRef(name)))))
 	}
+}
+
+// keepsWorking reports whether a signer works before and after a change, with the same settings and the same certificate.
+func keepsWorking(before, after account.Signer) bool {
+	seenByIntegrations := func(s account.Signer) account.Signer {
+		s.Keys = []account.SigningKey{{NotAfter: s.CertificateEnds()}}
+		s.Health = account.SignerHealth{State: s.State(), Since: s.Health.Since}
+		return s
+	}
+	return before.State() == account.SignerOK && reflect.DeepEqual(seenByIntegrations(before), seenByIntegrations(after))
 }
 
 // setDirectory returns an edit that caches a directory, or removes it if next is nil. The affected entries include an integration that logs

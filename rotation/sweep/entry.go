@@ -14,6 +14,8 @@ type entry struct {
 	running     bool
 	// notBefore delays the retry of a job whose result could not be stored. The job still counts as due.
 	notBefore time.Time
+	// idleAt is the last time at which the job had nothing to do. Work that a repair unblocks can be due since before that.
+	idleAt time.Time
 
 	inNextRuns heapItem
 	inSchedule heapItem

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // A Sweep tracks a set of due jobs until all of them have finished.
@@ -105,7 +106,7 @@ func (s *Sweeper) Backlog(now time.Time) (due int, lag time.Duration) {
 	for _, name := range s.schedule.upTo(now) {
 		if e := s.entries[name]; e.checkDue(now) && !e.running {
 			due++
-			lag = max(lag, now.Sub(e.times.Due))
+			lag = max(lag, now.Sub(clock.Later(e.times.Due, e.idleAt)))
 		}
 	}
 	return due, lag

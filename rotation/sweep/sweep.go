@@ -236,6 +236,9 @@ func (s *Sweeper) ended(e *entry, result Result) {
 	now := time.Now()
 	s.permits.storing--
 	e.running = false
+	if !result.Failed {
+		e.idleAt = now
+	}
 	s.record(result, now)
 	s.reschedule(e.name, now)
 
@@ -286,6 +289,8 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 	if !known {
 		e = newEntry(name)
 		s.entries[name] = e
+	} else if !e.checkDue(now) {
+		e.idleAt = now
 	}
 
 	// s.schedule finds the entries for which any time has come, even that of a check that will be skipped. s.nextRuns starts the jobs.
