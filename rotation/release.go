@@ -52,7 +52,12 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 			"no integration has this server_url: to see the pods, run `vault list -detailed MOUNT/status`")
 	}
 
-	names = slices.DeleteFunc(names, func(name string) bool { return len(e.heldAccounts(name)) == 0 })
+	held := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return len(e.heldAccounts(name)) == 0 })
+	ended := slices.DeleteFunc(names, func(name string) bool {
+		s, _ := e.cache.Snapshot(name)
+		return !s.PasswordLoginsEnded() || s.NeedsRelease(time.Now())
+	})
+
 	var decisions releaseDecisions
 	_, err := e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
 		// The directories go first, because the checks of the integrations ask them.
@@ -63,15 +68,17 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 			}
 		}
 
-		var group errgroup.Group
-		group.SetLimit(e.Limits().PerHost)
-		for _, name := range names {
-			releaseCtx, _ := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
-			group.Go(func() error { return e.releaseIntegration(releaseCtx, name, o, &decisions) })
+		if err := e.releaseIntegrations(ctx, held, e.heldAccounts, o, &decisions); err != nil {
+			return Outcome{}, err
 		}
-		return Outcome{}, group.Wait()
+
+		// A user whose password logins seemed to have ended is held again if another has just logged in.
+		heldCurrent := func(name string) []account.Snapshot {
+			return slices.DeleteFunc(e.heldAccounts(name), func(s account.Snapshot) bool { return s.Integration.Rotation.Standby })
+		}
+		return Outcome{}, e.releaseIntegrations(ctx, ended, heldCurrent, o, &decisions)
 	})
-	return e.podRelease(serverURL, names, &decisions), err
+	return e.podRelease(serverURL, held, ended, &decisions), err
 }
 
 // releaseDecisions collects the guard's decisions on the logins of a release. It is safe for concurrent use.
@@ -100,9 +107,18 @@ func (d *releaseDecisions) note(owner account.Owner, decision lockout.Decision, 
 }
 
 // podRelease returns what the cache shows at this moment, because the work of the release may have failed or may still be running.
-func (e *Engine) podRelease(serverURL string, names []string, decisions *releaseDecisions) PodRelease {
+// It has the integrations that were held at the start, and those of others that became held.
+func (e *Engine) podRelease(serverURL string, held, others []string, decisions *releaseDecisions) PodRelease {
 	decisions.mu.Lock()
 	defer decisions.mu.Unlock()
+
+	names := slices.Clone(held)
+	for _, name := range others {
+		_, tested := decisions.byOwner[account.Owner{Kind: account.OwnerIntegration, Name: name}]
+		if !slices.Contains(held, name) && (tested || len(e.heldAccounts(name)) > 0) {
+			names = append(names, name)
+		}
+	}
 
 	result := PodRelease{Released: []string{}, Held: []string{}}
 	noteHeld := func(kind account.OwnerKind, name string) {
@@ -156,16 +172,26 @@ func (e *Engine) heldDirectories(serverURL string) []string {
 	})
 }
 
-// releaseIntegration tries to release the hold on each of an integration's accounts.
-func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseOptions, decisions *releaseDecisions) error {
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-	for _, s := range e.heldAccounts(name) {
-		decision, err := e.releaseAccount(ctx, owner, s, o)
-		if err := decisions.note(owner, decision, err); err != nil {
-			return err
-		}
+// releaseIntegrations tries to release the hold on each account that accountsOf returns for one of the integrations.
+func (e *Engine) releaseIntegrations(
+	ctx context.Context, names []string, accountsOf func(name string) []account.Snapshot, o ReleaseOptions, decisions *releaseDecisions,
+) error {
+	var group errgroup.Group
+	group.SetLimit(e.Limits().PerHost)
+	for _, name := range names {
+		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+		releaseCtx, _ := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
+		group.Go(func() error {
+			for _, s := range accountsOf(name) {
+				decision, err := e.releaseAccount(releaseCtx, owner, s, o)
+				if err := decisions.note(owner, decision, err); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
 	}
-	return nil
+	return group.Wait()
 }
 
 // releaseDirectory tries to release the hold on a fusion directory's own account.

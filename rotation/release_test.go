@@ -116,3 +116,30 @@ func TestReleaseOfPodNamesLockedTokenUserAndRejectedDirectory(t *testing.T) {
 		}
 	})
 }
+
+func TestPodReleaseTestsUserWithSignerOnceAnotherLogsIn(t *testing.T) {
+	t.Parallel()
+	for _, relents := range []bool{true, false} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.AddSigner(nil)
+			m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+			m.Put("integrations/other", m.Fields(map[string]any{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword}))
+			mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
+			m.Advance(time.Minute)
+			m.Put("check/other", nil)
+			mounttest.AssertFields(t, "before", m.Check(), map[string]any{"reason": "password_logins_ended", "refused_logins": 1})
+			mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: !relents}))
+			m.Advance(time.Minute)
+
+			answer := m.Put("release", map[string]any{"server_url": m.Sim.URL()}).Data
+
+			if relents {
+				mounttest.AssertFields(t, "the release", answer, map[string]any{"released": []string{"other", "gl"}})
+				mounttest.AssertFields(t, "passwords work", m.Read("status/gl"), map[string]any{"state": "ok"})
+			} else {
+				mounttest.AssertFields(t, "the release", answer, map[string]any{"held": []string{"other"}, "released": []string{}})
+				mounttest.AssertFields(t, "passwords fail", m.Read("status/gl"), map[string]any{"refused_logins": 1})
+			}
+		})
+	}
+}
