@@ -2,6 +2,7 @@ package account
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -17,13 +18,18 @@ type Advice struct {
 	Warnings []string // the sentences that did not fit into Message, and those that offer other commands
 }
 
-// maxWords limits what is added to the effect, the first cause and the step of a message.
-const maxWords = 50
+const (
+	// usualWords limits what is added to the effect, the first cause and the step of a message.
+	usualWords = 50
+	// maxWords is the length above which even those give sentences to the warnings.
+	maxWords = 60
+)
 
 // A diagnosis holds the parts of an Advice. Each text consists of whole sentences, or is empty.
 type diagnosis struct {
 	effect string   // what applications notice
 	causes []string // what is wrong, the most general first
+	risks  int      // how many of the first causes a person has to know before the step
 	quote  string   // Oracle's own words
 	step   string   // what a person has to do
 	action string   // the command that carries out or completes step
@@ -33,6 +39,8 @@ type diagnosis struct {
 
 	guidedStep string // what a person has to do with guided, unless that is repairStep
 	mayBeLock  bool   // an unlock alone may be the repair
+	afterStep  string // what remains to do when step is done
+	ifEnded    string // what to do in place of step if Oracle has ended password logins
 }
 
 // because returns a diagnosis with a cause, and nothing to do yet.
@@ -44,7 +52,19 @@ func (d diagnosis) do(step, action string) diagnosis {
 	d.action = action
 	d.guided = ""
 	d.guidedStep = ""
+	d.afterStep = ""
 	return d
+}
+
+// then returns d with what remains to do after its step.
+func (d diagnosis) then(afterStep string) diagnosis {
+	d.afterStep = afterStep
+	return d
+}
+
+// offer returns the step and the command of d as one warning. The purpose of the command is a condition for orRun.
+func (d diagnosis) offer(purpose string) string {
+	return Paragraph(d.step, d.afterStep, orRun(purpose, d.action))
 }
 
 // guidedBy returns d with the step that it has if change-password leads through it.
@@ -74,6 +94,7 @@ func (d diagnosis) after(cause string) diagnosis {
 // caution returns d with a risk that a person has to know before the step. It comes first if the step leaves room for only one cause.
 func (d diagnosis) caution(risk string) diagnosis {
 	if d.guided == "" {
+		d.risks++
 		return d.after(risk)
 	}
 	d.causes = slices.Insert(slices.Clone(d.causes), min(1, len(d.causes)), risk)
@@ -113,39 +134,65 @@ func WarningsForAgent(warnings []string) []string {
 }
 
 // advice returns d as an Advice. The message has the effect, the first cause, the quotation, the step and the other warnings, and as many
-// further causes and notes as fit into maxWords. Notes that offer a command are always warnings.
+// further causes and notes as fit into usualWords. Notes that offer a command are always warnings.
 func (d diagnosis) advice() Advice {
 	// If change-password leads through the repair, it becomes the action, and the manual repair a warning.
 	var warnings []string
 	offersUnlock := d.guided != "" && d.guidedStep == "" && d.mayBeLock
 	if d.guided != "" {
 		if d.action != "" {
-			warnings = append(warnings, withoutAgent+d.step+" "+orRun("To store the password", d.action))
+			warnings = append(warnings, withoutAgent+d.offer("To store the password"))
 		}
 		d = d.do(cmp.Or(d.guidedStep, repairStep), d.guided)
+	}
+	if d.ifEnded != "" && d.step != "" {
+		d.step = "Otherwise, " + clause(d.step)
 	}
 
 	// Fill the message with causes and then notes. What does not fit becomes a warning.
 	var causes, notes, others []string
+	var quote string
 	message := func(more ...string) string {
-		return Paragraph(slices.Concat([]string{d.effect}, causes, []string{d.step}, notes, more, others)...)
+		return Paragraph(slices.Concat([]string{d.effect}, causes, []string{quote, d.ifEnded, d.step, d.afterStep}, notes, more, others)...)
 	}
-	fits := func(text string) bool { return len(strings.Fields(message(text))) <= maxWords }
+	fits := func(text string) bool { return words(message(text)) <= usualWords }
 
 	for i, cause := range sentences(d.causes) {
-		if i == 0 || fits(cause) {
+		if i < max(1, d.risks) || fits(cause) {
 			causes = append(causes, cause)
 		} else {
 			warnings = append(warnings, cause)
 		}
 	}
 
-	// The quotation, the unlock and the other warnings are counted only from here, so that they displace no caution.
+	// The unlock, the other warnings and the quotation are counted only from here, so that they displace no caution.
 	others = d.others
-	causes = append(causes, d.quote)
 	if offersUnlock {
 		notes = append(notes, unlockToo)
 	}
+
+	// A message that is still too long loses whole sentences, the least urgent first. The reason of the status still names its cause.
+	tooLong := func() bool { return ownWords(message()) > maxWords }
+	moveCauses := func(kept int) {
+		for len(causes) > kept && tooLong() {
+			warnings = append(warnings, causes[len(causes)-1])
+			causes = causes[:len(causes)-1]
+		}
+	}
+
+	if tooLong() {
+		warnings = append(warnings, d.afterStep)
+		d.afterStep = ""
+	}
+	moveCauses(d.risks)
+	for strings.Contains(d.step, ". ") && tooLong() {
+		last := strings.LastIndex(d.step, ". ") + len(". ")
+		warnings = append(warnings, d.step[last:])
+		d.step = strings.TrimSpace(d.step[:last])
+	}
+	moveCauses(0)
+
+	quote = d.quote
 	for _, note := range sentences(d.notes) {
 		hasCommand := strings.Contains(note, runs)
 		if fits(note) && !hasCommand {
@@ -154,8 +201,15 @@ func (d diagnosis) advice() Advice {
 			warnings = append(warnings, note)
 		}
 	}
-	return Advice{Message: message(), Action: d.action, Warnings: warnings}
+	return Advice{Message: message(), Action: d.action, Warnings: sentences(warnings)}
 }
+
+func words(text string) int { return strings.Count(text, " ") + 1 }
+
+// ownWords is like words, but leaves out brackets. They quote a response of any length, which must not push its cause out of a message.
+func ownWords(text string) int { return words(brackets.ReplaceAllString(text, "")) }
+
+var brackets = regexp.MustCompile(` \([^)]*\)`)
 
 // sentences returns the texts that are not empty.
 func sentences(texts []string) []string {
@@ -166,6 +220,12 @@ func sentences(texts []string) []string {
 func sentence(clause string) string {
 	first, size := utf8.DecodeRuneInString(clause)
 	return string(unicode.ToUpper(first)) + clause[size:] + "."
+}
+
+// clause returns sentences without the capital letter at their beginning.
+func clause(sentences string) string {
+	first, size := utf8.DecodeRuneInString(sentences)
+	return string(unicode.ToLower(first)) + sentences[size:]
 }
 
 // runs precedes a command in a sentence.

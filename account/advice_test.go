@@ -20,16 +20,13 @@ var (
 
 const changePassword = "oracle-financials-agent change-password gl --mount erp"
 
-// maxWords is the length of the longest message, with the names and answers that the tests use. Most have fewer than 45 words.
-const maxWords = 65
-
 // checkAdvice checks the form of a verdict's advice, for a snapshot with the mount erp.
 func checkAdvice(t *testing.T, v account.Verdict) {
 	t.Helper()
 	if !strings.HasSuffix(v.Message, ".") || strings.ContainsAny(v.Message, "`%") || strings.Contains(v.Message, "0001-") {
 		t.Errorf("%s: the message is not whole sentences without a command: %q", v.Reason, v.Message)
 	}
-	if n := len(strings.Fields(v.Message)); n > maxWords {
+	if n := accounttest.Words(v.Message); n > accounttest.MaxWords {
 		t.Errorf("%s: the message has %d words: %q", v.Reason, n, v.Message)
 	}
 

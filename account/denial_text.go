@@ -8,6 +8,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
+// stopSenders precedes an unlock. Applications that read tokens cause no lock, and can keep running.
+const stopSenders = "stop all applications that send its password"
+
 // Denied says why the guard does not allow a login, and what to do in Oracle. It contains no command, so it can be stored.
 func Denied(d lockout.Decision) string {
 	switch d.Denial {
@@ -24,11 +27,10 @@ func Denied(d lockout.Decision) string {
 	case lockout.DenyRejected:
 		return fmt.Sprintf("Oracle rejected this password before, so it is held until %s: write the right one", clock.Stamp(d.Until))
 	case lockout.DenyLocked:
-		return "the directory shows that the account is locked: stop all applications that use it, and unlock it in Fusion or in the identity " +
+		return "the directory shows that the account is locked: " + stopSenders + ", and unlock it in Fusion or in the identity " +
 			"domain, after which Oracle can reject the right password for about an hour"
 	case lockout.DenyLastAttempt:
-		return "the directory shows that one more failed login locks the account: " +
-			"stop all applications that use it, then " + resetCount
+		return "the directory shows that one more failed login locks the account: " + stopSenders + ", then " + resetCount
 	case lockout.DenyUnable:
 		return "the directory shows a reason why the login would fail"
 	case lockout.DenyUnlocked:
@@ -42,7 +44,7 @@ func Denied(d lockout.Decision) string {
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
 	case lockout.DenyInARow:
 		text := fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
-			"stop all applications that use it, then %s, so that Oracle counts from 0 again", lockout.MaxInARow, resetCount)
+			"%s, then %s, so that Oracle counts from 0 again", lockout.MaxInARow, stopSenders, resetCount)
 		if !d.Until.IsZero() {
 			text += ", and wait until " + clock.Stamp(d.Until) + ", because operator_login_budget is used up too"
 		}
@@ -90,6 +92,19 @@ func (o Owner) DeniedNew(d lockout.Decision, side Side) string {
 // DeniedAdoption is like DeniedNew, for action=adopt, which cannot store a password without a login.
 func (o Owner) DeniedAdoption(d lockout.Decision, side Side) string {
 	return o.deniedPassword(d, side, func(field string) string { return "run `" + o.target(side).storeFile() + " " + field + "`" })
+}
+
+// DeniedToken is like Owner.Denied, for a write whose token was not tested. If the integration does not have that user yet, no release
+// can reach it before the write has stored it.
+func (o Owner) DeniedToken(d lockout.Decision, side Side, stored bool) string {
+	release := "run `" + o.target(side).releaseFromZero() + "`"
+	switch {
+	case d.Denial != lockout.DenyInARow:
+		return Denied(d) + "; then repeat the write"
+	case stored:
+		return Denied(d) + "; then " + release + ", and repeat the write"
+	}
+	return Denied(d) + "; then repeat the write with " + withoutLogin + ", and " + release
 }
 
 // deniedPassword explains the denial of a new password. writeWith returns a clause that says how to write it with a further field.

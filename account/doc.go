@@ -26,6 +26,7 @@
 //	reported state   the last stored verdict; each change of it is a history event        ReportedState
 //	snapshot         all inputs of a decision about an integration                        Snapshot
 //	access           whether applications use a password, tokens or both                  Access
+//	unused password  one that nobody has read for 35 days, while tokens were read         Snapshot.PasswordUnused
 //	signer           a key that an identity domain trusts to request users' tokens        Signer
 //	credential       an entry's possibly valid passwords and its rotation state           Credential
 //	candidate        a password that Oracle was asked to set and may have set             Candidate
@@ -61,7 +62,7 @@
 //	                                  and a heading in scripts/reference/runbook.go; then run make docs. Add a new cause of a
 //	                                  state to its section of the runbook, deploy/prometheus and agent/page too
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
-//	                                  backend/problems_test.go, which tries it with every other one
+//	                                  backend/problems_test.go, whose tests try it with the others
 //	a password's date                 DateRequest.Date in password_date.go; rotation/patch/password_date.go has the warnings
 //	a message or an action            the function that message_reason.go names; advice.go joins the parts and builds commands.
 //	                                  Read the mails in test/sim/inbox/testdata afterwards
@@ -81,7 +82,8 @@
 //	the ttl of a password             ttl.go
 //	candidates, old passwords         passwords.go and credential.go
 //	token access                      token.go (records), token_due.go (when to check), message_token.go
-//	the end of password logins        passwords_ended.go
+//	the end of password logins        passwords_ended.go decides, and message_deadline.go has the advice
+//	a password that nobody reads      Snapshot.PasswordUnused; message_unused.go has the advice
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them
 //	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes, and

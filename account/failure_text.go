@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -24,6 +25,22 @@ func WithDetail(clause, detail string) string {
 
 // RefusedToRotate returns the message for a requested rotation that did not start.
 func RefusedToRotate(i Integration, why Failure) string { return errorText(why, i) }
+
+// FailureText is like RefusedToRotate. If the end of password logins may explain the failure, it says so, and advises no other rotation.
+func (s Snapshot) FailureText(why Failure, now time.Time) string {
+	text := errorText(why, s.Integration)
+	if !s.rotationFutile(now) {
+		return text
+	}
+
+	switch why { //nolint:exhaustive // the others are no rejections
+	case NotOwnPassword, LoginsCharged:
+		return "Oracle rejects the stored password, and may have ended password logins"
+	case NotProved, CurrentRefused:
+		return text + ", so Oracle may have ended password logins"
+	}
+	return text
+}
 
 // FailureAdvice returns the end of an error or warning about a rotation that failed: the command for the next step, with shell.AnyMount for
 // the mount. It returns "" if no command helps. The directory is the one that sets the password, if any.

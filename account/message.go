@@ -18,13 +18,14 @@ type messageInput struct {
 	record  Record
 	verdict Verdict
 	now     time.Time
+	unused  bool   // see Snapshot.PasswordUnused
 	current string // the pair's current user, if the diagnosis is about its standby and that is known
 }
 
 // inputFor returns the facts for a verdict about the password or the token.
 func inputFor(s Snapshot, v Verdict, now time.Time) messageInput {
 	s = s.asOf(now)
-	t := messageInput{Snapshot: s, record: s.Current(), verdict: v, now: now}
+	t := messageInput{Snapshot: s, record: s.Current(), verdict: v, now: now, unused: s.PasswordUnused(now)}
 	if v.byToken {
 		t.record = s.TokenRecord()
 	}
@@ -32,13 +33,20 @@ func inputFor(s Snapshot, v Verdict, now time.Time) messageInput {
 }
 
 // repair is like ofReason, but its action is one that the guard allows and Oracle may accept.
-func (t messageInput) repair() diagnosis { return t.withoutFutileLogin(t.unblocked(t.ofReason())) }
+func (t messageInput) repair() diagnosis {
+	d := t.ofReason()
+	repaired := t.withoutFutileLogin(t.unblocked(d))
+	if t.prefersRetirement() {
+		return t.retired(d).note(t.keepNote(repaired))
+	}
+	return t.withDeadline(repaired)
+}
 
 // diagnose returns the diagnosis of an integration: that of its reason, and what else a person has to know.
 func (t messageInput) diagnose() diagnosis {
 	d := t.withDoubts(t.repair().affecting(t.effect()))
 	d.others = t.otherWarnings()
-	return t.withDirectory(d.note(t.standbyExpiryNote(), t.tokenNote(), t.deadlineNote())).note(t.podReleaseNote(), t.overtakenNote()).withRole(t.Mount)
+	return t.withDirectory(d.note(t.standbyExpiryNote(), t.tokenNote())).note(t.podReleaseNote(), t.overtakenNote()).withRole(t.Mount)
 }
 
 // overtakenNote returns the cause of a problem with a module or the host, if the verdict shows an expiry or an imminent lock instead.
@@ -70,6 +78,7 @@ func (t messageInput) withDoubts(d diagnosis) diagnosis {
 // The causes and steps for an account whose failed logins have used up all attempts but one.
 const (
 	lastAttemptCause = "One more failed login locks the account."
+	mayLockCaution   = "After the failed logins of applications, a wrong password would lock the account, so test it in Fusion first."
 	inARowCause      = "Four logins have failed or got no response, and a fifth may lock the account."
 	inARowStep       = "Unlock the account or sign in once with the right password, then confirm that to the engine."
 )
@@ -85,7 +94,7 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 		return t.inARow(d)
 	case !t.Ledger.ReleaseMayLock(t.Policy.Limits) || t.Ledger.AnyPending():
 	default:
-		return d.caution("After the failed logins of applications, a wrong password would lock the account, so test it in Fusion first.")
+		return d.caution(mayLockCaution)
 	}
 
 	return d
@@ -107,7 +116,7 @@ func (t messageInput) inARow(d diagnosis) diagnosis {
 	switch {
 	case t.passwordEnded():
 		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).caution(inARowCause)
-	case t.record.Login == LoginRefused && !t.managed() && !t.verdict.byToken:
+	case t.record.Login == LoginRefused && !t.managed() && !t.verdict.byToken && !t.tokenAwaitsTest():
 		return t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset)).caution(inARowCause)
 	}
 	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).caution(inARowCause)
@@ -119,33 +128,23 @@ func (s Snapshot) pauseText() string {
 	return fmt.Sprintf("Paused until %s: %s.", clock.Stamp(s.Integration.PausedUntil), s.Integration.PauseReason)
 }
 
-// deadlineNote returns a hint that Oracle may have ended password logins. The hint applies if a login is refused after
-// password_end_date and the integration has no signer.
-func (t messageInput) deadlineNote() string {
-	refused := t.verdict.Reason == ReasonRefused || t.verdict.Reason == ReasonWrongPassword
-	mayHaveEnded := t.pastPasswordsEnd(t.now) && !t.othersLoggedIn()
-	if !refused || t.Token != nil || !mayHaveEnded {
-		return ""
-	}
-	return fmt.Sprintf("password_end_date (%s) has passed: if Oracle has ended password logins, no password helps, "+
-		"and the integration needs a signer.", t.PasswordsEnd.Format(time.DateOnly))
-}
-
 // podReleaseNote names the command that resumes logins for all users of a pod, if this user's logins wait for an operator.
 func (t messageInput) podReleaseNote() string {
 	outage := slices.Contains([]Reason{ReasonRefused, ReasonLoginUnanswered, ReasonTokenRefused}, t.verdict.Reason)
-	if !outage || !t.heldIndefinitely(t.now) {
+	if !outage || !t.heldIndefinitely(t.now) || t.PasswordLoginsEnded() {
 		return ""
 	}
 	return orRun("If the whole pod had an outage that is over",
 		t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL), countReset))
 }
 
+// scheduledStep is the step for a password or token that the guard allows a check to verify.
+const scheduledStep = "The next scheduled check verifies it, or you can check it now."
+
 // neverChecked returns the diagnosis for a password or token that has not been verified.
 func (t messageInput) neverChecked() diagnosis {
-	const scheduled = "The next scheduled check verifies it, or you can check it now."
 	if t.verdict.byToken {
-		return because("Access by tokens has not been verified yet.").do(scheduled, t.checkCommand())
+		return t.tokenNeverChecked()
 	}
 	if expiredByAge := t.verdict.Raised; expiredByAge { // see expiredUnchecked
 		expired := because("This password has not been verified yet, and by its age it expired on " + clock.Stamp(t.Expiry()) + ".")
@@ -165,7 +164,7 @@ func (t messageInput) neverChecked() diagnosis {
 	person := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now)
 	switch {
 	case engine.Denial == lockout.Allowed, engine.Denial == lockout.DenyInFlight:
-		return d.do(scheduled, t.checkCommand())
+		return d.do(scheduledStep, t.checkCommand())
 	case engine.Denial == lockout.DenyUnable: // the directory's other problems have reasons of their own
 		return t.noSuchUser().after(d.causes[0])
 	case engine.Until.IsZero():
@@ -191,14 +190,14 @@ func (t messageInput) refused() diagnosis {
 		return because(t.rejects()+".").do("A rotation is replacing that password, so wait for its result.", "")
 	}
 
-	if t.pointsToSignOnPolicy() {
+	if t.pointsToSignOnPolicy() && !t.PasswordLoginsMayHaveEnded(t.now) {
 		d := because(t.rejects() + ", but the directory counted no failed login, which points to an outage, location-based access " +
 			"or a second factor (MFA).")
 		return t.unexplained(d).note(t.otherPasswordsNote(false))
 	}
 
 	d := because(t.rejects() + ".")
-	if t.quote() != "" { // Oracle's words take the place of the guesses
+	if t.quote() != "" || t.PasswordLoginsMayHaveEnded(t.now) { // Oracle's words or the deadline take the place of the guesses
 		return t.unexplained(d).note(t.otherPasswordsNote(false))
 	}
 

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -32,18 +33,19 @@ func (t messageInput) byHand(d diagnosis, steps, action string) diagnosis {
 		return d.do(sentence(steps), action)
 	}
 
-	restart := "Update applications that keep a copy, and start none before the engine has logged in"
+	step := sentence(t.stopPrograms() + ", " + steps)
 	switch {
-	case strings.Contains(action, withoutLogin):
-		restart += t.unlockLag()
+	case strings.Contains(action, withoutLogin): // no login shows when Oracle accepts the password, so the wait belongs to the step
+		d = t.whileStopped(d, steps, action).then("Before that, update applications that keep a copy.")
 	case t.domainShowsNoCause():
-		restart = "Start them when the engine has logged in"
+		d = d.do(step, action).then("Start them when the engine has logged in.")
 	default:
-		restart = Paragraph(t.unlockWait(), restart)
+		d = d.do(Paragraph(step, t.unlockWait()), action).
+			then("Update applications that keep a copy, and start none before the engine has logged in.")
 	}
 
 	d.mayBeLock = t.record.Login == LoginRefused && !t.passwordEnded()
-	return t.orGuided(d.do(sentence(t.stopPrograms()+", "+steps)+" "+restart+".", action))
+	return t.orGuided(d)
 }
 
 // withChangeByHandInTime is like byHand, for a password that still works, so that nobody has to unlock the user.
@@ -58,8 +60,7 @@ func (t messageInput) withChangeByHandInTime(d diagnosis) diagnosis {
 // orGuided returns d with change-password in place of its step, unless that command would decline, or would stop applications that
 // may work.
 func (t messageInput) orGuided(d diagnosis) diagnosis {
-	onlyTokensUsed := t.TokensInUse(t.now) && !inUse(t.Usage.Password, t.now)
-	if t.changeApplies() && !onlyTokensUsed && !t.domainShowsNoCause() {
+	if t.changeApplies() && !t.unused && !t.domainShowsNoCause() {
 		d.guided = t.Mount.ChangePassword(t.Integration.Name)
 	}
 	return d
@@ -100,10 +101,18 @@ func (t messageInput) domainShowsNoCause() bool {
 
 // stopPrograms returns the clause with which a repair begins.
 func (t messageInput) stopPrograms() string {
-	if t.refusalUnexplained() {
-		return "stop all applications whose logins fail"
+	if t.unused || t.refusalUnexplained() {
+		return t.stopFailing()
 	}
 	return "stop all applications that use " + t.Integration.Username
+}
+
+// stopFailing is like stopPrograms, if some applications may still work. Those that read tokens cause no lock.
+func (t messageInput) stopFailing() string {
+	if t.unused {
+		return "stop applications that still send the password"
+	}
+	return "stop all applications whose logins fail"
 }
 
 // unlockStep returns the step for an account that programs may have locked with a password that has ended.
@@ -179,6 +188,9 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	if rotates && t.Ledger.ShowsLockedOrInactive() {
 		return t.whileStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
 	}
+	if d.action == target.releaseFromZero() && t.Ledger.ShowsLockedOrInactive() {
+		return t.whileStopped(d, t.unlockStep()+"and run a check, which shows the next step", t.checkCommand())
+	}
 	if until, lags := t.Ledger.LagsUntil(t.Policy.Limits, t.now); lags {
 		return t.whileStopped(d, t.unlockAfterRelease()+"wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
 	}
@@ -215,7 +227,16 @@ func (t messageInput) disabled() diagnosis {
 	t.Integration.Disabled = false
 	password := inputFor(t.Snapshot, judgePassword(t.Snapshot, t.now), t.now)
 	if password.record.Login != LoginAccepted || t.PasswordState(t.now) != PasswordUsable {
-		return password.repair().after(storeFirst).note(orRun("To enable it when the login works", enable))
+		return t.whileDisabled(password.repair(), storeFirst).note(orRun("To enable it when the login works", enable))
 	}
 	return because(cause+".").do("If the password was changed in Fusion, store the new one first; when it is safe, enable the integration.", enable)
+}
+
+// whileDisabled returns the repair d of a disabled integration's password, after a cause that the message must keep.
+func (t messageInput) whileDisabled(d diagnosis, cause string) diagnosis {
+	d = d.after(cause).note(d.ifEnded)
+	d.risks++
+	d.ifEnded = ""
+	d.action = cmp.Or(d.action, t.checkCommand())
+	return d
 }

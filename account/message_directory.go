@@ -2,7 +2,6 @@ package account
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -122,13 +121,13 @@ func directoryRefused(d Directory, h Health, hold lockout.Hold, detail string) d
 		note(orRun("To store another one", d.target().storeFile()))
 }
 
-// orDirectoryRemoved returns diagnosed with a step that begins with the repair for a pod without password logins, if the directory's
+// orDirectoryRemoved returns diagnosed with the repair for a pod without password logins, if the directory's
 // own logins may fail for that reason.
 func orDirectoryRemoved(diagnosed diagnosis, d Directory, state DirectoryState) diagnosis {
 	loginsFail := (state == DirectoryHeld || state == DirectoryRejected) && !d.Rotating
 	if loginsFail && d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
-		diagnosed.step = "If Oracle has ended password logins, remove this directory from its integrations, or use the type identity_domain. " +
-			"Otherwise, " + strings.ToLower(diagnosed.step)
+		diagnosed.ifEnded = "If Oracle has ended password logins, remove this directory from its integrations, and delete it."
+		return diagnosed.note("A directory of the type identity_domain needs no password.")
 	}
 	return diagnosed
 }

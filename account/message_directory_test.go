@@ -12,7 +12,6 @@ import (
 
 func TestRemovingDirectoryIsAlternativeToItsRepair(t *testing.T) {
 	t.Parallel()
-	const maxWords = 70
 	for _, state := range []account.DirectoryState{account.DirectoryRejected, account.DirectoryUnreachable} {
 		for _, refusals := range []int{2, lockout.MaxInARow} {
 			s := snapshotWith(changes{withRefusals(refusals)})
@@ -20,9 +19,9 @@ func TestRemovingDirectoryIsAlternativeToItsRepair(t *testing.T) {
 			health := account.Health{State: state, Detail: "HTTP 401"}
 
 			message := account.DirectoryStatusOf(d, health, s.Ledger, s.Policy, accounttest.Start.Add(account.Day)).Message
-			_, rest, _ := strings.Cut(message, "remove this directory")
-			if !strings.Contains(rest, "Otherwise") || len(strings.Fields(message)) > maxWords {
-				t.Errorf("%s after %d refusals: got %q, want two alternatives in at most %d words", state, refusals, message, maxWords)
+			_, rest, _ := strings.Cut(message, "delete it")
+			if !strings.Contains(rest, "Otherwise") || accounttest.Words(message) > accounttest.MaxWords {
+				t.Errorf("%s after %d refusals: got %q, want two alternatives in at most %d words", state, refusals, message, accounttest.MaxWords)
 			}
 		}
 	}

@@ -97,6 +97,10 @@ func (t messageInput) setBySomebodyElse() diagnosis {
 }
 
 func (t messageInput) wrongPassword() diagnosis {
+	if t.PasswordLoginsMayHaveEnded(t.now) {
+		return t.refused()
+	}
+
 	d := because(t.rejects() + ", and the directory shows no other problem, so the password is probably wrong.")
 	return t.unexplained(d).note(t.otherPasswordsNote(false), lookAlikeNote)
 }

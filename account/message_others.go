@@ -41,6 +41,8 @@ func (t messageInput) inBrief() string {
 		return "The engine's logins are on hold"
 	case ReasonUnverified, ReasonUnconfirmed:
 		return "A rotation is unfinished"
+	case ReasonHostNotAllowed:
+		return "The host is missing from allowed_hosts"
 	case ReasonModuleForbidden:
 		return "A privilege is missing for the module " + modulesIn(t.record.Modules, oracle.NoPrivilege)
 	case ReasonModuleMissing:

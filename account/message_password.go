@@ -21,7 +21,7 @@ import (
 //	is refused for no known reason        release the hold                           ask for the valid password
 //
 // A managed pair is rotated in each case, because that changes only the standby. For an exception, see swapMayHarm. Any other pair is
-// rotated for an expiry, once no copy uses its standby.
+// rotated for an expiry, once no copy uses its standby. Two rules precede this table: see message_unused.go and message_deadline.go.
 
 // managed reports whether applications are known to follow rotations, because those are scheduled, have happened before, or swap a pair.
 func (s Snapshot) managed() bool {
@@ -30,54 +30,58 @@ func (s Snapshot) managed() bool {
 }
 
 // canRotate reports whether a requested rotation can replace the password. A user that sets its own needs the old one to work.
-func (s Snapshot) canRotate() bool {
-	return s.Integration.rotatable() && (s.Integration.Rotation.Method == MethodDirectory || s.Current().Login == LoginAccepted)
+func (t messageInput) canRotate() bool {
+	r := t.Integration.Rotation
+	if t.rotationFutile(t.now) && r.Phase != PhaseUnverified { // a rotation that has begun must still be finished
+		return false
+	}
+	return t.Integration.rotatable() && (r.Method == MethodDirectory || t.Current().Login == LoginAccepted)
 }
 
 // prefersRotation reports whether a rotation is the repair for a password that has to be replaced.
-func (s Snapshot) prefersRotation() bool {
-	r := s.Integration.Rotation
+func (t messageInput) prefersRotation() bool {
+	r := t.Integration.Rotation
 	if r.Phase == PhaseUnverified { // no password can be stored before that rotation is finished
-		return s.canRotate()
+		return t.canRotate()
 	}
-	return s.canRotate() && s.managed() && r.Error != PolicyRefused
+	return t.canRotate() && t.managed() && r.Error != PolicyRefused
 }
 
 // rotated returns d with a rotation as its action, or with the repair that must precede one.
-func (s Snapshot) rotated(d diagnosis, step string) diagnosis {
-	i := s.Integration
-	record := s.Current()
-	switch lacking := s.StandbyLacks(); {
+func (t messageInput) rotated(d diagnosis, step string) diagnosis {
+	i := t.Integration
+	record := t.Current()
+	switch lacking := t.StandbyLacks(); {
 	case i.DirectoryState == DirectoryRejected || i.DirectoryState == DirectoryForbidden:
 		return d.do(fmt.Sprintf("Repair the directory %s first, so that it can set a new password.", i.Directory),
-			s.Mount.Read("directories/"+i.Directory))
-	case s.Standby != nil && i.Rotation.Phase == PhaseUnverified:
+			t.Mount.Read("directories/"+i.Directory))
+	case t.Standby != nil && i.Rotation.Phase == PhaseUnverified:
 		step = "Finish the rotation that has begun, because no password can be stored before it ends."
 	case len(lacking) > 0:
-		return s.standbyLacking(d, lacking)
+		return t.standbyLacking(d, lacking)
 	case record.Login == LoginAccepted && record.Failures > 0:
-		return d.do("Check it again when the pod responds, because no login could verify a rotation now.", s.checkCommand())
+		return d.do("Check it again when the pod responds, because no login could verify a rotation now.", t.checkCommand())
 	}
 
-	return s.standbyRepaired(d.do(step, s.rotateCommand()))
+	return t.standbyRepaired(d.do(step, t.rotateCommand()))
 }
 
 // orRotated returns d with a rotation as another repair, if one is possible.
-func (s Snapshot) orRotated(d diagnosis) diagnosis {
-	return s.orRotatedIf(d, "To let the engine set a new password")
+func (t messageInput) orRotated(d diagnosis) diagnosis {
+	return t.orRotatedIf(d, "To let the engine set a new password")
 }
 
 // orRotatedIf is like orRotated, and offers the rotation under the given condition.
-func (s Snapshot) orRotatedIf(d diagnosis, condition string) diagnosis {
-	if !s.canRotate() {
+func (t messageInput) orRotatedIf(d diagnosis, condition string) diagnosis {
+	if !t.canRotate() {
 		return d
 	}
 
 	ended := "the old one"
-	if s.Integration.Rotation.Pair {
+	if t.Integration.Rotation.Pair {
 		ended = "the standby's password"
 	}
-	return d.note(orRun(condition+", after which applications with a copy of "+ended+" fail", s.rotateCommand()))
+	return d.note(orRun(condition+", after which applications with a copy of "+ended+" fail", t.rotateCommand()))
 }
 
 // ifUnknown is the condition for rotating a password that somebody else may have set.
@@ -134,9 +138,12 @@ func (t messageInput) changedElsewhere(d diagnosis) diagnosis {
 // A release with a wrong password costs two of the account's attempts, so it is the action only if nobody else should set passwords.
 func (t messageInput) unexplained(d diagnosis) diagnosis {
 	first := "unlock or activate the user if necessary, and "
-	if t.domainShowsNoCause() {
+	switch standby := t.Integration.Rotation.Standby; {
+	case t.domainShowsNoCause() && standby: // no application has to be stopped either
+		first = ""
+	case t.domainShowsNoCause():
 		first = "and "
-	} else if t.Integration.Rotation.Standby && t.Policy.UnlockDelay > 0 { // the steps for a standby do not end in unlockLag
+	case standby && t.Policy.UnlockDelay > 0: // the steps for a standby do not end in unlockLag
 		first = "unlock or activate the user if necessary, wait " + formatDuration(t.Policy.UnlockDelay) + " after an unlock, and "
 	}
 
@@ -162,15 +169,25 @@ func (t messageInput) askForPassword(d diagnosis, first string) diagnosis {
 
 // afterRelease returns d with the next repair in place of its guessed causes, if a release has not helped a managed integration.
 func (t messageInput) afterRelease(d diagnosis) diagnosis {
-	if !t.managed() || t.record.Login != LoginRefused || !t.Ledger.RefusedAfterRelease(t.Policy.Limits) {
+	stillRefused := t.record.Login == LoginRefused && t.Ledger.RefusedAfterRelease(t.Policy.Limits)
+	if !t.managed() || !stillRefused {
 		return d
 	}
+
 	lastResort := "set one in Fusion first"
 	if t.canRotate() {
 		lastResort = "request a rotation"
 	}
-	return d.after("Oracle still rejects " + t.Integration.Username + ". If applications fail too, " +
-		"store the valid password; if nobody knows it, " + lastResort + ".")
+	cause := "Oracle still rejects " + t.Integration.Username + "."
+	next := "If applications fail too, store the valid password; if nobody knows it, " + lastResort + "."
+	if !t.rotationFutile(t.now) {
+		return d.after(cause + " " + next)
+	}
+
+	// The move to tokens has to come first, because it ends no valid password.
+	step, rest, _ := strings.Cut(d.step, ". ")
+	d.step = Paragraph(strings.TrimSuffix(step, ".")+".", next, rest)
+	return d.after(cause)
 }
 
 // swapMayHarm reports whether a rotation of a pair can harm applications for which this account's password still works. They may hold
@@ -183,8 +200,8 @@ func (t messageInput) swapMayHarm() bool {
 }
 
 // orSetOne returns the end of a step that asks for a password which nobody may know. It returns "" if a warning offers a rotation.
-func (s Snapshot) orSetOne() string {
-	if s.canRotate() {
+func (t messageInput) orSetOne() string {
+	if t.canRotate() {
 		return ""
 	}
 	return "; if nobody knows it, set one in Fusion first"
@@ -279,7 +296,7 @@ func (t messageInput) renewedInTime(d diagnosis) diagnosis {
 }
 
 // retried returns d with the reason why the last rotation failed, and the way to repeat it.
-func (s Snapshot) retried(d diagnosis) diagnosis {
-	d.causes = []string{strings.Join(d.causes, " ") + " The last rotation failed, because " + RotationErrorText(s.Integration) + "."}
-	return s.rotated(d, "Solve that, then rotate the password.")
+func (t messageInput) retried(d diagnosis) diagnosis {
+	d.causes = []string{strings.Join(d.causes, " ") + " The last rotation failed, because " + RotationErrorText(t.Integration) + "."}
+	return t.rotated(d, "Solve that, then rotate the password.")
 }

@@ -36,7 +36,7 @@ func (t messageInput) effect() string {
 	case ReasonPasswordsEnded:
 		return "Applications that read the password cannot log in."
 	case ReasonPasswordTrouble:
-		return "Applications still work, because they have read only tokens in the last 35 days."
+		return "Applications still work, because they read only tokens."
 	case ReasonTokenTrouble:
 		return "Applications still work by password, but tokens fail."
 	case ReasonSigner, ReasonSignerDisabled:

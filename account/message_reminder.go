@@ -21,6 +21,8 @@ type Renewal struct {
 
 	CanRotate bool
 	Managed   bool
+	Unused    bool // see Snapshot.PasswordUnused
+	Retirable bool // the password is unused, and retiring it is the repair
 	// Unguided is set if change-password does not help, because a rotation is unfinished or applications read only tokens.
 	Unguided bool
 }
@@ -38,7 +40,7 @@ func (r Renewal) Advice() Advice {
 	pair := r.StandbyUsername != ""
 
 	// The steps and commands below need only these fields of a snapshot.
-	t := messageInput{Snapshot: Snapshot{Mount: r.Mount}}
+	t := messageInput{Snapshot: Snapshot{Mount: r.Mount}, unused: r.Unused}
 	t.Integration = Integration{
 		Name:     r.Name,
 		Username: r.Username,
@@ -54,6 +56,8 @@ func (r Renewal) Advice() Advice {
 	}
 
 	switch {
+	case r.Retirable:
+		d = t.retired(d)
 	case r.CanRotate && r.Managed:
 		d = d.do("Rotate it before that date.", t.rotateCommand())
 	case r.CanRotate && pair: // No schedule rotates it, so programs may have their own copies of the login.

@@ -53,7 +53,7 @@ func (t messageInput) unverified() diagnosis {
 
 	step := tryText(t.Snapshot, t.now)
 	if r := t.Integration.Rotation; !r.Served && !r.propagating() && !r.Pair {
-		step = "Stop all applications whose logins fail until the engine has logged in. " + step
+		step = Paragraph(sentence(t.stopFailing()+" until the engine has logged in"), step)
 		d = d.note(orRun("If applications still get in after some minutes, which shows that Oracle changed nothing",
 			t.target().reconcile("action=use_current")))
 	}

@@ -5,7 +5,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // ofTokenReason is like ofAccountReason, for the reasons of an integration that has a signer.
@@ -49,77 +48,33 @@ func (t messageInput) signer() signerInput {
 func (t messageInput) tokenDenied() diagnosis {
 	step := "Check that the user is in that domain with the same spelling, active and not locked. If so, check the signer."
 	if !t.Integration.NoPassword {
-		step += " Before an unlock, stop all applications whose logins fail until the engine has logged in."
+		step += " Before an unlock, " + t.stopFailing() + " until the engine has logged in."
 	}
 	return because(fmt.Sprintf("The identity domain issues no token for %s (%s).", t.Integration.Username, t.record.CauseDetail)).
 		do(step, t.checkCommand()).
 		note("The engine tries again an hour after each rejection.")
 }
 
-// unusedPassword returns the diagnosis for a password that does not work, but that applications no longer read.
-func (t messageInput) unusedPassword() diagnosis {
-	return inputFor(t.Snapshot, judgePassword(t.Snapshot, t.now), t.now).ofReason().
-		note(orRun("If no application needs the password any more", removalCommand(t.Snapshot)))
-}
-
-// passwordsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, a changed
-// password is more likely than the end of password logins.
-func (t messageInput) passwordsEnded() diagnosis {
-	cause := t.rejects() + ", but accepts its token, so "
-	d := t.changedElsewhere(because(cause + "probably somebody set another password.").note(t.moveNote()))
-	if t.pastPasswordsEnd(t.now) || t.newPasswordRefused() {
-		d = t.orRotated(because(cause+"Oracle has probably ended password logins here.").
-			do(fmt.Sprintf("Let applications read %s, then remove the password.", t.tokenPath()), removalCommand(t.Snapshot)).
-			note(t.onlyThisUserNote()))
+// tokenNeverChecked returns the diagnosis for a token that no check has sent to the pod.
+func (t messageInput) tokenNeverChecked() diagnosis {
+	d := because("Access by tokens has not been verified yet.")
+	if t.tokenAwaitsTest() {
+		return d.caution(inARowCause).do(t.resetForToken(), t.target().releaseFromZero())
 	}
+	return d.do(scheduledStep, t.checkCommand())
+}
 
-	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.EngineBudgetSpent(t.Policy.Limits) {
-		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
+// tokenAwaitsTest reports whether no token has reached the pod, and the guard allows none before Oracle's count of failed logins is reset.
+func (t messageInput) tokenAwaitsTest() bool {
+	return t.Token != nil && t.TokenRecord().Login == LoginNever && lockout.AllowToken(t.Ledger, t.now).Denial == lockout.DenyInARow
+}
+
+// resetForToken returns the step that lets the engine send a token after lockout.MaxInARow failures.
+func (t messageInput) resetForToken() string {
+	if t.Integration.NoPassword {
+		return "Unlock the user in Fusion if necessary, and confirm that to the engine."
 	}
-	return d.note(t.otherPasswordsNote(false))
-}
-
-// onlyThisUserNote returns the repair for a password that is rejected although the pod still has password logins.
-func (t messageInput) onlyThisUserNote() string {
-	repair := t.byHand(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFile())
-	return Paragraph("If other users still log in by password, only this one needs a repair.", repair.step,
-		orRun("To store the password", repair.action))
-}
-
-func (s Snapshot) tokenPath() string { return s.Mount.Path("token/" + s.Integration.Name) }
-
-// moveNote returns the advice to use tokens in place of the password.
-func (s Snapshot) moveNote() string {
-	return orRun("If Oracle has ended password logins, let applications read "+s.tokenPath()+"; when they do", removalCommand(s))
-}
-
-// newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.
-func (s Snapshot) newPasswordRefused() bool {
-	r := s.Integration.Rotation
-	return len(s.Ledger.Rejections) > 1 || r.Refusals > 0 || r.Error == NotProved
-}
-
-// tokenNote returns moveNote if tokens work and Oracle refused even a new password, whatever the apparent cause.
-func (t messageInput) tokenNote() string {
-	v := t.verdict
-	otherPasswordProblem := v.critical() && !v.byToken && v.Reason != ReasonPasswordsEnded
-	if !otherPasswordProblem || !t.newPasswordRefused() || t.TokenRecord().Login != LoginAccepted {
-		return ""
-	}
-	return t.moveNote()
-}
-
-// removalCommand returns the command that makes an integration token-only. If the integration has a fusion directory, the command
-// detaches it too, because that kind of directory depends on password logins.
-func removalCommand(s Snapshot) string {
-	fields := []string{"password=null"}
-	if s.Standby != nil {
-		fields = append(fields, "standby_username=null", "standby_password=null")
-	}
-	if s.Integration.DirectoryKind == oracle.FusionDirectory {
-		fields = append(fields, "directory=null")
-	}
-	return s.Mount.Patch(s.target().entry, fields...)
+	return sentence(t.stopFailing() + ", " + resetCount + ", and confirm that to the engine")
 }
 
 // tokenRefused returns the diagnosis for a token that the pod refused, with the way to resume token checks.

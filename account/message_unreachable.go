@@ -21,7 +21,9 @@ func (t messageInput) noAnswer() diagnosis {
 			note(orRun("To permit that move as an administrator", permit), orRun("To carry it out", t.Mount.Write("move/"+name)))
 	}
 
-	if denial := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now).Denial; denial == lockout.DenyWaits || denial == lockout.DenyUnanswered {
+	// Checks of a token resume without a release, which would send the password.
+	denial := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now).Denial
+	if !t.verdict.byToken && (denial == lockout.DenyWaits || denial == lockout.DenyUnanswered) {
 		return d.do(d.step+" When it responds, release the hold, because the engine does not log in by itself.", t.target().release())
 	}
 	return d

@@ -56,6 +56,9 @@ func (s Snapshot) RotationBlocked(now time.Time) string {
 	if !due || !blocked {
 		return ""
 	}
+	if s.rotationFutile(now) {
+		return "not rotated: " + s.FailureText(NotOwnPassword, now)
+	}
 	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword) + " with `" + s.rotateCommand() + "`"
 }
 

@@ -1,10 +1,12 @@
 package account
 
 import (
+	"cmp"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // PasswordLoginsEnded reports whether Oracle seems to have turned off password logins: it refuses the user's password, accepts the user's
@@ -26,7 +28,7 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 		return false
 	case s.Ledger.AwaitsRetry(s.Policy.Limits): // Oracle may still refuse the password because of a lock that has just ended
 		return false
-	case s.pastPasswordsEnd(s.TokenRecord().LastSuccess): // the date outweighs the weaker explanations below
+	case s.PastPasswordsEnd(s.TokenRecord().LastSuccess): // the date outweighs the weaker explanations below
 		return true
 	case s.storedRecord().UserRefused: // tokens failed along with the password, which points to the account
 		return false
@@ -35,14 +37,64 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 	return !s.expired(refusal.last)
 }
 
+// PasswordLoginsMayHaveEnded reports whether the end of password logins may be why Oracle rejects a user who has no signer. Without a
+// token, only password_end_date points to that cause.
+func (s Snapshot) PasswordLoginsMayHaveEnded(now time.Time) bool {
+	return s.Token == nil && s.rejectedPastDeadline(now)
+}
+
+// rotationFutile reports whether Oracle would probably reject a new password too. If tokens fail as well, the user is the likelier cause.
+func (s Snapshot) rotationFutile(now time.Time) bool {
+	if s.PastPasswordsEnd(now) && s.PasswordLoginsEnded() {
+		return true
+	}
+	return (s.Token == nil || s.TokenRecord().Login == LoginAccepted) && s.rejectedPastDeadline(now)
+}
+
+// rejectedPastDeadline reports whether password_end_date has been reached, Oracle rejects the stored password or that of an unfinished
+// rotation, and nothing points to another cause.
+func (s Snapshot) rejectedPastDeadline(now time.Time) bool {
+	if !s.PastPasswordsEnd(now) {
+		return false
+	}
+
+	r := s.Integration.Rotation
+	rejected := s
+	switch {
+	case s.Refusal().Refused:
+	case r.Refusals > 0:
+		rejected = s.rotating()
+	default:
+		return false
+	}
+
+	// The logins of a rotation are not charged to the stored password.
+	l := rejected.asOf(now).Ledger
+	since := cmp.Or(rejected.Refusal().first, lockout.HoldOf(l, s.Policy.Limits, now).Since)
+	setByRotation := rejected.Integration.Rotation.Standby == r.Pair && (r.Refusals > 0 || r.Error == NotProved)
+	switch {
+	case !l.RefusedSince(l.Lifted): // an unlock has followed the rejection
+		return false
+	case l.ShowsProblem(), rejected.setElsewhere() && !setByRotation: // the directory explains it
+		return false
+	}
+	return !s.PodLogin.After(since) && !rejected.directoryLoggedInAfter(since)
+}
+
+// directoryLoggedInAfter reports whether a fusion directory, which logs in by password, has looked the user up after the given time.
+func (s Snapshot) directoryLoggedInAfter(at time.Time) bool {
+	_, observed, _ := s.UserStatus()
+	return s.Integration.DirectoryKind == oracle.FusionDirectory && observed.After(at)
+}
+
 // tokenWorkedAround reports whether a token worked after the given time, or shortly before it with no refusal since.
 func (s Snapshot) tokenWorkedAround(at time.Time) bool {
 	token := s.TokenRecord()
 	return token.LastSuccess.After(at) || (token.Login == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetry)))
 }
 
-// pastPasswordsEnd reports whether password_end_date had been reached at the given time.
-func (s Snapshot) pastPasswordsEnd(at time.Time) bool {
+// PastPasswordsEnd reports whether password_end_date had been reached at the given time.
+func (s Snapshot) PastPasswordsEnd(at time.Time) bool {
 	return !s.PasswordsEnd.IsZero() && !at.Before(s.PasswordsEnd)
 }
 

@@ -122,9 +122,12 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 		instants = append(instants, s.NextRotation(now).Add(LateAfter+time.Second))
 	}
 
-	// The severity of a credential's problem depends on whether that credential is still in use.
-	if s.Access() == AccessBoth && v.Severity != SeverityOK {
+	// The status says whether the password is in use, and the severity of a credential's problem depends on that.
+	if s.Access() == AccessBoth {
 		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow))
+	}
+	if s.Ledger.Refusals() > 0 { // the advice for a rejection changes at the deadline
+		instants = append(instants, s.PasswordsEnd)
 	}
 
 	future := slices.DeleteFunc(instants, func(at time.Time) bool { return !at.After(now) })

@@ -33,8 +33,11 @@ type Snapshot struct {
 	Mount    shell.Mount // for commands in advice; see At
 }
 
-// Usage is when applications last asked for the password and for a token.
-type Usage struct{ Password, Token time.Time }
+// Usage describes the reads of an integration that has both a password and a signer.
+type Usage struct {
+	Password, Token time.Time // when applications last asked for the password and for a token
+	Since           time.Time // when the recording of reads began
+}
 
 // UsageWindow is how long a credential counts as in use after a read. It covers monthly jobs.
 const UsageWindow = 35 * Day
@@ -43,6 +46,12 @@ func inUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.
 
 // TokensInUse reports whether an application has read a token within UsageWindow.
 func (s Snapshot) TokensInUse(now time.Time) bool { return inUse(s.Usage.Token, now) }
+
+// PasswordUnused reports whether applications have read tokens within UsageWindow, but not the stored password. Any other stored password
+// is needed, because an application may have a copy.
+func (s Snapshot) PasswordUnused(now time.Time) bool {
+	return s.Access() == AccessBoth && s.TokensInUse(now) && !inUse(s.Usage.Password, now)
+}
 
 // Current returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
 // results that belong to the previous password. It adds a Refusal that the record lacks, unless a rotation still has to decide about it.

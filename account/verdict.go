@@ -282,9 +282,8 @@ func (a assessment) tokenLeftToOutage() bool {
 func (a assessment) tokensReplacePassword() bool {
 	passwordStates := []State{StateRejected, StateExpired, StateExpiring, StateMustChange, StateUnchecked}
 	onlyPassword := slices.Contains(passwordStates, a.password.State)
-	onlyTokensUsed := a.tokensUsed() && !inUse(a.Usage.Password, a.now)
 	tokensWork := a.TokenRecord().Login == LoginAccepted && !a.token.critical()
-	return onlyPassword && onlyTokensUsed && tokensWork
+	return onlyPassword && a.PasswordUnused(a.now) && tokensWork
 }
 
 // TokenVerdict returns the verdict for token access, which uses the same states as password access.

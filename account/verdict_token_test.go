@@ -281,7 +281,7 @@ func TestUnlockAfterDeniedTokenStopsApplicationsWithPassword(t *testing.T) {
 	t.Parallel()
 	for hasPassword, access := range map[bool]accounttest.Change{true: accounttest.WithToken(tokenDenied), false: accounttest.TokenOnly(tokenDenied)} {
 		v := account.Judge(snapshotWith(changes{access, tokensRead}), accounttest.Start.Add(account.Day))
-		if v.Reason != account.ReasonTokenDenied || strings.Contains(v.Message, "stop all applications") != hasPassword {
+		if v.Reason != account.ReasonTokenDenied || strings.Contains(v.Message, "stop applications") != hasPassword {
 			t.Errorf("got %s: %s; want the applications stopped: %t", v.Reason, v.Message, hasPassword)
 		}
 	}

@@ -149,10 +149,14 @@ func TestRejectedDirectoryNamesTheEndOfPasswordLogins(t *testing.T) {
 		m.Write(map[string]any{"directory": "d", "password": "Wrong-Horse-2", "verify_connection": false})
 		m.Check()
 
-		message, _ := m.Read("directories/d")["message"].(string)
+		status := m.Read("directories/d")
 
-		if got := strings.Contains(message, "identity_domain"); got != want {
-			t.Errorf("with the end on %s, naming the other type is %t, want %t, in: %s", endDate, got, want, message)
+		message, _ := status["message"].(string)
+		if got := strings.Contains(message, "delete it"); got != want {
+			t.Errorf("with the end on %s, advising the deletion is %t, want %t, in: %s", endDate, got, want, message)
+		}
+		if advice := mounttest.AdviceOf(status); strings.Contains(advice, "identity_domain") != want {
+			t.Errorf("with the end on %s, naming the other type is %t, want %t, in: %s", endDate, !want, want, advice)
 		}
 	}
 }

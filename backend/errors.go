@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
@@ -64,7 +65,7 @@ func checkEnabled(ref store.Reference, disabled bool) error {
 
 // notRotatedError returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
 // notRotatedError returns nil if the password changed or may have changed.
-func notRotatedError(owner account.Owner, i account.Integration, outcome rotation.Outcome) error {
+func notRotatedError(owner account.Owner, s account.Snapshot, outcome rotation.Outcome) error {
 	if !outcome.Error.ChangedNothing() {
 		return nil
 	}
@@ -72,12 +73,12 @@ func notRotatedError(owner account.Owner, i account.Integration, outcome rotatio
 		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
 	}
 
-	words := account.WithDetail(account.RefusedToRotate(i, outcome.Error), outcome.Detail)
+	words := account.WithDetail(s.FailureText(outcome.Error, time.Now()), outcome.Detail)
 	if outcome.Denial != lockout.Allowed {
 		words += "; no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}
 
-	words += owner.FailureAdvice(outcome.Error, i.Directory)
+	words += owner.FailureAdvice(outcome.Error, s.Integration.Directory)
 	return &usererror.Error{
 		Code:      usererror.RotationFailed,
 		Text:      "nothing was rotated: " + words,

@@ -62,7 +62,8 @@ func configFields() map[string]*framework.FieldSchema {
 		"password_end_date": {
 			Type: framework.TypeString,
 			Description: "The deadline for the move to tokens. The default, 2027-03-31, " +
-				"is reported and not confirmed by Oracle. Empty for none. The status page and alerts count the days until then.",
+				"is reported and not confirmed by Oracle. Empty for none. The agent warns of it for 60 days. " +
+				"From that day on, the advice for a rejected password leads to tokens.",
 		},
 	}
 }

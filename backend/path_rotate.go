@@ -75,7 +75,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	if get(req.fields, "dry_run", false) {
 		outcome, err := b.engine.PlanRotation(ctx, owner)
-		if err := cmp.Or(err, notRotatedError(owner, snapshot.Integration, outcome)); err != nil {
+		if err := cmp.Or(err, notRotatedError(owner, snapshot, outcome)); err != nil {
 			return nil, err
 		}
 		answer, err := b.statusOf(req)
@@ -105,7 +105,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 
 	// A rotation that is over and has changed nothing is an error. Any other result is a status with warnings.
 	if after, _ := b.cache.Snapshot(req.name); !alreadyRunning && after.Integration.Rotation.Phase == account.PhaseIdle {
-		if err := notRotatedError(owner, after.Integration, outcome); err != nil {
+		if err := notRotatedError(owner, after, outcome); err != nil {
 			return nil, err
 		}
 	}
@@ -155,7 +155,7 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 	case errors.Is(rotateErr, rotation.ErrRunning):
 		answer.AddWarning("a rotation is already running, so no second one was started")
 	case outcome.Error != account.NoFailure:
-		why := account.RefusedToRotate(snapshot.Integration, outcome.Error)
+		why := snapshot.FailureText(outcome.Error, time.Now())
 		setButUntested := phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0
 		if setButUntested {
 			why = "Oracle reported that it set the new password, but no login could test it"

@@ -73,7 +73,7 @@ func TestNoProblemHidesAWorseOne(t *testing.T) {
 	j := judge{t: t, mount: mounttest.NewMount(t), seen: map[string]sight{}}
 	used := map[string]bool{}
 	found := map[string][]string{}
-	for kind, healthy := range kindsOfIntegration() {
+	for kind, healthy := range kindsOfIntegration().healthy() {
 		possible := slices.DeleteFunc(problems(), func(p problem) bool { return p.needs != nil && !p.needs(healthy) })
 		for _, h := range j.hidings(kind, possible) {
 			excepted := false
@@ -198,10 +198,7 @@ func (j judge) see(kind string, with []problem) sight {
 	if known, found := j.seen[key]; found {
 		return known
 	}
-	s := kindsOfIntegration()[kind]
-	for _, p := range with {
-		p.apply(&s)
-	}
+	s := kindsOfIntegration().with(kind, with...)
 
 	data, err := json.Marshal(backend.StatusOf(j.mount.Backend, s, judged))
 	mounttest.Must(j.t, err)

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file lists the problems and the kinds of integration that problem_pairs_test.go combines.
+// This file lists the problems and the kinds of integration that problem_pairs_test.go and advice_combinations_test.go combine.
 
 // judged is the time at which the problems hold.
 var judged = accounttest.Start.Add(3 * time.Hour)
@@ -34,35 +34,53 @@ func hasBoth(s account.Snapshot) bool     { return hasPassword(s) && hasDomain(s
 func isPair(s account.Snapshot) bool      { return s.Standby != nil }
 func isSingle(s account.Snapshot) bool    { return hasBoth(s) && !isPair(s) }
 
-// kindsOfIntegration returns a healthy integration of each kind, by name.
-func kindsOfIntegration() map[string]account.Snapshot {
-	domain := func(s *account.Snapshot) {
-		accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = new(90 * account.Day) }))(s)
-		s.Integration.Rotation = account.RotationStatus{Method: account.MethodDirectory, Phase: account.PhaseIdle, KnownUser: true, LoggedIn: true}
-		s.Integration.BecameCurrent = accounttest.Start
-	}
+// A kinds value holds the changes that make each kind of integration, by its name.
+type kinds map[string][]accounttest.Change
 
-	reads := func(usage account.Usage) accounttest.Change { return func(s *account.Snapshot) { s.Usage = usage } }
-	schedule := func(s *account.Snapshot) { s.Policy.RotateBeforeExpiry = 5 * account.Day }
-	kinds := map[string]account.Snapshot{}
-	for name, changes := range map[string][]accounttest.Change{
+// healthy returns a healthy integration of each kind, by name.
+func (k kinds) healthy() map[string]account.Snapshot {
+	all := map[string]account.Snapshot{}
+	for name := range k {
+		all[name] = k.with(name)
+	}
+	return all
+}
+
+// with returns an integration of the named kind that has the given problems.
+func (k kinds) with(name string, problems ...problem) account.Snapshot {
+	s := accounttest.Snapshot()
+	for _, change := range k[name] {
+		change(&s)
+	}
+	for _, p := range problems {
+		p.apply(&s)
+	}
+	return s
+}
+
+func withDomain(s *account.Snapshot) {
+	accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = new(90 * account.Day) }))(s)
+	s.Integration.Rotation = account.RotationStatus{Method: account.MethodDirectory, Phase: account.PhaseIdle, KnownUser: true, LoggedIn: true}
+	s.Integration.BecameCurrent = accounttest.Start
+}
+
+func withSchedule(s *account.Snapshot) { s.Policy.RotateBeforeExpiry = 5 * account.Day }
+
+func withReads(usage account.Usage) accounttest.Change {
+	return func(s *account.Snapshot) { s.Usage = usage }
+}
+
+func kindsOfIntegration() kinds {
+	return kinds{
 		"password":      nil,
-		"domain":        {domain},
-		"schedule":      {domain, schedule},
-		"pair":          {domain, schedule, accounttest.BesideStandby(domain, schedule)},
-		"unused tokens": {domain, accounttest.WithToken(), reads(account.Usage{Password: judged})},
-		"used tokens":   {domain, accounttest.WithToken(), reads(account.Usage{Password: judged, Token: judged})},
-		"moved":         {domain, accounttest.WithToken(), reads(account.Usage{Token: judged})},
-		"tokens":        {domain, accounttest.TokenOnly()},
-	} {
-		s := accounttest.Snapshot()
-		for _, change := range changes {
-			change(&s)
-		}
-		kinds[name] = s
+		"domain":        {withDomain},
+		"schedule":      {withDomain, withSchedule},
+		"pair":          {withDomain, withSchedule, accounttest.BesideStandby(withDomain, withSchedule)},
+		"unused tokens": {withDomain, accounttest.WithToken(), withReads(account.Usage{Password: judged})},
+		"used tokens":   {withDomain, accounttest.WithToken(), withReads(account.Usage{Password: judged, Token: judged})},
+		"moved":         {withDomain, accounttest.WithToken(), withReads(account.Usage{Token: judged})},
+		"tokens":        {withDomain, accounttest.TokenOnly()},
 	}
-
-	return kinds
 }
 
 func problems() []problem {

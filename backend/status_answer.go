@@ -47,6 +47,12 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if !snapshot.Integration.NoPassword {
 		data["password_replaced"] = snapshot.ReplacedInOracle()
 	}
+	if snapshot.PasswordUnused(now) {
+		data["password_unused"] = true
+	}
+	if snapshot.PasswordLoginsMayHaveEnded(now) {
+		data["password_logins_may_have_ended"] = true
+	}
 	if entry.NoAutoRotate {
 		data["auto_rotate"] = false
 	}
@@ -156,7 +162,7 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	r := s.Integration.Rotation
 	data["rotation_phase"] = string(r.Phase)
 	if r.Error != account.NoFailure {
-		data["last_rotation_error"] = string(r.Error) + ": " + account.RotationErrorText(s.Integration)
+		data["last_rotation_error"] = string(r.Error) + ": " + account.WithDetail(s.FailureText(r.Error, now), r.Detail)
 	}
 
 	// The rotation's warnings follow those that addAdvice has added.

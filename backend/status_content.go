@@ -40,6 +40,10 @@ func statusContent() map[string]*framework.FieldSchema {
 		"oracle_message":   textField("With password_refused: the text with which Oracle explained its 401, which message quotes. Absent if there was none."),
 		"password_replaced": boolField("True if the directory shows that somebody has set a newer password than the stored one. " +
 			"Absent if no password is stored."),
+		"password_unused": boolField("True if applications have read tokens in the last 35 days, but not the stored password. " +
+			"Absent otherwise, as for a password that is still needed."),
+		"password_logins_may_have_ended": boolField("True if Oracle rejects a user without a signer, password_end_date has been reached, " +
+			"and neither a directory nor another user's login points to another cause. Absent otherwise."),
 		"refused_logins": int64Field("Failed logins of the engine in a row since the last successful one. About five are assumed to lock the account."),
 		"directory_view": mapField("Last report of the directory: " +
 			"observed_time, active, locked, expired, must_change, password_set_time, login_attempts and more. Unknown values are absent."),

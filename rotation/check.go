@@ -89,8 +89,10 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	entry, _ := e.cache.EntryOf(name)
 	defer e.store.TryPinPods(ctx, entry.Directory) // a login of this check may show the directory's first pod
 
+	// A release tests an untested token first, because its rejected password could use up the last attempt that the guard allows.
 	wholeIntegration := options.Side == ""
-	byToken := entry.Signer != "" && (wholeIntegration || entry.NoPassword)
+	releasesToken := options.Side == account.SideCurrent && e.tokenUntested(name)
+	byToken := entry.Signer != "" && (wholeIntegration || entry.NoPassword || releasesToken)
 	byPassword := !byToken || e.checksPassword(name, options)
 	pair := entry.Standby != nil && wholeIntegration
 
@@ -129,11 +131,17 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	// The pod may accept tokens again if its outage has just ended, or if an operator releases a hold, which sets options.Side.
 	after, _ := e.cache.Snapshot(name)
 	outageEnded := before.TokenSharesOutage() && after.Current().LastSuccess.After(before.Current().LastSuccess)
-	released := options.Side == account.SideCurrent && after.TokenRecord().Login == account.LoginRefused
+	released := options.Side == account.SideCurrent && !byToken && after.TokenRecord().Login == account.LoginRefused
 	if outageEnded || released {
 		_, err = e.tokenChecker.checkToken(ctx, name, options)
 	}
 	return decision, err
+}
+
+// tokenUntested reports whether no check of the integration's token has had a result.
+func (e *Engine) tokenUntested(name string) bool {
+	snapshot, _ := e.cache.Snapshot(name)
+	return snapshot.TokenRecord().LastCheck.IsZero()
 }
 
 // checksPassword reports whether the password must be checked in addition to the token.

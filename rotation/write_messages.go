@@ -48,13 +48,14 @@ func (w *Writer) denialText(name string, i account.Integration, d lockout.Decisi
 	return owner.Denied(d, side)
 }
 
-// loginError returns an error unless Oracle accepted the login.
-func loginError(verification account.Verification, policy account.Policy, serverURL string) error {
+// loginError returns an error unless Oracle accepted the login. The snapshot is that of the entry to store.
+func loginError(verification account.Verification, s account.Snapshot) error {
+	serverURL := s.Integration.ServerURL
 	f := verification.Findings
 	switch f.Login {
 	case oracle.LoginAccepted:
 	case oracle.LoginRefused:
-		return errRejected(verification, policy)
+		return errRejected(verification, s)
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered,
 			"nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
@@ -68,8 +69,9 @@ func loginError(verification account.Verification, policy account.Policy, server
 }
 
 // errRejected returns the error for a login that Oracle has rejected. It guesses the cause only if nothing shows one.
-func errRejected(verification account.Verification, policy account.Policy) error {
+func errRejected(verification account.Verification, s account.Snapshot) error {
 	now := time.Now()
+	policy := s.Policy
 	ledger := verification.Ledger
 	failures := lockout.HoldOf(ledger, policy.Limits, now).Refused + ledger.ReaderFailures // Oracle counts those of applications too
 	risk := fmt.Sprintf("about five failed logins lock it (%d so far)", failures)
@@ -81,6 +83,8 @@ func errRejected(verification account.Verification, policy account.Policy) error
 	case lags:
 		cause = account.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
 		step = "If the password is right, store it with verify_connection=false, which spares the account: " + risk
+	case s.Token == nil && s.PastPasswordsEnd(now) && !ledger.ShowsProblem():
+		cause = account.Paragraph(quote, "The password may be wrong.", account.DeadlineAdvice)
 	case quote != "" || ledger.ShowsLockedOrInactive():
 		step += ". After an unlock, wait an hour"
 	case cause == "":

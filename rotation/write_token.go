@@ -3,6 +3,7 @@ package rotation
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -53,6 +54,8 @@ func (w *Writer) verifyToken(ctx context.Context, name string, entry store.Integ
 	switch {
 	case usererror.Is(verified.err), errors.As(verified.err, new(tokens.PacedError)):
 		return nil, verified.err
+	case verified.decision.Denial != lockout.Allowed:
+		return nil, w.errTokenHeld(usererror.Unreachable, name, entry, verified.decision)
 	case verified.refusal != oracle.NotRefused:
 		return nil, usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): "+
 			"check that the user is in that domain, active and with the same spelling, and run `vault read MOUNT/signers/%s`",
@@ -134,8 +137,20 @@ func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight || password == LoginRequired {
 		return nil
 	}
-	return usererror.New(usererror.LoginHeld, "nothing was stored, because the user's token could not be tested: %s",
-		w.denialText(name, entry.ToAccount(name), decision, false))
+	return w.errTokenHeld(usererror.LoginHeld, name, entry, decision)
+}
+
+// errTokenHeld returns the error for a write whose token the guard does not allow.
+func (w *Writer) errTokenHeld(code usererror.Code, name string, entry store.IntegrationEntry, d lockout.Decision) error {
+	stored, _ := w.cache.EntryOf(name)
+	side := account.SideCurrent
+	if stored.Standby != nil && stored.Swapped().Account() == entry.Account() {
+		side = account.SideStandby
+	}
+
+	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+	return usererror.New(code, "nothing was stored, because the user's token could not be tested: %s",
+		owner.DeniedToken(d, side, slices.Contains(stored.Accounts(), entry.Account())))
 }
 
 // after returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old results stay.

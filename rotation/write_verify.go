@@ -226,8 +226,7 @@ func (w *Writer) verifyAccount(
 			w.denialText(p.Name, integration, verification.Decision, newPassword))
 	}
 
-	policy, _ := w.cache.Policy(p.Entry.Policy)
-	if err := loginError(verification, policy, p.Entry.ServerURL); err != nil {
+	if err := loginError(verification, w.cache.SnapshotWith(p.Name, p.Entry)); err != nil {
 		return &verification, err
 	}
 

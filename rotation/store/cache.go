@@ -9,7 +9,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -191,6 +190,7 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 		HostAllowed:    oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL),
 		ConfigModified: c.config.Modified,
 		PasswordsEnd:   c.config.PasswordsEnd(),
+		PodLogin:       c.pods.last[entry.ServerURL],
 	}.ReservingLogin()
 }
 
@@ -295,41 +295,6 @@ func (c *Cache) DirectoryNames() []string {
 	return sortedKeys(c.directories)
 }
 
-// podLogins tracks password logins by pod. A successful login by any user shows that the pod still accepts passwords.
-type podLogins struct {
-	last  map[string]time.Time // the last successful login, by server URL
-	ended map[string]string    // the server URL of each integration with ReasonPasswordsEnded
-}
-
-func (p *podLogins) add(name string, k CachedIntegration) {
-	if p.last == nil {
-		p.last = map[string]time.Time{}
-		p.ended = map[string]string{}
-	}
-
-	pod := k.Entry.ServerURL
-	if !k.Entry.NoPassword {
-		p.last[pod] = clock.Later(p.last[pod], clock.Later(k.Record.LastSuccess, k.standby().LastSuccess))
-	}
-
-	delete(p.ended, name)
-	if k.Record.Reported.Reason == account.ReasonPasswordsEnded {
-		p.ended[name] = pod
-	}
-}
-
-// endedAt returns the integrations whose status says that the pod at serverURL no longer accepts passwords.
-func (c *Cache) endedAt(serverURL string) (names []string) {
-	c.mu.RLock()
-	defer c.mu.RUnlock()
-	for name, pod := range c.pods.ended {
-		if pod == serverURL {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
 // NamesWithToken returns the integrations that have a signer.
 func (c *Cache) NamesWithToken() []string {
 	return c.NamesWith(func(e IntegrationEntry) bool { return e.Signer != "" })
@@ -342,7 +307,6 @@ func (c *Cache) baseSnapshot(name string, k *CachedIntegration) account.Snapshot
 		snapshot.Standby = new(c.snapshotFor(k.Entry.standbyToAccount(name), k.Entry, k.standby()))
 	}
 	snapshot.Token = c.tokenAccess(name, *k)
-	snapshot.PodLogin = c.pods.last[k.Entry.ServerURL]
 	return snapshot
 }
 

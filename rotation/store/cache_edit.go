@@ -153,7 +153,7 @@ func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
 		k.Entry = k.Entry.withoutPassword()
 		k.revision = c.nextRevision(name)
 		c.integrations[name] = k
-		c.pods.add(name, k)
+		c.markChangedLocked(c.pods.add(name, k))
 		held := k.Entry.Accounts()
 		c.disown(name, before, held)
 

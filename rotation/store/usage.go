@@ -188,7 +188,11 @@ func (u *usage) lastReads(name string, stored checkResults) account.Usage {
 		last.Password = clock.Later(last.Password, r.last)
 		last.Token = clock.Later(last.Token, r.token)
 	}
-	return account.Usage{Password: last.Password.UTC().Truncate(time.Second), Token: last.Token.UTC().Truncate(time.Second)}
+	return account.Usage{
+		Password: last.Password.UTC().Truncate(time.Second),
+		Token:    last.Token.UTC().Truncate(time.Second),
+		Since:    stored.ReadsSince,
+	}
 }
 
 // RecordPasswordRead records that a client read the password. If the integration has a signer, the first read in 24 hours notifies
@@ -202,6 +206,7 @@ func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, 
 // RecordTokenRead records that an application asked for a token, whether or not it got one.
 func (s *Store) RecordTokenRead(name string) {
 	if s.cache.usage.recordTokenRead(name, time.Now()) {
+		s.cache.MarkChanged([]string{name}) // the password may have become unused
 		s.onChange(IntegrationRef(name))
 	}
 }

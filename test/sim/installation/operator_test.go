@@ -19,6 +19,7 @@ import (
 	"github.com/hashicorp/vault/api"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -79,14 +80,11 @@ func (w *world) readStatus(path string) (s status) {
 	if _, whole := mounttest.ParseCommand(s.Action); s.Action != "" && !whole && !s.guided() {
 		w.fail("guarantee 3: the action of %s cannot be pasted: %s", path, s.Action)
 	}
-	if len(strings.Fields(s.Message)) > maxWords {
-		w.fail("guarantee 3: the message of %s has more than %d words: %s", path, maxWords, s.Message)
+	if accounttest.Words(s.Message) > accounttest.MaxWords {
+		w.fail("guarantee 3: the message of %s has more than %d words: %s", path, accounttest.MaxWords, s.Message)
 	}
 	return s
 }
-
-// maxWords is the length of the longest message, which has two problems and steps by hand.
-const maxWords = 70
 
 func (s status) guided() bool {
 	return strings.HasPrefix(s.Action, "oracle-financials-agent change-password ")

@@ -1,0 +1,116 @@
+package account
+
+import (
+	"fmt"
+
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file words the advice for a pod that may have ended password logins. No password helps then, and a rotation would only end a valid
+// one, so the advice leads to tokens.
+
+// DeadlineAdvice precedes the usual repair for a user without a signer, if Snapshot.PasswordLoginsMayHaveEnded holds.
+const DeadlineAdvice = mayHaveEnded + "add a signer and use tokens."
+
+const mayHaveEnded = "Oracle may have ended password logins; if so, "
+
+// withDeadline returns d with the repair for the end of password logins before its own, if that may be the cause of the verdict.
+func (t messageInput) withDeadline(d diagnosis) diagnosis {
+	aboutRejection := t.verdict.State == StateRejected || t.verdict.State == StateExpired ||
+		t.verdict.Reason == ReasonUnverified || t.verdict.Reason == ReasonUnresolved
+	if !aboutRejection || t.verdict.byToken || !t.rotationFutile(t.now) {
+		return d
+	}
+
+	switch {
+	case t.Integration.Rotation.Standby: // its snapshot does not show whether the pair has a signer
+		d.ifEnded = mayHaveEnded + "only tokens help."
+	case t.Token == nil:
+		d.ifEnded = DeadlineAdvice
+		d = d.note("The deadline for tokens has passed, and no other user has logged in by password since the rejection.")
+	case t.verdict.Reason != ReasonPasswordsEnded:
+		d.ifEnded = mayHaveEnded + "use tokens and remove the password."
+	}
+	return d
+}
+
+// passwordsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, a changed
+// password is more likely than the end of password logins.
+func (t messageInput) passwordsEnded() diagnosis {
+	due := t.PasswordDueAt(t.now)
+	triesAgain := !due.IsZero() && !t.Ledger.EngineBudgetSpent(t.Policy.Limits)
+
+	cause := t.rejects() + ", but accepts its token, so "
+	d := t.changedElsewhere(because(cause + "probably somebody set another password.").note(t.moveNote()))
+	if t.PastPasswordsEnd(t.now) || t.newPasswordRefused() {
+		d = because(cause+"Oracle has probably ended password logins here.").
+			do(fmt.Sprintf("Let applications read %s, then remove the password.", t.tokenPath()), removalCommand(t.Snapshot))
+		if !triesAgain && inUse(t.Usage.Password, t.now) {
+			d = t.orReleased(d)
+		}
+		d = t.orRotated(d.note(t.onlyThisUserNote()))
+	}
+
+	if triesAgain {
+		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
+	}
+	return d.note(t.otherPasswordsNote(false))
+}
+
+// orReleased returns d with the release that tests a password which the engine no longer tries, because Oracle may accept it again.
+func (t messageInput) orReleased(d diagnosis) diagnosis {
+	d.step += " If Oracle accepts passwords again, release the account instead."
+
+	release := diagnosis{}.do("", t.target().release())
+	switch {
+	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow:
+		release = t.whileStopped(release, resetCount+", and confirm that to the engine", t.target().releaseFromZero())
+	case t.Ledger.ReleaseMayLock(t.Policy.Limits):
+		release.step = mayLockCaution
+	}
+	return d.note(release.offer("To release the account"))
+}
+
+// onlyThisUserNote returns the repair for a password that is rejected although the pod still has password logins.
+func (t messageInput) onlyThisUserNote() string {
+	repair := t.byHand(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFile())
+	return "If other users still log in by password, only this one needs a repair. " + repair.offer("To store the password")
+}
+
+func (s Snapshot) tokenPath() string { return s.Mount.Path("token/" + s.Integration.Name) }
+
+// moveNote returns the advice to use tokens in place of the password.
+func (s Snapshot) moveNote() string {
+	return orRun("If Oracle has ended password logins, let applications read "+s.tokenPath()+"; when they do", removalCommand(s))
+}
+
+// newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.
+func (s Snapshot) newPasswordRefused() bool {
+	r := s.Integration.Rotation
+	return len(s.Ledger.Rejections) > 1 || r.Refusals > 0 || r.Error == NotProved
+}
+
+// tokenNote returns moveNote if tokens work and Oracle refused even a new password, whatever the apparent cause.
+func (t messageInput) tokenNote() string {
+	v := t.verdict
+	otherPasswordProblem := v.critical() && !v.byToken && v.Reason != ReasonPasswordsEnded
+	if !otherPasswordProblem || !t.newPasswordRefused() || t.TokenRecord().Login != LoginAccepted {
+		return ""
+	}
+	return t.moveNote()
+}
+
+// removalCommand returns the command that makes an integration token-only. If the integration has a fusion directory, the command
+// detaches it too, because that kind of directory depends on password logins.
+func removalCommand(s Snapshot) string {
+	fields := []string{"password=null"}
+	if s.Standby != nil {
+		fields = append(fields, "standby_username=null", "standby_password=null")
+	}
+	if s.Integration.DirectoryKind == oracle.FusionDirectory {
+		fields = append(fields, "directory=null")
+	}
+	return s.Mount.Patch(s.target().entry, fields...)
+}

@@ -1,0 +1,49 @@
+package account
+
+import (
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+)
+
+// This file words the advice for a password that no application reads, because they read tokens. Its repair stops only applications
+// that send it; see stopPrograms. Where that is safe, the password is retired instead.
+
+// unusedPassword returns the diagnosis for a password that does not work, but that applications no longer read.
+func (t messageInput) unusedPassword() diagnosis {
+	return inputFor(t.Snapshot, judgePassword(t.Snapshot, t.now), t.now).ofReason().
+		note(orRun("If no application needs the password any more", t.retireCommand()))
+}
+
+// prefersRetirement reports whether removing the password is the repair. The engine must have recorded reads for long enough to know of a
+// monthly job, and must be able to verify a token first.
+func (t messageInput) prefersRetirement() bool {
+	endsWithPassword := []Reason{ReasonExpiring, ReasonPastMaxAge, ReasonPasswordTrouble, ReasonPasswordsEnded}
+	switch {
+	case !t.unused || !slices.Contains(endsWithPassword, t.verdict.Reason):
+		return false
+	case t.managed() || !t.changeApplies() || WatchedBriefly(t.Usage.Since, t.now):
+		return false
+	}
+
+	denial := lockout.AllowToken(t.Ledger, t.now).Denial
+	mayTest := denial == lockout.Allowed || denial == lockout.DenyInFlight
+	return mayTest && t.OpenedModule() && !judgeToken(t.Snapshot, t.now).critical()
+}
+
+// retired returns d with the removal of the password in place of every other repair.
+func (t messageInput) retired(d diagnosis) diagnosis {
+	d.notes = nil
+	return d.do("Retire the unused password, unless an application keeps a copy or reads it less than monthly.", t.retireCommand())
+}
+
+// keepNote offers the repair of a password that is not retired. It returns "" if the repair is a removal too.
+func (t messageInput) keepNote(repair diagnosis) string {
+	if repair.action == "" || repair.action == removalCommand(t.Snapshot) {
+		return ""
+	}
+	return "If an application still needs the password, " + clause(repair.offer("For that repair"))
+}
+
+// retireCommand returns the command that removes the password, unless an application has read it meanwhile.
+func (s Snapshot) retireCommand() string { return s.Mount.Write("retire/" + s.Integration.Name) }

@@ -1,0 +1,215 @@
+//go:build sim
+
+package backend_test
+
+import (
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file judges the advice for every kind of integration with up to three problems, by the rules in advice_rules_test.go. It reads
+// single messages. Whether the advice repairs is the subject of test/sim/installation and test/sim/inbox.
+
+const maxProblems = 3
+
+// sameAdvice lists the problems that are left out, because another one gets the same advice or a longer one.
+var sameAdvice = []string{"expires today", "no module left", "module fails", "certificate ends in two days"}
+
+func TestAdviceInCombinations(t *testing.T) {
+	t.Parallel()
+	for kind := range adviceKinds() {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			states := 0
+			breaches := map[string][]advised{}
+			for a := range statesOf(kind) {
+				states++
+				for rule, holds := range adviceRules {
+					if !holds(a) {
+						breaches[rule] = append(breaches[rule], a)
+					}
+				}
+			}
+
+			t.Logf("judged %d states", states)
+			for _, rule := range slices.Sorted(maps.Keys(breaches)) {
+				simplest := slices.MinFunc(breaches[rule], func(a, z advised) int { return len(a.problems) - len(z.problems) })
+				t.Errorf("%d states break the rule that %s, such as %s:\n%s", len(breaches[rule]), rule, simplest, simplest.all())
+			}
+		})
+	}
+}
+
+// An advised value is an integration with problems, and what its status advises.
+type advised struct {
+	account.Snapshot
+	account.Verdict
+	kind     string
+	problems []problem
+}
+
+func (a advised) String() string {
+	name := a.kind
+	for _, p := range a.problems {
+		name += ", " + p.name
+	}
+	if !a.PasswordsEnd.IsZero() {
+		name += ", after the deadline"
+	}
+	return fmt.Sprintf("%q (%s)", name, a.Reason)
+}
+
+// has reports whether one of the named problems holds.
+func (a advised) has(names ...string) bool {
+	return slices.ContainsFunc(a.problems, func(p problem) bool { return slices.Contains(names, p.name) })
+}
+
+// all returns the message, the action and the warnings.
+func (a advised) all() string {
+	return strings.Join(slices.Concat([]string{a.Message, a.Action}, a.Warnings), "\n")
+}
+
+// statesOf returns each combination of problems that a kind can have. Those with a rejected password come both before and after
+// password_end_date.
+func statesOf(kind string) iter.Seq[advised] {
+	all := adviceKinds()
+	healthy := all.with(kind)
+	possible := slices.DeleteFunc(slices.Concat(problems(), refusalProblems()), func(p problem) bool {
+		return slices.Contains(sameAdvice, p.name) || (p.needs != nil && !p.needs(healthy))
+	})
+
+	return func(yield func(advised) bool) {
+		for problems := range combinations(nil, possible) {
+			s := all.with(kind, problems...)
+			if !yield(advise(kind, problems, s)) {
+				return
+			}
+
+			rejected := slices.ContainsFunc(s.Accounts(), func(one account.Snapshot) bool { return one.Ledger.Refusals() > 0 })
+			if rejected && !yield(advise(kind, problems, afterDeadline(s))) {
+				return
+			}
+		}
+	}
+}
+
+// combinations returns chosen, alone and with further problems of other parts, up to maxProblems in all.
+func combinations(chosen, further []problem) iter.Seq[[]problem] {
+	return func(yield func([]problem) bool) {
+		if !yield(chosen) || len(chosen) == maxProblems {
+			return
+		}
+		for i, p := range further {
+			if slices.ContainsFunc(chosen, func(other problem) bool { return other.part == p.part }) {
+				continue
+			}
+			for more := range combinations(append(slices.Clip(chosen), p), further[i+1:]) {
+				if !yield(more) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func advise(kind string, problems []problem, s account.Snapshot) advised {
+	s = s.At("erp")
+	a := advised{Snapshot: s, Verdict: account.Judge(s, judged), kind: kind, problems: problems}
+	if blocked := s.RotationBlocked(judged); blocked != "" {
+		a.Warnings = append(a.Warnings, blocked)
+	}
+	return a
+}
+
+func afterDeadline(s account.Snapshot) account.Snapshot {
+	s.PasswordsEnd = accounttest.Start.Add(-account.Day)
+	if s.Standby != nil {
+		s.Standby = new(afterDeadline(*s.Standby))
+	}
+	return s
+}
+
+// adviceKinds returns kindsOfIntegration, and those that differ from them only in their advice.
+func adviceKinds() kinds {
+	loggedIn := func(s *account.Snapshot) {
+		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseIdle, KnownUser: true, LoggedIn: true}
+	}
+	fusion := func(s *account.Snapshot) {
+		withDomain(s)
+		s.Ledger.Observation.Status = accounttest.Uncounted(oracle.Yes)
+		s.Ledger.Observation.Observed = accounttest.Start // before any rejection
+		s.Integration.DirectoryKind = oracle.FusionDirectory
+	}
+	copies := func(s *account.Snapshot) { s.Integration.NoAutoRotate = true }
+	onlyTokensRead := withReads(account.Usage{Token: judged, Since: judged.Add(-account.UsageWindow)})
+	pair := accounttest.BesideStandby(withDomain, withSchedule)
+
+	all := kindsOfIntegration()
+	maps.Copy(all, kinds{
+		"fusion schedule":       {fusion, withSchedule},
+		"pair with copies":      {withDomain, copies, accounttest.BesideStandby(withDomain, copies)},
+		"moved pair":            {withDomain, withSchedule, pair, accounttest.WithToken(), onlyTokensRead},
+		"both without domain":   {loggedIn, accounttest.WithToken(), withReads(account.Usage{Password: judged, Token: judged})},
+		"moved long ago":        {withDomain, accounttest.WithToken(), onlyTokensRead},
+		"moved without domain":  {loggedIn, accounttest.WithToken(), onlyTokensRead},
+		"tokens without domain": {accounttest.TokenOnly()},
+	})
+	return all
+}
+
+// refusalProblems returns the problems that change the advice after a rejection, but no severity.
+func refusalProblems() []problem {
+	refused := accounttest.EngineRefused
+	byPerson := accounttest.PersonRefused
+	token := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Token: true}
+
+	return []problem{
+		{"refused twice", "login", hasPassword, charged(refused, refused)},
+		{"refused four times", "login", hasPassword, charged(refused, refused, byPerson, byPerson)},
+		{"release refused", "login", hasPassword, func(s *account.Snapshot) {
+			charged(refused, byPerson)(s)
+			s.Ledger.Lifted = judged
+			s.Ledger.Charges[len(s.Ledger.Charges)-1].Time = judged
+		}},
+		{"refused after a release", "login", hasPassword, func(s *account.Snapshot) {
+			charged(refused, byPerson, refused)(s)
+			s.Ledger.LagsOn = true
+		}},
+		{"replaced", "login", hasBoth, func(s *account.Snapshot) {
+			charged(refused)(s)
+			s.Ledger.Observation.Status.PasswordSet = judged.Add(-time.Hour / 2)
+		}},
+		{"new password refused", "rotation", hasBoth, func(s *account.Snapshot) {
+			rotationIn(account.PhaseUnverified, 0)(s)
+			s.Integration.Rotation.Refusals = 1
+			s.Integration.Rotation.RefusedAt = judged
+			rotated := s
+			if s.Standby != nil {
+				rotated = s.Standby
+			}
+			charged(lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, Other: true})(rotated)
+		}},
+		{"standby refused", "standby's login", isPair, ofStandby(charged(refused))},
+		{"others log in", "others", hasPassword, func(s *account.Snapshot) {
+			s.PodLogin = judged.Add(time.Second)
+			if s.Standby != nil {
+				s.Standby.PodLogin = s.PodLogin
+			}
+		}},
+		{"token untested", "token", hasSigner, func(s *account.Snapshot) { s.Token.Record = account.Record{} }},
+		{"four tokens refused", "token", hasSigner, func(s *account.Snapshot) {
+			charged(token, token, token, token)(s)
+			s.Token.Record = account.Record{}
+		}},
+	}
+}

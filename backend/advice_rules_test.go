@@ -1,0 +1,178 @@
+//go:build sim
+
+package backend_test
+
+import (
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file has the rules that all advice must follow. They are written from the guarantees, and not from the code that words advice.
+
+var adviceRules = map[string]func(advised) bool{
+	"a message is short": func(a advised) bool { return accounttest.Words(a.Message) <= accounttest.MaxWords },
+	"a message is whole sentences without a command": func(a advised) bool {
+		return strings.HasSuffix(a.Message, ".") && !strings.ContainsAny(a.Message, "`%") && !strings.Contains(a.all(), ". And ")
+	},
+	"each further warning has its own words, and the agent finds it": func(a advised) bool {
+		named := strings.Count(a.Message, " too.")
+		if named == 0 {
+			return true
+		}
+		_, found := account.CutOtherWarnings(a.Message)
+		return len(found) == named && !strings.Contains(a.Message, "The warning ")
+	},
+	"a critical status has an action": func(a advised) bool {
+		needsValue := a.Reason == account.ReasonNotSigned // only a person knows what the signer should allow
+		return a.Severity != account.SeverityCritical || a.Action != "" || needsValue
+	},
+
+	"an unlock or a new password begins with stopping the applications": func(a advised) bool {
+		before, changes := changesInFusion.before(a.Message)
+		ofStandby := strings.Contains(a.Message, "standby account")
+		return !changes || a.guided() || ofStandby || a.Integration.NoPassword || stops.in(before)
+	},
+	"readers of tokens are not stopped": func(a advised) bool {
+		return !a.unused() || (!stopsAll.in(a.all()) && !a.guided())
+	},
+	"a user with only tokens reads of no password": func(a advised) bool {
+		return !a.Integration.NoPassword || !ownPassword.in(a.all())
+	},
+	"change-password is advised only where it works, and named only where it is the action": func(a advised) bool {
+		r := a.Integration.Rotation
+		works := !a.Integration.NoPassword && !r.Pair && !r.Open()
+		return (works || !a.guided()) && strings.Contains(a.Message, "change-password") == a.guided()
+	},
+	"only a pair or a managed account is rotated": func(a advised) bool {
+		return !a.rotates() || a.Standby != nil || a.scheduled() || a.Integration.Rotation.Open()
+	},
+	"a disabled integration stores a changed password first": func(a advised) bool {
+		return !a.Integration.Disabled || a.Integration.NoPassword || storesFirst.in(a.Message)
+	},
+	"a rejected password is not just enabled": func(a advised) bool {
+		return !a.Refusal().Refused || !strings.Contains(a.Action, "integrations/gl disabled=false")
+	},
+
+	"no release sends a password that Oracle will reject": func(a advised) bool {
+		status, _ := a.Ledger.Evidence()
+		_, lags := a.Ledger.LagsUntil(a.Policy.Limits, judged)
+		ended := status.Expired == oracle.Yes || status.MustChange == oracle.Yes || a.ReplacedInOracle()
+		return !a.sendsPassword() || a.Barred() || (!lags && !ended && !a.Ledger.ShowsLockedOrInactive())
+	},
+	"no release locks the account without a warning": func(a advised) bool {
+		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.Action, "count_reset=true")
+		return !a.sendsPassword() || !a.Ledger.ReleaseMayLock(a.Policy.Limits) || warns
+	},
+	"no outage is repaired with a password after password logins have ended": func(a advised) bool {
+		return !a.PasswordLoginsEnded() || !a.sendsPassword()
+	},
+	"no check is advised that cannot test the token": func(a advised) bool {
+		blocked := lockout.AllowToken(a.Ledger, judged).Denial == lockout.DenyInARow
+		return !blocked || a.Reason != account.ReasonNeverChecked || !strings.Contains(a.Action, "/check/")
+	},
+
+	"after the deadline, a rejection names the end of password logins": func(a advised) bool {
+		aboutRejection := a.State == account.StateRejected || a.Reason == account.ReasonRefusedPastAge || a.Reason == account.ReasonUnverified
+		return !a.mayHaveEnded() || !aboutRejection || strings.Contains(a.Message, "ended password logins")
+	},
+	"after the deadline, a working token does not hide the end of password logins": func(a advised) bool {
+		tokenWorks := a.Token != nil && account.TokenVerdict(a.Snapshot, judged).Severity == account.SeverityOK
+		return !a.rejectedUnexplained() || !tokenWorks || a.State != account.StateRejected || strings.Contains(a.all(), "ended password logins")
+	},
+	"after the deadline, a rejection is not repaired by a rotation": func(a advised) bool {
+		ended := a.mayHaveEnded() || (a.PasswordLoginsEnded() && !a.PasswordsEnd.IsZero())
+		return !ended || a.Integration.Rotation.Open() || !offersRotation.in(a.all())
+	},
+	"after a rejected release, the advice names another repair than a release": func(a advised) bool {
+		stuck := a.has("refused after a release") && a.sendsPassword() && !a.Barred()
+		return !stuck || storesAnother.in(a.all())
+	},
+	"without a signer, nothing else names the end of password logins": func(a advised) bool {
+		return a.Token != nil || (!a.PasswordsEnd.IsZero() && !a.has("others log in")) || !strings.Contains(a.all(), "password logins")
+	},
+	"a password that is read but no longer tried can be released": func(a advised) bool {
+		givenUp := a.Reason == account.ReasonPasswordsEnded && !a.PasswordsEnd.IsZero() && a.Ledger.EngineBudgetSpent(a.Policy.Limits)
+		return !givenUp || a.Severity != account.SeverityCritical || a.Ledger.AtLastAttempt(judged) || strings.Contains(a.Message, "release")
+	},
+
+	"only an unused password is retired, after 35 days and while tokens work": func(a advised) bool {
+		return !a.retires() || a.mayRetire()
+	},
+	"such a password is retired, with a warning of copies": func(a advised) bool {
+		ofPassword := slices.Contains(passwordReasons, a.Reason)
+		return !ofPassword || !a.mayRetire() || (a.retires() && strings.Contains(a.Message, "copy"))
+	},
+}
+
+// A phrases value lists the ways in which advice says one thing, in lower case.
+type phrases []string
+
+// before returns the text before the first of the phrases, and reports whether there is one.
+func (p phrases) before(text string) (before string, found bool) {
+	before = strings.ToLower(text)
+	for _, phrase := range p {
+		if at := strings.Index(before, phrase); at >= 0 {
+			before = before[:at]
+			found = true
+		}
+	}
+	return before, found
+}
+
+func (p phrases) in(text string) bool {
+	_, found := p.before(text)
+	return found
+}
+
+var (
+	changesInFusion = phrases{"unlock the ", "unlock or ", "unlock api_", "activate the ", "activate or ", "password in fusion"}
+	stops           = phrases{"stop all applications", "stop applications", "stop the client"}
+	stopsAll        = phrases{"stop all"}
+	ownPassword     = phrases{"the password", "new password", "stored password", "valid password", "right password", "password="}
+	storesFirst     = phrases{"store any changed password before", "store the new one first"}
+	storesAnother   = phrases{"valid password", "another password is valid"}
+	offersRotation  = phrases{"/rotate/", "request a rotation", "rotate it", "rotate the password"}
+
+	// passwordReasons lists the reasons that removing the password ends.
+	passwordReasons = []account.Reason{
+		account.ReasonExpiring, account.ReasonPastMaxAge, account.ReasonPasswordTrouble, account.ReasonPasswordsEnded,
+	}
+)
+
+func (a advised) guided() bool  { return strings.Contains(a.Action, " change-password ") }
+func (a advised) rotates() bool { return strings.Contains(a.Action, "/rotate/") }
+func (a advised) retires() bool { return strings.Contains(a.Action, "/retire/") }
+
+func (a advised) scheduled() bool { return a.Policy.RotationKey() != "" && !a.Integration.NoAutoRotate }
+
+// sendsPassword reports whether the action logs in with the stored password of the current account.
+func (a advised) sendsPassword() bool {
+	return strings.Contains(a.Action, "reconcile/gl action=release") && !a.Integration.NoPassword
+}
+
+func (a advised) unused() bool { return strings.HasPrefix(a.kind, "moved") }
+
+func (a advised) mayRetire() bool {
+	a.Integration.Disabled = false // retire/ ignores it
+	token := account.TokenVerdict(a.Snapshot, judged)
+	tokensWork := a.OpenedModule() && token.Severity != account.SeverityCritical && lockout.AllowToken(a.Ledger, judged).Denial == lockout.Allowed
+	single := a.Standby == nil && !a.scheduled() && !a.Integration.Rotation.Open()
+	return a.unused() && single && tokensWork && !a.Usage.Since.IsZero()
+}
+
+func (a advised) mayHaveEnded() bool { return a.Token == nil && a.rejectedUnexplained() }
+
+// rejectedUnexplained reports whether Oracle has rejected the password after the deadline, and nothing points to another cause.
+func (a advised) rejectedUnexplained() bool {
+	rejected := a.has("refused", "refused twice", "refused four times", "release refused", "refused after a release", "new password refused")
+	explained := a.has("locked", "inactive", "must change", "expired early", "replaced", "just unlocked", "others log in")
+	if a.Standby != nil && a.has("new password refused") { // a rotation changes the standby
+		explained = explained || a.has("standby locked", "standby inactive")
+	}
+	return !a.PasswordsEnd.IsZero() && rejected && !explained
+}
