@@ -76,6 +76,7 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 	c.person.Step("1. Stop applications")
 	c.sayf("%s is the user %s on %s.", c.name, c.entry.Username, s.ServerURL)
 	c.sayf("Recent readers in Vault: %s.", readerNames(s.Usage.RecentReaders(c.now())))
+	c.sayDeadline()
 
 	if s.PasswordRefused {
 		c.sayf("Stop every application now, unless it uses the proxy: each login with the rejected password brings a lock closer.")
@@ -103,6 +104,13 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 		return nil, err
 	}
 	return c.withdraw, nil
+}
+
+// sayDeadline says that no password may help, if the status shows that.
+func (c *change) sayDeadline() {
+	if c.status.LoginsMayHaveEnded {
+		c.sayf("%s A new password would not help then, and would end a valid one.", account.DeadlineAdvice)
+	}
 }
 
 // openFusion comes before the integration is disabled, so that applications do not wait while the person looks for the screen.
@@ -135,6 +143,9 @@ func checkApplies(s estate.Status) error {
 	switch {
 	case s.Access == account.AccessToken:
 		return fmt.Errorf("%s has only tokens, and no password to change", s.Name)
+	case s.Standby != nil && s.LoginsMayHaveEnded:
+		return fmt.Errorf("%s is a pair, and Oracle may have ended password logins: for the next step, run `%s`",
+			s.Name, estate.Command("status", s.Mount, s.Name))
 	case s.Standby != nil:
 		return fmt.Errorf("%s is a pair, which needs no interruption: run `%s` instead", s.Name, estate.Command("rotate", s.Mount, s.Name))
 	case s.Phase != account.PhaseIdle:

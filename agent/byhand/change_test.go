@@ -242,3 +242,20 @@ func TestChangeRespectsOthers(t *testing.T) {
 		f.wantServed()
 	})
 }
+
+func TestChangeNamesTheEndOfPasswordLogins(t *testing.T) {
+	t.Parallel()
+	for date, want := range map[string]int{"2026-11-01": 2, "2027-03-31": 0} {
+		runTest(t, date, func(f *fixture) {
+			f.Put("config", fields{"password_end_date": date})
+			mounttest.Must(f.T, f.pod.SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
+			f.Put("check/gl", nil)
+
+			f.wantExit(2, "yes wait keep no quit")
+
+			if got := strings.Count(fmt.Sprint(f.screen), "ended password logins"); got != want {
+				f.T.Errorf("the command names the cause %d times, want %d: at its start and after the rejection", got, want)
+			}
+		})
+	}
+}

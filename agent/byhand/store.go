@@ -102,6 +102,7 @@ func (c *change) afterFailure(ctx context.Context, failure error) (step, error) 
 		c.noteRefusalOrLock()
 	}
 	if c.sawRefusalOrLock {
+		c.sayDeadline()
 		c.sayf(stopBeforeUnlock)
 		if dateAssumed {
 			c.setAt = time.Time{}

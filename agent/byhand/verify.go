@@ -91,6 +91,7 @@ func (c *change) verify(ctx context.Context, unlocked bool) (step, error) {
 		c.sayf("The password is not verified: %s", strings.Join(warnings, "; "))
 	default:
 		c.sayf("The login failed, and about five failed logins lock the account.")
+		c.sayDeadline()
 		c.sayf(stopBeforeUnlock)
 	}
 	return c.decide, nil

@@ -38,6 +38,8 @@ type Symptom struct {
 	LastLogin time.Time
 	// ReleaseRefused means that Oracle has rejected the login after a release too.
 	ReleaseRefused bool
+	// LoginsMayHaveEnded means that the end of password logins may explain the rejection.
+	LoginsMayHaveEnded bool
 	// OracleMessage is what Oracle has said about the rejection.
 	OracleMessage string
 }
@@ -55,11 +57,12 @@ type Kind struct {
 // Symptom returns the facts about the integration's problem.
 func (s Status) Symptom() Symptom {
 	symptom := Symptom{
-		Kind:           Kind{Mount: s.Mount, ServerURL: s.ServerURL, State: s.State, Severity: s.Severity, Reason: s.Reason},
-		Name:           s.Name,
-		Username:       s.Username,
-		ReleaseRefused: s.ReleaseRefused,
-		OracleMessage:  s.OracleMessage,
+		Kind:               Kind{Mount: s.Mount, ServerURL: s.ServerURL, State: s.State, Severity: s.Severity, Reason: s.Reason},
+		Name:               s.Name,
+		Username:           s.Username,
+		ReleaseRefused:     s.ReleaseRefused,
+		LoginsMayHaveEnded: s.LoginsMayHaveEnded,
+		OracleMessage:      s.OracleMessage,
 	}
 	if s.Reason == account.ReasonRotationStopped {
 		symptom.StoppedBy = s.RotationFailure()

@@ -74,6 +74,8 @@ func (s Status) Renewal(now time.Time) account.Renewal {
 		LoginWorks: s.State.LoginWorks() && s.Failures == 0,
 		CanRotate:  s.Directory != "" || s.NextRotation != nil,
 		Managed:    s.Managed(),
+		Unused:     s.PasswordUnused,
+		Retirable:  s.retirable(now),
 		Unguided:   s.RotationOpen() || onlyTokensRead,
 	}
 	if s.Expiry != nil {

@@ -53,6 +53,20 @@ func (u Usage) Brief(now time.Time) bool {
 	return since == nil || account.WatchedBriefly(*since, now)
 }
 
+// DeadlineNotice is how long before password_end_date people are warned of it. The Prometheus rules use the same value.
+const DeadlineNotice = 60 * account.Day
+
+// NeedsPassword reports whether applications may depend on the integration's password. One that is not read from Vault may have copies,
+// so it counts as needed until applications read tokens.
+func (s Status) NeedsPassword() bool { return s.Access != account.AccessToken && !s.PasswordUnused }
+
+// retirable reports whether the engine advises retiring the password in place of any repair.
+func (s Status) retirable(now time.Time) bool {
+	single := s.Standby == nil && !s.Managed() && !s.RotationOpen()
+	tokensWork := s.Token != nil && s.Token.LastSuccess != nil && s.Token.Severity != account.SeverityCritical
+	return s.PasswordUnused && single && tokensWork && !s.Usage.Brief(now)
+}
+
 // Step is the next action in an integration's migration from a password to tokens.
 type Step string
 

@@ -20,6 +20,9 @@ func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (account.Adv
 	}
 
 	advice, isRefusal := refusalAdvice(reason, first, c.Released(members))
+	if isRefusal && slices.ContainsFunc(members, func(s Symptom) bool { return s.LoginsMayHaveEnded }) {
+		advice.Message = deadlineMessage(advice.Action == releaseCommand(first))
+	}
 	advice.Message += quoteOf(members)
 	return advice, isRefusal
 }
@@ -46,11 +49,29 @@ func quoteOf(members []Symptom) (text string) {
 	return text
 }
 
+// shown ends the advice whose command shows the first integration.
+const shown = " For each of them, status NAME shows the next step."
+
+// releaseCommand returns the command that tests each user of a pod once. It leaves out paused integrations.
+func releaseCommand(s Symptom) string {
+	return shell.Mount(s.Mount).Write("release", "server_url="+shell.Pod(s.ServerURL))
+}
+
+// deadlineMessage returns the message for a pod that rejects several users after password_end_date. Its command releases the pod, or else
+// shows the first integration.
+func deadlineMessage(releases bool) string {
+	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod, and the deadline for tokens has passed. " +
+		account.DeadlineAdvice
+	if releases {
+		return opening + " Change no password yet. If it was an outage, test each user once when the pod accepts logins."
+	}
+	return opening + " Otherwise, look in Fusion for locks and changed passwords." + shown
+}
+
 // refusalAdvice returns the advice for a pod that rejects several users, and reports whether the reason is such a refusal.
 func refusalAdvice(reason account.Reason, first Symptom, released bool) (account.Advice, bool) {
-	const shown = " For each of them, status NAME shows the next step."
 	show := Command("status", first.Mount, first.Name)
-	release := shell.Mount(first.Mount).Write("release", "server_url="+shell.Pod(first.ServerURL)) // it leaves out paused integrations
+	release := releaseCommand(first)
 
 	switch reason { //nolint:exhaustive // the others concern one user, or the signer
 	case account.ReasonRefused, account.ReasonWrongPassword:

@@ -70,6 +70,9 @@ type Status struct {
 	Token  *Token         `json:"token"`  // nil if the integration has no signer
 	Usage  Usage          `json:"usage"`
 
+	PasswordUnused     bool `json:"password_unused"`                // see NeedsPassword
+	LoginsMayHaveEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
+
 	Standby *Status `json:"standby"` // the other account of a pair, or nil; only the fields about one account are set
 
 	Invalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle

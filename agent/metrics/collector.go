@@ -201,6 +201,9 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 	if status.Access != account.AccessToken {
 		s.timestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
 	}
+	if status.NeedsPassword() {
+		s.gauge(s.descs.needsPassword, 1, mount, name)
+	}
 
 	s.gauge(s.descs.held, boolValue(status.HeldAt(s.now)), mount, name)
 	for code, module := range status.Modules {

@@ -154,6 +154,7 @@ func TestScrapeHasEverySeries(t *testing.T) {
 		"credential_module_accessible{module=AP,mount=team/m,name=gl.prod}":                     "1",
 		"credential_module_accessible{module=AR,mount=team/m,name=gl.prod}":                     "0",
 		"credential_password_last_read_timestamp_seconds{mount=team/m,name=gl.prod}":            "7",
+		"credential_needs_password{mount=team/m,name=gl.prod}":                                  "1",
 		"credentials{access=password,mount=team/m}":                                             "0",
 		"credentials{access=token,mount=team/m}":                                                "0",
 		"credentials{access=both,mount=team/m}":                                                 "1",

@@ -14,7 +14,7 @@ type descs struct {
 
 	severity, signerSeverity, unenforced, rotationFailed, plannedChange, directoryExpiring, directoryExpiry *prometheus.Desc
 
-	access, passwordEnd, passwordRead, signer, signerExpiry, signerDue *prometheus.Desc
+	access, passwordEnd, passwordRead, needsPassword, signer, signerExpiry, signerDue *prometheus.Desc
 
 	sweepLag, sourceUp, notifications, pending, pendingSince, stored, tokenExpiry, reloaded, build *prometheus.Desc
 }
@@ -61,6 +61,8 @@ func newDescs() descs {
 			"Deadline for the move to tokens, from the mount's config. No series if no date is set.", "mount"),
 		passwordRead: desc("credential_password_last_read_timestamp_seconds",
 			"Time of the last read of the password, updated with each check. No series if no read is known or there is no password.", "mount", "name"),
+		needsPassword: desc("credential_needs_password",
+			"1 if a password is stored, unless applications have read only tokens in the last 35 days. No series otherwise.", "mount", "name"),
 		signer: desc("signer_state",
 			"1 for the current state of the signer, 0 for all others. All are 0 if the agent does not know the state.", "mount", "signer", "state"),
 		signerSeverity: desc("signer_severity",
@@ -95,7 +97,7 @@ func (d descs) all() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.module, d.directory,
 		d.severity, d.signerSeverity, d.unenforced, d.rotationFailed, d.plannedChange, d.directoryExpiring, d.directoryExpiry,
-		d.access, d.passwordEnd, d.passwordRead, d.signer, d.signerExpiry, d.signerDue,
+		d.access, d.passwordEnd, d.passwordRead, d.needsPassword, d.signer, d.signerExpiry, d.signerDue,
 		d.sweepLag, d.sourceUp, d.notifications, d.pending, d.pendingSince, d.stored, d.tokenExpiry, d.reloaded, d.build,
 	}
 }

@@ -45,7 +45,9 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 		States:     map[string]string{},
 		Pauses:     map[string]string{},
 		Passwords:  map[string]Password{},
+		OnlyTokens: map[string]bool{},
 		Namespaces: map[string]string{},
+		Deadlines:  map[string]time.Time{},
 	}
 
 	for _, mount := range snapshot.Mounts {
@@ -93,6 +95,7 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 		f.addUnreadableMount(mount, down, now)
 	}
 	f.addStorage(mount)
+	f.addDeadline(mount, now)
 
 	// The order matters. A failing signer is reported in place of its integrations, and an unreachable directory waits for the checks of
 	// the integrations on its host.

@@ -101,6 +101,8 @@ func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
 	renewal := s.Renewal(now)
 	switch {
+	case s.LoginsMayHaveEnded: // no new password may help
+		return s.Message, s.Action
 	case s.RotatesInTime(now): // nobody needs to act yet
 		return "Applications lose access if the next rotation fails. " + renewal.Cause() + " Vault is due to rotate it on " +
 			stamp(*s.NextRotation) + ".", ""

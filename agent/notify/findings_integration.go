@@ -21,6 +21,9 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 	if status.State == account.StatePaused {
 		f.Pauses[key] = status.Message
 	}
+	if status.Access == account.AccessToken {
+		f.OnlyTokens[key] = true
+	}
 
 	if mayBeUnreachable(status, now) {
 		failing.add(suspectedIncidentOf(key, status, now))

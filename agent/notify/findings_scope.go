@@ -19,6 +19,8 @@ func (f *Findings) within(s, last scope) Findings {
 	own.Expiries = filter(f.Expiries, func(e *Expiring) bool { return s[e.Key] })
 	own.RoleChanges = filter(f.RoleChanges, func(i *Incident) bool { return s.Includes(i.Mount, i.Name) })
 
+	own.Incidents = narrowDeadlines(own.Incidents, s)
+
 	// The advice about failing storage is from one integration's status, which may belong to another team.
 	for n := range own.Incidents {
 		if i := &own.Incidents[n]; i.Reason == string(account.ReasonStorageFailing) {

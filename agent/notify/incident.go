@@ -14,6 +14,7 @@ const (
 	StateSourceDown      = receiver.StateSourceDown // a mount cannot be read
 	StateSweepLate       = "sweep_late"             // a mount's scheduled work is overdue
 	StateMountEmpty      = "mount_empty"            // a mount has lost all its integrations
+	StatePasswordsEnding = "passwords_ending"       // a mount's password_end_date is near, and some of its passwords are needed
 	StateExpiry          = "expiry"                 // a password expires soon, and nothing else is wrong
 	StateRolesChanged    = "roles_changed"          // a user gained or lost roles in Oracle
 	StateReceiverFailing = "receiver_failing"       // notifications do not reach another receiver
@@ -36,7 +37,7 @@ type Incident struct {
 	URL      string // URL of the pod or identity domain
 	About    receiver.About
 	Expiry   *time.Time
-	Members  []Member // set for a group or an outage
+	Members  []Member // set for a group, an outage or the deadline
 	// Symptom is set for the problem of an integration.
 	Symptom estate.Symptom
 	// Groupable means that the incident may share one message with similar incidents.
@@ -163,8 +164,12 @@ type Findings struct {
 	Pauses map[string]string
 	// Passwords holds the dates of each password that Oracle will expire, by key.
 	Passwords map[string]Password
+	// OnlyTokens is the set of integrations that have no password.
+	OnlyTokens map[string]bool
 	// Namespaces holds the Vault namespace in which the agent reads each mount, by mount.
 	Namespaces map[string]string
+	// Deadlines holds the password_end_date of each mount that has one, by mount.
+	Deadlines map[string]time.Time
 
 	gathering []Incident // those of all teams that can share a cause
 	scope     scope      // nil unless the findings were narrowed for a receiver

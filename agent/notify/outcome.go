@@ -81,6 +81,8 @@ func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
 		return "", "Notifications reach the receiver again."
 	case !p.findings.Mounts[e.Mount]:
 		return receiver.Closed, "The agent does not monitor this mount any more, so it sends no further notifications about it."
+	case e.State == StatePasswordsEnding:
+		return p.deadlineOutcome(key, e)
 	case p.expiryReached(key, e):
 		return receiver.Closed, "The expiry date has been reached. If the password has expired, a separate notification says so."
 	case p.onlyOthersRecovered(key, e):
@@ -138,7 +140,10 @@ func (p *planner) recoveryText(subjects []string, e Entry) string {
 
 	aboutExpiry := e.isReminder() || e.State == string(account.StateExpiring)
 	over := "The problem (" + problemName(e.State, e.Reason) + ") is over"
+	hasPassword := func(key string) bool { return !p.findings.OnlyTokens[key] }
 	switch {
+	case aboutExpiry && !slices.ContainsFunc(subjects, hasPassword):
+		over = "The password was removed from Vault"
 	case aboutExpiry:
 		over = "The expiry date has changed"
 	case e.Reason == string(account.ReasonForeignFailures):

@@ -183,7 +183,7 @@ func (p *planner) awaitsRestOfPod(i Incident) bool {
 // followUp adds the message that is due for an announced incident, if any: one that names an outage's new members, or a reminder.
 func (p *planner) followUp(i Incident, e Entry) {
 	switch {
-	case p.namingDue(e, e.Affected, keysOf(i.Members)):
+	case i.State != StatePasswordsEnding && p.namingDue(e, e.Affected, keysOf(i.Members)):
 		p.announceMembers(i)
 	case e.Group != "":
 		// The group has the reminders.
@@ -201,6 +201,9 @@ func (p *planner) reminderDue(e Entry) bool {
 	interval := p.settings.RepeatInterval
 	if e.State == string(estate.SignerCertificateExpiring) && !e.isCritical() {
 		interval = max(interval, renewalInterval)
+	}
+	if e.State == StatePasswordsEnding {
+		interval = max(interval, deadlineInterval)
 	}
 	return p.settings.RepeatInterval > 0 && !p.quiet && elapsed(e.At, p.now) >= interval
 }

@@ -58,8 +58,6 @@ type readerLine struct {
 type readerID struct{ name, entity string }
 
 const (
-	// soonEnd is how far in advance the page warns of the deadline for password logins. The Prometheus alerts use the same period.
-	soonEnd = 60 * account.Day
 	// The index page lists at most maxReaders clients that read passwords. It shows the first openReaders and collapses the rest.
 	openReaders = 8
 	maxReaders  = 200
@@ -121,7 +119,7 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	m.Readers = lines[:shown]
 	m.Folded = lines[shown:]
 	m.More = len(readers) - len(lines)
-	m.setDeadline(mounts, passwordsRead > 0, done == total, now)
+	m.setDeadline(mounts, now)
 	return &m
 }
 
@@ -205,22 +203,27 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 	return lines
 }
 
-// setDeadline sets End, EndTone and NoEnd from the earliest deadline for password logins on any mount.
-func (m *move) setDeadline(mounts []mountLine, passwordsRead, allMoved bool, now time.Time) {
-	var end time.Time
+// setDeadline sets End, EndTone and NoEnd from the earliest deadline for password logins. Mounts that still need a password come first.
+func (m *move) setDeadline(mounts []mountLine, now time.Time) {
+	var first, firstNeeded *time.Time
 	for _, each := range mounts {
-		if at := each.mount.PasswordEnd; at != nil && (end.IsZero() || at.Before(end)) {
-			end = *at
+		at := each.mount.PasswordEnd
+		if estate.CompareTimes(at, first) < 0 {
+			first = at
+		}
+		if estate.CompareTimes(at, firstNeeded) < 0 && slices.ContainsFunc(each.mount.Statuses, estate.Status.NeedsPassword) {
+			firstNeeded = at
 		}
 	}
 
-	if end.IsZero() {
+	if first == nil {
 		m.End = "No deadline for password logins is set."
 		m.NoEnd = true
 		m.EndTone = toneQuiet
 		return
 	}
 
+	end := *cmp.Or(firstNeeded, first)
 	date := end.UTC().Format("2 January 2006")
 	days := account.DaysUntil(end, now)
 	switch {
@@ -233,16 +236,12 @@ func (m *move) setDeadline(mounts []mountLine, passwordsRead, allMoved bool, now
 	default:
 		m.End = count(days, "day", "days") + " until the reported deadline for password logins, on " + date + "."
 		m.EndTone = toneQuiet
-		if end.Sub(now) < soonEnd {
+		if end.Sub(now) <= estate.DeadlineNotice {
 			m.EndTone = toneWarning
 		}
 	}
 
-	// The deadline matters less if nobody reads a password, and not at all once every integration has moved.
-	switch {
-	case allMoved:
+	if firstNeeded == nil {
 		m.EndTone = toneOK
-	case !passwordsRead && m.EndTone == toneCritical:
-		m.EndTone = toneWarning
 	}
 }

@@ -130,8 +130,12 @@ func TestPasswordDeadlineTextAndTone(t *testing.T) {
 			pagetest.In(time.Hour), read, "The reported deadline for password logins is within a day, on 23 November 2026.",
 			toneCritical,
 		},
-		"past":                   {pagetest.In(-3 * day24), read, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
-		"past, and nobody reads": {pagetest.In(-3 * day24), unread, "The reported deadline for password logins passed on 20 November 2026.", toneWarning},
+		"past":              {pagetest.In(-3 * day24), read, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
+		"past, with copies": {pagetest.In(-3 * day24), unread, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
+		"near, and only tokens are read": {
+			pagetest.In(59 * day24), pagetest.OK("a").With(pagetest.Signed("both")).With(fields{"password_unused": true}),
+			"59 days until the reported deadline for password logins, on 21 January 2027.", toneOK,
+		},
 		"past, and all is done": {
 			pagetest.In(-3 * day24), pagetest.OK("a").With(pagetest.Signed("token")),
 			"The reported deadline for password logins passed on 20 November 2026.", toneOK,

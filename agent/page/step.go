@@ -81,7 +81,11 @@ func stepAdvice(r row, step estate.Step) (string, command) {
 		return "The token works, and no read of the password is known, but a monthly job may still need it. " +
 			"After 35 days without a read, " + removal, retire
 	case estate.StepRemove:
-		return "The token works, and the password has not been read for 35 days. Unless a quarterly or yearly job needs it, " + removal, retire
+		needer := "a quarterly or yearly job needs it"
+		if r.NeedsPassword() { // no token was read either
+			needer = "an application keeps a copy, or a quarterly or yearly job needs it"
+		}
+		return "The token works, and the password has not been read for 35 days. Unless " + needer + ", " + removal, retire
 	case estate.StepDone:
 		const done = "The token works, and Vault stores no password. "
 		switch {

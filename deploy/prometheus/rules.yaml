@@ -833,12 +833,12 @@ groups:
             Start with: journalctl -u oracle-financials-agent | grep "not forwarded"
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-proxy-answers-programs-with-errors
 
-      # Fires once per mount, because all its integrations have the same deadline. The window of 35 days includes jobs that run monthly.
+      # Fires once per mount, because all its integrations have the same deadline. A password that nobody reads may have copies.
       - alert: OracleFinancialsPasswordStillRead
         expr: |-
           count without (name) (
             max without (instance, pod) (
-              (time() - oracle_financials_credential_password_last_read_timestamp_seconds) < 35 * 86400
+              oracle_financials_credential_needs_password == 1
               and ignoring (name)
               (oracle_financials_password_end_timestamp_seconds - time()) < 60 * 86400
             )
@@ -847,11 +847,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.mount }}: {{ $value }} password(s) are still read, but the deadline for tokens is near"
+          summary: "{{ $labels.mount }}: {{ $value }} password(s) are still needed, but the deadline for tokens is near"
           description: >-
             The reported deadline for tokens is less than 60 days away, or has passed, but applications still read {{ $value }}
-            password(s) of {{ $labels.mount }}. Oracle may reject them after that day. The agent's status page lists the
-            integrations and the clients that read their passwords.
+            password(s) of {{ $labels.mount }}, or may keep copies of them. Oracle may reject them after that day. The agent's
+            status page lists the integrations and the clients that read their passwords.
             Start with: oracle-financials-agent status
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
 

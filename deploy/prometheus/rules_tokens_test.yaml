@@ -254,7 +254,7 @@ tests:
           - labels: '{alertname="OracleFinancialsSignerRefused",signer="fin"}'
             value: 1
 
-  - name: "passwords that are still read are counted for a mount, starting 60 days before password logins end"
+  - name: "passwords that are still needed are counted for a mount, starting 60 days before password logins end"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -263,18 +263,18 @@ tests:
         values: '5187600x100'
       - series: 'oracle_financials_password_end_timestamp_seconds{mount="far",job="agent",instance="agent:9720"}'
         values: '9999999x100'
-      - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="oracle-financials",name="gl-prod",job="agent",instance="agent:9720"}'
-        values: '0x100'
-      - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="oracle-financials",name="gl-prod",job="agent",instance="other:9720"}'
-        values: '0x100'
-      - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="oracle-financials",name="ap-prod",job="agent",instance="agent:9720"}'
-        values: '60x100'
-      - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="oracle-financials",name="old",job="agent",instance="agent:9720"}'
+      - series: 'oracle_financials_credential_needs_password{mount="oracle-financials",name="gl-prod",job="agent",instance="agent:9720"}'
+        values: '1x100'
+      - series: 'oracle_financials_credential_needs_password{mount="oracle-financials",name="gl-prod",job="agent",instance="other:9720"}'
+        values: '1x100'
+      - series: 'oracle_financials_credential_needs_password{mount="oracle-financials",name="ap-prod",job="agent",instance="agent:9720"}'
+        values: '1x100'
+      - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="oracle-financials",name="unused",job="agent",instance="agent:9720"}'
         values: '-3024000x100'
-      - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="far",name="gl",job="agent",instance="agent:9720"}'
-        values: '0x100'
-      - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="no-date",name="gl",job="agent",instance="agent:9720"}'
-        values: '0x100'
+      - series: 'oracle_financials_credential_needs_password{mount="far",name="gl",job="agent",instance="agent:9720"}'
+        values: '1x100'
+      - series: 'oracle_financials_credential_needs_password{mount="no-date",name="gl",job="agent",instance="agent:9720"}'
+        values: '1x100'
     alert_rule_test:
       - eval_time: 75m
         alertname: OracleFinancialsPasswordStillRead
@@ -287,8 +287,8 @@ tests:
               mount: oracle-financials
               severity: warning
             exp_annotations:
-              summary: "oracle-financials: 2 password(s) are still read, but the deadline for tokens is near"
-              description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials. Oracle may reject them after that day. The agent's status page lists the integrations and the clients that read their passwords. Start with: oracle-financials-agent status"
+              summary: "oracle-financials: 2 password(s) are still needed, but the deadline for tokens is near"
+              description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials, or may keep copies of them. Oracle may reject them after that day. The agent's status page lists the integrations and the clients that read their passwords. Start with: oracle-financials-agent status"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
     promql_expr_test:
       - expr: 'count by (alertname, name, signer) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'

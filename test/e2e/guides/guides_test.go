@@ -50,9 +50,11 @@ func TestGuidesInOrder(t *testing.T) {
 	r.follow(section(t, readSteps(t, installPage, installer), "Uninstall"))
 }
 
-// install registers and mounts the plugin. The binaries are on the reader's PATH already.
+// install registers and mounts the plugin. The binaries are on the reader's PATH already. It clears password_end_date, so that no test
+// depends on the calendar.
 func (r *reader) install() {
 	r.follow(section(r.t, readSteps(r.t, installPage, installer), "Register the plugin"))
+	r.run(installer, "vault write oracle-financials/config password_end_date=")
 }
 
 // setUp installs the plugin, stores gl-prod, writes the Vault policies and connects both directories. It starts no agent.
@@ -193,10 +195,12 @@ func (r *reader) renewKey() {
 	e2etest.Await(r.t, "the directory to import the next key", func() bool { return renewed(old) })
 }
 
-// endPasswordLogins checks the table "If Oracle ends password logins", and the command below it.
+// endPasswordLogins checks the runbook's command for another deadline, and the table "If Oracle ends password logins".
 func (r *reader) endPasswordLogins() {
-	command := regexp.MustCompile("`(vault write oracle-financials/config .+)`").FindSubmatch(e2etest.ReadAll(r.t, filepath.Join(root, tokensPage)))
-	r.run("administrator", string(command[1]))
+	runbook := e2etest.ReadAll(r.t, filepath.Join(root, "docs/runbook/tokens.md"))
+	r.run("administrator", string(regexp.MustCompile(`vault write oracle-financials/config .+`).Find(runbook)))
+	r.as("administrator").Read("config").Has(e2etest.Fields{"password_end_date": "2027-06-30"})
+
 	e2etest.MustDo(r.t, r.oracle.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
 	r.as("operator").Write("check/gl-prod", nil).Has(e2etest.Fields{"reason": "logged_in"})
 	r.as("operator").Write("check/ar-prod", nil).Has(e2etest.Fields{"reason": "password_logins_ended"})

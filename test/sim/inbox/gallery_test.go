@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -24,10 +25,6 @@ import (
 )
 
 var update = flag.Bool("update", false, "write the mails to testdata instead of comparing them")
-
-// maxWords limits the text above a mail's command. It leaves room for a time, which has five words in a mail. Oracle's own words
-// do not count.
-const maxWords = 55
 
 func TestGallery(t *testing.T) {
 	t.Parallel()
@@ -37,6 +34,7 @@ func TestGallery(t *testing.T) {
 			messages := play(t, story.play)
 			mails := deliver(t, messages)
 
+			messages = withoutDeadline(t, messages)
 			checkBudget(t, story, messages)
 			checkEnds(t, story, messages)
 			for _, mail := range mails {
@@ -82,6 +80,18 @@ func deliver(t *testing.T, messages []receiver.Message) (mails []mailbox.Message
 	return mails
 }
 
+func isDeadline(m receiver.Message) bool { return strings.HasPrefix(m.Key, "deadline/") }
+
+// withoutDeadline returns the messages that count for a budget. It checks that the announcement of the deadline keeps its own.
+func withoutDeadline(t *testing.T, messages []receiver.Message) []receiver.Message {
+	const most = 6
+	others := slices.DeleteFunc(slices.Clone(messages), isDeadline)
+	if n := len(messages) - len(others); n > most {
+		t.Errorf("got %d mails about the deadline, want at most %d", n, most)
+	}
+	return others
+}
+
 func checkBudget(t *testing.T, story story, messages []receiver.Message) {
 	counted := map[string]bool{} // by key, because the end of a group names no members
 	isLater := func(name string) bool { return name > nameOf(story.earlier) }
@@ -116,7 +126,8 @@ func checkEnds(t *testing.T, story story, messages []receiver.Message) {
 			continue
 		}
 
-		expected := m.Outcome == "" || (story.split && m.Outcome == receiver.PartlyResolved)
+		migrated := story.migrates && (m.Outcome == receiver.Deleted || m.Outcome == receiver.Changed)
+		expected := m.Outcome == "" || migrated || (story.split && m.Outcome == receiver.PartlyResolved)
 		if !expected || !slices.Contains(open[m.Key], m.Title+m.Quotation) {
 			t.Errorf("%q ends %q with the outcome %q", m.Title, open[m.Key], m.Outcome)
 		}
@@ -132,7 +143,6 @@ var (
 	command       = regexp.MustCompile(`\b(vault (read|write|patch|list)|oracle-financials-agent [a-z-]+) `)
 	commandLine   = regexp.MustCompile(`(?m)^ +(vault|oracle-financials-agent|\(printf) `)
 	linkInCommand = regexp.MustCompile(`(?m)^ {4}\S.*://`)
-	quotation     = regexp.MustCompile(`Oracle says: "[^"]*"\.|\(HTTP 400: [^)]*\)`)
 	randomAlias   = regexp.MustCompile(`vault-fin-[\w-]+`)
 	machineTime   = regexp.MustCompile(`\dT\d\d:\d\d:\d\dZ`)
 )
@@ -141,7 +151,7 @@ var (
 func checkMail(t *testing.T, mail mailbox.Message) {
 	subject := mail.Get("Subject")
 	text, _, _ := strings.Cut(mail.Body, "\n\n")
-	if words := len(strings.Fields(quotation.ReplaceAllString(text, ""))); words > maxWords {
+	if words := accounttest.Words(text); words > accounttest.MaxWords {
 		t.Errorf("%s has %d words", subject, words)
 	}
 

@@ -62,12 +62,23 @@ func (s *site) runChangePassword(n int, password string, leaves bool) int {
 // paste runs the vault command of a mail.
 func (s *site) paste(m receiver.Message) {
 	s.T.Helper()
-	command, ok := mounttest.ParseCommand(commandOf(m))
+	s.pass(10 * time.Minute)
+	s.run(commandOf(m))
+}
+
+// run runs a vault command, in which null clears a field.
+func (s *site) run(line string) {
+	s.T.Helper()
+	command, ok := mounttest.ParseCommand(line)
 	if !ok {
-		s.T.Fatalf("the mail %q offers %q, want a vault command", m.Title, commandOf(m))
+		s.T.Fatalf("got %q, want a vault command", line)
 	}
 
-	s.pass(10 * time.Minute)
+	for field, value := range command.Fields {
+		if value == "null" {
+			command.Fields[field] = nil
+		}
+	}
 	s.Ok(command.Operation, command.Path, command.Fields)
 }
 

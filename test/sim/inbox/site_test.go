@@ -121,6 +121,12 @@ func (s *site) must(err error) {
 	mounttest.Must(s.T, err)
 }
 
+func (s *site) setSwitches(change func(*oraclesim.Switches)) {
+	switches := s.pod.Switches()
+	change(&switches)
+	s.must(s.pod.SetSwitches(switches))
+}
+
 // add stores the integrations from first to last, with new users whose passwords have the given age.
 func (s *site) add(first, last int, age time.Duration, more fields) {
 	set := time.Now().Add(-age)

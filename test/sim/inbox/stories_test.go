@@ -13,7 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
-// A story is something that happens to an installation, with the most mails that it may send, ends included.
+// A story is something that happens to an installation, with the most mails that it may send. Ends are included, but not the
+// announcement of the deadline.
 type story struct {
 	name     string // of its file in testdata, which a story without mails does not have
 	mails    int
@@ -24,7 +25,9 @@ type story struct {
 	unrepaired bool
 	// split is set if a group ends while some of its members still fail.
 	split bool
-	play  func(*site)
+	// migrates is set if problems may end because a directory is deleted, or because a signer gives a rejection another reason.
+	migrates bool
+	play     func(*site)
 }
 
 var stories = []story{
@@ -91,6 +94,15 @@ var stories = []story{
 	{name: "pod-down-with-only-tokens", mails: 2, critical: 1, play: podDownWithOnlyTokens},
 	{name: "certificate-waits", mails: 3, play: certificateWaits(integrations, 14*day)},
 	{name: "certificate-ignored", mails: 8, critical: 3, play: certificateWaits(1, 29*day+9*time.Hour)},
+
+	{name: "long-token-locked", mails: 2, critical: 1, play: longTokenLocked},
+	{name: "unused-password-expires", mails: 2, play: unusedPasswordExpires},
+
+	{name: "deadline-heeded", mails: 6, migrates: true, play: deadlineHeeded},
+	{name: "passwords-end-on-time", mails: 14, critical: 4, migrates: true, play: passwordsEndOnTime},
+	{name: "passwords-end-late", mails: 19, critical: 6, migrates: true, play: passwordsEndLate},
+	{name: "passwords-end-for-two-days", mails: 16, critical: 6, migrates: true, play: passwordsEndForTwoDays},
+	{name: "passwords-never-end", mails: 2, critical: 1, play: passwordsNeverEnd},
 
 	{name: "module-fails-briefly-for-one", play: failsBriefly(module, 1, mounttest.Unavailable, shortFault)},
 	{name: "module-fails-briefly", play: failsBriefly(module, integrations, mounttest.Unavailable, shortFault)},
@@ -246,9 +258,7 @@ func (s *site) lock(n int) { s.FailLogins(userOf(n), oraclesim.DefaultLockThresh
 
 // keepLocks turns the pod's automatic unlock off.
 func (s *site) keepLocks() {
-	switches := s.pod.Switches()
-	switches.LockDuration = 7 * day
-	s.must(s.pod.SetSwitches(switches))
+	s.setSwitches(func(switches *oraclesim.Switches) { switches.LockDuration = 7 * day })
 }
 
 func lockRepaired(s *site) {

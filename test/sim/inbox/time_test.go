@@ -69,6 +69,11 @@ func (s *site) checkDailyUntil(end time.Time) {
 	}
 }
 
+func (s *site) setPeriods(checks, lookups string) {
+	s.Patch("policies/default", fields{"check_period": checks})
+	s.Put("config", fields{"lookup_period": lookups})
+}
+
 func (s *site) hasDomain() bool {
 	return slices.ContainsFunc(s.snapshot().Mounts[0].Directories, func(d estate.Directory) bool {
 		return d.Type == string(oracle.IdentityDomain)

@@ -108,3 +108,33 @@ func certificateWaits(count int, wait time.Duration) func(*site) {
 		s.pass(3 * time.Hour)
 	}
 }
+
+// longTokenLocked locks a user just after a check, while the domain's tokens last eight hours. No directory shows the lock.
+func longTokenLocked(s *site) {
+	s.keepLocks()
+	s.setSwitches(func(switches *oraclesim.Switches) { switches.DomainTokenLife = 8 * time.Hour })
+	s.installTokens(3, nil)
+	s.pass(2 * time.Hour)
+
+	s.awaitCheck(1)
+	s.lock(1)
+	m := s.awaitMail(time.Hour + time.Minute)
+
+	s.must(s.pod.Unlock(userOf(1)))
+	s.paste(m)
+	s.pass(2 * time.Hour)
+}
+
+// unusedPasswordExpires has applications that read only tokens. The operator retires the password, as its first reminder says.
+func unusedPasswordExpires(s *site) {
+	s.addSigner(nil)
+	s.add(1, 1, 20*day, fields{"signer": "fin"})
+	for range 4 {
+		s.Read("token/" + nameOf(1))
+		s.skip(10*day - time.Hour)
+	}
+
+	s.paste(s.awaitMail(day))
+	s.pass(time.Hour)
+	mounttest.AssertFields(s.T, "afterwards", s.Read("status/"+nameOf(1)), fields{"access": "token", "severity": "ok"})
+}

@@ -62,6 +62,7 @@ func TestHealthyYear(t *testing.T) {
 				y.run()
 			})
 
+			messages = withoutDeadline(t, messages)
 			t.Logf("%d mails with SEED=%d", len(messages), seed)
 			if len(messages) > setup.mails {
 				t.Errorf("got %d mails, want at most %d", len(messages), setup.mails)
@@ -176,11 +177,6 @@ func (y *year) idleUntil(end time.Time) {
 			y.setPeriods("5d", "13h") // until the next event
 		}
 	})
-}
-
-func (y *year) setPeriods(checks, lookups string) {
-	y.Patch("policies/default", fields{"check_period": checks})
-	y.Put("config", fields{"lookup_period": lookups})
 }
 
 func (y *year) restartVault() {

@@ -5,6 +5,7 @@ package installation_test
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -29,8 +30,12 @@ type inbox struct {
 	open     map[string]receiver.Message // the last message about each problem that has not ended, by key
 }
 
-// Send implements receiver.Receiver.
+// Send implements receiver.Receiver. The person ignores the announcement of the deadline, and waits for Oracle to end password logins.
 func (b *inbox) Send(_ context.Context, m receiver.Message) error {
+	if strings.HasPrefix(m.Key, "deadline/") {
+		return nil
+	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.messages = append(b.messages, m)

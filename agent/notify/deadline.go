@@ -1,0 +1,107 @@
+package notify
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// This file announces a mount's password_end_date. The incident names the integrations that still need a password, but unlike an outage
+// it sends nothing when they change.
+
+// deadlineInterval is the least time between two warnings of the deadline. Five of them fit into estate.DeadlineNotice.
+const deadlineInterval = 14 * account.Day
+
+// unseenReaders qualifies the good news that ends the incident.
+const unseenReaders = " A password that is still stored counts as unused, because applications read tokens instead. " +
+	"Vault cannot see copies of it, or a job that has not run lately."
+
+// deadlineKey returns the key of the incident. It has the date, so that another date ends the incident and may begin a new one.
+func deadlineKey(mount string, end time.Time) string { return keyOf("deadline", mount, dayOf(end)) }
+
+// addDeadline records the mount's deadline, and adds an incident if that is near and a password is still needed.
+func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
+	if mount.PasswordEnd == nil {
+		return
+	}
+
+	end := *mount.PasswordEnd
+	f.Deadlines[mount.Path] = end
+	begins := end.Add(-estate.DeadlineNotice)
+	if now.Before(begins) || !now.Before(end) {
+		return
+	}
+
+	var members []Member
+	for _, s := range mount.Statuses {
+		if s.NeedsPassword() {
+			members = append(members, Member{
+				Key: keyOf("integration", s.Mount, s.Name),
+				Member: receiver.Member{
+					Name:   s.Name,
+					State:  string(s.State),
+					Reason: string(s.Reason),
+					About:  aboutOf(s),
+				},
+			})
+		}
+	}
+	if len(members) == 0 {
+		return
+	}
+
+	incident := Incident{
+		Key:      deadlineKey(mount.Path, end),
+		State:    StatePasswordsEnding,
+		Severity: account.SeverityWarning,
+		Mount:    mount.Path,
+		Title:    mount.Path + ": password logins may end on " + dateOf(end),
+		Since:    begins,
+		Action:   estate.Command("status", mount.Path),
+		Text: "Applications that log in by password may lose access on " + dateOf(end) + ", the unconfirmed deadline for tokens. " +
+			"Give these integrations a signer, let their applications read tokens, and then retire the passwords. " +
+			"An administrator can change or clear the date, which is password_end_date in the mount's config.",
+	}
+	f.Incidents = append(f.Incidents, incident.naming(members))
+}
+
+// naming returns the incident of a deadline with these members. It shows only their owner, so that its messages have one subject.
+func (i Incident) naming(members []Member) Incident {
+	i.Members = members
+	i.About = receiver.About{Owner: sharedAbout(members).Owner}
+	return i
+}
+
+// narrowDeadlines leaves in the incident of each deadline only the members in the scope, and removes one that has none. It modifies
+// incidents.
+func narrowDeadlines(incidents []Incident, s scope) []Incident {
+	for n, i := range incidents {
+		if i.State == StatePasswordsEnding {
+			incidents[n] = i.naming(filter(i.Members, func(m *Member) bool { return s[m.Key] }))
+		}
+	}
+	return slices.DeleteFunc(incidents, func(i Incident) bool { return i.State == StatePasswordsEnding && len(i.Members) == 0 })
+}
+
+// deadlineOutcome is like outcome, for the incident of a deadline.
+func (p *planner) deadlineOutcome(key string, e Entry) (receiver.Outcome, string) {
+	end, isSet := p.findings.Deadlines[e.Mount]
+	switch {
+	case !isSet:
+		return receiver.Closed, "The date was changed: the mount has no deadline for tokens any more."
+	case key != deadlineKey(e.Mount, end):
+		return receiver.Closed, "The date was changed: the deadline for tokens is " + dateOf(end) + "."
+	case !p.now.Before(end):
+		return receiver.Closed, "The deadline for tokens has come, and some integrations may still need their passwords. " +
+			"If Oracle rejects one, a separate notification says so."
+	case p.findings.scope != nil:
+		return "", "No integration that this receiver's match selects needs a password any more." + unseenReaders
+	}
+	return "", "No integration needs a password any more." + unseenReaders
+}
+
+func dateOf(at time.Time) string { return at.UTC().Format(clock.DateLayout) }
