@@ -60,7 +60,8 @@ const DeadlineNotice = 60 * account.Day
 // so it counts as needed until applications read tokens.
 func (s Status) NeedsPassword() bool { return s.Access != account.AccessToken && !s.PasswordUnused }
 
-// retirable reports whether the engine advises retiring the password in place of any repair.
+// retirable reports whether a reminder advises retiring the password in place of any repair. It follows the engine's advice as far as a
+// status shows the facts; retire/ itself keeps a password that applications read.
 func (s Status) retirable(now time.Time) bool {
 	single := s.Standby == nil && !s.Managed() && !s.RotationOpen()
 	tokensWork := s.Token != nil && s.Token.LastSuccess != nil && s.Token.Severity != account.SeverityCritical

@@ -103,6 +103,30 @@ func TestEndOfDeadlineSaysWhatIsTrue(t *testing.T) {
 	}
 }
 
+// An agent that starts while Vault is down knows no date, which does not show that the date was cleared.
+func TestDeadlineStaysOpenWhileMountIsUnread(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, team("payables"))
+	ap := integration("ap", ok, 1, ofTeam("payables"))
+	o.seeDeadline(0, 20*day, ap)
+
+	receivers := []string{"admins", "payables"}
+	for _, to := range receivers {
+		if got := o.Take(to); len(got) != 1 {
+			t.Fatalf("%s got %+v, want the announcement", to, got)
+		}
+	}
+
+	o.snapshot = estate.Snapshot{Mounts: []estate.Mount{{Path: "m"}}}
+	o.Look(start.Add(day))
+
+	for _, to := range receivers {
+		if got := o.Take(to); len(got) > 0 {
+			t.Errorf("%s got %+v, want nothing", to, got)
+		}
+	}
+}
+
 func TestTeamHearsOnlyOfItsOwnNeededPasswords(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t, team("payables"), team("treasury"))

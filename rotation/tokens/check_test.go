@@ -128,6 +128,7 @@ func TestReadersDoNotWaitBehindChecks(t *testing.T) {
 
 // newMountWithUsers returns a mount with the integrations i0, i1 and so on, whose pod accepts every token of a limitedDomain.
 func newMountWithUsers(t *testing.T, count int) *mounttest.Mount {
+	t.Helper()
 	domain := &limitedDomain{}
 	m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 	m.Client.SetHook(func(call *mounttest.Call) {
