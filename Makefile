@@ -1,6 +1,8 @@
 # The options are part of SHELL, because make 3.81, which macOS has, ignores .SHELLFLAGS.
 SHELL := bash -euo pipefail
 .DEFAULT_GOAL := help
+# With CDPATH, the scripts could change to a folder of the same name elsewhere.
+unexport CDPATH
 
 VERSION ?= $(shell scripts/version.sh)
 COMMIT ?= $(shell git rev-parse HEAD 2>/dev/null)
@@ -10,7 +12,7 @@ SHORT ?= -short
 BENCH ?=
 COMPAT ?= 2.0.1 1.19.0
 VULNDB ?=
-MODULE := vault-plugin-secrets-oracle-financials
+MODULE := $(shell sed -n 's/^module //p' go.mod)
 BUILT = version=$(VERSION) commit=$(COMMIT) buildTime=$(BUILD_TIME)
 LDFLAGS = -s -w $(addprefix -X $(MODULE)/plugin., $(BUILT)) $(addprefix -X main., $(BUILT))
 
@@ -105,7 +107,7 @@ race: ## Run the concurrent packages, the searches and the main job on a real Va
 # docs/agent.md uses three of them.
 .PHONY: screenshots
 screenshots: ## Save screenshots of the status page, for desktop, phone and paper, in bin/screenshots
-	SCREENSHOTS="$(CURDIR)/bin/screenshots" scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -run '^(TestPictures|TestPaper)$$' ./...
+	SCREENSHOTS="$$PWD/bin/screenshots" scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -run '^(TestPictures|TestPaper)$$' ./...
 	cp bin/screenshots/fleet-desktop-light-first.png docs/images/estate.png
 	cp bin/screenshots/fleet-locked-desktop-dark-first.png docs/images/integration.png
 	cp bin/screenshots/fleet-phone-light-first.png docs/images/phone.png
@@ -187,18 +189,18 @@ vuln: ## Look for known vulnerabilities in the programs (VULNDB=URL names a mirr
 # Each platform twice, the second time from another folder with an empty cache: about twenty minutes on two cores.
 .PHONY: release
 release: ## Build what is published into bin/release: five platforms, each twice and compared, two images, checksums, SBOM and licences
-	go run -C tools/release . -version '$(VERSION)' -commit '$(COMMIT)' -time '$(BUILD_TIME)' -out '$(CURDIR)/bin/release'
+	go run -C tools/release . -version '$(VERSION)' -commit '$(COMMIT)' -time '$(BUILD_TIME)' -out "$$PWD/bin/release"
 
 # For another machine: make package GOOS=linux GOARCH=arm64. The packaging tool itself is built for this machine.
 .PHONY: package
 package: ## Build one archive for one machine into bin/: the programs, the manual and checksums
 	platform="$$(go env GOOS)_$$(go env GOARCH)"; GOOS='' GOARCH='' go run -C tools/release . -once -only "$$platform" \
-		-version '$(VERSION)' -commit '$(COMMIT)' -time '$(BUILD_TIME)' -out '$(CURDIR)/bin'
+		-version '$(VERSION)' -commit '$(COMMIT)' -time '$(BUILD_TIME)' -out "$$PWD/bin"
 
 # The benchmark runs in this folder, because it builds the plugin from this module.
 .PHONY: bench
 bench: ## Compare the engine with an empty plugin and others, and write the figures into docs (BENCH=reads,sweep measures parts and writes nothing)
-	go build -C tools/bench -o "$(CURDIR)/bin/bench" .
+	go build -C tools/bench -o "$$PWD/bin/bench" .
 	scripts/tool.sh vault nginx -- bin/bench -only '$(BENCH)'
 
 .PHONY: demo

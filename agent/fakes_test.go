@@ -25,9 +25,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/internal/clock/clocktest"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	testenv.Clear()
+	goleak.VerifyTestMain(m)
+}
 
 // mount is a fake mount of the engine. Like the real one, it numbers its changes and can report only those since a revision.
 type mount struct {

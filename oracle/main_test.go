@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // TestMain acts as the child process of the proxy tests if askVariable is set. Otherwise it runs the tests, and checks that none
@@ -15,6 +17,8 @@ func TestMain(m *testing.M) {
 		askThroughProxy(place)
 		return
 	}
+	testenv.Clear()
+
 	// Many tests sleep half a second before a retry, so run more of them at once than there are processors. The command line is
 	// parsed later and can override this.
 	if err := flag.Set("test.parallel", "16"); err != nil {

@@ -44,10 +44,10 @@ func compileSchema(t testing.TB) *jsonschema.Schema {
 		t.Fatal(err)
 	}
 	compiler := jsonschema.NewCompiler()
-	if err := compiler.AddResource("config.schema.json", document); err != nil {
+	if err := compiler.AddResource("urn:schema", document); err != nil {
 		t.Fatal(err)
 	}
-	return must(compiler.Compile("config.schema.json"))(t)
+	return must(compiler.Compile("urn:schema"))(t)
 }
 
 func must[T any](value T, err error) func(testing.TB) T {

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // folder is a temporary directory with valid and invalid files.
@@ -188,9 +189,7 @@ func TestValidateChecksEveryFile(t *testing.T) {
 
 func TestValidateDoesNotOpenSpecialFiles(t *testing.T) {
 	t.Parallel()
-	folder := must(os.MkdirTemp("", "s"))(t) // a socket's path must be short, and t.TempDir contains the test's name
-	defer func() { _ = os.RemoveAll(folder) }()
-	socket := filepath.Join(folder, "s")
+	socket := filepath.Join(testenv.SocketDir(t), "s")
 	listener := must(new(net.ListenConfig).Listen(t.Context(), "unix", socket))(t)
 	defer listener.Close()
 	c := config.Defaults()

@@ -21,6 +21,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // writeCertificate writes a PEM file and returns its name.
@@ -35,7 +36,7 @@ func writeCertificate(t *testing.T, file string, certificate *x509.Certificate) 
 // listen starts a proxy on a real socket, and returns a connection to it.
 func listen(t *testing.T, server string, authority *x509.Certificate) net.Conn {
 	t.Helper()
-	socket := filepath.Join(t.TempDir(), "s")
+	socket := filepath.Join(testenv.SocketDir(t), "s")
 	c := config.Proxy{Name: "gl", Mount: "m", Listen: "unix:" + socket}
 	if authority != nil {
 		c.ServerCACert = writeCertificate(t, socket+".pem", authority)

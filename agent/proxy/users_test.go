@@ -13,6 +13,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // writeUser writes a web config file with the user extra, followed by more.
@@ -34,7 +35,7 @@ func TestUsersOfTheWebConfigFile(t *testing.T) {
 		pod := httptest.NewTLSServer(f)
 		t.Cleanup(pod.Close)
 		f.server = pod.URL
-		socket := filepath.Join(t.TempDir(), "s")
+		socket := filepath.Join(testenv.SocketDir(t), "s")
 		c := config.Proxy{Name: "gl", Mount: "m", Listen: "unix:" + socket, Login: login, WebConfigFile: socket + ".yaml"}
 		c.ServerCACert = writeCertificate(t, socket+".pem", pod.Certificate())
 		writeUser(t, c.WebConfigFile, "first", "http_server_config: {headers: {X-Frame-Options: deny}}")

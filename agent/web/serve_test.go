@@ -27,6 +27,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"vault-plugin-secrets-oracle-financials/agent/web"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // syncBuffer is a log that may be read while it is written.
@@ -249,7 +250,7 @@ func TestStartFailureIsExplained(t *testing.T) {
 
 	for name, row := range map[string]struct{ listen, webConfig, wantText string }{
 		"an address that is taken":       {taken.Addr().String(), "", "set listen to a free address"},
-		"a socket without a folder":      {"unix:" + filepath.Join(folder, "none", "socket"), "", "create the folder"},
+		"a socket without a folder":      {"unix:" + filepath.Join(testenv.SocketDir(t), "none", "socket"), "", "create the folder"},
 		"an invalid address":             {"nowhere", "", "listen for HTTP"},
 		"a missing web config file":      {"127.0.0.1:0", filepath.Join(folder, "none.yml"), "read the web config file"},
 		"unknown keys in the web config": {"127.0.0.1:0", write(t, folder, "keys.yml", "tls: {}\n"), "read the web config file"},

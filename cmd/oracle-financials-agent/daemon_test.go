@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // When one part ends, the others are stopped. The error of a part that was stopped is ignored.
@@ -100,11 +101,11 @@ func TestLossOfLastReceiverIsLoggedOnce(t *testing.T) {
 
 // If the agent's loop hangs, the notifications must stop, so that systemd restarts the agent.
 func TestWatchdogIsNotifiedOnlyWhileHealthy(t *testing.T) {
-	socket, release, err := systemdSocket()
+	socket, err := systemdSocket(testenv.SocketDir(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer release()
+	defer socket.Close()
 	t.Setenv("NOTIFY_SOCKET", socket.LocalAddr().String())
 	t.Setenv("WATCHDOG_USEC", "30000")
 	ctx, end := context.WithCancel(t.Context())

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -22,6 +21,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"vault-plugin-secrets-oracle-financials/internal/ports"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 var update = flag.Bool("update", false, "update the expected output in the scripts; review the changes before committing them")
@@ -33,16 +33,20 @@ const canary = "hvs.canaryOfTheScripts"
 const waitTimeout = 5 * time.Minute
 
 func TestMain(m *testing.M) {
+	if filepath.Base(os.Args[0]) != program { // as the program, the test binary needs the variables that a script sets
+		testenv.Clear()
+	}
 	testscript.Main(m, map[string]func(){program: main})
 }
 
 // TestScripts runs the program in a separate process, against a fake Vault that serves the files of the script.
 func TestScripts(t *testing.T) {
 	t.Parallel()
+	sockets := testenv.SocketDir(t)
 	testscript.Run(t, testscript.Params{
 		Dir:           filepath.Join("testdata", "script"),
 		UpdateScripts: *update,
-		Setup:         setUp,
+		Setup:         func(env *testscript.Env) error { return setUp(env, sockets) },
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"agent": cmdAgent, "normalize": cmdNormalize, "requested": cmdRequested, "get": cmdGet, "signal": cmdSignal,
 			"notified": cmdNotified, "empty": cmdEmpty, "expand": cmdExpand, "delivered": cmdDelivered, "failnext": cmdFailNext, "pinged": cmdPinged,
@@ -51,7 +55,8 @@ func TestScripts(t *testing.T) {
 }
 
 // setUp starts a script's fake Vault, receivers and systemd socket, and sets the variables that point to them.
-func setUp(env *testscript.Env) error {
+// $SOCKETS is the script's own folder below sockets.
+func setUp(env *testscript.Env, sockets string) error {
 	vault := newFakeVault(filepath.Join(env.WorkDir, "vault"))
 	env.Defer(vault.Close)
 	env.Values[vaultKey{}] = vault
@@ -72,7 +77,13 @@ func setUp(env *testscript.Env) error {
 	env.Defer(port.Close)
 	env.Setenv("LISTEN", port.Address())
 	listenAsReceivers(env)
-	return errors.Join(os.MkdirAll(home, 0o700), listenAsSystemd(env))
+
+	own, err := os.MkdirTemp(sockets, "")
+	if err != nil {
+		return err
+	}
+	env.Setenv("SOCKETS", own)
+	return errors.Join(os.MkdirAll(home, 0o700), listenAsSystemd(env, own))
 }
 
 // cmdAgent implements "agent CODE ARG...". It runs the program, checks its exit code, and checks that neither output has the
@@ -140,7 +151,7 @@ func cmdRequested(ts *testscript.TestScript, neg bool, args []string) {
 func cmdGet(ts *testscript.TestScript, _ bool, args []string) {
 	network, address := "tcp", ts.Getenv("LISTEN")
 	if args[0] == "-unix" {
-		network, address = "unix", ts.MkAbs(args[1])
+		network, address = "unix", args[1]
 		args = args[2:]
 	}
 
@@ -171,26 +182,18 @@ func cmdSignal(ts *testscript.TestScript, _ bool, args []string) {
 
 type systemdKey struct{}
 
-// systemdSocket returns a socket like systemd's notification socket, and a function that removes it.
-func systemdSocket() (socket *net.UnixConn, end func(), err error) {
-	folder, err := os.MkdirTemp("", "sd") // the path of a socket has to be short, and t.TempDir has the test's name in it
-	if err != nil {
-		return nil, nil, err
-	}
-	socket, err = net.ListenUnixgram("unixgram", &net.UnixAddr{Name: filepath.Join(folder, "notify"), Net: "unixgram"})
-	return socket, func() {
-		socket.Close()
-		_ = os.RemoveAll(folder)
-	}, err
+// systemdSocket returns a socket in dir that is like systemd's notification socket.
+func systemdSocket(dir string) (*net.UnixConn, error) {
+	return net.ListenUnixgram("unixgram", &net.UnixAddr{Name: filepath.Join(dir, "notify"), Net: "unixgram"})
 }
 
 // listenAsSystemd gives the script a notification socket at $SYSTEMD. The command "notified" reads from it.
-func listenAsSystemd(env *testscript.Env) error {
-	socket, end, err := systemdSocket()
+func listenAsSystemd(env *testscript.Env, dir string) error {
+	socket, err := systemdSocket(dir)
 	if err != nil {
 		return err
 	}
-	env.Defer(end)
+	env.Defer(func() { socket.Close() })
 	env.Values[systemdKey{}] = socket
 	env.Setenv("SYSTEMD", socket.LocalAddr().String())
 	return nil
@@ -200,20 +203,29 @@ func listenAsSystemd(env *testscript.Env) error {
 func cmdNotified(ts *testscript.TestScript, _ bool, args []string) {
 	socket, _ := ts.Value(systemdKey{}).(*net.UnixConn)
 	pattern := regexp.MustCompile(args[0])
-	heard := ""
-	waitUntil(ts, fmt.Sprintf("systemd is told %s", args[0]), func() bool {
-		buffer := make([]byte, 4096)
-		ts.Check(socket.SetReadDeadline(time.Now().Add(waitTimeout)))
-		n, err := socket.Read(buffer)
-		heard += string(buffer[:n]) + "\n"
-		return err == nil && pattern.Match(buffer[:n])
+	buffer := make([]byte, 4096)
+	waitUntil(ts, "systemd is told "+args[0], func() bool {
+		ts.Check(socket.SetReadDeadline(time.Now().Add(time.Second)))
+		for {
+			n, err := socket.Read(buffer)
+			if err != nil || pattern.Match(buffer[:n]) {
+				return err == nil
+			}
+		}
 	})
 }
 
-// waitUntil polls until done returns true, and fails the script after waitTimeout.
+// waitUntil polls until done returns true. It fails the script after waitTimeout, or once no program runs in the background.
 func waitUntil(ts *testscript.TestScript, what string, done func() bool) {
-	for deadline := time.Now().Add(waitTimeout); !done(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
+	runs := func(cmd *exec.Cmd) bool { return !errors.Is(cmd.Process.Signal(syscall.Signal(0)), os.ErrProcessDone) }
+	for deadline := time.Now().Add(waitTimeout); ; time.Sleep(20 * time.Millisecond) {
+		running := slices.ContainsFunc(ts.BackgroundCmds(), runs) // before done, which must see all that an ended program did
+		switch {
+		case done():
+			return
+		case !running:
+			ts.Fatalf("the program ended during the wait until %s", what)
+		case time.Now().After(deadline):
 			ts.Fatalf("timed out waiting until %s", what)
 		}
 	}

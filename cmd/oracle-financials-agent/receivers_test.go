@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
@@ -88,8 +87,8 @@ func cmdDelivered(ts *testscript.TestScript, neg bool, args []string) {
 		return false
 	}
 
-	for end := time.Now().Add(waitTimeout); !neg && !has() && time.Now().Before(end); {
-		time.Sleep(20 * time.Millisecond) // the agent runs in another process
+	if !neg {
+		waitUntil(ts, args[0]+" accepts or rejects a message", func() bool { return has() || len(fake.Problems()) > 0 })
 	}
 	if has() == neg {
 		ts.Fatalf("%s has taken %d messages; problems: %v", args[0], len(fake.Delivered()), fake.Problems())

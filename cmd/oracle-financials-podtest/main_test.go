@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/oraclesim"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 const (
@@ -55,6 +56,11 @@ func runWith(t *testing.T, env map[string]string, proc process) result {
 	proc.err = &err
 	code := run(t.Context(), proc)
 	return result{code: code, out: out.String(), err: err.String()}
+}
+
+func TestMain(m *testing.M) {
+	testenv.Clear()
+	m.Run()
 }
 
 // Each result of a run has its exit code, and a report that names the program's version.

@@ -3,7 +3,14 @@ package main
 import (
 	"path/filepath"
 	"testing"
+
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
+
+func TestMain(m *testing.M) {
+	testenv.Clear()
+	m.Run()
+}
 
 // An init container that has copied nothing must fail, or Vault would start without the plugin.
 func TestCopyToExitCodes(t *testing.T) {

@@ -5,7 +5,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -16,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // childVariable makes the test binary run the demo ("demo") or a chapter that fails ("wrong"). Each child has its own TMPDIR, and
@@ -23,6 +23,7 @@ import (
 const childVariable = "DEMO_TEST_CHILD"
 
 func TestMain(m *testing.M) {
+	testenv.Clear()
 	switch os.Getenv(childVariable) {
 	case "demo":
 		main()
@@ -47,14 +48,10 @@ func newChild(t *testing.T, mode string, out io.Writer) *exec.Cmd {
 	return child
 }
 
-// demoDir returns a temporary directory for the demo. The test fails if a file or process is left in it. The name is short,
-// because the length of a socket's path is limited.
+// demoDir returns a temporary directory for the demo. The test fails if a file or process is left in it.
 func demoDir(t *testing.T) string {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "demo")
-	if err != nil {
-		t.Fatal(err)
-	}
+	dir := testenv.SocketDir(t)
 	t.Cleanup(func() {
 		left, err := os.ReadDir(dir)
 		for _, entry := range left {
@@ -64,7 +61,7 @@ func demoDir(t *testing.T) string {
 		for _, process := range processesIn(t, dir) {
 			t.Errorf("the process %s was left behind", process)
 		}
-		if err := errors.Join(err, os.RemoveAll(dir)); err != nil {
+		if err != nil {
 			t.Error(err)
 		}
 	})

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 func main() {
+	testenv.Clear()
 	ctx, stop := stage.UntilInterrupted(context.Background())
 	code := run(ctx, newPrinter(os.Stdout, onTerminal(os.Stdout)), allChapters)
 	stop()

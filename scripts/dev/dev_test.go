@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
@@ -23,6 +24,7 @@ import (
 const childVariable = "DEV_TEST_CHILD"
 
 func TestMain(m *testing.M) {
+	testenv.Clear()
 	if os.Getenv(childVariable) != "" {
 		main()
 		os.Exit(0)
@@ -42,11 +44,7 @@ type dev struct {
 // start runs a command that ends with the arguments for dev, to which it adds the flag -env.
 func start(t *testing.T, name string, args ...string) *dev {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "dev") // short, because the length of a socket's path is limited
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	dir := testenv.SocketDir(t)
 	ctx, cancel := context.WithTimeout(t.Context(), vaultdev.WaitLimit)
 	t.Cleanup(cancel)
 	d := &dev{dir: dir, envFile: filepath.Join(dir, "dev.env")}

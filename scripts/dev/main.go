@@ -14,6 +14,7 @@ import (
 	"regexp"
 
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // What the tutorial expects an Oracle administrator to have created.
@@ -46,6 +47,7 @@ Ctrl-C stops all servers and deletes their files.
 `
 
 func main() {
+	testenv.Clear()
 	envFile := flag.String("env", "bin/dev.env", "the `file` to which the shell variables are written")
 	flag.Parse()
 	ctx, stop := stage.UntilInterrupted(context.Background())

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
@@ -98,9 +99,6 @@ func (s *Stage) Variables() []string {
 // environment returns the current environment, with the variables for this Vault in place of any others, and without the
 // settings of the user's own agent.
 func (s *Stage) environment() []string {
-	env := slices.DeleteFunc(os.Environ(), func(kv string) bool {
-		return strings.HasPrefix(kv, "VAULT_") || strings.HasPrefix(kv, "BAO_") || strings.HasPrefix(kv, "HOME=") ||
-			strings.HasPrefix(kv, "ORACLE_FINANCIALS_AGENT_")
-	})
+	env := slices.DeleteFunc(os.Environ(), testenv.IsSetting)
 	return slices.Concat(env, s.Variables(), []string{"HOME=" + s.dir})
 }

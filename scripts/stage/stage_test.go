@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
@@ -22,6 +23,7 @@ import (
 const childVariable = "STAGE_TEST_CHILD"
 
 func TestMain(m *testing.M) {
+	testenv.Clear()
 	if os.Getenv(childVariable) == "" {
 		os.Exit(m.Run())
 	}
@@ -65,11 +67,7 @@ func TestTwoStagesRunAtOnce(t *testing.T) {
 // A killed process cannot clean up, but the servers that it started must still end.
 func TestServersEndWithKilledParent(t *testing.T) {
 	t.Parallel()
-	dir, err := os.MkdirTemp("", "stage") // short, because the length of a socket's path is limited
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	dir := testenv.SocketDir(t)
 	child := exec.CommandContext(t.Context(), os.Args[0])
 	child.Env = append(os.Environ(), childVariable+"=1", "TMPDIR="+dir)
 	child.Stderr = os.Stderr

@@ -8,13 +8,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"time"
 
 	"github.com/gofrs/flock"
 )
 
-const modulePath = "vault-plugin-secrets-oracle-financials"
+var modulePath = strings.TrimSuffix(reflect.TypeFor[Program]().PkgPath(), "/test/vaultdev")
 
 // The names of the programs in cmd.
 const (

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -214,7 +215,7 @@ func (c *Cluster) follow(ctx context.Context, leader string, index uint64) error
 	return nil
 }
 
-// await calls try until it succeeds. After WaitLimit it returns the last error and a description of the nodes.
+// await calls try until it succeeds. After WaitLimit, or once no node runs, it returns the last error and a description of the nodes.
 func (c *Cluster) await(ctx context.Context, what string, try func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, WaitLimit)
 	defer cancel()
@@ -231,6 +232,9 @@ func (c *Cluster) await(ctx context.Context, what string, try func(context.Conte
 			return nil
 		}
 
+		if !slices.ContainsFunc(c.nodes, func(s *Server) bool { return s.current().running() }) {
+			return fmt.Errorf("wait for %s (no node runs): %w\n%s", what, err, c.Describe(ctx))
+		}
 		if ctx.Err() != nil {
 			return fmt.Errorf("wait for %s (%w): %w\n%s", what, ctx.Err(), err, c.Describe(ctx))
 		}

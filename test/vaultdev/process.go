@@ -12,6 +12,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // stopGrace is how long Vault gets to stop by itself, its plugins included, before it is killed.
@@ -117,10 +119,9 @@ func (p *process) kill() error {
 
 // childEnv returns the current environment without the variables that could select another Vault, plus extra.
 func childEnv(home string, extra []string) []string {
-	env := slices.DeleteFunc(os.Environ(), func(kv string) bool {
-		return strings.HasPrefix(kv, "VAULT_") || strings.HasPrefix(kv, "BAO_") || strings.HasPrefix(kv, "HOME=")
-	})
-	return append(append(env, "HOME="+home), extra...)
+	env := slices.DeleteFunc(os.Environ(), testenv.IsSetting)
+	env = append(env, "HOME="+home, "TMPDIR="+testenv.SocketRoot()) // Vault and its plugins open their sockets there
+	return append(env, extra...)
 }
 
 // logTail returns the end of Vault's log, without the levels trace and debug.

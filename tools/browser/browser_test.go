@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 )
 
 // browserTimeout limits the work on one page. It is long enough for a busy machine.
@@ -23,6 +25,7 @@ var chromium = sync.OnceValues(startChromium)
 var stopChromium = func() {}
 
 func TestMain(m *testing.M) {
+	testenv.Clear()
 	code := m.Run()
 	stopChromium()
 	os.Exit(code)
@@ -45,7 +48,7 @@ func startChromium() (context.Context, error) {
 		chromedp.ExecPath(binary), chromedp.UserDataDir(folder),
 		chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true),
 		chromedp.Flag("force-color-profile", "srgb"), chromedp.Flag("font-render-hinting", "none"),
-		chromedp.WSURLReadTimeout(browserTimeout),
+		chromedp.WSURLReadTimeout(browserTimeout), chromedp.Env("TMPDIR="+testenv.SocketRoot()),
 	)
 
 	if os.Geteuid() == 0 { // Chromium's sandbox does not run as root

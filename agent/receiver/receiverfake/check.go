@@ -123,10 +123,12 @@ func checkSchema(kind string, body []byte) error {
 	compiler := jsonschema.NewCompiler()
 	compiler.AssertFormat()
 
-	if err := compiler.AddResource(file, document); err != nil {
+	// The compiler would make a URL of a file name and the working directory, and fail if that needs escaping.
+	const resource = "urn:schema"
+	if err := compiler.AddResource(resource, document); err != nil {
 		return fmt.Errorf("read %s: %w", file, err)
 	}
-	schema, err := compiler.Compile(file)
+	schema, err := compiler.Compile(resource)
 	if err != nil {
 		return fmt.Errorf("compile %s: %w", file, err)
 	}

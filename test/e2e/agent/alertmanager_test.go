@@ -48,11 +48,11 @@ func TestRealAlertmanagerRoutesAndResolves(t *testing.T) {
 	manager.await(t, want)
 
 	// The state is rejected between the unlock and the next login. Suspend the agent, so that no poll falls into that moment.
-	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGSTOP))
-	t.Cleanup(func() { _ = a.cmd.Process.Signal(syscall.SIGCONT) }) // a suspended agent would not exit
+	e2etest.MustDo(t, a.daemon.Signal(syscall.SIGSTOP))
+	t.Cleanup(func() { _ = a.daemon.Signal(syscall.SIGCONT) }) // a suspended agent would not exit
 	e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
 	e2etest.Await(t, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
-	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGCONT))
+	e2etest.MustDo(t, a.daemon.Signal(syscall.SIGCONT))
 	want[fromAgent], want[fromRules] = "resolved", "resolved"
 	manager.await(t, want)
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -131,12 +132,11 @@ func TestBulkReplaceContinuesAfterAKill(t *testing.T) {
 	f := newBulkFixture(t, e2etest.AsPair)
 	leaked, line := f.served("gl"), "replace gl"+beforeNow()
 	e2etest.Inject(t, f.pod, oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: 2 * time.Second, Method: http.MethodPatch, Count: 1})
-	first := exec.Command(e2etest.AgentProgram(t), append(strings.Fields(line), "--config", filepath.Join(f.operator.dir, "agent.yaml"))...)
+	first := exec.CommandContext(t.Context(), e2etest.AgentProgram(t), append(strings.Fields(line), "--config", filepath.Join(f.operator.dir, "agent.yaml"))...)
 	first.Env = []string{"HOME=" + f.operator.dir}
-	e2etest.MustDo(t, first.Start())
+	running := e2etest.StartDaemon(t, first)
 	e2etest.AwaitRequest(t, f.pod, "the first password change", e2etest.SetsPassword)
-	_ = first.Process.Kill()
-	_ = first.Wait()
+	_ = running.Stop(os.Kill) // it reports the signal
 
 	f.operator.wantExit(0, strings.Fields(line)...)
 	f.Read("status/gl").Has(e2etest.Fields{"credential_version": 3})

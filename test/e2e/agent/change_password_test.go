@@ -53,6 +53,9 @@ func (s *transcript) String() string {
 	return s.all
 }
 
+// exitMark follows the program's last output in a transcript.
+const exitMark = "[the program has exited]"
+
 // await reads up to the end of text.
 func (s *transcript) await(t *testing.T, text string) {
 	t.Helper()
@@ -62,6 +65,8 @@ func (s *transcript) await(t *testing.T, text string) {
 		_, rest, found := strings.Cut(s.unread, text)
 		if found {
 			s.unread = rest
+		} else if strings.Contains(s.unread, exitMark) {
+			t.Fatalf("the program exited without showing %q", text)
 		}
 		return found
 	})
@@ -72,6 +77,7 @@ type dialogue struct {
 	t             *testing.T
 	cmd           *exec.Cmd
 	keyboard, tty *os.File
+	exited        chan error
 	before        term.State
 	screen        transcript
 }
@@ -100,8 +106,12 @@ func startPasted(m e2etest.Mount, token, line string) *dialogue {
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = tty, tty, tty
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	e2etest.MustDo(t, cmd.Start())
-	d := &dialogue{t: t, cmd: cmd, keyboard: keyboard, tty: tty, before: *state}
+	d := &dialogue{t: t, cmd: cmd, keyboard: keyboard, tty: tty, exited: make(chan error, 1), before: *state}
 	go func() { _, _ = io.Copy(&d.screen, keyboard) }() // ends with an error when the terminal is closed
+	go func() {
+		d.exited <- cmd.Wait()
+		fmt.Fprintln(tty, exitMark)
+	}()
 	t.Cleanup(func() {
 		tty.Close()
 		keyboard.Close()
@@ -124,7 +134,7 @@ func (d *dialogue) answer(pairs ...string) {
 func (d *dialogue) wantEnd(code int, lastLine string) {
 	d.t.Helper()
 	d.screen.await(d.t, lastLine)
-	if err := d.cmd.Wait(); d.cmd.ProcessState.ExitCode() != code {
+	if err := <-d.exited; d.cmd.ProcessState.ExitCode() != code {
 		d.t.Fatalf("change-password ended with %v, want exit code %d", err, code)
 	}
 	if strings.Contains(d.screen.String(), e2etest.Marker) {

@@ -32,8 +32,7 @@ type agentProcess struct {
 	dir    string // holds its configuration, secrets and log
 	mount  string
 	env    []string // variables besides HOME
-	cmd    *exec.Cmd
-	exited chan error
+	daemon *e2etest.Daemon
 
 	logFile  *os.File
 	launched int // length of the log at the last launch
@@ -76,35 +75,22 @@ func (a *agentProcess) start() {
 func (a *agentProcess) launch(log *os.File) {
 	a.t.Helper()
 	a.logFile, a.launched = log, len(a.log())
-	a.cmd = exec.Command(e2etest.AgentProgram(a.t), "run", "--config", filepath.Join(a.dir, "agent.yaml"))
-	a.cmd.Env, a.cmd.Stdout, a.cmd.Stderr = a.environment(), log, log
-	a.exited = make(chan error, 1)
-	e2etest.MustDo(a.t, a.cmd.Start())
-	exited := a.exited
-	go func(cmd *exec.Cmd) { exited <- cmd.Wait() }(a.cmd)
+	cmd := exec.Command(e2etest.AgentProgram(a.t), "run", "--config", filepath.Join(a.dir, "agent.yaml"))
+	cmd.Env, cmd.Stdout, cmd.Stderr = a.environment(), log, log
+	a.daemon = e2etest.StartDaemon(a.t, cmd)
 }
 
 // kill kills the agent, calls meanwhile, and starts the agent again.
 func (a *agentProcess) kill(meanwhile func()) {
 	a.t.Helper()
-	e2etest.MustDo(a.t, a.cmd.Process.Kill())
-	if err := <-a.exited; err == nil {
-		a.t.Error("the agent ended by itself before it was killed")
-	}
+	_ = a.daemon.Stop(os.Kill) // it reports the signal
 	meanwhile()
 	a.launch(a.logFile)
 }
 
 func (a *agentProcess) end(log *os.File) {
-	_ = a.cmd.Process.Signal(syscall.SIGTERM)
-	select {
-	case err := <-a.exited:
-		if err != nil {
-			a.t.Errorf("the agent ended with %v", err)
-		}
-	case <-time.After(e2etest.WaitLimit):
-		a.t.Error("the agent does not end when it is told to")
-		_ = a.cmd.Process.Kill()
+	if err := a.daemon.Stop(syscall.SIGTERM); err != nil {
+		a.t.Errorf("the agent ended with %v", err)
 	}
 
 	_ = log.Close()

@@ -94,10 +94,9 @@ func startProgram(t *testing.T, binary string, args ...string) {
 	cmd := exec.Command(binary, args...)
 	var log bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &log, &log
-	e2etest.MustDo(t, cmd.Start())
+	daemon := e2etest.StartDaemon(t, cmd)
 	t.Cleanup(func() {
-		_ = cmd.Process.Signal(syscall.SIGTERM)
-		_ = cmd.Wait()
+		_ = daemon.Stop(syscall.SIGTERM)
 		if t.Failed() {
 			t.Logf("the log of %s:\n%s", filepath.Base(binary), &log)
 		}

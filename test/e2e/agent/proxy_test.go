@@ -96,13 +96,11 @@ func (b *behindProxy) proxy(flags ...string) *proxyProcess {
 		"proxy", "gl", "--listen", "127.0.0.1:0", "--server-ca-cert", a.writeFile("pod.pem", string(b.pod.CACertPEM())),
 		"--address", b.Client.Address(), "--mount", b.Path,
 	}, flags...)
-	a.cmd = exec.Command(e2etest.AgentProgram(b.T), flags...)
-	a.cmd.Env = []string{"HOME=" + a.dir, "VAULT_TOKEN=" + b.Token(proxyPolicy, false)}
-	a.cmd.Stdout = log
-	a.cmd.Stderr = log
-	a.exited = make(chan error, 1)
-	e2etest.MustDo(b.T, a.cmd.Start())
-	go func() { a.exited <- a.cmd.Wait() }()
+	cmd := exec.Command(e2etest.AgentProgram(b.T), flags...)
+	cmd.Env = []string{"HOME=" + a.dir, "VAULT_TOKEN=" + b.Token(proxyPolicy, false)}
+	cmd.Stdout = log
+	cmd.Stderr = log
+	a.daemon = e2etest.StartDaemon(b.T, cmd)
 
 	stop := sync.OnceFunc(func() {
 		a.end(log)
@@ -143,7 +141,7 @@ func (s externalProgram) run(t *testing.T, arguments ...string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), e2etest.WaitLimit)
 	defer cancel()
-	environment := []string{"HOME=" + t.TempDir(), "PATH=" + os.Getenv("PATH")}
+	environment := []string{"HOME=" + t.TempDir(), "PATH=" + os.Getenv("PATH"), "LC_ALL=C.UTF-8"} // Java needs it in a folder with an accent
 	needed := exec.CommandContext(ctx, "sh", "-c", s.needs)
 	needed.Env = environment
 	if err := needed.Run(); err != nil {
@@ -206,7 +204,7 @@ func (p *proxyProcess) wantLittleMemory() {
 		return
 	}
 
-	status := e2etest.ReadAll(p.t, fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+	status := e2etest.ReadAll(p.t, fmt.Sprintf("/proc/%d/status", p.daemon.Pid))
 	found := highWater.FindSubmatch(status)
 	if found == nil {
 		p.t.Fatalf("the process's status has no VmHWM:\n%s", status)

@@ -114,6 +114,9 @@ func (l *receivers) await(title string, resolved bool) {
 			}
 		}()
 		e2etest.Await(l.t, fmt.Sprintf("%s to be told of %q (over: %v)", kind, title, resolved), func() bool {
+			if problems := l.fakes[kind].Problems(); len(problems) > 0 {
+				l.t.Fatalf("%s rejected a message: %s", kind, problems[0])
+			}
 			return len(l.messages(kind, title, resolved)) > 0
 		})
 	}

@@ -60,7 +60,7 @@ func TestAgentRecoversFromVaultFailures(t *testing.T) {
 	e2etest.MustDo(t, m.Client.Sys().RemountWithContext(t.Context(), m.Path, moved.Path))
 	a.awaitMetric("source_up", "", "0")
 	a.writeFile("agent.yaml", "mounts: nonsense: here")
-	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGHUP))
+	e2etest.MustDo(t, a.daemon.Signal(syscall.SIGHUP))
 	e2etest.Await(t, "the bad configuration to be refused", func() bool {
 		_, all := a.get("/metrics")
 		return strings.Contains(all, "oracle_financials_config_last_reload_successful 0\n")
@@ -68,7 +68,7 @@ func TestAgentRecoversFromVaultFailures(t *testing.T) {
 	e2etest.MustDo(t, m.Client.Sys().PutPolicyWithContext(t.Context(), m.Path+"-approle", moved.ShippedPolicy(e2etest.AgentPolicy)))
 	a.mount = moved.Path
 	a.configure(node.Address(), auth)
-	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGHUP))
+	e2etest.MustDo(t, a.daemon.Signal(syscall.SIGHUP))
 	a.awaitState("gl", "ok")
 	a.awaitMetric("source_up", "", "1")
 	_, all := a.get("/metrics")

@@ -77,7 +77,7 @@ func (e exampleProgram) start(path, policy string) *exampleProcess {
 	cmd.Args = append(cmd.Args, e.Path+"/"+path)
 
 	// A token from a file may end in a line break. Both HTTP libraries would quote such a header in an exception.
-	cmd.Env = append(cmd.Env, "PATH="+os.Getenv("PATH"), "VAULT_ADDR="+e.Client.Address(), "VAULT_TOKEN="+token+"\r\n")
+	cmd.Env = append(cmd.Env, "PATH="+os.Getenv("PATH"), "LC_ALL=C.UTF-8", "VAULT_ADDR="+e.Client.Address(), "VAULT_TOKEN="+token+"\r\n")
 	input, err := cmd.StdinPipe()
 	e2etest.MustDo(t, err)
 	output, writer, err := os.Pipe()

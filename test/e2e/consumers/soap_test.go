@@ -148,14 +148,9 @@ func startProxy(m e2etest.Mount, pod *oraclesim.Server, mode proxyMode) string {
 
 	var log bytes.Buffer
 	cmd.Env, cmd.Stderr = []string{"HOME=" + t.TempDir(), "VAULT_TOKEN=" + m.Token("proxy", false)}, &log
-	e2etest.MustDo(t, cmd.Start())
-	exited := make(chan struct{}, 1)
-	go func() {
-		_ = cmd.Wait() // the end of the test's context kills the process
-		exited <- struct{}{}
-	}()
+	proxy := e2etest.StartDaemon(t, cmd)
 	t.Cleanup(func() {
-		<-exited
+		_ = proxy.Stop(os.Kill) // it reports the signal
 		for _, found := range e2etest.Occurrences(log.Bytes(), e2etest.Marker) {
 			t.Errorf("the proxy logged a password: %s", found)
 		}
@@ -165,9 +160,6 @@ func startProxy(m e2etest.Mount, pod *oraclesim.Server, mode proxyMode) string {
 	})
 
 	e2etest.Await(t, "the proxy to listen", func() bool {
-		if len(exited) > 0 {
-			t.Fatal("the proxy exited")
-		}
 		conn, err := net.Dial("tcp", port.Address())
 		return err == nil && conn.Close() == nil
 	})
@@ -183,7 +175,7 @@ func runClient(t *testing.T, args ...string) string {
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.Dir, cmd.Stderr = filepath.Join("testdata", "soap"), &stderr
 	cmd.Env = []string{
-		"HOME=" + t.TempDir(), "PATH=" + os.Getenv("PATH"), "NODE_PATH=" + os.Getenv("NODE_PATH"),
+		"HOME=" + t.TempDir(), "PATH=" + os.Getenv("PATH"), "NODE_PATH=" + os.Getenv("NODE_PATH"), "LC_ALL=C.UTF-8",
 		"JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1", // starts faster
 	}
 

@@ -20,7 +20,6 @@ import (
 type vaultProgram struct {
 	e2etest.Mount
 	dir string
-	cmd *exec.Cmd
 }
 
 // newVaultProgram creates a directory and an AppRole with the application's policy. The role may read "gl" and the integrations
@@ -89,28 +88,20 @@ func (p *vaultProgram) start(kind string, configs ...string) {
 
 	log, err := os.Create(filepath.Join(p.dir, "log"))
 	e2etest.MustDo(p.T, err)
-	p.cmd = exec.Command(binary, args...)
+	cmd := exec.Command(binary, args...)
 
-	// Do not pass on the environment, because VAULT_ADDR or a token would override the configuration.
-	p.cmd.Env = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH")}
-	p.cmd.Dir = p.dir
-	p.cmd.Stdout = log
-	p.cmd.Stderr = log
-	e2etest.MustDo(p.T, p.cmd.Start())
-	exited := make(chan error, 1)
-	go func() { exited <- p.cmd.Wait() }()
-	p.T.Cleanup(func() { p.end(kind, exited, log) })
+	// Do not pass on HOME, because the user's Vault token would override the configuration.
+	cmd.Env = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH")}
+	cmd.Dir = p.dir
+	cmd.Stdout = log
+	cmd.Stderr = log
+	daemon := e2etest.StartDaemon(p.T, cmd)
+	p.T.Cleanup(func() { p.end(kind, daemon, log) })
 }
 
-func (p *vaultProgram) end(kind string, exited chan error, log *os.File) {
-	select {
-	case err := <-exited:
-		p.T.Errorf("vault %s ended by itself: %v", kind, err)
-	default:
-		_ = p.cmd.Process.Signal(syscall.SIGTERM)
-		if err := <-exited; err != nil {
-			p.T.Logf("vault %s was told to end, and ended with %v", kind, err)
-		}
+func (p *vaultProgram) end(kind string, daemon *e2etest.Daemon, log *os.File) {
+	if err := daemon.Stop(syscall.SIGTERM); err != nil {
+		p.T.Logf("vault %s was told to end, and ended with %v", kind, err)
 	}
 
 	_ = log.Close()

@@ -8,7 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
-// Await polls done until it returns true, and fails the test after WaitLimit. The text what completes the sentence "waited … for".
+// Await polls done until it returns true. It ends the test after WaitLimit, or once the test has failed, as it has after a Daemon
+// exited. The text what completes the sentence "waited … for".
 func Await(t *testing.T, what string, done func() bool) {
 	t.Helper()
 	AwaitWithin(t, WaitLimit, what, done)
@@ -23,6 +24,10 @@ func AwaitWithin(t *testing.T, limit time.Duration, what string, done func() boo
 	defer tick.Stop()
 
 	for !done() {
+		if t.Failed() {
+			t.Fatalf("stopped waiting for %s, because the test has failed", what)
+		}
+
 		select {
 		case <-tick.C:
 		case <-deadline.C:
@@ -34,11 +39,12 @@ func AwaitWithin(t *testing.T, limit time.Duration, what string, done func() boo
 // AwaitRequest waits for a matching request in the pod's log. It sends nothing to Vault or the plugin.
 func AwaitRequest(t *testing.T, pod *oraclesim.Server, what string, match func(oraclesim.Request) bool) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), WaitLimit)
-	defer cancel()
-	if _, err := pod.Pod().AwaitRequest(ctx, match); err != nil {
-		t.Fatalf("waited %s in vain for %s: %v", WaitLimit, what, err)
-	}
+	Await(t, what, func() bool {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		_, err := pod.Pod().AwaitRequest(ctx, match)
+		return err == nil
+	})
 }
 
 // Pause sleeps until d has passed or the test ends. Use it only where there is no condition to wait for: to choose the moment of

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
@@ -17,6 +18,8 @@ const parallelTests = "12"
 
 // Run implements TestMain. It runs the tests, stops the shared Vault, and fails if that Vault's files show a password or a data race.
 func Run(m *testing.M) (code int) {
+	testenv.Clear()
+
 	// m.Run parses the flags, so -parallel overrides this.
 	if err := flag.Set("test.parallel", parallelTests); err != nil {
 		fmt.Fprintln(os.Stderr, err)

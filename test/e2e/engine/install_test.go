@@ -189,7 +189,7 @@ func newGitShell(t *testing.T) shell {
 `), 0o600))
 
 	env := slices.DeleteFunc(os.Environ(), func(variable string) bool {
-		return slices.ContainsFunc([]string{"GIT_", "MAKE", "VAULT_"}, func(of string) bool { return strings.HasPrefix(variable, of) })
+		return strings.HasPrefix(variable, "GIT_") || strings.HasPrefix(variable, "MAKE")
 	})
 	s := shell{t, filepath.Join("..", "..", ".."), env}.with("GIT_CONFIG_GLOBAL="+config, "GIT_CONFIG_NOSYSTEM=1",
 		// Reuse the packages that the other tests and make build have compiled.

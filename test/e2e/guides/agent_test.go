@@ -26,8 +26,7 @@ func (r *reader) prepareAgent(password string) (smtpServer string, inbox func() 
 func (r *reader) startAgent(role, command string) {
 	agent := r.shell(r.t.Context(), role, "exec env "+command)
 	agent.Stderr = r.t.Output()
-	e2etest.MustDo(r.t, agent.Start())
-	r.t.Cleanup(func() { _ = agent.Wait() }) // The end of the test's context kills it.
+	e2etest.StartDaemon(r.t, agent)
 }
 
 // awaitSubject waits until the inbox has a mail whose subject begins with prefix.

@@ -35,8 +35,8 @@ func TestPracticeLeavesOwnVaultAlone(t *testing.T) {
 	script, err := filepath.Abs(filepath.Join(root, "docs/examples/practice/env.sh"))
 	e2etest.MustDo(t, err)
 
-	term := newTerminal(t, t.TempDir(), []string{"PATH=" + os.Getenv("PATH"), "VAULT_ADDR=https://own.invalid", "VAULT_TOKEN=own"})
-	if _, code := term.run("source '" + script + "'"); code == 0 {
+	term := newTerminal(t, t.TempDir(), []string{"PATH=" + os.Getenv("PATH"), "VAULT_ADDR=https://own.invalid", "VAULT_TOKEN=own", "SCRIPT=" + script})
+	if _, code := term.run(`source "$SCRIPT"`); code == 0 {
 		t.Error("the script succeeded without the folder practice")
 	}
 	if got := term.enter(block{text: `echo "$VAULT_ADDR $VAULT_TOKEN"`}); strings.Contains(got, "own") {

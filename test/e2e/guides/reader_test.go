@@ -212,11 +212,8 @@ func (r *reader) startProxy(role, command string) {
 	r.proxy = port.Address()
 	cmd := r.shell(r.t.Context(), role, "exec "+strings.TrimSpace(command)+" --server-ca-cert ca.pem --listen "+r.proxy)
 	cmd.Stderr = r.t.Output()
-	e2etest.MustDo(r.t, cmd.Start())
-	r.t.Cleanup(func() {
-		_ = cmd.Wait() // The end of the test's context kills it.
-		port.Close()
-	})
+	r.t.Cleanup(port.Close)
+	e2etest.StartDaemon(r.t, cmd)
 
 	e2etest.Await(r.t, "the proxy to listen", func() bool {
 		conn, err := (&net.Dialer{}).DialContext(r.t.Context(), "tcp", r.proxy)

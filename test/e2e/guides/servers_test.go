@@ -41,8 +41,7 @@ func startDev(t *testing.T, dir string) (greeting string, inbox func() []string)
 	dev := exec.CommandContext(t.Context(), program, "-env", filepath.Join(dir, "bin", "dev.env"))
 	dev.Stdout, dev.Stderr = screen, t.Output()
 	dev.Cancel, dev.WaitDelay = func() error { return dev.Process.Signal(os.Interrupt) }, time.Minute
-	e2etest.MustDo(t, dev.Start())
-	t.Cleanup(func() { _ = dev.Wait() }) // The end of the test's context interrupts it.
+	e2etest.StartDaemon(t, dev)
 
 	separator := regexp.MustCompile(`(?m)^=+\n`)
 	parts := func() []string { return separator.Split(string(e2etest.ReadAll(t, screen.Name())), -1) }
