@@ -69,7 +69,7 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 	case s.pauseOutlastsPassword(now):
 		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: "+
 			"shorten the pause, or rotate before it with `%s`",
-			clock.Stamp(s.NextRotation(now)), clock.Stamp(s.Expiry()), s.rotateCommand())
+			clock.Stamp(s.NextRotation(now)), s.ExpiryText(), s.rotateCommand())
 	case p.RotateBeforeExpiry > 0, s.Expiry().IsZero(): // The schedule follows the expiry, or there is none.
 		return ""
 	}
@@ -86,7 +86,7 @@ func (s Snapshot) rareRotationsWarning(now time.Time) string {
 	switch {
 	case next.After(s.Expiry()):
 		return fmt.Sprintf("the password expires on %s, before the next rotation on %s%s",
-			clock.Stamp(s.Expiry()), clock.Stamp(next), advice)
+			s.ExpiryText(), clock.Stamp(next), advice)
 	case gap >= life:
 		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s",
 			formatDuration(life), formatDuration(gap), advice)

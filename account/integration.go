@@ -24,6 +24,7 @@ type Integration struct {
 	Probes        map[oracle.Module]string
 	NoPassword    bool      // the integration uses only tokens
 	PasswordSet   time.Time // when the password was set in Oracle, as stated by an operator or assumed
+	AgeAssumed    bool      // nobody stated PasswordSet, so the password may be older
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
 	NotServed              error // why the directory's settings no longer allow this user, or nil

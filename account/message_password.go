@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -256,15 +255,15 @@ func (s Snapshot) otherPasswordsNote(withStored bool) string {
 }
 
 func (t messageInput) expiring() diagnosis {
-	return t.renewedInTime(because(expiryCause(t.Integration.Username, t.Expiry(), t.outlivesMaxAge())))
+	return t.renewedInTime(because(expiryCause(t.Integration.Username, t.ExpiryText(), t.outlivesMaxAge())))
 }
 
 // expiryCause returns the sentence about a password that expires, or that only reaches the policy's maximum age.
-func expiryCause(user string, expiry time.Time, onlyMaxAge bool) string {
+func expiryCause(user, expiry string, onlyMaxAge bool) string {
 	if onlyMaxAge {
-		return fmt.Sprintf("Oracle does not expire the password of %s, but it reaches password_max_age on %s.", user, clock.Stamp(expiry))
+		return fmt.Sprintf("Oracle does not expire the password of %s, but it reaches password_max_age on %s.", user, expiry)
 	}
-	return fmt.Sprintf("The password of %s expires on %s.", user, clock.Stamp(expiry))
+	return fmt.Sprintf("The password of %s expires on %s.", user, expiry)
 }
 
 func (t messageInput) pastExpiry() diagnosis {

@@ -17,6 +17,7 @@ type Renewal struct {
 	Expiry     time.Time // zero if the password is replaced for another reason
 	OKUntil    time.Time // when the status begins to warn; zero if it has a problem already
 	OnlyMaxAge bool      // Oracle does not expire the password
+	AgeAssumed bool      // the password may expire before Expiry
 	LoginWorks bool
 
 	CanRotate bool
@@ -32,7 +33,7 @@ func (r Renewal) Cause() string {
 	if r.Expiry.IsZero() {
 		return ""
 	}
-	return expiryCause(r.Username, r.Expiry, r.OnlyMaxAge)
+	return expiryCause(r.Username, clock.Stamp(r.Expiry)+OrEarlier(r.AgeAssumed), r.OnlyMaxAge)
 }
 
 // Advice returns the advice that the status will give for the expiry.

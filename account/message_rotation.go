@@ -93,7 +93,7 @@ func (t messageInput) standbyExpiryText() string {
 	if !reached(t.copyWarnFrom(), t.now) || t.Standby.expired(t.now) {
 		return ""
 	}
-	return "The standby's password expires on " + clock.Stamp(t.Standby.Expiry()) + "."
+	return "The standby's password expires on " + t.Standby.ExpiryText() + "."
 }
 
 // standbyExpiryNote returns standbyExpiryText, unless the message is about that expiry alone.

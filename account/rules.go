@@ -169,6 +169,20 @@ func (s Snapshot) Expiry() time.Time {
 	return time.Time{}
 }
 
+// ExpiryText returns Expiry for a message about a password that has not expired yet.
+func (s Snapshot) ExpiryText() string {
+	_, byDirectory := s.PasswordSet()
+	return clock.Stamp(s.Expiry()) + OrEarlier(s.Integration.AgeAssumed && !byDirectory)
+}
+
+// OrEarlier returns the words that follow an expiry date if the password's age is assumed, and otherwise "".
+func OrEarlier(assumed bool) string {
+	if assumed {
+		return " or earlier"
+	}
+	return ""
+}
+
 // WarnFrom returns when the password starts to count as expiring, or zero if it never does.
 func (s Snapshot) WarnFrom() time.Time {
 	expiry := s.Expiry()

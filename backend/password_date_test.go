@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -33,6 +34,27 @@ func forEachDatedEntry(t *testing.T, test func(*testing.T, datedEntry)) {
 		t.Parallel()
 		m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 		test(t, datedEntry{m, mounttest.AdminUser, "directories/idm", "directories/idm/rotate", "directories/idm/reconcile", m.FusionFields})
+	})
+}
+
+func TestMessageQualifiesAnAssumedExpiry(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewMount(t)
+		m.Patch("policies/default", map[string]any{"password_max_age": "2h", "expiry_warning": "90m"})
+		m.Write()
+		m.Advance(time.Hour)
+
+		assumed, _ := m.Read("status/gl")["message"].(string)
+		m.Patch("integrations/gl", map[string]any{"password_set_time": time.Now().Add(-90 * time.Minute).Format(time.RFC3339)})
+		stated, _ := m.Read("status/gl")["message"].(string)
+
+		if !strings.Contains(assumed, "or earlier") {
+			t.Errorf("without a date, the message is %q, want an expiry that may be earlier", assumed)
+		}
+		if !strings.Contains(stated, "expires on") || strings.Contains(stated, "or earlier") {
+			t.Errorf("with a date, the message is %q, want a certain expiry", stated)
+		}
 	})
 }
 

@@ -36,7 +36,7 @@ func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string
 func recalledWarning(s account.Snapshot) string {
 	i := s.Integration
 	warning := "Vault has held this password of " + i.Username + " before, so its age is counted from " + clock.Stamp(i.PasswordSet) +
-		", and it " + expiresText(s.Expiry())
+		", and it " + expiresText(s)
 	if i.Rotation.Standby {
 		return warning
 	}

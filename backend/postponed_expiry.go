@@ -79,16 +79,16 @@ func postponedWarnings(before, after []account.Snapshot) []string {
 
 	first := postponed[0]
 	warning := "this postpones the expiry for " + usererror.SomeOf(users) + " without a new password: that of " + users[0] +
-		" was to expire on " + clock.Stamp(expiries[datedPasswordOf(first)]) + ", and now " + expiresText(first.Expiry())
+		" was to expire on " + clock.Stamp(expiries[datedPasswordOf(first)]) + ", and now " + expiresText(first)
 	if first.Rules().FromDirectory {
 		return []string{warning + ", as the identity domain shows"}
 	}
 	return []string{warning + "; unless Oracle agrees, correct the policy's password_max_age, or password_set_time"}
 }
 
-func expiresText(expiry time.Time) string {
-	if expiry.IsZero() {
+func expiresText(s account.Snapshot) string {
+	if s.Expiry().IsZero() {
 		return "never expires"
 	}
-	return "expires on " + clock.Stamp(expiry)
+	return "expires on " + s.ExpiryText()
 }

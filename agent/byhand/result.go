@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
@@ -67,7 +68,7 @@ func (c *change) concludeEnabled() int {
 		served = "an unverified password"
 	}
 	if s.Expiry != nil {
-		served += ", which expires on " + clock.Readable(*s.Expiry)
+		served += ", which expires on " + clock.Readable(*s.Expiry) + account.OrEarlier(s.ExpiryAssumed(time.Now()))
 	}
 	c.person.Step("Applications get " + served + ".")
 

@@ -20,6 +20,11 @@ func (s Status) PastExpiry(now time.Time) bool { return s.Expiry != nil && !now.
 // PastMaxAge reports whether Expiry has passed for a password that Oracle does not expire.
 func (s Status) PastMaxAge(now time.Time) bool { return s.OutlivesMaxAge() && s.PastExpiry(now) }
 
+// ExpiryAssumed reports whether Expiry lies ahead, and rests on the assumption that the password was new when it was stored.
+func (s Status) ExpiryAssumed(now time.Time) bool {
+	return s.SetSource == account.SetAssumed && s.Expiry != nil && s.Expiry.After(now)
+}
+
 // A PasswordFault is the reason why a password does not last until its expiry date.
 type PasswordFault int
 
@@ -71,6 +76,7 @@ func (s Status) Renewal(now time.Time) account.Renewal {
 		Name:       s.Name,
 		Username:   s.Username,
 		OnlyMaxAge: s.OutlivesMaxAge(),
+		AgeAssumed: s.ExpiryAssumed(now),
 		LoginWorks: s.State.LoginWorks() && s.Failures == 0,
 		CanRotate:  s.Directory != "" || s.NextRotation != nil,
 		Managed:    s.Managed(),

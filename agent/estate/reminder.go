@@ -44,25 +44,26 @@ type Reminder struct {
 	Mount   string
 	Name    string // of an integration, directories/NAME or signers/NAME
 	Expires time.Time
+	Assumed bool // see Status.ExpiryAssumed
 }
 
 // CriticalReminders returns the critical reminders that are due for the mount.
 func (m Mount) CriticalReminders(now time.Time) (due []Reminder) {
 	for _, s := range m.Statuses {
 		if s.ExpiryUrgent(now) && s.NeedsReminder(now) {
-			due = append(due, Reminder{m.Path, s.Name, *s.Expiry})
+			due = append(due, Reminder{m.Path, s.Name, *s.Expiry, s.ExpiryAssumed(now)})
 		}
 	}
 
 	for _, d := range m.Directories {
 		if d.ExpiryUrgent(now) && d.NeedsReminder(now) {
-			due = append(due, Reminder{m.Path, "directories/" + d.Name, *d.Expiry})
+			due = append(due, Reminder{m.Path, "directories/" + d.Name, *d.Expiry, false})
 		}
 	}
 
 	for _, s := range m.Signers {
 		if s.CertificateUrgent(now) {
-			due = append(due, Reminder{m.Path, "signers/" + s.Name, *s.CertificateEnds()})
+			due = append(due, Reminder{m.Path, "signers/" + s.Name, *s.CertificateEnds(), false})
 		}
 	}
 	return due

@@ -125,6 +125,7 @@ func messageOf(i Incident, kind receiver.Kind, id, thread string, now time.Time)
 		About:          i.About,
 		Expiry:         i.Expiry,
 		ExpiryMisleads: i.ExpiryMisleads,
+		ExpiryAssumed:  i.ExpiryAssumed,
 		Members:        listedMembers(i.Members),
 		MemberCount:    len(i.Members),
 	}

@@ -176,6 +176,7 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 		ServerURL:      due.URL,
 		Expiry:         &due.At,
 		ExpiryMisleads: due.OnlyMaxAge,
+		ExpiryAssumed:  due.Assumed,
 		About:          due.About,
 	}
 
@@ -259,6 +260,7 @@ func (p *planner) groupReminderOf(passwords []Expiring) receiver.Message {
 		About:          sharedAbout(members),
 		Expiry:         &first.At,
 		ExpiryMisleads: first.OnlyMaxAge,
+		ExpiryAssumed:  slices.ContainsFunc(passwords, func(e Expiring) bool { return e.Assumed }),
 		Members:        listedMembers(members),
 		MemberCount:    len(members),
 	}

@@ -16,7 +16,7 @@ func Thresholds() []int { return []int{30, 14, 7, 3, 1} }
 func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critical bool) {
 	// The message that resolves a problem names these dates, so only an expiry that Oracle will enforce counts.
 	if s.Expiry != nil && !s.OutlivesMaxAge() && !s.ExpiryMisleads(now) {
-		f.Passwords[key] = Password{Set: *cmp.Or(s.PasswordSet, &time.Time{}), Expiry: *s.Expiry}
+		f.Passwords[key] = Password{Set: *cmp.Or(s.PasswordSet, &time.Time{}), Expiry: *s.Expiry, Assumed: s.ExpiryAssumed(now)}
 	}
 
 	threshold, near := reachedThreshold(s.Expiry, now)
@@ -30,6 +30,7 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 		Threshold:   threshold,
 		Severity:    account.SeverityWarning,
 		OnlyMaxAge:  s.OutlivesMaxAge(),
+		Assumed:     s.ExpiryAssumed(now),
 		OnlyProblem: s.Reason == account.ReasonExpiring && (s.Token == nil || s.Token.State != account.StateLimited),
 		Silent:      !s.NeedsReminder(now),
 		Mount:       s.Mount,

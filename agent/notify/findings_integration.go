@@ -92,6 +92,7 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 		Symptom:        status.Symptom(),
 		Groupable:      true,
 		ExpiryMisleads: status.ExpiryMisleads(now) || unenforcedExpiry,
+		ExpiryAssumed:  status.ExpiryAssumed(now),
 		PasswordEnded:  status.PasswordEnded(now),
 		Planned:        status.InPlannedChange(now),
 	}

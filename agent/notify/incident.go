@@ -44,6 +44,8 @@ type Incident struct {
 	Groupable bool
 	// ExpiryMisleads means that the password is out of use before Expiry, or that Oracle does not expire it.
 	ExpiryMisleads bool
+	// ExpiryAssumed means that the password may expire before Expiry.
+	ExpiryAssumed bool
 	// PasswordEnded means that the password has expired or was replaced.
 	PasswordEnded bool
 	// Planned means that the integration is both disabled and paused.
@@ -112,6 +114,7 @@ type Expiring struct {
 	Threshold   int // days until the expiry, rounded up to one of Thresholds; 0 if the first is reached later today
 	Severity    account.Severity
 	OnlyMaxAge  bool // Oracle does not expire the password, so At comes from the policy alone
+	Assumed     bool // the password may expire before At
 	OfDirectory bool
 	OnlyProblem bool // the status warns of the expiry, and so shows that logins and modules work
 	Silent      bool // no reminder is needed, because a rotation will replace the password or it is out of use
@@ -133,8 +136,9 @@ func dayOf(at time.Time) string { return at.UTC().Format(time.DateOnly) }
 
 // Password holds the dates of a password.
 type Password struct {
-	Set    time.Time // zero if unknown
-	Expiry time.Time
+	Set     time.Time // zero if unknown
+	Expiry  time.Time
+	Assumed bool // both dates may be earlier
 }
 
 // Findings holds the problems that the Look function found in a snapshot.

@@ -169,14 +169,15 @@ func (p *planner) recoveryText(subjects []string, e Entry) string {
 func expirySentence(first Password, subjects int, e Entry) string {
 	// The start of a problem in the state ok is not known, so it cannot show whether the password is new.
 	isNew := first.Set.After(e.Since) && e.State != string(account.StateOK)
+	date := stamp(first.Expiry) + account.OrEarlier(first.Assumed)
 
 	switch {
 	case subjects > 1:
-		return "The first of their passwords expires on " + stamp(first.Expiry) + "."
+		return "The first of their passwords expires on " + date + "."
 	case isNew:
-		return "The new password expires on " + stamp(first.Expiry) + "."
+		return "The new password expires on " + date + "."
 	}
-	return "The password expires on " + stamp(first.Expiry) + "."
+	return "The password expires on " + date + "."
 }
 
 // applicationsLogIn reports whether there are integrations among the subjects, and Oracle has accepted the last login of each.
@@ -186,14 +187,19 @@ func (p *planner) applicationsLogIn(subjects []string) bool {
 	return len(integrations) > 0 && !slices.ContainsFunc(integrations, fails)
 }
 
-// firstToExpire returns the password of the subjects that expires first, or zero if none expires.
+// firstToExpire returns the password of the subjects that expires first, or zero if none expires. Its date counts as assumed if
+// that of any subject is.
 func (p *planner) firstToExpire(subjects []string) (first Password) {
+	assumed := false
 	for _, subject := range subjects {
 		password, expires := p.findings.Passwords[subject]
 		if expires && (first.Expiry.IsZero() || password.Expiry.Before(first.Expiry)) {
 			first = password
 		}
+		assumed = assumed || password.Assumed
 	}
+
+	first.Assumed = assumed
 	return first
 }
 

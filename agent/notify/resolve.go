@@ -148,6 +148,7 @@ func (p *planner) resolvedMessage(key string, e Entry) receiver.Message {
 	knownToBeOver := m.Outcome == ""
 	if password, expires := p.findings.Passwords[key]; expires && knownToBeOver {
 		m.Expiry = &password.Expiry
+		m.ExpiryAssumed = password.Assumed
 	}
 	return m
 }

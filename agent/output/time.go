@@ -65,13 +65,14 @@ func dateAndDistance(at, now time.Time) string {
 
 // expiry returns the table's cell for the password's expiry.
 func expiry(s estate.Status, now time.Time) string {
+	orEarlier := account.OrEarlier(s.ExpiryAssumed(now))
 	switch {
 	case s.Expiry == nil, s.ExpiryMisleads(now):
 		return unknownCell
 	case s.PastMaxAge(now):
 		return "past max age"
 	case s.OutlivesMaxAge():
-		return "never (max age " + ahead(s.Expiry, now) + ")"
+		return "never (max age " + ahead(s.Expiry, now) + orEarlier + ")"
 	}
-	return dateAndDistance(*s.Expiry, now)
+	return dateAndDistance(*s.Expiry, now) + orEarlier
 }

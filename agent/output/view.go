@@ -112,10 +112,10 @@ func expiryText(s estate.Status, now time.Time) string {
 	case s.ExpiryMisleads(now):
 		return ""
 	case s.Expiry != nil && s.OutlivesMaxAge():
-		return "none in Oracle; password_max_age ends on " + dateAndDistance(*s.Expiry, now)
+		return "none in Oracle; password_max_age ends on " + dateAndDistance(*s.Expiry, now) + account.OrEarlier(s.ExpiryAssumed(now))
 	case s.Reason == account.ReasonPastExpiry && s.Expiry != nil: // the password still works
 		return "the password was due to expire on " + dateAndDistance(*s.Expiry, now)
-	case s.SetSource == account.SetAssumed && s.Expiry != nil && s.Expiry.After(now):
+	case s.ExpiryAssumed(now):
 		return expires("the password", s.Expiry, now) + ", or earlier if it was not new when it was stored"
 	}
 

@@ -105,6 +105,18 @@ func TestTableHidesExpiryOfExpiredPassword(t *testing.T) {
 	}
 }
 
+func TestTableQualifiesAssumedExpiry(t *testing.T) {
+	t.Parallel()
+	for source, want := range map[string]bool{account.SetAssumed: true, account.SetByDirectory: false} {
+		s := status(t, "m", "gl", account.SeverityOK, account.StateOK, `"password_expiry_time":"2027-02-08T12:00:00Z"`)
+		s.SetSource = source
+		got := render(t, output.Estate{Statuses: []estate.Status{s}}, output.Text, output.Style{})
+		if strings.Contains(got, "in 77d or earlier") != want {
+			t.Errorf("with a date from %s:\n%s", source, got)
+		}
+	}
+}
+
 func TestCommandInWarningIsNotWrapped(t *testing.T) {
 	t.Parallel()
 	const command = "`vault write m/reconcile/gl action=release`."

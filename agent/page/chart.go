@@ -77,12 +77,17 @@ func lifeOf(r row, events []estate.Event, now time.Time) *chart {
 		expires = r.Expiry
 	}
 
-	endPin := pinAt("Expiry date", expires, now, toneCritical)
+	assumed := ""
+	if r.SetSource == account.SetAssumed {
+		assumed = " (assumed)"
+	}
+
+	endPin := pinAt("Expiry date"+assumed, expires, now, toneCritical)
 	if r.OutlivesMaxAge() {
-		endPin = pinAt("Maximum age", expires, now, toneWarning)
+		endPin = pinAt("Maximum age"+assumed, expires, now, toneWarning)
 	}
 	pins := []pin{
-		pinAt("Password set", r.PasswordSet, now, toneQuiet),
+		pinAt("Password set"+assumed, r.PasswordSet, now, toneQuiet),
 		pinAt("Last rotation", distinct(r.LastRotation, r.PasswordSet, time.Hour), now, toneOK),
 		pinAt("Next rotation", r.NextRotation, now, toneOK),
 		pinAt("Warning begins", warnFrom(r, expires), now, toneWarning),
@@ -173,11 +178,14 @@ func lifeWords(r row, now time.Time) string {
 	case r.PastMaxAge(now):
 		return "The password reached its maximum age " + relative(*r.Expiry, now) + "."
 	case r.OutlivesMaxAge():
-		return "The password reaches its maximum age " + relative(*r.Expiry, now) + ", but Oracle does not expire it."
+		when := relative(*r.Expiry, now) + account.OrEarlier(r.ExpiryAssumed(now))
+		return "The password reaches its maximum age " + when + ", but Oracle does not expire it."
 	case r.PastExpiry(now) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
 		return "The password passed its expiry date " + relative(*r.Expiry, now) + "."
 	case r.PastExpiry(now):
-		return "The password expired " + relative(*r.Expiry, now) + "."
+		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlier(r.SetSource == account.SetAssumed) + "."
+	case r.ExpiryAssumed(now):
+		return "The password expires " + expiryOf(r, now).Word + ", because it was stored without its date and may be older."
 	case r.PasswordSet == nil || !r.PasswordSet.Before(*r.Expiry):
 		return "The password expires " + expiryOf(r, now).Word + "."
 	}

@@ -30,6 +30,9 @@ func credentialFacts(r row, now time.Time) panel {
 		expires.Term = "Maximum age"
 		expires.Note = "Oracle does not expire this password."
 	}
+	if e.At.Known {
+		expires.Text = account.OrEarlier(r.SetSource == account.SetAssumed)
+	}
 
 	version := ""
 	if r.Version > 0 {

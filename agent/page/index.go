@@ -16,6 +16,7 @@ type indexView struct {
 	Headline    string
 	Subline     string // the text below the headline; if empty, the next password expiry is shown there
 	Next        *line  // the integration whose password expires next
+	Undated     string // a sentence about the passwords whose expiry is assumed
 	Tallies     []tally
 	Notes       []note
 	Unread      []mountLine // mounts that cannot be read
@@ -114,6 +115,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	v.Tallies = talliesOf(all, q)
 	v.List = listOf(s, all, q, now)
 	v.Next = nextExpiry(all, now)
+	v.Undated = undatedWords(all, now)
 
 	// If the mounts were read and are empty, the page shows how to add the first integration.
 	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
@@ -197,6 +199,15 @@ func countRows(all []row, match func(row) bool) int {
 		}
 	}
 	return n
+}
+
+// undatedWords returns a sentence about the passwords that may expire before the date by which the page orders and counts them, or "".
+func undatedWords(all []row, now time.Time) string {
+	n := countRows(all, func(r row) bool { return r.ExpiryAssumed(now) && !r.ExpiryMisleads(now) && !r.OutlivesMaxAge() })
+	if n == 0 {
+		return ""
+	}
+	return count(n, "password was", "passwords were") + " stored without a date, and may expire earlier than shown."
 }
 
 // nextExpiry returns the integration whose password expires next, or nil if no expiry is in the future.

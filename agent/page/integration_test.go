@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/net/html"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
@@ -30,10 +31,32 @@ func TestVerdictIncludesAdvice(t *testing.T) {
 	got := text(section(t, mixed(t).page(t, lockedPage), "The account is locked."))
 	for _, part := range []string{
 		"Stop the client that sends the wrong password, then unlock the user",
-		"account_locked", "confirmed by Oracle", "vault read oracle-financials/status/gl-prod",
+		"account_locked", "as observed", "vault read oracle-financials/status/gl-prod",
 	} {
 		if !strings.Contains(got, part) {
 			t.Errorf("%q lacks %q", got, part)
+		}
+	}
+}
+
+func TestAssumedExpiryIsNotShownAsFact(t *testing.T) {
+	for _, source := range []string{account.SetAssumed, account.SetByOperator} {
+		status := pagetest.OK("gl-prod").With(fields{"password_set_source": source})
+		f := fixtureOf(pagetest.Mount(t, "oracle-financials", nil, status))
+		schedule := text(section(t, f.page(t, lockedPage), "Expiry and schedule"))
+		overview := f.page(t, "/")
+
+		for want, got := range map[string]string{
+			"password expires in 36 days or earlier": schedule,
+			"Expiry date (assumed)":                  schedule,
+			"04:41 in 36 days or earlier":            text(section(t, f.page(t, lockedPage), "Facts")),
+			"in 36 days or earlier.":                 text(overview),
+			"1 password was stored without a date":   text(overview),
+			"in 36 days or earlier 30 Dec":           text(elements(overview, "table")[0]),
+		} {
+			if strings.Contains(got, want) != (source == account.SetAssumed) {
+				t.Errorf("with a date from %s, want %q only if it is assumed, in: %s", source, want, got)
+			}
 		}
 	}
 }

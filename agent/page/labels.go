@@ -121,7 +121,7 @@ func humanize(code string) string {
 func confidenceWords(c account.Confidence) string {
 	switch c {
 	case account.Confirmed:
-		return "confirmed by Oracle"
+		return "as observed"
 	case account.Inferred:
 		return "inferred from age and history"
 	case account.NoConfidence:

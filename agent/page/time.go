@@ -124,6 +124,7 @@ func expiryOf(r row, now time.Time) expiry {
 	case e.Days > 1 && e.Days < 2*365:
 		e.Word = "in " + count(e.Days, "day", "days")
 	}
+	e.Word += account.OrEarlier(r.ExpiryAssumed(now))
 
 	if e.Days >= 0 && e.Days <= soonDays {
 		e.Tone = toneWarning

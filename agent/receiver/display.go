@@ -61,7 +61,7 @@ func (m Message) expiryText() string {
 	if m.Expiry == nil || m.ExpiryMisleads {
 		return ""
 	}
-	return displayTime(*m.Expiry)
+	return displayTime(*m.Expiry) + account.OrEarlier(m.ExpiryAssumed)
 }
 
 func (m Message) severityText() string {

@@ -71,6 +71,7 @@ type Message struct {
 
 	Expiry         *time.Time `json:"expiry,omitempty"`          // when the password expires
 	ExpiryMisleads bool       `json:"expiry_misleads,omitempty"` // Oracle will not expire the password then, so people are not shown Expiry
+	ExpiryAssumed  bool       `json:"expiry_assumed,omitempty"`  // the password's age is assumed, so it may expire before Expiry
 	Link           string     `json:"link,omitempty"`            // URL of the status page; empty without external_url
 
 	// Was is the kind and severity of the alert that the message ends or replaces. It is zero if there is none, or they are unknown.

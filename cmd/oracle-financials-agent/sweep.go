@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
@@ -109,7 +110,8 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 
 	c.printFaults(answer.Estate.Faults)
 	for _, due := range answer.Estate.Reminders {
-		c.warn("%s: %s/%s expires on %s: renew it before then, or its applications lose access", program, due.Mount, due.Name, clock.Stamp(due.Expires))
+		date := clock.Stamp(due.Expires) + account.OrEarlier(due.Assumed)
+		c.warn("%s: %s/%s expires on %s: renew it before then, or its applications lose access", program, due.Mount, due.Name, date)
 	}
 	return finish(c.proc.out, func(w io.Writer) error { return answer.Write(w, c.format, style(w, c.proc.environ)) }, answer.Estate.ExitCode())
 }

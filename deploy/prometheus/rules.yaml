@@ -200,9 +200,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.mount }}/{{ $labels.name }}: the password expires in {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: the password expires within {{ $value | humanizeDuration }}"
           description: >-
-            Applications of {{ $labels.name }} lose access in {{ $value | humanizeDuration }}, when its password expires. Change
+            Applications of {{ $labels.name }} lose access within {{ $value | humanizeDuration }}, when its password expires. Change
             nothing in Fusion before you have read the status, because applications with the old password can lock the account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
@@ -252,11 +252,11 @@ groups:
           summary: >-
             {{ $labels.mount }}/{{ $labels.name }}: the password
             {{ if printf "oracle_financials_credential_max_age_unenforced{mount=%q,name=%q}" $labels.mount $labels.name | query }}reaches its maximum age{{ else }}expires{{ end }}
-            in {{ $value | humanizeDuration }}
+            within {{ $value | humanizeDuration }}
           description: >-
             Applications can still use the password of {{ $labels.name }}, but it
             {{ if printf "oracle_financials_credential_max_age_unenforced{mount=%q,name=%q}" $labels.mount $labels.name | query }}reaches its maximum age{{ else }}expires{{ end }}
-            in {{ $value | humanizeDuration }}. Change nothing in Fusion before you have read the status, because applications with the
+            within {{ $value | humanizeDuration }}. Change nothing in Fusion before you have read the status, because applications with the
             old password can lock the account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
@@ -635,9 +635,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.mount }}: the password of the directory {{ $labels.directory }} expires in {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.mount }}: the password of the directory {{ $labels.directory }} expires within {{ $value | humanizeDuration }}"
           description: >-
-            Applications keep working, but the own password of the directory {{ $labels.directory }} expires in
+            Applications keep working, but the own password of the directory {{ $labels.directory }} expires within
             {{ $value | humanizeDuration }}. After that, the engine cannot rotate the passwords of the directory's integrations.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires

@@ -77,8 +77,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, mount: fin, directory: pod}
             exp_annotations:
-              summary: "fin: the password of the directory pod expires in 3d 0h 0m 0s"
+              summary: "fin: the password of the directory pod expires within 3d 0h 0m 0s"
               description: >-
-                Applications keep working, but the own password of the directory pod expires in 3d 0h 0m 0s. After that, the engine
+                Applications keep working, but the own password of the directory pod expires within 3d 0h 0m 0s. After that, the engine
                 cannot rotate the passwords of the directory's integrations. Start with: vault read fin/directories/pod
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires

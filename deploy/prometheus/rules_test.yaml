@@ -399,8 +399,8 @@ tests:
               name: gl-prod
               severity: warning
             exp_annotations:
-              summary: "oracle-financials/gl-prod: the password expires in 3d 1h 45m 0s"
-              description: "Applications can still use the password of gl-prod, but it expires in 3d 1h 45m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              summary: "oracle-financials/gl-prod: the password expires within 3d 1h 45m 0s"
+              description: "Applications can still use the password of gl-prod, but it expires within 3d 1h 45m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 120m
         alertname: OracleFinancialsPasswordExpiresSoon
@@ -411,8 +411,8 @@ tests:
               name: gl-prod
               severity: warning
             exp_annotations:
-              summary: "oracle-financials/gl-prod: the password expires in 3d 0h 0m 0s"
-              description: "Applications can still use the password of gl-prod, but it expires in 3d 0h 0m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              summary: "oracle-financials/gl-prod: the password expires within 3d 0h 0m 0s"
+              description: "Applications can still use the password of gl-prod, but it expires within 3d 0h 0m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 121m
         alertname: OracleFinancialsPasswordExpiresSoon
@@ -429,8 +429,8 @@ tests:
               name: gl-prod
               severity: critical
             exp_annotations:
-              summary: "oracle-financials/gl-prod: the password expires in 2d 23h 59m 0s"
-              description: "Applications of gl-prod lose access in 2d 23h 59m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              summary: "oracle-financials/gl-prod: the password expires within 2d 23h 59m 0s"
+              description: "Applications of gl-prod lose access within 2d 23h 59m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[4h30m:1m])'
@@ -467,8 +467,8 @@ tests:
               name: gl-prod
               severity: critical
             exp_annotations:
-              summary: "oracle-financials/gl-prod: the password expires in 0s"
-              description: "Applications of gl-prod lose access in 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              summary: "oracle-financials/gl-prod: the password expires within 0s"
+              description: "Applications of gl-prod lose access within 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 60m
         alertname: OracleFinancialsPasswordExpired
@@ -632,8 +632,8 @@ tests:
               name: limited-10d
               severity: warning
             exp_annotations:
-              summary: "oracle-financials/limited-10d: the password expires in 9d 23h 40m 0s"
-              description: "Applications can still use the password of limited-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/limited-10d"
+              summary: "oracle-financials/limited-10d: the password expires within 9d 23h 40m 0s"
+              description: "Applications can still use the password of limited-10d, but it expires within 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/limited-10d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
           - exp_labels:
               job: agent
@@ -641,8 +641,8 @@ tests:
               name: unreachable-10d
               severity: warning
             exp_annotations:
-              summary: "oracle-financials/unreachable-10d: the password expires in 9d 23h 40m 0s"
-              description: "Applications can still use the password of unreachable-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-10d"
+              summary: "oracle-financials/unreachable-10d: the password expires within 9d 23h 40m 0s"
+              description: "Applications can still use the password of unreachable-10d, but it expires within 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-10d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
           - exp_labels:
               job: agent
@@ -650,8 +650,8 @@ tests:
               name: unverified-10d
               severity: warning
             exp_annotations:
-              summary: "oracle-financials/unverified-10d: the password expires in 9d 23h 40m 0s"
-              description: "Applications can still use the password of unverified-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-10d"
+              summary: "oracle-financials/unverified-10d: the password expires within 9d 23h 40m 0s"
+              description: "Applications can still use the password of unverified-10d, but it expires within 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-10d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpiresNow
@@ -662,8 +662,8 @@ tests:
               name: limited-1d
               severity: critical
             exp_annotations:
-              summary: "oracle-financials/limited-1d: the password expires in 23h 40m 0s"
-              description: "Applications of limited-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/limited-1d"
+              summary: "oracle-financials/limited-1d: the password expires within 23h 40m 0s"
+              description: "Applications of limited-1d lose access within 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/limited-1d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
           - exp_labels:
               job: agent
@@ -671,8 +671,8 @@ tests:
               name: unreachable-1d
               severity: critical
             exp_annotations:
-              summary: "oracle-financials/unreachable-1d: the password expires in 23h 40m 0s"
-              description: "Applications of unreachable-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-1d"
+              summary: "oracle-financials/unreachable-1d: the password expires within 23h 40m 0s"
+              description: "Applications of unreachable-1d lose access within 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-1d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
           - exp_labels:
               job: agent
@@ -680,8 +680,8 @@ tests:
               name: unverified-1d
               severity: critical
             exp_annotations:
-              summary: "oracle-financials/unverified-1d: the password expires in 23h 40m 0s"
-              description: "Applications of unverified-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-1d"
+              summary: "oracle-financials/unverified-1d: the password expires within 23h 40m 0s"
+              description: "Applications of unverified-1d lose access within 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-1d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpired
@@ -777,8 +777,8 @@ tests:
               name: gl-prod
               severity: critical
             exp_annotations:
-              summary: "oracle-financials/gl-prod: the password expires in 30m 0s"
-              description: "Applications of gl-prod lose access in 30m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              summary: "oracle-financials/gl-prod: the password expires within 30m 0s"
+              description: "Applications of gl-prod lose access within 30m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 7h
         alertname: OracleFinancialsLoginsHeld

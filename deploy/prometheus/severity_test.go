@@ -111,9 +111,9 @@ tests:
         exp_alerts:
           - exp_labels: {mount: last-day, name: ap, severity: warning}
             exp_annotations:
-              summary: "last-day/ap: the password reaches its maximum age in 23h 40m 0s"
+              summary: "last-day/ap: the password reaches its maximum age within 23h 40m 0s"
               description: >-
-                Applications can still use the password of ap, but it reaches its maximum age in 23h 40m 0s. Change nothing in Fusion
+                Applications can still use the password of ap, but it reaches its maximum age within 23h 40m 0s. Change nothing in Fusion
                 before you have read the status, because applications with the old password can lock the account.
                 Start with: vault read last-day/status/ap
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon

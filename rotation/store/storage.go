@@ -267,6 +267,7 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 		Modules:           e.Modules,
 		Probes:            probes,
 		PasswordSet:       e.PasswordSetTime,
+		AgeAssumed:        e.PasswordSetSource == SetAssumed,
 		Directory:         e.Directory,
 		PausedUntil:       e.PausedUntil,
 		PauseReason:       e.PauseReason,
@@ -283,6 +284,7 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration.LoginRevision = e.Standby.LoginRevision
 	integration.Username = e.Standby.Username
 	integration.PasswordSet = e.Standby.PasswordSetTime
+	integration.AgeAssumed = e.Standby.PasswordSetSource == SetAssumed
 	integration.BecameCurrent = e.Standby.PasswordSetTime
 	integration.Disabled = false
 	integration.Rotation.Standby = true

@@ -152,6 +152,7 @@ func (o *operator) workInFusion() (string, error) {
 }
 
 func (o *operator) AskSecret(context.Context, string) (secret.Value, error) {
+	time.Sleep(time.Second) // to type it
 	return secret.New(o.password), nil
 }
 

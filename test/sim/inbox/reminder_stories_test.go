@@ -55,3 +55,17 @@ func reminderDuringOutage(s *site) {
 	s.replaceAll(1, 6, newPassword)
 	s.pass(2 * time.Hour)
 }
+
+// undatedPassword stores a password without its date. Its user is locked and unlocked, and the password is replaced after the first
+// reminder.
+func undatedPassword(s *site) {
+	s.Patch("policies/default", fields{"password_max_age": "35d"})
+	s.add(1, 1, 0, fields{"password_set_time": ""})
+	s.must(s.pod.Lock(userOf(1)))
+	s.unlock(s.awaitMail(2*time.Hour), 1)
+	s.pass(2 * time.Hour)
+
+	s.skip(4 * day)
+	s.changePassword(s.awaitMail(2*day), 1, false)
+	s.pass(2 * time.Hour)
+}

@@ -46,6 +46,7 @@ var stories = []story{
 	{name: "foreign-failures", mails: 8, play: foreignFailures},
 
 	{name: "expiry-ignored", mails: 7, critical: 3, play: expiryIgnored},
+	{name: "undated-password", mails: 4, critical: 1, play: undatedPassword},
 	{name: "eleven-expire", mails: 2, play: elevenExpire},
 	{name: "pod-released", mails: 7, critical: 4, unrepaired: true, play: podReleased},
 	{name: "refusal", mails: 2, critical: 1, play: refusal},
