@@ -14,7 +14,7 @@ import (
 // Name is the name of the plugin's executable, and its usual name in Vault's catalog.
 const Name = "vault-plugin-secrets-oracle-financials"
 
-// Set by the linker: -X vault-plugin-secrets-oracle-financials/plugin.version=v1.2.3
+// Set by the linker: -X MODULE/plugin.version=v1.2.3
 var version, commit, buildTime string
 
 // unreleased is the version prefix of builds made before the first Git tag. Vault requires a semantic version with a leading v.

@@ -78,7 +78,8 @@ describe() {
         cached=$cache/axe-core-$axe_version/axe.min.js get=(get_axe "$cached") needs=npm packages=npm
         ;;
     chromium)
-        title=Chromium variable=CHROMIUM_BIN commands='chromium chromium-browser google-chrome google-chrome-stable'
+        # Chrome comes first, because AppArmor denies the Chromium of GitHub's runners its sandbox.
+        title=Chromium variable=CHROMIUM_BIN commands='google-chrome google-chrome-stable chromium chromium-browser'
         # DejaVu, because a system without a font shows boxes, and the page's width depends on the font.
         needs=chromium packages='chromium fonts-dejavu-core'
         ;;

@@ -25,6 +25,8 @@ func TestToolLookupOrder(t *testing.T) {
 	cached := file(t, folder, "home/"+cacheFolder+"/prometheus-package/usr/bin/promtool", 0o755)
 	release := file(t, folder, "home/"+cacheFolder+"/vault-1.19.0-release/vault", 0o755)
 	file(t, folder, "path/vault", 0o755)
+	file(t, folder, "browsers/chromium", 0o755)
+	chrome := file(t, folder, "browsers/google-chrome", 0o755)
 
 	for name, tc := range map[string]struct {
 		args, environ []string
@@ -34,6 +36,7 @@ func TestToolLookupOrder(t *testing.T) {
 		"the variable first":     {args: []string{"promtool"}, environ: []string{"PROMTOOL_BIN=" + mine}, path: "path", home: "home", out: mine},
 		"then the path":          {args: []string{"promtool"}, path: "path", home: "home", out: onPath},
 		"then the cache":         {args: []string{"promtool"}, home: "home", out: cached},
+		"Chrome before Chromium": {args: []string{"chromium"}, path: "browsers", out: chrome},
 		"several at once":        {args: []string{"promtool", "axe"}, environ: []string{"AXE_PATH=" + plain}, path: "path", out: onPath + "\n" + plain},
 		"handed on to a command": {args: []string{"promtool", "--", "printenv", "PROMTOOL_BIN"}, home: "home", out: cached},
 		"a version of Vault ignores the path": {

@@ -45,7 +45,7 @@ jobs:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
       # scripts/tool.sh builds Vault and the linter into this folder.
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: ~/.cache/vault-plugin-secrets-oracle-financials
           key: tools-${{ matrix.target }}-${{ hashFiles('tools/vault/**', 'tools/lint/**', 'scripts/tool*.sh') }}
@@ -63,7 +63,7 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: ~/.cache/vault-plugin-secrets-oracle-financials
           key: tools-macos-${{ hashFiles('tools/vault/**', 'scripts/tool*.sh') }}

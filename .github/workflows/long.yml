@@ -32,7 +32,7 @@ jobs:
           check-latest: true # otherwise vuln would report what the newest patch has fixed
           cache-dependency-path: "**/go.sum"
       # scripts/tool.sh gets Vault's releases, Terraform, OpenTofu and Mailpit from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         if: matrix.target != 'fuzz' && matrix.target != 'vuln'
         with:
           init-shell: none

@@ -28,7 +28,7 @@ func envScript(ctx context.Context, s *stage.Stage, smtpServer string) string {
 	}
 
 	var script strings.Builder
-	script.WriteString("unset VAULT_AGENT_ADDR VAULT_NAMESPACE\n") // they would direct commands to another Vault
+	script.WriteString("unset VAULT_ADDR $(env | grep -o '^VAULT_[A-Z_]*')\n") // they are for the user's own Vault
 	for _, variables := range lines {
 		script.WriteString("export")
 		for _, variable := range variables {

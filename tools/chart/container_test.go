@@ -12,7 +12,7 @@ import (
 	"k8s.io/kubernetes/pkg/apis/core"
 )
 
-const module = "vault-plugin-secrets-oracle-financials"
+const modulePrefix = "vault-plugin-secrets-oracle-financials/"
 
 // stages parses the Containerfile with BuildKit.
 func stages(t *testing.T) []instructions.Stage {
@@ -141,7 +141,7 @@ func TestImageBuildCopiesEveryAgentPackage(t *testing.T) {
 	seen := 0
 
 	for path := range strings.Lines(string(list)) {
-		folder, ours := strings.CutPrefix(strings.TrimSpace(path), module+"/")
+		folder, ours := strings.CutPrefix(strings.TrimSpace(path), modulePrefix)
 		if !ours {
 			continue
 		}

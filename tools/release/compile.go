@@ -7,10 +7,25 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
 )
 
-// compile builds a target's programs from a source tree into a directory. If cache is empty, it uses the user's build cache.
+// modulePath returns the path of a source tree's module.
+func modulePath(ctx context.Context, source string) (string, error) {
+	cmd := exec.CommandContext(ctx, "go", "list", "-C", source, "-m")
+	cmd.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=")
+	cmd.Stderr = os.Stderr
+	path, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("read the path of the module: %w", err)
+	}
+	return strings.TrimSpace(string(path)), nil
+}
+
+// compile builds a target's programs from a source tree into a directory, and checks their version if this machine can run them.
+// If cache is empty, it uses the user's build cache.
 func compile(ctx context.Context, source, into, cache string, t target, b build) error {
 	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", b.flags(), "-o", into + string(filepath.Separator)}
 	for _, program := range programs() {
@@ -29,6 +44,24 @@ func compile(ctx context.Context, source, into, cache string, t target, b build)
 
 	if said, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build for %s: %w\n%s", t, err, said)
+	}
+	if t != (target{runtime.GOOS, runtime.GOARCH}) {
+		return nil
+	}
+	return checkVersions(ctx, into, t, b.version)
+}
+
+// checkVersions returns an error if a program in dir reports another version. The linker ignores a flag for a variable that it
+// does not find.
+func checkVersions(ctx context.Context, dir string, t target, version string) error {
+	for _, program := range []string{plugin, agent, podTest} {
+		said, err := exec.CommandContext(ctx, filepath.Join(dir, t.file(program)), "--version").Output()
+		if err != nil {
+			return fmt.Errorf("ask %s for its version: %w", program, err)
+		}
+		if !slices.Contains(strings.Fields(string(said)), version) {
+			return fmt.Errorf("%s reports %q instead of %s: correct the linker flags in tools/release", program, bytes.TrimSpace(said), version)
+		}
 	}
 	return nil
 }

@@ -60,7 +60,7 @@ func (r release) contents(t target, source string) ([]entry, error) {
 		}
 	}
 
-	if err := r.unlinkSource(source, files); err != nil {
+	if err := r.adaptPages(source, files); err != nil {
 		return nil, err
 	}
 

@@ -61,6 +61,9 @@ func run(ctx context.Context, args []string) error {
 	if source, err = filepath.Abs(source); err != nil {
 		return fmt.Errorf("find the source: %w", err)
 	}
+	if b.module, err = modulePath(ctx, source); err != nil {
+		return err
+	}
 	if out, err = filepath.Abs(out); err != nil {
 		return fmt.Errorf("find the folder: %w", err)
 	}
@@ -165,7 +168,7 @@ func (r release) makeOnce(ctx context.Context) error {
 
 	archives, err := r.pack(r.source, into)
 	for _, archive := range archives {
-		fmt.Printf("%s: unpack it where Vault runs, and follow its docs/install.md\n", archive.from)
+		fmt.Printf("%s: unpack it where Vault runs, and read its README.md\n", archive.from)
 	}
 	return err
 }

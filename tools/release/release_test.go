@@ -73,9 +73,11 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 		}
 	})
 
-	t.Run("the archive has no dead link", func(t *testing.T) {
+	t.Run("the archive's pages work without the source", func(t *testing.T) {
 		t.Parallel()
-		wantNoDeadLink(t, unpacked(t, filepath.Join(out, here.archive("v9.8.7"))))
+		files := unpacked(t, filepath.Join(out, here.archive("v9.8.7")))
+		wantNoDeadLink(t, files)
+		wantNoMake(t, files, here.folder("v9.8.7"))
 	})
 
 	t.Run("the SBOM lists every module and its licence", func(t *testing.T) {
@@ -104,6 +106,38 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 			t.Errorf("only %d modules are named", len(named))
 		}
 	})
+}
+
+// The source has a module path with an address, and each of its programs in turn keeps its version where the linker does not set it.
+func TestProgramWithAnotherVersionIsNotPublished(t *testing.T) {
+	t.Parallel()
+	here := target{runtime.GOOS, runtime.GOARCH}
+	for _, wrong := range []string{plugin, agent, podTest} {
+		files := map[string]string{
+			"go.mod":            "module example.com/finance/engine\n",
+			"plugin/version.go": "package plugin\nvar version string\nfunc Version() string { return version }\n",
+		}
+		for _, program := range programs() {
+			version := "plugin.Version()"
+			if program == wrong {
+				version += ` + "-dev"`
+			}
+			files["cmd/"+program+"/main.go"] = `package main; import ("os"; "example.com/finance/engine/plugin"); ` +
+				`func main() { os.Stdout.WriteString(` + version + `) }`
+		}
+
+		source := t.TempDir()
+		for name, text := range files {
+			if err := errors.Join(os.MkdirAll(filepath.Join(source, filepath.Dir(name)), 0o700), write(source, name, text)); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		err := run(t.Context(), []string{"-version", "v9.8.7", "-source", source, "-out", t.TempDir(), "-only", here.String(), "-once"})
+		if err == nil || !strings.Contains(err.Error(), wrong+` reports "v9.8.7-dev"`) {
+			t.Errorf("got %v, want an error about the version of %s", err, wrong)
+		}
+	}
 }
 
 func read(t *testing.T, folder, name string) string {

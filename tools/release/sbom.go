@@ -12,14 +12,14 @@ import (
 
 // sbom writes the modules of a release as CycloneDX 1.6 in JSON. It omits the random serial number, so that the output is reproducible.
 func sbom(to io.Writer, b build, goVersion string, all []dependency) error {
-	main := "pkg:golang/" + module + "@" + b.version
+	main := "pkg:golang/" + b.module + "@" + b.version
 	bom := cyclonedx.NewBOM()
 	bom.Metadata = &cyclonedx.Metadata{
 		Timestamp: b.time,
 		Component: &cyclonedx.Component{
 			BOMRef:     main,
 			Type:       cyclonedx.ComponentTypeApplication,
-			Name:       module,
+			Name:       b.module,
 			Version:    b.version,
 			PackageURL: main,
 		},

@@ -2,12 +2,9 @@ package main
 
 import "strings"
 
-// module is the path of the released module.
-const module = "vault-plugin-secrets-oracle-financials"
-
 // The released programs.
 const (
-	plugin    = module
+	plugin    = "vault-plugin-secrets-oracle-financials"
 	agent     = "oracle-financials-agent"
 	podTest   = "oracle-financials-podtest"
 	simulator = "oracle-financials-sim"
@@ -35,7 +32,7 @@ func (t target) file(program string) string {
 
 // folder returns the directory into which an archive unpacks, which is also its name without the extension.
 func (t target) folder(version string) string {
-	return module + "_" + strings.TrimPrefix(version, "v") + "_" + t.String()
+	return plugin + "_" + strings.TrimPrefix(version, "v") + "_" + t.String()
 }
 
 // archive returns the archive's file name: a zip for Windows, and a tar.gz otherwise.
@@ -48,6 +45,7 @@ func (t target) archive(version string) string {
 
 // build identifies the source, as the programs report it.
 type build struct {
+	module  string // the path in go.mod
 	version string // semantic, with a v
 	commit  string
 	time    string // time of the commit, in RFC 3339
@@ -58,7 +56,7 @@ func (b build) flags() string {
 	said := []string{"version=" + b.version, "commit=" + b.commit, "buildTime=" + b.time}
 	all := []string{"-s", "-w", "-buildid="}
 	for _, one := range said {
-		all = append(all, "-X", module+"/plugin."+one, "-X", "main."+one)
+		all = append(all, "-X", b.module+"/plugin."+one, "-X", "main."+one)
 	}
 	return strings.Join(all, " ")
 }

@@ -2,7 +2,8 @@
 # Prepares a terminal for the tutorial, while start.sh runs. Source it in the top folder of the unpacked package.
 
 # These come first, so that no command of the tutorial reaches your own Vault if a later line fails.
-unset VAULT_AGENT_ADDR VAULT_NAMESPACE
+# shellcheck disable=SC2046
+unset VAULT_ADDR $(env | grep -o '^VAULT_[A-Z_]*')
 export VAULT_ADDR=http://127.0.0.1:8210 VAULT_TOKEN=practice
 
 export PATH="$PWD/bin:$PATH"

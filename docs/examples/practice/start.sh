@@ -4,7 +4,11 @@
 set -euo pipefail
 
 listen=127.0.0.1:8210
-unset VAULT_AGENT_ADDR VAULT_NAMESPACE
+
+# These are for your own Vault. Vault Enterprise needs its licence here too.
+for name in $(compgen -e VAULT_); do
+    [[ $name == VAULT_LICENSE* ]] || unset "$name"
+done
 
 vault_is_up() { vault status -address="http://$listen" >/dev/null 2>&1; }
 

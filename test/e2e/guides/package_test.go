@@ -20,9 +20,11 @@ func TestTutorialFromPackage(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
 	makePackage(t, blocksUnder(t, filepath.Join(root, installPage), "Build a package")[0], home)
-	env := []string{"HOME=" + home, "PATH=" + standardPrograms(t), anyPagePort}
+	env := append(ownVault(), "HOME="+home, "PATH="+standardPrograms(t), anyPagePort)
 	first := newTerminal(t, home, env)
-	first.enter(blocksUnder(t, filepath.Join(root, installPage), "Unpack a package")[0])
+	for _, commands := range blocksUnder(t, filepath.Join(root, installPage), "Unpack a package") {
+		first.enter(commands)
+	}
 	unpacked := strings.TrimSpace(first.enter(block{text: "pwd"}))
 	page := filepath.Join(unpacked, installPage)
 	second := newTerminal(t, unpacked, env)
@@ -45,11 +47,20 @@ func TestTutorialFromPackage(t *testing.T) {
 
 	second.followTutorial(parseBlocks(textFrom(t, filepath.Join(unpacked, tutorialPage), "2. Allow the hosts")), inbox)
 
-	second.enter(blocksUnder(t, page, "Uninstall")[0])
-	left := second.enter(block{text: "vault secrets list; vault plugin list secret; echo plugins/*"})
-	if strings.Contains(left, "oracle-financials") {
-		t.Error("the plugin is still installed")
+	policies := blocksUnder(t, filepath.Join(unpacked, "docs/setup.md"), "Hand out Vault policies")[0]
+	second.enter(block{text: "cd ..\n" + policies.text + "cd practice"})
+	for _, commands := range blocksUnder(t, page, "Uninstall") {
+		second.enter(commands)
 	}
+	left := second.enter(block{text: "vault secrets list; vault plugin list secret; vault policy list; echo plugins/*"})
+	if strings.Contains(left, "oracle-financials") {
+		t.Errorf("the removal has left something:\n%s", left)
+	}
+}
+
+// ownVault returns variables that a reader has for another Vault. Each of them would disturb the commands of the tutorial.
+func ownVault() []string {
+	return []string{"VAULT_NAMESPACE=finance", "VAULT_CACERT=own-ca.pem", "VAULT_FORMAT=yaml", "VAULT_WRAP_TTL=5m"}
 }
 
 // makePackage runs the commands in a copy of the working tree, moves the one file that they build to dir, and deletes the copy.
@@ -74,7 +85,7 @@ func standardPrograms(t *testing.T) (dir string) {
 	vault, err := vaultdev.Binary(t.Context())
 	e2etest.MustDo(t, err)
 	e2etest.MustDo(t, os.Symlink(vault, filepath.Join(dir, "vault")))
-	for _, name := range []string{"bash", "cat", "cp", "install", "cut", "gzip", "mkdir", "rm", "sha256sum", "sleep", "tar", "tee"} {
+	for name := range strings.FieldsSeq("basename bash cat cp cut env grep gzip install mkdir rm sha256sum sleep tar tee") {
 		path, err := exec.LookPath(name)
 		e2etest.MustDo(t, err)
 		e2etest.MustDo(t, os.Symlink(path, filepath.Join(dir, name)))
@@ -107,7 +118,12 @@ func startPractice(first, second *terminal, page string) (inbox func() []string)
 		return strings.Split(string(e2etest.ReadAll(t, screen)), strings.Repeat("=", 72)+"\n")
 	}
 	first.enter(block{text: "(\n" + blocks[0].text + ") > '" + screen + "' 2>&1 &"})
-	e2etest.Await(t, "the simulator", func() bool { return strings.Contains(parts()[0], "serving") })
+	e2etest.Await(t, "the simulator", func() bool {
+		if _, code := first.run("kill -0 $!"); code != 0 {
+			t.Fatalf("start.sh has ended:\n%s", parts()[0])
+		}
+		return strings.Contains(parts()[0], "serving")
+	})
 	wantShown(t, blocks[1], parts()[0])
 
 	second.enter(blocks[2])

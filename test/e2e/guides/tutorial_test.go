@@ -98,7 +98,7 @@ func readmeCommands(t *testing.T) block {
 func TestTutorialOnMakeDev(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	env := []string{"HOME=" + dir, "PATH=" + os.Getenv("PATH"), anyPagePort}
+	env := append(ownVault(), "HOME="+dir, "PATH="+os.Getenv("PATH"), anyPagePort)
 	blocks := readBlocks(t, tutorialPage)
 	if blocks[0].text != "make dev\n" {
 		t.Fatalf("the tutorial begins with %q", blocks[0].text)

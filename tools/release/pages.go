@@ -13,8 +13,12 @@ import (
 // relativeLink matches a Markdown link to a file, and captures its text and its path.
 var relativeLink = regexp.MustCompile(`\[([^\]]+)\]\(([^):#\s]+)(?:#[^)]*)?\)`)
 
-// unlinkSource replaces each page in files by a copy whose links to files that only the source tree has are plain text.
-func (r release) unlinkSource(source string, files []entry) error {
+// sourcePart matches a part of a page that only somebody with the source tree can follow, and the empty line after it.
+var sourcePart = regexp.MustCompile(`(?ms)^<!-- Only in the source: -->\r?$.*?^<!-- End\. -->[\r\n]*`)
+
+// adaptPages replaces each page in files by a copy for somebody without the source tree. The copy lacks the parts that need the
+// source, and its links to files that only the source has are plain text.
+func (r release) adaptPages(source string, files []entry) error {
 	sourceOnly := func(name string) bool {
 		_, err := os.Stat(filepath.Join(source, name))
 		return err == nil && !slices.ContainsFunc(files, func(e entry) bool { return strings.HasPrefix(e.name+"/", name+"/") })
@@ -29,7 +33,8 @@ func (r release) unlinkSource(source string, files []entry) error {
 			return fmt.Errorf("read a page: %w", err)
 		}
 
-		page, err := r.note(fmt.Sprintf("page-%d.md", i), unlink(file.name, string(text), sourceOnly))
+		kept := sourcePart.ReplaceAllString(string(text), "")
+		page, err := r.note(fmt.Sprintf("page-%d.md", i), unlink(file.name, kept, sourceOnly))
 		if err != nil {
 			return err
 		}
