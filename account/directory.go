@@ -115,7 +115,7 @@ const (
 	DirectoryRejected    DirectoryState = "rejected"    // its login failed
 	DirectoryForbidden   DirectoryState = "forbidden"   // it is not allowed to look users up or set their passwords
 	DirectoryUnreachable DirectoryState = "unreachable" // it gave no usable response
-	DirectoryUnchecked   DirectoryState = "unchecked"   // it was not verified since a change, or since it responds again
+	DirectoryUnchecked   DirectoryState = "unchecked"   // its login has not been verified since a change or an outage
 )
 
 // Health summarizes a directory's recent responses.

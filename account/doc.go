@@ -58,9 +58,7 @@
 // # Where to make a change
 //
 //	a policy field                    Policy, DefaultPolicy and Validate in policy.go; a row in backend/path_policies.go
-//	a reason                          a constant and a row in reason.go, a rule in verdict.go, a case in message_reason.go,
-//	                                  and a heading in scripts/reference/runbook.go; then run make docs. Add a new cause of a
-//	                                  state to its section of the runbook, deploy/prometheus and agent/page too
+//	a reason                          docs/contributors/recipes.md lists the steps
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
 //	                                  backend/problems_test.go, whose tests try it with the others
 //	a password's date                 DateRequest.Date in password_date.go; rotation/patch/password_date.go has the warnings

@@ -31,7 +31,7 @@ const (
 	NotProved         Failure = "not_proved"           // Oracle reported that it set the new password, but that password does not work
 	CurrentRefused    Failure = "current_refused"      // with self_managed, Oracle rejected the stored password
 	OutcomeUnknown    Failure = "outcome_unknown"      // no password works, or the login budget is used up
-	StoppedByPerson   Failure = "stopped_by_person"    // a person ended it with reconcile
+	StoppedByPerson   Failure = "stopped_by_person"    // a person ended the rotation with reconcile/
 	RotationPaused    Failure = "paused"               // a pause began before anything was sent
 	SharedAccount     Failure = "shared_account"       // an integration and a directory, or two directories, log in as this user
 )

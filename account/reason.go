@@ -7,19 +7,19 @@ type State string
 
 // The states, most severe first.
 const (
-	StateUnresolved State = "unresolved"  // it is unclear which password is valid after a rotation, and a person has to name it
+	StateUnresolved State = "unresolved"  // it is unclear which password is valid after a rotation, and a person has to decide
 	StateLocked     State = "locked"      // the directory shows that the account is locked
 	StateDisabled   State = "disabled"    // the directory shows that the account is not active, or an operator disabled the integration
 	StateMustChange State = "must_change" // the directory shows that the password must be changed before the next login
 
-	// the password has expired: the directory shows it, or Oracle rejects the login and the password is past its maximum age
+	// the signer's certificate has expired, the directory shows an expired password, or Oracle rejects a password past its maximum age
 	StateExpired State = "expired"
 
 	StateRejected    State = "rejected"    // Oracle rejects the login
-	StateUnverified  State = "unverified"  // Oracle reported that it set the new password, but no login has verified it yet
+	StateUnverified  State = "unverified"  // a new password was sent to Oracle, but no login has verified it yet
 	StateUnreachable State = "unreachable" // Oracle gave no usable response, so the password could not be verified
 	StateLimited     State = "limited"     // the login works, but a selected module is forbidden, missing or returns an error
-	StateExpiring    State = "expiring"    // the login works, but by its age the password expires soon or has expired already
+	StateExpiring    State = "expiring"    // the login works, but the password is near or past its expiry, or the signer's certificate expires soon
 	StateOK          State = "ok"          // the login works, and every selected module responds
 	StateUnchecked   State = "unchecked"   // this password is not verified, or the results of checks cannot be stored
 	StatePaused      State = "paused"      // an operator paused the checks until a date; critical states are still shown, except an unreachable pod
@@ -42,7 +42,7 @@ type Confidence string
 
 // The confidences.
 const (
-	Confirmed    Confidence = "confirmed" // Oracle reported it
+	Confirmed    Confidence = "confirmed" // the engine observed it, at Oracle or in Vault
 	Inferred     Confidence = "inferred"  // it follows from the password's age and history
 	NoConfidence Confidence = "none"      // nothing is known
 )
@@ -99,13 +99,13 @@ const (
 	ReasonUnsettled       Reason = "rotation_unsettled"   // a password change was not confirmed, and no login could tell yet which password is valid
 	ReasonUnconfirmed     Reason = "rotation_unconfirmed" // a password change was sent some seconds ago, and its outcome is not known yet
 	ReasonRotationStopped Reason = "rotation_stopped"     // the login works, but rotations failed ten times, or until their window closed
-	ReasonStandby         Reason = "standby_trouble"      // the login works, but the standby account does not, lacks a module or its rows, or expires soon
+	ReasonStandby         Reason = "standby_trouble"      // the login works, but the standby cannot log in, has less access, or its password expires soon
 
-	// the login works, but the entry breaks a newer rule, the signer does not allow the standby account, or the directory's
+	// the login works, but a stored setting is no longer valid, the signer does not allow the standby account, or the directory's
 	// own password expires
 	ReasonConfiguration Reason = "configuration_trouble"
 
-	// the login works, but the engine neither checks nor rotates after failed logins with other passwords
+	// the stored password worked, but later logins failed, so checks and rotations wait for a release
 	ReasonLoginsHeld Reason = "logins_held"
 
 	// Oracle rejects the password, but accepts a token of the same user; critical if the password was read in the last 35 days
@@ -129,8 +129,7 @@ type reasonRow struct {
 	severity Severity
 }
 
-// reasonRows lists all reasons. A new reason needs a documented constant above, a row here, a rule in verdict.go and a case in
-// message_reason.go. A warning also needs one in message_others.go.
+// reasonRows lists all reasons. docs/contributors/recipes.md has the steps for a new one.
 var reasonRows = []reasonRow{
 	{ReasonLoggedIn, StateOK, SeverityOK},
 	{ReasonNoRows, StateOK, SeverityOK},

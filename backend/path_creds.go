@@ -22,8 +22,8 @@ import (
 
 func pathCreds(b *backend) *framework.Path {
 	path := readPath(nounCreds, "credentials", "Read the user name and password for an application.", credsSchema(), b.credsRead, `
-The engine returns the credential in every state, without a lease. The other fields tell the
-application how to call the REST API.
+The engine returns the password even if Oracle rejects it, but 403 if the integration is
+disabled. There is no lease. The other fields tell the application how to call the REST API.
 
     vault read oracle-financials/creds/gl-prod
     vault read -field=password oracle-financials/creds/gl-prod

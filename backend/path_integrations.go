@@ -70,8 +70,8 @@ func integrationContent() map[string]*framework.FieldSchema {
 			Description: "Let the user set its own password over Fusion SCIM, without a directory (default false). " +
 				"Needs accept_broad_privilege.",
 		},
-		"standby_username": textField("User name of a second account for rotation without downtime. " +
-			"A rotation changes this account's password, then swaps the two accounts. Needs directory."),
+		"standby_username": textField("User name of a second account. " +
+			"A rotation changes this account's password, then swaps the two accounts, so applications act as the other user. Needs directory."),
 		"password_set_source": textField("Read only: source of password_set_time: operator, engine or assumed."),
 		"former_usernames":    formerUsernamesField(),
 		"credential_version":  intField("Read only: starts at 1 and grows by 1 with every new password."),
@@ -161,7 +161,7 @@ func pathIntegrations(b *backend) *framework.Path {
 		"credential_version":   {Type: framework.TypeInt, Description: "Version of the stored password."},
 		"state":                {Type: framework.TypeString, Description: "The state after the write."},
 		"severity":             {Type: framework.TypeString, Description: "Severity of that state."},
-		"password_expiry_time": {Type: framework.TypeTime, Description: "When the password expires, calculated from its age."},
+		"password_expiry_time": {Type: framework.TypeTime, Description: "When the password expires by its age; earlier if that age is assumed."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Time of the next automatic rotation. Absent if there is none."},
 		"dry_run":              {Type: framework.TypeBool, Description: "True for a dry run, whose response has no version, state or severity."},
 	}

@@ -20,7 +20,7 @@ do, and action holds the command for it. Reading the status sends nothing to Ora
 Two fields count failures. refused_logins counts failed logins, which can lock the account.
 consecutive_failures counts checks that got no usable response, as during an outage. A rejected
 login therefore shows consecutive_failures 0. It also shows confidence confirmed, which means
-that the state comes from Oracle, and not that the login works.
+that the engine observed the state, and not that the login works.
 
     vault read oracle-financials/status/gl-prod
     vault read -field=action oracle-financials/status/gl-prod

@@ -15,12 +15,12 @@ func statusContent() map[string]*framework.FieldSchema {
 		"reason":      textField("Reason for the state, as a code."),
 		"message":     textField(messageHelp),
 		"action":      textField(actionHelp),
-		"confidence": textField("How sure the state is, whether it is good or bad: confirmed (reported by Oracle), " +
+		"confidence": textField("How sure the state is, whether it is good or bad: confirmed (observed by the engine), " +
 			"inferred (from age and history) or none."),
 		"credential_version":   int64Field("Version of the stored password."),
 		"password_set_time":    timeField("When the password was set in Oracle."),
 		"password_set_source":  textField("Source of password_set_time: operator, engine, directory or assumed."),
-		"password_expiry_time": timeField("When the password expires, calculated from its age. Absent if never."),
+		"password_expiry_time": timeField("When the password expires by its age; earlier if password_set_source is assumed. Absent if never."),
 		"days_until_expiry":    int64Field("Whole days until password_expiry_time, rounded down."),
 		"last_check_time":      timeField("Time of the last check."),
 		"last_success_time":    timeField("Time of the last successful login."),

@@ -24,7 +24,7 @@ func codesPage(root string) (string, error) {
 	var page strings.Builder
 	page.WriteString(codesIntroduction)
 	for _, section := range []func(string) (string, error){
-		states, severities, reasons, confidences, phases, failures, moduleResults, directoryStates, signerStates, eventKinds,
+		states, severities, reasons, confidences, phases, moduleResults, directoryStates, signerStates, eventKinds,
 	} {
 		text, err := section(root)
 		if err != nil {
@@ -66,7 +66,7 @@ const reasonFile = "account/reason.go"
 
 func states(root string) (string, error) {
 	return table(root, reasonFile, account.States(), "## States\n\n`state` in `status/`. If several apply, "+
-		"the first in this list is shown. `paused` replaces only states "+
+		"the status shows the most severe. `paused` replaces only states "+
 		"that are not critical,\nand an unreachable pod.", "| state | severity | meaning |", func(s account.State, meaning string) string {
 		return fmt.Sprintf("`%s` | %s | %s", s, severitiesOf(reasonsOf(s)...), meaning)
 	})
@@ -111,7 +111,7 @@ func severities(root string) (string, error) {
 | ` + "`rotate NAME`" + ` | that of the status | the password was rotated |
 | ` + "`rotate NAME`" + ` | 1 or worse | nothing was rotated |
 | ` + "`rotate NAME`" + ` | 2 | a person has to name the valid password |
-| ` + "`rotate NAME`" + ` | 3 | the rotation did not finish in time |
+| ` + "`rotate NAME`" + ` | 3, or 2 if the status is critical | the rotation did not finish in time |
 | ` + "`validate`" + ` | 0 | the configuration is valid |
 | ` + "`validate`" + ` | 3 | the configuration has a fault |
 `, err
@@ -133,12 +133,8 @@ func confidences(root string) (string, error) {
 }
 
 func phases(root string) (string, error) {
-	return plainTable(root, "account/progress.go", account.Phases(), "## Phases of a rotation\n\n`rotation_phase` in `status/` and `directories/`.", "phase")
-}
-
-func failures(root string) (string, error) {
-	return plainTable(root, "account/failure.go", account.Failures(), "## Why a rotation failed\n\n"+
-		"The code before the colon in `last_rotation_error`. The runbook has [the repair for each](runbook/repairs.md#if-a-rotation-fails).", "code")
+	return plainTable(root, "account/progress.go", account.Phases(), "## Phases of a rotation\n\n"+
+		"`rotation_phase` in `status/` and `directories/`. The runbook has [the codes of failures](runbook/repairs.md#if-a-rotation-fails).", "phase")
 }
 
 func moduleResults(root string) (string, error) {

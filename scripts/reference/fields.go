@@ -22,14 +22,19 @@ var programFields = map[string]struct {
 	heading string
 	names   []string
 }{
-	"/creds/{name}": {"Fields for the proxy and package `client`", []string{
-		"doubted_version", "failed_logins", "password_state", "refused_age", "refused_logins", "refused_version", "reported_logins",
-		"standby_username", "test_result", "watch",
-	}},
 	"/integrations/{name}": {"Fields for `import` and other tools", []string{
 		"cas", "if_refused", "retry_refused", "oracle-financials-password", "oracle-financials-retry-attempts",
 		"oracle-financials-server-url", "oracle-financials-timeout", "oracle-financials-username",
 	}},
+}
+
+// internalFields lists, by path, the fields that only this project's programs need. They are on a page for contributors.
+var internalFields = map[string][]string{
+	"/creds/{name}": {
+		"doubted_version", "failed_logins", "password_state", "refused_age", "refused_logins", "refused_version", "reported_logins",
+		"standby_username", "test_result", "watch",
+	},
+	"/status/{name}": {"event_seq", "no_result", "oracle_message", "password_refused", "password_replaced", "release_refused"},
 }
 
 // fieldRow is one field of a path, with the operations that accept and return it.
@@ -83,13 +88,16 @@ type firstUses map[[2]string]string
 // longDescription is the length in bytes above which a link replaces a repeated description.
 const longDescription = 70
 
-// write lists the fields of path, those for people first.
-func (t fieldTable) write(page *strings.Builder, path string, first firstUses) {
-	var people, programs fieldTable
+// write lists the fields of path on page, those for people first. The internal fields go to the page for contributors.
+func (t fieldTable) write(page, forContributors *strings.Builder, path string, first firstUses) {
+	var people, programs, internal fieldTable
 	for _, row := range t {
-		if slices.Contains(programFields[path].names, row.name) {
+		switch {
+		case slices.Contains(internalFields[path], row.name):
+			internal = append(internal, row)
+		case slices.Contains(programFields[path].names, row.name):
 			programs = append(programs, row)
-		} else {
+		default:
 			people = append(people, row)
 		}
 	}
@@ -98,6 +106,11 @@ func (t fieldTable) write(page *strings.Builder, path string, first firstUses) {
 	if len(programs) > 0 {
 		fmt.Fprintf(page, "\n### %s\n", programFields[path].heading)
 		programs.writeGroups(page, path, first)
+	}
+	if len(internal) > 0 {
+		fmt.Fprintf(page, "\n[Further fields](contributors/internal-fields.md#%s) serve the agent and package `client`.\n", anchor(path))
+		fmt.Fprintf(forContributors, "\n## `%s`\n", shown(path))
+		internal.writeGroups(forContributors, path, firstUses{})
 	}
 }
 

@@ -108,3 +108,10 @@ func TestRunbookIndexNamesEveryState(t *testing.T) {
 		}
 	}
 }
+
+func TestRunbookHasEveryFailureOfARotation(t *testing.T) {
+	t.Parallel()
+	for _, failure := range account.Failures() {
+		wantInPage(t, "docs/runbook/repairs.md", "`"+string(failure)+"`")
+	}
+}

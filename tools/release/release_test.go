@@ -27,7 +27,7 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 	out := t.TempDir()
 	err := run(t.Context(), []string{
 		"-version", "v9.8.7", "-commit", "c0ffee", "-time", "2026-11-20T12:00:00+01:00",
-		"-out", out, "-only", here.String(), "-quick",
+		"-source", checkout(t), "-out", out, "-only", here.String(), "-quick",
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -106,6 +106,20 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 			t.Errorf("only %d modules are named", len(named))
 		}
 	})
+}
+
+// checkout returns a Git checkout of the working tree. A release needs one, and the tests may run in an unpacked archive.
+func checkout(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	const script = `tar -c --exclude=./bin --exclude=./.git . | tar -x -C "$1"; cd "$1"; git init -q; git add --all`
+	cmd := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c", script, "bash", dir)
+	cmd.Dir = "../.."
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
+	if said, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("copy the source: %v\n%s", err, said)
+	}
+	return dir
 }
 
 // The source has a module path with an address, and each of its programs in turn keeps its version where the linker does not set it.
