@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/test/testenv"
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
@@ -51,6 +52,7 @@ type bench struct {
 }
 
 func main() {
+	testenv.Clear()
 	only := flag.String("only", "", "measure only these comma-separated `PARTS`, and write no page")
 	quick := flag.Bool("quick", false, "test the benchmark at a small size, and print the results instead of writing them")
 	baseline := flag.String("baseline", "", "in the part auditlog, also print the figures of this other agent `PROGRAM`")
