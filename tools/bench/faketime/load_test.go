@@ -61,8 +61,10 @@ func TestShortOutage(t *testing.T) {
 			outage(90 * time.Second)
 			time.Sleep(90 * time.Second)
 
+			synctest.Wait() // a round may send a request at this very instant
 			m.takeAsked()
 			time.Sleep(3 * time.Minute)
+			synctest.Wait()
 			if got, want := len(m.takeAsked()), 3**size/25; got < want || got > want+1 { // an hourly login adds one
 				t.Errorf("%d requests in three minutes after an outage, want %d", got, want)
 			}
