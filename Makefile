@@ -148,7 +148,7 @@ shell-check: ## Check the shell scripts, if shellcheck is installed
 	if command -v shellcheck >/dev/null; then shellcheck scripts/*.sh deploy/copies/*.sh docs/examples/practice/*.sh .ci/run; else echo "shellcheck is not installed: skipped"; fi
 
 .PHONY: docs
-docs: ## Write docs/paths.md, docs/openapi.json and docs/codes.md from the code
+docs: ## Write the API reference, docs/openapi.json and docs/codes.md from the code
 	go run ./scripts/reference
 
 .PHONY: consumers
