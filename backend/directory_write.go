@@ -15,7 +15,7 @@ import (
 )
 
 func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Response, error) {
-	before := accountsOfDirectory(b.cache, req.name)
+	before := expiriesOf(accountsOfDirectory(b.cache, req.name))
 	result, err := b.writer.WriteDirectory(ctx, directoryPatch(req))
 	if err != nil {
 		return nil, err

@@ -124,7 +124,8 @@ func (w writtenIntegration) ageWarnings() []string {
 	if w.snapshot.Standby != nil {
 		warnings = append(warnings, accountDateWarnings(change.StandbyDate, *w.snapshot.Standby)...)
 	}
-	warnings = append(warnings, postponedWarnings(w.before.Accounts(), w.snapshot.Accounts())...)
+	expiries := expiriesOf(slices.Values(w.before.Accounts()))
+	warnings = append(warnings, postponedWarnings(expiries, slices.Values(w.snapshot.Accounts()))...)
 
 	expiry := w.passwordExpiry()
 	expired := !expiry.IsZero() && !w.now.Before(expiry)

@@ -237,7 +237,7 @@ func (b *backend) policyRead(_ context.Context, req request) (*logical.Response,
 }
 
 func (b *backend) policyWrite(ctx context.Context, req request) (*logical.Response, error) {
-	before := accountsOfPolicy(b.cache, req.name)
+	before := expiriesOf(accountsOfPolicy(b.cache, req.name))
 	warnings, err := b.store.ChangePolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, []string, error) {
 		return b.nextPolicy(ctx, req, old, found)
 	})
@@ -292,7 +292,7 @@ func (b *backend) nextPolicy(ctx context.Context, req request, old account.Polic
 }
 
 func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Response, error) {
-	before := accountsOfPolicy(b.cache, req.name)
+	before := expiriesOf(accountsOfPolicy(b.cache, req.name))
 	if err := b.store.RemovePolicy(ctx, req.name); err != nil {
 		return nil, err
 	}

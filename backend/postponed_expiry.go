@@ -2,6 +2,7 @@ package backend
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 
@@ -25,61 +26,76 @@ func datedPasswordOf(s account.Snapshot) datedPassword {
 	return datedPassword{entryID: i.ID, user: account.IDOf(i.Username, ""), set: i.PasswordSet.UnixNano()}
 }
 
-// accountsWith returns the accounts of the integrations that match.
-func accountsWith(cache *store.Cache, match func(store.IntegrationEntry) bool) (accounts []account.Snapshot) {
-	for _, name := range cache.NamesWith(match) {
-		s, _ := cache.Snapshot(name)
-		accounts = append(accounts, s.Accounts()...)
+// accountsWith returns the accounts of the integrations that match, and then those of the named directories. It yields one at a time,
+// because the snapshots of a large mount together would double the plugin's memory.
+func accountsWith(cache *store.Cache, match func(store.IntegrationEntry) bool, directories ...string) iter.Seq[account.Snapshot] {
+	return func(yield func(account.Snapshot) bool) {
+		for _, name := range cache.NamesWith(match) {
+			s, _ := cache.Snapshot(name)
+			if !yield(s) || (s.Standby != nil && !yield(*s.Standby)) {
+				return
+			}
+		}
+
+		for _, name := range directories {
+			d, _ := cache.Directory(name)
+			if !yield(cache.DirectorySnapshot(name, d)) {
+				return
+			}
+		}
 	}
-	return accounts
 }
 
 // accountsOfPolicy returns the accounts of the integrations and directories that have the named policy.
-func accountsOfPolicy(cache *store.Cache, policy string) []account.Snapshot {
-	accounts := accountsWith(cache, func(e store.IntegrationEntry) bool { return e.Policy == policy })
-	for _, name := range cache.DirectoryNames() {
-		if d, _ := cache.Directory(name); cmp.Or(d.Entry.Policy, store.DefaultPolicyName) == policy {
-			accounts = append(accounts, cache.DirectorySnapshot(name, d))
-		}
-	}
-	return accounts
+func accountsOfPolicy(cache *store.Cache, policy string) iter.Seq[account.Snapshot] {
+	directories := slices.DeleteFunc(cache.DirectoryNames(), func(name string) bool {
+		d, _ := cache.Directory(name)
+		return cmp.Or(d.Entry.Policy, store.DefaultPolicyName) != policy
+	})
+	return accountsWith(cache, func(e store.IntegrationEntry) bool { return e.Policy == policy }, directories...)
 }
 
 // accountsOfDirectory returns the named directory's own account, and those of its integrations.
-func accountsOfDirectory(cache *store.Cache, name string) []account.Snapshot {
-	accounts := accountsWith(cache, func(e store.IntegrationEntry) bool { return e.Directory == name })
-	d, _ := cache.Directory(name)
-	return append(accounts, cache.DirectorySnapshot(name, d))
+func accountsOfDirectory(cache *store.Cache, name string) iter.Seq[account.Snapshot] {
+	return accountsWith(cache, func(e store.IntegrationEntry) bool { return e.Directory == name }, name)
 }
 
-// postponedWarnings compares accounts before and after a request, and returns one warning if unchanged passwords expire later.
-func postponedWarnings(before, after []account.Snapshot) []string {
+// expiriesOf returns when the passwords of the accounts expire.
+func expiriesOf(accounts iter.Seq[account.Snapshot]) map[datedPassword]time.Time {
 	expiries := map[datedPassword]time.Time{}
-	for _, s := range before {
+	for s := range accounts {
 		expiries[datedPasswordOf(s)] = s.Expiry()
 
 		// A write that removes an identity domain stores the date that it showed.
 		s.Integration.PasswordSet, _ = s.PasswordSet()
 		expiries[datedPasswordOf(s)] = s.Expiry()
 	}
+	return expiries
+}
 
-	postponed := slices.DeleteFunc(slices.Clone(after), func(s account.Snapshot) bool {
-		was := expiries[datedPasswordOf(s)]
+// postponedWarnings compares the expiries before a request with the accounts after it, and returns one warning if unchanged passwords
+// expire later.
+func postponedWarnings(before map[datedPassword]time.Time, after iter.Seq[account.Snapshot]) []string {
+	var first account.Snapshot
+	var users []string
+	for s := range after {
+		was := before[datedPasswordOf(s)]
 		later := s.Expiry().IsZero() || s.Expiry().After(was.Add(clock.MaxStep))
-		return was.IsZero() || !later || s.Integration.NoPassword
-	})
-	if len(postponed) == 0 {
+		if was.IsZero() || !later || s.Integration.NoPassword {
+			continue
+		}
+
+		if len(users) == 0 {
+			first = s
+		}
+		users = append(users, s.Integration.Username)
+	}
+	if len(users) == 0 {
 		return nil
 	}
 
-	var users []string
-	for _, s := range postponed {
-		users = append(users, s.Integration.Username)
-	}
-
-	first := postponed[0]
 	warning := "this postpones the expiry for " + usererror.SomeOf(users) + " without a new password: that of " + users[0] +
-		" was to expire on " + clock.Stamp(expiries[datedPasswordOf(first)]) + ", and now " + expiresText(first)
+		" was to expire on " + clock.Stamp(before[datedPasswordOf(first)]) + ", and now " + expiresText(first)
 	if first.Rules().FromDirectory {
 		return []string{warning + ", as the identity domain shows"}
 	}
