@@ -94,10 +94,21 @@ type counted struct {
 }
 
 // Counts updates and returns the counts. It calls judge to get the state of each changed integration.
+//
+// It does not hold c.mu meanwhile, because a write would wait for it, and every read for that write. An integration that changes during
+// the count gets a later revision or epoch than the one recorded here, so the next call counts it again.
 func (t *tally) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
+	for _, name := range t.advance(c) {
+		t.count(c, name, judge)
+	}
+	return numbers(t.states), numbers(t.access)
+}
+
+// advance records the cache's revision, and returns the integrations that must be counted for it. The caller must hold t.mu.
+func (t *tally) advance(c *Cache) []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 
@@ -109,13 +120,9 @@ func (t *tally) Counts(c *Cache, judge func(account.Snapshot) account.State) (st
 		changed = slices.Collect(maps.Keys(c.integrations))
 	}
 
-	for _, name := range changed {
-		t.count(c, name, judge)
-	}
-
 	t.epoch = c.epoch
 	t.revision = c.revision
-	return numbers(t.states), numbers(t.access)
+	return changed
 }
 
 // numbers converts counts to response data, without zeros.
@@ -129,7 +136,7 @@ func numbers[Key ~string](counts map[Key]int) map[string]any {
 	return all
 }
 
-// count recounts one integration. The caller must hold t.mu and c.mu.
+// count recounts one integration. The caller must hold t.mu.
 func (t *tally) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
 	if before, found := t.counted[name]; found {
 		delete(t.counted, name)
@@ -137,8 +144,7 @@ func (t *tally) count(c *Cache, name string, judge func(account.Snapshot) accoun
 		t.access[before.access]--
 	}
 
-	if k, found := c.integrations[name]; found {
-		snapshot := c.snapshotOf(name, k)
+	if snapshot, found := c.Snapshot(name); found {
 		as := counted{judge(snapshot), snapshot.Access()}
 		t.counted[name] = as
 		t.states[as.state]++
