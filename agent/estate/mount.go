@@ -68,19 +68,25 @@ func applyPages(known []Status, pages []Report) []Status {
 		return known
 	}
 
-	statuses := map[string]Status{}
-	for _, status := range known {
-		statuses[status.Name] = status
+	// A status is large, so the map holds pointers, and each status is copied only once.
+	byName := make(map[string]*Status, len(known))
+	for i := range known {
+		byName[known[i].Name] = &known[i]
 	}
 	for _, page := range pages {
 		for _, name := range page.Deleted {
-			delete(statuses, name)
+			delete(byName, name)
 		}
-		for _, status := range page.Statuses {
-			statuses[status.Name] = status
+		for i := range page.Statuses {
+			byName[page.Statuses[i].Name] = &page.Statuses[i]
 		}
 	}
-	return slices.SortedFunc(maps.Values(statuses), func(a, z Status) int { return strings.Compare(a.Name, z.Name) })
+
+	statuses := slices.Grow([]Status(nil), len(byName))
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		statuses = append(statuses, *byName[name])
+	}
+	return statuses
 }
 
 // Down returns a copy of m that records a failed read.

@@ -62,15 +62,15 @@ type collector struct {
 
 // Describe implements prometheus.Collector. It includes metrics that currently have no series.
 func (c *collector) Describe(into chan<- *prometheus.Desc) {
-	for _, d := range c.descs.all() {
-		into <- d
+	for _, f := range c.descs.all() {
+		into <- f.desc
 	}
 }
 
 // Collect implements prometheus.Collector. It computes all series from one snapshot.
 func (c *collector) Collect(into chan<- prometheus.Metric) {
 	now := time.Now()
-	s := scrape{collector: c, into: into, now: now}
+	s := scrape{collector: c, into: into, now: now, pairs: labelPairs{}, values: gaugeValues{}}
 
 	// A duplicate series would log an error at each scrape, so a repeated mount or receiver is skipped.
 	mounts := labels{}
@@ -104,8 +104,10 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 // scrape holds the state of one call of Collect.
 type scrape struct {
 	*collector
-	into chan<- prometheus.Metric
-	now  time.Time
+	into   chan<- prometheus.Metric
+	now    time.Time
+	pairs  labelPairs
+	values gaugeValues
 }
 
 func (s scrape) mount(label string, mount estate.Mount) {
@@ -218,19 +220,19 @@ func (s scrape) notifications(all []Notification) {
 		counts[series{n.Receiver, n.Result}] += n.Count
 	}
 	for key, count := range counts {
-		s.into <- prometheus.MustNewConstMetric(s.descs.notifications, prometheus.CounterValue, float64(count), key.receiver, key.result)
+		s.into <- prometheus.MustNewConstMetric(s.descs.notifications.desc, prometheus.CounterValue, float64(count), key.receiver, key.result)
 	}
 }
 
 // timestamp emits a time, unless it is nil or zero.
-func (s scrape) timestamp(d *prometheus.Desc, at *time.Time, labelValues ...string) {
+func (s scrape) timestamp(f *family, at *time.Time, labelValues ...string) {
 	if at != nil && !at.IsZero() {
-		s.gauge(d, float64(at.Unix()), labelValues...)
+		s.gauge(f, float64(at.Unix()), labelValues...)
 	}
 }
 
-func (s scrape) gauge(d *prometheus.Desc, value float64, labelValues ...string) {
-	s.into <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labelValues...)
+func (s scrape) gauge(f *family, value float64, labelValues ...string) {
+	s.into <- gauge{desc: f.desc, labels: s.pairs.of(f.labels, labelValues), value: s.values.of(value)}
 }
 
 func boolValue(is bool) float64 {

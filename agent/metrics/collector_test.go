@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
+	dto "github.com/prometheus/client_model/go"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
@@ -329,6 +330,30 @@ func TestMetricsPassPrometheusLint(t *testing.T) {
 	problems, err := testutil.GatherAndLint(registry)
 	if err != nil || len(problems) > 0 {
 		t.Errorf("%v, %v", problems, err)
+	}
+}
+
+// A scrape holds all its series at once. With a copy of the label pairs in each, four scrapes of a large mount exceed the shipped limit.
+func TestSeriesShareTheirLabelPairs(t *testing.T) {
+	t.Parallel()
+	families, err := register(t, &fakeSource{mounts: []estate.Mount{up("m", fullStatus("ap"), fullStatus("gl"))}}).Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	copies := map[*dto.LabelPair]bool{}
+	pairs := map[string]bool{}
+	for _, family := range families {
+		for _, series := range family.GetMetric() {
+			for _, pair := range series.GetLabel() {
+				copies[pair] = true
+				pairs[pair.GetName()+"="+pair.GetValue()] = true
+			}
+		}
+	}
+
+	if len(copies) != len(pairs) || !pairs["name=gl"] {
+		t.Errorf("the scrape holds %d copies of these %d label pairs: %v", len(copies), len(pairs), pairs)
 	}
 }
 

@@ -4,19 +4,25 @@ import "github.com/prometheus/client_golang/prometheus"
 
 const prefix = "oracle_financials_"
 
-func desc(name, help string, labels ...string) *prometheus.Desc {
-	return prometheus.NewDesc(prefix+name, help, labels, nil)
+// A family is the description of a metric, with the names of its labels.
+type family struct {
+	desc   *prometheus.Desc
+	labels []string
+}
+
+func desc(name, help string, labels ...string) *family {
+	return &family{desc: prometheus.NewDesc(prefix+name, help, labels, nil), labels: labels}
 }
 
 // descs describes the daemon's metrics. Labels hold constants or configured names, never user names, URLs or messages.
 type descs struct {
-	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, module, directory *prometheus.Desc
+	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, module, directory *family
 
-	severity, signerSeverity, unenforced, rotationFailed, plannedChange, directoryExpiring, directoryExpiry *prometheus.Desc
+	severity, signerSeverity, unenforced, rotationFailed, plannedChange, directoryExpiring, directoryExpiry *family
 
-	access, passwordEnd, passwordRead, needsPassword, signer, signerExpiry, signerDue *prometheus.Desc
+	access, passwordEnd, passwordRead, needsPassword, signer, signerExpiry, signerDue *family
 
-	sweepLag, sourceUp, notifications, pending, pendingSince, stored, tokenExpiry, reloaded, build *prometheus.Desc
+	sweepLag, sourceUp, notifications, pending, pendingSince, stored, tokenExpiry, reloaded, build *family
 }
 
 func newDescs() descs {
@@ -93,8 +99,8 @@ func newDescs() descs {
 	}
 }
 
-func (d descs) all() []*prometheus.Desc {
-	return []*prometheus.Desc{
+func (d descs) all() []*family {
+	return []*family{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.module, d.directory,
 		d.severity, d.signerSeverity, d.unenforced, d.rotationFailed, d.plannedChange, d.directoryExpiring, d.directoryExpiry,
 		d.access, d.passwordEnd, d.passwordRead, d.needsPassword, d.signer, d.signerExpiry, d.signerDue,

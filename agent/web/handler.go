@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// maxConcurrentScrapes limits memory use: a scrape of 10,000 integrations briefly needs a few hundred megabytes.
+// maxConcurrentScrapes limits memory use: each scrape holds all its series. The benchmark measures the peak with this many.
 const maxConcurrentScrapes = 4
 
 // Agent is the part of the daemon that the server uses.

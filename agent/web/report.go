@@ -18,10 +18,10 @@ const Schema = "oracle-financials.report/v1"
 
 // reportBody is the response of /api/v1/report.
 type reportBody struct {
-	Schema       string          `json:"schema"`
-	Generated    time.Time       `json:"generated_time"`
-	Mounts       []reportedMount `json:"mounts"`
-	Integrations []row           `json:"integrations"`
+	Schema       string           `json:"schema"`
+	Generated    time.Time        `json:"generated_time"`
+	Mounts       []reportedMount  `json:"mounts"`
+	Integrations []reportedStatus `json:"integrations"`
 
 	Notifications estate.Notifications `json:"notifications"`
 }
@@ -64,7 +64,7 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 		Schema:        Schema,
 		Generated:     snapshot.Taken.UTC().Truncate(time.Second),
 		Mounts:        []reportedMount{},
-		Integrations:  []row{},
+		Integrations:  []reportedStatus{},
 		Notifications: reportedNotifications(snapshot.Notifications),
 	}
 
@@ -75,12 +75,8 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 		}
 		body.Mounts = append(body.Mounts, reported)
 
-		for _, status := range mount.Statuses {
-			fields, err := integrationRow(mount.Path, status, snapshot.Taken)
-			if err != nil {
-				return nil, err
-			}
-			body.Integrations = append(body.Integrations, fields)
+		for i := range mount.Statuses {
+			body.Integrations = append(body.Integrations, reportedStatus{mount: mount.Path, status: &mount.Statuses[i], now: snapshot.Taken})
 		}
 	}
 	return json.Marshal(body)
@@ -127,21 +123,29 @@ func newReportedMount(mount estate.Mount, now time.Time) (reportedMount, error) 
 	return m, nil
 }
 
-// integrationRow returns the fields of a status. It recomputes those that depend on the time, because the engine resends only statuses
+// reportedStatus is one integration in the report. It builds its row only while it is encoded, because a row is several times as large
+// as its JSON.
+type reportedStatus struct {
+	mount  string
+	status *estate.Status
+	now    time.Time
+}
+
+// MarshalJSON returns the fields of the status. It recomputes those that depend on the time, because the engine resends only statuses
 // that changed.
-func integrationRow(mount string, status estate.Status, now time.Time) (row, error) {
-	fields, err := newRow(mount, status.Name, status.Raw)
+func (r reportedStatus) MarshalJSON() ([]byte, error) {
+	fields, err := newRow(r.mount, r.status.Name, r.status.Raw)
 	if err != nil {
 		return nil, err
 	}
 
-	if status.Expiry != nil {
-		fields["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*status.Expiry, now)))
+	if r.status.Expiry != nil {
+		fields["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*r.status.Expiry, r.now)))
 	}
-	if status.Held {
-		fields["held"] = json.RawMessage(strconv.FormatBool(status.HeldAt(now)))
+	if r.status.Held {
+		fields["held"] = json.RawMessage(strconv.FormatBool(r.status.HeldAt(r.now)))
 	}
-	return fields, nil
+	return json.Marshal(fields)
 }
 
 // reportedNotifications returns a copy of n whose list is never nil, and whose times have the form of the report's other times.

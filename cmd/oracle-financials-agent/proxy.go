@@ -14,7 +14,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
-	"vault-plugin-secrets-oracle-financials/internal/garbage"
 )
 
 // firstReadTime is the timeout for a proxy's first read of its credential. That read detects a wrong configuration at startup.
@@ -80,7 +79,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 		return err
 	}
 
-	garbage.Limit{Bytes: 4 << 20, Percent: 20}.Apply() // Go's default of 100 percent would double the memory of a full queue
+	limitGarbage()
 	log := s.logger(loaded)
 	session, err := login.New(loaded.Vault, log.Named("login"))
 	if err != nil {

@@ -24,6 +24,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/agent/web"
+	"vault-plugin-secrets-oracle-financials/internal/garbage"
 )
 
 func runCommand(s *settings) *cobra.Command {
@@ -64,6 +65,8 @@ func (s *settings) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	limitGarbage()
 	log := s.logger(loaded)
 
 	// The notifier reads from the daemon, and the daemon passes each reloaded configuration to the notifier.
@@ -181,6 +184,9 @@ func runAll(ctx context.Context, cancel context.CancelFunc, parts []func(context
 	running.Wait()
 	return err
 }
+
+// limitGarbage tunes the garbage collector. Go's default of 100 percent would double the memory of a scrape or of a proxy's full queue.
+func limitGarbage() { garbage.Limit{Bytes: 4 << 20, Percent: 20}.Apply() }
 
 // ignoreBrokenPipe keeps the process running when the program that reads its log has ended. The next line would otherwise end it by SIGPIPE.
 func ignoreBrokenPipe() { signal.Ignore(syscall.SIGPIPE) }

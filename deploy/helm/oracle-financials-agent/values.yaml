@@ -81,7 +81,7 @@ daemon:
   enabled: true
   resources:
     requests: {cpu: 10m, memory: 32Mi}
-    limits: {memory: 512Mi} # A scrape of 10,000 integrations briefly needs a few hundred megabytes.
+    limits: {memory: 512Mi} # Enough for 10,000 integrations and the four scrapes at once that the agent permits.
   terminationGracePeriodSeconds: 30
 
 # The volume on which the daemon records sent notifications. If it is lost, the daemon sends all open problems again.
@@ -112,7 +112,7 @@ cronJob:
   suspend: false
   resources:
     requests: {cpu: 10m, memory: 32Mi}
-    limits: {memory: 128Mi}
+    limits: {memory: 256Mi} # A sweep of 10,000 integrations needs about half of this.
 
 service:
   type: ClusterIP

@@ -148,7 +148,7 @@ spec:
                   value: http://proxy.example.com:3128
               resources:
                 limits:
-                  memory: 128Mi
+                  memory: 256Mi
                 requests:
                   cpu: 10m
                   memory: 32Mi

@@ -105,7 +105,7 @@ spec:
               args: ["sweep","--fail-before-expiry","--config=/etc/oracle-financials-agent/config/config.yaml"]
               resources:
                 limits:
-                  memory: 128Mi
+                  memory: 256Mi
                 requests:
                   cpu: 10m
                   memory: 32Mi
