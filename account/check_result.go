@@ -114,7 +114,7 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 
 	case oracle.LoginRefused:
 		r = r.withAnswer(LoginRefused)
-		r.UserRefused = s.userRefused()
+		r.UserRefused = s.tokensPointToUser()
 		r.Modules = nil
 		r.Excess = nil
 		r.ExcessProbed = false

@@ -93,6 +93,9 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow:
 		return t.inARow(d)
 	case !t.Ledger.ReleaseMayLock(t.Policy.Limits) || t.Ledger.AnyPending():
+	case d.guided != "": // the message may have no room for the caution, so the steps without the agent have it too
+		d.step = Paragraph(d.step, mayLockCaution)
+		return d.caution(mayLockCaution)
 	default:
 		return d.caution(mayLockCaution)
 	}

@@ -119,3 +119,14 @@ func (s Snapshot) userRefused() bool {
 	r := s.TokenRecord()
 	return s.Token != nil && (r.Login == LoginRefused || r.Cause == ReasonTokenDenied)
 }
+
+// tokensPointToUser reports whether the user's tokens are refused for a reason that may concern the user. An identity domain that rejects
+// the signer's application or scope says nothing about its users.
+func (s Snapshot) tokensPointToUser() bool {
+	if !s.userRefused() {
+		return false
+	}
+
+	refusal := s.Token.Signer.Health.Refusal
+	return s.TokenRecord().Login == LoginRefused || refusal == oracle.NotRefused || refusal.MayConcernUser()
+}

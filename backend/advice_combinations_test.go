@@ -172,6 +172,7 @@ func refusalProblems() []problem {
 	refused := accounttest.EngineRefused
 	byPerson := accounttest.PersonRefused
 	token := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Token: true}
+	hasPasswordAndSigner := func(s account.Snapshot) bool { return hasPassword(s) && hasSigner(s) }
 
 	return []problem{
 		{"refused twice", "login", hasPassword, charged(refused, refused)},
@@ -185,9 +186,22 @@ func refusalProblems() []problem {
 			charged(refused, byPerson, refused)(s)
 			s.Ledger.LagsOn = true
 		}},
+		{"refused after a proxy's failure", "login", hasPassword, func(s *account.Snapshot) {
+			charged(refused, refused, byPerson)(s)
+			s.Ledger.ReaderFailures = 1
+		}},
 		{"replaced", "login", hasBoth, func(s *account.Snapshot) {
 			charged(refused)(s)
 			s.Ledger.Observation.Status.PasswordSet = judged.Add(-time.Hour / 2)
+		}},
+		{"refused while the application was off", "login", hasPasswordAndSigner, func(s *account.Snapshot) {
+			charged(refused)(s)
+			then := *s
+			then.Token = new(*s.Token)
+			then.Token.Signer.Health = account.SignerHealth{State: account.SignerRefused, Refusal: oracle.ClientRefused}
+			then.Token.Record.Cause = account.ReasonTokenDenied
+			check := account.Verification{Findings: oracle.Findings{Login: oracle.LoginRefused}}
+			s.Record.UserRefused = account.Checked(then, check, false, accounttest.Start).UserRefused
 		}},
 		{"new password refused", "rotation", hasBoth, func(s *account.Snapshot) {
 			rotationIn(account.PhaseUnverified, 0)(s)

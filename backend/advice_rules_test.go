@@ -68,6 +68,11 @@ var adviceRules = map[string]func(advised) bool{
 		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.Action, "count_reset=true")
 		return !a.sendsPassword() || !a.Ledger.ReleaseMayLock(a.Policy.Limits) || warns
 	},
+	"without the agent, the warning that a mistyped password locks the account precedes the command": func(a advised) bool {
+		const warning = "a wrong password would lock the account"
+		before, hasCommand := phrases{" password=-"}.before(a.all())
+		return !a.guided() || !hasCommand || !strings.Contains(a.all(), warning) || strings.Contains(before, warning)
+	},
 	"no outage is repaired with a password after password logins have ended": func(a advised) bool {
 		return !a.PasswordLoginsEnded() || !a.sendsPassword()
 	},
@@ -83,6 +88,9 @@ var adviceRules = map[string]func(advised) bool{
 	"after the deadline, a working token does not hide the end of password logins": func(a advised) bool {
 		tokenWorks := a.Token != nil && account.TokenVerdict(a.Snapshot, judged).Severity == account.SeverityOK
 		return !a.rejectedUnexplained() || !tokenWorks || a.State != account.StateRejected || strings.Contains(a.all(), "ended password logins")
+	},
+	"a rejected application does not hide the end of password logins": func(a advised) bool {
+		return len(a.problems) > 1 || !a.has("refused while the application was off") || a.Reason == account.ReasonPasswordsEnded
 	},
 	"after the deadline, a rejection is not repaired by a rotation": func(a advised) bool {
 		ended := a.mayHaveEnded() || (a.PasswordLoginsEnded() && !a.PasswordsEnd.IsZero())

@@ -97,6 +97,43 @@ func TestTokenFailureAfterPasswordLoginsEndNamesSigner(t *testing.T) {
 	})
 }
 
+// Tokens that fail along with the password point to the account, unless the identity domain rejects the signer's application.
+func TestPasswordRefusedWhileSignerIsRefused(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		begin, end func(*oraclesim.Pod) error
+		reason     string
+	}{
+		"the application is off": {
+			begin:  func(p *oraclesim.Pod) error { return p.Domain.SetApplicationActive(mounttest.Application, false) },
+			end:    func(p *oraclesim.Pod) error { return p.Domain.SetApplicationActive(mounttest.Application, true) },
+			reason: "password_logins_ended",
+		},
+		"the only user is disabled": {
+			begin:  func(p *oraclesim.Pod) error { return p.Disable(mounttest.User) },
+			end:    func(p *oraclesim.Pod) error { return p.Enable(mounttest.User) },
+			reason: "login_refused",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				addSigner(m, nil)
+				m.Advance(2 * time.Hour)
+
+				// The trouble outlasts the engine's last login with the password.
+				mounttest.Must(m.T, tt.begin(m.Sim.Pod()))
+				endPasswordLogins(m)
+				m.Advance(5 * day)
+
+				mounttest.Must(m.T, tt.end(m.Sim.Pod()))
+				m.Advance(2 * day)
+				mounttest.AssertFields(m.T, "with tokens again", m.Read("status/gl"), map[string]any{"reason": tt.reason})
+			})
+		})
+	}
+}
+
 // If the pod refuses both the password and the token, the status reports an ordinary refused login.
 func TestRefusedPasswordAndTokenIsOrdinaryRefusal(t *testing.T) {
 	t.Parallel()
