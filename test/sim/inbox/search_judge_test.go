@@ -32,6 +32,9 @@ const (
 	releaseNames    = "a user whom a release leaves behind is named"
 )
 
+// signerSubject is the name of the only signer in messages.
+const signerSubject = "signers/fin"
+
 // pollSlack is the time that the engine and the search's agent need to notice what is due.
 const pollSlack = quietPolls + 2*time.Minute
 
@@ -218,7 +221,7 @@ func namesIn(m receiver.Message) (names []string) {
 func (p *plot) readMessage(r *reader, m receiver.Message) {
 	p.say("  to %s: %s %s %s %q %v %s", r.name, m.Kind, m.Severity, m.Outcome, m.Title, namesIn(m), m.Text)
 	for _, found := range nameOrUser.FindAllStringSubmatch(m.Title+m.Text+commandOf(m), -1) {
-		isTrialUser := m.Name == "signers/fin" && strings.HasPrefix(found[0], "API_") // teams share the signer, whose advice names it
+		isTrialUser := m.Name == signerSubject && strings.HasPrefix(found[0], "API_") // teams share the signer, whose advice names it
 		if r.owner != "" && p.owners["app-"+found[1]] != r.owner && !isTrialUser {
 			p.fail(ownTeamOnly, r, found[0])
 		}
@@ -245,7 +248,7 @@ func (p *plot) readMessage(r *reader, m receiver.Message) {
 	}
 
 	// No plot takes the signer's certificate away.
-	if m.Name == "signers/fin" && m.State == string(account.SignerRefused) && p.refusalsAreExplained() {
+	if m.Name == signerSubject && m.State == string(account.SignerRefused) && p.refusalsAreExplained() {
 		p.fail(signerNotBlamed, r, m.Title)
 	}
 }
@@ -286,7 +289,7 @@ func (p *plot) checkCritical(r *reader, s *subject) {
 		outdated := m.Name == "" && m.State != string(account.StateUnreachable) && s.worked.After(m.Time)
 		return m.Severity == account.SeverityCritical && !outdated
 	}
-	if s.visibleFor(cannotLogIn, p.period+estate.CauseWindow) && !r.joinsOtherGroup(s) && !r.told(s, isCritical) {
+	if s.visibleFor(cannotLogIn, p.period+estate.CauseWindow) && !r.joinsOtherGroup(s) && !r.told(s, isCritical) && !p.toldOfSigner(r, s) {
 		p.fail(namedInTime, r, s.name)
 	}
 
@@ -299,6 +302,15 @@ func (p *plot) checkCritical(r *reader, s *subject) {
 	if leftBehind && !mounttest.HasFault(p.pod) && !r.told(s, hasNextStep) {
 		p.fail(releaseNames, r, s.name)
 	}
+}
+
+// toldOfSigner reports whether an open critical alert of the signer stands for the integration. A refused signer is one trouble, and the
+// engine takes the refusals of all its users for that unless something explains them.
+func (p *plot) toldOfSigner(r *reader, s *subject) bool {
+	isRefused := func(m receiver.Message) bool {
+		return m.State == string(account.SignerRefused) && m.Severity == account.SeverityCritical
+	}
+	return s.tokensOnly && !p.refusalsAreExplained() && r.told(&subject{name: signerSubject}, isRefused)
 }
 
 // checkLock checks that a lock which the identity domain shows is named as one.
@@ -338,12 +350,19 @@ func (p *plot) checkWarnings(r *reader, s *subject) {
 			p.fail(warningNamed, r, s.name+" "+string(t))
 		}
 
-		// A module that the status shows does not wait for a reminder.
+		// A module that the status shows does not wait for a reminder, unless it joins one that the reader knows of.
 		shown := status.Reason == warning.reason && status.State == account.StateLimited
-		if shown && time.Since(*status.Since) > estate.CauseWindow+pollSlack && !r.told(s, hasReason) {
+		if shown && time.Since(*status.Since) > estate.CauseWindow+pollSlack && !r.told(s, hasReason) && !r.told(s, s.lostModuleIn) {
 			p.fail(moduleNamed, r, s.name+" "+string(t))
 		}
 	}
+}
+
+// lostModuleIn reports whether a message names a module that the integration still lacks.
+func (s *subject) lostModuleIn(m receiver.Message) bool {
+	return slices.ContainsFunc([]trouble{lacksPayables, lacksReceivables}, func(t trouble) bool {
+		return s.troubles[t] != nil && s.troubles[t].began.Before(m.Time) && warnings[t].words.MatchString(m.Text)
+	})
 }
 
 func (p *plot) hasOpenAlerts() bool {
