@@ -30,13 +30,17 @@ func (w *world) wantExpiryAnnounced() {
 		}
 
 		expiresSoon := ok && time.Until(expiry) < expiryWarning-slack
-		prevented := !s.NextRotation.IsZero() && s.NextRotation.Before(expiry)
-		givesWay := prevented && s.Severity == "warning" // such an expiry sends nothing, so it must not hide another warning
+		givesWay := s.rotationPrevents(expiry) && s.Severity == "warning" // such an expiry sends nothing, so it must not hide another warning
 		if expiresSoon && s.State == "ok" && !givesWay && !s.assumesExpiry() {
 			w.fail("guarantee 8: the password of %s expires in %d days, and its status is ok, want a warning: %s",
 				name, time.Until(expiry)/day, s.Message)
 		}
 	}
+}
+
+// rotationPrevents reports whether the next rotation precedes the expiry, is at most 15 minutes overdue, and follows no rotation error.
+func (s status) rotationPrevents(expiry time.Time) bool {
+	return !s.NextRotation.IsZero() && s.NextRotation.Before(expiry) && time.Since(s.NextRotation) <= 15*time.Minute && s.RotationError == ""
 }
 
 // approachExpiry leaves the passwords alone until the first one is within expiry_warning of its expiry.

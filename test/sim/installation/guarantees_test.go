@@ -47,32 +47,50 @@ func TestInstallation(t *testing.T) {
 	}
 
 	for _, s := range setups {
-		simulate(t, s, seed, os.Getenv("EVENT"), time.Duration(years)*365*day)
+		simulate(t, story{setup: s, seed: seed, years: years, onlyEvents: os.Getenv("EVENT")})
 	}
 }
 
 // TestSmokeInstallation is the short run for make test. The first setup plays the commonest events, and TestInstallation plays it in full.
 // Days with tokens are several times as expensive, so the others play only their own events, and begin with a short quiet period.
 func TestSmokeInstallation(t *testing.T) {
-	simulate(t, parseSetup("pair-password-domain-expiry-hand-proxy-never"), 0, "outage,scriptLocks,shortLock,restart", 0)
-	simulate(t, parseSetup("single-token-domain-manual-automatic-client-never"), 0,
-		"signerTrouble,withdraw,retireUser,lockTokenUser,loseTrust", 0)
-	simulate(t, parseSetup("single-both-none-manual-hand-direct-last"), 0, "approachExpiry", 0)
+	simulate(t, story{setup: parseSetup("pair-password-domain-expiry-hand-proxy-never"), onlyEvents: "outage,scriptLocks,shortLock,restart"})
+	simulate(t, story{
+		setup:      parseSetup("single-token-domain-manual-automatic-client-never"),
+		onlyEvents: "signerTrouble,withdraw,retireUser,lockTokenUser,loseTrust",
+	})
+	simulate(t, story{setup: parseSetup("single-both-none-manual-hand-direct-last"), onlyEvents: "approachExpiry"})
 }
 
-// simulate plays one setup in a parallel subtest, for at least the given time. onlyEvents has the format of EVENT.
-func simulate(t *testing.T, s setup, seed uint64, onlyEvents string, atLeast time.Duration) {
+// A story holds all settings of one simulation.
+type story struct {
+	setup
+	seed       uint64
+	years      int    // the least length; with 0, each event happens once
+	onlyEvents string // in the format of EVENT
+}
+
+// command returns the shell command that plays the story again.
+func (s story) command() string {
+	return fmt.Sprintf("YEARS=%d SETUP=%s SEED=%d EVENT=%s go test -tags sim -count=1 -run '^TestInstallation$' ./test/sim/installation",
+		s.years, s.setup, s.seed, s.onlyEvents)
+}
+
+// simulate plays a story in a parallel subtest.
+func simulate(t *testing.T, s story) {
 	t.Run(s.String(), func(t *testing.T) {
 		t.Parallel()
-		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t, s, seed)
-			w.onlyEvents = onlyEvents
-			w.play(atLeast)
-		})
+		defer func() {
+			if t.Failed() {
+				t.Log("repeat with:", s.command())
+			}
+		}()
+		synctest.Test(t, func(t *testing.T) { newWorld(t, s).play() })
 	})
 }
 
-func (w *world) play(atLeast time.Duration) {
+func (w *world) play() {
+	atLeast := time.Duration(w.years) * 365 * day
 	w.install()
 	w.endImport()
 

@@ -63,6 +63,7 @@ type status struct {
 	StandbyUsername                                                        string    `json:"standby_username"`
 	NextRotation                                                           time.Time `json:"next_rotation_time"`
 	LastRotation                                                           time.Time `json:"last_rotation_time"`
+	RotationError                                                          string    `json:"last_rotation_error"`
 	LastSuccess                                                            time.Time `json:"last_success_time"`
 	Version                                                                int       `json:"credential_version"`
 	Warnings                                                               []string

@@ -53,18 +53,16 @@ func usersOf(name string) []string {
 
 // A world is a mount, a simulated Oracle, applications and people, all in one bubble of fake time.
 type world struct {
-	setup
-	t          *testing.T
-	seed       uint64
-	onlyEvents string // the value of EVENT
-	rand       *rand.Rand
-	began      time.Time
-	pod        *oraclesim.Pod
-	podURL     string // the pod's current address
-	servers    map[string]*memnet.Server
-	http       *http.Client
-	apps       []*application
-	steps      []string
+	story
+	t       *testing.T
+	rand    *rand.Rand
+	began   time.Time
+	pod     *oraclesim.Pod
+	podURL  string // the pod's current address
+	servers map[string]*memnet.Server
+	http    *http.Client
+	apps    []*application
+	steps   []string
 
 	period                  time.Duration     // the check period
 	tried                   map[string]int    // advice that was followed since everything last worked
@@ -98,10 +96,10 @@ type world struct {
 	received []string // what the server at otherURL has received
 }
 
-func newWorld(t *testing.T, s setup, seed uint64) *world {
+func newWorld(t *testing.T, s story) *world {
 	time.Sleep(time.Until(time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)))
 	w := &world{
-		setup: s, t: t, seed: seed, rand: rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(s.String()))))), began: time.Now(),
+		story: s, t: t, rand: rand.New(rand.NewPCG(s.seed, uint64(crc32.ChecksumIEEE([]byte(s.String()))))), began: time.Now(),
 		podURL: podURL, period: day, byHand: map[string]int{}, tried: map[string]int{}, otherLocks: map[string]int{},
 		known: map[string]string{}, unguardedFailure: map[string]bool{}, advised: map[string]bool{}, written: make(chan struct{}, 1),
 		firstWrites: map[string]fields{}, playbookRefusals: map[string]int{},
@@ -230,8 +228,8 @@ func (w *world) note(format string, values ...any) {
 }
 
 func (w *world) fail(format string, values ...any) {
-	w.t.Fatalf("%s, at %s\nrepeat with SETUP=%s SEED=%d EVENT=%s; the last steps:\n%s", fmt.Sprintf(format, values...),
-		time.Now().UTC().Format(time.DateTime), w.setup, w.seed, w.onlyEvents, strings.Join(w.steps[max(0, len(w.steps)-8):], "\n"))
+	w.t.Fatalf("%s, at %s; the last steps:\n%s", fmt.Sprintf(format, values...),
+		time.Now().UTC().Format(time.DateTime), strings.Join(w.steps[max(0, len(w.steps)-8):], "\n"))
 }
 
 func (w *world) must(err error) {
