@@ -53,6 +53,9 @@ func (w *world) setEngineClock(rt *rapid.T) {
 	w.suspended.kill()
 	w.suspended = nil
 	w.kill()
+	if by > maxChangeDelay { // by the new clock, a password that Oracle does not accept yet would be later than that
+		w.awaitPasswordDelays()
+	}
 	w.shiftTimes(-by)
 	w.clockSetBack -= by
 	w.forgetDeadlines()

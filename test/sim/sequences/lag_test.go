@@ -24,6 +24,13 @@ func (w *world) setPasswordDelay(rt *rapid.T) {
 	w.applyLagSwitches(rt)
 }
 
+// awaitPasswordDelays lets time pass until the pod accepts every password that was set.
+func (w *world) awaitPasswordDelays() {
+	for _, user := range w.pod.States() {
+		time.Sleep(user.PasswordTakenFrom.Sub(time.Now().Add(w.podClockOffset)))
+	}
+}
+
 // toggleLockEndsAtLogin switches between locks that end after their duration and locks that remain until the next login.
 func (w *world) toggleLockEndsAtLogin(rt *rapid.T) {
 	w.usualSwitches.LockEndsAtLogin = !w.usualSwitches.LockEndsAtLogin
