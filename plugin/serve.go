@@ -14,9 +14,9 @@ import (
 
 // Serve runs Vault's plugin protocol until Vault ends the process. The arguments must not include the program's name.
 func Serve(args []string) error {
-	// Go's default of 100 percent would cost 20 MiB more for a mount of 10,000 integrations. Without the minimum, frequent collections
-	// would cost a small mount 5 percent of its read throughput.
-	garbage.Limit{Bytes: 16 << 20, Percent: 50}.Apply()
+	// The percentage decides a large mount's peak, which it has during a sweep. Without the minimum, frequent collections would cost a
+	// small mount 5 percent of its read throughput.
+	garbage.Limit{Bytes: 16 << 20, Percent: 40}.Apply()
 	meta := &api.PluginAPIClientMeta{}
 	if err := meta.FlagSet().Parse(args); err != nil {
 		return fmt.Errorf("read the plugin's flags: %w", err)
