@@ -48,7 +48,7 @@ func (b *bench) measureLocks(ctx context.Context) error {
 }
 
 // runInFakeTime runs one test of the package faketime, and returns its result.
-func runInFakeTime[Result faketime.Locks | faketime.Traffic | faketime.Load](
+func runInFakeTime[Result faketime.Locks | faketime.Traffic | faketime.Load | faketime.DailyWrites](
 	ctx context.Context, b *bench, test string, size int,
 ) (result Result, err error) {
 	path := filepath.Join(b.dir, fmt.Sprint(test, size, ".json"))

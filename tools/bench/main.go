@@ -33,6 +33,7 @@ func parts() []part {
 		{"auditlog", (*bench).measureAuditLog},
 		{"lookups", (*bench).measureLookUps},
 		{"locks", (*bench).measureLocks},
+		{"writes", (*bench).measureWrites},
 		{"rounds", (*bench).measureRounds},
 		{"match", (*bench).measureMatch},
 		{"fill", (*bench).fillFleets}, // before coldstart, so that the sweep's checks become due meanwhile

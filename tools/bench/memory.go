@@ -14,6 +14,9 @@ import (
 	"time"
 )
 
+// maxScrapes is the number of scrapes that the agent serves at once.
+const maxScrapes = 4
+
 // measureMemory runs the agent on a swept fleet, scrapes it, and records the peak memory of the agent and the plugin.
 func (b *bench) measureMemory(ctx context.Context, f fleet, plugin int) error {
 	if err := f.write(ctx, engineName+"/policies/default", map[string]any{"check_period": "24h"}); err != nil {
@@ -32,22 +35,40 @@ func (b *bench) measureMemory(ctx context.Context, f fleet, plugin int) error {
 	}
 	defer agent.stop()
 
+	// The peak only rises, so the scrapes that overlap come last.
+	for _, atOnce := range []int{1, maxScrapes} {
+		if err := b.scrape(ctx, agent, atOnce, b.scale(f.size)); err != nil {
+			return err
+		}
+		if err := b.setPeak(fmt.Sprintf("agentMemory%dScrapes%d", f.size, atOnce), agent.cmd.Process.Pid); err != nil {
+			return err
+		}
+	}
+	return b.setPeak(fmt.Sprint("pluginMemory", f.size), plugin)
+}
+
+// scrape reads the agent's metrics in five rounds of atOnce requests, and checks that each response has size integrations.
+func (b *bench) scrape(ctx context.Context, agent *process, atOnce, size int) error {
 	r := reader{client: http.DefaultClient, address: agent.url}
 	for range b.scale(5) {
-		if err := poll(ctx, time.Second, func() error {
-			metrics, err := r.get(ctx, "/metrics")
-			return cmp.Or(err, wantCount("states in the metrics", bytes.Count(metrics, []byte("credential_state{")), b.scale(f.size)))
+		if err := forEach(ctx, atOnce, atOnce, func(ctx context.Context, _ int) error {
+			return poll(ctx, time.Second, func() error {
+				metrics, err := r.get(ctx, "/metrics")
+				return cmp.Or(err, wantCount("integrations in the metrics", bytes.Count(metrics, []byte("credential_held{")), size))
+			})
 		}); err != nil {
 			return err
 		}
 	}
+	return nil
+}
 
-	for name, pid := range map[string]int{"agentMemory": agent.cmd.Process.Pid, "pluginMemory": plugin} {
-		peak, err := peakResident(pid)
-		if err != nil {
-			return err
-		}
-		b.set(fmt.Sprint(name, f.size), math.Ceil(peak))
+// setPeak records the peak memory of a process, in whole MiB.
+func (b *bench) setPeak(name string, pid int) error {
+	peak, err := peakResident(pid)
+	if err != nil {
+		return err
 	}
+	b.set(name, math.Ceil(peak))
 	return nil
 }

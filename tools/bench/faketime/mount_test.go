@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"net/http"
@@ -37,6 +38,7 @@ const (
 	mountPath                 = "oracle-financials"
 	podAddress, domainAddress = "localhost:8443", "localhost:8445"
 	clientID, password        = "bench-client", "Bench-Horse-9"
+	applicationID             = "bench-application"
 	// oracleDelay is the time that the pod and the domain take for each answer.
 	oracleDelay = 100 * time.Millisecond
 )
@@ -52,7 +54,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func save[Result Locks | Traffic | Load](t *testing.T, result Result) {
+func save[Result Locks | Traffic | Load | DailyWrites](t *testing.T, result Result) {
 	t.Helper()
 	if *out != "" {
 		text, err := json.Marshal(result)
@@ -115,18 +117,38 @@ func newMount(t *testing.T, wrap func(*oracle.Client) rotation.Oracle) *mount {
 // fill writes verified integrations in random order over an hour, so that their hourly checks fall on every part of a round.
 func (m *mount) fill() {
 	m.t.Helper()
+	m.fillWith(*size, engine.Fields{"directory": "domain"})
+}
+
+// fillWith is like fill, for count integrations with the given further fields.
+func (m *mount) fillWith(count int, more engine.Fields) {
+	m.t.Helper()
 	var group errgroup.Group
-	for _, n := range rand.New(rand.NewPCG(1, 1)).Perm(*size) {
+	for _, n := range rand.New(rand.NewPCG(1, 1)).Perm(count) {
 		must(m.t, m.pod.AddUser(oraclesim.User{Name: userName(n), Password: password}))
-		group.Go(func() error {
-			return m.write("integrations/"+integrationName(n), engine.Fields{
-				"server_url": "https://" + podAddress, "username": userName(n), "password": password, "directory": "domain",
-			})
-		})
-		time.Sleep(time.Hour / time.Duration(*size))
+		fields := engine.Fields{"server_url": "https://" + podAddress, "username": userName(n), "password": password}
+		maps.Copy(fields, more)
+		group.Go(func() error { return m.write("integrations/"+integrationName(n), fields) })
+		time.Sleep(time.Hour / time.Duration(count))
 	}
 
 	must(m.t, group.Wait())
+}
+
+// addSigner creates the signer fin, and makes the domain trust it.
+func (m *mount) addSigner() {
+	m.t.Helper()
+	domain := m.pod.Domain
+	must(m.t, domain.AddApplication(oraclesim.Application{ID: applicationID}))
+	must(m.t, m.write("signers/fin", engine.Fields{
+		"url": "https://" + domainAddress, "client_id": applicationID, "scope": domain.FusionScope(),
+		"allowed_usernames": "API_*", "allowed_server_hosts": "localhost",
+	}))
+
+	var key struct{ Alias, Certificate string }
+	must(m.t, m.engine.Read(m.t.Context(), mountPath, "signers/fin/certificate", nil, &key))
+	must(m.t, domain.ImportCertificate(key.Alias, []byte(key.Certificate)))
+	must(m.t, domain.AssignCertificate(applicationID, key.Alias, []byte(key.Certificate)))
 }
 
 func (m *mount) write(path string, fields engine.Fields) error {
@@ -194,6 +216,9 @@ func (s countingStorage) Put(ctx context.Context, entry *logical.StorageEntry) e
 		s.mount.count(&s.mount.traffic.DirectoryWrites)
 	} else {
 		s.mount.count(&s.mount.traffic.OtherWrites)
+	}
+	if folder, _, _ := strings.Cut(entry.Key, "/"); folder == "health" || folder == "signer" {
+		s.mount.count(&s.mount.traffic.ServiceWrites)
 	}
 	return s.Storage.Put(ctx, entry)
 }

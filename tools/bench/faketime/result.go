@@ -1,4 +1,4 @@
-// Package faketime measures the rounds of look-ups over hours of fake time. The measurements are tests, because only a test can use
+// Package faketime measures look-ups and writes over hours of fake time. The measurements are tests, because only a test can use
 // testing/synctest. They run at a small size by default. The benchmark sets their flags -size and -out, and reads the results.
 package faketime
 
@@ -26,11 +26,22 @@ type Traffic struct {
 	ClientLogins    int // of the directory's client, at the identity domain
 	DirectoryWrites int // to the ledger of the directory's client
 	OtherWrites     int // records, ledgers of integration users, history, audit and everything else
+	ServiceWrites   int // those of OtherWrites that store the health of the directory or the signer
 }
 
 // Load is the result of TestLoad: the most administrative requests that the domain got.
 type Load struct {
 	InSecond, InMinute float64
+}
+
+// DailyWrites is the result of TestDailyWrites: the writes to storage in a day, by what the integrations use.
+type DailyWrites struct {
+	Alone, Domain, Signer Writes // Signer has the domain too
+}
+
+// Writes divides the writes of a mount into those for each integration, and those for its directory and signer.
+type Writes struct {
+	PerIntegration, Shared float64
 }
 
 // Peak returns the largest number of sorted times within any window of the given length.
