@@ -77,7 +77,6 @@ func (w *world) deleteAndCreate(rt *rapid.T) {
 	w.log("  %v: %v %.100s", fields, got.ok, got.text)
 	if got.ok {
 		w.counters.add("deletes in phase "+phase, 1)
-		w.eachUser(func(a *userRecord) { clear(a.earlier) }) // the engine forgets the passwords that only operators changed
 	}
 
 	w.forgetWaits() // known limit: a delete makes the engine forget that the account was just unlocked
@@ -85,7 +84,8 @@ func (w *world) deleteAndCreate(rt *rapid.T) {
 	if rapid.Bool().Draw(rt, "time between") {
 		w.sleep(time.Hour)
 	}
-	if _, exists := w.integration(); !exists {
+	if _, exists := w.integration(); !exists { // also after a delete whose response was lost
+		w.eachUser(func(a *userRecord) { clear(a.earlier) }) // the engine forgets the passwords that only operators changed
 		w.create(rt, "")
 	}
 }
