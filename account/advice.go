@@ -39,6 +39,7 @@ type diagnosis struct {
 
 	guidedStep string // what a person has to do with guided, unless that is repairStep
 	mayBeLock  bool   // an unlock alone may be the repair
+	shortCause string // takes the place of the causes if none of them fits
 	afterStep  string // what remains to do when step is done
 	ifEnded    string // what to do in place of step if Oracle has ended password logins
 }
@@ -191,6 +192,9 @@ func (d diagnosis) advice() Advice {
 		d.step = strings.TrimSpace(d.step[:last])
 	}
 	moveCauses(0)
+	if len(causes) == 0 && ownWords(message(d.shortCause)) <= maxWords {
+		causes = []string{d.shortCause}
+	}
 
 	quote = d.quote
 	for _, note := range sentences(d.notes) {

@@ -214,7 +214,7 @@ func (s Snapshot) standbyRepaired(d diagnosis) diagnosis {
 
 	l := s.Standby.Ledger
 	status, _ := l.Evidence()
-	must := "A rotation must log in as the standby account " + s.Standby.Integration.Username + ", but "
+	must := "A rotation needs the standby account " + s.Standby.Integration.Username + ", but "
 	wait := s.unlockWait()
 	signIn := Paragraph("unlock it or sign in once with its password first.", wait)
 	switch denial := l.ObservedDenial(); {

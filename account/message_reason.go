@@ -140,7 +140,9 @@ func (t messageInput) ofEngineReason() diagnosis {
 	case ReasonUnconfirmed:
 		return t.unconfirmed()
 	case ReasonRotationStopped:
-		return t.stoppedRotating()
+		d := t.stoppedRotating()
+		d.shortCause = sentence(t.inBrief())
+		return d
 	case ReasonStandby:
 		return t.standbyTrouble()
 	case ReasonConfiguration:

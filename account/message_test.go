@@ -306,6 +306,11 @@ func TestRotationMessages(t *testing.T) {
 
 	refused := accounttest.WithLogin(account.LoginRefused)
 	unlockedNow := accounttest.WithLedger(lockout.Ledger{Lifted: accounttest.Start.Add(170 * time.Minute)})
+	standbyLocked := accounttest.BesideStandby(accounttest.WithView(accounttest.LockedView()))
+	missedItsWindow := func(s *account.Snapshot) {
+		s.Integration.Rotation.Retry.Stopped = false
+		s.Record.Reported.Reason = account.ReasonRotationStopped
+	}
 	checkMessages(t, map[string]messageCase{
 		"not settled": {
 			[]accounttest.Change{unresolved},
@@ -389,6 +394,11 @@ func TestRotationMessages(t *testing.T) {
 				"adjust password_policy or password_length in the policy (HTTP 400: too short). Solve that",
 			},
 			"..",
+		},
+		"failed, and the standby is locked": {
+			append(stoppedBy(account.PolicyRefused, "too young"), missedItsWindow, standbyLocked),
+			[]string{"still work. The scheduled rotation failed, because the password is younger", "it is locked: unlock the user first"},
+			"",
 		},
 		"stopped, without a directory": {
 			[]accounttest.Change{rotatesMonthly, afterTenFailures},

@@ -27,6 +27,9 @@ var adviceRules = map[string]func(advised) bool{
 		_, found := account.CutOtherWarnings(a.Message)
 		return len(found) == named && !strings.Contains(a.Message, "The warning ")
 	},
+	"no repair of another problem hides that rotations have stopped": func(a advised) bool {
+		return a.Reason != account.ReasonRotationStopped || rotationFailed.in(a.Message)
+	},
 	"a critical status has an action": func(a advised) bool {
 		needsValue := a.Reason == account.ReasonNotSigned // only a person knows what the signer should allow
 		return a.Severity != account.SeverityCritical || a.Action != "" || needsValue
@@ -144,6 +147,7 @@ var (
 	ownPassword     = phrases{"the password", "new password", "stored password", "valid password", "right password", "password="}
 	storesFirst     = phrases{"store any changed password before", "store the new one first"}
 	storesAnother   = phrases{"valid password", "another password is valid"}
+	rotationFailed  = phrases{"rotation failed", "rotation has failed"}
 	offersRotation  = phrases{"/rotate/", "request a rotation", "rotate it", "rotate the password"}
 
 	// passwordReasons lists the reasons that removing the password ends.

@@ -200,6 +200,7 @@ func vaultProblems() []problem {
 		{"rotation stopped", "rotation", hasBoth, func(s *account.Snapshot) {
 			s.Policy.RotationPeriod = 30 * account.Day
 			s.Integration.Rotation.Retry = account.Retry{Failures: account.MaxRotationRetries, Stopped: true}
+			s.Integration.Rotation.Error = account.PolicyRefused
 		}},
 	}
 }
