@@ -227,7 +227,9 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 	var secret string
 	switch {
 	case c.Path == "signers/fin/certificate":
-		w.importCertificate()
+		if !w.ignoresSigner { // the status of an integration has this advice too
+			w.importCertificate()
+		}
 		return
 	case c.Operation == read:
 		w.follow("", w.readStatus(c.Path))
