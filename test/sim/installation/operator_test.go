@@ -101,6 +101,14 @@ func (s status) withoutAgent() status {
 	return s
 }
 
+// steps returns the message, with the sentence about starting the applications if that has fitted only into the warnings.
+func (s status) steps() string {
+	if i := slices.IndexFunc(s.Warnings, func(warning string) bool { return strings.HasPrefix(warning, "Start them when") }); i >= 0 {
+		return s.Message + " " + s.Warnings[i]
+	}
+	return s.Message
+}
+
 // ifUnknown returns what the message and the warnings say about a password that nobody knows, or "".
 func (s status) ifUnknown() string {
 	for _, text := range append([]string{s.Message}, s.Warnings...) {
@@ -143,7 +151,7 @@ func (w *world) attend(name string) {
 // the commands in the warnings too. It reports whether there was anything to do.
 func (w *world) follow(name string, s status) bool {
 	s = s.withoutAgent()
-	defer w.stopApplications(name, s.Message)()
+	defer w.stopApplications(name, s.steps())()
 	stepped := w.takeSteps(name, s.Message)
 
 	var commands []mounttest.Command

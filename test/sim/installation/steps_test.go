@@ -73,12 +73,15 @@ func (w *world) repairAccounts(name string) (needed bool) {
 // clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, and reports whether one had any.
 func (w *world) clearFailedLogins(name string) (needed bool) {
 	for _, user := range w.usersToRepair(name) {
-		if s, _ := w.pod.State(user); s.FailedInARow >= 4 || user == adminUser && s.FailedInARow > 0 {
+		switch s, _ := w.pod.State(user); {
+		case s.FailedInARow >= 4 || user == adminUser && s.FailedInARow > 0:
 			w.note("%s is locked and unlocked", user)
 			w.actOnAdvice(user)
 			w.otherLocks[user]++
 			w.must(errors.Join(w.pod.Lock(user), w.pod.Unlock(user)))
 			needed = true
+		case s.FailedInARow > 0 && w.knows(user):
+			w.signIn(user)
 		}
 	}
 	return needed
