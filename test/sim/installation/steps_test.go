@@ -70,7 +70,8 @@ func (w *world) repairAccounts(name string) (needed bool) {
 	return needed
 }
 
-// clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, and reports whether one had any.
+// clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, by an unlock or, after fewer than
+// four, by signing in. It reports whether it has unlocked a user.
 func (w *world) clearFailedLogins(name string) (needed bool) {
 	for _, user := range w.usersToRepair(name) {
 		switch s, _ := w.pod.State(user); {
