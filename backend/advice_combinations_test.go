@@ -3,9 +3,12 @@
 package backend_test
 
 import (
+	"bytes"
+	"flag"
 	"fmt"
 	"iter"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -25,8 +29,14 @@ const maxProblems = 3
 // sameAdvice lists the problems that are left out, because another one gets the same advice or a longer one.
 var sameAdvice = []string{"expires today", "no module left", "module fails", "certificate ends in two days"}
 
+var adviceFile = flag.String("advice", "", "write the advice of every state to this `file`, to compare it before and after a change")
+
 func TestAdviceInCombinations(t *testing.T) {
 	t.Parallel()
+	if *adviceFile != "" {
+		mounttest.Must(t, os.WriteFile(*adviceFile, allAdvice(), 0o600))
+	}
+
 	for kind := range adviceKinds() {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
@@ -48,6 +58,24 @@ func TestAdviceInCombinations(t *testing.T) {
 			}
 		})
 	}
+}
+
+// allAdvice returns one line for each state, in a fixed order. The line has the advice for the standby and the token too.
+func allAdvice() []byte {
+	var lines bytes.Buffer
+	for _, kind := range slices.Sorted(maps.Keys(adviceKinds())) {
+		for a := range statesOf(kind) {
+			fmt.Fprintf(&lines, "%s\t%s\t%q", a, a.Severity, a.Advice)
+			if a.Standby != nil {
+				fmt.Fprintf(&lines, "\tstandby: %q", account.Judge(*a.Standby, judged).Advice)
+			}
+			if a.Token != nil {
+				fmt.Fprintf(&lines, "\ttoken: %q", account.TokenVerdict(a.Snapshot, judged).Advice)
+			}
+			lines.WriteByte('\n')
+		}
+	}
+	return lines.Bytes()
 }
 
 // An advised value is an integration with problems, and what its status advises.
