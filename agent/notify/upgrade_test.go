@@ -1,8 +1,10 @@
 package notify_test
 
 import (
+	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -189,15 +191,29 @@ func explainedProblems(after time.Duration) []estate.Status {
 	return append(overlappingProblems(after), integration("explained", rejected, 2, alone, startingAt(-day), explained("Account is locked")))
 }
 
+// undatedProblems is like explainedProblems, for the agent of commit ad3cd29c. That agent stored that the age of the password named undated
+// is assumed, and announced storedDeadline.
+func undatedProblems(after time.Duration) []estate.Status {
+	assumed := func(s *estate.Status) { s.SetSource = account.SetAssumed }
+	return append(explainedProblems(after), integration("undated", ok, 1, expires(start.Add(20*day)), assumed))
+}
+
+// storedDeadline is the time from start to the password_end_date that the agent of commit ad3cd29c has announced.
+const storedDeadline = 40 * day
+
 func TestStateOfTwoReceiversSendsNothingTwice(t *testing.T) {
 	t.Parallel()
-	for commit, problems := range map[string]func(time.Duration) []estate.Status{
-		"a6eb7c19": overlappingProblems,
-		"093c1865": explainedProblems,
+	for commit, stored := range map[string]struct {
+		problems func(time.Duration) []estate.Status
+		deadline *time.Time
+	}{
+		"a6eb7c19": {overlappingProblems, nil},
+		"093c1865": {explainedProblems, nil},
+		"ad3cd29c": {undatedProblems, new(start.Add(storedDeadline))},
 	} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
-			continueAndEnd(t, officeStoredBy(t, commit), problems)
+			continueAndEnd(t, officeStoredBy(t, commit), stored.problems, stored.deadline)
 		})
 	}
 }
@@ -216,6 +232,45 @@ func TestStateOf093c1865KeepsTheQuotationForTheEnd(t *testing.T) {
 	wantQuotation(t, sent, "Account is locked")
 }
 
+func TestStateOfAd3cd29cContinuesTheDeadline(t *testing.T) {
+	t.Parallel()
+	o := officeStoredBy(t, "ad3cd29c")
+	take := func() []receiver.Message {
+		return slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return !strings.HasPrefix(m.Key, "deadline/") })
+	}
+	stored := take()
+	if len(stored) != 1 || stored[0].Kind != receiver.Trouble || stored[0].State != notify.StatePasswordsEnding {
+		t.Fatalf("got %+v, want one announcement of the deadline", stored)
+	}
+
+	var got []string
+	for after := day; after <= storedDeadline; after += day {
+		o.seeDeadline(after, storedDeadline, integration("gl", ok, 1))
+		for _, m := range take() {
+			got = append(got, fmt.Sprintf("day %d: %s %q", after/day, m.Kind, m.Outcome))
+			if m.Key != stored[0].Key || m.Thread != stored[0].ID {
+				t.Errorf("got the key %s in the thread %s, want %s in %s", m.Key, m.Thread, stored[0].Key, stored[0].ID)
+			}
+		}
+	}
+
+	want := []string{`day 14: reminder ""`, `day 28: reminder ""`, `day 40: resolved "closed"`}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestStateOfAd3cd29cKeepsAnAssumedExpiry(t *testing.T) {
+	t.Parallel()
+	o := officeStoredBy(t, "ad3cd29c")
+
+	assumed := slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return !m.ExpiryAssumed })
+
+	if len(assumed) != 1 || assumed[0].Name != "undated" || assumed[0].Kind != receiver.Expiry {
+		t.Errorf("the messages with an assumed expiry are %+v, want the reminder of undated", assumed)
+	}
+}
+
 // officeStoredBy starts a notifier with the receivers admins and tax, on the state that the agent of a commit has stored.
 func officeStoredBy(t *testing.T, commit string) *office {
 	t.Helper()
@@ -230,9 +285,16 @@ func officeStoredBy(t *testing.T, commit string) *office {
 	return newOfficeOn(t, disk, team("tax"))
 }
 
-// continueAndEnd checks that the stored problems cause no message while they last, and that each alert ends once.
-func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) []estate.Status) {
+// continueAndEnd checks that the stored problems cause no message while they last, and that each alert ends once. The mount's
+// deadline may be nil.
+func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) []estate.Status, deadline *time.Time) {
 	t.Helper()
+	see := func(after time.Duration, statuses []estate.Status) {
+		o.snapshot = snapshotOf(slices.Clone(statuses)...)
+		o.snapshot.Mounts[0].PasswordEnd = deadline
+		o.Look(start.Add(after))
+	}
+
 	open := map[string]bool{}
 	for _, name := range []string{"admins", "tax"} {
 		for _, m := range o.Take(name) {
@@ -244,7 +306,7 @@ func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) 
 	}
 
 	for after := time.Minute; after < 12*time.Hour; after += 10 * time.Minute {
-		o.see(after, problems(after)...)
+		see(after, problems(after))
 	}
 	if sent := slices.Concat(o.Take("admins"), o.Take("tax")); len(sent) > 0 {
 		t.Fatalf("got %+v, want no message", sent)
@@ -253,10 +315,10 @@ func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) 
 	// Each alert of the earlier agent ends once.
 	healthy := problems(0)
 	for i, s := range healthy {
-		healthy[i] = integration(s.Name, ok, 3, ofTeam(s.Owner), startingAt(12*time.Hour))
+		healthy[i] = integration(s.Name, ok, 3, ofTeam(s.Owner), startingAt(12*time.Hour), unusedPassword)
 	}
-	o.see(12*time.Hour, healthy...)
-	o.see(12*time.Hour+day, healthy...)
+	see(12*time.Hour, healthy)
+	see(12*time.Hour+day, healthy)
 	for _, name := range []string{"admins", "tax"} {
 		for _, m := range o.Take(name) {
 			if m.Kind != receiver.Resolved || m.Outcome != "" || !open[name+" "+m.Key] {

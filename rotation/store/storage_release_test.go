@@ -17,7 +17,7 @@ import (
 // whose directory has rotated its own password, a retired password, and a hold.
 func TestStorageOfReleasesOpens(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, openRelease, "511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865")
+	forEachRelease(t, openRelease, "511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
 }
 
 func openRelease(t *testing.T, file string) {
@@ -99,7 +99,7 @@ func sweepToTheEnd(m *mounttest.Mount) {
 // TestReleasedSettingsAndLockSurviveUpgrade checks what the mounts of d24cafb7 and later store beyond those of earlier releases.
 func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkSettingsAndLock, "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865")
+	forEachRelease(t, checkSettingsAndLock, "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
 }
 
 func checkSettingsAndLock(t *testing.T, file string) {
@@ -123,7 +123,7 @@ func checkSettingsAndLock(t *testing.T, file string) {
 // TestReleasedChangeByHandSurvivesUpgrade finishes a change of a password that began with a released commit.
 func TestReleasedChangeByHandSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, finishChangeByHand, "26a7c401", "7e167ad5", "a6eb7c19", "093c1865")
+	forEachRelease(t, finishChangeByHand, "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
 }
 
 func finishChangeByHand(t *testing.T, file string) {
@@ -146,7 +146,7 @@ func finishChangeByHand(t *testing.T, file string) {
 
 func TestReleasedProbeSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkProbe, "7e167ad5", "a6eb7c19", "093c1865")
+	forEachRelease(t, checkProbe, "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
 }
 
 func checkProbe(t *testing.T, file string) {
@@ -166,7 +166,7 @@ func checkProbe(t *testing.T, file string) {
 
 func TestReleasedForbiddenModuleSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkForbiddenModule, "7e167ad5", "a6eb7c19", "093c1865")
+	forEachRelease(t, checkForbiddenModule, "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
 }
 
 func checkForbiddenModule(t *testing.T, file string) {
@@ -186,7 +186,7 @@ func checkForbiddenModule(t *testing.T, file string) {
 
 func TestReleasedExplanationsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkExplanations, "a6eb7c19", "093c1865")
+	forEachRelease(t, checkExplanations, "a6eb7c19", "093c1865", "ad3cd29c")
 }
 
 func checkExplanations(t *testing.T, file string) {
@@ -213,7 +213,7 @@ func checkExplanations(t *testing.T, file string) {
 
 func TestReleasedFaultsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkFaults, "a6eb7c19", "093c1865")
+	forEachRelease(t, checkFaults, "a6eb7c19", "093c1865", "ad3cd29c")
 }
 
 func checkFaults(t *testing.T, file string) {
@@ -238,7 +238,7 @@ func checkFaults(t *testing.T, file string) {
 
 func TestReleasedMissedWindowSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkMissedWindow, "a6eb7c19", "093c1865")
+	forEachRelease(t, checkMissedWindow, "a6eb7c19", "093c1865", "ad3cd29c")
 }
 
 func checkMissedWindow(t *testing.T, file string) {
@@ -255,7 +255,7 @@ func checkMissedWindow(t *testing.T, file string) {
 
 func TestReleasedInheritedLifetimeSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkInheritedLifetime, "a6eb7c19", "093c1865")
+	forEachRelease(t, checkInheritedLifetime, "a6eb7c19", "093c1865", "ad3cd29c")
 }
 
 func checkInheritedLifetime(t *testing.T, file string) {
@@ -270,7 +270,12 @@ func checkInheritedLifetime(t *testing.T, file string) {
 
 func TestReleasedRefusalOfTokenSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	m, _ := openGolden(t, "testdata/storage-093c1865.json")
+	forEachRelease(t, checkRefusalOfToken, "093c1865", "ad3cd29c")
+}
+
+func checkRefusalOfToken(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
 
 	// The pod rejected the tokens of both, but only one was released afterwards.
 	for name, want := range map[string]any{"released": true, "token": nil} {
@@ -278,17 +283,25 @@ func TestReleasedRefusalOfTokenSurvivesUpgrade(t *testing.T) {
 	}
 }
 
-// In this mount, two integrations have had a password and a signer for 40 days. Two days ago, applications read a token of each, and the
-// password of passwordread.
+// In these mounts, two integrations have had a password and a signer for 40 days. Two days ago, applications read a token of each, and
+// the password of passwordread.
 func TestReleasedReadsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	for name, want := range map[string]struct{ readers, retirement, severity string }{
-		"tokenread":    {"", "would_retire", "warning"},
-		"passwordread": {"approle-payroll entity-7, 2 days ago", "recently_read", "critical"},
+	forEachRelease(t, checkReads, "093c1865", "ad3cd29c")
+}
+
+func checkReads(t *testing.T, file string) {
+	t.Helper()
+	for name, want := range map[string]struct {
+		readers, retirement, severity string
+		unused                        any
+	}{
+		"tokenread":    {"", "would_retire", "warning", true},
+		"passwordread": {"approle-payroll entity-7, 2 days ago", "recently_read", "critical", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m, _ := openGolden(t, "testdata/storage-093c1865.json")
+			m, _ := openGolden(t, file)
 			trustStoredCertificates(m)
 
 			// A check rewrites the stored reads, so they must survive that and a restart too.
@@ -301,18 +314,39 @@ func TestReleasedReadsSurviveUpgrade(t *testing.T) {
 				if days != 40 || readers != want.readers {
 					t.Errorf("%s: %d days of reads by %q, want 40 days by %q", what, days, readers, want.readers)
 				}
+				mounttest.AssertFields(t, what, status, map[string]any{"password_unused": want.unused})
 			}
 			retirement := m.Put("retire/"+name, map[string]any{"dry_run": true}).Data
 			mounttest.AssertFields(t, "the retirement", retirement, map[string]any{"result": want.retirement})
 
-			// Only the severity shows the token's read: a rejected password is a warning if applications read nothing but tokens. The
-			// login of gl rules out the end of password logins, whatever today's date is.
+			// A rejected password is a warning if applications read nothing but tokens. The login of gl rules out the end of password
+			// logins, whatever today's date is.
 			mounttest.Must(t, m.Sim.Pod().SetPassword("API_"+name, "Somebody-Elses-1"))
 			m.Put("check/"+name, nil)
 			m.Put("check/gl", nil)
 			mounttest.AssertFields(t, "rejected", m.Read("status/"+name), map[string]any{"password_refused": true, "severity": want.severity})
 		})
 	}
+}
+
+func TestReleasedDeadlineSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	m, _ := openGolden(t, "testdata/storage-ad3cd29c.json")
+
+	mounttest.AssertFields(t, "the configuration", m.Read("config"), map[string]any{"password_end_date": "2099-01-01"})
+	mounttest.AssertFields(t, "the report", m.Read("report"), map[string]any{"password_end_time": "2099-01-01T00:00:00Z"})
+}
+
+// In this mount, a proxy has reported three failed logins, and Oracle has then rejected the engine's check.
+func TestReleasedReportOfProxySurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	m, _ := openGolden(t, "testdata/storage-ad3cd29c.json")
+
+	status := m.Read("status/reported")
+	creds := m.ReadWith("creds/reported", map[string]any{"watch": true})
+
+	mounttest.AssertFields(t, "the status", status, map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
+	mounttest.AssertFields(t, "the credential", creds, map[string]any{"password_state": "refused", "failed_logins": 1, "reported_logins": 3})
 }
 
 // readsIn returns for how many days a status has recorded reads, and who has read the password when.
