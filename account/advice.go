@@ -21,15 +21,15 @@ type Advice struct {
 const (
 	// usualWords limits what is added to the effect, the first cause and the step of a message.
 	usualWords = 50
-	// maxWords is the length above which even those give sentences to the warnings.
-	maxWords = 60
+	// longWords is the length above which even the first cause moves to the warnings. Steps and risks never do.
+	longWords = 60
 )
 
 // A diagnosis holds the parts of an Advice. Each text consists of whole sentences, or is empty.
 type diagnosis struct {
 	effect string   // what applications notice
 	causes []string // what is wrong, the most general first
-	risks  int      // how many of the first causes a person has to know before the step
+	kept   []string // the causes that stay in a message of any length, because they name a risk or a step
 	quote  string   // Oracle's own words
 	step   string   // what a person has to do
 	action string   // the command that carries out or completes step
@@ -92,14 +92,19 @@ func (d diagnosis) after(cause string) diagnosis {
 	return d
 }
 
-// caution returns d with a risk that a person has to know before the step. It comes first if the step leaves room for only one cause.
+// keeping returns d with a cause that stays in the message, however long that is.
+func (d diagnosis) keeping(cause string) diagnosis {
+	d.kept = append(slices.Clip(d.kept), cause)
+	return d
+}
+
+// caution returns d with a risk that a person has to know before the step. The step of change-password leaves room for a cause before it.
 func (d diagnosis) caution(risk string) diagnosis {
 	if d.guided == "" {
-		d.risks++
-		return d.after(risk)
+		return d.after(risk).keeping(risk)
 	}
 	d.causes = slices.Insert(slices.Clone(d.causes), min(1, len(d.causes)), risk)
-	return d
+	return d.keeping(risk)
 }
 
 // note returns d with more notes at the end.
@@ -134,8 +139,8 @@ func WarningsForAgent(warnings []string) []string {
 	return slices.DeleteFunc(slices.Clone(warnings), func(warning string) bool { return strings.HasPrefix(warning, withoutAgent) })
 }
 
-// advice returns d as an Advice. The message has the effect, the first cause, the quotation, the step and the other warnings, and as many
-// further causes and notes as fit into usualWords. Notes that offer a command are always warnings.
+// advice returns d as an Advice. The message has the effect, the risks, the quotation, the steps and the other warnings, and as many
+// causes and notes as fit. Notes that offer a command are always warnings.
 func (d diagnosis) advice() Advice {
 	// If change-password leads through the repair, it becomes the action, and the manual repair a warning.
 	var warnings []string
@@ -159,7 +164,7 @@ func (d diagnosis) advice() Advice {
 	fits := func(text string) bool { return words(message(text)) <= usualWords }
 
 	for i, cause := range sentences(d.causes) {
-		if i < max(1, d.risks) || fits(cause) {
+		if i == 0 || slices.Contains(d.kept, cause) || fits(cause) {
 			causes = append(causes, cause)
 		} else {
 			warnings = append(warnings, cause)
@@ -172,27 +177,14 @@ func (d diagnosis) advice() Advice {
 		notes = append(notes, unlockToo)
 	}
 
-	// A message that is still too long loses whole sentences, the least urgent first. The reason of the status still names its cause.
-	tooLong := func() bool { return ownWords(message()) > maxWords }
-	moveCauses := func(kept int) {
-		for len(causes) > kept && tooLong() {
-			warnings = append(warnings, causes[len(causes)-1])
-			causes = causes[:len(causes)-1]
+	// A long message loses its causes, the least general first. The reason of the status still names one.
+	for i := len(causes) - 1; i >= 0 && ownWords(message()) > longWords; i-- {
+		if !slices.Contains(d.kept, causes[i]) {
+			warnings = append(warnings, causes[i])
+			causes = slices.Delete(causes, i, i+1)
 		}
 	}
-
-	if tooLong() {
-		warnings = append(warnings, d.afterStep)
-		d.afterStep = ""
-	}
-	moveCauses(d.risks)
-	for strings.Contains(d.step, ". ") && tooLong() {
-		last := strings.LastIndex(d.step, ". ") + len(". ")
-		warnings = append(warnings, d.step[last:])
-		d.step = strings.TrimSpace(d.step[:last])
-	}
-	moveCauses(0)
-	if len(causes) == 0 && ownWords(message(d.shortCause)) <= maxWords {
+	if len(causes) == 0 {
 		causes = []string{d.shortCause}
 	}
 

@@ -78,8 +78,8 @@ func (t messageInput) withDoubts(d diagnosis) diagnosis {
 // The causes and steps for an account whose failed logins have used up all attempts but one.
 const (
 	lastAttemptCause = "One more failed login locks the account."
-	mayLockCaution   = "After the failed logins of applications, a wrong password would lock the account, so test it in Fusion first."
-	inARowCause      = "Four logins have failed or got no response, and a fifth may lock the account."
+	mayLockCaution   = "One more failed login may lock the account, so test the password in Fusion first."
+	inARowCause      = "One more failed login may lock the account."
 	inARowStep       = "Unlock the account or sign in once with the right password, then confirm that to the engine."
 )
 
@@ -93,7 +93,7 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow:
 		return t.inARow(d)
 	case !t.Ledger.ReleaseMayLock(t.Policy.Limits) || t.Ledger.AnyPending():
-	case d.guided != "": // the message may have no room for the caution, so the steps without the agent have it too
+	case d.guided != "": // the steps without the agent become a warning, which needs the caution too
 		d.step = Paragraph(d.step, mayLockCaution)
 		return d.caution(mayLockCaution)
 	default:

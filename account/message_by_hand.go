@@ -41,7 +41,7 @@ func (t messageInput) byHand(d diagnosis, steps, action string) diagnosis {
 		d = d.do(step, action).then("Start them when the engine has logged in.")
 	default:
 		d = d.do(Paragraph(step, t.unlockWait()), action).
-			then("Update applications that keep a copy, and start none before the engine has logged in.")
+			then("Update any copies, and start them when the engine has logged in.")
 	}
 
 	d.mayBeLock = t.record.Login == LoginRefused && !t.passwordEnded()
@@ -122,6 +122,9 @@ func (t messageInput) unlockStep() string {
 	}
 	if t.verdict.Reason == ReasonInactive {
 		return "activate the user, "
+	}
+	if t.domainShowsNoCause() {
+		return ""
 	}
 	return "unlock the user if necessary, "
 }
@@ -234,8 +237,7 @@ func (t messageInput) disabled() diagnosis {
 
 // whileDisabled returns the repair d of a disabled integration's password, after a cause that the message must keep.
 func (t messageInput) whileDisabled(d diagnosis, cause string) diagnosis {
-	d = d.after(cause).note(d.ifEnded)
-	d.risks++
+	d = d.after(cause).keeping(cause).note(d.ifEnded)
 	d.ifEnded = ""
 	d.action = cmp.Or(d.action, t.checkCommand())
 	return d

@@ -180,7 +180,8 @@ func (t messageInput) afterRelease(d diagnosis) diagnosis {
 	cause := "Oracle still rejects " + t.Integration.Username + "."
 	next := "If applications fail too, store the valid password; if nobody knows it, " + lastResort + "."
 	if !t.rotationFutile(t.now) {
-		return d.after(cause + " " + next)
+		cause += " " + next
+		return d.after(cause).keeping(cause)
 	}
 
 	// The move to tokens has to come first, because it ends no valid password.

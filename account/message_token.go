@@ -85,9 +85,9 @@ func (t messageInput) tokenRefused() diagnosis {
 	const held = "The engine stopped testing tokens, because rejected ones may count towards a lock"
 	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
 	case denial == lockout.DenyInARow:
-		return d.do(step, t.target().releaseFromZero()).note(held + ", so release the hold only when the cause is fixed.")
+		return d.do(step+" Only then release the hold.", t.target().releaseFromZero()).note(held + ".")
 	case denial == lockout.DenyLastAttempt:
-		return d.do(step, t.checkCommand()).note(held+".", "Stop the client whose logins fail, then "+resetCount+".")
+		return d.do(step+" Stop the client whose logins fail, then unlock the user.", t.checkCommand()).note(held + ".")
 	case t.TokenYields():
 		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")
 	}

@@ -40,6 +40,16 @@ var adviceRules = map[string]func(advised) bool{
 		ofStandby := strings.Contains(a.Message, "standby account")
 		return !changes || a.guided() || ofStandby || a.Integration.NoPassword || stops.in(before)
 	},
+	"a message that stops applications for a repair says when to start them": func(a advised) bool {
+		return !stopsOwn.in(a.Message) || starts.in(a.Message)
+	},
+	"a message that stops applications for an unlock says how long Oracle may reject logins": func(a advised) bool {
+		return !stopsOwn.in(a.Message) || !unlocks.in(a.Message) || phrases{"after an unlock"}.in(a.Message)
+	},
+	"no risk of a lock is left to the warnings": func(a advised) bool {
+		belongsToOffer := a.PasswordLoginsEnded() || a.retires() // the action sends no password
+		return !warnsOfLock.in(a.all()) || warnsOfLock.in(a.Message) || belongsToOffer
+	},
 	"readers of tokens are not stopped": func(a advised) bool {
 		return !a.unused() || (!stopsAll.in(a.all()) && !a.guided())
 	},
@@ -72,9 +82,9 @@ var adviceRules = map[string]func(advised) bool{
 		return !a.sendsPassword() || !a.Ledger.ReleaseMayLock(a.Policy.Limits) || warns
 	},
 	"without the agent, the warning that a mistyped password locks the account precedes the command": func(a advised) bool {
-		const warning = "a wrong password would lock the account"
+		const warning = "one more failed login may lock the account"
 		before, hasCommand := phrases{" password=-"}.before(a.all())
-		return !a.guided() || !hasCommand || !strings.Contains(a.all(), warning) || strings.Contains(before, warning)
+		return !a.guided() || !hasCommand || !phrases{warning}.in(a.all()) || strings.Contains(before, warning)
 	},
 	"no outage is repaired with a password after password logins have ended": func(a advised) bool {
 		return !a.PasswordLoginsEnded() || !a.sendsPassword()
@@ -141,9 +151,13 @@ func (p phrases) in(text string) bool {
 }
 
 var (
-	changesInFusion = phrases{"unlock the ", "unlock or ", "unlock api_", "activate the ", "activate or ", "password in fusion"}
+	changesInFusion = phrases{"unlock the ", "unlock or ", "unlock api_", "activate the ", "activate or ", "new password in fusion", "a password in fusion"}
 	stops           = phrases{"stop all applications", "stop applications", "stop the client"}
+	stopsOwn        = phrases{"stop all applications", "stop applications"}
 	stopsAll        = phrases{"stop all"}
+	starts          = phrases{"the engine has logged in", "start them again"}
+	unlocks         = phrases{"unlock the ", "unlock or ", "unlock api_"}
+	warnsOfLock     = phrases{"may lock the account", "locks the account"}
 	ownPassword     = phrases{"the password", "new password", "stored password", "valid password", "right password", "password="}
 	storesFirst     = phrases{"store any changed password before", "store the new one first"}
 	storesAnother   = phrases{"valid password", "another password is valid"}

@@ -5,8 +5,12 @@ import (
 	"strings"
 )
 
-// MaxWords limits the length of every message, in a status and in a mail. Most have fewer than 45 words.
-const MaxWords = 60
+const (
+	// MaxWords limits the length of every message, in a status and in a mail. Most have fewer than 45 words.
+	MaxWords = 90
+	// GalleryWords is the limit for the mails of ordinary stories.
+	GalleryWords = 60
+)
 
 var quotation = regexp.MustCompile(`Oracle says: "[^"]*"\.| \([^)]*\)`)
 

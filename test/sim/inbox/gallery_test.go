@@ -151,7 +151,7 @@ var (
 func checkMail(t *testing.T, mail mailbox.Message) {
 	subject := mail.Get("Subject")
 	text, _, _ := strings.Cut(mail.Body, "\n\n")
-	if words := accounttest.Words(text); words > accounttest.MaxWords {
+	if words := accounttest.Words(text); words > accounttest.GalleryWords {
 		t.Errorf("%s has %d words", subject, words)
 	}
 

@@ -101,14 +101,6 @@ func (s status) withoutAgent() status {
 	return s
 }
 
-// steps returns the message, with the sentence about starting the applications if that has fitted only into the warnings.
-func (s status) steps() string {
-	if i := slices.IndexFunc(s.Warnings, func(warning string) bool { return strings.HasPrefix(warning, "Start them when") }); i >= 0 {
-		return s.Message + " " + s.Warnings[i]
-	}
-	return s.Message
-}
-
 // ifUnknown returns what the message and the warnings say about a password that nobody knows, or "".
 func (s status) ifUnknown() string {
 	for _, text := range append([]string{s.Message}, s.Warnings...) {
@@ -151,7 +143,7 @@ func (w *world) attend(name string) {
 // the commands in the warnings too. It reports whether there was anything to do.
 func (w *world) follow(name string, s status) bool {
 	s = s.withoutAgent()
-	defer w.stopApplications(name, s.steps())()
+	defer w.stopApplications(name, s.Message)()
 	stepped := w.takeSteps(name, s.Message)
 
 	var commands []mounttest.Command
@@ -310,12 +302,12 @@ func (w *world) secretFor(name, message string, c mounttest.Command) string {
 		w.takeMinutes(name)
 	}
 
-	if strings.Contains(message, "test it in Fusion first") {
+	if strings.Contains(message, "test the password in Fusion first") {
 		w.signIn(user)
 	}
 
 	for _, app := range w.apps {
-		if app.copy.Username == user && strings.Contains(message, "keep a copy") {
+		if app.copy.Username == user && updatesCopies.MatchString(message) {
 			w.note("the copy of %s is updated", name)
 			app.copy.Password = w.known[user]
 		}
@@ -323,7 +315,10 @@ func (w *world) secretFor(name, message string, c mounttest.Command) string {
 	return w.known[user]
 }
 
-var asksForNewPassword = regexp.MustCompile(`[Ss]et a new password`)
+var (
+	asksForNewPassword = regexp.MustCompile(`[Ss]et a new password`)
+	updatesCopies      = regexp.MustCompile(`keep a copy|any copies`)
+)
 
 // run sends a request that may fail.
 func (w *world) run(operation logical.Operation, path string, data fields) {
