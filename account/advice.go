@@ -32,7 +32,7 @@ type diagnosis struct {
 	kept   []string // the causes that stay in a message of any length, because they name a risk or a step
 	quote  string   // Oracle's own words
 	step   string   // what a person has to do
-	action string   // the command that carries out or completes step
+	action action   // the command that carries out or completes step
 	guided string   // the change-password command, if it leads through step; step and action then become a warning
 	notes  []string // other repairs and other problems, the most important first
 	others []string // a sentence for each further warning; they end the message
@@ -48,9 +48,9 @@ type diagnosis struct {
 func because(cause string) diagnosis { return diagnosis{causes: []string{cause}} }
 
 // do returns d with the given step and its command.
-func (d diagnosis) do(step, action string) diagnosis {
+func (d diagnosis) do(step string, a action) diagnosis {
 	d.step = step
-	d.action = action
+	d.action = a
 	d.guided = ""
 	d.guidedStep = ""
 	d.afterStep = ""
@@ -115,7 +115,7 @@ func (d diagnosis) note(notes ...string) diagnosis {
 
 // withRole returns d with a step that names the administrator, if an operator may not run the action.
 func (d diagnosis) withRole(mount shell.Mount) diagnosis {
-	if mount.NeedsAdministrator(d.action) && d.step != "" && !strings.Contains(d.step, "administrator") {
+	if mount.NeedsAdministrator(d.action.command) && d.step != "" && !strings.Contains(d.step, "administrator") {
 		d.step += " The command needs a Vault administrator."
 	}
 	return d
@@ -146,10 +146,10 @@ func (d diagnosis) advice() Advice {
 	var warnings []string
 	offersUnlock := d.guided != "" && d.guidedStep == "" && d.mayBeLock
 	if d.guided != "" {
-		if d.action != "" {
+		if d.action.kind != noAction {
 			warnings = append(warnings, withoutAgent+d.offer("To store the password"))
 		}
-		d = d.do(cmp.Or(d.guidedStep, repairStep), d.guided)
+		d = d.do(cmp.Or(d.guidedStep, repairStep), run(d.guided))
 	}
 	if d.ifEnded != "" && d.step != "" {
 		d.step = "Otherwise, " + clause(d.step)
@@ -197,7 +197,7 @@ func (d diagnosis) advice() Advice {
 			warnings = append(warnings, note)
 		}
 	}
-	return Advice{Message: message(), Action: d.action, Warnings: sentences(warnings)}
+	return Advice{Message: message(), Action: d.action.command, Warnings: sentences(warnings)}
 }
 
 func words(text string) int { return strings.Count(text, " ") + 1 }
@@ -222,77 +222,4 @@ func sentence(clause string) string {
 func clause(sentences string) string {
 	first, size := utf8.DecodeRuneInString(sentences)
 	return string(unicode.ToLower(first)) + sentences[size:]
-}
-
-// runs precedes a command in a sentence.
-const runs = ", run `"
-
-// orRun returns the sentence that offers a command under a condition such as "If it is right".
-func orRun(condition, command string) string { return condition + runs + command + "`." }
-
-// A target is an account whose password the engine keeps, as the commands that repair it address it.
-type target struct {
-	mount         shell.Mount
-	entry         string   // the path of the integration or directory
-	reconcilePath string   // the path that releases it, or names its valid password
-	side          []string // the field that selects the standby account, if that is meant
-	secretField   string
-}
-
-// target returns the account of s.
-func (s Snapshot) target() target {
-	name := s.Integration.Name
-	t := target{
-		mount:         s.Mount,
-		entry:         "integrations/" + name,
-		reconcilePath: "reconcile/" + name,
-		secretField:   "password",
-	}
-	if s.Integration.Rotation.Standby {
-		t.side = []string{"account=standby"}
-		t.secretField = "standby_password"
-	}
-
-	return t
-}
-
-func (t target) reconcile(fields ...string) string {
-	return t.mount.Write(t.reconcilePath, slices.Concat(t.side, fields)...)
-}
-
-func (t target) release() string { return t.reconcile("action=release") }
-
-// countReset is the field with which a person confirms that Oracle counts failed logins from 0 again.
-const countReset = "count_reset=true"
-
-// withoutLogin is the field with which a write stores a password that the engine verifies later.
-const withoutLogin = "verify_connection=false"
-
-func (t target) releaseFromZero() string { return t.reconcile("action=release", countReset) }
-
-// adopt returns the command that asks for the valid password, which may be the stored one, and logs in with it.
-func (t target) adopt(fields ...string) string {
-	return shell.WithSecret("Password", t.reconcile(slices.Concat([]string{"action=adopt", "password=-"}, fields)...))
-}
-
-// store returns the command that asks for a new secret and stores it.
-func (t target) store(fields ...string) string {
-	patch := t.mount.Patch(t.entry, slices.Concat([]string{t.secretField + "=-"}, fields)...)
-	return shell.WithSecret("New "+strings.ReplaceAll(t.secretField, "_", " "), patch)
-}
-
-// storeFile returns the short form of store, for use in a sentence.
-func (t target) storeFile() string { return t.mount.Patch(t.entry, t.secretField+"=@FILE") }
-
-func (s Snapshot) checkCommand() string { return s.Mount.Write("check/" + s.Integration.Name) }
-
-func (s Snapshot) rotateCommand() string { return s.Mount.Write("rotate/" + s.Integration.Name) }
-
-// At returns s with the mount that commands in its advice name.
-func (s Snapshot) At(mount string) Snapshot {
-	s.Mount = shell.Mount(mount)
-	if s.Standby != nil {
-		s.Standby = new(s.Standby.At(mount))
-	}
-	return s
 }

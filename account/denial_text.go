@@ -66,12 +66,12 @@ func (o Owner) Denied(d lockout.Decision, side Side) string {
 	remedy := ""
 	switch d.Denial { //nolint:exhaustive // the others end by themselves, or by another password
 	case lockout.DenyWaits, lockout.DenyUnanswered:
-		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release() + "`"
+		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release().command + "`"
 	case lockout.DenyInARow:
-		remedy = "; if the stored password is right, then run `" + t.releaseFromZero() + "`, and otherwise send count_reset=true with action=adopt"
+		remedy = "; if the stored password is right, then run `" + t.releaseFromZero().command + "`, and otherwise send count_reset=true with action=adopt"
 	case lockout.DenyLastAttempt:
 		if o.Kind == OwnerIntegration {
-			return Denied(d) + "; if the directory is wrong, remove it with `" + t.mount.Patch(t.entry, "directory=null") + "`"
+			return Denied(d) + "; if the directory is wrong, remove it with `" + t.patch("directory=null").command + "`"
 		}
 		remedy = o.statusAdvice()
 	case lockout.DenyLocked, lockout.DenyUnable, lockout.DenyRotating, lockout.DenyRejected, lockout.DenyHeld:
@@ -91,13 +91,13 @@ func (o Owner) DeniedNew(d lockout.Decision, side Side) string {
 
 // DeniedAdoption is like DeniedNew, for action=adopt, which cannot store a password without a login.
 func (o Owner) DeniedAdoption(d lockout.Decision, side Side) string {
-	return o.deniedPassword(d, side, func(field string) string { return "run `" + o.target(side).storeFile() + " " + field + "`" })
+	return o.deniedPassword(d, side, func(field string) string { return "run `" + o.target(side).storeFile().command + " " + field + "`" })
 }
 
 // DeniedToken is like Owner.Denied, for a write whose token was not tested. If the integration does not have that user yet, no release
 // can reach it before the write has stored it.
 func (o Owner) DeniedToken(d lockout.Decision, side Side, stored bool) string {
-	release := "run `" + o.target(side).releaseFromZero() + "`"
+	release := "run `" + o.target(side).releaseFromZero().command + "`"
 	switch {
 	case d.Denial != lockout.DenyInARow:
 		return Denied(d) + "; then repeat the write"
@@ -118,16 +118,16 @@ func (o Owner) deniedPassword(d lockout.Decision, side Side, writeWith func(fiel
 		if o.Kind == OwnerIntegration {
 			return Denied(d) + "; if Oracle should accept this one by now, " + writeWith("retry_refused=true")
 		}
-		store += ", then run `" + t.release() + "`"
+		store += ", then run `" + t.release().command + "`"
 	case lockout.DenyInARow:
-		store += ", then run `" + t.releaseFromZero() + "`"
+		store += ", then run `" + t.releaseFromZero().command + "`"
 	}
 
 	return Denied(d) + store
 }
 
 // Release returns the command that logs in with the stored password of one of the owner's accounts, with shell.AnyMount for the mount.
-func (o Owner) Release(side Side) string { return o.target(side).release() }
+func (o Owner) Release(side Side) string { return o.target(side).release().command }
 
 // statusAdvice returns the end of a sentence that refers to the owner's status, which has the next step.
 func (o Owner) statusAdvice() string {

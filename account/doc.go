@@ -62,7 +62,7 @@
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
 //	                                  backend/problems_test.go, whose tests try it with the others
 //	a password's date                 DateRequest.Date in password_date.go; rotation/patch/password_date.go has the warnings
-//	a message or an action            the function that message_reason.go names; advice.go joins the parts and builds commands.
+//	a message or an action            the function that message_reason.go names; advice.go joins the parts, and action.go has the commands.
 //	                                  Read the mails in test/sim/inbox/testdata afterwards
 //	when a login is allowed           package lockout; rotation/attempt.go adds the rules for each kind of attempt, and
 //	                                  hold.go decides on a release

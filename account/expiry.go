@@ -69,7 +69,7 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 	case s.pauseOutlastsPassword(now):
 		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: "+
 			"shorten the pause, or rotate before it with `%s`",
-			clock.Stamp(s.NextRotation(now)), s.ExpiryText(), s.rotateCommand())
+			clock.Stamp(s.NextRotation(now)), s.ExpiryText(), s.rotateCommand().command)
 	case p.RotateBeforeExpiry > 0, s.Expiry().IsZero(): // The schedule follows the expiry, or there is none.
 		return ""
 	}
@@ -148,7 +148,7 @@ func (a PasswordAge) warns(now time.Time) bool {
 // ConfigurationWarnings returns a sentence for each problem of the configuration that applications do not notice yet.
 func (s Snapshot) ConfigurationWarnings(now time.Time) []string {
 	d := s.configurationTrouble(now)
-	if d.action != "" { // the step belongs to the first cause
+	if d.action.kind != noAction { // the step belongs to the first cause
 		d.causes[0] += " " + orRun("To rotate it", d.action)
 	}
 	return append(d.causes, d.notes...)

@@ -123,7 +123,8 @@ func (t messageInput) inARow(d diagnosis) diagnosis {
 		return t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset)).caution(inARowCause)
 	}
 	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).caution(inARowCause)
-	d.notes = slices.Concat([]string{orRun("If another password is valid", t.target().reconcile("action=adopt", "password=@FILE", countReset))}, d.notes)
+	adopt := t.target().reconcile(adoptAction, "action=adopt", "password=@FILE", countReset)
+	d.notes = slices.Concat([]string{orRun("If another password is valid", adopt)}, d.notes)
 	return t.afterRelease(d)
 }
 
@@ -138,7 +139,7 @@ func (t messageInput) podReleaseNote() string {
 		return ""
 	}
 	return orRun("If the whole pod had an outage that is over",
-		t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL), countReset))
+		run(t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL), countReset)))
 }
 
 // scheduledStep is the step for a password or token that the guard allows a check to verify.
@@ -175,7 +176,7 @@ func (t messageInput) neverChecked() diagnosis {
 	case person.Denial == lockout.Allowed:
 		return d.do("The engine logs in after "+clock.Stamp(engine.Until)+", or at once if you release the hold.", t.target().release())
 	}
-	return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(engine.Until)+"; the engine verifies it then.", "")
+	return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(engine.Until)+"; the engine verifies it then.", action{})
 }
 
 // rejects returns the clause that says that Oracle refuses the password. If the engine has not seen that itself, the clause says so.
@@ -190,7 +191,7 @@ func (s Snapshot) rejects() string {
 func (t messageInput) refused() diagnosis {
 	if r := t.Integration.Rotation; r.Phase == PhaseSent && !r.Pair && t.now.Before(r.Deadline) {
 		// The directory may already describe the new password, so it does not explain the refusal.
-		return because(t.rejects()+".").do("A rotation is replacing that password, so wait for its result.", "")
+		return because(t.rejects()+".").do("A rotation is replacing that password, so wait for its result.", action{})
 	}
 
 	if t.pointsToSignOnPolicy() && !t.PasswordLoginsMayHaveEnded(t.now) {
@@ -229,7 +230,7 @@ func (t messageInput) unlocked() diagnosis {
 
 	until, lags := t.Ledger.LagsUntil(t.Policy.Limits, t.now)
 	if lags {
-		d = d.do(t.waitStep(until), t.checkCommand())
+		d = d.do(t.waitStep(), t.checkCommand()).then(t.retryText(until))
 	} else {
 		d = d.do("The engine logs in with the next check, or at once if you release the hold.", t.target().release())
 	}
@@ -241,8 +242,8 @@ func (t messageInput) unlocked() diagnosis {
 	return t.orRotated(d.note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.otherPasswordsNote(false)))
 }
 
-// waitStep returns the step for the time until which Oracle may refuse logins after an unlock.
-func (t messageInput) waitStep(until time.Time) string {
+// waitStep returns the step for the time in which Oracle may refuse logins after an unlock.
+func (t messageInput) waitStep() string {
 	wait := "wait until the engine has logged in"
 	unlock := t.unlockAfterRelease()
 	switch standby := t.Integration.Rotation.Standby; {
@@ -253,12 +254,16 @@ func (t messageInput) waitStep(until time.Time) string {
 	case !standby:
 		wait = t.stopPrograms() + " until the engine has logged in"
 	}
+	return sentence(wait)
+}
 
+// retryText returns a sentence about the login that follows that time.
+func (t messageInput) retryText(until time.Time) string {
 	when := "It tries at " + clock.Stamp(until)
 	if until.Before(t.Integration.PausedUntil) {
 		when = "Checks are paused, so run one at " + clock.Stamp(until)
 	}
-	return sentence(wait) + " " + when + t.unlockLag() + "."
+	return when + t.unlockLag() + "."
 }
 
 // unlockAfterRelease returns the clause that must precede a wait after a rejected release, or "". A pod's release also reaches users whom

@@ -20,27 +20,31 @@ const (
 )
 
 // whileStopped returns d with steps between stopping and starting the programs. No program uses a standby account.
-func (t messageInput) whileStopped(d diagnosis, steps, action string) diagnosis {
+func (t messageInput) whileStopped(d diagnosis, steps string, a action) diagnosis {
 	if t.Integration.Rotation.Standby {
-		return d.do(sentence(steps), action)
+		return d.do(sentence(steps), a)
 	}
-	return d.do(sentence(t.stopPrograms()+", "+steps)+" Start them when the engine has logged in"+t.unlockLag()+".", action)
+	return d.do(sentence(t.stopPrograms()+", "+steps), a).then(t.startStep())
+}
+
+func (t messageInput) startStep() string {
+	return "Start them when the engine has logged in" + t.unlockLag() + "."
 }
 
 // byHand is like whileStopped, for steps that end in storing a password.
-func (t messageInput) byHand(d diagnosis, steps, action string) diagnosis {
+func (t messageInput) byHand(d diagnosis, steps string, a action) diagnosis {
 	if t.Integration.Rotation.Standby {
-		return d.do(sentence(steps), action)
+		return d.do(sentence(steps), a)
 	}
 
 	step := sentence(t.stopPrograms() + ", " + steps)
 	switch {
-	case strings.Contains(action, withoutLogin): // no login shows when Oracle accepts the password, so the wait belongs to the step
-		d = t.whileStopped(d, steps, action).then("Before that, update applications that keep a copy.")
+	case a.kind == storeUnverifiedAction: // no login shows when Oracle accepts the password, so the wait belongs to the step
+		d = d.do(Paragraph(step, t.startStep()), a).then("Before that, update applications that keep a copy.")
 	case t.domainShowsNoCause():
-		d = d.do(step, action).then("Start them when the engine has logged in.")
+		d = d.do(step, a).then("Start them when the engine has logged in.")
 	default:
-		d = d.do(Paragraph(step, t.unlockWait()), action).
+		d = d.do(Paragraph(step, t.unlockWait()), a).
 			then("Update any copies, and start them when the engine has logged in.")
 	}
 
@@ -130,9 +134,9 @@ func (t messageInput) unlockStep() string {
 }
 
 // storeCommand returns the command that stores a password, without a login if even the right one would fail or be denied.
-func (t messageInput) storeCommand() string {
+func (t messageInput) storeCommand() action {
 	if t.Ledger.ShowsLockedOrInactive() || t.Ledger.AtLastAttempt(t.now) || t.Ledger.InARowSpent() || t.Ledger.WaitsAfterUnlock(t.Policy.Limits, t.now) {
-		return t.target().store(withoutLogin)
+		return t.target().storeUnverified()
 	}
 	return t.target().store()
 }
@@ -176,28 +180,31 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	}
 
 	// A release cannot help a password that has ended.
-	target := t.target()
-	if ended := t.howPasswordEnded(); ended != "" && d.action == target.release() {
+	if ended := t.howPasswordEnded(); ended != "" && t.does(d, releaseAction) {
 		d = t.withEndedPasswordRepair(d).after(sentence(ended))
 	}
 
 	// Only a release, an adoption and a rotation are replaced. The rotation of a pair uses the other account.
-	loginCommands := []string{target.release(), target.releaseFromZero(), target.adopt(), target.adopt(countReset)}
-	rotates := d.action == t.rotateCommand() && t.Standby == nil
-	if !rotates && !slices.Contains(loginCommands, d.action) {
+	rotates := d.action.kind == rotateAction && t.Standby == nil
+	if !rotates && !t.does(d, releaseAction, releaseFromZeroAction, adoptAction) {
 		return d
 	}
 
 	if rotates && t.Ledger.ShowsLockedOrInactive() {
 		return t.whileStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
 	}
-	if d.action == target.releaseFromZero() && t.Ledger.ShowsLockedOrInactive() {
+	if t.does(d, releaseFromZeroAction) && t.Ledger.ShowsLockedOrInactive() {
 		return t.whileStopped(d, t.unlockStep()+"and run a check, which shows the next step", t.checkCommand())
 	}
 	if until, lags := t.Ledger.LagsUntil(t.Policy.Limits, t.now); lags {
 		return t.whileStopped(d, t.unlockAfterRelease()+"wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
 	}
 	return d
+}
+
+// does reports whether the action of d has one of the kinds, and addresses this account and not the other one of a pair.
+func (t messageInput) does(d diagnosis, kinds ...actionKind) bool {
+	return slices.Contains(kinds, d.action.kind) && d.action.standby == t.Integration.Rotation.Standby
 }
 
 // IsChangePause reports whether change-password has set the pause with the given reason.
@@ -214,8 +221,8 @@ func (s Snapshot) changeBegun() bool {
 func (t messageInput) disabled() diagnosis {
 	const cause = "The integration is disabled in Vault"
 	const storeFirst = cause + "; store any changed password before you enable it."
-	enable := t.Mount.Patch(t.target().entry, "disabled=false")
-	change := t.Mount.ChangePassword(t.Integration.Name)
+	enable := t.target().patch("disabled=false")
+	change := run(t.Mount.ChangePassword(t.Integration.Name))
 
 	switch {
 	case t.Integration.NoPassword:

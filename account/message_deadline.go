@@ -63,7 +63,7 @@ func (t messageInput) passwordsEnded() diagnosis {
 func (t messageInput) orReleased(d diagnosis) diagnosis {
 	d.step += " If Oracle accepts passwords again, release the account instead."
 
-	release := diagnosis{}.do("", t.target().release())
+	release := diagnosis{action: t.target().release()}
 	switch {
 	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow:
 		release = t.whileStopped(release, resetCount+", and confirm that to the engine", t.target().releaseFromZero())
@@ -104,7 +104,7 @@ func (t messageInput) tokenNote() string {
 
 // removalCommand returns the command that makes an integration token-only. If the integration has a fusion directory, the command
 // detaches it too, because that kind of directory depends on password logins.
-func removalCommand(s Snapshot) string {
+func removalCommand(s Snapshot) action {
 	fields := []string{"password=null"}
 	if s.Standby != nil {
 		fields = append(fields, "standby_username=null", "standby_password=null")
@@ -112,5 +112,5 @@ func removalCommand(s Snapshot) string {
 	if s.Integration.DirectoryKind == oracle.FusionDirectory {
 		fields = append(fields, "directory=null")
 	}
-	return s.Mount.Patch(s.target().entry, fields...)
+	return action{kind: removeAction, command: s.Mount.Patch(s.target().entry, fields...)}
 }

@@ -47,7 +47,7 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold lockout
 		if h.State == DirectoryUnchecked {
 			cause = "The directory responds again after a fault, but has not been queried since."
 		}
-		return because(cause).do("The next check of an integration with this directory does it.", "")
+		return because(cause).do("The next check of an integration with this directory does it.", action{})
 	case DirectoryHeld, DirectoryRejected:
 		if d.Rotating {
 			return directoryRotating(d)
@@ -55,15 +55,15 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold lockout
 		return directoryRefused(d, h, hold, detail)
 	case DirectoryForbidden:
 		return because(fmt.Sprintf("%s is not allowed to look users up or set their passwords%s.", d.User, detail)).
-			do(sentence(RightsAdvice(d.Kind)), "")
+			do(sentence(RightsAdvice(d.Kind)), action{})
 	case DirectoryUnreachable: // see below
 	}
 
 	if h.Firewall {
-		return because("A firewall blocks the directory"+detail+".").do(sentence(firewallAdvice), "")
+		return because("A firewall blocks the directory"+detail+".").do(sentence(firewallAdvice), action{})
 	}
 	return because("The directory did not respond"+detail+".").
-		do(fmt.Sprintf("Check whether %s is in maintenance, and then url, ca_cert and the network.", oracle.Host(d.URL)), "")
+		do(fmt.Sprintf("Check whether %s is in maintenance, and then url, ca_cert and the network.", oracle.Host(d.URL)), action{})
 }
 
 // directoryEffect returns the sentence with which the message of a directory begins, or "" if the directory has no problem.
@@ -87,7 +87,7 @@ func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) di
 	}
 	return because(fmt.Sprintf("Rotations need the own password of the directory %s, which by its age %s on %s.", name, verb, clock.Stamp(expiry))).
 		affecting("Applications are not affected yet.").
-		do("Rotate it, or give the directory a policy that rotates it.", mount.Write("directories/"+name+"/rotate"))
+		do("Rotate it, or give the directory a policy that rotates it.", run(mount.Write("directories/"+name+"/rotate")))
 }
 
 // directoryRotating returns the diagnosis for a directory whose own password is being rotated.

@@ -100,7 +100,7 @@ func MissingModules(findings []oracle.Finding) string {
 
 func (t messageInput) moduleMissing() diagnosis {
 	return because("This pod has no REST resource for "+MissingModules(t.record.Modules)+".").
-		do("Deselect the module, or set probes to a resource that the pod has.", "")
+		do("Deselect the module, or set probes to a resource that the pod has.", action{})
 }
 
 func (t messageInput) moduleError() diagnosis {

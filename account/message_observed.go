@@ -87,7 +87,7 @@ func (t messageInput) noSuchUser() diagnosis {
 	}
 
 	return because(fmt.Sprintf("The directory %s does not know the user %s.", t.Integration.Directory, t.Integration.Username)).
-		do(sentence(usernameAdvice), "")
+		do(sentence(usernameAdvice), action{})
 }
 
 func (t messageInput) setBySomebodyElse() diagnosis {
@@ -111,7 +111,7 @@ func (t messageInput) foreignLogins() diagnosis {
 	}
 	return because(fmt.Sprintf("Oracle rejected %s of %s that the engine did not send.",
 		refusedLogins(foreignFailures(t.record)), t.Integration.Username)).
-		do("Find the application that sends an old or wrong password before it locks the account.", "")
+		do("Find the application that sends an old or wrong password before it locks the account.", action{})
 }
 
 // setBy returns the subject of a sentence that says who may have changed the password in Oracle.
@@ -150,11 +150,11 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 	}
 
 	// The directory itself has a problem, and its own status has the repair.
-	read := t.Mount.Read("directories/" + directory)
+	read := t.readDirectoryCommand()
 	switch {
-	case d.action == "" && d.step == "":
+	case d.action.kind == noAction && d.step == "":
 		d.action = read
-	case d.action != read:
+	case d.action.kind != readDirectoryAction:
 		d = d.note(orRun("To see what the directory needs", read))
 	}
 	return d

@@ -52,8 +52,7 @@ func (t messageInput) rotated(d diagnosis, step string) diagnosis {
 	record := t.Current()
 	switch lacking := t.StandbyLacks(); {
 	case i.DirectoryState == DirectoryRejected || i.DirectoryState == DirectoryForbidden:
-		return d.do(fmt.Sprintf("Repair the directory %s first, so that it can set a new password.", i.Directory),
-			t.Mount.Read("directories/"+i.Directory))
+		return d.do(fmt.Sprintf("Repair the directory %s first, so that it can set a new password.", i.Directory), t.readDirectoryCommand())
 	case t.Standby != nil && i.Rotation.Phase == PhaseUnverified:
 		step = "Finish the rotation that has begun, because no password can be stored before it ends."
 	case len(lacking) > 0:
@@ -150,8 +149,8 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 	right := orRun("If the stored password is right", release)
 	switch {
 	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.swapMayHarm():
-		stopped := t.whileStopped(d, first+"rotate the password", "")
-		return t.rotated(d, stopped.step).note(right, t.byHandNote())
+		stopped := t.whileStopped(d, first+"rotate the password", t.rotateCommand())
+		return t.rotated(d, Paragraph(stopped.step, stopped.afterStep)).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(t.byHand(d, first+enterValid, t.target().adopt()).note(right))
 	case t.Ledger.ReleaseMayLock(t.Policy.Limits):
@@ -185,8 +184,7 @@ func (t messageInput) afterRelease(d diagnosis) diagnosis {
 	}
 
 	// The move to tokens has to come first, because it ends no valid password.
-	step, rest, _ := strings.Cut(d.step, ". ")
-	d.step = Paragraph(strings.TrimSuffix(step, ".")+".", next, rest)
+	d.step = Paragraph(d.step, next)
 	return d.after(cause)
 }
 
@@ -240,7 +238,7 @@ func (s Snapshot) otherPasswordsNote(withStored bool) string {
 	offer := func(applies bool, action, password string) {
 		switch {
 		case applies && offers == nil:
-			offers = append(offers, "If "+password+" is valid"+runs+s.target().reconcile("action="+action)+"`")
+			offers = append(offers, "If "+password+" is valid"+runs+s.target().reconcile(otherAction, "action="+action).command+"`")
 		case applies:
 			offers = append(offers, "for "+password+", use action="+action)
 		}
@@ -290,7 +288,7 @@ func (t messageInput) renewedInTime(d diagnosis) diagnosis {
 	case lastFailed && t.canRotate() && !t.Integration.NoAutoRotate:
 		return t.retried(d)
 	case endsBefore(next, t.Expiry()):
-		return d.do(fmt.Sprintf("The engine rotates it at %s, so there is nothing to do.", clock.Stamp(next)), "")
+		return d.do(fmt.Sprintf("The engine rotates it at %s, so there is nothing to do.", clock.Stamp(next)), action{})
 	}
 	return t.renewed(d, "Rotate it, or set rotate_before_expiry in the policy.")
 }

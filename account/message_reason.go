@@ -69,7 +69,7 @@ func (t messageInput) ofAccountReason() diagnosis {
 		return because("The login works, and every selected module responds.")
 	case ReasonNoRows:
 		return because("The login works, but no selected module returns a row.").
-			do("If applications miss data, give the user data access (data security) in Fusion.", "")
+			do("If applications miss data, give the user data access (data security) in Fusion.", action{})
 	case ReasonNeverChecked:
 		return t.neverChecked()
 	case ReasonExpiring:
@@ -123,14 +123,14 @@ func (t messageInput) ofEngineReason() diagnosis {
 		return t.noAnswer()
 	case ReasonHostNotAllowed:
 		return because("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it.").
-			do("Correct allowed_hosts in the mount's config, or server_url.", "")
+			do("Correct allowed_hosts in the mount's config, or server_url.", action{})
 	case ReasonLoginUnanswered:
 		return t.loginUnanswered()
 	case ReasonStorageFailing:
-		return because(storageCause).do("Look for the cause in Vault's log.", "").
+		return because(storageCause).do("Look for the cause in Vault's log.", action{}).
 			note("If the storage has been read-only since a reload of the plugin, restart Vault, or let the active node step down.")
 	case ReasonPaused:
-		return because(t.pauseText()).do("Checks resume then, or when you end the pause.", t.Mount.Patch(t.target().entry, "paused_until=null"))
+		return because(t.pauseText()).do("Checks resume then, or when you end the pause.", t.target().patch("paused_until=null"))
 	case ReasonUnresolved:
 		return t.unresolved()
 	case ReasonUnverified:

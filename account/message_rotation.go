@@ -27,7 +27,7 @@ func (t messageInput) unresolved() diagnosis {
 // resolved returns d with the way to end an unresolved rotation. Naming a password is a guess that costs a failed login if it is wrong,
 // so the action stores a password that a person has set.
 func (t target) resolved(d diagnosis, hasPrevious bool) diagnosis {
-	named := "If you know that the new password is valid" + runs + t.reconcile("action=use_pending") + "`; " +
+	named := "If you know that the new password is valid" + runs + t.use(UsePending).command + "`; " +
 		"use action=use_current for the one before"
 	if hasPrevious {
 		named += ", action=use_previous for the one before that"
@@ -55,7 +55,7 @@ func (t messageInput) unverified() diagnosis {
 	if r := t.Integration.Rotation; !r.Served && !r.propagating() && !r.Pair {
 		step = Paragraph(sentence(t.stopFailing()+" until the engine has logged in"), step)
 		d = d.note(orRun("If applications still get in after some minutes, which shows that Oracle changed nothing",
-			t.target().reconcile("action=use_current")))
+			t.target().use(UseCurrent)))
 	}
 	return t.standbyRepaired(d.do(step, rotating.target().release()))
 }
@@ -73,7 +73,7 @@ func (t messageInput) unconfirmed() diagnosis {
 	}
 	return because(fmt.Sprintf("A rotation of %s has begun, and it is not known yet whether Oracle has set the new password.",
 		t.rotating().Integration.Username)).
-		do(fmt.Sprintf("The engine finds out by itself, after %s at the latest.", clock.Stamp(t.ResumeAt(t.now))), "")
+		do(fmt.Sprintf("The engine finds out by itself, after %s at the latest.", clock.Stamp(t.ResumeAt(t.now))), action{})
 }
 
 // stoppedRotating returns the diagnosis for scheduled rotations that have failed, with the time of the next one if there is any.

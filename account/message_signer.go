@@ -23,11 +23,11 @@ func SignerAdvice(mount shell.Mount, name string, s Signer, now time.Time) Advic
 	return signerInput{Signer: s, mount: mount, name: name, now: now}.diagnose().advice()
 }
 
-func (s signerInput) checkCommand() string { return s.mount.Write("signers/" + s.name + "/check") }
+func (s signerInput) checkCommand() action { return run(s.mount.Write("signers/" + s.name + "/check")) }
 
 // certificateCommand returns the command that shows the certificate, and the steps to import it.
-func (s signerInput) certificateCommand() string {
-	return s.mount.Read("signers/" + s.name + "/certificate")
+func (s signerInput) certificateCommand() action {
+	return run(s.mount.Read("signers/" + s.name + "/certificate"))
 }
 
 // importStep goes with certificateCommand.
@@ -68,7 +68,7 @@ func (s signerInput) effect() string {
 
 func (s signerInput) disabled() diagnosis {
 	return because(fmt.Sprintf("The signer %s is disabled.", s.name)).affecting(tokensEnd).
-		do("When that is safe, an administrator can enable it again.", s.mount.Patch("signers/"+s.name, "disabled=false"))
+		do("When that is safe, an administrator can enable it again.", run(s.mount.Patch("signers/"+s.name, "disabled=false")))
 }
 
 // untrusted returns the diagnosis for a signer that has no trusted key.

@@ -18,7 +18,7 @@ func (t messageInput) noAnswer() diagnosis {
 	if name := t.Integration.Name; mayHaveNewCA && !t.Integration.NoPassword { // a write of ca_cert needs the password
 		permit := t.Mount.Write("moves/"+name, "server_url="+shell.Pod(t.Integration.ServerURL), "new_ca_cert=@FILE")
 		d = d.do("Check server_url; if the pod has a new CA, make a move with new_ca_cert.", d.action).
-			note(orRun("To permit that move as an administrator", permit), orRun("To carry it out", t.Mount.Write("move/"+name)))
+			note(orRun("To permit that move as an administrator", run(permit)), orRun("To carry it out", run(t.Mount.Write("move/"+name))))
 	}
 
 	// Checks of a token resume without a release, which would send the password.

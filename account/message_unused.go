@@ -39,11 +39,8 @@ func (t messageInput) retired(d diagnosis) diagnosis {
 
 // keepNote offers the repair of a password that is not retired. It returns "" if the repair is a removal too.
 func (t messageInput) keepNote(repair diagnosis) string {
-	if repair.action == "" || repair.action == removalCommand(t.Snapshot) {
+	if repair.action.kind == noAction || repair.action.kind == removeAction {
 		return ""
 	}
 	return "If an application still needs the password, " + clause(repair.offer("For that repair"))
 }
-
-// retireCommand returns the command that removes the password, unless an application has read it meanwhile.
-func (s Snapshot) retireCommand() string { return s.Mount.Write("retire/" + s.Integration.Name) }

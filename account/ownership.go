@@ -59,7 +59,7 @@ func (s Snapshot) RotationBlocked(now time.Time) string {
 	if s.rotationFutile(now) {
 		return "not rotated: " + s.FailureText(NotOwnPassword, now)
 	}
-	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword) + " with `" + s.rotateCommand() + "`"
+	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword) + " with `" + s.rotateCommand().command + "`"
 }
 
 // ReplacedInOracle reports whether the directory shows a newer password than the stored one. A lock may have prevented the login that
