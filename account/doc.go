@@ -81,7 +81,7 @@
 //	candidates, old passwords         passwords.go and credential.go
 //	token access                      token.go (records), token_due.go (when to check), message_token.go
 //	the end of password logins        passwords_ended.go decides, and message_deadline.go has the advice
-//	a password that nobody reads      Snapshot.PasswordUnused; message_unused.go has the advice
+//	a password that nobody reads      Snapshot.PasswordUnused; retirement.go decides, and message_unused.go has the advice
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them
 //	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes, and

@@ -234,10 +234,3 @@ func (s Snapshot) DomainShowsLoginsEnded() bool {
 	status, fresh := s.Ledger.Evidence()
 	return s.PasswordLoginsEnded() && fresh && !status.PasswordSet.IsZero()
 }
-
-// WatchedBriefly reports whether reads of a password were recorded for less than UsageWindow, so that a monthly job may be unknown.
-func WatchedBriefly(since, now time.Time) bool { return since.IsZero() || now.Sub(since) < UsageWindow }
-
-// WatchedBrieflyWarning is the warning for retiring a password whose reads were recorded only briefly.
-const WatchedBrieflyWarning = "reads of the password were watched for less than 35 days, so a monthly job may still need it, " +
-	"and an application with its own copy never shows up: wait, unless you know that all applications use tokens"

@@ -23,7 +23,7 @@ type Renewal struct {
 	CanRotate bool
 	Managed   bool
 	Unused    bool // see Snapshot.PasswordUnused
-	Retirable bool // the password is unused, and retiring it is the repair
+	Retirable bool // see RetirementAdvised
 	// Unguided is set if change-password does not help, because a rotation is unfinished or applications read only tokens.
 	Unguided bool
 }

@@ -1,10 +1,6 @@
 package account
 
-import (
-	"slices"
-
-	"vault-plugin-secrets-oracle-financials/account/lockout"
-)
+import "slices"
 
 // This file words the advice for a password that no application reads, because they read tokens. Its repair stops only applications
 // that send it; see stopPrograms. Where that is safe, the password is retired instead.
@@ -15,20 +11,10 @@ func (t messageInput) unusedPassword() diagnosis {
 		note(orRun("If no application needs the password any more", t.retireCommand()))
 }
 
-// prefersRetirement reports whether removing the password is the repair. The engine must have recorded reads for long enough to know of a
-// monthly job, and must be able to verify a token first.
+// prefersRetirement reports whether removing the password is the repair.
 func (t messageInput) prefersRetirement() bool {
 	endsWithPassword := []Reason{ReasonExpiring, ReasonPastMaxAge, ReasonPasswordTrouble, ReasonPasswordsEnded}
-	switch {
-	case !t.unused || !slices.Contains(endsWithPassword, t.verdict.Reason):
-		return false
-	case t.managed() || !t.changeApplies() || WatchedBriefly(t.Usage.Since, t.now):
-		return false
-	}
-
-	denial := lockout.AllowToken(t.Ledger, t.now).Denial
-	mayTest := denial == lockout.Allowed || denial == lockout.DenyInFlight
-	return mayTest && t.OpenedModule() && !judgeToken(t.Snapshot, t.now).critical()
+	return slices.Contains(endsWithPassword, t.verdict.Reason) && t.Retirement(t.now) == RetirementAdvised
 }
 
 // retired returns d with the removal of the password in place of every other repair.

@@ -122,9 +122,9 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 		instants = append(instants, s.NextRotation(now).Add(LateAfter+time.Second))
 	}
 
-	// The status says whether the password is in use, and the severity of a credential's problem depends on that.
+	// The status says whether the password is in use or can be retired, and the severity of a credential's problem depends on that.
 	if s.Access() == AccessBoth {
-		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow))
+		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow), s.Usage.Since.Add(UsageWindow))
 	}
 	if s.Ledger.Refusals() > 0 { // the advice for a rejection changes at the deadline
 		instants = append(instants, s.PasswordsEnd)

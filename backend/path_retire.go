@@ -189,13 +189,13 @@ func (r retirement) checkTokensWork(name string, now time.Time) error {
 		return usererror.New(usererror.PasswordNeeded,
 			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`", name)
 	}
-
-	snapshot.Integration.Disabled = false // ignore the flag, so that a disabled integration's leaked password can be removed
-	snapshot.Mount = shell.AnyMount
-	token := account.TokenVerdict(snapshot, now)
-	if snapshot.OpenedModule() && token.Severity != account.SeverityCritical {
+	if snapshot.Retirement(now) != account.RetirementNeedsTokens {
 		return nil
 	}
+
+	snapshot.Integration.Disabled = false // so that the message names the problem of the tokens
+	snapshot.Mount = shell.AnyMount
+	token := account.TokenVerdict(snapshot, now)
 	return usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work. %s Next, run `%s`.",
 		token.Message, cmp.Or(token.Action, snapshot.Mount.Write(nounCheck+"/"+name)))
 }

@@ -47,6 +47,9 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if !snapshot.Integration.NoPassword {
 		data["password_replaced"] = snapshot.ReplacedInOracle()
 	}
+	if snapshot.Access() == account.AccessBoth {
+		data["password_retirement"] = string(snapshot.Retirement(now))
+	}
 	if snapshot.PasswordUnused(now) {
 		data["password_unused"] = true
 	}

@@ -16,7 +16,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Put("config", map[string]any{"password_end_date": "2027-03-31"})
-	report := func(after time.Duration) (estate.Mount, estate.Step) {
+	report := func() (estate.Mount, estate.Step) {
 		t.Helper()
 		raw, err := json.Marshal(m.Read("report"))
 		if err != nil {
@@ -26,10 +26,10 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return estate.Mount{Path: "m"}.With(read), read.Statuses[0].NextStep(time.Now().Add(after))
+		return estate.Mount{Path: "m"}.With(read), read.Statuses[0].NextStep(time.Now())
 	}
 
-	known, step := report(0)
+	known, step := report()
 	signer := known.Signers[0]
 	if step != estate.StepSigner {
 		t.Errorf("step with a password only = %s, want %s", step, estate.StepSigner)
@@ -50,36 +50,31 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	}
 
 	m.Patch("integrations/gl", map[string]any{"signer": "fin"})
-	_, step = report(0)
+	_, step = report()
 	if step != estate.StepWait {
 		t.Errorf("with a token, and nobody who reads the password: %s", step)
 	}
 
 	m.Read("creds/gl")
-	known, step = report(0)
+	known, step = report()
 	if step != estate.StepReaders || len(known.Statuses[0].Usage.Readers) != 1 {
 		t.Errorf("with a reader of the password: %s, %+v", step, known.Statuses[0].Usage)
 	}
 
-	_, step = report(account.UsageWindow + time.Hour)
-	if step != estate.StepRemove {
-		t.Errorf("35 days later: %s", step)
-	}
-
 	m.Patch("integrations/gl", map[string]any{"password": nil})
-	known, step = report(0)
+	known, step = report()
 	if step != estate.StepDone || known.Access[account.AccessToken] != 1 || known.Statuses[0].Expiry != nil {
 		t.Errorf("without a password: %s, %+v", step, known)
 	}
 
 	m.Patch("signers/fin", map[string]any{"disabled": true})
-	known, step = report(0)
+	known, step = report()
 	if step != estate.StepToken || known.Statuses[0].FaultySigner() != "fin" || !known.Signers[0].Disabled {
 		t.Errorf("with a disabled signer: %s, %+v", step, known)
 	}
 
 	m.Patch("integrations/gl", map[string]any{"disabled": true, "owner": "Treasury"})
-	known, step = report(0)
+	known, step = report()
 	if step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ReadsSince == nil {
 		t.Errorf("disabled: %s, %+v", step, known)
 	}

@@ -81,7 +81,7 @@ func (s Status) Renewal(now time.Time) account.Renewal {
 		CanRotate:  s.Directory != "" || s.NextRotation != nil,
 		Managed:    s.Managed(),
 		Unused:     s.PasswordUnused,
-		Retirable:  s.retirable(now),
+		Retirable:  s.Retirement == account.RetirementAdvised,
 		Unguided:   s.RotationOpen() || onlyTokensRead,
 	}
 	if s.Expiry != nil {

@@ -60,12 +60,18 @@ const DeadlineNotice = 60 * account.Day
 // so it counts as needed until applications read tokens.
 func (s Status) NeedsPassword() bool { return s.Access != account.AccessToken && !s.PasswordUnused }
 
-// retirable reports whether a reminder advises retiring the password in place of any repair. It follows the engine's advice as far as a
-// status shows the facts; retire/ itself keeps a password that applications read.
-func (s Status) retirable(now time.Time) bool {
-	single := s.Standby == nil && !s.Managed() && !s.RotationOpen()
-	tokensWork := s.Token != nil && s.Token.LastSuccess != nil && s.Token.Severity != account.SeverityCritical
-	return s.PasswordUnused && single && tokensWork && !s.Usage.Brief(now)
+// retirement returns the engine's decision on retiring the password of an integration whose token works. For an older engine, which sends
+// none, the reads decide.
+func (s Status) retirement(now time.Time) account.Retirement {
+	switch {
+	case s.Retirement != "":
+		return s.Retirement
+	case len(s.Usage.RecentReaders(now)) > 0:
+		return account.RetirementRead
+	case s.Usage.LastRead == nil && s.Usage.Brief(now):
+		return account.RetirementTooEarly
+	}
+	return account.RetirementPossible
 }
 
 // Step is the next action in an integration's migration from a password to tokens.
@@ -104,12 +110,18 @@ func (s Status) NextStep(now time.Time) Step {
 		return StepVerify
 	case s.Access == account.AccessToken:
 		return StepDone
-	case len(s.Usage.RecentReaders(now)) > 0:
-		return StepReaders
-	case s.Usage.LastRead == nil && s.Usage.Brief(now):
-		return StepWait
 	}
-	return StepRemove
+
+	switch s.retirement(now) {
+	case account.RetirementRead:
+		return StepReaders
+	case account.RetirementTooEarly:
+		return StepWait
+	case account.RetirementPossible, account.RetirementAdvised:
+		return StepRemove
+	case account.RetirementNeedsTokens:
+	}
+	return StepVerify
 }
 
 // needsRepair reports whether the token is known not to work. An unreachable pod does not show that.

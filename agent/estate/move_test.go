@@ -60,6 +60,14 @@ func TestNextStep(t *testing.T) {
 			},
 			estate.StepRemove,
 		},
+		"the engine says too early": {
+			estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow), Retirement: account.RetirementTooEarly},
+			estate.StepWait,
+		},
+		"the engine has seen no module open": {
+			estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow), Retirement: account.RetirementNeedsTokens},
+			estate.StepVerify,
+		},
 		"no usage data":         {estate.Status{Access: account.AccessBoth, Token: works}, estate.StepWait},
 		"read by a monthly job": {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(31 * account.Day)}, estate.StepReaders},
 		"disabled":              {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},

@@ -73,6 +73,8 @@ type Status struct {
 	PasswordUnused     bool `json:"password_unused"`                // see NeedsPassword
 	LoginsMayHaveEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
 
+	Retirement account.Retirement `json:"password_retirement"` // empty with older engines, and without both a password and a signer
+
 	Standby *Status `json:"standby"` // the other account of a pair, or nil; only the fields about one account are set
 
 	Invalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle

@@ -205,6 +205,22 @@ func TestReportKeepsEngineFields(t *testing.T) {
 	}
 }
 
+func TestReportEndsAHoldThatHasRunOut(t *testing.T) {
+	t.Parallel()
+	end := time.Date(2026, 11, 23, 8, 0, 0, 0, time.UTC)
+	held := estate.Status{Name: "gl", Held: true, HeldUntil: &end, Raw: []byte(`{"held": true}`)}
+
+	for taken, want := range map[time.Time]string{end.Add(-time.Second): `"held":true`, end: `"held":false`} {
+		snapshot := estate.Snapshot{Taken: taken, Mounts: []estate.Mount{{Path: "m", Up: true, Statuses: []estate.Status{held}}}}
+
+		got := send(handler(&fakeAgent{snapshot: snapshot}), "GET", "/api/v1/report").Body.String()
+
+		if !strings.Contains(got, want) {
+			t.Errorf("at %s, got the report %s, want %s in it", taken, got, want)
+		}
+	}
+}
+
 func TestEmptyReportHasEmptyLists(t *testing.T) {
 	t.Parallel()
 	got := send(handler(&fakeAgent{}), "GET", "/api/v1/report").Body.String()

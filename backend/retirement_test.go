@@ -1,0 +1,91 @@
+package backend_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// reportedSince returns the agent's view of gl, which must be the only change of the report since the revision.
+func reportedSince(m *mounttest.Mount, revision any) estate.Status {
+	m.T.Helper()
+	changed, _ := m.ReadSince(revision)["integrations"].([]any)
+	if len(changed) != 1 {
+		m.T.Fatalf("got %d changes in the report, want one", len(changed))
+	}
+
+	raw, err := json.Marshal(changed[0])
+	mounttest.Must(m.T, err)
+	status, err := estate.ReadStatus("oracle-financials", "gl", raw)
+	mounttest.Must(m.T, err)
+	return status
+}
+
+// pauseChecks leaves time and writes as the only causes of a change in the report.
+func pauseChecks(m *mounttest.Mount) {
+	m.T.Helper()
+	m.Patch("integrations/gl", map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(80 * account.Day)), "pause_reason": "no checks"})
+}
+
+// A monthly job may not have run yet.
+func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+		pauseChecks(m)
+		m.Advance(account.UsageWindow - time.Hour)
+
+		for _, step := range []struct {
+			do      func()
+			want    account.Retirement
+			next    estate.Step
+			retires bool
+		}{
+			{func() { m.Read("token/gl") }, account.RetirementTooEarly, estate.StepWait, false},
+			{func() { m.Advance(time.Hour) }, account.RetirementAdvised, estate.StepRemove, true},
+			{func() { m.Read("creds/gl") }, account.RetirementRead, estate.StepReaders, false},
+			{func() { m.Advance(account.UsageWindow) }, account.RetirementPossible, estate.StepRemove, false}, // no token was read either
+		} {
+			revision := m.Read("report")["revision"]
+
+			step.do()
+			m.Advance(time.Second)
+
+			status := reportedSince(m, revision)
+			action := status.Renewal(time.Now()).Advice().Action
+			if status.Retirement != step.want || strings.Contains(action, "/retire/") != step.retires {
+				t.Errorf("got %s and a reminder with %q, want %s and a retirement: %t", status.Retirement, action, step.want, step.retires)
+			}
+			if got := status.NextStep(time.Now()); got != step.next {
+				t.Errorf("with %s, got the step %q, want %q", step.want, got, step.next)
+			}
+		}
+	})
+}
+
+func TestNewCertificateReachesTheReport(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+		pauseChecks(m)
+		m.Advance(account.Day)
+		m.Put("signers/fin/rotate", nil)
+		m.TrustSigner("fin")
+		before := m.Read("status/gl")["token"].(map[string]any)["certificate_expiry_time"].(string)
+		revision := m.Read("report")["revision"]
+
+		m.Put("signers/fin/check", nil)
+
+		if got := mounttest.FormatTime(*reportedSince(m, revision).Token.CertificateEnd); got <= before {
+			t.Errorf("got a certificate that ends at %s, want one after %s", got, before)
+		}
+	})
+}
