@@ -43,12 +43,8 @@ func Denied(d lockout.Decision) string {
 		}
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
 	case lockout.DenyInARow:
-		text := fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
-			"%s, then %s, so that Oracle counts from 0 again", lockout.MaxInARow, stopSenders, resetCount)
-		if !d.Until.IsZero() {
-			text += ", and wait until " + clock.Stamp(d.Until) + ", because operator_login_budget is used up too"
-		}
-		return text
+		return fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
+			"%s, then %s, so that Oracle counts from 0 again%s", lockout.MaxInARow, stopSenders, resetCount, budgetWait(d))
 	case lockout.DenyReplaced:
 		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.Since))
 	case lockout.DenyPeopleBudget:
@@ -57,6 +53,14 @@ func Denied(d lockout.Decision) string {
 	}
 
 	return ""
+}
+
+// budgetWait returns the step that follows a reset of the count while operators may not log in, or "".
+func budgetWait(d lockout.Decision) string {
+	if d.Until.IsZero() {
+		return ""
+	}
+	return ", and wait until " + clock.Stamp(d.Until) + ", because operator_login_budget is used up too"
 }
 
 // Denied is like the function Denied, and adds the command for the next step, with shell.AnyMount for the mount. If side is empty, it is
@@ -69,6 +73,9 @@ func (o Owner) Denied(d lockout.Decision, side Side) string {
 		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release().command + "`"
 	case lockout.DenyInARow:
 		remedy = "; if the stored password is right, then run `" + t.releaseFromZero().command + "`, and otherwise send count_reset=true with action=adopt"
+		if d.WithReaders {
+			remedy += "; after an outage of the whole pod, that is needed for only one user, and then a plain release tests the others"
+		}
 	case lockout.DenyLastAttempt:
 		if o.Kind == OwnerIntegration {
 			return Denied(d) + "; if the directory is wrong, remove it with `" + t.patch("directory=null").command + "`"
@@ -124,6 +131,17 @@ func (o Owner) deniedPassword(d lockout.Decision, side Side, writeWith func(fiel
 	}
 
 	return Denied(d) + store
+}
+
+// ResetFirstAdvice returns the steps with which the reset of one account's count lets a pod's release test the others. Its commands have
+// shell.AnyMount for the mount.
+func ResetFirstAdvice(s Snapshot, d lockout.Decision) string {
+	s.Mount = shell.AnyMount
+	return fmt.Sprintf("after the failed logins of applications, one more may lock each account. If the pod had an outage that is over, "+
+		"reset Oracle's count only for %s (user %s): %s, then %s%s, and run `%s`. When that user has logged in, repeat this command "+
+		"without count_reset. If the pod had no outage, follow the status of each, as with `%s`",
+		s.Integration.Name, s.Integration.Username, stopSenders, resetCount, budgetWait(d), s.target().releaseFromZero().command,
+		s.Mount.Read("status/"+s.Integration.Name))
 }
 
 // Release returns the command that logs in with the stored password of one of the owner's accounts, with shell.AnyMount for the mount.

@@ -65,7 +65,7 @@
 //	a message or an action            the function that message_reason.go names; advice.go joins the parts, and action.go has the commands.
 //	                                  Read the mails in test/sim/inbox/testdata afterwards
 //	when a login is allowed           package lockout; rotation/attempt.go adds the rules for each kind of attempt, and
-//	                                  hold.go decides on a release
+//	                                  hold.go decides on a release, and outage.go on one that spends the last attempt
 //	whether the password is refused   Snapshot.Refusal in refusal.go
 //	whether a lock has ended          Ledger.LockEnded in lockout/unlock.go
 //	when a check or rotation is due   schedule.go and next_rotation.go apply the policy; password_due.go and token_due.go add pauses,

@@ -33,14 +33,18 @@ func (s Snapshot) NeedsRelease(now time.Time) bool {
 }
 
 // AllowRelease decides whether the login budgets allow the login of a release. It ignores denials that end by themselves or with the
-// directory's next report, because an operator usually releases an account right after repairing it.
-func AllowRelease(s Snapshot, countReset bool, now time.Time) lockout.Decision {
+// directory's next report, because an operator usually releases an account right after repairing it. For outageEnded, see OutageEnded.
+func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) lockout.Decision {
 	ledger := s.Ledger
 	if countReset {
 		ledger = ledger.CountReset(s.Policy.Limits, now)
 	}
 
-	decision := lockout.Allow(ledger, s.Policy.Limits, lockout.ByPerson, now)
+	by := s.releaser()
+	if outageEnded {
+		by = lockout.ByPerson
+	}
+	decision := lockout.Allow(ledger, s.Policy.Limits, by, now)
 	if !s.Hold(now).Held && !s.Integration.Rotation.Open() { // only a token is tested
 		decision = lockout.AllowToken(ledger, now)
 	}
@@ -49,6 +53,20 @@ func AllowRelease(s Snapshot, countReset bool, now time.Time) lockout.Decision {
 		return lockout.Decision{By: lockout.ByPerson}
 	}
 	return decision
+}
+
+// releaser returns the initiator of a release's login. One that continues a rotation counts as a release only if Oracle has refused the
+// new password, because the engine itself would otherwise send it.
+func (s Snapshot) releaser() lockout.Initiator {
+	if r := s.Integration.Rotation; s.Barred() && (r.Phase != PhaseUnverified || r.Refusals == 0) {
+		return lockout.ByPerson
+	}
+	return lockout.ByRelease
+}
+
+// releaseNeedsReset reports whether a release logs in only with count_reset.
+func (s Snapshot) releaseNeedsReset(now time.Time) bool {
+	return lockout.Allow(s.Ledger, s.Policy.Limits, s.releaser(), now).Denial == lockout.DenyInARow
 }
 
 // asOf returns the snapshot without a lock that has ended. The verdict, its advice, creds/ and the time of the next check start from it.

@@ -15,6 +15,9 @@ func IDOf(username, serverURL string) ID {
 	return ID(folded(username) + "@" + oracle.Host(serverURL))
 }
 
+// Pod returns the host of the account's pod.
+func (id ID) Pod() string { return string(id[strings.LastIndexByte(string(id), '@')+1:]) }
+
 // folded returns a user name in the form used for comparison: trimmed and with Unicode case folding applied, so that ſ equals s.
 func folded(username string) string {
 	return strings.ToLower(strings.Map(func(r rune) rune {

@@ -92,6 +92,8 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 	case t.PasswordLoginsEnded():
 	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow:
 		return t.inARow(d)
+	case t.does(d, releaseAction) && t.releaseNeedsReset(t.now):
+		return t.inARow(d)
 	case !t.Ledger.ReleaseMayLock(t.Policy.Limits) || t.Ledger.AnyPending():
 	case d.guided != "": // the steps without the agent become a warning, which needs the caution too
 		d.step = Paragraph(d.step, mayLockCaution)
@@ -119,8 +121,8 @@ func (t messageInput) inARow(d diagnosis) diagnosis {
 	switch {
 	case t.passwordEnded():
 		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).caution(inARowCause)
-	case t.record.Login == LoginRefused && !t.managed() && !t.verdict.byToken && !t.tokenAwaitsTest():
-		return t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset)).caution(inARowCause)
+	case t.record.Login == LoginRefused && (!t.managed() || t.guidesAfterRelease()) && !t.verdict.byToken && !t.tokenAwaitsTest():
+		return t.orRotatedInWords(t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset))).caution(inARowCause)
 	}
 	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).caution(inARowCause)
 	adopt := t.target().reconcile(adoptAction, "action=adopt", "password=@FILE", countReset)
@@ -138,8 +140,12 @@ func (t messageInput) podReleaseNote() string {
 	if !outage || !t.heldIndefinitely(t.now) || t.PasswordLoginsEnded() {
 		return ""
 	}
-	return orRun("If the whole pod had an outage that is over",
-		run(t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL), countReset)))
+
+	fields := []string{"server_url=" + shell.Pod(t.Integration.ServerURL)}
+	if t.Ledger.InARowSpent() { // otherwise it would only spend the last attempt of every user
+		fields = append(fields, countReset)
+	}
+	return orRun("If the whole pod had an outage that is over", run(t.Mount.Write("release", fields...)))
 }
 
 // scheduledStep is the step for a password or token that the guard allows a check to verify.

@@ -61,14 +61,16 @@ func (t messageInput) withChangeByHandInTime(d diagnosis) diagnosis {
 	return t.orGuided(d.do(sentence(steps), t.target().store()))
 }
 
-// orGuided returns d with change-password in place of its step, unless that command would decline, or would stop applications that
-// may work.
+// orGuided returns d with change-password in place of its step, if that command helps.
 func (t messageInput) orGuided(d diagnosis) diagnosis {
-	if t.changeApplies() && !t.unused && !t.domainShowsNoCause() {
+	if t.guides() {
 		d.guided = t.Mount.ChangePassword(t.Integration.Name)
 	}
 	return d
 }
+
+// guides reports whether change-password would neither decline, nor stop applications that may work.
+func (t messageInput) guides() bool { return t.changeApplies() && !t.unused && !t.domainShowsNoCause() }
 
 // changeApplies reports whether change-password accepts the integration.
 func (s Snapshot) changeApplies() bool {

@@ -17,7 +17,7 @@ import (
 //	the password                          managed                                    not managed
 //	expires, has expired, must change     rotate                                     set one in Fusion, and store it
 //	was set by somebody else              store it                                   store it
-//	is refused for no known reason        release the hold                           ask for the valid password
+//	is refused for no known reason        release the hold, then ask for it          ask for the valid password
 //
 // A managed pair is rotated in each case, because that changes only the standby. For an exception, see swapMayHarm. Any other pair is
 // rotated for an expiry, once no copy uses its standby. Two rules precede this table: see message_unused.go and message_deadline.go.
@@ -153,13 +153,26 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 		return t.rotated(d, Paragraph(stopped.step, stopped.afterStep)).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(t.byHand(d, first+enterValid, t.target().adopt()).note(right))
-	case t.Ledger.ReleaseMayLock(t.Policy.Limits):
-		return t.askForPassword(d, first)
+	case t.Ledger.ReleaseMayLock(t.Policy.Limits), t.guidesAfterRelease():
+		return t.orRotatedInWords(t.askForPassword(d, first))
 	}
 	return t.orRotated(t.afterRelease(t.whileStopped(d, first+"release the hold", release)).note(t.byHandNote()))
 }
 
-// askForPassword returns d with the repair for an account that a release may lock. The steps begin with first.
+// guidesAfterRelease reports whether change-password takes the place of a release, because Oracle has rejected one and no retry is ahead.
+func (t messageInput) guidesAfterRelease() bool {
+	return t.Ledger.ReleaseRefused() && !t.Ledger.AwaitsRetry(t.Policy.Limits) && t.guides()
+}
+
+// orRotatedInWords returns d with the rotation that a managed integration can have instead of change-password after a rejected release.
+func (t messageInput) orRotatedInWords(d diagnosis) diagnosis {
+	if !t.managed() || !t.guidesAfterRelease() || !t.canRotate() {
+		return d
+	}
+	return d.guidedBy(Paragraph(repairStep, unlockToo, "If the password is wrong and nobody knows it, request a rotation instead."))
+}
+
+// askForPassword returns d with the repair for an account that a release may lock, or has not helped. The steps begin with first.
 func (t messageInput) askForPassword(d diagnosis, first string) diagnosis {
 	d = t.byHand(d, first+"enter the valid password"+t.orSetOne(), t.target().adopt())
 	return t.orRotatedIf(d.note(orRun("If the stored password is right", t.target().release())), ifUnknown)

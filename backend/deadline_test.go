@@ -160,6 +160,7 @@ func TestSignerCanBeAddedAfterFourFailedLogins(t *testing.T) {
 				follow(m, "`"+m.Read("status/gl")["action"].(string)+"`")
 			}
 
+			m.Advance(61 * time.Minute) // the reset may have been an unlock, so the engine tries the password once more
 			mounttest.AssertFields(t, "with the signer", m.Read("status/gl"), map[string]any{"reason": "password_logins_ended"})
 		})
 	}

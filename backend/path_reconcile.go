@@ -54,7 +54,7 @@ func reconcileFields(noun string) map[string]*framework.FieldSchema {
 			Type: framework.TypeBool,
 			Description: "Confirm that Oracle counts this user's failed logins from 0 again, " +
 				"because the account was unlocked or somebody signed in with the right password. " +
-				"The engine then drops the failed logins that it counted before operator_login_window (default false).",
+				"The engine then drops the failed logins that applications reported, and all others from before operator_login_window (default false).",
 		},
 	}
 }
@@ -88,8 +88,9 @@ action=release. The engine then logs in once, which counts against operator_logi
 resumes if Oracle accepts the login. For about an hour after an unlock, Oracle's API can reject
 the right password. The engine then tries once more when unlock_delay is over.
 
-After four failed logins in a row, whoever caused them, the engine allows no login at all.
-Unlock the account or sign in once with the right password, then add count_reset=true.
+After four failed logins in a row, including those that a proxy reported, a release sends no
+login, and the engine does not try again. Unlock the account or sign in once with the right
+password, then add count_reset=true.
 
 In the state unresolved, it is unclear which password is valid after a rotation, and the
 engine keeps all of them. Name the valid one with use_current, use_pending, use_previous or
@@ -124,7 +125,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 
 	if get(req.fields, "dry_run", false) {
-		if err := planRelease(req.fields, snapshot, side); err != nil {
+		if err := b.planRelease(req.fields, snapshot, side); err != nil {
 			return nil, err
 		}
 		return b.statusOf(req)
@@ -175,7 +176,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 }
 
 // planRelease is the dry run of action=release.
-func planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
+func (b *backend) planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
 	if get(f, "action", "") != actionRelease {
 		return usererror.BadRequest("dry_run is allowed only with action=release")
 	}
@@ -183,7 +184,7 @@ func planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
 		snapshot = *snapshot.Standby
 	}
 
-	if decision := account.AllowRelease(snapshot, get(f, "count_reset", false), time.Now()); decision.Denial != lockout.Allowed {
+	if decision := b.engine.AllowRelease(snapshot, get(f, "count_reset", false)); decision.Denial != lockout.Allowed {
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
 		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", owner.Denied(decision, side))
 	}

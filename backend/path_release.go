@@ -43,6 +43,10 @@ Works like reconcile with action=release for each held integration and fusion di
 the pod. Each login counts against operator_login_budget. Paused integrations are skipped.
 If the lockout guard allows no login for an account, a warning says why, and when it will.
 
+An account whose proxy has left it one attempt is tested only after the pod has accepted
+another user who began to fail at the same time. If there is none, a warning names one user
+whose count has to be reset first.
+
     vault write oracle-financials/release server_url=https://abcd.fa.us2.oraclecloud.com
 `,
 	}
@@ -71,7 +75,7 @@ func releaseWarnings(r rotation.PodRelease) (warnings []string) {
 	if len(r.Released)+len(r.Held) == 0 {
 		warnings = append(warnings, "no login was sent for an integration, because none on this pod is held, except perhaps paused ones")
 	}
-	warnings = append(warnings, denialWarnings(r.Denials)...)
+	warnings = append(warnings, denialWarnings(r.Denials, r.ResetFirst)...)
 
 	if len(r.Untested) > 0 {
 		warnings = append(warnings, "there is no result yet for "+someOwners(r.Untested)+", and the release continues: "+
@@ -98,13 +102,13 @@ func someOwners(owners []account.Owner) string {
 }
 
 // denialWarnings returns one warning for each reason of the denials, with the time from which a release can test all its accounts.
-func denialWarnings(denials []rotation.Denial) (warnings []string) {
+func denialWarnings(denials []rotation.Denial, resetFirst *account.Snapshot) (warnings []string) {
 	for len(denials) > 0 {
 		first := denials[0]
 		var owners []account.Owner
 		var others []rotation.Denial
 		for _, d := range denials {
-			if d.Decision.Denial != first.Decision.Denial {
+			if d.Decision.Denial != first.Decision.Denial || d.Decision.WithReaders != first.Decision.WithReaders {
 				others = append(others, d)
 				continue
 			}
@@ -113,7 +117,9 @@ func denialWarnings(denials []rotation.Denial) (warnings []string) {
 		}
 
 		why := first.Owner.Denied(first.Decision, "")
-		if first.Decision.Denial == lockout.DenyInARow {
+		if first.Decision.WithReaders && resetFirst != nil {
+			why = account.ResetFirstAdvice(*resetFirst, first.Decision)
+		} else if first.Decision.Denial == lockout.DenyInARow {
 			why = account.Denied(first.Decision) + "; then repeat this command with count_reset=true"
 		}
 		warnings = append(warnings, "no login was sent for "+someOwners(owners)+": "+why)

@@ -24,6 +24,8 @@ type Attempt struct {
 	Permit            sweep.Permit                              // optional; held while requests are sent
 	Directory         string                                    // the ID of the directory that Look queries, or empty
 	Look              Look                                      // nil without a directory
+	// Release means that an operator sends a password that Oracle may have refused already, which must not spend the last attempt.
+	Release bool
 	// DryRun means that only the guard's decision is wanted. Nothing is sent or stored.
 	DryRun bool
 	// Stored is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.

@@ -317,6 +317,7 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 
 	return Attempt{
 		Kind:              kind,
+		Release:           options.Kind == account.EventRelease,
 		Subject:           s.Integration.Subject(),
 		IntegrationID:     s.Integration.ID,
 		CredentialVersion: s.Integration.CredentialVersion,

@@ -3,6 +3,7 @@ package rotation
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -81,7 +82,21 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 
 // CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
-	return v.update(ctx, user, func(l lockout.Ledger) lockout.Ledger { return l.CountReset(policy.Limits, clock.Now()) })
+	return v.update(ctx, user, func(l lockout.Ledger) lockout.Ledger {
+		v.recoveries.noteRejections(user, l)
+
+		v.mu.Lock()
+		defer v.mu.Unlock()
+		v.resets[user] = clock.Now()
+		return l.CountReset(policy.Limits, v.resets[user])
+	})
+}
+
+// resetSince reports whether an operator has confirmed a reset of the user's count to this process after the given time.
+func (v *Verifier) resetSince(user account.ID, at time.Time) bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.resets[user].After(at)
 }
 
 // Forget deletes a user's ledger, unless it lists a login that Oracle may still count towards a lockout.

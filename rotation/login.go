@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -29,11 +30,21 @@ type Verifier struct {
 	pinger Pinger
 	store  *store.Store
 	locks  keylock.Locks[account.ID]
+
+	recoveries recoveries
+
+	mu     sync.Mutex
+	resets map[account.ID]time.Time // when an operator last confirmed that Oracle counts from 0
 }
 
 // NewVerifier returns a Verifier.
 func NewVerifier(pinger Pinger, s *store.Store) *Verifier {
-	return &Verifier{pinger: pinger, store: s}
+	return &Verifier{
+		pinger:     pinger,
+		store:      s,
+		recoveries: recoveries{cache: s.Cache(), byPod: map[string]map[account.ID]account.Recovery{}},
+		resets:     map[account.ID]time.Time{},
+	}
 }
 
 // minLoginTime is the time that must remain before the deadline to start a login. A login that is cut off counts as unanswered.
@@ -74,8 +85,7 @@ func outOfTime() account.Verification {
 	return account.Verification{Decision: lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}}
 }
 
-// attempt looks up the user in the directory, and logs in if the lockout guard allows it. If needed, it then repeats the
-// lookup. The caller must hold the account's lock.
+// attempt logs in if the lockout guard allows it. The caller must hold the account's lock.
 func (v *Verifier) attempt(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
 	if a.DryRun {
 		return v.decide(ctx, user, by, a)
@@ -85,6 +95,23 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by lockout.Init
 	if err != nil {
 		return account.Verification{}, err
 	}
+
+	switch {
+	case !a.Release:
+		return v.lookUpAndLogIn(ctx, user, by, a, stored)
+	case !stored.OneAttemptLeft():
+		return v.lookUpAndLogIn(ctx, user, lockout.ByRelease, a, stored)
+	}
+	return v.recoveries.testLastAttempt(ctx, user, func(by lockout.Initiator) (account.Verification, error) {
+		return v.lookUpAndLogIn(ctx, user, by, a, stored)
+	})
+}
+
+// lookUpAndLogIn looks up the user in the directory, and logs in if the lockout guard allows it. If needed, it then repeats the lookup.
+func (v *Verifier) lookUpAndLogIn(
+	ctx context.Context, user account.ID, by lockout.Initiator, a Attempt, stored lockout.Ledger,
+) (account.Verification, error) {
+	var err error
 	ledger := a.applicable(stored)
 	result := account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}
 
@@ -293,11 +320,13 @@ func (v *Verifier) storeOutcome(
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.VerifiedBy(a.Fingerprint, rules.rotated, now)
 		ledger = ledger.WithPasswordDate(withoutOtherDirectories)
+		v.recoveries.noteAccepted(user, stored, a.Subject, now)
 	}
 
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
 		return lockout.Ledger{}, fmt.Errorf("store the login's outcome: %w", err)
 	}
+	v.recoveries.noteRejections(user, ledger)
 	return ledger, nil
 }
 

@@ -95,7 +95,7 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 
 		// Record before waiting for another client's check, because a client reports its test only once.
 		if s, ok := stillRelevant(); ok {
-			if err := e.recordReport(detached, s, report); err != nil || report.Cleared { // Cleared: Oracle has accepted a later login of the client
+			if err := e.recordReport(detached, s, report, failedAt); err != nil || report.Cleared { // Cleared: Oracle has accepted a later login of the client
 				return Outcome{}, err
 			}
 		}
@@ -119,20 +119,25 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 }
 
 // recordReport adds a client's failed logins to the ledger. Oracle counts them too, so a login by the engine could lock the account.
-func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Report) error {
+func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Report, failedAt time.Time) error {
 	mayBeReplaced := s.Barred() && !s.Integration.Rotation.Served
 	if mayBeReplaced || report.Version != s.Integration.CredentialVersion {
 		report.TestRefused = false // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
 	}
 
+	// A client repeats its report until the password works, also after Oracle has stopped counting those logins.
+	user := s.Integration.Account()
 	add := func(l lockout.Ledger) (lockout.Ledger, bool) {
+		if !report.Cleared && (l.Outdates(failedAt) || e.verifier.resetSince(user, failedAt)) {
+			return l, false
+		}
 		return l.Reported(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())
 	}
 	if _, changed := add(s.Ledger); !changed {
 		return nil
 	}
 
-	return e.verifier.update(ctx, s.Integration.Account(), func(l lockout.Ledger) lockout.Ledger {
+	return e.verifier.update(ctx, user, func(l lockout.Ledger) lockout.Ledger {
 		l, _ = add(l)
 		return l
 	})

@@ -57,6 +57,7 @@ func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o acco
 		passwords: passwords,
 		password:  password,
 		by:        lockout.ByPerson,
+		release:   isStored,
 	}
 	if isStored {
 		test.subject = cred.Subject(passwords)

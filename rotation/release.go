@@ -32,6 +32,9 @@ type PodRelease struct {
 	Refused  []account.Owner // those that were tested, and are still held
 	Critical []account.Owner // those that are no longer held, but have a critical problem
 	Denials  []Denial        // those for which the guard allowed no login
+
+	// ResetFirst is the account whose reset and release would let the next release test others that have one attempt left, or nil.
+	ResetFirst *account.Snapshot
 }
 
 // A Denial says why a release has sent no login for an integration or directory.
@@ -58,6 +61,11 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		return !s.PasswordLoginsEnded() || s.NeedsRelease(time.Now())
 	})
 
+	atLastAttempt := map[account.ID]bool{}
+	for _, s := range e.withOneAttemptLeft(held) {
+		atLastAttempt[s.Integration.Account()] = true
+	}
+
 	var decisions releaseDecisions
 	_, err := e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
 		// The directories go first, because the checks of the integrations ask them.
@@ -68,8 +76,14 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 			}
 		}
 
-		if err := e.releaseIntegrations(ctx, held, e.heldAccounts, o, &decisions); err != nil {
-			return Outcome{}, err
+		// The accounts with one attempt left come last, because another's login may show that they need no reset.
+		for _, last := range []bool{false, true} {
+			accountsOf := func(name string) []account.Snapshot {
+				return slices.DeleteFunc(e.heldAccounts(name), func(s account.Snapshot) bool { return atLastAttempt[s.Integration.Account()] != last })
+			}
+			if err := e.releaseIntegrations(ctx, held, accountsOf, o, &decisions); err != nil {
+				return Outcome{}, err
+			}
 		}
 
 		// A user whose password logins seemed to have ended is held again if another has just logged in.
@@ -149,7 +163,30 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 			result.Critical = append(result.Critical, account.Owner{Kind: account.OwnerIntegration, Name: name})
 		}
 	}
+
+	var denied []string
+	for _, d := range result.Denials {
+		if d.Decision.WithReaders && d.Owner.Kind == account.OwnerIntegration {
+			denied = append(denied, d.Owner.Name)
+		}
+	}
+	if first, helps := account.FirstToReset(e.withOneAttemptLeft(denied), time.Now()); helps {
+		result.ResetFirst = &first
+	}
 	return result
+}
+
+// withOneAttemptLeft returns the held accounts of the integrations whose next failed login would lock them.
+func (e *Engine) withOneAttemptLeft(names []string) (accounts []account.Snapshot) {
+	for _, name := range names {
+		accounts = append(accounts, e.heldAccounts(name)...)
+	}
+	return slices.DeleteFunc(accounts, func(s account.Snapshot) bool { return !s.Ledger.OneAttemptLeft() })
+}
+
+// AllowRelease returns the guard's decision on a release of the account s, and sends no login.
+func (e *Engine) AllowRelease(s account.Snapshot, countReset bool) lockout.Decision {
+	return account.AllowRelease(s, countReset, e.verifier.recoveries.outageEnded(s), time.Now())
 }
 
 // heldAccounts returns the integration's accounts whose logins are on hold. It returns nil for a paused integration.

@@ -187,6 +187,7 @@ type passwordTest struct {
 	by           lockout.Initiator
 	subject      lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
 	sentAt       time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
+	release      bool            // see Attempt.Release
 	retryRefusal bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 
@@ -207,6 +208,7 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test pass
 		CredentialVersion: cred.Integration.CredentialVersion,
 		Endpoint:          cred.Endpoint,
 		Kind:              test.kind,
+		Release:           test.release,
 		Fingerprint:       fingerprint,
 		Policy:            cred.Policy,
 		Directory:         cred.Watcher(),

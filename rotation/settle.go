@@ -53,7 +53,9 @@ func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential,
 			return Outcome{Error: account.NotProved, Denial: lockout.DenyRotating, Until: retryAt}, nil
 		}
 	}
-	return r.verifySet(ctx, cred, passwordTest{by: settlingInitiator(by)})
+
+	repeatsRefusal := by == lockout.ByPerson && cred.Progress.Refusals > 0
+	return r.verifySet(ctx, cred, passwordTest{by: settlingInitiator(by), release: repeatsRefusal})
 }
 
 // settlingInitiator returns the initiator of a login that finishes a rotation. The engine may send those during a hold.

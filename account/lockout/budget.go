@@ -5,12 +5,13 @@ import "time"
 // InARowSpent reports whether MaxInARow logins have failed since the last lock ended, so that one more could lock the account. It returns
 // false if a directory counts these failures and reports the lock threshold, because the guard then uses those numbers.
 func (l Ledger) InARowSpent() bool {
+	return !l.directoryCounts() && l.chargesSince(l.LockEnds()) >= MaxInARow
+}
+
+// directoryCounts reports whether a directory has counted a refusal, and shows both the count and the lock threshold.
+func (l Ledger) directoryCounts() bool {
 	status, fresh := l.Evidence()
-	hasNumbers := fresh && status.LoginAttempts != nil && status.Rules.LockAfter != nil
-	if hasNumbers && l.DirectoryCountedRefusal {
-		return false
-	}
-	return l.chargesSince(l.LockEnds()) >= MaxInARow
+	return fresh && status.LoginAttempts != nil && status.Rules.LockAfter != nil && l.DirectoryCountedRefusal
 }
 
 // EngineBudgetSpent reports whether the engine has caused LoginFailureBudget charges.

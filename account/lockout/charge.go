@@ -41,6 +41,8 @@ const (
 	BySettling Initiator = "settling"
 	// ByRetry marks the extra login after a fault that may be short. It uses the engine's budget, but never the last login of it.
 	ByRetry Initiator = "retry"
+	// ByRelease marks an operator's login with the stored password. It uses the operators' budget, but never the account's last attempt.
+	ByRelease Initiator = "release"
 )
 
 // ChargeState is the outcome of a login that Oracle may count towards locking the account.

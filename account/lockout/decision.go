@@ -9,6 +9,8 @@ type Decision struct {
 	By     Initiator // whose budget the login uses
 	Ping   bool      // send a request without the password first
 	Since  time.Time // for DenyReplaced, when the password was replaced
+	// WithReaders is set for DenyInARow if some of the failed logins were an application's, so that only a release is denied.
+	WithReaders bool
 }
 
 // Denial is the reason why the guard allows no login now.

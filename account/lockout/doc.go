@@ -30,6 +30,10 @@
 //
 //  4. Operators have caused OperatorLoginBudget charges within the last OperatorLoginWindow (DenyPeopleBudget).
 //
+// A release is also denied if a refusal and the failed logins of readers leave exactly one attempt ([Ledger.OneAttemptLeft], DenyInARow),
+// and the retry of case 8 is then cancelled. Package rotation lets a release pass as any operator's login if another user of the pod shows
+// that an outage is over.
+//
 // The engine may otherwise log in, unless:
 //
 //  5. The directory shows an inactive user or, after a refusal, another problem such as an expired password (DenyUnable).
@@ -79,7 +83,10 @@
 //   - A directory that is known to count this user's logins shows an unlock, or, outside a hold, a count of 0 after it has
 //     counted the refusals: the charges above its count are removed ([Ledger.Observed]).
 //   - More than MaxInARow tokens were refused: the oldest is removed.
-//   - An operator states that Oracle's count is 0 again: the charges that use no budget any more are removed ([Ledger.CountReset]).
+//   - An operator states that Oracle's count is 0 again: the charges of tokens, and all others from before OperatorLoginWindow, are
+//     removed ([Ledger.CountReset]).
+//
+// The failed logins of readers are dropped by that statement too, and by an accepted login, an unlock or a reactivation.
 //
 // Package rotation also clears the charges at an address that a move has left, and before it checks a client secret.
 //

@@ -12,15 +12,17 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 	if denial := l.ObservedDenial(); denial != Allowed {
 		return Decision{Denial: denial}
 	}
-	if l.InARowSpent() {
-		denied := Decision{Denial: DenyInARow}
-		if by == ByPerson { // CountReset keeps the charges of the operators' budget, so it helps no sooner
+
+	byOperator := by == ByPerson || by == ByRelease
+	if spent := l.InARowSpent(); spent || (by == ByRelease && l.OneAttemptLeft()) {
+		denied := Decision{Denial: DenyInARow, WithReaders: !spent}
+		if byOperator { // CountReset keeps the charges of the operators' budget, so it helps no sooner
 			denied.Until = l.allowPerson(limits, now).Until
 		}
 		return denied
 	}
 
-	if by == ByPerson {
+	if byOperator {
 		return l.allowPerson(limits, now)
 	}
 	if by == ByRetry {

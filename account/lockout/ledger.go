@@ -171,15 +171,15 @@ func (l Ledger) ChangesRefunded() Ledger {
 	return l
 }
 
-// CountReset returns the ledger after an operator states that Oracle's failure count is 0 again. It keeps the failed logins that
-// still count against a login budget, so that repeated resets do not allow extra attempts. It drops all refused tokens, because a
-// token-only user cannot clear them by logging in with a password.
+// CountReset returns the ledger after an operator states that Oracle's failure count is 0 again. It keeps the charges within
+// OperatorLoginWindow, so that repeated resets do not allow extra attempts. It drops all failures of readers, and all refused tokens, because
+// a token-only user cannot clear them by logging in with a password.
 func (l Ledger) CountReset(limits Limits, now time.Time) Ledger {
 	windowStart := now.Add(-limits.OperatorLoginWindow)
 	l.Charges = without(l.Charges, func(c Charge) bool {
-		outsideBudgets := c.Token || (c.By == ByPerson && !c.Time.After(windowStart))
-		return c.State != ChargePending && outsideBudgets
+		return c.State != ChargePending && (c.Token || !c.Time.After(windowStart))
 	})
+	l.ReaderFailures = 0
 	l.Rejections = without(l.Rejections, func(r Rejection) bool { return !r.Time.After(windowStart) })
 	return l
 }

@@ -76,6 +76,7 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 		l.SeenLocked = false
 		l.Lifted = now
 		l.Rejections = nil
+		l.ReaderFailures = 0
 		if hasCount {
 			l.Charges = newest(l.Charges, *status.LoginAttempts)
 		}
@@ -107,6 +108,7 @@ func (l Ledger) withActiveStatus(active oracle.Fact, now time.Time) Ledger {
 
 	case active == oracle.Yes && l.SeenInactive: // The user was reactivated, so the engine may log in again within its budget.
 		l.SeenInactive = false
+		l.ReaderFailures = 0 // some pods show a lock in this way
 		if l.Lifted.IsZero() && !l.SeenLocked {
 			l.Lifted = now
 		}

@@ -66,13 +66,22 @@ func (l Ledger) SpentWithReaders() bool {
 // StoppedByReaders is like SpentWithReaders, unless an unlock or a release has followed.
 func (l Ledger) StoppedByReaders() bool { return l.SpentWithReaders() && l.Lifted.IsZero() }
 
-// ReleaseMayLock reports whether applications have left so few attempts that a release with a wrong password would lock the account. It
-// counts the engine's retry after a refused release too. It returns false while a retry is ahead, because that needs no release.
+// OneAttemptLeft reports whether a refusal and the failed logins of applications add up to exactly MaxInARow, so that the next failure
+// would lock the account. After more, it is locked already, or somebody has reset Oracle's count.
+func (l Ledger) OneAttemptLeft() bool {
+	return l.ReaderFailures > 0 && l.Refusals() > 0 && l.ReaderFailures+len(l.Charges) == MaxInARow && !l.directoryCounts()
+}
+
+// ReleaseMayLock reports whether applications have left so few attempts that a wrong password may lock the account. It returns false while
+// a retry is ahead, because that needs no release.
 func (l Ledger) ReleaseMayLock(limits Limits) bool {
-	if l.ReaderFailures > 0 && limits.UnlockDelay > 0 && !l.EngineBudgetSpent(limits) {
-		l.ReaderFailures++
-	}
 	return l.SpentWithReaders() && !l.AwaitsRetry(limits)
+}
+
+// Outdates reports whether an unlock has dropped the failed logins that an application had at the given time. Applications repeat their
+// report until the password works.
+func (l Ledger) Outdates(failedAt time.Time) bool {
+	return l.ReaderFailures == 0 && failedAt.Before(l.Lifted)
 }
 
 // overspentWithReaders reports whether not even a rotation may log in before an unlock or a release. A rotation may verify a new

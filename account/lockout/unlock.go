@@ -61,11 +61,12 @@ func (l Ledger) refusedAfterLock(limits Limits) bool {
 	return !end.IsZero() && l.RefusedSince(end.Add(limits.UnlockDelay))
 }
 
-// AsOf returns the ledger as of now. If the lock has ended, it clears the lock and the directory's failure count, but not the charges.
+// AsOf returns the ledger as of now. If the lock has ended, it clears the lock and the failures that the directory and readers have
+// counted, but not the charges. If failures since a release have left one attempt, it cancels the retry.
 // LockEnds, LockEnded and Allow give the same answers for the result as for l. The result must not be stored.
 func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	if !l.LockEnded(limits, now) {
-		return l
+		return l.withoutLastRetry(now)
 	}
 
 	unlocked := *l.Observation
@@ -76,6 +77,15 @@ func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	l.Lifted = l.LockEnds()
 	l.Observation = &unlocked
 	l.SeenLocked = false
+	l.ReaderFailures = 0
+	return l
+}
+
+// withoutLastRetry returns the ledger without a retry that would spend the last attempt. A login in flight may be that retry itself.
+func (l Ledger) withoutLastRetry(now time.Time) Ledger {
+	if l.OneAttemptLeft() && !l.inFlight(now) {
+		l.Lifted = time.Time{}
+	}
 	return l
 }
 
@@ -95,7 +105,8 @@ func (l Ledger) LagsUntil(limits Limits, now time.Time) (until time.Time, lags b
 }
 
 // WithUnlockDelay updates the ledger after a refused login. Just after an unlock or an operator's release of the hold, Oracle's API may
-// still treat the account as locked. In that case the engine retries once after UnlockDelay instead of waiting for HoldPeriod.
+// still treat the account as locked. In that case the engine retries once after UnlockDelay instead of waiting for HoldPeriod,
+// unless only one attempt is left.
 // The argument before is the ledger without that refusal, and released is set if the login was a release.
 func (l Ledger) WithUnlockDelay(before Ledger, limits Limits, released bool, now time.Time) Ledger {
 	before = before.AsOf(limits, now)
@@ -110,12 +121,12 @@ func (l Ledger) WithUnlockDelay(before Ledger, limits Limits, released bool, now
 	if released && limits.UnlockDelay > 0 {
 		l.Lifted = now
 	}
-	return l
+	return l.withoutLastRetry(now)
 }
 
 // AwaitsRetry reports whether the account was unlocked or released, and the engine has a login left to try it again.
 func (l Ledger) AwaitsRetry(limits Limits) bool {
-	return !l.Lifted.IsZero() && !l.EngineBudgetSpent(limits) && !l.InARowSpent()
+	return !l.Lifted.IsZero() && !l.EngineBudgetSpent(limits) && !l.InARowSpent() && !l.OneAttemptLeft()
 }
 
 // RefusedAfterRelease reports whether Oracle still refused the stored password UnlockDelay after an unlock or an operator's login.

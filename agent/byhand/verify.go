@@ -71,6 +71,7 @@ func (c *change) verify(ctx context.Context, unlocked bool) (step, error) {
 		if !unlocked {
 			c.sayf("Four logins in a row have failed, and a fifth may lock the account.")
 			if yes, err := c.confirm(ctx, "Has somebody unlocked the user since, or signed in with the right password?"); !yes {
+				c.sayf("No login was sent. Sign in once, or lock and unlock the user, and then choose test. To set a password, choose change.")
 				return c.decide, err
 			}
 		}

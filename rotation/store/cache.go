@@ -124,6 +124,21 @@ func (c *Cache) Snapshot(name string) (account.Snapshot, bool) {
 	return c.snapshotOf(name, k), true
 }
 
+// SnapshotOfAccount is like Snapshot, for the current or standby account of the integration that has the given user.
+func (c *Cache) SnapshotOfAccount(user account.ID) (account.Snapshot, bool) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	name := c.owners[user]
+	if k, found := c.integrations[name]; found {
+		for _, s := range c.baseSnapshot(name, &k).Accounts() {
+			if s.Integration.Account() == user {
+				return s, true
+			}
+		}
+	}
+	return account.Snapshot{}, false
+}
+
 // Cached returns an integration with its check results, and reports whether the integration exists.
 func (c *Cache) Cached(name string) (CachedIntegration, bool) {
 	c.mu.RLock()

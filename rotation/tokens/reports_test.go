@@ -50,7 +50,7 @@ func TestClientLoginCountsAsCheck(t *testing.T) {
 
 		m.Advance(7 * 24 * time.Hour)
 		message := m.CheckAndAssert("after the report", want)["message"].(string)
-		if logins() != before || !strings.Contains(message, "would lock the account") {
+		if logins() != before || !strings.Contains(message, "may lock the account") {
 			m.T.Errorf("the engine logged in %d times, and says: %s", logins()-before, message)
 		}
 
@@ -136,29 +136,6 @@ func TestReportedRefusalIsRecordedAsTheReaders(t *testing.T) {
 	})
 }
 
-func TestStatusWarnsIfAReleaseAndItsRetryWouldLock(t *testing.T) {
-	t.Parallel()
-	for failures, wantLock := range map[int]bool{1: false, 2: true} {
-		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-			m.Advance(time.Hour)
-			mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
-			m.FailLogins(mounttest.User, failures)
-			m.ReadWith("creds/gl", map[string]any{"watch": true, "refused_version": 1, "refused_logins": failures})
-			m.Advance(10 * time.Minute)
-			warned := strings.Contains(mounttest.AdviceOf(m.Read("status/gl")), "would lock the account")
-
-			m.Put("reconcile/gl", map[string]any{"action": "release"})
-			m.Advance(61 * time.Minute)
-
-			state, err := m.Sim.Pod().State(mounttest.User)
-			mounttest.Must(m.T, err)
-			if state.Locked != wantLock || warned != wantLock {
-				m.T.Errorf("after %d failures, locked is %t and warned is %t, want %t for both", failures, state.Locked, warned, wantLock)
-			}
-		})
-	}
-}
-
 // The engine has used its own logins before the release, so no retry follows that.
 func TestStatusOffersNoSecondReleaseThatWouldLock(t *testing.T) {
 	t.Parallel()
@@ -184,7 +161,7 @@ func TestStatusOffersNoSecondReleaseThatWouldLock(t *testing.T) {
 
 		status := m.Read("status/gl")
 		advice := mounttest.AdviceOf(status)
-		if strings.Contains(mounttest.VaultAction(status), "action=release") || !strings.Contains(advice, "would lock the account") {
+		if strings.Contains(mounttest.VaultAction(status), "action=release") || !strings.Contains(advice, "may lock the account") {
 			t.Errorf("got %s, want a warning of the lock, and no release as the action", advice)
 		}
 	})

@@ -1,0 +1,97 @@
+package rotation
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/keylock"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// recoveries remembers the users whose rejections have ended without another password; see account.Snapshot.OutageEnded. Nothing is
+// stored, so after a restart an operator resets one more count. It is safe for concurrent use.
+type recoveries struct {
+	cache *store.Cache
+	tests keylock.Locks[string] // by pod; held during a release that may spend a last attempt
+
+	mu    sync.Mutex
+	byPod map[string]map[account.ID]account.Recovery
+}
+
+// noteRejections remembers when the rejections in a user's stored ledger began, because a reset or an unlock drops their charges.
+func (r *recoveries) noteRejections(user account.ID, stored lockout.Ledger) {
+	if stored.Refusals() == 0 {
+		return
+	}
+	s, found := r.cache.SnapshotOfAccount(user)
+	if !found {
+		return
+	}
+	onset, known := s.Onset(clock.Now())
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !known || r.byPod[user.Pod()][user].LastLogin.Equal(onset.LastLogin) {
+		return
+	}
+	if r.byPod[user.Pod()] == nil {
+		r.byPod[user.Pod()] = map[account.ID]account.Recovery{}
+	}
+	r.byPod[user.Pod()][user] = account.Recovery{Onset: onset}
+}
+
+// noteAccepted ends a user's rejections. They count as a recovery only if the password is the one that was rejected.
+func (r *recoveries) noteAccepted(user account.ID, stored lockout.Ledger, password lockout.Subject, now time.Time) {
+	r.noteRejections(user, stored) // they may have begun before this process
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	switch recovery, found := r.byPod[user.Pod()][user]; {
+	case !found || !recovery.Accepted.IsZero():
+	case recovery.Password == password:
+		recovery.Accepted = now
+		r.byPod[user.Pod()][user] = recovery
+	default:
+		delete(r.byPod[user.Pod()], user)
+	}
+}
+
+// outageEnded reports whether a release may spend the last attempt of the account s.
+func (r *recoveries) outageEnded(s account.Snapshot) bool {
+	r.mu.Lock()
+	others := slices.Collect(maps.Values(r.byPod[s.Integration.Account().Pod()]))
+	r.mu.Unlock()
+
+	return s.OutageEnded(others, clock.Now())
+}
+
+// testLastAttempt calls release for a user with one attempt left, with the initiator that the guard allows to spend it if the pod's outage
+// has ended. Only one such release of a pod runs at a time, and one that fails ends the exception. So it locks at most one account.
+func (r *recoveries) testLastAttempt(
+	ctx context.Context, user account.ID, release func(lockout.Initiator) (account.Verification, error),
+) (account.Verification, error) {
+	unlock, err := r.tests.Lock(ctx, user.Pod())
+	if err != nil {
+		return outOfTime(), nil //nolint:nilerr // nothing was asked
+	}
+	defer unlock()
+
+	if s, found := r.cache.SnapshotOfAccount(user); !found || !r.outageEnded(s) {
+		return release(lockout.ByRelease)
+	}
+
+	result, err := release(lockout.ByPerson)
+	if denied := result.Decision.Denial != lockout.Allowed; err != nil || (!denied && !result.Accepted()) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.byPod, user.Pod())
+	}
+	return result, err
+}
