@@ -38,6 +38,8 @@ type Symptom struct {
 	LastLogin time.Time
 	// ReleaseRefused means that Oracle has rejected the login after a release too.
 	ReleaseRefused bool
+	// LastTry is when Oracle last rejected the password, if it has rejected a release too, and no retry is ahead. Otherwise it is zero.
+	LastTry time.Time
 	// LoginsMayHaveEnded means that the end of password logins may explain the rejection.
 	LoginsMayHaveEnded bool
 	// OracleMessage is what Oracle has said about the rejection.
@@ -64,6 +66,9 @@ func (s Status) Symptom() Symptom {
 		LoginsMayHaveEnded: s.LoginsMayHaveEnded,
 		OracleMessage:      s.OracleMessage,
 	}
+	if s.triedInVain() {
+		symptom.LastTry = orZero(s.LastCheck)
+	}
 	if s.Reason == account.ReasonRotationStopped {
 		symptom.StoppedBy = s.RotationFailure()
 	}
@@ -79,6 +84,14 @@ func (s Status) Symptom() Symptom {
 		symptom.LastLogin = orZero(s.LastSuccess)
 	}
 	return symptom
+}
+
+// triedInVain reports whether Oracle has rejected the password after a release or an unlock, and the engine has no retry ahead. The person
+// who has disabled an integration sees the result of each login.
+func (s Status) triedInVain() bool {
+	waitsForPerson := s.Held && s.HeldUntil == nil
+	retryAhead := s.Reason == account.ReasonUnlockedWaiting && !waitsForPerson
+	return s.PasswordRefused && s.ReleaseRefused && s.Failures == 0 && !retryAhead && !s.Disabled
 }
 
 // Follows reports whether s has the cause of a similar problem that began at the given time. With rare checks, a rejection may be just

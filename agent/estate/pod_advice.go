@@ -77,7 +77,7 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (account
 	case account.ReasonRefused, account.ReasonWrongPassword:
 		if released {
 			return account.Advice{
-				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after a release. Look in Fusion for " +
+				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after another try. Look in Fusion for " +
 					"locks, and for expired or changed passwords. If the whole pod was failing, release it again when it works." + shown,
 				Action: show,
 			}, true
@@ -91,7 +91,7 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (account
 	case account.ReasonTokenRefused:
 		if released {
 			return account.Advice{
-				Message: "Applications that read tokens cannot log in. This pod still rejects several users' tokens after a release. Check the " +
+				Message: "Applications that read tokens cannot log in. This pod still rejects several users' tokens after another try. Check the " +
 					"signer's scope, and look in Fusion for locks. If the whole pod was failing, release it again when it works." + shown,
 				Action: show,
 			}, true

@@ -30,7 +30,7 @@ func (p *planner) announcedEntry(i Incident, baseID string) Entry {
 	// The earlier entry's history carries over, so that a problem that comes and goes is recognized.
 	before := p.ledger.Entries[i.Key]
 	fingerprint := i.fingerprint()
-	e := before.countFlap(fingerprint, p.now).markSent(fingerprint, p.now).withNewID(baseID).reopened()
+	e := before.countFlap(fingerprint, p.now).markSent(fingerprint, p.now).withLastTry(i).withNewID(baseID).reopened()
 	if before.isCritical() && i.Severity != account.SeverityCritical {
 		e = e.markSent(easedFingerprint, p.now) // starts the cooldown for the next such drop in severity
 	}

@@ -25,7 +25,7 @@ const (
 const (
 	resolvedFingerprint = "over"     // the incident was reported as resolved
 	easedFingerprint    = "easier"   // the incident was reported as no longer critical
-	releasedFingerprint = "released" // the group was reported as still rejected after a release
+	releasedFingerprint = "released" // a rejection after a release was reported; see Entry.withLastTry
 )
 
 // markSent returns a copy of e that records a message with this fingerprint as sent now.

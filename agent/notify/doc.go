@@ -9,7 +9,7 @@
 //	what is wrong               findings*.go build the types of incident.go
 //	the deadline for tokens     deadline.go has that incident from its start to its end
 //	who hears of it             match.go finds a receiver's scope, and findings_scope.go narrows the findings to it
-//	which messages are due      plan.go calls announce.go, group*.go, outage.go, resolve.go, expiry.go and roles.go
+//	which messages are due      plan.go calls announce.go, group*.go, retry.go, outage.go, resolve.go, expiry.go and roles.go
 //	what a receiver knows       ledger.go; cooldown.go limits messages about a problem that comes and goes
 //	why an alert has ended      outcome.go
 //	what Alertmanager needs     open.go rebuilds the open alerts, and refresh.go resends them

@@ -80,18 +80,14 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 
 // addMembers records that the incidents join the open group with this key. The group's next message names them.
 func (p *planner) addMembers(key string, group Entry, joining []Incident) {
-	// A member that returns has to be named again if the problem is critical, or if its own end was announced.
+	// A member that returns, or whose retry has failed, has to be named again if the problem is critical, or if its own end was announced.
 	joiningKeys := keysOf(membersOf(joining))
-	named := slices.DeleteFunc(slices.Clone(group.namedMembers()), func(member string) bool {
+	group = group.withoutNamed(key, func(member string) bool {
 		e := p.ledger.Entries[member]
-		neverLeft := e.isOpen() && e.Group == key
+		neverLeft := e.isOpen() && e.Group == key && !e.missesLastTry(p.current[member], p.now)
 		return (group.isCritical() || e.Own) && !neverLeft && hasKey(joiningKeys, member)
 	})
-	if len(named) == 0 { // an empty list would be stored like none, which means all
-		named = []string{key}
-	}
 
-	group.Named = named
 	group.Members = union(group.Members, joiningKeys)
 	group.Gone = time.Time{}
 	p.ledger.Entries[key] = group
@@ -234,8 +230,8 @@ func (p *planner) followGroups() {
 			p.splitGroup(key, e, remaining)
 		case p.releaseLeftMany(key, e, remaining):
 			p.announceFailedRelease(key, e, remaining)
-		case p.namingDue(e, e.namedMembers(), remaining):
-			p.announceMembers(p.groupIncident(key, e, remaining))
+		case p.namingDue(e, e.namedMembers(), remaining) && !p.releaseRuns(key, e, remaining):
+			p.announceAgain(p.groupIncident(key, e, remaining))
 		case p.reminderDue(e) && !p.shrankWithin(estate.CauseWindow, key, e):
 			p.repeat(p.groupIncident(key, e, remaining))
 		}

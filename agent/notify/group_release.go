@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -12,6 +13,12 @@ import (
 // releaseSettles is how long no member must have recovered before the rest count as left behind. A release logs in with one user after
 // another, and a poll can fall between them.
 const releaseSettles = 15 * time.Second
+
+// releaseRuns reports whether a release that Oracle has rejected for some members has just succeeded for another.
+func (p *planner) releaseRuns(key string, group Entry, remaining []string) bool {
+	rejected := func(member string) bool { return p.current[member].Symptom.ReleaseRefused }
+	return slices.ContainsFunc(remaining, rejected) && p.shrankWithin(releaseSettles, key, group)
+}
 
 // releaseLeftFew reports whether a release has left too few members of a group for a fault of the pod.
 func (p *planner) releaseLeftFew(key string, group Entry, remaining []string) bool {
@@ -66,5 +73,5 @@ func (p *planner) splitGroup(key string, group Entry, remaining []string) {
 func (p *planner) announceFailedRelease(key string, group Entry, remaining []string) {
 	group.Recent = group.markSent(releasedFingerprint, p.now).Recent
 	p.ledger.Entries[key] = group
-	p.announceMembers(p.groupIncident(key, group, remaining))
+	p.announceAgain(p.groupIncident(key, group, remaining))
 }

@@ -112,6 +112,15 @@ func (e Entry) namedMembers() []string {
 	return e.Named
 }
 
+// withoutNamed returns the group e, which has the given key, with some members counted as not named.
+func (e Entry) withoutNamed(key string, drop func(member string) bool) Entry {
+	e.Named = slices.DeleteFunc(slices.Clone(e.namedMembers()), drop)
+	if len(e.Named) == 0 { // an empty list would be stored like none, which means all
+		e.Named = []string{key}
+	}
+	return e
+}
+
 // namingDue reports whether it is time to announce the members of the open group or outage e that are not among those named.
 func (p *planner) namingDue(e Entry, named, members []string) bool {
 	// After a handover, the team must learn at once which integrations its alert stands for.
@@ -123,9 +132,9 @@ func (p *planner) namingDue(e Entry, named, members []string) bool {
 	return slices.ContainsFunc(members, func(key string) bool { return !hasKey(named, key) })
 }
 
-// announceMembers announces an open group or outage again, in its thread. Unlike announce, it does not count that as a return of the
+// announceAgain announces an open incident again, in its thread. Unlike announce, it does not count that as a return of the
 // problem.
-func (p *planner) announceMembers(i Incident) {
+func (p *planner) announceAgain(i Incident) {
 	e := p.ledger.Entries[i.Key]
 	e.Thread = e.thread()
 	e = e.withNewID(e.Base).markRepeated(i, p.now)

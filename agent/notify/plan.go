@@ -183,8 +183,10 @@ func (p *planner) awaitsRestOfPod(i Incident) bool {
 // followUp adds the message that is due for an announced incident, if any: one that names an outage's new members, or a reminder.
 func (p *planner) followUp(i Incident, e Entry) {
 	switch {
+	case e.missesLastTry(i, p.now):
+		p.announceLastTry(i, e)
 	case i.State != StatePasswordsEnding && p.namingDue(e, e.Affected, keysOf(i.Members)):
-		p.announceMembers(i)
+		p.announceAgain(i)
 	case e.Group != "":
 		// The group has the reminders.
 	case i.hasExpiryReminders():

@@ -55,7 +55,7 @@ func releaseRejected(s *site) {
 
 	first := s.podMail()
 	s.paste(first)
-	for _, limit := range []time.Duration{time.Minute, day} {
+	for _, limit := range []time.Duration{time.Minute, 61 * time.Minute, day} {
 		if m := s.awaitMail(limit); commandOf(m) == commandOf(first) {
 			s.T.Errorf("a mail offers the rejected release again: %s", m.Text)
 		}

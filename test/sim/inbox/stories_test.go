@@ -70,7 +70,7 @@ var stories = []story{
 	{name: "rotations-stop", mails: 8, play: rotationsStop},
 	{name: "locked-after-release", mails: 9, critical: 5, split: true, play: lockedAfterRelease(0, 7)},
 	{name: "two-locked-after-late-release", mails: 11, critical: 7, split: true, play: lockedAfterRelease(26*time.Hour, 1, 18)},
-	{name: "release-rejected", mails: 5, critical: 5, unrepaired: true, play: releaseRejected},
+	{name: "release-rejected", mails: 6, critical: 6, unrepaired: true, play: releaseRejected},
 	{name: "copy-falls-behind", mails: 2, play: copyFallsBehind},
 
 	{name: "program-and-module", mails: 6, play: programAndModule(6*time.Hour, 6*time.Hour)},

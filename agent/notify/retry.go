@@ -1,0 +1,42 @@
+package notify
+
+import (
+	"maps"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// This file tells people of a login that has failed after a release or an unlock, although the problem is the one they know. They may have
+// stopped applications until the engine has logged in.
+
+// missesLastTry reports whether i has such a login, and no message about the open entry e has followed it.
+func (e Entry) missesLastTry(i Incident, now time.Time) bool {
+	told, found := e.Recent[releasedFingerprint]
+	if e.Fingerprint == lockedByEndedPassword && e.sentWithin(account.Day, releasedFingerprint, now) {
+		return false // the engine tries again after each lock that ends by itself
+	}
+	return !i.Symptom.LastTry.IsZero() && (!found || i.Symptom.LastTry.After(told))
+}
+
+// withLastTry returns e with that login of i recorded as told. It records the time of the login, because Vault's clock may differ from the
+// agent's.
+func (e Entry) withLastTry(i Incident) Entry {
+	if !i.Symptom.LastTry.IsZero() {
+		recent := map[string]time.Time{}
+		maps.Copy(recent, e.Recent)
+		recent[releasedFingerprint] = i.Symptom.LastTry
+		e.Recent = recent
+	}
+	return e
+}
+
+// announceLastTry announces i again in its thread. A member of a group counts as not named instead, so it is announced within an hour.
+func (p *planner) announceLastTry(i Incident, e Entry) {
+	p.ledger.Entries[i.Key] = e.withLastTry(i)
+	if group := p.ledger.Entries[e.Group]; group.isOpen() {
+		p.ledger.Entries[e.Group] = group.withoutNamed(e.Group, func(member string) bool { return member == i.Key })
+		return
+	}
+	p.announceAgain(i)
+}
