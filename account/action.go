@@ -27,7 +27,7 @@ const (
 	adoptAction           // logs in with a password that a person enters, which may be the stored one
 	storeUnverifiedAction // stores a password without a login
 	rotateAction
-	removeAction // removes the password
+	retireAction
 	readDirectoryAction
 )
 
@@ -123,7 +123,7 @@ func (s Snapshot) rotateCommand() action {
 
 // retireCommand returns the action that removes the password, unless an application has read it meanwhile.
 func (s Snapshot) retireCommand() action {
-	return action{kind: removeAction, command: s.Mount.Write("retire/" + s.Integration.Name)}
+	return action{kind: retireAction, command: s.Mount.Write("retire/" + s.Integration.Name)}
 }
 
 func (s Snapshot) readDirectoryCommand() action {

@@ -33,7 +33,7 @@ type Directory struct {
 	Rotating              bool  // a rotation has not yet determined which password is valid
 	RotatingSince         time.Time
 	Password              PasswordAge // when User's password expires; only for a fusion directory
-	PasswordsMayHaveEnded bool        // password_end_date has passed, or an integration on this pod found that password logins ended
+	PasswordsMayHaveEnded bool        // see NearEnd; or an integration on this pod found that password logins ended
 	ProbeUser             string      // the user to look up when verifying the directory
 	AllowedUsernames      []string    // globs
 	AllowedServerHosts    []string    // host patterns, or exact host:port values

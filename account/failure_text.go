@@ -26,17 +26,14 @@ func WithDetail(clause, detail string) string {
 // RefusedToRotate returns the message for a requested rotation that did not start.
 func RefusedToRotate(i Integration, why Failure) string { return errorText(why, i) }
 
-// FailureText is like RefusedToRotate. If the end of password logins may explain the failure, it says so, and advises no other rotation.
+// FailureText is like RefusedToRotate. If the end of password logins may explain the failure, it says so. From password_end_date on,
+// it advises no other rotation.
 func (s Snapshot) FailureText(why Failure, now time.Time) string {
 	text := errorText(why, s.Integration)
-	if !s.rotationFutile(now) {
-		return text
-	}
-
-	switch why { //nolint:exhaustive // the others are no rejections
-	case NotOwnPassword, LoginsCharged:
+	switch {
+	case (why == NotOwnPassword || why == LoginsCharged) && s.rotationFutile(now):
 		return "Oracle rejects the stored password, and may have ended password logins"
-	case NotProved, CurrentRefused:
+	case (why == NotProved || why == CurrentRefused) && s.suspectsEnd(now):
 		return text + ", so Oracle may have ended password logins"
 	}
 	return text

@@ -3,9 +3,7 @@ package account
 import (
 	"fmt"
 
-	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // This file words the advice for a pod that may have ended password logins. No password helps then, and a rotation would only end a valid
@@ -14,13 +12,21 @@ import (
 // DeadlineAdvice precedes the usual repair for a user without a signer, if Snapshot.PasswordLoginsMayHaveEnded holds.
 const DeadlineAdvice = mayHaveEnded + "add a signer and use tokens."
 
+// SignerDeadlineAdvice is like DeadlineAdvice, for a user with a signer.
+const SignerDeadlineAdvice = mayHaveEnded + "use tokens and retire the password."
+
 const mayHaveEnded = "Oracle may have ended password logins; if so, "
 
 // withDeadline returns d with the repair for the end of password logins before its own, if that may be the cause of the verdict.
 func (t messageInput) withDeadline(d diagnosis) diagnosis {
+	if t.verdict.Reason == ReasonPasswordTrouble && assess(t.Snapshot, t.now).passwordTurnedAway() {
+		d.ifEnded = mayHaveEnded + "retire the password."
+		return d
+	}
+
 	aboutRejection := t.verdict.State == StateRejected || t.verdict.State == StateExpired ||
 		t.verdict.Reason == ReasonUnverified || t.verdict.Reason == ReasonUnresolved
-	if !aboutRejection || t.verdict.byToken || !t.rotationFutile(t.now) {
+	if !aboutRejection || t.verdict.byToken || !t.suspectsEnd(t.now) {
 		return d
 	}
 
@@ -29,24 +35,24 @@ func (t messageInput) withDeadline(d diagnosis) diagnosis {
 		d.ifEnded = mayHaveEnded + "only tokens help."
 	case t.Token == nil:
 		d.ifEnded = DeadlineAdvice
-		d = d.note("The deadline for tokens has passed, and no other user has logged in by password since the rejection.")
-	case t.verdict.Reason != ReasonPasswordsEnded:
-		d.ifEnded = mayHaveEnded + "use tokens and remove the password."
+		d = d.note("No other user has logged in by password since the rejection.")
+	case d.action.kind != retireAction:
+		d.ifEnded = SignerDeadlineAdvice
 	}
 	return d
 }
 
-// passwordsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, a changed
-// password is more likely than the end of password logins.
+// passwordsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, it has the
+// repair of a changed password.
 func (t messageInput) passwordsEnded() diagnosis {
 	due := t.PasswordDueAt(t.now)
 	triesAgain := !due.IsZero() && !t.Ledger.EngineBudgetSpent(t.Policy.Limits)
 
-	cause := t.rejects() + ", but accepts its token, so "
-	d := t.changedElsewhere(because(cause + "probably somebody set another password.").note(t.moveNote()))
+	cause := t.rejects() + ", but accepts its token"
+	d := t.changedElsewhere(because(cause + t.earlyGuess()).note(t.moveNote()))
 	if t.PastPasswordsEnd(t.now) || t.newPasswordRefused() {
-		d = because(cause+"Oracle has probably ended password logins here.").
-			do(fmt.Sprintf("Let applications read %s, then remove the password.", t.tokenPath()), removalCommand(t.Snapshot))
+		d = because(cause+", so Oracle has probably ended password logins here.").
+			do(fmt.Sprintf("Let applications read %s, then retire the password.", t.tokenPath()), t.retireCommand())
 		if !triesAgain && inUse(t.Usage.Password, t.now) {
 			d = t.orReleased(d)
 		}
@@ -59,13 +65,24 @@ func (t messageInput) passwordsEnded() diagnosis {
 	return d.note(t.otherPasswordsNote(false))
 }
 
+// earlyGuess returns the end of a sentence that says why Oracle may refuse only the password before password_end_date.
+func (t messageInput) earlyGuess() string {
+	switch {
+	case !t.suspectsEnd(t.now):
+		return ", so probably somebody set another password."
+	case t.prefersRetirement():
+		return ", so Oracle may have ended password logins."
+	}
+	return "." // withDeadline names that cause, with its repair
+}
+
 // orReleased returns d with the release that tests a password which the engine no longer tries, because Oracle may accept it again.
 func (t messageInput) orReleased(d diagnosis) diagnosis {
 	d.step += " If Oracle accepts passwords again, release the account instead."
 
 	release := diagnosis{action: t.target().release()}
 	switch {
-	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow:
+	case t.releaseNeedsReset(t.now):
 		release = t.whileStopped(release, resetCount+", and confirm that to the engine", t.target().releaseFromZero())
 	case t.Ledger.ReleaseMayLock(t.Policy.Limits):
 		release.step = mayLockCaution
@@ -83,7 +100,7 @@ func (s Snapshot) tokenPath() string { return s.Mount.Path("token/" + s.Integrat
 
 // moveNote returns the advice to use tokens in place of the password.
 func (s Snapshot) moveNote() string {
-	return orRun("If Oracle has ended password logins, let applications read "+s.tokenPath()+"; when they do", removalCommand(s))
+	return orRun("If Oracle has ended password logins, let applications read "+s.tokenPath()+"; when they do", s.retireCommand())
 }
 
 // newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.
@@ -100,17 +117,4 @@ func (t messageInput) tokenNote() string {
 		return ""
 	}
 	return t.moveNote()
-}
-
-// removalCommand returns the command that makes an integration token-only. If the integration has a fusion directory, the command
-// detaches it too, because that kind of directory depends on password logins.
-func removalCommand(s Snapshot) action {
-	fields := []string{"password=null"}
-	if s.Standby != nil {
-		fields = append(fields, "standby_username=null", "standby_password=null")
-	}
-	if s.Integration.DirectoryKind == oracle.FusionDirectory {
-		fields = append(fields, "directory=null")
-	}
-	return action{kind: removeAction, command: s.Mount.Patch(s.target().entry, fields...)}
 }

@@ -191,7 +191,7 @@ func (t messageInput) afterRelease(d diagnosis) diagnosis {
 	}
 	cause := "Oracle still rejects " + t.Integration.Username + "."
 	next := "If applications fail too, store the valid password; if nobody knows it, " + lastResort + "."
-	if !t.rotationFutile(t.now) {
+	if !t.suspectsEnd(t.now) {
 		cause += " " + next
 		return d.after(cause).keeping(cause)
 	}

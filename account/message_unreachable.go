@@ -60,7 +60,7 @@ func failedCheckText(s Snapshot, r Record, v Verdict) string {
 	if v.State == StateUnreachable || v.State == StatePaused || v.Severity == SeverityCritical {
 		return ""
 	}
-	if r.Failures == 0 || r.Cause == "" {
+	if r.Failures == 0 || r.Cause == "" || v.Reason == ReasonPasswordTrouble { // the message of that reason has the password's failure
 		r = s.TokenRecord()
 	}
 

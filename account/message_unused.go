@@ -25,7 +25,7 @@ func (t messageInput) retired(d diagnosis) diagnosis {
 
 // keepNote offers the repair of a password that is not retired. It returns "" if the repair is a removal too.
 func (t messageInput) keepNote(repair diagnosis) string {
-	if repair.action.kind == noAction || repair.action.kind == removeAction {
+	if repair.action.kind == noAction || repair.action.kind == retireAction {
 		return ""
 	}
 	return "If an application still needs the password, " + clause(repair.offer("For that repair"))

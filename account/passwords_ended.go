@@ -40,21 +40,27 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 // PasswordLoginsMayHaveEnded reports whether the end of password logins may be why Oracle rejects a user who has no signer. Without a
 // token, only password_end_date points to that cause.
 func (s Snapshot) PasswordLoginsMayHaveEnded(now time.Time) bool {
-	return s.Token == nil && s.rejectedPastDeadline(now)
+	return s.Token == nil && s.rejectedNearDeadline(now)
 }
 
-// rotationFutile reports whether Oracle would probably reject a new password too. If tokens fail as well, the user is the likelier cause.
-func (s Snapshot) rotationFutile(now time.Time) bool {
-	if s.PastPasswordsEnd(now) && s.PasswordLoginsEnded() {
+// suspectsEnd is like PasswordLoginsMayHaveEnded, for any user. If tokens fail as well, the user is the likelier cause.
+func (s Snapshot) suspectsEnd(now time.Time) bool {
+	if s.NearPasswordsEnd(now) && s.PasswordLoginsEnded() {
 		return true
 	}
-	return (s.Token == nil || s.TokenRecord().Login == LoginAccepted) && s.rejectedPastDeadline(now)
+	return (s.Token == nil || s.TokenRecord().Login == LoginAccepted) && s.rejectedNearDeadline(now)
 }
 
-// rejectedPastDeadline reports whether password_end_date has been reached, Oracle rejects the stored password or that of an unfinished
+// rotationFutile reports whether Oracle would probably reject a new password too. Before password_end_date, that is too unlikely to
+// withhold a rotation.
+func (s Snapshot) rotationFutile(now time.Time) bool {
+	return s.PastPasswordsEnd(now) && s.suspectsEnd(now)
+}
+
+// rejectedNearDeadline reports whether password_end_date is near or has passed, Oracle rejects the stored password or that of an unfinished
 // rotation, and nothing points to another cause.
-func (s Snapshot) rejectedPastDeadline(now time.Time) bool {
-	if !s.PastPasswordsEnd(now) {
+func (s Snapshot) rejectedNearDeadline(now time.Time) bool {
+	if !s.NearPasswordsEnd(now) {
 		return false
 	}
 
@@ -96,6 +102,20 @@ func (s Snapshot) tokenWorkedAround(at time.Time) bool {
 // PastPasswordsEnd reports whether password_end_date had been reached at the given time.
 func (s Snapshot) PastPasswordsEnd(at time.Time) bool {
 	return !s.PasswordsEnd.IsZero() && !at.Before(s.PasswordsEnd)
+}
+
+// earlyEnd is how long before password_end_date a pod may end password logins. Oracle updates test pods two weeks before production.
+const earlyEnd = 30 * Day
+
+// NearEnd reports whether a rejection at the given time may come from an end of password logins that is announced for end. Before that
+// date, the expiry of a password is the likelier cause.
+func NearEnd(end time.Time, expired bool, at time.Time) bool {
+	return reached(end, at) || (!end.IsZero() && !expired && !at.Before(end.Add(-earlyEnd)))
+}
+
+// NearPasswordsEnd is like NearEnd, for the mount's password_end_date and the stored password.
+func (s Snapshot) NearPasswordsEnd(at time.Time) bool {
+	return NearEnd(s.PasswordsEnd, s.expired(at), at)
 }
 
 // othersLoggedIn reports whether another user has logged in to the pod by password since this password was first refused.

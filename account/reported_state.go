@@ -126,8 +126,8 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	if s.Access() == AccessBoth {
 		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow), s.Usage.Since.Add(UsageWindow))
 	}
-	if s.Ledger.Refusals() > 0 { // the advice for a rejection changes at the deadline
-		instants = append(instants, s.PasswordsEnd)
+	if s.Ledger.Refusals() > 0 { // the advice for a rejection changes before and at the deadline
+		instants = append(instants, s.PasswordsEnd.Add(-earlyEnd), s.PasswordsEnd)
 	}
 
 	future := slices.DeleteFunc(instants, func(at time.Time) bool { return !at.After(now) })

@@ -283,7 +283,14 @@ func (a assessment) tokensReplacePassword() bool {
 	passwordStates := []State{StateRejected, StateExpired, StateExpiring, StateMustChange, StateUnchecked}
 	onlyPassword := slices.Contains(passwordStates, a.password.State)
 	tokensWork := a.TokenRecord().Login == LoginAccepted && !a.token.critical()
-	return onlyPassword && a.PasswordUnused(a.now) && tokensWork
+	return (onlyPassword || a.passwordTurnedAway()) && a.PasswordUnused(a.now) && tokensWork
+}
+
+// passwordTurnedAway reports whether the pod answers the password with an error such as 400, 403 or 410, while the last check with a token
+// has opened a module. Nobody knows with which status Oracle will end password logins.
+func (a assessment) passwordTurnedAway() bool {
+	turnedAway := []Reason{ReasonAllModulesForbidden, ReasonBlocked, ReasonFirewall, ReasonUnexpected, ReasonNoOracleAPI}
+	return slices.Contains(turnedAway, a.password.Reason) && a.TokenRecord().Failures == 0 && a.OpenedModule()
 }
 
 // TokenVerdict returns the verdict for token access, which uses the same states as password access.

@@ -91,7 +91,10 @@ func (a advised) String() string {
 	for _, p := range a.problems {
 		name += ", " + p.name
 	}
-	if !a.PasswordsEnd.IsZero() {
+	switch a.PasswordsEnd {
+	case deadlineAhead:
+		name += ", two weeks before the deadline"
+	case deadlinePassed:
 		name += ", after the deadline"
 	}
 	return fmt.Sprintf("%q (%s)", name, a.Reason)
@@ -107,8 +110,8 @@ func (a advised) all() string {
 	return strings.Join(slices.Concat([]string{a.Message, a.Action}, a.Warnings), "\n")
 }
 
-// statesOf returns each combination of problems that a kind can have. Those with a rejected password come both before and after
-// password_end_date.
+// statesOf returns each combination of problems that a kind can have. Those with a rejected password come without a password_end_date,
+// two weeks before it, and after it.
 func statesOf(kind string) iter.Seq[advised] {
 	all := adviceKinds()
 	healthy := all.with(kind)
@@ -124,8 +127,13 @@ func statesOf(kind string) iter.Seq[advised] {
 			}
 
 			rejected := slices.ContainsFunc(s.Accounts(), func(one account.Snapshot) bool { return one.Ledger.Refusals() > 0 })
-			if rejected && !yield(advise(kind, problems, afterDeadline(s))) {
-				return
+			if !rejected {
+				continue
+			}
+			for _, end := range []time.Time{deadlineAhead, deadlinePassed} {
+				if !yield(advise(kind, problems, withDeadline(s, end))) {
+					return
+				}
 			}
 		}
 	}
@@ -159,10 +167,15 @@ func advise(kind string, problems []problem, s account.Snapshot) advised {
 	return a
 }
 
-func afterDeadline(s account.Snapshot) account.Snapshot {
-	s.PasswordsEnd = accounttest.Start.Add(-account.Day)
+var (
+	deadlineAhead  = judged.Add(14 * account.Day)
+	deadlinePassed = accounttest.Start.Add(-account.Day)
+)
+
+func withDeadline(s account.Snapshot, end time.Time) account.Snapshot {
+	s.PasswordsEnd = end
 	if s.Standby != nil {
-		s.Standby = new(afterDeadline(*s.Standby))
+		s.Standby = new(withDeadline(*s.Standby, end))
 	}
 	return s
 }
@@ -217,6 +230,10 @@ func refusalProblems() []problem {
 		{"refused after a proxy's failure", "login", hasPassword, func(s *account.Snapshot) {
 			charged(refused, refused, byPerson)(s)
 			s.Ledger.ReaderFailures = 1
+		}},
+		{"refused after a busy proxy", "login", hasPassword, func(s *account.Snapshot) {
+			charged(refused)(s)
+			s.Ledger.ReaderFailures = 3
 		}},
 		{"replaced", "login", hasBoth, func(s *account.Snapshot) {
 			charged(refused)(s)

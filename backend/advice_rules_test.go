@@ -5,6 +5,7 @@ package backend_test
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
@@ -81,6 +82,16 @@ var adviceRules = map[string]func(advised) bool{
 		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.Action, "count_reset=true")
 		return !a.sendsPassword() || !a.Ledger.ReleaseMayLock(a.Policy.Limits) || warns
 	},
+	"no release is advised that the last attempt forbids": func(a advised) bool {
+		lastAttempt := a.has("refused after a proxy's failure", "refused after a busy proxy") && !a.Barred() && len(a.Ledger.Charges)+a.Ledger.ReaderFailures == 4
+		return !a.sendsPassword() || !lastAttempt || strings.Contains(a.Action, "count_reset=true")
+	},
+	"a rejected release without a retry leads to change-password, and names the rotation": func(a advised) bool {
+		if a.kind != "fusion schedule" || len(a.problems) > 1 || !a.has("refused after a release", "refused four times", "refused after a proxy's failure") {
+			return true
+		}
+		return a.guided() && (a.pastDeadline() || offersRotation.in(a.Message))
+	},
 	"without the agent, the warning that a mistyped password locks the account precedes the command": func(a advised) bool {
 		const warning = "one more failed login may lock the account"
 		before, hasCommand := phrases{" password=-"}.before(a.all())
@@ -94,11 +105,11 @@ var adviceRules = map[string]func(advised) bool{
 		return !blocked || a.Reason != account.ReasonNeverChecked || !strings.Contains(a.Action, "/check/")
 	},
 
-	"after the deadline, a rejection names the end of password logins": func(a advised) bool {
+	"near the deadline, a rejection names the end of password logins": func(a advised) bool {
 		aboutRejection := a.State == account.StateRejected || a.Reason == account.ReasonRefusedPastAge || a.Reason == account.ReasonUnverified
 		return !a.mayHaveEnded() || !aboutRejection || strings.Contains(a.Message, "ended password logins")
 	},
-	"after the deadline, a working token does not hide the end of password logins": func(a advised) bool {
+	"near the deadline, a working token does not hide the end of password logins": func(a advised) bool {
 		tokenWorks := a.Token != nil && account.TokenVerdict(a.Snapshot, judged).Severity == account.SeverityOK
 		return !a.rejectedUnexplained() || !tokenWorks || a.State != account.StateRejected || strings.Contains(a.all(), "ended password logins")
 	},
@@ -106,9 +117,16 @@ var adviceRules = map[string]func(advised) bool{
 		return len(a.problems) > 1 || !a.has("refused while the application was off") || a.Reason == account.ReasonPasswordsEnded
 	},
 	"after the deadline, a rejection is not repaired by a rotation": func(a advised) bool {
-		ended := a.mayHaveEnded() || (a.PasswordLoginsEnded() && !a.PasswordsEnd.IsZero())
+		ended := a.pastDeadline() && (a.mayHaveEnded() || a.PasswordLoginsEnded())
 		return !ended || a.Integration.Rotation.Open() || !offersRotation.in(a.all())
 	},
+	"before the deadline, no action changes": func(a advised) bool {
+		return !a.PasswordsEnd.Equal(deadlineAhead) || a.Action == account.Judge(withDeadline(a.Snapshot, time.Time{}), judged).Action
+	},
+	"before the deadline, an expiry by age does not name the end of password logins": func(a advised) bool {
+		return a.pastDeadline() || a.Token != nil || !a.has("past its expiry") || !strings.Contains(a.all(), "password logins")
+	},
+	"no advice removes a password except by retire/": func(a advised) bool { return !strings.Contains(a.all(), "password=null") },
 	"after a rejected release, the advice names another repair than a release": func(a advised) bool {
 		stuck := a.has("refused after a release") && a.sendsPassword() && !a.Barred()
 		return !stuck || storesAnother.in(a.all())
@@ -117,12 +135,13 @@ var adviceRules = map[string]func(advised) bool{
 		return a.Token != nil || (!a.PasswordsEnd.IsZero() && !a.has("others log in")) || !strings.Contains(a.all(), "password logins")
 	},
 	"a password that is read but no longer tried can be released": func(a advised) bool {
-		givenUp := a.Reason == account.ReasonPasswordsEnded && !a.PasswordsEnd.IsZero() && a.Ledger.EngineBudgetSpent(a.Policy.Limits)
+		givenUp := a.Reason == account.ReasonPasswordsEnded && a.pastDeadline() && a.Ledger.EngineBudgetSpent(a.Policy.Limits)
 		return !givenUp || a.Severity != account.SeverityCritical || a.Ledger.AtLastAttempt(judged) || strings.Contains(a.Message, "release")
 	},
 
-	"only an unused password is retired, after 35 days and while tokens work": func(a advised) bool {
-		return !a.retires() || a.mayRetire()
+	"only an unused password is retired at once, after 35 days and while tokens work": func(a advised) bool {
+		afterMove := a.PasswordLoginsEnded() && strings.Contains(a.Message, "Let applications read")
+		return !a.retires() || a.mayRetire() || afterMove
 	},
 	"such a password is retired, with a warning of copies": func(a advised) bool {
 		ofPassword := slices.Contains(passwordReasons, a.Reason)
@@ -191,14 +210,17 @@ func (a advised) mayRetire() bool {
 	return a.unused() && single && tokensWork && !a.Usage.Since.IsZero()
 }
 
+func (a advised) pastDeadline() bool { return a.PasswordsEnd.Equal(deadlinePassed) }
+
 func (a advised) mayHaveEnded() bool { return a.Token == nil && a.rejectedUnexplained() }
 
-// rejectedUnexplained reports whether Oracle has rejected the password after the deadline, and nothing points to another cause.
+// rejectedUnexplained reports whether Oracle has rejected the password near or after the deadline, and nothing points to another cause.
 func (a advised) rejectedUnexplained() bool {
 	rejected := a.has("refused", "refused twice", "refused four times", "release refused", "refused after a release", "new password refused")
 	explained := a.has("locked", "inactive", "must change", "expired early", "replaced", "just unlocked", "others log in")
 	if a.Standby != nil && a.has("new password refused") { // a rotation changes the standby
 		explained = explained || a.has("standby locked", "standby inactive")
 	}
-	return !a.PasswordsEnd.IsZero() && rejected && !explained
+	near := a.pastDeadline() || (!a.PasswordsEnd.IsZero() && !a.has("past its expiry", "past its maximum age"))
+	return near && rejected && !explained
 }

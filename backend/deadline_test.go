@@ -1,6 +1,7 @@
 package backend_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -56,7 +57,7 @@ func TestAnotherLoginWithdrawsTheDeadlineFromTheReport(t *testing.T) {
 func TestDeadlineReachesTheReportOfAHeldUser(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Put("config", map[string]any{"password_end_date": time.Now().Add(6 * account.Day).Format(time.DateOnly)})
+		m.Put("config", map[string]any{"password_end_date": time.Now().Add(36 * account.Day).Format(time.DateOnly)})
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
 		m.Advance(4 * account.Day)
 		mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"next_check_time": nil, mayHaveEnded: nil})
@@ -135,6 +136,66 @@ func TestRejectedWriteNamesTheDeadline(t *testing.T) {
 
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Other-Horse-3"}, "signer")
 	})
+}
+
+func TestRejectedWriteWithASignerCanLeaveOutThePassword(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		endPasswordLogins(m)
+		entry := m.Fields(map[string]any{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "signer": "fin"})
+
+		m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/new", entry, "leave out the password")
+		m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/new", entry, "leave out the password")
+
+		delete(entry, "password")
+		mounttest.AssertFields(t, "without it", m.Put("integrations/new", entry).Data, map[string]any{"state": "ok"})
+	})
+}
+
+// answerPasswordsWith lets the pod have a fault only for the engine's logins by password.
+func answerPasswordsWith(m *mounttest.Mount, fault oraclesim.Fault) {
+	m.Client.SetHook(func(call *mounttest.Call) {
+		if call.Is(mounttest.CallLogin) {
+			mounttest.Must(m.T, m.Sim.Pod().Inject(fault))
+			defer m.Sim.Pod().ClearFaults()
+		}
+		call.Do()
+	})
+}
+
+func TestOtherStatusForAnUnusedPasswordIsAWarning(t *testing.T) {
+	t.Parallel()
+	for name, fault := range map[string]oraclesim.Fault{
+		"400":         {Status: http.StatusBadRequest},
+		"403":         {Status: http.StatusForbidden},
+		"403 in JSON": {Status: http.StatusForbidden, Body: oraclesim.BodyADF},
+		"403 in HTML": {Status: http.StatusForbidden, Body: oraclesim.BodyHTML},
+		"410":         {Status: http.StatusGone},
+	} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.AddSigner(nil)
+			m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+			m.Read("token/gl")
+			fault.Kind = oraclesim.FaultStatus
+			answerPasswordsWith(m, fault)
+
+			for range 5 {
+				m.Advance(account.Day)
+				if status := m.Read("status/gl"); status["severity"] == "critical" {
+					t.Errorf("%s: got a critical status while tokens work: %s", name, status["message"])
+				}
+			}
+			status := m.Read("status/gl")
+			mounttest.AssertFields(t, name, status, map[string]any{"reason": "password_trouble", "severity": "warning"})
+			if message := status["message"].(string); !strings.HasPrefix(message, "Applications still work") || !strings.Contains(message, "retire") {
+				t.Errorf("%s: got %q, want that applications work, and the retirement", name, message)
+			}
+
+			m.Read("creds/gl")
+			mounttest.AssertFields(t, name+", after a read of the password", m.Read("status/gl"), map[string]any{"severity": "critical"})
+		})
+	}
 }
 
 func TestSignerCanBeAddedAfterFourFailedLogins(t *testing.T) {

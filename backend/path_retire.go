@@ -120,6 +120,7 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 		warnings = append(warnings, account.WatchedBrieflyWarning)
 	}
 	if len(readers) > 0 && !force {
+		warnings = append(warnings, "the password is kept for its readers: once they all use tokens, repeat this command with force=true")
 		return r.answer(req, "recently_read", nil, warnings), nil
 	}
 

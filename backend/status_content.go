@@ -44,8 +44,8 @@ func statusContent() map[string]*framework.FieldSchema {
 			"Absent otherwise, as for a password that is still needed."),
 		"password_retirement": textField("With a password and a signer, whether the password can be retired: needs_tokens, recently_read, " +
 			"too_early (reads were recorded for less than 35 days), possible, or advised (in place of any repair)."),
-		"password_logins_may_have_ended": boolField("True if Oracle rejects a user without a signer, password_end_date has been reached, " +
-			"and neither a directory nor another user's login points to another cause. Absent otherwise."),
+		"password_logins_may_have_ended": boolField("True if Oracle rejects a user without a signer, password_end_date is at most 30 days " +
+			"away or has passed, and nothing points to another cause. Absent otherwise."),
 		"refused_logins": int64Field("Failed logins of the engine in a row since the last successful one. About five are assumed to lock the account."),
 		"directory_view": mapField("Last report of the directory: " +
 			"observed_time, active, locked, expired, must_change, password_set_time, login_attempts and more. Unknown values are absent."),

@@ -83,14 +83,27 @@ func errRejected(verification account.Verification, s account.Snapshot) error {
 	case lags:
 		cause = account.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
 		step = "If the password is right, store it with verify_connection=false, which spares the account: " + risk
-	case s.Token == nil && s.PastPasswordsEnd(now) && !ledger.ShowsProblem():
-		cause = account.Paragraph(quote, "The password may be wrong.", account.DeadlineAdvice)
+	case s.NearPasswordsEnd(now) && !ledger.ShowsProblem():
+		ended := account.DeadlineAdvice
+		if s.Token != nil {
+			ended = "Oracle may also have ended password logins."
+		}
+		cause = account.Paragraph(quote, "The password may be wrong.", ended)
 	case quote != "" || ledger.ShowsLockedOrInactive():
 		step += ". After an unlock, wait an hour"
 	case cause == "":
 		cause = "The user name or password is probably wrong."
 	}
-	return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected the login (HTTP 401). %s %s", cause, step)
+	return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected the login (HTTP 401). %s %s%s",
+		cause, step, withoutPasswordHint(s.Token != nil))
+}
+
+// withoutPasswordHint returns the last sentence of an error about a rejected password, or "" if the integration has no signer.
+func withoutPasswordHint(hasSigner bool) string {
+	if !hasSigner {
+		return ""
+	}
+	return ". With a signer, you can leave out the password"
 }
 
 // errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.

@@ -222,8 +222,11 @@ func (w *Writer) verifyAccount(
 	}
 	if !allowed {
 		// The denial may also mean that a concurrent rotation replaced the password.
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s",
-			w.denialText(p.Name, integration, verification.Decision, newPassword))
+		why := w.denialText(p.Name, integration, verification.Decision, newPassword)
+		if verification.Decision.Denial == lockout.DenyRejected {
+			why += withoutPasswordHint(p.Entry.Signer != "")
+		}
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", why)
 	}
 
 	if err := loginError(verification, w.cache.SnapshotWith(p.Name, p.Entry)); err != nil {

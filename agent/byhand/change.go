@@ -108,8 +108,12 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 
 // sayDeadline says that no password may help, if the status shows that.
 func (c *change) sayDeadline() {
-	if c.status.LoginsMayHaveEnded {
-		c.sayf("%s A new password would not help then, and would end a valid one.", account.DeadlineAdvice)
+	const useless = "A new password would not help then, and would end a valid one."
+	switch {
+	case c.status.LoginsMayHaveEnded:
+		c.sayf("%s %s", account.DeadlineAdvice, useless)
+	case c.status.Reason == account.ReasonPasswordsEnded:
+		c.sayf("%s %s", account.SignerDeadlineAdvice, useless)
 	}
 }
 

@@ -57,13 +57,13 @@ func releaseCommand(s Symptom) string {
 	return shell.Mount(s.Mount).Write("release", "server_url="+shell.Pod(s.ServerURL))
 }
 
-// deadlineMessage returns the message for a pod that rejects several users after password_end_date. Its command releases the pod, or else
+// deadlineMessage returns the message for a pod that rejects several users near or after password_end_date. Its command releases the pod, or else
 // shows the first integration.
 func deadlineMessage(releases bool) string {
-	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod, and the deadline for tokens has passed. " +
-		account.DeadlineAdvice
+	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + account.DeadlineAdvice
 	if releases {
-		return opening + " Change no password yet. If it was an outage, test each user once when the pod accepts logins."
+		return opening + " Change no password yet. If it was an outage, test each user once when the pod accepts logins. " +
+			"After a refresh, follow the runbook."
 	}
 	return opening + " Otherwise, look in Fusion for locks and changed passwords." + shown
 }

@@ -285,7 +285,8 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	end := c.Settings().PasswordsEnd()
 	d.Mount = shell.Mount(mount)
 	d.Password = policy.Age(k.Entry.PasswordSet())
-	d.PasswordsMayHaveEnded = (!end.IsZero() && !now.Before(end)) || len(c.endedAt(d.URL)) > 0
+	expired := !d.Password.Expiry.IsZero() && !now.Before(d.Password.Expiry)
+	d.PasswordsMayHaveEnded = account.NearEnd(end, expired, now) || len(c.endedAt(d.URL)) > 0
 	return account.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
 }
 

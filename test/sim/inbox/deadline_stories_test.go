@@ -69,6 +69,15 @@ func passwordsEndOnTime(s *site) {
 	m.finish()
 }
 
+// passwordsEndEarly plays a test pod, which Oracle updates two weeks before production.
+func passwordsEndEarly(s *site) {
+	m := newMigration(s)
+
+	m.endPasswordsAt(mounttest.Deadline.Add(-14 * day))
+	m.work(day)
+	m.finish()
+}
+
 // passwordsEndLate ends password logins on the day of the scheduled rotations, and nobody reads the mail until they are due.
 func passwordsEndLate(s *site) {
 	m := newMigration(s)
@@ -237,10 +246,20 @@ func (m *migration) follow(n int, text, action string) {
 		m.Put("reconcile/"+nameOf(n), fields{"action": "release"})
 	case slow, action == "":
 	case says("Let applications read"), says("Retire the unused password"):
-		m.readsTokens[n] = true
-		m.run(action)
+		m.retire(n, action)
+	case says("use tokens and retire the password"):
+		m.retire(n, "vault write -f oracle-financials/retire/"+nameOf(n))
 	default:
 		m.T.Errorf("for %s, the operator cannot follow: %s", nameOf(n), text)
+	}
+}
+
+// retire lets an application read tokens, and runs the command that retires its password, again with force if the answer says so.
+func (m *migration) retire(n int, action string) {
+	m.readsTokens[n] = true
+	command, _ := mounttest.ParseCommand(action)
+	if warnings := m.Put(command.Path, command.Fields).Warnings; strings.Contains(strings.Join(warnings, " "), "force=true") {
+		m.Put(command.Path, fields{"force": true})
 	}
 }
 

@@ -100,6 +100,7 @@ var stories = []story{
 	{name: "unused-password-expires", mails: 2, play: unusedPasswordExpires},
 
 	{name: "deadline-heeded", mails: 6, migrates: true, play: deadlineHeeded},
+	{name: "passwords-end-early", mails: 14, critical: 4, migrates: true, play: passwordsEndEarly},
 	{name: "passwords-end-on-time", mails: 14, critical: 4, migrates: true, play: passwordsEndOnTime},
 	{name: "passwords-end-late", mails: 19, critical: 6, migrates: true, play: passwordsEndLate},
 	{name: "passwords-end-for-two-days", mails: 16, critical: 6, migrates: true, play: passwordsEndForTwoDays},
