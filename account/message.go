@@ -122,7 +122,7 @@ func (t messageInput) inARow(d diagnosis) diagnosis {
 	case t.passwordEnded():
 		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).caution(inARowCause)
 	case t.record.Login == LoginRefused && (!t.managed() || t.guidesAfterRelease()) && !t.verdict.byToken && !t.tokenAwaitsTest():
-		return t.orRotatedInWords(t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset))).caution(inARowCause)
+		return t.insteadOfRelease(t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset))).caution(inARowCause)
 	}
 	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).caution(inARowCause)
 	adopt := t.target().reconcile(adoptAction, "action=adopt", "password=@FILE", countReset)

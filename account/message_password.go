@@ -154,7 +154,7 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(t.byHand(d, first+enterValid, t.target().adopt()).note(right))
 	case t.Ledger.ReleaseMayLock(t.Policy.Limits), t.guidesAfterRelease():
-		return t.orRotatedInWords(t.askForPassword(d, first))
+		return t.insteadOfRelease(t.askForPassword(d, first))
 	}
 	return t.orRotated(t.afterRelease(t.whileStopped(d, first+"release the hold", release)).note(t.byHandNote()))
 }
@@ -164,12 +164,18 @@ func (t messageInput) guidesAfterRelease() bool {
 	return t.Ledger.ReleaseRefused() && !t.Ledger.AwaitsRetry(t.Policy.Limits) && t.guides()
 }
 
-// orRotatedInWords returns d with the rotation that a managed integration can have instead of change-password after a rejected release.
-func (t messageInput) orRotatedInWords(d diagnosis) diagnosis {
-	if !t.managed() || !t.guidesAfterRelease() || !t.canRotate() {
+// insteadOfRelease returns d, which asks for a password, as the repair of a managed integration after a rejected release. Oracle may be
+// rejecting only Vault, so each further repair has its condition. change-password names that condition itself.
+func (t messageInput) insteadOfRelease(d diagnosis) diagnosis {
+	if !t.managed() || !t.guidesAfterRelease() {
 		return d
 	}
-	return d.guidedBy(Paragraph(repairStep, unlockToo, "If the password is wrong and nobody knows it, request a rotation instead."))
+
+	d.step = "If applications still work, change nothing. Otherwise, " + clause(d.step)
+	if !t.canRotate() {
+		return d
+	}
+	return d.guidedBy(Paragraph(repairStep, unlockToo, "If applications fail too and nobody knows the password, request a rotation instead."))
 }
 
 // askForPassword returns d with the repair for an account that a release may lock, or has not helped. The steps begin with first.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -105,6 +106,19 @@ func checkRotatesOnce(tr *trial, sweeps bool) {
 	tr.wantHealthy("rotated")
 }
 
+// chargesOfPeople returns the times of the operators' failed logins that the ledgers have got within the last period.
+func (tr *trial) chargesOfPeople(period time.Duration) (times []time.Time) {
+	for key, value := range tr.Stored() {
+		_, ledger, _ := mounttest.DecodeLedger(&logical.StorageEntry{Key: key, Value: []byte(value)})
+		for _, charge := range ledger.Charges {
+			if charge.By == lockout.ByPerson && time.Since(charge.Time) <= period {
+				times = append(times, charge.Time)
+			}
+		}
+	}
+	return times
+}
+
 // With a fixed window, operators could spend twice their budget around its edge. The window must slide, also for a series of
 // reconcile requests about one rotation.
 func TestTrap10OperatorBudgetUsesSlidingWindow(t *testing.T) {
@@ -118,20 +132,28 @@ func TestTrap10OperatorBudgetUsesSlidingWindow(t *testing.T) {
 
 		tr.pod().ResetLogs()
 		actions := []string{"use_current", "use_pending", "use_previous", "release"}
+		var byPeople []time.Time
 		for n := range 80 {
 			_, _ = tr.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": actions[n%4], "count_reset": true})
 			tr.advance(7 * time.Minute)
+			byPeople = append(byPeople, tr.chargesOfPeople(7*time.Minute)...)
 		}
 
-		logins := tr.pod().Logins(mounttest.User)
-		for i := 2; i < len(logins); i++ {
-			if gap := logins[i].Time.Sub(logins[i-2].Time); gap < time.Hour {
-				t.Errorf("%s, three refused within %v", tr.way, gap)
+		for i := 2; i < len(byPeople); i++ {
+			if gap := byPeople[i].Sub(byPeople[i-2]); gap < time.Hour {
+				t.Errorf("%s, three logins of people were refused within %v", tr.way, gap)
 			}
 		}
+		if len(byPeople) < 10 {
+			t.Errorf("%s, people were let in only %d times in nine hours", tr.way, len(byPeople))
+		}
 
-		if len(logins) < 10 {
-			t.Errorf("%s, people were let in only %d times in nine hours", tr.way, len(logins))
+		// Each reset also frees the engine's logins from before the window.
+		logins := tr.pod().Logins(mounttest.User)
+		for i := lockout.MaxInARow; i < len(logins); i++ {
+			if gap := logins[i].Time.Sub(logins[i-lockout.MaxInARow].Time); gap < time.Hour {
+				t.Errorf("%s, five logins were refused within %v", tr.way, gap)
+			}
 		}
 
 		tr.advance(2 * time.Hour)

@@ -154,7 +154,8 @@ func (w *world) follow(name string, s status) bool {
 	commands = append(commands, mounttest.CommandsIn(strings.Join(s.Warnings, " "))...)
 
 	// Only Oracle can tell an operator that it has ended password logins.
-	commands = slices.DeleteFunc(commands, func(c mounttest.Command) bool { return removesPassword(c) && !w.pod.Switches().PasswordLoginsEnded })
+	mayRemove := w.pod.Switches().PasswordLoginsEnded || strings.Contains(s.Message, "Retire the unused password")
+	commands = slices.DeleteFunc(commands, func(c mounttest.Command) bool { return removesPassword(c) && !mayRemove })
 	if name != "" {
 		commands = w.sensible(name, s, commands)
 	}
@@ -204,8 +205,12 @@ func (w *world) sensible(name string, s status, commands []mounttest.Command) []
 		}
 	}
 
+	onlyIfFailing := strings.Contains(s.Message, "If applications still work, change nothing")
 	return slices.DeleteFunc(commands, func(c mounttest.Command) bool {
-		return c.Line != s.Action && (rotates(c) || c.Fields["auto_rotate"] != nil || stores(c) && w.failure(name) == nil)
+		if stores(c) && (c.Line != s.Action || onlyIfFailing) && w.failure(name) == nil {
+			return true
+		}
+		return c.Line != s.Action && (rotates(c) || c.Fields["auto_rotate"] != nil)
 	})
 }
 
@@ -220,7 +225,18 @@ func (w *world) knows(user string) bool {
 	return !state.Expired && w.pod.HasPassword(user, w.known[user])
 }
 
-func removesPassword(c mounttest.Command) bool { return c.Fields["password"] == "null" }
+func removesPassword(c mounttest.Command) bool { return strings.HasPrefix(c.Path, "retire/") }
+
+// retire moves the applications of an integration to tokens, and retires its password, with force if the answer says so.
+func (w *world) retire(name, path string) {
+	w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
+
+	answer, err := w.asPerson(write, path, nil)
+	if err == nil && strings.Contains(strings.Join(answer.Warnings, " "), "force=true") {
+		_, err = w.asPerson(write, path, fields{"force": true})
+	}
+	w.repairDirectory(err)
+}
 
 // paste runs a command of the advice. The person follows up on what it prints, and supplies the secret that it asks for.
 func (w *world) paste(name, message string, c mounttest.Command) {
@@ -235,7 +251,8 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 		w.follow("", w.readStatus(c.Path))
 		return
 	case removesPassword(c):
-		w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
+		w.retire(name, c.Path)
+		return
 	case c.Secret != "":
 		secret = w.secretFor(name, message, c)
 		c.Fields[c.Secret] = w.typed(secret)

@@ -21,6 +21,7 @@ const (
 	lateLogins    exception = "A service checks logins late"
 	unreported    exception = "Vault has not heard of the failed logins"
 	wrongRepair   exception = "An operator tries a wrong password"
+	afterOutage   exception = "One password has ended during an outage" // nor does this one, because the search has one integration
 
 	noException exception = "none"
 )
@@ -34,7 +35,7 @@ func TestManualListsTheAllowedLocks(t *testing.T) {
 	for _, item := range regexp.MustCompile(`(?m)^- \**([^.]*)`).FindAllStringSubmatch(section, -1) {
 		listed = append(listed, exception(item[1]))
 	}
-	if want := []exception{lostRefusals, hiddenRefusal, lateLogins, unreported, wrongRepair}; !slices.Equal(listed, want) {
+	if want := []exception{lostRefusals, hiddenRefusal, lateLogins, unreported, wrongRepair, afterOutage}; !slices.Equal(listed, want) {
 		t.Errorf("the manual lists %q, but the search allows %q", listed, want)
 	}
 }
