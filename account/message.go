@@ -80,7 +80,7 @@ const (
 	lastAttemptCause = "One more failed login locks the account."
 	mayLockCaution   = "One more failed login may lock the account, so test the password in Fusion first."
 	inARowCause      = "One more failed login may lock the account."
-	inARowStep       = "Unlock the account or sign in once with the right password, then confirm that to the engine."
+	inARowStep       = "Lock and unlock the account or sign in once with the right password, then confirm that to the engine."
 )
 
 // unblocked returns d, or the repair that must come first if the account is so near a lock that the guard allows no login.
@@ -110,10 +110,13 @@ const renewAndReset = "set a password in Fusion if necessary, " + resetCount + "
 
 // lastAttempt returns d with the repair for an account whose directory shows one attempt left.
 func (t messageInput) lastAttempt(d diagnosis) diagnosis {
-	if t.passwordEnded() && !t.prefersRotation() {
-		return t.byHand(d, renewAndReset, t.storeCommand())
+	switch {
+	case !t.passwordEnded():
+		return t.whileStopped(d, resetCount+", and run a check", t.checkCommand())
+	case d.action.kind == rotateAction:
+		return t.whileStopped(d, resetCount+", and run a check, which shows the next step", t.checkCommand())
 	}
-	return t.whileStopped(d, resetCount+", and run a check", t.checkCommand())
+	return t.byHand(d, renewAndReset, t.storeCommand())
 }
 
 // inARow returns d with the repair for an account whose last lockout.MaxInARow logins have failed.
@@ -140,12 +143,7 @@ func (t messageInput) podReleaseNote() string {
 	if !outage || !t.heldIndefinitely(t.now) || t.PasswordLoginsEnded() {
 		return ""
 	}
-
-	fields := []string{"server_url=" + shell.Pod(t.Integration.ServerURL)}
-	if t.Ledger.InARowSpent() { // otherwise it would only spend the last attempt of every user
-		fields = append(fields, countReset)
-	}
-	return orRun("If the whole pod had an outage that is over", run(t.Mount.Write("release", fields...)))
+	return orRun("If the whole pod had an outage that is over", run(t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL))))
 }
 
 // scheduledStep is the step for a password or token that the guard allows a check to verify.

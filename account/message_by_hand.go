@@ -15,8 +15,8 @@ import (
 
 const (
 	setAndStore = "set a new password in Fusion, and store it"
-	enterValid  = "enter the valid password, or nothing if it is unknown" // the error for an empty one names the release
-	resetCount  = "unlock the account or sign in once with the right password"
+	enterValid  = "enter the valid password, or nothing if it is unknown"               // the error for an empty one names the release
+	resetCount  = "lock and unlock the account or sign in once with the right password" // an unlock alone needs a locked user
 )
 
 // whileStopped returns d with steps between stopping and starting the programs. No program uses a standby account.

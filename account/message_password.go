@@ -234,7 +234,7 @@ func (s Snapshot) standbyRepaired(d diagnosis) diagnosis {
 	status, _ := l.Evidence()
 	must := "A rotation needs the standby account " + s.Standby.Integration.Username + ", but "
 	wait := s.unlockWait()
-	signIn := Paragraph("unlock it or sign in once with its password first.", wait)
+	signIn := Paragraph("lock and unlock it or sign in once with its password first.", wait)
 	switch denial := l.ObservedDenial(); {
 	case denial == lockout.DenyLocked:
 		d.step = Paragraph(must+"it is locked: unlock the user first.", wait)

@@ -87,7 +87,7 @@ func (t messageInput) tokenRefused() diagnosis {
 	case denial == lockout.DenyInARow:
 		return d.do(step+" Only then release the hold.", t.target().releaseFromZero()).note(held + ".")
 	case denial == lockout.DenyLastAttempt:
-		return d.do(step+" Stop the client whose logins fail, then unlock the user.", t.checkCommand()).note(held + ".")
+		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(held + ".")
 	case t.TokenYields():
 		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")
 	}

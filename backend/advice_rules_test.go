@@ -83,7 +83,8 @@ var adviceRules = map[string]func(advised) bool{
 		return !a.sendsPassword() || !a.Ledger.ReleaseMayLock(a.Policy.Limits) || warns
 	},
 	"no release is advised that the last attempt forbids": func(a advised) bool {
-		lastAttempt := a.has("refused after a proxy's failure", "refused after a busy proxy") && !a.Barred() && len(a.Ledger.Charges)+a.Ledger.ReaderFailures == 4
+		failures := len(a.Ledger.Charges) + a.Ledger.ReaderFailures
+		lastAttempt := a.has("refused after a proxy's failure", "refused after a busy proxy") && !a.Barred() && failures == 4
 		return !a.sendsPassword() || !lastAttempt || strings.Contains(a.Action, "count_reset=true")
 	},
 	"a rejected release without a retry leads to change-password, and names the rotation": func(a advised) bool {
@@ -125,6 +126,12 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"before the deadline, an expiry by age does not name the end of password logins": func(a advised) bool {
 		return a.pastDeadline() || a.Token != nil || !a.has("past its expiry") || !strings.Contains(a.all(), "password logins")
+	},
+	"no status confirms a reset of the count for a whole pod": func(a advised) bool {
+		return !strings.Contains(a.all(), "server_url=pod.example count_reset")
+	},
+	"a reset of the count works for a user who is not locked": func(a advised) bool {
+		return !strings.Contains(a.Message, " or sign in once") || phrases{"lock and unlock"}.in(a.Message)
 	},
 	"no advice removes a password except by retire/": func(a advised) bool { return !strings.Contains(a.all(), "password=null") },
 	"after a rejected release, the advice names another repair than a release": func(a advised) bool {

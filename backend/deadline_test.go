@@ -148,6 +148,9 @@ func TestRejectedWriteWithASignerCanLeaveOutThePassword(t *testing.T) {
 		m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/new", entry, "leave out the password")
 		m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/new", entry, "leave out the password")
 
+		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"}, "retire")
+
 		delete(entry, "password")
 		mounttest.AssertFields(t, "without it", m.Put("integrations/new", entry).Data, map[string]any{"state": "ok"})
 	})

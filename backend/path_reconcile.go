@@ -89,8 +89,8 @@ resumes if Oracle accepts the login. For about an hour after an unlock, Oracle's
 the right password. The engine then tries once more when unlock_delay is over.
 
 After four failed logins in a row, including those that a proxy reported, a release sends no
-login, and the engine does not try again. Unlock the account or sign in once with the right
-password, then add count_reset=true.
+login, and the engine does not try again. Lock and unlock the account or sign in once with
+the right password, then add count_reset=true.
 
 In the state unresolved, it is unclear which password is valid after a rotation, and the
 engine keeps all of them. Name the valid one with use_current, use_pending, use_previous or

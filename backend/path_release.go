@@ -75,7 +75,7 @@ func releaseWarnings(r rotation.PodRelease) (warnings []string) {
 	if len(r.Released)+len(r.Held) == 0 {
 		warnings = append(warnings, "no login was sent for an integration, because none on this pod is held, except perhaps paused ones")
 	}
-	warnings = append(warnings, denialWarnings(r.Denials, r.ResetFirst)...)
+	warnings = append(warnings, denialWarnings(r)...)
 
 	if len(r.Untested) > 0 {
 		warnings = append(warnings, "there is no result yet for "+someOwners(r.Untested)+", and the release continues: "+
@@ -102,7 +102,8 @@ func someOwners(owners []account.Owner) string {
 }
 
 // denialWarnings returns one warning for each reason of the denials, with the time from which a release can test all its accounts.
-func denialWarnings(denials []rotation.Denial, resetFirst *account.Snapshot) (warnings []string) {
+func denialWarnings(r rotation.PodRelease) (warnings []string) {
+	denials := r.Denials
 	for len(denials) > 0 {
 		first := denials[0]
 		var owners []account.Owner
@@ -116,11 +117,16 @@ func denialWarnings(denials []rotation.Denial, resetFirst *account.Snapshot) (wa
 			first.Decision.Until = clock.Later(first.Decision.Until, d.Decision.Until)
 		}
 
+		// count_reset applies to every held account of the pod, so it is advised only if the warning names them all.
+		namesAll := len(owners) == len(r.Denials)+len(r.Refused)+len(r.Untested)
 		why := first.Owner.Denied(first.Decision, "")
-		if first.Decision.WithReaders && resetFirst != nil {
-			why = account.ResetFirstAdvice(*resetFirst, first.Decision)
-		} else if first.Decision.Denial == lockout.DenyInARow {
-			why = account.Denied(first.Decision) + "; then repeat this command with count_reset=true"
+		switch {
+		case first.Decision.WithReaders && r.ResetFirst != nil:
+			why = account.ResetFirstAdvice(*r.ResetFirst, first.Decision)
+		case first.Decision.Denial == lockout.DenyInARow && namesAll:
+			why = account.Denied(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"
+		case first.Decision.Denial == lockout.DenyInARow:
+			why += ", and send count_reset=true only for a single account"
 		}
 		warnings = append(warnings, "no login was sent for "+someOwners(owners)+": "+why)
 		denials = others

@@ -79,7 +79,7 @@ func (r *recoveries) testLastAttempt(
 ) (account.Verification, error) {
 	unlock, err := r.tests.Lock(ctx, user.Pod())
 	if err != nil {
-		return outOfTime(), nil //nolint:nilerr // nothing was asked
+		return outOfTime(), nil
 	}
 	defer unlock()
 

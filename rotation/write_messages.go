@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // This file words the errors and warnings about the logins of a write.
@@ -94,16 +95,23 @@ func errRejected(verification account.Verification, s account.Snapshot) error {
 	case cause == "":
 		cause = "The user name or password is probably wrong."
 	}
-	return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected the login (HTTP 401). %s %s%s",
-		cause, step, withoutPasswordHint(s.Token != nil))
+	return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected the login (HTTP 401). %s %s", cause, step)
 }
 
-// withoutPasswordHint returns the last sentence of an error about a rejected password, or "" if the integration has no signer.
-func withoutPasswordHint(hasSigner bool) string {
-	if !hasSigner {
-		return ""
+// withSignerHint returns the error about a rejected password with the way to do without it, if the entry has a signer.
+func withSignerHint(err error, entry store.IntegrationEntry, newPassword bool) error {
+	user, ok := errors.AsType[*usererror.Error](err)
+	if !ok || entry.Signer == "" {
+		return err
 	}
-	return ". With a signer, you can leave out the password"
+
+	hinted := *user
+	if newPassword {
+		hinted.Text += ". With a signer, you can leave out the password"
+	} else {
+		hinted.Text += ". If applications read only tokens, retire the stored password first"
+	}
+	return &hinted
 }
 
 // errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.

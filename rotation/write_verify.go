@@ -222,14 +222,18 @@ func (w *Writer) verifyAccount(
 	}
 	if !allowed {
 		// The denial may also mean that a concurrent rotation replaced the password.
-		why := w.denialText(p.Name, integration, verification.Decision, newPassword)
+		err := usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s",
+			w.denialText(p.Name, integration, verification.Decision, newPassword))
 		if verification.Decision.Denial == lockout.DenyRejected {
-			why += withoutPasswordHint(p.Entry.Signer != "")
+			return nil, withSignerHint(err, p.Entry, newPassword)
 		}
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", why)
+		return nil, err
 	}
 
 	if err := loginError(verification, w.cache.SnapshotWith(p.Name, p.Entry)); err != nil {
+		if verification.Refused() {
+			err = withSignerHint(err, p.Entry, newPassword)
+		}
 		return &verification, err
 	}
 

@@ -38,8 +38,10 @@ type Symptom struct {
 	LastLogin time.Time
 	// ReleaseRefused means that Oracle has rejected the login after a release too.
 	ReleaseRefused bool
-	// LastTry is when Oracle last rejected the password, if it has rejected a release too, and no retry is ahead. Otherwise it is zero.
+	// LastTry is when Oracle last rejected the password. It is zero while a retry is ahead, and for other problems.
 	LastTry time.Time
+	// LastAttempt means that a directory shows one attempt left, so the advice is to reset that count and to wait for the engine's login.
+	LastAttempt bool
 	// LoginsMayHaveEnded means that the end of password logins may explain the rejection.
 	LoginsMayHaveEnded bool
 	// OracleMessage is what Oracle has said about the rejection.
@@ -63,6 +65,7 @@ func (s Status) Symptom() Symptom {
 		Name:               s.Name,
 		Username:           s.Username,
 		ReleaseRefused:     s.ReleaseRefused,
+		LastAttempt:        s.AttemptsLeft != nil && *s.AttemptsLeft == 1,
 		LoginsMayHaveEnded: s.LoginsMayHaveEnded,
 		OracleMessage:      s.OracleMessage,
 	}
@@ -86,12 +89,12 @@ func (s Status) Symptom() Symptom {
 	return symptom
 }
 
-// triedInVain reports whether Oracle has rejected the password after a release or an unlock, and the engine has no retry ahead. The person
-// who has disabled an integration sees the result of each login.
+// triedInVain reports whether Oracle has rejected the password at the last check, and the engine has no retry ahead. The person who
+// has disabled an integration sees the result of each login.
 func (s Status) triedInVain() bool {
 	waitsForPerson := s.Held && s.HeldUntil == nil
 	retryAhead := s.Reason == account.ReasonUnlockedWaiting && !waitsForPerson
-	return s.PasswordRefused && s.ReleaseRefused && s.Failures == 0 && !retryAhead && !s.Disabled
+	return s.PasswordRefused && s.Failures == 0 && !retryAhead && !s.Disabled
 }
 
 // Follows reports whether s has the cause of a similar problem that began at the given time. With rare checks, a rejection may be just

@@ -7,22 +7,24 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// This file tells people of a login that has failed after a release or an unlock, although the problem is the one they know. They may have
-// stopped applications until the engine has logged in.
+// This file tells people of a login that has failed after a release, an unlock or a reset of Oracle's count, although the problem is the
+// one they know. They may have stopped applications until the engine has logged in.
 
 // missesLastTry reports whether i has such a login, and no message about the open entry e has followed it.
 func (e Entry) missesLastTry(i Incident, now time.Time) bool {
 	told, found := e.Recent[releasedFingerprint]
-	if e.Fingerprint == lockedByEndedPassword && e.sentWithin(account.Day, releasedFingerprint, now) {
+	toldToday := told.After(e.Changed) && elapsed(told, now) < account.Day
+	if e.Fingerprint == lockedByEndedPassword && toldToday {
 		return false // the engine tries again after each lock that ends by itself
 	}
-	return !i.Symptom.LastTry.IsZero() && (!found || i.Symptom.LastTry.After(told))
+	return (found || i.Symptom.ReleaseRefused) && i.Symptom.LastTry.After(told)
 }
 
-// withLastTry returns e with that login of i recorded as told. It records the time of the login, because Vault's clock may differ from the
-// agent's.
+// withLastTry returns e with the last login of i recorded as told, if a later one would be such a login. It records the time of the login,
+// because Vault's clock may differ from the agent's.
 func (e Entry) withLastTry(i Incident) Entry {
-	if !i.Symptom.LastTry.IsZero() {
+	_, found := e.Recent[releasedFingerprint]
+	if !i.Symptom.LastTry.IsZero() && (found || i.Symptom.ReleaseRefused || i.Symptom.LastAttempt) {
 		recent := map[string]time.Time{}
 		maps.Copy(recent, e.Recent)
 		recent[releasedFingerprint] = i.Symptom.LastTry

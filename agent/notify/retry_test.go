@@ -50,6 +50,23 @@ func TestRejectedReleaseWaitsForItsRetry(t *testing.T) {
 	s.sends(1)
 }
 
+func TestEnginesOwnLoginIsAnnouncedOnlyAfterAResetWasAdvised(t *testing.T) {
+	t.Parallel()
+	for attemptsLeft, want := range map[int]int{4: 0, 1: 1} {
+		s := newSite(t)
+		s.set(0, 1, rejected, func(status *estate.Status) {
+			status.PasswordRefused = true
+			status.AttemptsLeft = &attemptsLeft
+		}).sends(1)
+
+		s.statuses[0].AttemptsLeft = new(3)
+		s.statuses[0].LastCheck = new(start.Add(time.Hour))
+
+		s.at(60).sends(want)
+		s.at(61).sends(0)
+	}
+}
+
 func TestGroupIsAnnouncedWithinAnHourOfAMembersFailedLogin(t *testing.T) {
 	t.Parallel()
 	for name, reasons := range map[string][]account.Reason{
