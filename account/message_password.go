@@ -19,7 +19,7 @@ import (
 //	was set by somebody else              store it                                   store it
 //	is refused for no known reason        release the hold, then ask for it          ask for the valid password
 //
-// A managed pair is rotated in each case, because that changes only the standby. For an exception, see swapMayHarm. Any other pair is
+// A managed pair is rotated in each case, because that changes only the standby. For the exceptions, see unexplained. Any other pair is
 // rotated for an expiry, once no copy uses its standby. Two rules precede this table: see message_unused.go and message_deadline.go.
 
 // managed reports whether applications are known to follow rotations, because those are scheduled, have happened before, or swap a pair.
@@ -51,7 +51,7 @@ func (t messageInput) rotated(d diagnosis, step string) diagnosis {
 	i := t.Integration
 	record := t.Current()
 	switch lacking := t.StandbyLacks(); {
-	case i.DirectoryState == DirectoryRejected || i.DirectoryState == DirectoryForbidden:
+	case t.directoryNeedsRepair():
 		return d.do(fmt.Sprintf("Repair the directory %s first, so that it can set a new password.", i.Directory), t.readDirectoryCommand())
 	case t.Standby != nil && i.Rotation.Phase == PhaseUnverified:
 		step = "Finish the rotation that has begun, because no password can be stored before it ends."
@@ -62,6 +62,11 @@ func (t messageInput) rotated(d diagnosis, step string) diagnosis {
 	}
 
 	return t.standbyRepaired(d.do(step, t.rotateCommand()))
+}
+
+// directoryNeedsRepair reports whether Oracle turns the directory away. An outage rejects a fusion directory along with its users.
+func (s Snapshot) directoryNeedsRepair() bool {
+	return s.Integration.DirectoryState == DirectoryRejected || s.Integration.DirectoryState == DirectoryForbidden
 }
 
 // orRotated returns d with a rotation as another repair, if one is possible.
@@ -148,7 +153,7 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 	release := t.target().release()
 	right := orRun("If the stored password is right", release)
 	switch {
-	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.swapMayHarm():
+	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.swapMayHarm() && !t.directoryNeedsRepair():
 		stopped := t.whileStopped(d, first+"rotate the password", t.rotateCommand())
 		return t.rotated(d, Paragraph(stopped.step, stopped.afterStep)).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:

@@ -258,6 +258,7 @@ func refusalProblems() []problem {
 			}
 			charged(lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, Other: true})(rotated)
 		}},
+		{"directory rejected", "directory", isPair, func(s *account.Snapshot) { s.Integration.DirectoryState = account.DirectoryRejected }},
 		{"standby refused", "standby's login", isPair, ofStandby(charged(refused))},
 		{"others log in", "others", hasPassword, func(s *account.Snapshot) {
 			s.PodLogin = judged.Add(time.Second)

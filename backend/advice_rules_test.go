@@ -127,6 +127,9 @@ var adviceRules = map[string]func(advised) bool{
 	"before the deadline, an expiry by age does not name the end of password logins": func(a advised) bool {
 		return a.pastDeadline() || a.Token != nil || !a.has("past its expiry") || !strings.Contains(a.all(), "password logins")
 	},
+	"an unexplained rejection does not wait for the repair of the directory": func(a advised) bool {
+		return a.Reason != account.ReasonRefused || !strings.Contains(a.Action, "/directories/") || a.Integration.Rotation.Open()
+	},
 	"no status confirms a reset of the count for a whole pod": func(a advised) bool {
 		return !strings.Contains(a.all(), "server_url=pod.example count_reset")
 	},

@@ -40,6 +40,8 @@ type Symptom struct {
 	ReleaseRefused bool
 	// LastTry is when Oracle last rejected the password. It is zero while a retry is ahead, and for other problems.
 	LastTry time.Time
+	// RotationUnproved means that the engine has given up a rotation, because Oracle has rejected its new password.
+	RotationUnproved bool
 	// LastAttempt means that a directory shows one attempt left, so the advice is to reset that count and to wait for the engine's login.
 	LastAttempt bool
 	// LoginsMayHaveEnded means that the end of password logins may explain the rejection.
@@ -65,6 +67,7 @@ func (s Status) Symptom() Symptom {
 		Name:               s.Name,
 		Username:           s.Username,
 		ReleaseRefused:     s.ReleaseRefused,
+		RotationUnproved:   s.RotationFailure() == account.NotProved && !s.RotationOpen(),
 		LastAttempt:        s.AttemptsLeft != nil && *s.AttemptsLeft == 1,
 		LoginsMayHaveEnded: s.LoginsMayHaveEnded,
 		OracleMessage:      s.OracleMessage,

@@ -7,8 +7,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// This file tells people of a login that has failed after a release, an unlock or a reset of Oracle's count, although the problem is the
-// one they know. They may have stopped applications until the engine has logged in.
+// This file tells people of a login that has failed after a release, a rotation, an unlock or a reset of Oracle's count, although the
+// problem is the one they know. They may have stopped applications until the engine has logged in.
+
+// repairFailed reports whether Oracle has rejected the login of a release, or of the rotation that repairs a pair.
+func (i Incident) repairFailed() bool { return i.Symptom.ReleaseRefused || i.Symptom.RotationUnproved }
 
 // missesLastTry reports whether i has such a login, and no message about the open entry e has followed it.
 func (e Entry) missesLastTry(i Incident, now time.Time) bool {
@@ -17,14 +20,14 @@ func (e Entry) missesLastTry(i Incident, now time.Time) bool {
 	if e.Fingerprint == lockedByEndedPassword && toldToday {
 		return false // the engine tries again after each lock that ends by itself
 	}
-	return (found || i.Symptom.ReleaseRefused) && i.Symptom.LastTry.After(told)
+	return (found || i.repairFailed()) && i.Symptom.LastTry.After(told)
 }
 
 // withLastTry returns e with the last login of i recorded as told, if a later one would be such a login. It records the time of the login,
 // because Vault's clock may differ from the agent's.
 func (e Entry) withLastTry(i Incident) Entry {
 	_, found := e.Recent[releasedFingerprint]
-	if !i.Symptom.LastTry.IsZero() && (found || i.Symptom.ReleaseRefused || i.Symptom.LastAttempt) {
+	if !i.Symptom.LastTry.IsZero() && (found || i.repairFailed() || i.Symptom.LastAttempt) {
 		recent := map[string]time.Time{}
 		maps.Copy(recent, e.Recent)
 		recent[releasedFingerprint] = i.Symptom.LastTry

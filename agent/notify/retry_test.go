@@ -67,6 +67,20 @@ func TestEnginesOwnLoginIsAnnouncedOnlyAfterAResetWasAdvised(t *testing.T) {
 	}
 }
 
+func TestPairsRejectedRotationIsAnnouncedWhenTheEngineGivesUp(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.set(0, 1, rejected, func(status *estate.Status) { status.PasswordRefused = true }).sends(1)
+
+	s.statuses[0].RotationError = string(account.NotProved) + ": the new password does not work"
+	s.statuses[0].Phase = account.PhaseUnverified
+	s.at(5).sends(0)
+
+	s.statuses[0].Phase = account.PhaseIdle
+	s.at(65).sends(1)
+	s.at(66).sends(0)
+}
+
 func TestGroupIsAnnouncedWithinAnHourOfAMembersFailedLogin(t *testing.T) {
 	t.Parallel()
 	for name, reasons := range map[string][]account.Reason{
