@@ -7,7 +7,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-parts=(setups years crashes keys sequences proxies playbooks incidents pace commands samples kills clusters alerts browser race race-sample vault)
+parts=(setups years crashes keys sequences proxies playbooks incidents mails pace commands samples kills clusters alerts browser race race-sample vault)
 
 # Only a test that hangs should reach this limit, even on a slow machine. go test then prints its goroutines.
 hang_limit=2h
@@ -28,7 +28,8 @@ run_part() {
     proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearchForLockout$' ./test/sim/proxies ;;
     playbooks) SEED=${seed}000 SEEDS=1000 go_test ./test/sim/playbooks ;;
     incidents) SEED=${seed}000 SEEDS=500 go_test -run '^TestIncidentsInAnyOrder$' ./test/sim/inbox ;;
-    pace) go_test -skip '^TestNoPasswordIsLost|^TestIncidentsInAnyOrder$' ./test/sim/inbox ./test/sim/crashes ./rotation ;;
+    mails) SEED=${seed}000 SEEDS=300 go_test -run '^TestMailIsEnough$' ./test/sim/inbox ;;
+    pace) go_test -skip '^TestNoPasswordIsLost|^TestIncidentsInAnyOrder$|^TestMailIsEnough$' ./test/sim/inbox ./test/sim/crashes ./rotation ;;
     commands) SEED=$seed go_test -run '^TestCommandsKeepPromises$' ./cmd/oracle-financials-agent ;;
     samples) go_test ./agent/notify ./internal/generator ;;
     kills)

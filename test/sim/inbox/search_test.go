@@ -33,17 +33,25 @@ const (
 // SEED sets the first seed, and SEEDS their number. A failure prints its story, and SEED with the subtest's number and SEEDS=1 repeats it.
 func TestIncidentsInAnyOrder(t *testing.T) {
 	t.Parallel()
-	first, err := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "0"), 10, 64)
-	mounttest.Must(t, err)
-	count, err := strconv.ParseUint(cmp.Or(os.Getenv("SEEDS"), "40"), 10, 64)
-	mounttest.Must(t, err)
-
-	for seed := first; seed < first+count; seed++ {
+	for _, seed := range seedsOf(t, 40) {
 		t.Run(fmt.Sprint("seed-", seed), func(t *testing.T) {
 			t.Parallel()
 			play(t, func(s *site) { newPlot(s, seed).play() })
 		})
 	}
+}
+
+// seedsOf returns the seeds that SEED and SEEDS select, or the usual number of seeds from 0.
+func seedsOf(t *testing.T, usual int) (seeds []uint64) {
+	first, err := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "0"), 10, 64)
+	mounttest.Must(t, err)
+	count, err := strconv.Atoi(cmp.Or(os.Getenv("SEEDS"), strconv.Itoa(usual)))
+	mounttest.Must(t, err)
+
+	for n := range uint64(count) {
+		seeds = append(seeds, first+n)
+	}
+	return seeds
 }
 
 // A plot is one story of the search.

@@ -1,0 +1,209 @@
+//go:build sim
+
+package inbox_test
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// quietUser is the integration whose application can do without a proxy.
+const quietUser = 11
+
+// A busyPod is a firm whose 20 applications call through proxies, which leave each user one attempt when the pod rejects it.
+type busyPod struct{ *shift }
+
+// TestPodWithBusyProxies releases such a pod after outages, and after faults that only look like one.
+func TestPodWithBusyProxies(t *testing.T) {
+	t.Parallel()
+	for name, story := range map[string]struct {
+		workers          int
+		domain, oneQuiet bool
+		play             func(busyPod)
+
+		resets, locks, down int // at most, at most, and exactly
+	}{
+		"outage":                     {workers: 3, play: outageAndMail, resets: 1},
+		"outage with a domain":       {workers: 3, domain: true, play: outageAndMail, resets: 1},
+		"outage with a quiet user":   {workers: 3, oneQuiet: true, play: outageAndMail},
+		"release during the outage":  {workers: 2, play: releaseTooEarly, resets: 1},
+		"release by the agent":       {workers: 3, play: releaseByAgent, resets: 1},
+		"five were wrong before":     {workers: 3, oneQuiet: true, play: fiveWrongBefore, down: 5},
+		"an unrelated user recovers": {workers: 3, oneQuiet: true, play: unrelatedRecovery, down: 5},
+		"a reset during the outage":  {workers: 3, play: resetTooEarly, resets: 1, down: integrations},
+		"refresh":                    {workers: 3, play: refresh, down: integrations},
+		"refresh, and one set back":  {workers: 3, play: refreshWithOneSetBack, locks: 1, down: integrations - 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			play(t, func(s *site) {
+				p := newBusyPod(s, story.workers, story.domain, story.oneQuiet)
+				defer p.firm.tellIfFailed()
+
+				story.play(p)
+				p.pass(70 * time.Minute) // for the engine's retries
+
+				resets, down := p.tally()
+				if locks := len(p.firm.locks); resets > story.resets || locks > story.locks || down != story.down {
+					s.T.Errorf("got %d resets, %d locks and %d applications down, want at most %d, at most %d and %d",
+						resets, locks, down, story.resets, story.locks, story.down)
+				}
+			})
+		})
+	}
+}
+
+func newBusyPod(s *site, workers int, domain, oneQuiet bool) busyPod {
+	f := newFirm(s, rand.New(rand.NewPCG(1, 1)))
+	f.tick = 5 * time.Minute
+	s.keepLocks()
+
+	entry := fields{}
+	if domain {
+		s.Put("directories/domain", s.DomainFields(nil))
+		entry["directory"] = "domain"
+	}
+	s.add(1, integrations, 0, entry)
+	for n := 1; n <= integrations; n++ {
+		f.addApplication(nameOf(n), []string{userOf(n)}, workers, 20*time.Minute)
+	}
+	if oneQuiet { // it calls too rarely to fail during a story
+		f.application(nameOf(quietUser)).call = func() bool { return s.Read("status/" + nameOf(quietUser))["state"] == "ok" }
+	}
+
+	f.work(time.Hour)
+	return busyPod{newShift(f, habits{step: 3 * time.Minute})}
+}
+
+func (p busyPod) tally() (resets, down int) {
+	for _, app := range p.firm.apps {
+		if !p.noteOn(app.users[0]).countReset.IsZero() {
+			resets++
+		}
+		if !app.works {
+			down++
+		}
+	}
+	return resets, down
+}
+
+func (p busyPod) outage() {
+	p.hadOutage = true
+	p.firm.rejectEverybody(70 * time.Minute)
+}
+
+// attendAll follows mails until none is unread.
+func (p busyPod) attendAll() {
+	for m, found := p.unread(); found; m, found = p.unread() {
+		p.attend(m)
+		p.pass(p.firm.tick)
+	}
+}
+
+func (p busyPod) replacePasswords(first, last int) {
+	for n := first; n <= last; n++ {
+		p.firm.must(p.firm.pod.SetPassword(userOf(n), strangersPassword))
+	}
+}
+
+func (p busyPod) release() (warnings string) {
+	command, _ := mounttest.ParseCommand("vault write oracle-financials/release server_url=" + p.firm.Sim.URL())
+	return p.request(byCommand, command).warnings
+}
+
+func outageAndMail(p busyPod) {
+	p.outage()
+	p.pass(80 * time.Minute)
+	p.attendAll()
+}
+
+func releaseTooEarly(p busyPod) {
+	p.outage()
+	p.pass(40 * time.Minute)
+	p.release()
+	p.pass(70 * time.Minute)
+	p.attendAll()
+}
+
+// resetTooEarly spends four logins of one user, who then needs count_reset. For the pod, that would spend every other's last attempt.
+func resetTooEarly(p busyPod) {
+	p.firm.rejectEverybody(day)
+	p.pass(80 * time.Minute)
+	for range 3 {
+		p.firm.Put("reconcile/"+nameOf(1), fields{"action": "release", "count_reset": p.noteOn(userOf(1)).countReset.IsZero()})
+		p.noteOn(userOf(1)).countReset = time.Now()
+		p.pass(70 * time.Minute)
+	}
+
+	if warnings := p.release(); !strings.Contains(warnings, "for app-01: ") || strings.Contains(warnings, "command with count_reset=true") {
+		p.firm.T.Errorf("got the warnings %q, want one for app-01, and no count_reset for the whole pod", warnings)
+	}
+}
+
+// releaseByAgent runs the agent's command, which sends one request for each integration, before and after one reset.
+func releaseByAgent(p busyPod) {
+	f := p.firm
+	run := func(dryRun bool) (exitCode int) {
+		var report fleet.Report
+		f.readReport()
+		for _, status := range f.snapshot().All() {
+			report.Results = append(report.Results, fleet.Release(f.engine, false)(f.T.Context(), status, dryRun))
+		}
+		return report.ExitCode()
+	}
+	p.outage()
+	p.pass(80 * time.Minute)
+
+	if dry, whole := run(true), run(false); dry == 0 || whole == 0 {
+		f.T.Errorf("before a reset, got the exit codes %d and %d, want a failure of the dry run and of the release", dry, whole)
+	}
+
+	p.noteOn(userOf(1)).password = mounttest.Password
+	p.resetCount(userOf(1))
+	f.Put("reconcile/"+nameOf(1), fields{"action": "release", "count_reset": true})
+	if dry, whole := run(true), run(false); dry != 0 || whole != 0 {
+		f.T.Errorf("after a reset, got the exit codes %d and %d, want 0 for both", dry, whole)
+	}
+}
+
+func fiveWrongBefore(p busyPod) {
+	p.replacePasswords(1, 5)
+	p.pass(3 * time.Hour)
+	p.outage()
+	p.pass(80 * time.Minute)
+	p.release()
+}
+
+func unrelatedRecovery(p busyPod) {
+	f := p.firm
+	f.must(f.pod.Inject(oraclesim.Fault{Kind: refusesLogins.Kind, Status: refusesLogins.Status, User: userOf(quietUser)}))
+	p.pass(3 * time.Hour)
+	p.replacePasswords(1, 5)
+	p.pass(40 * time.Minute)
+
+	f.pod.ClearFaults()
+	p.release()
+}
+
+func refresh(p busyPod) {
+	p.replacePasswords(1, integrations)
+	p.pass(80 * time.Minute)
+	p.release()
+}
+
+func refreshWithOneSetBack(p busyPod) {
+	f := p.firm
+	refresh(p)
+
+	f.must(f.pod.SetPassword(userOf(1), mounttest.Password))
+	f.logIn(byPerson, userOf(1), mounttest.Password)
+	f.Put("reconcile/"+nameOf(1), fields{"action": "release", "count_reset": true})
+	p.release()
+	p.release()
+}
