@@ -29,6 +29,7 @@ const (
 	rotateAction
 	retireAction
 	readDirectoryAction
+	enableSignerAction // its step names the administrator
 )
 
 // run returns an action that no decision has to tell from others.

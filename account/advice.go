@@ -115,7 +115,7 @@ func (d diagnosis) note(notes ...string) diagnosis {
 
 // withRole returns d with a step that names the administrator, if an operator may not run the action.
 func (d diagnosis) withRole(mount shell.Mount) diagnosis {
-	if mount.NeedsAdministrator(d.action.command) && d.step != "" && !strings.Contains(d.step, "administrator") {
+	if mount.NeedsAdministrator(d.action.command) && d.step != "" && d.action.kind != enableSignerAction {
 		d.step += " The command needs a Vault administrator."
 	}
 	return d

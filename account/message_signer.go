@@ -67,8 +67,9 @@ func (s signerInput) effect() string {
 }
 
 func (s signerInput) disabled() diagnosis {
+	enable := action{kind: enableSignerAction, command: s.mount.Patch("signers/"+s.name, "disabled=false")}
 	return because(fmt.Sprintf("The signer %s is disabled.", s.name)).affecting(tokensEnd).
-		do("When that is safe, an administrator can enable it again.", run(s.mount.Patch("signers/"+s.name, "disabled=false")))
+		do("When that is safe, an administrator can enable it again.", enable)
 }
 
 // untrusted returns the diagnosis for a signer that has no trusted key.

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -88,7 +89,8 @@ func (r *recoveries) testLastAttempt(
 	}
 
 	result, err := release(lockout.ByPerson)
-	if denied := result.Decision.Denial != lockout.Allowed; err != nil || (!denied && !result.Accepted()) {
+	mayHaveCounted := err != nil || result.Refused() || result.Findings.Login == oracle.LoginUnanswered
+	if mayHaveCounted {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		delete(r.byPod, user.Pod())

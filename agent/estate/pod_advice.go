@@ -57,8 +57,8 @@ func releaseCommand(s Symptom) string {
 	return shell.Mount(s.Mount).Write("release", "server_url="+shell.Pod(s.ServerURL))
 }
 
-// deadlineMessage returns the message for a pod that rejects several users near or after password_end_date. Its command releases the pod, or else
-// shows the first integration.
+// deadlineMessage returns the message for a pod that rejects several users near or after password_end_date. Its command releases the
+// pod, or else shows the first integration.
 func deadlineMessage(releases bool) string {
 	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + account.DeadlineAdvice
 	if releases {
