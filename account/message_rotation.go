@@ -145,12 +145,20 @@ func settleText(s Snapshot, now time.Time) string {
 	}
 }
 
+// lagWait is like unlockWait, if Oracle has rejected a rotation's new password. No retry follows a release that comes too early.
+func (s Snapshot) lagWait() string {
+	if s.Integration.Rotation.Refusals == 0 {
+		return ""
+	}
+	return s.unlockWait()
+}
+
 // tryText returns a sentence that says when the engine logs in next to finish a rotation.
 func tryText(s Snapshot, now time.Time) string {
 	at := s.ResumeAt(now)
 	switch {
 	case at.IsZero(), lockout.Allow(s.rotating().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial.NeedsPerson():
-		return "The engine does not log in by itself, so release the hold."
+		return Paragraph("The engine does not log in by itself, so release the hold.", s.lagWait())
 	case at.After(now):
 		return "The engine logs in at " + clock.Stamp(at) + ", or at once if you release the hold."
 	}

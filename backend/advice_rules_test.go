@@ -130,6 +130,10 @@ var adviceRules = map[string]func(advised) bool{
 	"an unexplained rejection does not wait for the repair of the directory": func(a advised) bool {
 		return a.Reason != account.ReasonRefused || !strings.Contains(a.Action, "/directories/") || a.Integration.Rotation.Open()
 	},
+	"the release of a rejected rotation waits after an unlock, if no retry follows it": func(a advised) bool {
+		waitsForPerson := a.Reason == account.ReasonUnverified && strings.Contains(a.Message, "does not log in by itself")
+		return !waitsForPerson || !a.has("new password refused") || strings.Contains(a.Message, "After an unlock")
+	},
 	"no status confirms a reset of the count for a whole pod": func(a advised) bool {
 		return !strings.Contains(a.all(), "server_url=pod.example count_reset")
 	},

@@ -302,8 +302,8 @@ func (s *shift) workInFusion(t task, needsPassword bool) {
 	}
 
 	s.pass(s.step)
-	if unlocked := !s.noteOn(t.user).unlocked.Before(began); unlocked && (t.says("first wait 1h") || t.says("wait 1h after")) {
-		s.pass(time.Hour)
+	if t.says("first wait 1h") || t.says("wait 1h after") {
+		s.pass(time.Until(s.noteOn(t.user).unlocked.Add(61 * time.Minute)))
 	}
 	if t.says("wait until 20") {
 		s.waitAsTold(t.text)
