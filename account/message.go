@@ -125,7 +125,11 @@ func (t messageInput) inARow(d diagnosis) diagnosis {
 	case t.passwordEnded():
 		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).caution(inARowCause)
 	case t.record.Login == LoginRefused && (!t.managed() || t.guidesAfterRelease()) && !t.verdict.byToken && !t.tokenAwaitsTest():
-		return t.insteadOfRelease(t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset))).caution(inARowCause)
+		d = t.insteadOfRelease(t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset))).caution(inARowCause)
+		if t.managed() { // nobody may know the stored password, although it is right
+			d = d.note(orRun("If the stored password is right, "+resetCount+"; to confirm that", t.target().releaseFromZero()))
+		}
+		return d
 	}
 	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).caution(inARowCause)
 	adopt := t.target().reconcile(adoptAction, "action=adopt", "password=@FILE", countReset)
