@@ -26,7 +26,7 @@ type messageInput struct {
 func inputFor(s Snapshot, v Verdict, now time.Time) messageInput {
 	s = s.asOf(now)
 	t := messageInput{Snapshot: s, record: s.Current(), verdict: v, now: now, unused: s.PasswordUnused(now)}
-	if v.byToken {
+	if v.byToken() {
 		t.record = s.TokenRecord()
 	}
 	return t
@@ -124,7 +124,7 @@ func (t messageInput) inARow(d diagnosis) diagnosis {
 	switch {
 	case t.passwordEnded():
 		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).caution(inARowCause)
-	case t.record.Login == LoginRefused && (!t.managed() || t.guidesAfterRelease()) && !t.verdict.byToken && !t.tokenAwaitsTest():
+	case t.record.Login == LoginRefused && (!t.managed() || t.guidesAfterRelease()) && !t.verdict.byToken() && !t.tokenAwaitsTest():
 		d = t.insteadOfRelease(t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset))).caution(inARowCause)
 		if t.managed() { // nobody may know the stored password, although it is right
 			d = d.note(orRun("If the stored password is right, "+resetCount+"; to confirm that", t.target().releaseFromZero()))
@@ -155,7 +155,7 @@ const scheduledStep = "The next scheduled check verifies it, or you can check it
 
 // neverChecked returns the diagnosis for a password or token that has not been verified.
 func (t messageInput) neverChecked() diagnosis {
-	if t.verdict.byToken {
+	if t.verdict.byToken() {
 		return t.tokenNeverChecked()
 	}
 	if expiredByAge := t.verdict.Raised; expiredByAge { // see expiredUnchecked

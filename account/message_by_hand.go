@@ -147,7 +147,7 @@ func (t messageInput) storeCommand() action {
 func (t messageInput) howPasswordEnded() string {
 	status, _ := t.Ledger.Evidence()
 	switch {
-	case t.verdict.byToken || t.Integration.NoPassword || t.Barred():
+	case t.verdict.byToken() || t.Integration.NoPassword || t.Barred():
 		return ""
 	case status.MustChange == oracle.Yes:
 		return "the password must be changed"
@@ -177,7 +177,7 @@ func (t messageInput) withEndedPasswordRepair(d diagnosis) diagnosis {
 
 // withoutFutileLogin returns d, with another repair if Oracle is expected to refuse the login that its action sends.
 func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
-	if t.verdict.byToken || t.Barred() {
+	if t.verdict.byToken() || t.Barred() {
 		return d
 	}
 

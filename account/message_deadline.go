@@ -26,7 +26,7 @@ func (t messageInput) withDeadline(d diagnosis) diagnosis {
 
 	aboutRejection := t.verdict.State == StateRejected || t.verdict.State == StateExpired ||
 		t.verdict.Reason == ReasonUnverified || t.verdict.Reason == ReasonUnresolved
-	if !aboutRejection || t.verdict.byToken || !t.suspectsEnd(t.now) {
+	if !aboutRejection || t.verdict.byToken() || !t.suspectsEnd(t.now) {
 		return d
 	}
 
@@ -112,7 +112,7 @@ func (s Snapshot) newPasswordRefused() bool {
 // tokenNote returns moveNote if tokens work and Oracle refused even a new password, whatever the apparent cause.
 func (t messageInput) tokenNote() string {
 	v := t.verdict
-	otherPasswordProblem := v.critical() && !v.byToken && v.Reason != ReasonPasswordsEnded
+	otherPasswordProblem := v.critical() && !v.byToken() && v.Reason != ReasonPasswordsEnded
 	if !otherPasswordProblem || !t.newPasswordRefused() || t.TokenRecord().Login != LoginAccepted {
 		return ""
 	}

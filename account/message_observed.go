@@ -27,7 +27,7 @@ func (t messageInput) locked() diagnosis {
 	case end.IsZero(), status.Rules == oracle.Rules{}: // without the rules, the end is only assumed
 	case t.now.Before(end):
 		ending = "By the domain's rules, the lock ends on " + clock.Stamp(end) + "."
-	case !t.verdict.byToken:
+	case !t.verdict.byToken():
 		ending = "By the domain's rules, the lock ended on " + clock.Stamp(end) + ", but Oracle rejected a later login."
 	}
 	return t.reopened(lock, "correct the application with a wrong password, unlock the user").note(ending)
@@ -45,7 +45,7 @@ func (t messageInput) reopened(problem, steps string) diagnosis {
 	}
 
 	d := because(problem + ".")
-	if t.verdict.byToken {
+	if t.verdict.byToken() {
 		return d.do(sentence(steps+", and run a check"), t.checkCommand())
 	}
 

@@ -74,7 +74,7 @@ func (t messageInput) quote() string {
 		return Quote(t.rotating().Ledger.Explanation(func(c lockout.Charge) bool { return !c.Token && !c.Time.Before(begun) }))
 	case t.record.Login != LoginRefused:
 		return ""
-	case t.verdict.byToken:
+	case t.verdict.byToken():
 		return Quote(t.record.TokenExplanation)
 	}
 	return Quote(t.Explanation())

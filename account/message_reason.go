@@ -51,7 +51,7 @@ func (t messageInput) effect() string {
 		return stillWork
 	case v.State == StateUnreachable:
 		return "Applications probably cannot reach Oracle."
-	case v.byToken:
+	case v.byToken():
 		return "Applications that read tokens cannot log in."
 	case t.Token != nil && v.Reason != ReasonLocked && v.Reason != ReasonInactive:
 		return "Applications that read the password cannot log in."

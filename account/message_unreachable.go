@@ -23,7 +23,7 @@ func (t messageInput) noAnswer() diagnosis {
 
 	// Checks of a token resume without a release, which would send the password.
 	denial := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now).Denial
-	if !t.verdict.byToken && (denial == lockout.DenyWaits || denial == lockout.DenyUnanswered) {
+	if !t.verdict.byToken() && (denial == lockout.DenyWaits || denial == lockout.DenyUnanswered) {
 		return d.do(d.step+" When it responds, release the hold, because the engine does not log in by itself.", t.target().release())
 	}
 	return d

@@ -24,8 +24,8 @@ type Verdict struct {
 	Expiry time.Time // zero if there is none or it is unknown
 	// Raised is set if the severity is critical instead of the reason's usual one, because applications read a password that does not
 	// work or has expired.
-	Raised  bool
-	byToken bool // the verdict is about token access
+	Raised bool
+	kind   LoginKind // the login that the verdict is about
 	// ChangesAt is when the passage of time may next change the verdict, as when a password expires; zero if never.
 	ChangesAt time.Time
 }
@@ -112,7 +112,7 @@ func (a assessment) warningsWith(first Verdict, r Record, rules []rule) []Verdic
 	all := []Verdict{first}
 	for _, applies := range rules {
 		if v, found := applies(a.Snapshot, r, a.now); found && v.Reason != first.Reason {
-			v.byToken = first.byToken
+			v.kind = first.kind
 			all = append(all, v.classified())
 		}
 	}
@@ -304,7 +304,7 @@ func TokenVerdict(s Snapshot, now time.Time) Verdict {
 
 // judgeToken is like TokenVerdict, but leaves out the advice.
 func judgeToken(s Snapshot, now time.Time) Verdict {
-	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, byToken: true}
+	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, kind: LoginBySigner}
 	if s.Token != nil {
 		v.Reason = tokenReason(s, now)
 		v.Expiry = s.Token.Signer.CertificateEnds()
@@ -328,6 +328,9 @@ func (v Verdict) classified() Verdict {
 	}
 	return v
 }
+
+// byToken reports whether the verdict is about access by tokens.
+func (v Verdict) byToken() bool { return v.kind.sendsToken() }
 
 func (v Verdict) critical() bool { return v.Severity == SeverityCritical }
 func (v Verdict) warning() bool  { return v.Severity == SeverityWarning }
