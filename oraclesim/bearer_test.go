@@ -36,6 +36,7 @@ func TestBearerTokenValidity(t *testing.T) {
 		"password to change": {change: func(p pod) error { return p.SetMustChange(user, true) }, want: oraclesim.BearerAccepted, whose: user},
 		"another password":   {change: func(p pod) error { return p.SetPassword(user, "x") }, want: oraclesim.BearerAccepted, whose: user},
 		"passwords ended":    {switches: switches{PasswordLoginsEnded: true}, want: oraclesim.BearerAccepted, whose: user},
+		"grant ended":        {switches: switches{ClientCredentialsEnded: true}, want: oraclesim.BearerAccepted, whose: user},
 		"federated":          {change: func(p pod) error { return p.SetFederated(user, true) }, want: oraclesim.BearerAccepted, whose: user},
 		"no application":     {change: func(p pod) error { return p.Domain.RemoveApplication(app) }, want: oraclesim.BearerAccepted, whose: user},
 		"inactive":           {change: func(p pod) error { return p.Domain.SetApplicationActive(app, false) }, want: oraclesim.BearerAccepted, whose: user},
@@ -90,16 +91,16 @@ func TestBearerTokenValidity(t *testing.T) {
 		"a client's": {token: func(t *testing.T, sim *oraclesim.Server) string {
 			t.Helper()
 			return ownToken(t, sim, scope)
-		}, want: oraclesim.BearerClientCredentials, whose: client},
+		}, want: oraclesim.BearerUnknownUser, whose: client},
 		"a client's, switch": {token: func(t *testing.T, sim *oraclesim.Server) string {
 			t.Helper()
 			return ownToken(t, sim, scope)
-		}, switches: switches{ClientCredentialsForFusion: true}, want: oraclesim.BearerUnknownUser, whose: client},
-		"a client's, switch and user": {token: func(t *testing.T, sim *oraclesim.Server) string {
+		}, switches: switches{ClientCredentialsEnded: true}, want: oraclesim.BearerClientCredentials, whose: client},
+		"a client's, with its user": {token: func(t *testing.T, sim *oraclesim.Server) string {
 			t.Helper()
 			must(t, sim.Pod().AddUser(oraclesim.User{Name: client, Password: password}))
 			return ownToken(t, sim, scope)
-		}, switches: switches{ClientCredentialsForFusion: true}, want: oraclesim.BearerAccepted, whose: client},
+		}, want: oraclesim.BearerAccepted, whose: client},
 	}
 
 	reached := map[oraclesim.BearerReason]bool{}

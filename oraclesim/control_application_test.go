@@ -27,6 +27,7 @@ func TestControlOfTokensRefusesBadInput(t *testing.T) {
 		"assigning to an unknown application": {
 			"POST /applications/x/certificates", `{"alias": "x"}`, 404, `application "x": the domain has no such application`,
 		},
+		"empty secret":        {"POST /applications/signer-app/secret", "{}", 400, `application "signer-app" needs a secret`},
 		"no such certificate": {"DELETE /certificates/x", "", 404, `certificate "x": there is no such certificate`},
 		"not the application's": {
 			"DELETE /applications/signer-app/certificates/x", "", 404,

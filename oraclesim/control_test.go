@@ -120,7 +120,7 @@ func TestControlOfSwitches(t *testing.T) {
 		`"domain_policy_unreadable":true,"token_lifetime":"5m0s","empty_list_omitted":true,"comma_is_character":true,` +
 		`"firewall":"text","policy_without_expiry":true,"repeated_in_a_row":true,"unique_is_different":true,` +
 		`"password_logins_ended":true,"bearer_refusals_count":true,"locked_user_token_refused":true,` +
-		`"client_credentials_for_fusion":true,"domain_audience":"generic","domain_locked_user_gets_token":true,` +
+		`"client_credentials_ended":true,"domain_audience":"generic","domain_locked_user_gets_token":true,` +
 		`"domain_token_life":"10m0s","domain_error_form":"bare","partner_certificate_enough":true,` +
 		`"domain_tokens_per_minute":9,"partner_certificate_limit":20,"console_replaces_certificate":true,` +
 		`"domain_refuses_or":true,"domain_ignores_filter_with_or":true,` +
@@ -144,7 +144,7 @@ func TestControlOfSwitches(t *testing.T) {
 		DomainTokensPerMinute: 9, PartnerCertificateLimit: 20, ConsoleReplacesCertificate: true,
 		DomainNotLoginStore: true, DomainPolicyUnreadable: true, TokenLifetime: 5 * time.Minute,
 		EmptyListOmitted: true, CommaIsCharacter: true, RepeatedInARow: true, UniqueIsDifferent: true,
-		PasswordLoginsEnded: true, BearerRefusalsCount: true, LockedUserTokenRefused: true, ClientCredentialsForFusion: true,
+		PasswordLoginsEnded: true, BearerRefusalsCount: true, LockedUserTokenRefused: true, ClientCredentialsEnded: true,
 		DomainAudience: oraclesim.AudienceGeneric, DomainLockedUserGetsToken: true, DomainTokenLife: 10 * time.Minute,
 		DomainErrorForm: oraclesim.ErrorFormBare, PartnerCertificateEnough: true, Firewall: oraclesim.FirewallText, PolicyWithoutExpiry: true,
 		DomainRefusesOr: true, DomainIgnoresFilterWithOr: true,

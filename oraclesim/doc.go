@@ -95,6 +95,14 @@
 // must be registered with both Domain.ImportCertificate and Domain.AssignCertificate. Each assertion is accepted only once. Domain.UserTokens
 // lists the tokens.
 //
+// An application with a secret also gets a token for itself (RFC 6749, 4.4):
+//
+//	POST   /oauth2/v1/token   grant_type=client_credentials, scope=FusionScope
+//
+// The token acts as the user whose name equals the client ID. If there is no such user, or Switches.ClientCredentialsEnded is set, the
+// domain still issues the token and the pod answers 401. A wrong secret or a deactivated application gets invalid_client, and a wrong
+// or removed scope invalid_scope. No change of an application affects the tokens that it has.
+//
 // # The control port
 //
 // The control port serves JSON over plain HTTP on the loopback interface, without authentication. GET / lists the paths. A request
@@ -132,6 +140,8 @@
 //	POST   /applications             {"id": "…", "secret": "…", "inactive": false}; all but the id may be left out
 //	DELETE /applications/{id}
 //	POST   /applications/{id}/active {"on": true}
+//	POST   /applications/{id}/scope  {"on": false}
+//	POST   /applications/{id}/secret {"secret": "…"}
 //	POST   /applications/{id}/certificates           {"alias": "…", "certificate": "…"}, as PEM or the Base64 of its DER
 //	DELETE /applications/{id}/certificates/{alias}
 //	GET    /certificates             every CertificateState

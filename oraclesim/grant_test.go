@@ -65,11 +65,11 @@ func TestGrants(t *testing.T) {
 		},
 		"inactive": {
 			change: func(p pod) error { return p.Domain.SetApplicationActive(app, false) },
-			status: 401, code: "invalid_client", description: "The application is not active.",
+			status: 401, code: "invalid_client", description: "OAuth Client app is inactive",
 		},
 		"inactive, by secret": {
 			change: func(p pod) error { return p.Domain.SetApplicationActive(app, false) },
-			id:     app, secret: appSecret, form: withSecret, status: 401, code: "invalid_client", description: "The application is not active.",
+			id:     app, secret: appSecret, form: withSecret, status: 401, code: "invalid_client", description: "OAuth Client app is inactive",
 		},
 		"removed": {
 			change: func(p pod) error { return p.Domain.RemoveApplication(app) },

@@ -54,6 +54,8 @@ func TestApplicationCommands(t *testing.T) {
 			want: "app  active    secret  no certificate\nb    inactive  secret  no certificate\n",
 		},
 		{line: "application active b on", want: "app  active  secret  no certificate\nb    active  secret  no certificate\n"},
+		{line: "application scope b off", want: "app  active  secret  no certificate\nb    active  secret  no certificate  no scope\n"},
+		{line: "application scope b on", want: "app  active  secret  no certificate\nb    active  secret  no certificate\n"},
 		{stdin: asPEM, line: "certificate import one", want: "one  " + ends + "  trusted  no application  [0-9a-f]{64}\n"},
 		{line: "application assign app one --certificate-file " + file, want: "one  " + ends + "  trusted  app  [0-9a-f]{64}\n"},
 		{stdin: string(der), line: "application assign b one", want: "one  " + ends + "  trusted  app,b  [0-9a-f]{64}\n"},
@@ -64,7 +66,7 @@ func TestApplicationCommands(t *testing.T) {
 		{line: "user-token list", want: `[A-Z2-7]{26}  app  app  ` + instant + "  " + instant + "\n"},
 		{line: "user-token revoke", want: "1 revoked\n"},
 		{line: "user-token list", want: ""},
-		{line: "bearer-requests APP", want: instant + `  refused  client_credentials  GET  /fscmRestApi/resources/latest/ledgersLOV  [A-Z2-7]{26}\n`},
+		{line: "bearer-requests APP", want: instant + `  refused  unknown_user  GET  /fscmRestApi/resources/latest/ledgersLOV  [A-Z2-7]{26}\n`},
 		{line: "bearer-requests INT_GL", want: ""},
 	} {
 		got := runProgram(t, step.stdin, append(strings.Fields(step.line), "--control", s.control)...)
@@ -84,5 +86,57 @@ func TestApplicationCommands(t *testing.T) {
 		if got.code != exitFailed || got.err != fmt.Sprintf("%s: %s\n", program, want) {
 			t.Errorf("%s: got %+v, want %q", line, got, want)
 		}
+	}
+}
+
+// The commands for client credentials run in sequence on one pod. After each, the test requests a token and uses it.
+func TestClientCredentialsCommands(t *testing.T) {
+	t.Parallel()
+	s := serve(t, "--domain", "127.0.0.1:0")
+	const scope = "urn:opc:resource:faaas:fa:SYSTEMurn:opc:resource:consumer::all"
+
+	shown := runProgram(t, "", "domain", "show", "--control", s.control)
+	if want := "DOMAIN=" + s.domain + "\nSCOPE=" + scope + "\n"; shown.out != want {
+		t.Errorf("domain show: got %+v, want %q", shown, want)
+	}
+
+	for _, step := range []struct {
+		stdin, line string
+		domain, pod int // the expected statuses; pod is 0 if there is no token
+	}{
+		{"first", "application add app --secret-file -", 200, 401},
+		{"x", "user add app", 200, 200},
+		{"second", "application secret app", 401, 0},
+		{"first", "application secret app", 200, 200},
+		{"", "application scope app off", 400, 0},
+		{"", "application scope app on", 200, 200},
+		{"", "switch set client_credentials_ended=true", 200, 401},
+		{"", "switch set client_credentials_ended=false", 200, 200},
+		{"", "user remove app", 200, 401},
+	} {
+		if got := runProgram(t, step.stdin, append(strings.Fields(step.line), "--control", s.control)...); got.code != exitOK {
+			t.Fatalf("%s: got %+v, want success", step.line, got)
+		}
+
+		status, token := s.ask(t, "first", scope)
+		if status != step.domain {
+			t.Fatalf("%s: the domain answered %d, want %d", step.line, status, step.domain)
+		}
+		if token == "" {
+			continue
+		}
+
+		status, err := s.get(t, func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) })
+		if err != nil || status != step.pod {
+			t.Errorf("%s: the pod answered %d (%v), want %d", step.line, status, err, step.pod)
+		}
+	}
+}
+
+func TestDomainShowNeedsDomain(t *testing.T) {
+	t.Parallel()
+	got := runProgram(t, "", "domain", "show", "--control", serve(t).control)
+	if want := program + ": the pod has no identity domain\n"; got.code != exitFailed || got.err != want {
+		t.Errorf("got %+v, want exit code 1 and %q", got, want)
 	}
 }

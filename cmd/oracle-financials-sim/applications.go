@@ -17,9 +17,9 @@ func applicationCommands() []command {
 		{
 			name:    "application add",
 			args:    "ID",
-			summary: "create an application that can request tokens for users with signed assertions",
-			details: "Without a secret, the application authenticates with assertions only. It needs a certificate in two places: see\n" +
-				"\"application assign\" and \"certificate import\".",
+			summary: "create an application that can request tokens for the pod",
+			details: "With a secret, it gets tokens by client credentials. They act as the user whose name is ID: see \"user add\".\n" +
+				"To sign assertions, it needs a certificate in two places: see \"application assign\" and \"certificate import\".",
 			example: "application add signer-app",
 			define:  defineApplication,
 		},
@@ -28,13 +28,22 @@ func applicationCommands() []command {
 			args:    "ID on|off",
 			summary: "activate or deactivate an application; its tokens stay valid",
 			example: "application active signer-app off",
-			run: func(ctx context.Context, s streams, c *client, args []string) error {
-				on, err := parseOn(args[1])
-				if err != nil {
-					return err
-				}
-				return c.applications(ctx, s, http.MethodPost, applicationPath(args[0], "/active"), map[string]bool{"on": on})
-			},
+			run:     setApplicationFlag("/active"),
+		},
+		{
+			name:    "application scope",
+			args:    "ID on|off",
+			summary: "give the pod's scope to an application, or remove it; its tokens stay valid",
+			example: "application scope 4f5a6b off",
+			run:     setApplicationFlag("/scope"),
+		},
+		{
+			name:    "application secret",
+			args:    "ID",
+			summary: "replace an application's secret, as regenerating it does; its tokens stay valid",
+			details: "The new secret is the first line of the file or of standard input.",
+			example: "application secret 4f5a6b --secret-file new.txt",
+			define:  defineApplicationSecret,
 		},
 		{
 			name:    "application list",
@@ -124,6 +133,28 @@ func defineApplication(flags *pflag.FlagSet) action {
 	}
 }
 
+func defineApplicationSecret(flags *pflag.FlagSet) action {
+	file := flags.String("secret-file", "-", "`PATH` of the secret, - for standard input")
+	return func(ctx context.Context, s streams, c *client, args []string) error {
+		secret, err := readSecret("application secret", *file, s.in)
+		if err != nil {
+			return err
+		}
+		return c.applications(ctx, s, http.MethodPost, applicationPath(args[0], "/secret"), map[string]string{"secret": secret})
+	}
+}
+
+// setApplicationFlag returns an action that sends its argument, on or off, to the given path below an application.
+func setApplicationFlag(path string) action {
+	return func(ctx context.Context, s streams, c *client, args []string) error {
+		on, err := parseOn(args[1])
+		if err != nil {
+			return err
+		}
+		return c.applications(ctx, s, http.MethodPost, applicationPath(args[0], path), map[string]bool{"on": on})
+	}
+}
+
 // importCertificate defines a command that uploads a certificate. The target function derives the path and alias from the arguments.
 func importCertificate(target func(args []string) (path, alias string)) func(*pflag.FlagSet) action {
 	return func(flags *pflag.FlagSet) action {
@@ -166,7 +197,11 @@ func (c *client) applications(ctx context.Context, s streams, method, path strin
 		if a.HasSecret {
 			secret = "secret"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", a.ID, active, secret, joinOr(a.Certificates, "no certificate"))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s", a.ID, active, secret, joinOr(a.Certificates, "no certificate"))
+		if a.ScopeRemoved {
+			fmt.Fprint(table, "\tno scope")
+		}
+		fmt.Fprintln(table)
 	}
 
 	return table.Flush()

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -49,6 +50,13 @@ func domainCommands() []command {
 			},
 		},
 		{
+			name:    "domain show",
+			summary: "show the identity domain's address and the pod's scope",
+			details: "The two lines set the variables DOMAIN and SCOPE if a shell evaluates them.",
+			example: "domain show",
+			run:     showDomain,
+		},
+		{
 			name:    "domain down",
 			summary: "make the identity domain refuse connections",
 			example: "domain down",
@@ -61,6 +69,22 @@ func domainCommands() []command {
 			run:     setDown("/domain/up"),
 		},
 	}
+}
+
+func showDomain(ctx context.Context, s streams, c *client, _ []string) error {
+	var answer struct {
+		URL   string `json:"domain_url"`
+		Scope string `json:"fusion_scope"`
+	}
+	if err := c.call(ctx, http.MethodGet, "/pod", nil, &answer); err != nil {
+		return err
+	}
+	if answer.URL == "" {
+		return errors.New("the pod has no identity domain")
+	}
+
+	fmt.Fprintf(s.out, "DOMAIN=%s\nSCOPE=%s\n", answer.URL, answer.Scope)
+	return nil
 }
 
 func defineClient(flags *pflag.FlagSet) action {

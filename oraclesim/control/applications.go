@@ -32,7 +32,9 @@ func (c *control) trustRoutes() []route {
 		{"GET /applications", "", c.listApplications},
 		{"POST /applications", "id [secret inactive]", c.addApplication},
 		{"DELETE /applications/{id}", "", c.removeApplication},
-		{"POST /applications/{id}/active", "on", c.setApplicationActive},
+		{"POST /applications/{id}/active", "on", c.applicationFlag(c.pod.Domain.SetApplicationActive)},
+		{"POST /applications/{id}/scope", "on", c.applicationFlag(c.pod.Domain.SetApplicationScope)},
+		{"POST /applications/{id}/secret", "secret", c.setApplicationSecret},
 		{"POST /applications/{id}/certificates", "alias certificate", c.assignCertificate},
 		{"DELETE /applications/{id}/certificates/{alias}", "", c.unassignCertificate},
 		{"GET /certificates", "", c.listCertificates},
@@ -66,12 +68,28 @@ func (c *control) removeApplication(r *http.Request) (any, error) {
 	return c.listApplications(r)
 }
 
-func (c *control) setApplicationActive(r *http.Request) (any, error) {
-	on, err := decodeOn(r)
-	if err != nil {
+// applicationFlag returns a handler that changes a boolean setting of an application to the "on" field of the request body.
+func (c *control) applicationFlag(set func(id string, on bool) error) func(*http.Request) (any, error) {
+	return func(r *http.Request) (any, error) {
+		on, err := decodeOn(r)
+		if err != nil {
+			return nil, err
+		}
+		if err := set(r.PathValue("id"), on); err != nil {
+			return nil, err
+		}
+		return c.listApplications(r)
+	}
+}
+
+func (c *control) setApplicationSecret(r *http.Request) (any, error) {
+	var body struct {
+		Secret string `json:"secret"`
+	}
+	if err := decode(r, &body); err != nil {
 		return nil, err
 	}
-	if err := c.pod.Domain.SetApplicationActive(r.PathValue("id"), on); err != nil {
+	if err := c.pod.Domain.SetApplicationSecret(r.PathValue("id"), body.Secret); err != nil {
 		return nil, err
 	}
 	return c.listApplications(r)

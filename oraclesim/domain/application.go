@@ -10,8 +10,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oraclesim/users"
 )
 
-// An Application is a confidential OAuth application that exchanges signed assertions for users' access tokens. If a [Client] has the
-// same ID, both describe the same application, which can then also administer the domain.
+// An Application is a confidential OAuth application with the pod's scope. It gets access tokens for users by signed assertions, and
+// for itself by the client_credentials grant. If a [Client] has the same ID, both describe the same application, which can then also
+// administer the domain.
 type Application struct {
 	// ID is the client ID. It must not be empty or contain a colon (RFC 7617).
 	ID string
@@ -26,14 +27,17 @@ type ApplicationState struct {
 	ID        string `json:"id"`
 	Active    bool   `json:"active"`
 	HasSecret bool   `json:"has_secret"`
+	// ScopeRemoved reports whether the application lacks the pod's scope.
+	ScopeRemoved bool `json:"scope_removed"`
 	// Certificates lists the aliases of the assigned certificates, oldest assignment first.
 	Certificates []string `json:"certificates"`
 }
 
 type application struct {
-	secret  users.Digest // zero if there is no secret
-	active  bool
-	aliases []string // aliases in Domain.clientCertificates
+	secret       users.Digest // zero if there is no secret
+	active       bool
+	scopeRemoved bool
+	aliases      []string // aliases in Domain.clientCertificates
 }
 
 // ErrUnknownApplication is returned, wrapped, if an application does not exist.
@@ -80,6 +84,37 @@ func (d *Domain) SetApplicationActive(id string, on bool) error {
 	})
 }
 
+// SetApplicationSecret replaces an application's secret, as regenerating it does. The old secret stops working at once, also for a
+// [Client] with the same ID. Its tokens stay valid.
+func (d *Domain) SetApplicationSecret(id, secret string) error {
+	return d.changeApplication(id, func(a *application) error {
+		if secret == "" {
+			return fmt.Errorf("application %q needs a secret", id)
+		}
+
+		a.secret = users.DigestOf(secret)
+		if c, ok := d.clients[id]; ok {
+			c.secret = a.secret
+		}
+		return nil
+	})
+}
+
+// SetApplicationScope gives the pod's scope to an application, or removes it. Without the scope, neither grant issues tokens for the
+// pod. Its tokens stay valid.
+func (d *Domain) SetApplicationScope(id string, on bool) error {
+	return d.changeApplication(id, func(a *application) error {
+		a.scopeRemoved = !on
+		return nil
+	})
+}
+
+// scopeRemoved reports whether id names an application that lacks the pod's scope. The caller must hold d.mu.
+func (d *Domain) scopeRemoved(id string) bool {
+	a, ok := d.applications[id]
+	return ok && a.scopeRemoved
+}
+
 // Applications returns the applications, sorted by ID.
 func (d *Domain) Applications() []ApplicationState {
 	d.mu.Lock()
@@ -92,6 +127,7 @@ func (d *Domain) Applications() []ApplicationState {
 			ID:           id,
 			Active:       a.active,
 			HasSecret:    a.secret != users.Digest{},
+			ScopeRemoved: a.scopeRemoved,
 			Certificates: append([]string{}, a.aliases...),
 		})
 	}

@@ -68,6 +68,9 @@ type grantError struct{ code, description string }
 
 func (e grantError) Error() string { return e.description }
 
+// errScopeRemoved refuses an application that an administrator has deprived of the pod's scope.
+var errScopeRemoved = grantError{"invalid_scope", "The application does not have the scope."}
+
 // serveToken issues an access token for the client itself (RFC 6749, 4.4) or for the user in an assertion (RFC 7523).
 func (a *API) serveToken(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodPost {
@@ -142,17 +145,19 @@ func (d *Domain) authenticateClient(q tokenRequest) (string, error) {
 	}
 
 	if a, ok := d.applications[id]; ok && !a.active {
-		return fail("The application is not active.")
+		return fail("OAuth Client app is inactive")
 	}
 	return id, nil
 }
 
-// grantToClient issues a token for the client itself. Any client can get a token with the pod's scope, although by default the pod
-// refuses such tokens. The caller must hold d.mu.
+// grantToClient issues a token for the client itself. It does not look for the user who is named like the client, because only the
+// pod does. The caller must hold d.mu.
 func (d *Domain) grantToClient(id, scope string) (value string, life time.Duration, err error) {
 	c, administers := d.clients[id]
 	s := d.users.Switches()
 	switch {
+	case scope == fusionScope && d.scopeRemoved(id):
+		return "", 0, errScopeRemoved
 	case scope == fusionScope:
 		return d.issueUserToken(UserToken{User: id, Application: id}, subjectClient, s.TokenLife(s.TokenLifetime))
 	case scope != ownScopes:
@@ -177,6 +182,9 @@ func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time
 	seconds, _ := strconv.ParseInt(expiry, 10, 32) // 0 if malformed
 	if scope != fusionScope || (limited && seconds <= 0) {
 		return "", 0, grantError{"invalid_scope", "The scope must be " + fusionScope + "."}
+	}
+	if d.scopeRemoved(id) {
+		return "", 0, errScopeRemoved
 	}
 
 	claims, err := d.checkAssertion(q.assertion, q.domain)

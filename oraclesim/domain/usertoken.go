@@ -146,7 +146,7 @@ func (d *Domain) JudgeToken(value string) users.JudgedToken {
 		t.Reason = users.BearerExpired
 	case !valid:
 		t.Reason = users.BearerRevoked
-	case kind == subjectClient && !d.users.Switches().ClientCredentialsForFusion:
+	case kind == subjectClient && d.users.Switches().ClientCredentialsEnded:
 		t.Reason = users.BearerClientCredentials
 	}
 

@@ -165,9 +165,9 @@ type Switches struct {
 	// LockedUserTokenRefused refuses a user's tokens during a lock and during APILockLag. By default issued tokens keep working, as a
 	// JWT did in one test of a real pod.
 	LockedUserTokenRefused bool `json:"locked_user_token_refused"`
-	// ClientCredentialsForFusion lets a client_credentials token act as the user whose name equals the client ID. By default the
-	// domain issues such a token, but the pod refuses it.
-	ClientCredentialsForFusion bool `json:"client_credentials_for_fusion"`
+	// ClientCredentialsEnded makes the pod refuse tokens from the client_credentials grant with the usual 401, although the domain
+	// still issues them. By default such a token acts as the user whose name equals the client ID.
+	ClientCredentialsEnded bool `json:"client_credentials_ended"`
 	// DomainAudience is the audience that assertions must have: AudienceDomain or AudienceGeneric. By default both are accepted.
 	DomainAudience Audience `json:"domain_audience"`
 	// DomainLockedUserGetsToken issues tokens for locked users. By default the domain refuses their assertions.

@@ -19,7 +19,7 @@ const (
 	BearerWrongAudience BearerReason = "wrong_audience"
 	BearerExpired       BearerReason = "expired"
 	BearerRevoked       BearerReason = "revoked"
-	// BearerClientCredentials means that the token was issued for a client, not for a user.
+	// BearerClientCredentials means that the token was issued for a client, and Switches.ClientCredentialsEnded is set.
 	BearerClientCredentials BearerReason = "client_credentials"
 	BearerUnknownUser       BearerReason = "unknown_user"
 	BearerDisabled          BearerReason = "disabled"

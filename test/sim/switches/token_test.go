@@ -79,7 +79,7 @@ var tokenSwitches = map[string]switchCase{
 			m.CheckAndAssert("the lock has ended", map[string]any{"state": "ok"})
 		},
 	},
-	"ClientCredentialsForFusion": {on: oraclesim.Switches{ClientCredentialsForFusion: true}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
+	"ClientCredentialsEnded": {on: oraclesim.Switches{ClientCredentialsEnded: true}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
 		m.CheckAndAssert("by the user's own token", map[string]any{"state": "ok"})
 		for _, token := range p.Domain.UserTokens() {
