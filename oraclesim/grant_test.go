@@ -69,7 +69,8 @@ func TestGrants(t *testing.T) {
 		},
 		"inactive, by secret": {
 			change: func(p pod) error { return p.Domain.SetApplicationActive(app, false) },
-			id:     app, secret: appSecret, form: withSecret, status: 401, code: "invalid_client", description: "OAuth Client app is inactive",
+			id:     app, secret: appSecret, form: withSecret,
+			status: 401, code: "invalid_client", description: "OAuth Client app is inactive",
 		},
 		"removed": {
 			change: func(p pod) error { return p.Domain.RemoveApplication(app) },

@@ -32,6 +32,8 @@ const (
 	needsPasswords      need = "permission to set passwords (--set-passwords)"
 	needsLock           need = "permission to lock the user (--lock-and-unlock)"
 	needsLockAndToken   need = "permission to lock the user, and a token of the user"
+	needsApplication    need = "an application with a client secret (--client-id)"
+	needsWrongSecret    need = "--spend-one-refused-login with the client ID" //nolint:gosec // G101: no secret
 )
 
 func (s *session) has(n need) bool {
@@ -56,6 +58,10 @@ func (s *session) has(n need) bool {
 		return s.mayLock
 	case needsLockAndToken:
 		return s.mayLock && !s.signerToken.token.IsZero()
+	case needsApplication:
+		return s.application.username != ""
+	case needsWrongSecret:
+		return s.spendWrongSecret
 	case needsNothing:
 	}
 
@@ -112,8 +118,10 @@ func topics() []topic {
 		{"Through a Fusion directory", fusionChecks()},
 		{"Through an identity domain", domainChecks()},
 		{"With a signer's token", tokenChecks()},
+		{"With a client secret", clientChecks()},
 		{"With one refused token", refusedTokenChecks()},
 		{"With one refused login", refusalChecks()},
+		{"With one wrong client secret", refusedSecretChecks()},
 		{"With new passwords", specialChecks()},
 		{"With a lock", lockChecks()},
 		{"Seen along the way", passiveChecks()},

@@ -85,7 +85,7 @@ func askToken(ctx context.Context, s *session) finding {
 	client.isOAuthClient = true
 	answer, err := s.rightLogin(ctx, question{
 		base:   s.domain,
-		path:   "/oauth2/v1/token",
+		path:   tokenPath,
 		accept: acceptJSON,
 		by:     client,
 		form:   url.Values{"grant_type": {"client_credentials"}, "scope": {"urn:opc:idm:__myscopes__"}},

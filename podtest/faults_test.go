@@ -29,7 +29,7 @@ func TestNoPasswordAfterFailedLogin(t *testing.T) {
 		for _, way := range []struct {
 			domain   bool
 			requests int // more than a run sends to this server
-		}{{false, 50}, {true, 10}} {
+		}{{false, 50}, {true, 14}} {
 			fault.Domain = way.domain
 			for fault.Skip = 0; fault.Skip < way.requests; fault.Skip += test.step {
 				checkBudget(t, fault)

@@ -194,7 +194,8 @@ func TestPasswordsAndLockInOneRun(t *testing.T) {
 	p := startSetting(t, oraclesim.Switches{PasswordPolicy: oraclesim.PolicyVeryComplex}, true)
 	p.env["LOCK_AND_UNLOCK"] = user
 	got := p.run(t)
-	if left := strings.Join(got.marked("untested"), " "); got.err != nil || left != "own-scim refused-login domain-counts" {
+	want := "own-scim refused-login domain-counts refused-secret"
+	if left := strings.Join(got.marked("untested"), " "); got.err != nil || left != want {
 		t.Errorf("error %v, untested are %q", got.err, left)
 	}
 }

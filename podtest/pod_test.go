@@ -17,6 +17,8 @@ const (
 	admin    = "ROTATOR"
 	clientID = "podtest-app"
 	nobody   = "NOT_NEEDED" // the user of the expired token
+
+	application = "4f5a6b7c" // a client with Fusion's scope, and its user
 )
 
 // pod is a simulated pod with its directories, and the settings for it.
@@ -34,8 +36,10 @@ func start(t *testing.T, switches oraclesim.Switches) pod {
 			{Name: user, Password: password},
 			{Name: admin, Password: "admin-" + password, IdentityAdmin: true},
 			{Name: nobody, Password: "nobody-" + password},
+			{Name: application, Password: "unused-" + password},
 		},
-		Clients: []oraclesim.Client{{ID: clientID, Secret: "client-" + password}},
+		Clients:      []oraclesim.Client{{ID: clientID, Secret: "client-" + password}},
+		Applications: []oraclesim.Application{{ID: application, Secret: "application-" + password}},
 	})
 	must(t, err)
 	t.Cleanup(sim.Close)
@@ -47,6 +51,8 @@ func start(t *testing.T, switches oraclesim.Switches) pod {
 		"USERNAME": user, "PASSWORD": password, "SPEND_ONE_REFUSED_LOGIN": user,
 		"DIRECTORY_USERNAME": admin, "DIRECTORY_PASSWORD_FILE": write(t, "admin-"+password+"\n"),
 		"DIRECTORY_DOMAIN_URL": sim.DomainURL(), "DIRECTORY_CLIENT_ID": clientID, "DIRECTORY_CLIENT_SECRET": "client-" + password,
+		"CLIENT_ID": application, "CLIENT_SECRET_FILE": write(t, "application-"+password+"\n"),
+		"TOKEN_URL": sim.DomainURL(), "SCOPE": sim.Pod().Domain.FusionScope(),
 	}}
 }
 

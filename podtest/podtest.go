@@ -3,7 +3,8 @@
 //
 // By default a run only reads. It sends one request at a time, sends passwords only over TLS to the given addresses, and never retries.
 // After a refused or unanswered login it sends no further password, so a run causes at most one refused login. It causes one on purpose
-// only if --spend-one-refused-login names the user. If no password is given, a signer's token replaces it under the same rules.
+// only if --spend-one-refused-login names the user or the application. If no password is given, a signer's token replaces it under the
+// same rules. They also apply to an application's secret and to its token.
 //
 // A run changes the user's password only if --set-passwords names the user. Only --lock-and-unlock permits more refused logins.
 package podtest
@@ -69,7 +70,7 @@ func Run(ctx context.Context, from Source, path, program string, out io.Writer) 
 		fmt.Fprintln(out, "The user was locked and unlocked. The pod may refuse its logins for another hour.")
 	case s.mayBeLocked:
 		fmt.Fprintln(out, "The user has failed logins and may still be locked: look at it in Oracle's console.")
-	case s.refused > 0 && s.endReason == "":
+	case s.refused > 0 && s.endReason == "" && !s.spendWrongSecret:
 		fmt.Fprintln(out, "Log in once with the right password: that clears the pod's count of refused logins.")
 	}
 

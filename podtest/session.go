@@ -36,7 +36,8 @@ type session struct {
 	rules       *exchange // the password policy
 	surveyed    oracle.Findings
 
-	tokenAccepted bool // the pod has accepted the signer's token
+	tokenAccepted  bool // the pod has accepted the signer's token
+	clientHasToken bool // the domain has issued a token for the application
 
 	beforeTokenRefusal observation // the state of the expired token's user before its refusal
 	tokenRefused       bool
@@ -61,7 +62,7 @@ func newSession(set settings, now func() time.Time) (*session, error) {
 		engine:    oracle.NewClient(),
 		now:       now,
 		sample:    ledgers,
-		redactor:  newRedactor(set.user, set.admin, set.client, set.signerToken, set.expiredToken),
+		redactor:  newRedactor(set.user, set.admin, set.client, set.signerToken, set.expiredToken, set.application),
 	}, nil
 }
 

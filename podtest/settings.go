@@ -22,6 +22,11 @@ type settings struct {
 	expiredToken credential // an expired token of another user, which may be refused
 	newPasswords string     // the file for the passwords that may be set; empty if none may
 	mayLock      bool       // the user may be locked by failed logins, and unlocked
+
+	application      credential // a client with Fusion's scope; the name is empty if none was given
+	tokenDomain      string     // the address of the domain that issues its tokens
+	scope            string     // Fusion's scope
+	spendWrongSecret bool       // one login of the application with a wrong secret is permitted
 }
 
 // readSettings reads and validates the settings. Its errors name settings and never repeat a value.
@@ -49,10 +54,19 @@ func readSettings(from Source) (settings, error) {
 		client:       client,
 		signerToken:  signerToken,
 		expiredToken: expiredToken,
-		spendRefused: from.Value("SPEND_ONE_REFUSED_LOGIN") != "",
 		newPasswords: from.Value("NEW_PASSWORD_FILE"),
 		mayLock:      from.Value("LOCK_AND_UNLOCK") != "",
 	}
+	if err := set.readApplication(from); err != nil {
+		return settings{}, err
+	}
+
+	// The one refused login is either the application's or the user's.
+	if name := from.Value("SPEND_ONE_REFUSED_LOGIN"); name != "" {
+		set.spendWrongSecret = name == set.application.username
+		set.spendRefused = !set.spendWrongSecret
+	}
+
 	err := cmp.Or(set.validate(from), set.validateChanges(from))
 	if err != nil {
 		return settings{}, err
@@ -60,6 +74,37 @@ func readSettings(from Source) (settings, error) {
 
 	set.user, err = from.user(signerToken) // last, so that nobody types a password for a run that cannot start
 	return set, err
+}
+
+// readApplication reads the four settings of an application with a client secret. All must be set, or none.
+func (s *settings) readApplication(from Source) error {
+	application, err := from.credential("CLIENT_ID", "CLIENT_SECRET")
+	if err != nil {
+		return err
+	}
+
+	address := from.Value("TOKEN_URL")
+	scope := from.Value("SCOPE")
+	given := application.username != ""
+	if given != (address != "") || given != (scope != "") {
+		return fmt.Errorf("set %s, %s and %s together, or none", from.Label("CLIENT_ID"), from.Label("TOKEN_URL"), from.Label("SCOPE"))
+	}
+	if !given {
+		return nil
+	}
+
+	domain, err := oracle.ParseServerURL(strings.TrimSuffix(address, tokenPath))
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s must be https:// with the domain's host, and nothing after it but %s", from.Label("TOKEN_URL"), tokenPath)
+	case domain == s.pod:
+		return fmt.Errorf("%s must name the identity domain, not the pod", from.Label("TOKEN_URL"))
+	}
+
+	s.application = application
+	s.tokenDomain = domain
+	s.scope = scope
+	return nil
 }
 
 // validate returns an error if the settings, apart from the user's password, do not fit together.
@@ -70,8 +115,8 @@ func (s settings) validate(from Source) error {
 	case (s.domain == "") != (s.client.username == ""):
 		return fmt.Errorf("set %s and %s together, or neither", from.Label("DIRECTORY_DOMAIN_URL"), from.Label("DIRECTORY_CLIENT_ID"))
 	case s.spendRefused && from.Value("SPEND_ONE_REFUSED_LOGIN") != username:
-		return fmt.Errorf("%s must repeat the name in %s: it permits one login of that user with a wrong password",
-			from.Label("SPEND_ONE_REFUSED_LOGIN"), userLabel)
+		return fmt.Errorf("%s must repeat the name in %s or %s: it permits one login with a wrong password or secret",
+			from.Label("SPEND_ONE_REFUSED_LOGIN"), userLabel, from.Label("CLIENT_ID"))
 	case !s.signerToken.token.IsZero() && !strings.EqualFold(s.signerToken.username, username):
 		return fmt.Errorf("%s must be one of the user in %s", from.secretLabel("TOKEN"), userLabel)
 	case !from.hasSecret("PASSWORD") && !s.signerToken.ends.IsZero() && s.signerToken.ends.Before(time.Now()):
@@ -97,7 +142,7 @@ func (s settings) validateChanges(from Source) error {
 		case from.Value(name) == "": // not permitted, so there is nothing to validate
 		case from.Value(name) != username:
 			return fmt.Errorf("%s must repeat the name in %s, a user that nobody needs", from.Label(name), from.Label("USERNAME"))
-		case s.spendRefused:
+		case s.spendRefused || s.spendWrongSecret:
 			return fmt.Errorf("set %s or %s, not both: a run changes nothing after a refused login",
 				from.Label(name), from.Label("SPEND_ONE_REFUSED_LOGIN"))
 		case strings.EqualFold(s.admin.username, username):

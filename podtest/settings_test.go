@@ -13,6 +13,12 @@ func given(changes ...string) map[string]string {
 	return env
 }
 
+// givenApplication is like given, with the four settings of an application.
+func givenApplication(changes ...string) map[string]string {
+	all := []string{"CLIENT_ID", application, "CLIENT_SECRET", password, "TOKEN_URL", "https://127.0.0.1:2", "SCOPE", "s"}
+	return given(append(all, changes...)...)
+}
+
 // With wrong settings, no request is sent. A one-line error names what to set, and repeats no value.
 func TestBadSettingsAreRejected(t *testing.T) {
 	t.Parallel()
@@ -52,6 +58,13 @@ func TestBadSettingsAreRejected(t *testing.T) {
 		"domain without client": {given("DIRECTORY_DOMAIN_URL", "https://d"), "DIRECTORY_CLIENT_ID together"},
 		"client without secret": {given("DIRECTORY_CLIENT_ID", "d"), "set DIRECTORY_CLIENT_ID and"},
 		"no certificates":       {given("CA_CERT", write(t, "x")), "CA_CERT must name a file of PEM certificates"},
+
+		"application without secret": {givenApplication("CLIENT_SECRET", ""), "set CLIENT_ID and CLIENT_SECRET_FILE together"},
+		"application without scope":  {givenApplication("SCOPE", ""), "TOKEN_URL and SCOPE together"},
+		"only a token URL":           {given("TOKEN_URL", "https://127.0.0.1:2"), "TOKEN_URL and SCOPE together"},
+		"token URL without TLS":      {givenApplication("TOKEN_URL", "http://127.0.0.1:2"), "TOKEN_URL must be https://"},
+		"token URL of the pod":       {givenApplication("TOKEN_URL", "https://127.0.0.1:1"+tokenPath), "not the pod"},
+		"lock and a wrong secret":    {givenApplication("LOCK_AND_UNLOCK", user, "SPEND_ONE_REFUSED_LOGIN", application), "not both"},
 	}
 
 	for name, test := range tests {

@@ -126,7 +126,8 @@ func (s Source) settingOfFile(path string) string {
 	}
 
 	for _, name := range []string{
-		"PASSWORD_FILE", "DIRECTORY_PASSWORD_FILE", "DIRECTORY_CLIENT_SECRET_FILE", "TOKEN_FILE", "ENDED_TOKEN_FILE", "NEW_PASSWORD_FILE", "CA_CERT",
+		"PASSWORD_FILE", "DIRECTORY_PASSWORD_FILE", "DIRECTORY_CLIENT_SECRET_FILE", "TOKEN_FILE", "ENDED_TOKEN_FILE", "CLIENT_SECRET_FILE",
+		"NEW_PASSWORD_FILE", "CA_CERT",
 	} {
 		named, err := os.Stat(s.Value(name))
 		if stdin, isFile := s.Stdin.(*os.File); isFile && s.Value(name) == standardInput {

@@ -29,8 +29,9 @@ func TestDefaultSimulatorAgrees(t *testing.T) {
 	}
 }
 
-// changing lists the checks that change the user, which the settings of start do not permit.
-const changing = "new-password special-underscore special-hyphen special-full-stop lock-shown lock-search lock-token unlock-shown"
+// changing lists the checks that change the user or send a wrong client secret, which the settings of start do not permit.
+const changing = "refused-secret " +
+	"new-password special-underscore special-hyphen special-full-stop lock-shown lock-search lock-token unlock-shown"
 
 func countChecks() int {
 	n := 0

@@ -37,7 +37,8 @@ func TestTokenOnlyRunSendsNoPassword(t *testing.T) {
 			if left := strings.Join(got.marked("untested"), " "); left != want {
 				t.Errorf("untested are %q, want %q\n%s", left, want, got.shown)
 			}
-			if n := strings.Count(got.written, "not asked: needs a password of the user (--password-file)"); n != 3+len(strings.Fields(changing)) {
+			n := strings.Count(got.written, "not asked: needs a password of the user (--password-file)")
+			if n != 2+len(strings.Fields(changing)) {
 				t.Errorf("%d rows name the missing password:\n%s", n, got.written)
 			}
 			p.wantNoPassword(t)
@@ -46,11 +47,11 @@ func TestTokenOnlyRunSendsNoPassword(t *testing.T) {
 	}
 }
 
-// wantNoPassword checks that no request to the pod or its domain had a password, except for the client's secret.
+// wantNoPassword checks that no request to the pod or its domain had a password, except for the clients' secrets.
 func (p pod) wantNoPassword(t *testing.T) {
 	t.Helper()
 	for _, r := range p.sim.Pod().Requests() {
-		if r.HadPassword && (!r.Domain || r.User != clientID) {
+		if r.HadPassword && (!r.Domain || (r.User != clientID && r.User != application)) {
 			t.Errorf("%s %s carries a password of %s", r.Method, r.Path, r.User)
 		}
 	}

@@ -18,11 +18,12 @@ var (
 	knownScheme = oneOf(`Basic|Bearer|Digest|Negotiate|NTLM|oit`)
 	knownMedia  = oneOf(`text/(plain|html|xml)|application/(json|xml|octet-stream|xhtml\+xml|(scim|problem)\+json|` +
 		`vnd\.oracle\.adf\.(resourcecollection|resourceitem|description|error|version)\+json)`)
-	knownVersion   = oneOf(`latest|11\.1\d?\.\d\d?(\.\d\d?)?`)
-	knownMember    = oneOf(`items|count|hasMore|limit|offset|links|totalResults`)
-	knownAttribute = oneOf(`id|externalId|meta|schemas|userName|name|displayName|preferredLanguage|active|emails|roles|groups|password`)
-	knownRateName  = oneOf(`Retry-After|(X-)?Rate-?Limit(-(Limit|Remaining|Reset|Policy))?`)
-	wholeNumber    = oneOf(`\d{1,13}`)
+	knownVersion    = oneOf(`latest|11\.1\d?\.\d\d?(\.\d\d?)?`)
+	knownMember     = oneOf(`items|count|hasMore|limit|offset|links|totalResults`)
+	knownAttribute  = oneOf(`id|externalId|meta|schemas|userName|name|displayName|preferredLanguage|active|emails|roles|groups|password`)
+	knownRateName   = oneOf(`Retry-After|(X-)?Rate-?Limit(-(Limit|Remaining|Reset|Policy))?`)
+	knownGrantError = oneOf(`invalid_(request|client|grant|scope)|unauthorized_client|unsupported_grant_type|access_denied|server_error`)
+	wholeNumber     = oneOf(`\d{1,13}`)
 )
 
 func oneOf(words string) *regexp.Regexp { return regexp.MustCompile(`^(?i:` + words + `)$`) }

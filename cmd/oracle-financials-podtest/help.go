@@ -57,8 +57,14 @@ func groups() []group {
 		{"To test access tokens too, or without a password", []option{
 			{"TOKEN_FILE", "FILE", "the user's token, from the engine's path token/NAME"},
 		}},
+		{"To test an OAuth client ID and secret too", []option{
+			{"CLIENT_ID", "ID", "an application, and a user of the pod with the same name"},
+			{"CLIENT_SECRET_FILE", "FILE", "its secret"},
+			{"TOKEN_URL", "URL", "the identity domain's address, or its token endpoint"},
+			{"SCOPE", "SCOPE", "Fusion's scope, as the application shows it"},
+		}},
 		{"To test rejected logins, which can count towards a lock", []option{
-			{"SPEND_ONE_REFUSED_LOGIN", "NAME", "the user's name again: permits one wrong password"},
+			{"SPEND_ONE_REFUSED_LOGIN", "NAME", "the user or client ID: permits one wrong password or secret"},
 			{"ENDED_TOKEN_FILE", "FILE", "an expired token of a user that nobody needs; sent once"},
 		}},
 		{"WARNING: these break the user's logins, so use them only with a throwaway user", []option{

@@ -66,7 +66,10 @@ func TestApplicationCommands(t *testing.T) {
 		{line: "user-token list", want: `[A-Z2-7]{26}  app  app  ` + instant + "  " + instant + "\n"},
 		{line: "user-token revoke", want: "1 revoked\n"},
 		{line: "user-token list", want: ""},
-		{line: "bearer-requests APP", want: instant + `  refused  unknown_user  GET  /fscmRestApi/resources/latest/ledgersLOV  [A-Z2-7]{26}\n`},
+		{
+			line: "bearer-requests APP",
+			want: instant + `  refused  unknown_user  GET  /fscmRestApi/resources/latest/ledgersLOV  [A-Z2-7]{26}\n`,
+		},
 		{line: "bearer-requests INT_GL", want: ""},
 	} {
 		got := runProgram(t, step.stdin, append(strings.Fields(step.line), "--control", s.control)...)
