@@ -63,6 +63,9 @@ func (s Snapshot) target() target {
 	if t.standby {
 		t.secretField = "standby_password"
 	}
+	if s.TokenKind() == LoginByClientSecret {
+		t.secretField = "client_secret"
+	}
 
 	return t
 }

@@ -85,6 +85,8 @@ type PasswordFacts struct {
 	// Earlier releases did not record the following fields.
 	ServerURL string      `json:"server_url,omitempty"`
 	Users     []UserFacts `json:"users,omitempty"` // the current user, and then a pair's standby
+
+	SecretMaxAgeSeconds int64 `json:"client_secret_max_age,omitempty"`
 }
 
 // A RotationSchedule holds the fields of a policy that schedule rotations, in the units of the API.
@@ -94,12 +96,14 @@ type RotationSchedule struct {
 	Window int64  `json:"rotation_window,omitempty"` // in seconds
 }
 
-// AuditFacts returns PasswordFacts with only the policy's name, maximum password age and rotation schedule set.
+// AuditFacts returns PasswordFacts with only the policy's name, maximum ages and rotation schedule set.
 func (p Policy) AuditFacts(name string) PasswordFacts {
 	return PasswordFacts{
 		Policy:           name,
 		MaxAgeSeconds:    int64(p.PasswordMaxAge / time.Second),
 		RotationSchedule: RotationSchedule{int64(p.RotationPeriod / time.Second), p.RotationSchedule, int64(p.RotationWindow / time.Second)},
+
+		SecretMaxAgeSeconds: int64(p.ClientSecretMaxAge / time.Second),
 	}
 }
 

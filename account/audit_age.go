@@ -100,7 +100,7 @@ type FormerPassword struct {
 }
 
 // UserFacts describe the password of one Oracle user for the audit. The times are zero for a user who has only tokens,
-// unless Retired is set.
+// unless Retired or ClientSecret is set.
 type UserFacts struct {
 	Username            string    `json:"username"`
 	MaxAgeSeconds       int64     `json:"password_max_age"`
@@ -111,4 +111,5 @@ type UserFacts struct {
 	Withdrawn           time.Time `json:"withdrawn_set_time,omitzero"`   // see AuditAge.Withdrawn
 	Unverified          bool      `json:"password_unverified,omitempty"` // Oracle has never accepted the password
 	Retired             bool      `json:"password_retired,omitempty"`    // the password was removed from Vault, but not invalidated
+	ClientSecret        bool      `json:"is_client_secret,omitempty"`    // the other fields describe a client secret
 }

@@ -28,6 +28,8 @@
 //	access           whether applications use a password, tokens or both                  Access
 //	unused password  one that nobody has read for 35 days, while tokens were read         Snapshot.PasswordUnused
 //	signer           a key that an identity domain trusts to request users' tokens        Signer
+//	client secret    what an integration without a signer requests its own tokens with    Client
+//	kind of login    by a password, a signer or a client secret                           LoginKind
 //	credential       an entry's possibly valid passwords and its rotation state           Credential
 //	candidate        a password that Oracle was asked to set and may have set             Candidate
 //	managed          an integration whose applications are known to follow rotations      Snapshot.managed
@@ -83,6 +85,7 @@
 //	the end of password logins        passwords_ended.go decides, and message_deadline.go has the advice
 //	a password that nobody reads      Snapshot.PasswordUnused; retirement.go decides, and message_unused.go has the advice
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
+//	client secrets                    client_secret.go decides, and message_client.go has the advice; rotation/write_client.go writes them
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them
 //	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes, and
 //	                                  former_passwords.go keeps it after the password has left

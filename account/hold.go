@@ -46,7 +46,7 @@ func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) locko
 	}
 	decision := lockout.Allow(ledger, s.Policy.Limits, by, now)
 	if !s.Hold(now).Held && !s.Integration.Rotation.Open() { // only a token is tested
-		decision = lockout.AllowToken(ledger, now)
+		decision = s.TokenKind().AllowToken(ledger, lockout.ByPerson, now)
 	}
 
 	if decision.Denial != lockout.DenyPeopleBudget && decision.Denial != lockout.DenyInARow {

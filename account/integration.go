@@ -23,6 +23,7 @@ type Integration struct {
 	Modules       []oracle.Module
 	Probes        map[oracle.Module]string
 	NoPassword    bool      // the integration uses only tokens
+	Client        *Client   // nil unless it requests them with a client secret
 	PasswordSet   time.Time // when the password was set in Oracle, as stated by an operator or assumed
 	AgeAssumed    bool      // nobody stated PasswordSet, so the password may be older
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.

@@ -27,6 +27,8 @@ type FormerUser struct {
 	// NeverLoggedIn is set for a standby whose stored password never worked. Anybody may have been named, so it is not reset either.
 	NeverLoggedIn bool         `json:"never_logged_in,omitempty"`
 	Invalidation  Invalidation `json:"invalidation,omitzero"`
+	// Client is set if a client secret has left, and no password. Username is then the client ID, and ReplacedOn the domain's URL.
+	Client bool `json:"client,omitempty"`
 }
 
 // ResetResult says what an invalidation did with one user.
@@ -49,6 +51,8 @@ type Reset struct {
 	Complete  bool // nothing is left to do for this user
 	Message   string
 	Throttled bool // Oracle answered 429 before anything was changed
+
+	ClientSecret bool // the result is about the client secret of this name, and not about a password
 }
 
 // AuditResult returns the result for the audit record of a reset that was attempted.
@@ -160,12 +164,15 @@ func (t ResetTarget) result(result ResetResult, complete bool, message string) R
 	return Reset{Username: t.Username, Result: result, Complete: complete, Message: message}
 }
 
-func (t ResetTarget) releaseAdvice() string {
-	if !shell.Literal(t.Username) {
+func (t ResetTarget) releaseAdvice() string { return forgetAdvice(t.Integration.Name, t.Username) }
+
+// forgetAdvice returns the clause that says how to release a former user of an integration.
+func forgetAdvice(integration, username string) string {
+	if !shell.Literal(username) {
 		return "let the integration forget the user by a request in JSON, because the vault command misreads this name " +
-			"(see `vault path-help MOUNT/integrations/" + t.Integration.Name + "`)"
+			"(see `vault path-help MOUNT/integrations/" + integration + "`)"
 	}
-	return "run `" + shell.AnyMount.Patch("integrations/"+t.Integration.Name, "forget_former_users="+shell.Quote(t.Username)) + "`"
+	return "run `" + shell.AnyMount.Patch("integrations/"+integration, "forget_former_users="+shell.Quote(username)) + "`"
 }
 
 // Failed returns the result for a user whose password was not set.

@@ -1,20 +1,52 @@
 package account
 
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+)
+
 // A LoginKind is a way to log in to a pod. Where the ways differ, code switches on the kind, so that the linter reports a missing case.
 type LoginKind int
 
 // The kinds of login.
 const (
-	LoginByPassword LoginKind = iota
-	LoginBySigner             // a token that a signer has requested for the user
+	LoginByPassword     LoginKind = iota
+	LoginBySigner                 // a token that a signer has requested for the user
+	LoginByClientSecret           // a token that the integration has requested with its own client secret
 )
+
+// TokenKind returns how the integration gets tokens, or LoginByPassword if it gets none.
+func (s Snapshot) TokenKind() LoginKind {
+	switch {
+	case s.Integration.Client != nil:
+		return LoginByClientSecret
+	case s.Token != nil:
+		return LoginBySigner
+	}
+	return LoginByPassword
+}
 
 // sendsToken reports whether the pod gets a token, and no password.
 func (k LoginKind) sendsToken() bool {
 	switch k {
 	case LoginByPassword:
-	case LoginBySigner:
+	case LoginBySigner, LoginByClientSecret:
 		return true
 	}
 	return false
+}
+
+// AllowToken is like lockout.AllowToken, for a token of this kind. The user of a client secret has no password with which a person could
+// reset Oracle's count, so only the engine stops after lockout.MaxInARow refusals.
+func (k LoginKind) AllowToken(l lockout.Ledger, by lockout.Initiator, now time.Time) lockout.Decision {
+	decision := lockout.AllowToken(l, now)
+	switch k {
+	case LoginByPassword, LoginBySigner:
+	case LoginByClientSecret:
+		if by == lockout.ByPerson && decision.Denial == lockout.DenyInARow {
+			return lockout.Decision{By: by}
+		}
+	}
+	return decision
 }

@@ -10,7 +10,7 @@ import (
 // one, so the advice leads to tokens.
 
 // DeadlineAdvice precedes the usual repair for a user without a signer, if Snapshot.PasswordLoginsMayHaveEnded holds.
-const DeadlineAdvice = mayHaveEnded + "add a signer and use tokens."
+const DeadlineAdvice = mayHaveEnded + "use a signer or client secret."
 
 // SignerDeadlineAdvice is like DeadlineAdvice, for a user with a signer.
 const SignerDeadlineAdvice = mayHaveEnded + "use tokens and retire the password."

@@ -59,6 +59,8 @@ func (t messageInput) inBrief() string {
 		return "The standby account has a problem"
 	case ReasonCertificateExpiring:
 		return "The signer's certificate expires soon"
+	case ReasonSecretOld:
+		return "The client secret is due for replacement"
 	case ReasonTokenTrouble:
 		return "Tokens fail"
 	case ReasonConfiguration:

@@ -41,6 +41,8 @@ func (t messageInput) effect() string {
 		return "Applications still work by password, but tokens fail."
 	case ReasonSigner, ReasonSignerDisabled:
 		return tokensEnd
+	case ReasonDomainUnreachable:
+		return "Applications probably get no new tokens."
 	}
 
 	// For the other reasons, the state and the credential decide.
@@ -51,10 +53,19 @@ func (t messageInput) effect() string {
 		return stillWork
 	case v.State == StateUnreachable:
 		return "Applications probably cannot reach Oracle."
-	case v.byToken():
+	}
+
+	switch v.kind {
+	case LoginByPassword:
+		if t.Token != nil && v.Reason != ReasonLocked && v.Reason != ReasonInactive {
+			return "Applications that read the password cannot log in."
+		}
+	case LoginBySigner:
 		return "Applications that read tokens cannot log in."
-	case t.Token != nil && v.Reason != ReasonLocked && v.Reason != ReasonInactive:
-		return "Applications that read the password cannot log in."
+	case LoginByClientSecret:
+		if v.Reason == ReasonTokenDenied {
+			return "Applications lose access when their tokens expire."
+		}
 	}
 	return "Applications cannot log in."
 }
@@ -122,8 +133,7 @@ func (t messageInput) ofEngineReason() diagnosis {
 		ReasonFirewall, ReasonBlocked:
 		return t.noAnswer()
 	case ReasonHostNotAllowed:
-		return because("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it.").
-			do("Correct allowed_hosts in the mount's config, or server_url.", action{})
+		return t.hostNotAllowed()
 	case ReasonLoginUnanswered:
 		return t.loginUnanswered()
 	case ReasonStorageFailing:
@@ -152,6 +162,18 @@ func (t messageInput) ofEngineReason() diagnosis {
 			"password had worked.", len(t.Ledger.Charges))).
 			do("Release the hold, which logs in with the stored password.", t.target().release())
 	default:
-		return t.ofTokenReason()
+		return t.ofKind()
 	}
+}
+
+// ofKind is like ofAccountReason, for the reasons that depend on how the integration gets tokens.
+func (t messageInput) ofKind() diagnosis {
+	switch t.TokenKind() {
+	case LoginByPassword:
+	case LoginBySigner:
+		return t.ofTokenReason()
+	case LoginByClientSecret:
+		return t.ofClientReason()
+	}
+	return diagnosis{}
 }

@@ -58,10 +58,13 @@ func (t messageInput) tokenDenied() diagnosis {
 // tokenNeverChecked returns the diagnosis for a token that no check has sent to the pod.
 func (t messageInput) tokenNeverChecked() diagnosis {
 	d := because("Access by tokens has not been verified yet.")
-	if t.tokenAwaitsTest() {
-		return d.caution(inARowCause).do(t.resetForToken(), t.target().releaseFromZero())
+	switch {
+	case !t.tokenAwaitsTest():
+		return d.do(scheduledStep, t.checkCommand())
+	case t.TokenKind() == LoginByClientSecret:
+		return d.do("Check that Fusion has an active user of this name, and then test a token.", t.target().release()).note(tokensHeld + ".")
 	}
-	return d.do(scheduledStep, t.checkCommand())
+	return d.caution(inARowCause).do(t.resetForToken(), t.target().releaseFromZero())
 }
 
 // tokenAwaitsTest reports whether no token has reached the pod, and the guard allows none before Oracle's count of failed logins is reset.
@@ -77,17 +80,19 @@ func (t messageInput) resetForToken() string {
 	return sentence(t.stopFailing() + ", " + resetCount + ", and confirm that to the engine")
 }
 
+// tokensHeld is the clause for a user whose tokens the guard does not let the engine send.
+const tokensHeld = "The engine stopped testing tokens, because rejected ones may count towards a lock"
+
 // tokenRefused returns the diagnosis for a token that the pod refused, with the way to resume token checks.
 func (t messageInput) tokenRefused() diagnosis {
 	d := because("The identity domain issues tokens for " + t.Integration.Username + ", but the pod rejects them.")
 	step := fmt.Sprintf("Check that the signer %s has the domain and the scope of this pod, "+
 		"and that the user is active in Fusion with the same spelling.", t.Token.Name)
-	const held = "The engine stopped testing tokens, because rejected ones may count towards a lock"
 	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
 	case denial == lockout.DenyInARow:
-		return d.do(step+" Only then release the hold.", t.target().releaseFromZero()).note(held + ".")
+		return d.do(step+" Only then release the hold.", t.target().releaseFromZero()).note(tokensHeld + ".")
 	case denial == lockout.DenyLastAttempt:
-		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(held + ".")
+		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(tokensHeld + ".")
 	case t.TokenYields():
 		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")
 	}

@@ -29,6 +29,16 @@ func (t messageInput) noAnswer() diagnosis {
 	return d
 }
 
+// hostNotAllowed returns the diagnosis for an integration that allowed_hosts has cut off.
+func (t messageInput) hostNotAllowed() diagnosis {
+	if t.TokenKind() == LoginByClientSecret {
+		return because("The mount's allowed_hosts no longer allows the host of server_url or token_url, so the engine sends nothing to it.").
+			do("Correct allowed_hosts in the mount's config.", action{})
+	}
+	return because("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it.").
+		do("Correct allowed_hosts in the mount's config, or server_url.", action{})
+}
+
 // loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
 func (t messageInput) loginUnanswered() diagnosis {
 	if t.Ledger.ReleaseMayLock(t.Policy.Limits) {
@@ -81,6 +91,9 @@ func failedCheckText(s Snapshot, r Record, v Verdict) string {
 
 // failureText explains why the check in r got no usable answer.
 func failureText(s Snapshot, r Record) string {
+	if s.SilentDomain() != "" {
+		return s.silentDomainText(r) + ": " + DomainAdvice + "."
+	}
 	if r.AtDomain {
 		return fmt.Sprintf("the identity domain could not be queried for a token (%s): look at the signer %s.", r.CauseDetail, s.Token.Name)
 	}
@@ -196,6 +209,9 @@ func unexpectedText(detail string) (cause, next string) {
 // OutageMessage returns the message for a pod that is unreachable for the reason. Unlike a status, it says nothing about any user.
 func OutageMessage(reason Reason, serverURL string) string {
 	cause, next := unreachableText(reason, "")
+	if reason == ReasonDomainUnreachable {
+		cause, next = "could not be queried for a token", DomainAdvice
+	}
 	if cause == "" { // the engine has stopped logging in
 		cause, next = unreachableText(ReasonUnavailable, "")
 	}

@@ -33,6 +33,8 @@ type Policy struct {
 	ExpiryWarning    time.Duration `json:"expiry_warning"`
 	FailureThreshold int           `json:"failure_threshold"` // consecutive transient failures before the state becomes unreachable
 
+	ClientSecretMaxAge time.Duration `json:"client_secret_max_age,omitempty"` // zero if client secrets have no limit
+
 	// Limits holds the login budgets and waits of the lockout guard. In JSON, its fields appear beside the others.
 	lockout.Limits
 
@@ -96,6 +98,9 @@ func (p Policy) validateWaits() error {
 
 func (p Policy) validateExpiry() error {
 	if err := within("password_max_age", p.PasswordMaxAge, 0); err != nil {
+		return err
+	}
+	if err := within("client_secret_max_age", p.ClientSecretMaxAge, 0); err != nil {
 		return err
 	}
 	if err := within("expiry_warning", p.ExpiryWarning, 0); err != nil {

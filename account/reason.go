@@ -114,12 +114,15 @@ const (
 	ReasonPasswordTrouble     Reason = "password_trouble"     // the password does not work, but in the last 35 days applications read only tokens
 	ReasonTokenTrouble        Reason = "token_trouble"        // the login works by password, but not by token, and nobody read a token in the last 35 days
 	ReasonTokenRefused        Reason = "token_refused"        // the pod rejects a new token
-	ReasonTokenDenied         Reason = "token_denied"         // the identity domain issues no token for this user
+	ReasonTokenDenied         Reason = "token_denied"         // the identity domain issues no token for this user or client
 	ReasonNotSigned           Reason = "not_signed"           // the signer no longer allows this user or host
 	ReasonSignerDisabled      Reason = "signer_disabled"      // an administrator disabled the signer
 	ReasonSigner              Reason = "signer_trouble"       // the signer gets no tokens for any user
 	ReasonCertificateExpiring Reason = "certificate_expiring" // the signer's certificate expires soon, and the identity domain does not trust the next one yet
 	ReasonCertificateExpired  Reason = "certificate_expired"  // the signer's certificate has expired
+
+	ReasonDomainUnreachable Reason = "domain_unreachable" // the identity domain of a client secret gives no usable response
+	ReasonSecretOld         Reason = "client_secret_old"  // the login works, but the client secret is near or past client_secret_max_age
 )
 
 // A reasonRow defines the state and the usual severity of a reason.
@@ -184,6 +187,8 @@ var reasonRows = []reasonRow{
 	{ReasonSigner, StateUnreachable, SeverityCritical},
 	{ReasonCertificateExpiring, StateExpiring, SeverityWarning},
 	{ReasonCertificateExpired, StateExpired, SeverityCritical},
+	{ReasonDomainUnreachable, StateUnreachable, SeverityCritical},
+	{ReasonSecretOld, StateOK, SeverityWarning},
 }
 
 // Reasons lists every reason.

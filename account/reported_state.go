@@ -139,5 +139,5 @@ func (s Snapshot) tokenChangesAt() []time.Time {
 	if s.Token == nil {
 		return nil
 	}
-	return []time.Time{s.Token.Signer.WarnFrom(), s.Token.Signer.CertificateEnds()}
+	return []time.Time{s.Token.Signer.WarnFrom(), s.Token.Signer.CertificateEnds(), s.SecretAge().WarnFrom}
 }

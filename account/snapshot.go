@@ -17,7 +17,7 @@ type Snapshot struct {
 	Ledger      lockout.Ledger
 	// Standby is the other account of a pair, or nil.
 	Standby *Snapshot
-	// Token is nil if the integration has no signer.
+	// Token is nil if the integration has neither a signer nor a client secret.
 	Token       *TokenAccess
 	HostAllowed bool
 	// ConfigModified is when the mount's settings last changed.

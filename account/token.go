@@ -20,7 +20,7 @@ const (
 // Accesses lists every kind.
 func Accesses() []Access { return []Access{AccessPassword, AccessToken, AccessBoth} }
 
-// TokenAccess holds an integration's signer and the results of its token checks.
+// TokenAccess holds the results of an integration's token checks, and its signer. With a client secret, only Record is set.
 type TokenAccess struct {
 	Name      string // the signer's name
 	Signer    Signer
@@ -41,15 +41,21 @@ func (s Snapshot) Access() Access {
 	return AccessPassword
 }
 
-// TokenSubject returns the key that links a token check's result to the integration's present signer, user and pod.
+// TokenSubject returns the key that links a token check's result to the integration's present signer or client secret, user and pod.
 func (s Snapshot) TokenSubject() lockout.Subject {
-	if s.Token == nil {
+	var source string
+	switch s.TokenKind() {
+	case LoginByPassword:
 		return lockout.Subject{}
+	case LoginBySigner:
+		source = s.Token.Signer.ID
+	case LoginByClientSecret:
+		source = s.Integration.Client.Revision
 	}
-	return lockout.Subject{IntegrationID: s.Integration.ID, Token: s.Token.Signer.ID + " " + string(s.Integration.Account())}
+	return lockout.Subject{IntegrationID: s.Integration.ID, Token: source + " " + string(s.Integration.Account())}
 }
 
-// TokenRecord returns the results of token checks, or an empty record if the signer, user or pod has changed since.
+// TokenRecord returns the results of token checks, or an empty record if their subject has changed since.
 func (s Snapshot) TokenRecord() Record {
 	if s.Token == nil || s.Token.Record.Of != s.TokenSubject() {
 		return Record{Of: s.TokenSubject()}
@@ -57,11 +63,17 @@ func (s Snapshot) TokenRecord() Record {
 
 	r := s.Token.Record
 	if s.signerRecovered() {
-		r.Failures = 0
-		r.Cause = ""
-		r.CauseDetail = ""
-		r.AtDomain = false
+		return r.withoutDomainFailure()
 	}
+	return r
+}
+
+// withoutDomainFailure returns the record after the identity domain has issued a token again.
+func (r Record) withoutDomainFailure() Record {
+	r.Failures = 0
+	r.Cause = ""
+	r.CauseDetail = ""
+	r.AtDomain = false
 	return r
 }
 
@@ -125,6 +137,9 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 func TokenHeld(s Snapshot) Record {
 	r := s.TokenRecord()
 	r.RetryAt = time.Time{}
+	if s.SilentDomain() != "" {
+		r = r.withoutDomainFailure()
+	}
 	if r.Cause == ReasonTokenDenied {
 		r.Cause = ""
 		r.CauseDetail = ""

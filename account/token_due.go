@@ -36,6 +36,8 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 	case s.TokenYields(): // The remaining attempts are kept for the password, so no check comes early.
 	case r.Login == LoginRefused:
 		due = s.afterRefusedToken(r, due, now)
+	case s.SilentDomain() != "" && r.Failures < s.Policy.FailureThreshold: // No signer's own checks show whether the outage lasts.
+		due = clock.Earlier(due, r.LastCheck.Add(ShortFault))
 	case r.Cause == ReasonTokenDenied || r.Failures > 0:
 		due = clock.Earlier(due, r.LastCheck.Add(keyRetry))
 	}

@@ -206,29 +206,24 @@ func (s Snapshot) alerts(v Verdict, now time.Time) bool {
 	return v.critical() && !hidden
 }
 
-// tokenReason returns the reason of the verdict for token access. The integration must have a signer.
+// tokenReason returns the reason of the verdict for token access. The integration must have a signer or a client secret.
 func tokenReason(s Snapshot, now time.Time) Reason {
 	r := s.TokenRecord()
-	signer := s.Token.Signer
-	certificateEnds := signer.CertificateEnds()
-	hasCertificate := !certificateEnds.IsZero()
-	domainUnreachable := signer.State() == SignerUnreachable && r.AtDomain
 	observed, _ := observedProblem(s, r, now)
+	signerFault := s.signerFault(now)
 
 	// These are critical.
 	switch {
 	case s.Integration.Disabled:
 		return ReasonDisabled
-	case signer.Disabled:
+	case s.Token.Signer.Disabled:
 		return ReasonSignerDisabled
 	case s.Token.NotServed != nil:
 		return ReasonNotSigned
 	case observed.Reason == ReasonLocked, observed.Reason == ReasonInactive: // the other problems concern only the password
 		return observed.Reason
-	case hasCertificate && !now.Before(certificateEnds):
-		return ReasonCertificateExpired
-	case signer.State() == SignerRefused, !hasCertificate, domainUnreachable:
-		return ReasonSigner
+	case signerFault != "":
+		return signerFault
 	case r.Login == LoginRefused:
 		return ReasonTokenRefused
 	case r.Cause == ReasonTokenDenied:
@@ -238,8 +233,24 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 	return s.worstOf(r, now, tokenRules()...).Reason
 }
 
+// signerFault returns the reason why the integration's signer gets no tokens, or "" if it does or if there is none.
+func (s Snapshot) signerFault(now time.Time) Reason {
+	signer := s.Token.Signer
+	certificateEnds := signer.CertificateEnds()
+	domainUnreachable := signer.State() == SignerUnreachable && s.TokenRecord().AtDomain
+
+	switch {
+	case s.TokenKind() != LoginBySigner:
+	case reached(certificateEnds, now):
+		return ReasonCertificateExpired
+	case signer.State() == SignerRefused, certificateEnds.IsZero(), domainUnreachable:
+		return ReasonSigner
+	}
+	return ""
+}
+
 func tokenRules() []rule {
-	return []rule{tokenUnreachable, moduleForbidden, moduleMissing, moduleError, certificateExpiring, loggedIn}
+	return []rule{tokenUnreachable, moduleForbidden, moduleMissing, moduleError, certificateExpiring, secretOld, loggedIn}
 }
 
 // An assessment holds the verdict for each credential of an integration.
@@ -304,7 +315,7 @@ func TokenVerdict(s Snapshot, now time.Time) Verdict {
 
 // judgeToken is like TokenVerdict, but leaves out the advice.
 func judgeToken(s Snapshot, now time.Time) Verdict {
-	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, kind: LoginBySigner}
+	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, kind: cmp.Or(s.TokenKind(), LoginBySigner)}
 	if s.Token != nil {
 		v.Reason = tokenReason(s, now)
 		v.Expiry = s.Token.Signer.CertificateEnds()

@@ -152,8 +152,11 @@ func podUnreachable(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 
 // tokenUnreachable is like podUnreachable for checks with a token, which use no login budget.
 func tokenUnreachable(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
-	if !s.HostAllowed {
+	switch {
+	case !s.HostAllowed:
 		return Verdict{Reason: ReasonHostNotAllowed}, true
+	case s.SilentDomain() != "" && r.Cause != ReasonHostNotAllowed:
+		return Verdict{Reason: ReasonDomainUnreachable}, r.Failures >= s.Policy.FailureThreshold
 	}
 	return Verdict{Reason: r.Cause}, r.unreachable(s.Policy)
 }

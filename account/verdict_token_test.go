@@ -22,6 +22,14 @@ func tokenDenied(t *account.TokenAccess) {
 
 func signerRefused(t *account.TokenAccess) { t.Signer.Health.State = account.SignerRefused }
 
+func domainSilent(t *account.TokenAccess) {
+	t.Record.Failures = 3
+	t.Record.Cause = account.ReasonTimeout
+	t.Record.AtDomain = true
+}
+
+func yearlySecrets(s *account.Snapshot) { s.Policy.ClientSecretMaxAge = 365 * account.Day }
+
 // passwordRefused charges a refused login with the stored password.
 func passwordRefused(s *account.Snapshot) {
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, For: s.Integration.Subject(), Time: accounttest.Start}
@@ -76,6 +84,23 @@ var verdictsOnTokens = map[string]verdictRow{
 			accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record.Failures, t.Record.Cause = 3, account.ReasonTimeout }),
 		},
 		account.Day, "unreachable", "critical", "timeout", "confirmed",
+	},
+	"the domain of a client secret is silent": {
+		[]accounttest.Change{accounttest.ClientSecret(domainSilent)},
+		account.Day, "unreachable", "critical", "domain_unreachable", "confirmed",
+	},
+	"a client secret without a limit": {[]accounttest.Change{accounttest.ClientSecret()}, 900 * account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"a client secret before its warning": {
+		[]accounttest.Change{accounttest.ClientSecret(), yearlySecrets},
+		350 * account.Day, "ok", "ok", "logged_in", "confirmed",
+	},
+	"a client secret near its limit": {
+		[]accounttest.Change{accounttest.ClientSecret(), yearlySecrets},
+		351 * account.Day, "ok", "warning", "client_secret_old", "confirmed",
+	},
+	"a client secret past its limit": {
+		[]accounttest.Change{accounttest.ClientSecret(), yearlySecrets},
+		400 * account.Day, "ok", "warning", "client_secret_old", "confirmed",
 	},
 	"the next certificate is not trusted yet": {
 		[]accounttest.Change{accounttest.TokenOnly()},

@@ -204,6 +204,7 @@ func adviceKinds() kinds {
 		"moved long ago":        {withDomain, accounttest.WithToken(), onlyTokensRead},
 		"moved without domain":  {loggedIn, accounttest.WithToken(), onlyTokensRead},
 		"tokens without domain": {accounttest.TokenOnly()},
+		"secret without domain": {accounttest.ClientSecret()},
 	})
 	return all
 }
@@ -266,10 +267,14 @@ func refusalProblems() []problem {
 				s.Standby.PodLogin = s.PodLogin
 			}
 		}},
-		{"token untested", "token", hasSigner, func(s *account.Snapshot) { s.Token.Record = account.Record{} }},
-		{"four tokens refused", "token", hasSigner, func(s *account.Snapshot) {
+		{"token untested", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record = account.Record{} }},
+		{"four tokens refused", "token", hasTokens, func(s *account.Snapshot) {
 			charged(token, token, token, token)(s)
 			s.Token.Record = account.Record{}
+		}},
+		{"grant refused four times", "token", hasSecret, func(s *account.Snapshot) {
+			charged(token, token, token, token)(s)
+			s.Token.Record.Login = account.LoginRefused
 		}},
 	}
 }

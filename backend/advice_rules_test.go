@@ -57,6 +57,22 @@ var adviceRules = map[string]func(advised) bool{
 	"a user with only tokens reads of no password": func(a advised) bool {
 		return !a.Integration.NoPassword || !ownPassword.in(a.all())
 	},
+	"a client secret reads of a signer only as the way out of a refused grant": func(a advised) bool {
+		return !hasSecret(a.Snapshot) || a.Reason == account.ReasonTokenRefused || !phrases{"signer", "certificate"}.in(a.all())
+	},
+	"a client secret needs no count_reset, and no rotation": func(a advised) bool {
+		return !hasSecret(a.Snapshot) || !phrases{"count_reset", "/rotate/", "/retire/"}.in(a.all())
+	},
+	"only a refusal by the domain or its age asks for a client secret": func(a advised) bool {
+		asks := a.Reason == account.ReasonTokenDenied || a.Reason == account.ReasonSecretOld
+		return strings.Contains(a.Action, "client_secret=-") == (hasSecret(a.Snapshot) && asks)
+	},
+	"the advice to regenerate a secret says that this stops every copy": func(a advised) bool {
+		return a.Reason != account.ReasonSecretOld || strings.Contains(a.Message, "every copy")
+	},
+	"a refused grant can always be tested by its action": func(a advised) bool {
+		return !hasSecret(a.Snapshot) || a.Reason != account.ReasonTokenRefused || strings.HasSuffix(a.Action, " action=release")
+	},
 	"change-password is advised only where it works, and named only where it is the action": func(a advised) bool {
 		r := a.Integration.Rotation
 		works := !a.Integration.NoPassword && !r.Pair && !r.Open()

@@ -79,7 +79,7 @@ func bareNumber(raw any) int {
 
 // takesDays reports whether a field is usually set to a number of days.
 func takesDays(name string) bool {
-	return slices.Contains([]string{"rotation_period", "rotate_before_expiry", "password_max_age", "expiry_warning"}, name)
+	return slices.Contains([]string{"rotation_period", "rotate_before_expiry", "password_max_age", "client_secret_max_age", "expiry_warning"}, name)
 }
 
 // likelyUnits returns advice on the units that the operator may have meant for n, or "" if seconds are plausible.

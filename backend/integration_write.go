@@ -124,6 +124,10 @@ func (w writtenIntegration) ageWarnings() []string {
 	if w.snapshot.Standby != nil {
 		warnings = append(warnings, accountDateWarnings(change.StandbyDate, *w.snapshot.Standby)...)
 	}
+	if change.SecretDate == account.AgeAssumed && w.snapshot.Policy.ClientSecretMaxAge > 0 {
+		warnings = append(warnings, "the client secret's age is counted from now, because no date was given, and the audit needs that date: "+
+			"run `vault patch MOUNT/integrations/"+w.patch.Name+" client_secret_set_time=YYYY-MM-DD` with the day on which it was generated")
+	}
 	expiries := expiriesOf(slices.Values(w.before.Accounts()))
 	warnings = append(warnings, postponedWarnings(expiries, slices.Values(w.snapshot.Accounts()))...)
 

@@ -154,7 +154,7 @@ func retryRefusedField() *framework.FieldSchema {
 func formerUsernamesField() *framework.FieldSchema {
 	return &framework.FieldSchema{
 		Type:        framework.TypeCommaStringSlice,
-		Description: "Read only: users that have left the integration, such as a former standby. Their old passwords may still log in.",
+		Description: "Read only: users that have left the integration, such as a former standby. Their old passwords or client secrets may still work.",
 	}
 }
 
@@ -162,7 +162,7 @@ func resetsField() *framework.FieldSchema {
 	return &framework.FieldSchema{
 		Type: framework.TypeSlice,
 		Description: "For each user of an invalidation: username, message, complete, and result, which is " +
-			"invalidated, already_invalidated, would_invalidate, unverified, failed or skipped.",
+			"invalidated, already_invalidated, would_invalidate, unverified, failed or skipped. A row about a client secret has is_client_secret.",
 	}
 }
 

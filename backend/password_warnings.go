@@ -77,3 +77,9 @@ func readerWarnings(name string, readers []string) []string {
 	return []string{"the password has had readers in the last 35 days (" + usererror.SomeOf(readers) + "): " +
 		"let them use tokens instead, as in `vault read MOUNT/token/" + name + "`"}
 }
+
+// regenerateAdvice says how to replace the client secret of the named integration.
+func regenerateAdvice(name string) string {
+	return "the engine does not regenerate a client secret, because that stops every copy at once: " +
+		"regenerate it in the identity domain, and run `vault patch MOUNT/integrations/" + name + " client_secret=@FILE`"
+}

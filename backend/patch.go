@@ -20,9 +20,16 @@ func integrationPatch(req request) patch.Integration {
 		Endpoint:        endpointPatch(f, "server_url"),
 		Username:        field[string](f, "username"),
 		Password:        secretField(f, "password"),
-		PasswordSetTime: statedDate(f),
+		PasswordSetTime: statedDate(f, "password_set_time"),
 		StandbyUsername: field[string](f, "standby_username"),
 		StandbyPassword: secretField(f, "standby_password"),
+		Client: patch.Client{
+			ID:            field[string](f, "client_id"),
+			Secret:        secretField(f, "client_secret"),
+			TokenURL:      field[string](f, "token_url"),
+			Scope:         field[string](f, "scope"),
+			SecretSetTime: statedDate(f, "client_secret_set_time"),
+		},
 
 		RetryAttempts: field[int](f, "retry_attempts"),
 		Modules:       field[[]string](f, "modules"),
@@ -59,7 +66,7 @@ func directoryPatch(req request) patch.Directory {
 		Endpoint:        endpointPatch(f, "url"),
 		User:            patch.DirectoryLogin{Name: field[string](f, "username"), Secret: secretField(f, "password")},
 		Client:          patch.DirectoryLogin{Name: field[string](f, "client_id"), Secret: secretField(f, "client_secret")},
-		PasswordSetTime: statedDate(f, directoryReadOnly...),
+		PasswordSetTime: statedDate(f, "password_set_time", directoryReadOnly...),
 		Allowlist:       allowlistPatch(f),
 		Policy:          field[string](f, "policy"),
 	}
@@ -121,10 +128,10 @@ func probesPatch(req request) patch.Probes {
 	}
 }
 
-// statedDate converts the field password_set_time. The ignored fields do not count as other fields of the write.
-func statedDate(f fields, ignored ...string) patch.StatedDate {
-	date := patch.StatedDate{Field: field[time.Time](f, "password_set_time"), Alone: true}
-	ignored = append([]string{"password_set_time", "cas", "dry_run"}, ignored...)
+// statedDate converts the named date of a secret. The ignored fields do not count as other fields of the write.
+func statedDate(f fields, dateField string, ignored ...string) patch.StatedDate {
+	date := patch.StatedDate{Field: field[time.Time](f, dateField), Alone: true}
+	ignored = append([]string{dateField, "cas", "dry_run"}, ignored...)
 	for name := range f {
 		if !slices.Contains(ignored, name) {
 			date.Alone = false

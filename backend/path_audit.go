@@ -132,6 +132,9 @@ func beforeAnswer(e account.AuditEvent) map[string]any {
 	}
 	addTimes(before, map[string]time.Time{"password_set_time": e.Before.SetTime})
 	addTexts(before, map[string]string{"password_set_source": e.Before.SetSource, "server_url": e.Before.ServerURL})
+	if e.Before.SecretMaxAgeSeconds > 0 {
+		before["client_secret_max_age"] = e.Before.SecretMaxAgeSeconds
+	}
 	if len(e.Before.Users) > 0 {
 		before["users"] = userFactsAnswer(e.Before.Users)
 	}

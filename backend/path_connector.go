@@ -5,6 +5,8 @@ import (
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func pathConnector(b *backend) *framework.Path {
@@ -45,6 +47,10 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 	if server == "" {
 		if entry, _, err = b.readCredential(ctx, req); err != nil {
 			return nil, err
+		}
+		if entry.Client != nil {
+			return nil, usererror.New(usererror.NoPassword, "this integration has no password, but a client secret: run `vault read MOUNT/creds/%s`, "+
+				"or set proxy_url for a connector that can send only a user name and password", req.name)
 		}
 		server = entry.ServerURL
 		login = entry.Login()

@@ -21,9 +21,11 @@ import (
 )
 
 func pathCreds(b *backend) *framework.Path {
-	path := readPath(nounCreds, "credentials", "Read the user name and password for an application.", credsSchema(), b.credsRead, `
+	path := readPath(nounCreds, "credentials", "Read the user name and password, or the client secret, for an application.", credsSchema(), b.credsRead, `
 The engine returns the password even if Oracle rejects it, but 403 if the integration is
 disabled. There is no lease. The other fields tell the application how to call the REST API.
+For a client secret, the response has client_id, client_secret, token_url and scope in place
+of username and password.
 
     vault read oracle-financials/creds/gl-prod
     vault read -field=password oracle-financials/creds/gl-prod
@@ -81,21 +83,28 @@ func credsSchema() map[string]*framework.FieldSchema {
 	content := map[string]*framework.FieldSchema{
 		"server_url":   {Type: framework.TypeString, Required: true, Description: "URL of the pod."},
 		"rest_api_url": {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
-		"username":     {Type: framework.TypeString, Required: true, Description: "User name."},
+		"username":     {Type: framework.TypeString, Description: "User name. Absent only for a client secret."},
 		"password": {
 			Type:         framework.TypeString,
-			Required:     true,
-			Description:  "The password.",
+			Description:  "The password. Absent only for a client secret.",
 			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
 		},
-		"timeout": {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
+		"client_id": textField("Only for a client secret: the ID of the OAuth client."),
+		"client_secret": {
+			Type:         framework.TypeString,
+			Description:  "Only for a client secret: the secret.",
+			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
+		},
+		"token_url": textField("Only for a client secret: the URL of the token endpoint."),
+		"scope":     textField("Only for a client secret: the scope to request."),
+		"timeout":   {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
 		"retry_attempts": {
 			Type:        framework.TypeInt,
 			Required:    true,
 			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
 		},
 		"modules":            {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
-		"credential_version": {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password."},
+		"credential_version": {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password or client secret."},
 		"last_vault_rotation": {
 			Type:        framework.TypeString,
 			Required:    true,
@@ -124,13 +133,13 @@ func credsSchema() map[string]*framework.FieldSchema {
 }
 
 func pathCredsList(b *backend) *framework.Path {
-	return listPath(nounCreds, "List the integrations that have a password.", b.credsList)
+	return listPath(nounCreds, "List the integrations that have a password or a client secret.", b.credsList)
 }
 
 func (b *backend) credsList(_ context.Context, _ request) (*logical.Response, error) {
 	return logical.ListResponse(slices.DeleteFunc(b.cache.Names(), func(name string) bool {
 		entry, _ := b.cache.EntryOf(name)
-		return entry.NoPassword
+		return entry.NoPassword && entry.Client == nil
 	})), nil
 }
 
@@ -158,7 +167,9 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 		}
 	}
 
-	if err == nil && entry.NoPassword {
+	// A reader that watches wants a password. Package client and the proxy turn to token/ when they get the words "has no password".
+	servesSecret := entry.Client != nil && !get(req.fields, "watch", false)
+	if err == nil && entry.NoPassword && !servesSecret {
 		err = usererror.New(usererror.NoPassword, "this integration has no password: run `vault read MOUNT/token/%s` instead", req.name)
 	}
 	if watch.State == "" {
@@ -193,17 +204,22 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 
-	login := entry.Login()
 	data := map[string]any{
 		"server_url":          entry.ServerURL,
 		"rest_api_url":        oracle.RESTAPIURL(entry.ServerURL),
-		"username":            login.Username,
-		"password":            login.Password.Reveal(),
 		"timeout":             seconds(entry.Timeout),
 		"retry_attempts":      entry.RetryAttempts,
 		"modules":             moduleCodes(entry.Modules),
 		"credential_version":  entry.CredentialVersion,
 		"last_vault_rotation": clock.Stamp(entry.BecameCurrent),
+	}
+
+	if entry.Client != nil {
+		addClient(data, entry)
+		data["client_secret"] = entry.Client.Secret.Reveal()
+	} else {
+		data["username"] = entry.Username
+		data["password"] = entry.Password.Reveal()
 	}
 
 	if watch.State != "" { // the request has watch=true
@@ -235,6 +251,9 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry store.Inte
 
 	data["ttl"] = seconds(ttl)
 	data["rotation_period"] = rotationPeriod(snapshot.Policy, entry.BecameCurrent)
+	if entry.Client != nil { // no schedule applies
+		data["rotation_period"] = seconds(cmp.Or(snapshot.Policy.ClientSecretMaxAge, account.MaxPeriod))
+	}
 	if _, watches := data["password_state"]; !watches { // a watching reader learns of a rotation in time
 		b.store.RecordTTL(name, entry.CredentialVersion, now.Add(ttl))
 	}

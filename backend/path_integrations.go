@@ -20,7 +20,14 @@ func integrationContent() map[string]*framework.FieldSchema {
 		"server_url": textField("URL of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. " +
 			"The engine adds a missing https://, and removes the path from the URL of a REST resource or a Fusion page. Required."),
 		"username": textField("Name of the Oracle integration user, spelled as in Fusion. " +
-			"A user can have only one integration per pod. Required."),
+			"A user can have only one integration per pod. Required, unless client_id is sent."),
+		"client_id": textField("ID of the OAuth client whose secret takes the place of a password or a signer. Fusion needs a user of this name."),
+		"token_url": textField("With client_id: the identity domain's address, or the URL of its token endpoint."),
+		"scope":     textField("With client_id: Fusion's scope, as the application in the identity domain shows it."),
+		"client_secret_set_time": {
+			Type:        framework.TypeTime,
+			Description: "When the client secret was generated (RFC 3339 or a date, default: the time of the write).",
+		},
 		"timeout": {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
 		"retry_attempts": intField("How often a request is repeated after a temporary failure, such as 502 or 504, 0 to 10 (default 3). " +
 			"It is never repeated after a 401."),
@@ -45,7 +52,7 @@ func integrationContent() map[string]*framework.FieldSchema {
 				"The engine calculates the expiry from it. It ignores, with a warning, a date that belongs to an earlier password. " +
 				"An empty value keeps the date of an unchanged password, and null resets it.",
 		},
-		"ca_cert": textField("PEM certificates to trust for this pod in addition to the system's."),
+		"ca_cert": textField("PEM certificates to trust for this pod, and for token_url, in addition to the system's."),
 		"paused_until": {
 			Type: framework.TypeTime,
 			Description: "Pause scheduled checks and rotations until this time (RFC 3339). " +
@@ -74,14 +81,12 @@ func integrationContent() map[string]*framework.FieldSchema {
 			"A rotation changes this account's password, then swaps the two accounts, so applications act as the other user. Needs directory."),
 		"password_set_source": textField("Read only: source of password_set_time: operator, engine or assumed."),
 		"former_usernames":    formerUsernamesField(),
-		"credential_version":  intField("Read only: starts at 1 and grows by 1 with every new password."),
+		"credential_version":  intField("Read only: starts at 1 and grows by 1 with every new password or client secret."),
 	}
 }
 
-// integrationFields returns the schema of an integration write.
-func integrationFields() map[string]*framework.FieldSchema {
-	all := integrationContent()
-	all["name"] = nameField("integration")
+// addSecretFields adds the secrets of an integration, which no read returns, to a schema.
+func addSecretFields(all map[string]*framework.FieldSchema) {
 	all["password"] = &framework.FieldSchema{
 		Type: framework.TypeString,
 		Description: "The password. Keeps its value if omitted. With a signer it is optional: " +
@@ -94,6 +99,20 @@ func integrationFields() map[string]*framework.FieldSchema {
 		Description:  "Password of the standby account. Keeps its value if omitted. Write-only.",
 		DisplayAttrs: &framework.DisplayAttributes{Name: "Standby password", Sensitive: true},
 	}
+
+	all["client_secret"] = &framework.FieldSchema{
+		Type: framework.TypeString,
+		Description: "Secret of client_id. Keeps its value if omitted, but a change of server_url, client_id, token_url, scope or ca_cert " +
+			"needs it again. A patch to null removes it, with token_url and scope. Write-only.",
+		DisplayAttrs: &framework.DisplayAttributes{Name: "Client secret", Sensitive: true},
+	}
+}
+
+// integrationFields returns the schema of an integration write.
+func integrationFields() map[string]*framework.FieldSchema {
+	all := integrationContent()
+	all["name"] = nameField("integration")
+	addSecretFields(all)
 
 	all["accept_broad_privilege"] = &framework.FieldSchema{
 		Type: framework.TypeBool,
@@ -200,6 +219,12 @@ user's password.
     vault patch oracle-financials/integrations/gl-prod password=@new-password.txt
     vault read oracle-financials/integrations/gl-prod
 
+An OAuth client's secret can take the place of the password:
+
+    vault write oracle-financials/integrations/ap-prod \
+        server_url=https://abcd.fa.us2.oraclecloud.com modules=AP client_id=ID \
+        client_secret=@secret.txt token_url=https://idcs-0123.identity.oraclecloud.com scope=SCOPE
+
 The connector's own field names, such as oracle-financials-username, work too.
 `,
 	}
@@ -243,6 +268,10 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 
 	addTexts(data, map[string]string{"ca_cert": e.CACert, "signer": e.Signer, "proxy_url": e.ProxyURL})
 	addLabels(data, e)
+	if e.Client != nil {
+		addClient(data, e)
+		data["client_secret_set_time"] = clock.Stamp(e.Client.SetTime)
+	}
 	if e.SelfManaged {
 		data["self_managed"] = true
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
@@ -28,7 +29,7 @@ func pathInvalidate(r retirement) *framework.Path {
 					"complete": {
 						Type:        framework.TypeBool,
 						Required:    true,
-						Description: "False if an old password may still log in. A warning names each such user.",
+						Description: "False if an old password or client secret may still work. A warning names each such user.",
 					},
 					"users": resetsField(),
 					"throttled": {
@@ -43,6 +44,9 @@ func pathInvalidate(r retirement) *framework.Path {
 The directory sets a random password for each former standby, and for the integration's user if
 that has only tokens. The engine proves each password by one login, and discards it. Stored
 passwords stay as they are. The agent's commands replace and recover use this path.
+
+The engine cannot end a client secret. The result is complete only if the stored one was first
+stored after the time in before and has worked, and no other has left the integration.
 
     vault write -f oracle-financials/retire/gl-prod/invalidate
 `,
@@ -71,6 +75,11 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 		if resets, err = r.engine.Invalidate(ctx, req.name, options); err != nil {
 			return nil, err
 		}
+	}
+
+	if snapshot, found := r.cache.Snapshot(req.name); found {
+		snapshot.Mount = shell.AnyMount
+		resets = append(resets, account.SecretResets(snapshot, entry.FormerUsers(), options.Before)...)
 	}
 
 	incomplete := account.OpenResets(resets)

@@ -42,6 +42,10 @@ func policyRows() []policyField {
 				"A new policy starts with the value of the policy default, if that is shorter.",
 		},
 		{
+			"client_secret_max_age", func(p *account.Policy) any { return &p.ClientSecretMaxAge }, true,
+			"Age at which an integration's client secret should be replaced (default 0: no limit). The status warns from expiry_warning before it.",
+		},
+		{
 			"expiry_warning", func(p *account.Policy) any { return &p.ExpiryWarning }, false,
 			"How long before its expiry a password is shown as expiring (default 14d). If the identity domain warns earlier, its period counts.",
 		},

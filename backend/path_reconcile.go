@@ -140,6 +140,10 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 
 	// Every other action is a statement about which password is valid, which one login tests.
+	if snapshot.TokenKind() == account.LoginByClientSecret {
+		return nil, usererror.New(usererror.NoPassword,
+			"this integration has a client secret: to store a new one, run `vault patch MOUNT/integrations/%s client_secret=@FILE`", req.name)
+	}
 	if snapshot.Integration.NoPassword {
 		return nil, usererror.New(usererror.NoPassword,
 			"this integration has no password to reconcile: to give it one again, run `vault patch MOUNT/integrations/%s password=@FILE`", req.name)

@@ -188,7 +188,8 @@ func (r retirement) checkTokensWork(name string, now time.Time) error {
 	snapshot, _ := r.cache.Snapshot(name)
 	if snapshot.Token == nil {
 		return usererror.New(usererror.PasswordNeeded,
-			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`", name)
+			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`, "+
+				"or replace the password with a client secret", name)
 	}
 	if snapshot.Retirement(now) != account.RetirementNeedsTokens {
 		return nil
@@ -209,6 +210,10 @@ func (r retirement) answer(req request, result string, resets []account.Reset, w
 		data["users"] = resetsAnswer(req, resets)
 	}
 
+	if entry.Client != nil {
+		warnings = append(warnings, "the client secret stays: to end its copies, regenerate it in the identity domain; to move to a signer, "+
+			"run `vault patch MOUNT/integrations/"+req.name+" signer=SIGNER client_secret=null`")
+	}
 	for _, reset := range resets {
 		if reset.Result == account.ResetSkipped || reset.Result == account.ResetUnverified {
 			warnings = append(warnings, reset.Message)
@@ -220,7 +225,7 @@ func (r retirement) answer(req request, result string, resets []account.Reset, w
 // stillLogsIn returns the warning that Oracle may still accept a password that was removed from Vault.
 func stillLogsIn(name string, entry store.IntegrationEntry) string {
 	const warning = "Oracle may still accept the removed password: "
-	if entry.Directory == "" {
+	if entry.Directory == "" || !entry.Retired() { // the engine does not reset a user whom a client has replaced
 		return warning + "reset it in Fusion"
 	}
 	return warning + "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + name + " invalidate=true`"

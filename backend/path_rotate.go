@@ -62,6 +62,9 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if hasCAS && cas != versionBefore {
 		return nil, usererror.OtherVersion(req.name, versionBefore)
 	}
+	if snapshot.TokenKind() == account.LoginByClientSecret {
+		return nil, usererror.New(usererror.NoPassword, "nothing was rotated: %s", regenerateAdvice(req.name))
+	}
 	if snapshot.Integration.NoPassword {
 		return nil, usererror.New(usererror.NoPassword,
 			"nothing was rotated, because this integration has no password: to replace its signer's key, run `vault write -f MOUNT/signers/%s/rotate`",

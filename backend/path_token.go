@@ -85,7 +85,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if err != nil {
 		return nil, err
 	}
-	if entry.Signer == "" {
+	if !entry.HasTokens() {
 		// Keep the words "has no access tokens". Vault's errors have no code, so package client matches them to fall back to creds/.
 		return nil, usererror.New(usererror.NoSigner,
 			"this integration has no access tokens: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`, "+
@@ -104,7 +104,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	}
 
 	remaining := token.Left(time.Now())
-	requestedLife := b.tokens.TokenLife(entry)
+	requestedLife := cmp.Or(b.tokens.TokenLife(entry), token.Life) // a client secret asks for none
 	lifetime, warnings := tokenLifetime(entry.Signer, requestedLife, token.Life)
 	if remaining < minTTL {
 		advice := minTTLAdvice(entry.Signer, minTTL, lifetime)
@@ -134,7 +134,7 @@ func minTTLAdvice(signer string, minTTL, lifetime time.Duration) string {
 	switch {
 	case minTTL < lifetime:
 		return "read again later, because the engine has no newer one now"
-	case lifetime >= patch.MaxTokenTTL:
+	case lifetime >= patch.MaxTokenTTL, signer == "":
 		return fmt.Sprintf("tokens live %s, so ask for less", clock.Span(lifetime))
 	}
 	return fmt.Sprintf("tokens live %s, so ask for less, or let them live longer with `vault patch MOUNT/signers/%s token_ttl=1h`",

@@ -28,7 +28,9 @@ type problem struct {
 }
 
 func hasPassword(s account.Snapshot) bool { return !s.Integration.NoPassword }
-func hasSigner(s account.Snapshot) bool   { return s.Token != nil }
+func hasTokens(s account.Snapshot) bool   { return s.Token != nil }
+func hasSigner(s account.Snapshot) bool   { return s.TokenKind() == account.LoginBySigner }
+func hasSecret(s account.Snapshot) bool   { return s.TokenKind() == account.LoginByClientSecret }
 func hasDomain(s account.Snapshot) bool   { return s.Ledger.Observation != nil }
 func hasBoth(s account.Snapshot) bool     { return hasPassword(s) && hasDomain(s) }
 func isPair(s account.Snapshot) bool      { return s.Standby != nil }
@@ -80,6 +82,7 @@ func kindsOfIntegration() kinds {
 		"used tokens":   {withDomain, accounttest.WithToken(), withReads(account.Usage{Password: judged, Token: judged})},
 		"moved":         {withDomain, accounttest.WithToken(), withReads(account.Usage{Token: judged})},
 		"tokens":        {withDomain, accounttest.TokenOnly()},
+		"client secret": {withDomain, accounttest.ClientSecret()},
 	}
 }
 
@@ -210,8 +213,8 @@ func tokenProblems() []problem {
 		return func(s *account.Snapshot) { s.Token.Signer.Keys[0].NotAfter = judged.Add(left) }
 	}
 	return []problem{
-		{"token refused", "token", hasSigner, func(s *account.Snapshot) { s.Token.Record.Login = account.LoginRefused }},
-		{"token denied", "token", hasSigner, func(s *account.Snapshot) { s.Token.Record.Cause = account.ReasonTokenDenied }},
+		{"token refused", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.Login = account.LoginRefused }},
+		{"token denied", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.Cause = account.ReasonTokenDenied }},
 		{"not signed", "permission", hasSigner, func(s *account.Snapshot) { s.Token.NotServed = errors.New("not allowed") }},
 		{"signer disabled", "signer's switch", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Disabled = true }},
 		{"signer refused", "signer", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Health.State = account.SignerRefused }},
@@ -219,5 +222,16 @@ func tokenProblems() []problem {
 		{"certificate ends in ten days", "certificate", hasSigner, certificateEndsIn(10 * account.Day)},
 		{"certificate ends in two days", "certificate", hasSigner, certificateEndsIn(2 * account.Day)},
 		{"certificate expired", "certificate", hasSigner, certificateEndsIn(-time.Hour)},
+		{"client's domain down", "pod", hasSecret, func(s *account.Snapshot) { // no token reaches the pod
+			s.Token.Record.Failures = 3
+			s.Token.Record.AtDomain = true
+			if s.Token.Record.Cause == "" {
+				s.Token.Record.Cause = account.ReasonTimeout
+			}
+		}},
+		{"secret old", "secret's age", hasSecret, func(s *account.Snapshot) {
+			s.Policy.ClientSecretMaxAge = 365 * account.Day
+			s.Integration.Client.SecretSet = judged.Add(-360 * account.Day)
+		}},
 	}
 }

@@ -59,10 +59,12 @@ func TestEveryFieldOfIntegrationIsReadBack(t *testing.T) {
 			m := newMountWithServices(t)
 			mounttest.Must(t, m.Sim.Pod().SetIdentityAdmin(mounttest.User, true))
 			mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword}))
+			m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
 			return m
 		},
 		samples: func(m *mounttest.Mount) fieldSamples {
 			standby := map[string]any{"directory": "fusion", "standby_password": mounttest.StandbyPassword}
+			client := m.OAuthFields(map[string]any{"password": nil, "replace_user": true})
 			return fieldSamples{
 				"server_url":        {value: m.Sim.URL(), creation: true},
 				"username":          {value: mounttest.User, creation: true},
@@ -81,11 +83,16 @@ func TestEveryFieldOfIntegrationIsReadBack(t *testing.T) {
 				"auto_rotate":       {value: false},
 				"self_managed":      {value: true, with: map[string]any{"accept_broad_privilege": true}},
 				"standby_username":  {value: mounttest.StandbyUser, with: standby},
+
+				"client_id":              {value: mounttest.OAuthID, with: client},
+				"token_url":              {value: m.Sim.DomainURL(), read: m.Sim.DomainURL() + "/oauth2/v1/token", with: client},
+				"scope":                  {value: m.Sim.Pod().Domain.FusionScope(), with: client},
+				"client_secret_set_time": {value: stampIn(-time.Hour), with: client},
 			}
 		},
 		notReadBack: map[string][]string{
 			isName:   {"name"},
-			isSecret: {"password", "standby_password"},
+			isSecret: {"password", "standby_password", "client_secret"},
 			isOption: {
 				"accept_broad_privilege", "verify_connection", "cas", "rotate_proxy_password", "forget_former_users", "dry_run",
 				"if_refused", "retry_refused", "replace_user", "force",

@@ -70,6 +70,11 @@ func addLabels(data map[string]any, e store.IntegrationEntry) {
 	addLists(data, map[string][]string{"former_usernames": e.FormerUsernames()})
 }
 
+// addClient adds the fields of an integration's client secret that are not secret to data.
+func addClient(data map[string]any, e store.IntegrationEntry) {
+	addTexts(data, map[string]string{"client_id": e.Username, "token_url": oracle.TokenURL(e.Client.URL), "scope": e.Client.Scope})
+}
+
 // addEntity adds the ID and name of a caller's entity to row, if they are known.
 func addEntity(row map[string]any, entity account.Entity) {
 	addTexts(row, map[string]string{"entity_id": entity.ID, "entity_name": entity.Name})
@@ -91,6 +96,7 @@ func userFactsAnswer(users []account.UserFacts) []any {
 			"directory_limit":     u.MaxAgeFromDirectory,
 			"password_unverified": u.Unverified,
 			"password_retired":    u.Retired,
+			"is_client_secret":    u.ClientSecret,
 		}
 		for name, set := range flags {
 			if set {
@@ -117,12 +123,16 @@ func moduleCodes(modules []oracle.Module) []string {
 func resetsAnswer(req request, resets []account.Reset) []map[string]any {
 	users := []map[string]any{}
 	for _, reset := range resets {
-		users = append(users, map[string]any{
+		user := map[string]any{
 			"username": reset.Username,
 			"result":   string(reset.Result),
 			"complete": reset.Complete,
 			"message":  shell.Mount(req.MountPoint).Fill(reset.Message),
-		})
+		}
+		if reset.ClientSecret {
+			user["is_client_secret"] = true
+		}
+		users = append(users, user)
 	}
 	return users
 }

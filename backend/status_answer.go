@@ -38,6 +38,13 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if snapshot.Token != nil {
 		data["token"] = tokenStatus(snapshot, now)
 	}
+	if entry.Client != nil {
+		addTexts(data, map[string]string{"client_id": entry.Username, "failing_url": snapshot.SilentDomain()})
+		addTimes(data, map[string]time.Time{
+			"client_secret_set_time":    entry.Client.SetTime,
+			"client_secret_expiry_time": snapshot.SecretAge().Expiry,
+		})
+	}
 	if entry.Disabled {
 		data["disabled"] = true
 	}

@@ -1,12 +1,14 @@
 package backend
 
 import (
+	"maps"
+
 	"github.com/hashicorp/vault/sdk/framework"
 )
 
 // statusContent returns the schema of a status response. The response omits times that are unknown.
 func statusContent() map[string]*framework.FieldSchema {
-	return map[string]*framework.FieldSchema{
+	content := map[string]*framework.FieldSchema{
 		"state": textField("State of the integration: unresolved, locked, disabled, must_change, " +
 			"expired, rejected, unverified, unreachable, limited, expiring, ok, unchecked or paused."),
 		"severity":    textField("Severity of the state: critical, warning, unknown or ok."),
@@ -78,12 +80,24 @@ func statusContent() map[string]*framework.FieldSchema {
 			Type: framework.TypeSlice,
 			Description: "What the audit knows about the user, and then the standby: " +
 				"username, password_max_age, password_set_time, password_set_source and password_held_since. " +
-				"Where they apply: directory_limit, withdrawn_set_time, password_unverified and password_retired.",
+				"Where they apply: directory_limit, withdrawn_set_time, password_unverified, password_retired and is_client_secret.",
 		},
 		"no_result": boolField("Only in the response to a requested check: true if it left a password or the token unverified. A warning says why."),
 		"rotated":   boolField("Only in the response to a rotate or reconcile that has finished a rotation: true. A login has verified the new password."),
 		"access":    textField("How applications log in: password, token or both."),
-		"token": mapField("Access by tokens, if there is a signer: " +
+		"token": mapField("Access by tokens, if there is a signer or a client secret: " +
 			"state, severity, reason, message, action, warnings, last_check_time, last_success_time and certificate_expiry_time."),
+	}
+	maps.Copy(content, clientStatusContent())
+	return content
+}
+
+// clientStatusContent returns the fields that only the status of a client secret has.
+func clientStatusContent() map[string]*framework.FieldSchema {
+	return map[string]*framework.FieldSchema{
+		"client_id":                 textField("ID of the OAuth client. Absent without a client secret."),
+		"client_secret_set_time":    timeField("When the client secret was generated."),
+		"client_secret_expiry_time": timeField("When the client secret reaches the policy's client_secret_max_age. Oracle does not expire it."),
+		"failing_url":               textField("URL of the client secret's identity domain, if the last check got no usable response from it."),
 	}
 }

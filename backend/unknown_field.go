@@ -24,6 +24,7 @@ var synonyms = map[string][]string{
 	"username":        {"user", "login", "user_id"},
 	"password":        {"pass", "passwd", "pwd"},
 	"client_secret":   {"secret"},
+	"token_url":       {"token_endpoint", "domain_url"},
 	"ca_cert":         {"ca", "ca_file", "ca_certificate", "certificate"},
 	"retry_attempts":  {"retries", "max_retries"},
 	"probes":          {"test_endpoints", "endpoints"},

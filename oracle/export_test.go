@@ -77,7 +77,7 @@ func UserQuery(username string) (string, bool) {
 // ReadToken parses the response to a token request. The token is empty if the response has none.
 func ReadToken(value Response, login Login) (token string, life time.Duration, answer Answer) {
 	var grant issuedToken
-	answer = value.readBy(tokenRequest(login, &grant))
+	answer = value.readBy(tokenRequest(clientGrant(login, tokenScope), &grant))
 	return grant.token.Reveal(), grant.life, answer
 }
 

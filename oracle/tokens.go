@@ -55,36 +55,43 @@ func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential,
 	return credential{login: directory.Login, token: grant.token}, LoginAccepted, answer
 }
 
-// requestToken logs in with the client credentials grant (RFC 6749, 4.4). The outcome is OK if a token was issued.
+// requestToken logs in as a directory's client. The outcome is OK if a token was issued.
+func (c *Client) requestToken(ctx context.Context, directory Directory) (issuedToken, Answer) {
+	var issued issuedToken
+	r := tokenRequest(clientGrant(directory.Login, tokenScope), &issued)
+	r.override = func(response reply, outcome Outcome) Outcome {
+		if response.status < http.StatusInternalServerError && lacksGrant(objectFrom(response.body).text("error")) {
+			return Forbidden
+		}
+		return outcome
+	}
+
+	answer := c.doPastStray403(ctx, directory.Endpoint, r)
+	return issued, answer
+}
+
+// clientGrant returns the form and the credential of the client credentials grant (RFC 6749, 4.4).
 //
 // The ID and secret are URL-encoded in the header (RFC 6749, 2.3.1), although Oracle's examples send them unencoded. The result is
 // the same, because Oracle's IDs and secrets contain only letters, digits, - and _.
-func (c *Client) requestToken(ctx context.Context, directory Directory) (issuedToken, Answer) {
-	var grant issuedToken
-	answer := c.doPastStray403(ctx, directory.Endpoint, tokenRequest(directory.Login, &grant))
-	return grant, answer
+func clientGrant(client Login, scope string) request {
+	return request{
+		form: url.Values{"grant_type": {"client_credentials"}, "scope": {scope}}.Encode(),
+		auth: credential{login: client, client: true},
+	}
 }
 
-// tokenRequest returns a request that stores the issued token in grant.
-func tokenRequest(login Login, grant *issuedToken) request {
-	return request{
-		method:       http.MethodPost,
-		place:        tokenPath,
-		accept:       acceptSCIM,
-		form:         url.Values{"grant_type": {"client_credentials"}, "scope": {tokenScope}}.Encode(),
-		auth:         credential{login: login, client: true},
-		yieldsSecret: true,
-		parse: func(status int, body []byte) (outcome Outcome, words string) {
-			*grant, outcome = parseToken(status, body)
-			return outcome, ""
-		},
-		override: func(response reply, outcome Outcome) Outcome {
-			if response.status < http.StatusInternalServerError && lacksGrant(objectFrom(response.body).text("error")) {
-				return Forbidden
-			}
-			return outcome
-		},
+// tokenRequest returns the request that sends a grant to the token endpoint, and stores the token in issued.
+func tokenRequest(grant request, issued *issuedToken) request {
+	grant.method = http.MethodPost
+	grant.place = tokenPath
+	grant.accept = acceptSCIM
+	grant.yieldsSecret = true
+	grant.parse = func(status int, body []byte) (outcome Outcome, words string) {
+		*issued, outcome = parseToken(status, body)
+		return outcome, ""
 	}
+	return grant
 }
 
 // lacksGrant reports whether an OAuth error code means that the client may not use the grant or the scope (RFC 6749, 5.2). A client

@@ -95,15 +95,7 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 		return UserToken{}, NotRefused, unsent(err.Error())
 	}
 
-	once := r.Endpoint
-	once.RetryAttempts = 0 // a retry would resend the same assertions, and a domain accepts each only once
-
-	var grant issuedToken
-	var lastReply reply // for the headers and the error code of a failure
-	answer := c.do(ctx, once, request{
-		method: http.MethodPost,
-		place:  tokenPath,
-		accept: acceptSCIM,
+	grant := request{
 		form: url.Values{
 			"grant_type":            {assertionGrant},
 			"assertion":             {userAssertion.Reveal()},
@@ -112,35 +104,47 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 			"client_assertion_type": {assertionProof},
 			"client_assertion":      {clientAssertion.Reveal()},
 		}.Encode(),
-		auth:         credential{signed: []secret.Value{userAssertion, clientAssertion}},
-		yieldsSecret: true,
-		parse: func(status int, body []byte) (outcome Outcome, detail string) {
-			grant, outcome = parseToken(status, body)
-			return outcome, ""
-		},
-		override: func(response reply, outcome Outcome) Outcome {
-			lastReply = response
-			return outcome
-		},
-	})
-	if answer.Outcome == OK {
-		life := min(cmp.Or(grant.life, r.Life), maxTokenLife)
-		return UserToken{Token: grant.token, Expires: began.Add(life), Life: life}, NotRefused, answer
+		auth: credential{signed: []secret.Value{userAssertion, clientAssertion}},
+	}
+	token, refusal, answer, ahead := c.issue(ctx, r.Endpoint, grant, r.Life)
+	if refusal != NotRefused {
+		answer.Detail = strings.TrimSpace(answer.Detail + clockAdvice(ahead))
+	}
+	return token, refusal, answer
+}
+
+// issue sends the form and the credential of grant to a domain's token endpoint, once. If the domain states no lifetime, the token has
+// the given one. After a failure, ahead is how far our clock is ahead of the domain's.
+func (c *Client) issue(
+	ctx context.Context, domain Endpoint, grant request, life time.Duration,
+) (_ UserToken, _ Refusal, _ Answer, ahead time.Duration) {
+	began := time.Now()
+	domain.RetryAttempts = 0 // the caller paces retries, and a domain accepts each assertion only once
+
+	var issued issuedToken
+	var lastReply reply // for the headers and the error code of a failure
+	grant = tokenRequest(grant, &issued)
+	grant.override = func(response reply, outcome Outcome) Outcome {
+		lastReply = response
+		return outcome
 	}
 
-	// The domain's own time shows whether a wrong clock may explain a refusal, and is the base for a date in Retry-After.
+	answer := c.do(ctx, domain, grant)
+	if answer.Outcome == OK {
+		life = min(cmp.Or(issued.life, life), maxTokenLife)
+		return UserToken{Token: issued.token, Expires: began.Add(life), Life: life}, NotRefused, answer, 0
+	}
+
+	// The domain's own time is the base for a date in Retry-After.
 	now := time.Now()
 	domainTime, err := http.ParseTime(lastReply.header.Get("Date"))
 	if err != nil {
 		domainTime = now
 	}
-	refusal := refusalOf(answer, lastReply.body)
-	if refusal != NotRefused {
-		answer.Detail = strings.TrimSpace(answer.Detail + clockAdvice(now.Sub(domainTime)))
-	} else if answer.Outcome == Throttled || answer.Outcome == Unavailable {
+	if answer.Outcome == Throttled || answer.Outcome == Unavailable {
 		answer.RetryAfter = parseRetryAfter(lastReply.header.Get("Retry-After"), domainTime)
 	}
-	return UserToken{}, refusal, answer
+	return UserToken{}, refusalOf(answer, lastReply.body), answer, now.Sub(domainTime)
 }
 
 // clockAdvice returns advice to correct Vault's clock if it differs enough from the identity domain's clock to cause a refusal, or else "".

@@ -26,6 +26,10 @@ type Attempt struct {
 	Look              Look                                      // nil without a directory
 	// Release means that an operator sends a password that Oracle may have refused already, which must not spend the last attempt.
 	Release bool
+	// TokenKind selects the guard's rule for a token. Uncounted means that a refusal of the token is not charged, because it verifies a
+	// new client secret, whose user may not exist yet.
+	TokenKind account.LoginKind
+	Uncounted bool
 	// DryRun means that only the guard's decision is wanted. Nothing is sent or stored.
 	DryRun bool
 	// Stored is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.

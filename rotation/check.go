@@ -92,7 +92,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	// A release tests an untested token first, because its rejected password could use up the last attempt that the guard allows.
 	wholeIntegration := options.Side == ""
 	releasesToken := options.Side == account.SideCurrent && e.tokenUntested(name)
-	byToken := entry.Signer != "" && (wholeIntegration || entry.NoPassword || releasesToken)
+	byToken := entry.HasTokens() && (wholeIntegration || entry.NoPassword || releasesToken)
 	byPassword := !byToken || e.checksPassword(name, options)
 	pair := entry.Standby != nil && wholeIntegration
 

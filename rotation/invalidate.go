@@ -130,7 +130,7 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOpt
 	// An integration with only tokens counts as invalidated once all of its users are. A reset may have cleared
 	// that mark, so read it from the entry as it is after the resets.
 	after, _ := e.cache.EntryOf(name)
-	if before.NoPassword && !after.Invalidated && account.AllInvalidated(resets) {
+	if before.ResetsOwnUser() && !after.Invalidated && account.AllInvalidated(resets) {
 		err = e.store.MarkInvalidated(ctx, name, before)
 	}
 	return resets, err

@@ -359,7 +359,7 @@ func (v *Verifier) VerifyToken(
 	}
 
 	now := clock.Now()
-	if decision := lockout.AllowToken(ledger, now); decision.Denial != lockout.Allowed {
+	if decision := a.TokenKind.AllowToken(ledger, by, now); decision.Denial != lockout.Allowed {
 		return oracle.Findings{}, decision, nil
 	}
 
@@ -382,6 +382,9 @@ func (v *Verifier) VerifyToken(
 	defer cancel()
 
 	err = v.amend(saveCtx, user, func(l lockout.Ledger) lockout.Ledger {
+		if a.Uncounted && findings.Login == oracle.LoginRefused {
+			return l.Refunded(charge.ID)
+		}
 		return l.WithTokenOutcome(charge, findings.Login, clock.Now())
 	})
 	return findings, lockout.Decision{}, err

@@ -24,12 +24,13 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	limited, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
 
-	entry, found := c.cache.EntryOf(name)
+	cached, found := c.cache.Cached(name)
 	if !found {
 		return denial, usererror.UnknownIntegration(name)
 	}
 
-	snapshot, _ := c.cache.Snapshot(name)
+	entry := cached.Entry
+	snapshot := c.cache.SnapshotOfCached(name, cached)
 	plans := snapshot.Integration.Plans()
 	if options.LeastPrivilege {
 		plans = append(plans, snapshot.Integration.ExcessPlans()...)
@@ -38,7 +39,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	// Refused tokens and refused passwords share one limit, so the engine leaves the remaining attempts to the password.
 	verified := unasked(errTokenYields)
 	if options.By == lockout.ByPerson || !snapshot.TokenYields() {
-		verified = c.verifyByToken(limited, entry, name, options.By, plans)
+		verified = c.verifyByToken(limited, entry, name, tokenTest{by: options.By, plans: plans})
 	}
 	if options.By == lockout.ByPerson && !verified.retried {
 		denial = verified.decision
@@ -71,6 +72,10 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 		record := s.TokenRecord()
 		record.RetryAt = paced.RetryAt
 		return record
+	}
+
+	if verified.atDomain && verified.refusal == oracle.NotRefused && s.SecretDenied() {
+		return account.SecretStillDenied(s, now)
 	}
 
 	record := account.TokenChecked(s, verified.findings, verified.refusal, leastPrivilege, now)
@@ -108,7 +113,7 @@ func (c *tokenChecker) attempt(s account.Snapshot) Attempt {
 func (e *Engine) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
 	token, err := e.tokens.ReadToken(ctx, name, entry, atLeast)
 	cached, _ := e.cache.Cached(name)
-	if cached.Token == nil {
+	if cached.Token == nil || cached.Entry.ClientRevision() != entry.ClientRevision() {
 		return token, err
 	}
 
@@ -158,6 +163,13 @@ var errTokenYields = errors.New("no token is tested before the password")
 // check if the identity domain hangs.
 const tokenCheckLimit = 15 * time.Second
 
+// A tokenTest says who sends a token to the pod, and for which probes.
+type tokenTest struct {
+	by        lockout.Initiator
+	plans     []oracle.Plan
+	uncounted bool // see Attempt.Uncounted
+}
+
 // tokenVerification is the result of a token check.
 type tokenVerification struct {
 	findings oracle.Findings
@@ -185,9 +197,7 @@ func unasked(err error) tokenVerification {
 
 // verifyByToken probes the modules with the user's token. If the pod refuses a cached token, that token may have been revoked, so
 // verifyByToken retries with a new token.
-func (c *tokenChecker) verifyByToken(
-	ctx context.Context, entry store.IntegrationEntry, name string, by lockout.Initiator, plans []oracle.Plan,
-) tokenVerification {
+func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.IntegrationEntry, name string, test tokenTest) tokenVerification {
 	limited, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
 
@@ -197,7 +207,7 @@ func (c *tokenChecker) verifyByToken(
 		return withoutToken(err)
 	}
 
-	verified := c.surveyByToken(ctx, name, entry, by, token, plans)
+	verified := c.surveyByToken(ctx, name, entry, token, test)
 	if verified.findings.Login != oracle.LoginRefused {
 		return verified
 	}
@@ -211,7 +221,7 @@ func (c *tokenChecker) verifyByToken(
 	if token, err = c.tokens.UserToken(limited, name, entry, 0); err != nil {
 		return withoutToken(err)
 	}
-	verified = c.surveyByToken(ctx, name, entry, by, token, plans)
+	verified = c.surveyByToken(ctx, name, entry, token, test)
 	verified.retried = true
 	return verified
 }
@@ -231,14 +241,17 @@ func withoutToken(err error) tokenVerification {
 
 // surveyByToken probes the modules with a token, if the lockout guard allows it.
 func (c *tokenChecker) surveyByToken(
-	ctx context.Context, name string, entry store.IntegrationEntry, by lockout.Initiator, token oracle.UserToken, plans []oracle.Plan,
+	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, test tokenTest,
 ) tokenVerification {
 	ctx, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
 
 	snapshot := c.cache.SnapshotWith(name, entry)
-	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), by, c.attempt(snapshot), func(ctx context.Context) oracle.Findings {
-		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, plans)
+	attempt := c.attempt(snapshot)
+	attempt.TokenKind = snapshot.TokenKind()
+	attempt.Uncounted = test.uncounted
+	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), test.by, attempt, func(ctx context.Context) oracle.Findings {
+		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, test.plans)
 	})
 	switch {
 	case err != nil:
@@ -252,7 +265,7 @@ func (c *tokenChecker) surveyByToken(
 	return tokenVerification{findings: findings}
 }
 
-// saveTokenRecord stores the result of a token check, unless the user or signer has changed.
+// saveTokenRecord stores the result of a token check, unless the user, the signer or the client secret has changed.
 func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lockout.Subject, change account.Change) error {
 	return c.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
 		stored, found := c.cache.Cached(name)

@@ -62,6 +62,9 @@ func (w *Writer) WriteIntegration(ctx context.Context, p patch.Integration) (Int
 			return IntegrationResult{}, err
 		}
 	}
+	if err := w.recallSecret(ctx, p, old, &change); err != nil {
+		return IntegrationResult{}, err
+	}
 	return w.writeIntegration(ctx, p.Options, old, change)
 }
 
@@ -136,6 +139,8 @@ func (w *Writer) writeIntegration(
 		return IntegrationResult{}, err
 	}
 
+	p.Entry = p.withClientRevision()
+
 	var logins loginResults
 	if err := w.verifyPasswords(ctx, p, &logins); err != nil {
 		return IntegrationResult{}, err
@@ -185,5 +190,5 @@ func (w *Writer) claimAccounts(options patch.Options, entry store.IntegrationEnt
 // would use up each other's login budget.
 func errAccountTaken(owner string) error {
 	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: "+
-		"change that one, or delete it and its password first with `vault delete MOUNT/integrations/%[1]s`", owner)
+		"change that one, or delete it and its credential first with `vault delete MOUNT/integrations/%[1]s`", owner)
 }

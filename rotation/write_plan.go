@@ -94,9 +94,13 @@ func planWrite(
 	}
 
 	switch {
-	case next.Signer == "":
-	case next.Signer != old.Signer || newTarget:
+	case !next.HasTokens():
+	case change.EarlierSecret && !next.Disabled:
+		plan.Token = LoginRequired
+	case next.Signer != old.Signer || newTarget, next.Client != nil && next.Client.Revision == "":
 		plan.Token = requiredOrDeferred
+	case change.RepeatsSecret && options.Verify && stored.SecretDenied(): // Somebody may have repaired the application.
+		plan.Token = LoginRequired
 	case change.RemovesPassword && options.Verify && stored.OpenedModule():
 		// Removing a password cannot be undone, so a token that worked before is verified again.
 		plan.Token = LoginRequired

@@ -21,19 +21,22 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 	if p.plan.Token == LoginDeferred {
 		logins.warnings = append(logins.warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
 	}
+	if p.plan.Token == LoginRequired && p.EarlierSecret && !p.Verify {
+		logins.warnings = append(logins.warnings, "an earlier client secret needs a token, so verify_connection=false does not apply to it")
+	}
 	if p.DryRun {
 		return w.previewTokens(ctx, p)
 	}
 
 	if p.plan.Token == LoginRequired {
-		if logins.token, err = w.verifyToken(ctx, p.Name, p.Entry, p.ModulesAssumed); err != nil {
+		if logins.token, err = w.verifyToken(ctx, p, p.Entry); err != nil {
 			return err
 		}
 		logins.warnings = append(logins.warnings, moduleWarnings(logins.token.findings)...)
 	}
 
 	if p.plan.StandbyToken == LoginRequired {
-		if _, err := w.verifyToken(ctx, p.Name, p.Entry.Swapped(), false); err != nil {
+		if _, err := w.verifyToken(ctx, p, p.Entry.Swapped()); err != nil {
 			return standbyError(err)
 		}
 	}
@@ -41,49 +44,70 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 }
 
 // verifyToken gets a token for the current account of entry, and probes the selected modules with it.
-func (w *Writer) verifyToken(ctx context.Context, name string, entry store.IntegrationEntry, modulesAssumed bool) (*tokenVerification, error) {
+func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.IntegrationEntry) (*tokenVerification, error) {
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
 
-	if err := w.tokens.EstablishTrust(ctx, entry); err != nil {
+	test := tokenTest{by: lockout.ByEngine, plans: entry.ToAccount(p.Name).Plans()}
+	if entry.Client != nil {
+		test.by = lockout.ByPerson
+		test.uncounted = p.NewSecret
+	} else if err := w.tokens.EstablishTrust(ctx, entry); err != nil {
 		return nil, err
 	}
 
-	verified := w.tokenChecker.verifyByToken(ctx, entry, name, lockout.ByEngine, entry.ToAccount(name).Plans())
-	f := verified.findings
+	verified := w.tokenChecker.verifyByToken(ctx, entry, p.Name, test)
 	switch {
 	case usererror.Is(verified.err), errors.As(verified.err, new(tokens.PacedError)):
 		return nil, verified.err
 	case verified.decision.Denial != lockout.Allowed:
-		return nil, w.errTokenHeld(usererror.Unreachable, name, entry, verified.decision)
-	case verified.refusal != oracle.NotRefused:
-		return nil, usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): "+
-			"check that the user is in that domain, active and with the same spelling, and run `vault read MOUNT/signers/%s`",
-			entry.Username, account.AnswerText(f.Cause), entry.Signer)
-	case f.Login == oracle.LoginRefused:
-		return nil, usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+
-			"but %s rejected it (%s): check that the signer %s has the domain and the scope of this pod",
-			entry.Username, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
-	case f.Login != oracle.LoginAccepted && f.Probe != "":
-		return nil, usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
-			"nothing was stored, because the user's token could not be tested: %s "+usererror.SkipLoginHint,
-			account.CouldNotAsk(f, entry.ServerURL)))
-	case f.Login != oracle.LoginAccepted:
-		return nil, usererror.ThrottledIf(f.Cause.Throttled(),
-			usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). "+
-				usererror.SkipLoginHint, account.AnswerText(f.Cause)))
+		return nil, w.errTokenHeld(usererror.Unreachable, p.Name, entry, verified.decision)
+	case verified.findings.Login != oracle.LoginAccepted:
+		return nil, p.tokenError(entry, verified)
 	}
 
-	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
-		return nil, errNoPrivilege("token", f, modulesAssumed)
+	// A module that the client had before must not keep its regenerated secret from being stored.
+	isNew := func(module string) bool {
+		return entry.Client == nil || p.RemovesPassword || !p.hadModule(entry.Account(), module)
+	}
+	if slices.ContainsFunc(modulesWith(verified.findings, oracle.NoPrivilege), isNew) {
+		return nil, errNoPrivilege("token", verified.findings, p.ModulesAssumed && entry.Username == p.Entry.Username)
 	}
 	return &verified, nil
+}
+
+// tokenError returns the error for the current account of entry, if it got no token or the pod has not accepted that.
+func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVerification) error {
+	f := verified.findings
+	refused := verified.refusal != oracle.NotRefused || f.Login == oracle.LoginRefused
+
+	switch {
+	case entry.Client != nil && (refused || verified.atDomain):
+		return p.clientError(verified)
+	case verified.refusal != oracle.NotRefused:
+		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): "+
+			"check that the user is in that domain, active and with the same spelling, and run `vault read MOUNT/signers/%s`",
+			entry.Username, account.AnswerText(f.Cause), entry.Signer)
+	case refused:
+		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+
+			"but %s rejected it (%s): check that the signer %s has the domain and the scope of this pod",
+			entry.Username, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
+	case f.Probe != "":
+		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
+			"nothing was stored, because the user's token could not be tested: %s %s", account.CouldNotAsk(f, entry.ServerURL), p.skipHint()))
+	}
+	return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
+		"nothing was stored, because the user's token could not be tested (%s). %s", account.AnswerText(f.Cause), p.skipHint()))
 }
 
 // checkPasswordNotNeeded returns an error if the write removes the password before tokens are known to work.
 func (w *Writer) checkPasswordNotNeeded(p plannedWrite, verified *tokenVerification) error {
 	if !p.RemovesPassword || tokensProven(w.cache, p, verified) {
 		return nil
+	}
+	if p.Entry.Client != nil {
+		return usererror.New(usererror.PasswordNeeded, "nothing was stored, because the password is kept until the client's token has "+
+			"opened a module: omit verify_connection=false, and select a module that the pod has")
 	}
 	return usererror.New(usererror.PasswordNeeded,
 		"nothing was stored, because the password is kept until a token of %s has opened a module: "+
@@ -104,7 +128,8 @@ func tokensProven(c *store.Cache, p plannedWrite, verified *tokenVerification) b
 	if outdated && verified == nil {
 		return false
 	}
-	return !signer.Disabled && signer.State() == account.SignerOK && snapshot.OpenedModule()
+	signerWorks := !signer.Disabled && signer.State() == account.SignerOK
+	return (p.Entry.Client != nil || signerWorks) && snapshot.OpenedModule()
 }
 
 // previewTokens is the dry run of verifyTokens.
@@ -132,7 +157,8 @@ func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store
 	if err := w.tokens.CheckConfigured(ctx, name, entry); err != nil {
 		return err
 	}
-	decision := lockout.AllowToken(w.cache.SnapshotWith(name, entry).Ledger, clock.Now())
+	s := w.cache.SnapshotWith(name, entry)
+	decision := s.TokenKind().AllowToken(s.Ledger, lockout.ByPerson, clock.Now())
 	// An accepted login with the password would come first, and clear the failed logins. A running login would be awaited.
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight || password == LoginRequired {
 		return nil

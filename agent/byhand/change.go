@@ -15,6 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // A change holds the state of one run.
@@ -145,6 +146,9 @@ func (c *change) resume(ctx context.Context) (step, error) {
 // checkApplies returns an error if the password of s cannot be changed by hand.
 func checkApplies(s estate.Status) error {
 	switch {
+	case s.HasClientSecret():
+		return fmt.Errorf("%s has a client secret, and no password to change: regenerate it in the identity domain, and run `%s`",
+			s.Name, shell.Mount(s.Mount).Patch("integrations/"+s.Name, "client_secret=@FILE"))
 	case s.Access == account.AccessToken:
 		return fmt.Errorf("%s has only tokens, and no password to change", s.Name)
 	case s.Standby != nil && s.LoginsMayHaveEnded:

@@ -22,8 +22,10 @@ const (
 )
 
 // Gathers reports whether a fault of the pod can give one integration after another this problem, although the pod is reachable.
+// The same holds for client secrets that were generated together, and grow old together.
 func Gathers(state account.State, reason account.Reason) bool {
-	return state == account.StateRejected || state == account.StateLimited || reason == account.ReasonRotationStopped
+	gatheringState := state == account.StateRejected || state == account.StateLimited
+	return gatheringState || reason == account.ReasonRotationStopped || reason == account.ReasonSecretOld
 }
 
 // A Symptom holds the facts about an integration's problem that decide its cause and the advice for its pod.
@@ -48,6 +50,8 @@ type Symptom struct {
 	LoginsMayHaveEnded bool
 	// OracleMessage is what Oracle has said about the rejection.
 	OracleMessage string
+	// TokenKind is how the integration gets tokens.
+	TokenKind account.LoginKind
 }
 
 // A Kind holds what similar problems have in common.
@@ -71,6 +75,7 @@ func (s Status) Symptom() Symptom {
 		LastAttempt:        s.AttemptsLeft != nil && *s.AttemptsLeft == 1,
 		LoginsMayHaveEnded: s.LoginsMayHaveEnded,
 		OracleMessage:      s.OracleMessage,
+		TokenKind:          s.TokenKind(),
 	}
 	if s.triedInVain() {
 		symptom.LastTry = orZero(s.LastCheck)

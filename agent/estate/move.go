@@ -9,7 +9,7 @@ import (
 
 // Token is the status of an integration's token access.
 type Token struct {
-	Signer   string           `json:"signer"`
+	Signer   string           `json:"signer"` // empty for a client secret
 	State    account.State    `json:"state"`
 	Severity account.Severity `json:"severity"`
 	Reason   account.Reason   `json:"reason"`
@@ -81,8 +81,8 @@ type Step string
 const (
 	StepUnknown Step = ""        // the engine is too old to support tokens
 	StepEnable  Step = "enable"  // the integration is disabled in Vault
-	StepSigner  Step = "signer"  // the integration needs a signer
-	StepToken   Step = "token"   // the integration has a signer, but its token does not work
+	StepSigner  Step = "signer"  // the integration needs a signer or a client secret
+	StepToken   Step = "token"   // the integration's token does not work
 	StepVerify  Step = "verify"  // no check has tested the token yet, or the pod is unreachable
 	StepReaders Step = "readers" // the token works, but clients still read the password
 	StepWait    Step = "wait"    // no password read is known, but reads have been tracked for less than account.UsageWindow

@@ -19,6 +19,13 @@ func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (account.Adv
 		return account.Advice{}, false
 	}
 
+	has := func(kind account.LoginKind) bool {
+		return slices.ContainsFunc(members, func(s Symptom) bool { return s.TokenKind == kind })
+	}
+	if reason == account.ReasonTokenRefused && has(account.LoginByClientSecret) && !has(account.LoginBySigner) {
+		return grantAdvice(first, c.Released(members)), true
+	}
+
 	advice, isRefusal := refusalAdvice(reason, first, c.Released(members))
 	if isRefusal && slices.ContainsFunc(members, func(s Symptom) bool { return s.LoginsMayHaveEnded }) {
 		advice.Message = deadlineMessage(advice.Action == releaseCommand(first))
@@ -66,6 +73,19 @@ func deadlineMessage(releases bool) string {
 			"After a refresh, follow the runbook."
 	}
 	return opening + " Otherwise, look in Fusion for locks and changed passwords." + shown
+}
+
+// grantAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command works after any number of refusals.
+func grantAdvice(first Symptom, released bool) account.Advice {
+	cause := "This pod rejects the tokens of several clients, which points to an outage, missing users after a refresh, or the end of this grant."
+	if released {
+		cause = "This pod still rejects several clients' tokens after another try. Check that Fusion has an active user named like each client ID."
+	}
+	return account.Advice{
+		Message: "Applications cannot log in. " + cause + " When the pod accepts tokens, test each client once. " +
+			"If Oracle has ended the grant, move to a signer.",
+		Action: releaseCommand(first),
+	}
 }
 
 // refusalAdvice returns the advice for a pod that rejects several users, and reports whether the reason is such a refusal.

@@ -154,8 +154,8 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 func (m Mount) IntegrationsBySigner() map[string]int {
 	counts := map[string]int{}
 	for _, status := range m.Statuses {
-		if status.Token != nil {
-			counts[status.Token.Signer]++
+		if signer := status.SignerName(); signer != "" {
+			counts[signer]++
 		}
 	}
 	return counts

@@ -67,8 +67,13 @@ type Status struct {
 	Users            []account.UserFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
 
 	Access account.Access `json:"access"` // empty if the engine does not support tokens
-	Token  *Token         `json:"token"`  // nil if the integration has no signer
+	Token  *Token         `json:"token"`  // nil if the integration has neither a signer nor a client secret
 	Usage  Usage          `json:"usage"`
+
+	ClientID     string     `json:"client_id"` // empty without a client secret; see TokenKind
+	SecretSet    *time.Time `json:"client_secret_set_time"`
+	SecretExpiry *time.Time `json:"client_secret_expiry_time"` // by the policy alone
+	FailingURL   string     `json:"failing_url"`               // the client's identity domain, if the last check has failed there
 
 	PasswordUnused     bool `json:"password_unused"`                // see NeedsPassword
 	LoginsMayHaveEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
@@ -95,6 +100,20 @@ func (s Status) Critical() bool { return s.Severity == account.SeverityCritical 
 
 // Unreachable reports whether the state is unreachable.
 func (s Status) Unreachable() bool { return s.State == account.StateUnreachable }
+
+// TokenKind returns how the integration gets tokens, or LoginByPassword if it gets none.
+func (s Status) TokenKind() account.LoginKind {
+	switch {
+	case s.ClientID != "":
+		return account.LoginByClientSecret
+	case s.Token != nil:
+		return account.LoginBySigner
+	}
+	return account.LoginByPassword
+}
+
+// HasClientSecret reports whether the integration requests its own tokens, and so has neither a password nor a signer.
+func (s Status) HasClientSecret() bool { return s.TokenKind() == account.LoginByClientSecret }
 
 // RotationOpen reports whether a rotation has started, and the engine can still finish it.
 func (s Status) RotationOpen() bool {

@@ -48,6 +48,10 @@ type User struct {
 	Removed time.Time `json:"removed_time,omitzero"` // when the integration stopped using the user, unless it was deleted with it
 
 	PasswordSource string `json:"password_set_source,omitempty"` // the source of PasswordSet
+
+	ClientID         string    `json:"client_id,omitempty"` // set for a client secret, whose age and verdict the row then has
+	SecretSet        time.Time `json:"client_secret_set_time,omitzero"`
+	SecretMaxAgeDays int64     `json:"client_secret_max_age_days,omitempty"`
 }
 
 // An inventory computes the compliance of one mount's users from audit events. It does no I/O and retains only policy events and gaps.
@@ -367,6 +371,7 @@ func (u *User) describe(status, a estate.Status) {
 	u.Username = a.Username
 	u.State = status.State
 	u.Access = status.Access
+	u.ClientID = status.ClientID
 	u.AutoRotate = !status.RotationOff()
 	u.Directory = status.Directory
 	u.Roles = a.View.Roles
@@ -377,6 +382,10 @@ func (u *User) describe(status, a estate.Status) {
 		u.Signer = status.Token.Signer
 	}
 
+	if status.HasClientSecret() && len(status.Users) > 0 {
+		u.SecretSet = status.Users[0].SetTime
+		u.SecretMaxAgeDays = status.Users[0].MaxAgeSeconds / int64(account.Day/time.Second)
+	}
 	if status.Access != account.AccessToken {
 		u.PasswordSet = setTime(a)
 		u.PasswordSource = a.SetSource

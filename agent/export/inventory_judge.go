@@ -39,10 +39,15 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 		}
 
 		maxAge := limits.MaxAgeSeconds
-		if maxAge == eachUsersMaxAge || r.password.MaxAgeFromDirectory {
+		schedule := t.schedule
+		if r.password.ClientSecret {
+			maxAge = limits.SecretMaxAgeSeconds
+			schedule = account.RotationSchedule{}
+		}
+		if limits.MaxAgeSeconds == eachUsersMaxAge || r.password.MaxAgeFromDirectory {
 			maxAge = r.password.MaxAgeSeconds
 		}
-		r.cover(end, maxAge, t.schedule)
+		r.cover(end, maxAge, schedule)
 		r.Reason = graver(r.Reason, v.judgeSchedule(t, end))
 	}
 }
@@ -52,7 +57,7 @@ func (v *inventory) judgeSchedule(t *timeline, end time.Time) Reason {
 	p := t.active[0].password
 	since := cmp.Or(p.HeldSince, clock.Later(p.SetTime, t.currentSince)) // earlier releases did not record HeldSince
 	switch {
-	case p.SetTime.IsZero() || p.Retired || t.schedule == account.RotationSchedule{}:
+	case p.SetTime.IsZero() || p.Retired || p.ClientSecret || t.schedule == account.RotationSchedule{}:
 		return NoPassword // the mildest reason
 	case overdue(t.schedule, t.scheduleStart, clock.Later(since, v.completeSince), end):
 		return RotationOverdue

@@ -223,6 +223,9 @@ func (r *row) learn(facts account.UserFacts, allHeldSince time.Time) {
 
 	r.password.UserFacts = facts
 	r.lastSet = facts.SetTime
+	if facts.ClientSecret { // it does not stay behind as a retired password
+		r.lastSet = time.Time{}
+	}
 }
 
 // cover records that the password was stored with this age limit and schedule until end, which is in the period.

@@ -17,6 +17,8 @@ type reset struct {
 	Result   account.ResetResult `json:"result"`
 	Complete bool                `json:"complete"`
 	Message  string              `json:"message"`
+
+	ClientSecret bool `json:"is_client_secret"`
 }
 
 // WithInvalidation runs action for each selected integration, and then ends the passwords that Vault does not hold. The second step comes
@@ -74,6 +76,10 @@ func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) R
 		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).warnOfOldPasswords(usersOf(s))
 	}
 
+	if r.AfterRefresh {
+		response.Users = slices.DeleteFunc(response.Users, func(user reset) bool { return user.ClientSecret })
+	}
+
 	result := resetsResult(response.Users).throttledIf(response.Throttled)
 	if result.Outcome == Failed {
 		if advice, command := r.directoryAdvice(ctx, s); advice != "" {
@@ -83,15 +89,18 @@ func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) R
 	return result
 }
 
-// usersOf returns the current, standby and former users of an integration.
+// usersOf returns the current, standby and former users of an integration, except for the user of a client secret.
 func usersOf(s estate.Status) []string {
+	if s.HasClientSecret() {
+		return s.FormerUsernames
+	}
 	_, rotating := rotatingAccount(s)
 	return append(slices.Compact([]string{s.Username, rotating.Username}), s.FormerUsernames...)
 }
 
 // warnOfOldPasswords adds a warning to a result that is no success. It names the users whose old passwords may still log in.
 func (r Result) warnOfOldPasswords(users []string) Result {
-	if r.Outcome.Succeeded() {
+	if r.Outcome.Succeeded() || len(users) == 0 {
 		return r
 	}
 	return r.withWarnings("an old password of " + strings.Join(users, " or ") + " may still log in")

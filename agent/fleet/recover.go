@@ -31,7 +31,7 @@ func (r Rotator) CheckSigners(selected []estate.Status) []Task {
 	for _, s := range selected {
 		path := "signers/" + s.SignerName()
 		hasTask := slices.ContainsFunc(tasks, func(t Task) bool { return t.Mount == s.Mount && t.Name == path })
-		if s.Token == nil || hasTask {
+		if s.SignerName() == "" || hasTask {
 			continue
 		}
 

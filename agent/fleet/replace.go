@@ -40,9 +40,13 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 		if !result.Outcome.Succeeded() {
 			result = result.withWarnings(leakWarning(s, settings.usernames()))
 		}
-		if s.Token != nil {
+		switch s.TokenKind() {
+		case account.LoginByPassword:
+		case account.LoginBySigner:
 			result = result.withWarnings("tokens cannot be revoked, and work until they expire (token_ttl, at most an hour); " +
 				"the signer's key was not replaced, because no reader receives it")
+		case account.LoginByClientSecret:
+			result = result.withWarnings("tokens cannot be revoked, and work until they expire, which is usually within an hour")
 		}
 		return proxy.and(result)
 	}

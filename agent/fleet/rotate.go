@@ -23,6 +23,8 @@ const (
 type Rotator struct {
 	Engine *engine.Engine
 	Cutoff time.Time
+	// AfterRefresh means that a pod was overwritten with a copy of another. That leaks no client secret, so none needs to be replaced.
+	AfterRefresh bool
 }
 
 // Rotate is the action that rotates an integration once. For a pair of accounts, the previous password stays valid.
@@ -31,6 +33,8 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 	switch {
 	case err != nil:
 		return Failure(err)
+	case s.HasClientSecret():
+		return Resultf(Unchanged, "has a client secret, which the engine does not regenerate")
 	case !settings.HasPassword:
 		return Resultf(Unchanged, "has no password")
 	case settings.Directory == "" && !settings.SelfManaged:
@@ -47,6 +51,9 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 
 // replacePasswords rotates each account of an integration. If the engine cannot rotate them, the result gives the manual steps.
 func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings entry, dryRun bool) Result {
+	if s.HasClientSecret() { // the invalidation judges it
+		return Result{Outcome: Unchanged}
+	}
 	if !settings.HasPassword {
 		return Resultf(Unchanged, "has no password")
 	}

@@ -38,6 +38,8 @@ func ParseAssignments(args []string) (names []string, fields engine.Fields, err 
 		case field == "password" || field == "standby_password":
 			return nil, nil, fmt.Errorf("set does not change passwords: store one with vault patch MOUNT/integrations/NAME %s=@FILE, "+
 				"or use rotate or retire", field)
+		case slices.Contains([]string{"client_id", "client_secret", "token_url", "scope"}, field):
+			return nil, nil, errors.New("set does not change client secrets: store one with vault patch MOUNT/integrations/NAME client_secret=@FILE")
 		case field == "server_url" || field == "ca_cert":
 			return nil, nil, errors.New("set does not change the address or CA of a pod: use move")
 		case !slices.Contains(SettableFields(), field):
@@ -62,6 +64,10 @@ func ParseAssignments(args []string) (names []string, fields engine.Fields, err 
 // Set returns the action that patches fields, unless the integration has these values already.
 func Set(e *engine.Engine, fields engine.Fields) Action {
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
+		if signer := fields["signer"]; s.HasClientSecret() && signer != nil && signer != "" {
+			return Resultf(Unchanged, "has a client secret in place of a signer, so nothing was set")
+		}
+
 		var stored engine.Fields
 		if err := e.Read(ctx, s.Mount, "integrations/"+s.Name, nil, &stored); err != nil {
 			return Failure(err)

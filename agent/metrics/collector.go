@@ -184,6 +184,7 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 	}
 
 	s.timestamp(s.descs.expiry, status.Expiry, mount, name)
+	s.timestamp(s.descs.secretExpiry, status.SecretExpiry, mount, name)
 	if status.OutlivesMaxAge() {
 		s.gauge(s.descs.unenforced, 1, mount, name)
 	}

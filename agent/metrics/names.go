@@ -20,7 +20,7 @@ type descs struct {
 
 	severity, signerSeverity, unenforced, rotationFailed, plannedChange, directoryExpiring, directoryExpiry *family
 
-	access, passwordEnd, passwordRead, needsPassword, signer, signerExpiry, signerDue *family
+	access, passwordEnd, passwordRead, needsPassword, signer, signerExpiry, signerDue, secretExpiry *family
 
 	sweepLag, sourceUp, notifications, pending, pendingSince, stored, tokenExpiry, reloaded, build *family
 }
@@ -78,6 +78,8 @@ func newDescs() descs {
 			"Expiry time of the signer's current certificate. No series before the identity domain trusts a certificate.", "mount", "signer"),
 		signerDue: desc("signer_certificate_due_timestamp_seconds",
 			"Time by which the identity domain should trust the signer's next certificate. No series before it trusts the first.", "mount", "signer"),
+		secretExpiry: desc("credential_client_secret_expiry_timestamp_seconds",
+			"Time at which the client secret reaches the policy's client_secret_max_age. No series without that limit.", "mount", "name"),
 		sweepLag: desc("sweep_lag_seconds",
 			"Delay of the longest overdue check or rotation. While the mount cannot be read, the age of the last report is added.", "mount"),
 		sourceUp: desc("source_up",
@@ -103,7 +105,7 @@ func (d descs) all() []*family {
 	return []*family{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.module, d.directory,
 		d.severity, d.signerSeverity, d.unenforced, d.rotationFailed, d.plannedChange, d.directoryExpiring, d.directoryExpiry,
-		d.access, d.passwordEnd, d.passwordRead, d.needsPassword, d.signer, d.signerExpiry, d.signerDue,
+		d.access, d.passwordEnd, d.passwordRead, d.needsPassword, d.signer, d.signerExpiry, d.signerDue, d.secretExpiry,
 		d.sweepLag, d.sourceUp, d.notifications, d.pending, d.pendingSince, d.stored, d.tokenExpiry, d.reloaded, d.build,
 	}
 }

@@ -63,8 +63,9 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 		Since:    begins,
 		Action:   estate.Command("status", mount.Path),
 		Text: "Applications that log in by password may lose access on " + dateOf(end) + ", the unconfirmed deadline for tokens. " +
-			"Give these integrations a signer, let their applications read tokens, and then retire the passwords. " +
-			"An administrator can change or clear the date, which is password_end_date in the mount's config.",
+			"Give these integrations a signer and let their applications read tokens, or give connectors a client secret. " +
+			"Then remove the passwords. " +
+			"An administrator can change or clear password_end_date in the mount's config.",
 	}
 	f.Incidents = append(f.Incidents, incident.naming(members))
 }

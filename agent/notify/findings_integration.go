@@ -49,7 +49,7 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 			f.Covered[key] = true
 		}
 	case status.State == account.StateUnreachable:
-		failing.add(incidentOf(key, status, now))
+		failing.add(hostIncidentOf(key, status, now))
 	default:
 		f.Incidents = append(f.Incidents, incidentOf(key, status, now))
 	}
@@ -108,6 +108,13 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 	return incident
 }
 
+// hostIncidentOf is like incidentOf, for an integration whose last check got no answer. It has the URL of the host that gave none.
+func hostIncidentOf(key string, status estate.Status, now time.Time) Incident {
+	incident := incidentOf(key, status, now)
+	incident.URL = cmp.Or(status.FailingURL, incident.URL)
+	return incident
+}
+
 func aboutOf(status estate.Status) receiver.About {
 	return receiver.About{Username: status.Username, Owner: status.Owner, Description: status.Description}
 }
@@ -120,7 +127,7 @@ func mayBeUnreachable(status estate.Status, now time.Time) bool {
 
 // suspectedIncidentOf returns a suspected integration as a member of its Host. It has the lowest severity, and begins with its last check.
 func suspectedIncidentOf(key string, status estate.Status, now time.Time) Incident {
-	incident := incidentOf(key, status, now)
+	incident := hostIncidentOf(key, status, now)
 	incident.Suspected = true
 	incident.Severity = account.SeverityOK
 	incident.Since = *cmp.Or(status.LastCheck, &now)

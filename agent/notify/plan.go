@@ -15,6 +15,9 @@ import (
 // renewalInterval is the least time between two warnings that a signer's next certificate needs its import. People have weeks for that.
 const renewalInterval = 7 * account.Day
 
+// secretInterval is the least time between two warnings of an old client secret. Oracle does not expire it.
+const secretInterval = 30 * account.Day
+
 // planner holds the state of one call of Next.
 type planner struct {
 	findings Findings
@@ -203,6 +206,9 @@ func (p *planner) reminderDue(e Entry) bool {
 	interval := p.settings.RepeatInterval
 	if e.State == string(estate.SignerCertificateExpiring) && !e.isCritical() {
 		interval = max(interval, renewalInterval)
+	}
+	if e.Reason == string(account.ReasonSecretOld) {
+		interval = max(interval, secretInterval)
 	}
 	if e.State == StatePasswordsEnding {
 		interval = max(interval, deadlineInterval)

@@ -107,6 +107,10 @@ func stateText(s estate.Status, now time.Time) string {
 func expiryText(s estate.Status, now time.Time) string {
 	aboutCertificate := s.Reason == account.ReasonCertificateExpiring || s.Reason == account.ReasonCertificateExpired
 	switch {
+	case s.HasClientSecret() && s.SecretExpiry == nil:
+		return ""
+	case s.HasClientSecret():
+		return "none in Oracle; client_secret_max_age ends on " + dateAndDistance(*s.SecretExpiry, now)
 	case s.Token != nil && (s.Access == account.AccessToken || aboutCertificate):
 		return expires("the signer's certificate", s.Token.CertificateEnd, now)
 	case s.ExpiryMisleads(now):
@@ -207,6 +211,8 @@ func tokenFields(s estate.Status) []field {
 
 	text := "from the signer " + token.Signer
 	switch {
+	case s.HasClientSecret() && s.SecretSet != nil:
+		return []field{{label: "Tokens", text: "from a client secret of " + date(*s.SecretSet)}}
 	case s.Access == account.AccessToken:
 		return []field{{label: "Tokens", text: text + "; no password is stored"}}
 	case s.State == account.StateLocked, s.State == account.StateDisabled:

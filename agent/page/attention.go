@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // maxItems is the most integration problems that the index page shows in its Problems section. A link leads to the rest.
@@ -97,6 +98,10 @@ func itemOf(s estate.Snapshot, p estate.Problem, whole estate.Causes, q query, n
 			Size:     q.Size,
 			Refresh:  q.Refresh,
 		}.link(),
+	}
+
+	if first.Reason == account.ReasonDomainUnreachable && first.FailingURL != "" {
+		it.Host = "the identity domain " + oracle.Host(first.FailingURL)
 	}
 
 	for i := 1; i < len(p) && i <= maxNamed; i++ {

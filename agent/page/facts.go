@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // newPanel returns a panel of the facts that have a value.
@@ -15,8 +16,11 @@ func newPanel(title string, facts ...fact) panel {
 	return panel{Title: title, Facts: known}
 }
 
-// credentialFacts returns the Password panel.
+// credentialFacts returns the panel of the password or the client secret.
 func credentialFacts(r row, now time.Time) panel {
+	if r.HasClientSecret() {
+		return secretFacts(r, now)
+	}
 	if r.Access == account.AccessToken {
 		return newPanel("Password", fact{Term: "Stored", Text: "none: applications use tokens"}, fact{Term: "Policy", Text: r.Policy, Code: true})
 	}
@@ -43,6 +47,23 @@ func credentialFacts(r row, now time.Time) panel {
 		expires,
 		fact{Term: "Set", At: momentOf(r.PasswordSet, now), Note: sourceWords(r.SetSource)},
 		fact{Term: "Version", Text: version},
+		fact{Term: "Policy", Text: r.Policy, Code: true},
+	)
+}
+
+// secretFacts returns the Client secret panel.
+func secretFacts(r row, now time.Time) panel {
+	e := secretExpiryOf(r, now)
+	limit := fact{Term: "Maximum age", At: e.At, Tone: e.Tone, Note: "Oracle does not expire this secret."}
+	if !e.At.Known {
+		limit.Text = "none"
+	}
+
+	return newPanel("Client secret",
+		fact{Term: "Client ID", Text: r.ClientID, Code: true},
+		fact{Term: "Set", At: momentOf(r.SecretSet, now)},
+		limit,
+		fact{Term: "Version", Text: fmt.Sprint(r.Version)},
 		fact{Term: "Policy", Text: r.Policy, Code: true},
 	)
 }
@@ -82,12 +103,15 @@ func checkFacts(r row, now time.Time) panel {
 		last.Text = "never"
 	}
 
-	failures := ""
+	failures := fact{Term: "Oracle unreachable", Tone: toneWarning}
 	if r.Failures > 0 {
-		failures = count(r.Failures, "check in a row", "checks in a row")
+		failures.Text = count(r.Failures, "check in a row", "checks in a row")
 	}
-	return newPanel("Checks", last, fact{Term: "Last accepted login", At: momentOf(r.LastSuccess, now)}, next,
-		fact{Term: "Oracle unreachable", Text: failures, Tone: toneWarning})
+	if r.FailingURL != "" {
+		failures.Term = "Domain unreachable"
+		failures.Note = oracle.Host(r.FailingURL)
+	}
+	return newPanel("Checks", last, fact{Term: "Last accepted login", At: momentOf(r.LastSuccess, now)}, next, failures)
 }
 
 // guardFacts returns the panel of the lockout guard.
@@ -160,7 +184,7 @@ func rotationFacts(r row, now time.Time) panel {
 	return newPanel("Rotation", phase, fact{Term: "Last rotation", At: momentOf(r.LastRotation, now)}, next, failed, directory)
 }
 
-// tokenFacts returns the Token panel, which is empty if the integration has no signer.
+// tokenFacts returns the Token panel, which is empty if the integration has neither a signer nor a client secret.
 func tokenFacts(r row, now time.Time) panel {
 	if r.Token == nil {
 		return panel{}
@@ -188,8 +212,9 @@ func tokenFacts(r row, now time.Time) panel {
 		fact{Term: "Last accepted", At: momentOf(r.Token.LastSuccess, now)}, ends)
 }
 
-func usageFacts(s details, now time.Time) panel {
-	if s.Usage == nil {
+// usageFacts returns the Use panel, which is empty for a client secret, because the engine does not count its reads.
+func usageFacts(r row, s details, now time.Time) panel {
+	if s.Usage == nil || r.HasClientSecret() {
 		return panel{}
 	}
 

@@ -72,7 +72,7 @@ func integrationOf(r row, history historyResult, now time.Time, f frame) integra
 			checkFacts(r, now),
 			guardFacts(r, s, now),
 			rotationFacts(r, now),
-			usageFacts(s, now),
+			usageFacts(r, s, now),
 			tokenFacts(r, now),
 		},
 		History:    eventLines(history.events, now),

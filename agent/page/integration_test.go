@@ -116,10 +116,10 @@ func TestHistoryShowsNewestFirst(t *testing.T) {
 	}
 
 	for i, want := range map[int]string{
-		0: "23 Nov 2026, 08:54 47 minutes ago The engine stopped logging in OK → to Locked account_locked by the engine password 3 event 9",
-		1: "15 Nov 2026, 09:41 8 days ago The engine may log in again Rejected → to OK logged_in by ldap-hannah password 3 event 8",
-		7: "1 Oct 2026, 04:41 53 days ago Rotation stays OK logged_in by the engine password 2 event 2",
-		8: "24 Sep 2026, 09:41 60 days ago Written OK logged_in by a Vault token without a name password 2 event 1",
+		0: "23 Nov 2026, 08:54 47 minutes ago The engine stopped logging in OK → to Locked account_locked by the engine version 3 event 9",
+		1: "15 Nov 2026, 09:41 8 days ago The engine may log in again Rejected → to OK logged_in by ldap-hannah version 3 event 8",
+		7: "1 Oct 2026, 04:41 53 days ago Rotation stays OK logged_in by the engine version 2 event 2",
+		8: "24 Sep 2026, 09:41 60 days ago Written OK logged_in by a Vault token without a name version 2 event 1",
 	} {
 		if text(got[i]) != want {
 			t.Errorf("event %d is %q", i, text(got[i]))

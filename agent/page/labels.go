@@ -88,6 +88,10 @@ func reasonWord(reason account.Reason) string {
 		return "Token fails"
 	case account.ReasonSigner:
 		return "No tokens"
+	case account.ReasonDomainUnreachable:
+		return "Unreachable domain"
+	case account.ReasonSecretOld:
+		return "Replace secret"
 	case account.ReasonPastExpiry, account.ReasonPastMaxAge:
 		return "Password too old"
 	case account.ReasonCertificateExpiring, account.ReasonCertificateExpired:

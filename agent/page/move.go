@@ -146,9 +146,9 @@ func stepLines(counts map[estate.Step]int, q query) []stepLine {
 	words := map[estate.Step]string{
 		stepRepair:         "These integrations have a problem that must be repaired before the move continues.",
 		estate.StepEnable:  "These integrations are disabled in Vault.",
-		estate.StepVerify:  "No check has tested the token yet, or the pod is unreachable.",
-		estate.StepSigner:  "These integrations need a signer, which gets tokens from the identity domain.",
-		estate.StepToken:   "There is a signer, but it gets no token, or the pod rejects the token.",
+		estate.StepVerify:  "No check has tested the token yet, or Oracle is unreachable.",
+		estate.StepSigner:  "These integrations need a signer, or a client secret if a connector cannot read Vault.",
+		estate.StepToken:   "The identity domain issues no token, or the pod rejects it.",
 		estate.StepReaders: "The token works, but clients still read the password.",
 		estate.StepWait:    "The token works, but reads of the password have been counted for less than 35 days.",
 		estate.StepRemove:  "The token works, and nobody has read the password for 35 days.",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -43,6 +44,9 @@ func adviceOf(r row, now time.Time, readers int) advice {
 	}
 
 	n.Message, n.Action = stepAdvice(r, n.Step)
+	if n.Step == estate.StepSigner {
+		n.Message = "It needs a signer, or a client secret if a connector cannot read Vault. " + n.Message
+	}
 	if n.aboutToken() {
 		n.Warnings = account.WarningsForAgent(r.Token.Warnings)
 	}
@@ -89,6 +93,11 @@ func stepAdvice(r row, step estate.Step) (string, command) {
 	case estate.StepDone:
 		const done = "The token works, and Vault stores no password. "
 		switch {
+		case r.HasClientSecret() && len(r.FormerUsernames) > 0 && !r.Invalidated:
+			former := strings.Join(r.FormerUsernames, " or ")
+			return done + "An earlier password or secret of " + former + " may still work in Oracle.", command{}
+		case r.HasClientSecret():
+			return done + "The integration has a client secret.", command{}
 		case r.Invalidated:
 			return done + "The old password no longer works in Oracle.", command{}
 		case r.Directory != "":
@@ -112,18 +121,18 @@ func signerStep(r row) (string, command) {
 				command{Line: r.vault().Read("signers/" + signer.Name + "/certificate")}
 		}
 		if signer.Name == "null" { // "vault patch signer=null" would clear the field
-			return "It has no token yet. The signer null can get tokens for its user. Assign it with vault write.", command{}
+			return "The signer null can get tokens for its user. Assign it with vault write.", command{}
 		}
 
-		return "It has no token yet. The signer " + signer.Name + " can get tokens for its user. Assign it:",
+		return "The signer " + signer.Name + " can get tokens for its user. Assign it:",
 			command{Line: r.vault().Patch("integrations/"+r.Name, "signer="+shell.Quote(signer.Name))}
 	}
 
 	if slices.ContainsFunc(r.mount.Signers, func(s estate.Signer) bool { return s.Permits(*r.Status) }) {
-		return "It has no token yet, and every signer that allows its user is disabled. An administrator can enable one.", command{}
+		return "Every signer that allows its user is disabled. An administrator can enable one.", command{}
 	}
 
-	text := "It has no token yet, and no signer can get tokens for its user. An administrator can add the user and the host to a signer, or create one"
+	text := "So far, no signer can get tokens for its user. An administrator can add the user and the host to a signer, or create one"
 	if !shell.Literal(r.Username) || !shell.Literal(hostName(r.ServerURL)) {
 		return text + ". Check the user name first: a command would read it as a file, a list or a pattern.", command{}
 	}
@@ -147,7 +156,7 @@ func stepWord(s estate.Step) string {
 	case stepRepair:
 		return "Repair first"
 	case estate.StepSigner:
-		return "Needs a signer"
+		return "Needs a signer or secret"
 	case estate.StepToken:
 		return "Token does not work"
 	case estate.StepVerify:

@@ -90,7 +90,7 @@ func span(d time.Duration) string {
 	return "less than a minute"
 }
 
-// expiry is the view of a password's expiry.
+// expiry is the view of a password's expiry, or of a client secret's maximum age.
 type expiry struct {
 	At   moment
 	Days int    // remaining days, rounded down; negative after the expiry
@@ -101,6 +101,9 @@ type expiry struct {
 // expiryOf returns the template data for the password's expiry. It recomputes the days left, because r.ExpiryDays can be stale: the engine
 // sends no new status when only the date changes.
 func expiryOf(r row, now time.Time) expiry {
+	if r.HasClientSecret() {
+		return secretExpiryOf(r, now)
+	}
 	if r.Access == account.AccessToken {
 		return expiry{Word: "no password", Tone: toneQuiet}
 	}
@@ -127,6 +130,18 @@ func expiryOf(r row, now time.Time) expiry {
 	e.Word += account.OrEarlier(r.ExpiryAssumed(now))
 
 	if e.Days >= 0 && e.Days <= soonDays {
+		e.Tone = toneWarning
+	}
+	return e
+}
+
+// secretExpiryOf is like expiryOf, for the date at which a client secret reaches the policy's client_secret_max_age.
+func secretExpiryOf(r row, now time.Time) expiry {
+	e := expiry{At: momentOf(r.SecretExpiry, now), Word: "client secret", Tone: toneQuiet}
+	if e.At.Known {
+		e.Word += "; maximum age " + e.At.Relative
+	}
+	if e.At.Past || r.Reason == account.ReasonSecretOld {
 		e.Tone = toneWarning
 	}
 	return e

@@ -97,6 +97,10 @@ func reasonWords(reason account.Reason) string {
 		return "The pod rejects its token."
 	case account.ReasonTokenDenied, account.ReasonNotSigned:
 		return "There is no token for this user."
+	case account.ReasonDomainUnreachable:
+		return "The identity domain is unreachable."
+	case account.ReasonSecretOld:
+		return "The client secret works, but its policy asks for a new one."
 	case account.ReasonSigner:
 		return "Its signer gets no tokens."
 	case account.ReasonCertificateExpiring:

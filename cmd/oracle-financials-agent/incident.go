@@ -21,6 +21,9 @@ Former standby accounts and users with only tokens still have passwords in Oracl
 longer stores. The command replaces these with passwords that nobody knows. If a password that the
 integration once served may still work, the command names the user and does not exit with 0.
 
+The command cannot regenerate a client secret. It names each one that may have leaked, and exits
+with 0 only after a new secret has been stored and has worked.
+
 Close the leak first. Then set --before to now, or to a time after you closed it. Secrets that were
 replaced after that time stay, so a second run with the same time does only the remaining work.
 
@@ -53,7 +56,7 @@ func recoverCommand(s *settings) *cobra.Command {
 		Short: "Restore access to a pod after an environment refresh",
 		Long: `Gives every account of one pod a new password through its directory, so that no password that was
 copied from the source pod works any more. This includes held accounts, both accounts of a pair,
-former standby accounts, and users with only tokens.
+former standby accounts, and users with only tokens. A client secret stays as it is.
 
 The command also tests signers, tokens and modules. If a directory cannot log in, or a user or a
 role is missing, it says how to repair that. docs/runbook/incidents.md has the whole procedure.
@@ -70,6 +73,7 @@ time stay, so a second run with the same time does only the remaining work.` + o
 			if err != nil {
 				return nil, err
 			}
+			rotator.AfterRefresh = true
 			signers := c.runTasks(ctx, rotator.CheckSigners(t.selected))
 			return append(signers, rotator.WithInvalidation(ctx, t.selected, rotator.Recover, c.runTasks)...), nil
 		}),

@@ -326,8 +326,8 @@ groups:
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-new-password-is-not-verified
 
       # Fires once per mount, so that an outage of an Oracle pod does not page once for each integration. The signer alerts cover
-      # integrations whose signer gets no tokens. There is no "for" delay, because the engine has already waited for
-      # failure_threshold.
+      # integrations whose signer gets no tokens, but this one covers the identity domain of a client secret. There is no "for"
+      # delay, because the engine has already waited for failure_threshold.
       - alert: OracleFinancialsPodUnreachable
         expr: |-
           sum without (name) (
@@ -344,7 +344,8 @@ groups:
           summary: "{{ $labels.mount }}: {{ $value }} integration(s) cannot be checked, because Oracle is unreachable"
           description: >-
             Applications may fail, because several checks in a row could not reach Oracle for {{ $value }} integration(s) of
-            {{ $labels.mount }}. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem.
+            {{ $labels.mount }}. Their credentials may still be valid. The usual cause is maintenance or a network problem, at the pod
+            or, with the reason domain_unreachable, at the identity domain of a client secret.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
 
@@ -365,7 +366,8 @@ groups:
           summary: "{{ $labels.mount }}: {{ $value }} integration(s) cannot be checked, because Oracle is unreachable"
           description: >-
             Applications may fail, because several checks in a row could not reach Oracle for {{ $value }} integration(s) of
-            {{ $labels.mount }}. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem.
+            {{ $labels.mount }}. Their credentials may still be valid. The usual cause is maintenance or a network problem, at the pod
+            or, with the reason domain_unreachable, at the identity domain of a client secret.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
 
@@ -421,9 +423,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.mount }}/{{ $labels.name }}: the password was never verified"
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: the credential was never verified"
           description: >-
-            The password of {{ $labels.name }} has been available to applications for more than six hours, but no login has
+            The credential of {{ $labels.name }} has been available to applications for more than six hours, but no login has
             verified it.
             Start with: vault write -f {{ $labels.mount }}/check/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-password-has-not-been-verified
@@ -778,7 +780,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: there is no token that Oracle accepts"
           description: >-
             {{ $labels.name }} gets no token, or the pod rejects the token. Applications that read its tokens have no
-            access. The signer works for other users.
+            access. The cause is its user or its client secret, or the pod no longer accepts such tokens.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-user-gets-no-working-token
 
@@ -808,6 +810,19 @@ groups:
             Nobody has read the password of {{ $labels.name }} for 35 days. Remove it or repair it.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#tokens-work-but-the-unused-password-does-not
+
+      - alert: OracleFinancialsClientSecretOld
+        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="client_secret_old"}) == 1
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: the client secret is due for replacement"
+          description: >-
+            The client secret of {{ $labels.name }} is near or past client_secret_max_age. Oracle does not expire it, so it keeps
+            working. Regenerating it stops every copy at once, so choose a quiet time.
+            Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-client-secret-is-due-for-replacement
 
       # More than half of the requests to a proxy fail. "unless" suppresses the alert if the integration is critical or the mount is down.
       # The window is shorter than "for", so that one failed request does not fire the alert.
@@ -851,7 +866,8 @@ groups:
           description: >-
             The reported deadline for tokens is less than 60 days away, or has passed, but applications still read {{ $value }}
             password(s) of {{ $labels.mount }}, or may keep copies of them. Oracle may reject them after that day. The agent's
-            status page lists the integrations and the clients that read their passwords.
+            status page lists the integrations and the clients that read their passwords. Give each a signer, or a client secret
+            for a connector that cannot read Vault.
             Start with: oracle-financials-agent status
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
 

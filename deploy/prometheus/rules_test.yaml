@@ -866,7 +866,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: 3 integration(s) cannot be checked, because Oracle is unreachable"
-              description: "Applications may fail, because several checks in a row could not reach Oracle for 3 integration(s) of oracle-financials. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed oracle-financials/status"
+              description: "Applications may fail, because several checks in a row could not reach Oracle for 3 integration(s) of oracle-financials. Their credentials may still be valid. The usual cause is maintenance or a network problem, at the pod or, with the reason domain_unreachable, at the identity domain of a client secret. Start with: vault list -detailed oracle-financials/status"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
           - exp_labels:
               job: agent
@@ -874,7 +874,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "team-a/oracle: 1 integration(s) cannot be checked, because Oracle is unreachable"
-              description: "Applications may fail, because several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed team-a/oracle/status"
+              description: "Applications may fail, because several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their credentials may still be valid. The usual cause is maintenance or a network problem, at the pod or, with the reason domain_unreachable, at the identity domain of a client secret. Start with: vault list -detailed team-a/oracle/status"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
       - eval_time: 50m
         alertname: OracleFinancialsPodUnreachable
@@ -885,7 +885,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "team-a/oracle: 1 integration(s) cannot be checked, because Oracle is unreachable"
-              description: "Applications may fail, because several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed team-a/oracle/status"
+              description: "Applications may fail, because several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their credentials may still be valid. The usual cause is maintenance or a network problem, at the pod or, with the reason domain_unreachable, at the identity domain of a client secret. Start with: vault list -detailed team-a/oracle/status"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
     promql_expr_test:
       - expr: 'count(ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -952,8 +952,8 @@ tests:
               name: gl-prod
               severity: warning
             exp_annotations:
-              summary: "oracle-financials/gl-prod: the password was never verified"
-              description: "The password of gl-prod has been available to applications for more than six hours, but no login has verified it. Start with: vault write -f oracle-financials/check/gl-prod"
+              summary: "oracle-financials/gl-prod: the credential was never verified"
+              description: "The credential of gl-prod has been available to applications for more than six hours, but no login has verified it. Start with: vault write -f oracle-financials/check/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-password-has-not-been-verified
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -1860,3 +1860,22 @@ tests:
       - expr: 'ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"}'
         eval_time: 5h
         exp_samples: []
+
+  - name: an old client secret is a warning until it is replaced
+    interval: 1m
+    input_series:
+      - series: 'oracle_financials_credential_reason{mount="fin",name="ap",reason="client_secret_old",instance="agent:9720"}'
+        values: '_ 1 1 stale'
+    alert_rule_test:
+      - {eval_time: 0m, alertname: OracleFinancialsClientSecretOld}
+      - eval_time: 1m
+        alertname: OracleFinancialsClientSecretOld
+        exp_alerts:
+          - exp_labels: {severity: warning, mount: fin, name: ap}
+            exp_annotations:
+              summary: "fin/ap: the client secret is due for replacement"
+              description: >-
+                The client secret of ap is near or past client_secret_max_age. Oracle does not expire it, so it keeps working.
+                Regenerating it stops every copy at once, so choose a quiet time. Start with: vault read fin/status/ap
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-client-secret-is-due-for-replacement
+      - {eval_time: 3m, alertname: OracleFinancialsClientSecretOld}

@@ -186,7 +186,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/ap-prod: there is no token that Oracle accepts"
-              description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/ap-prod"
+              description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The cause is its user or its client secret, or the pod no longer accepts such tokens. Start with: vault read oracle-financials/status/ap-prod"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-user-gets-no-working-token
           - exp_labels:
               job: agent
@@ -195,7 +195,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: there is no token that Oracle accepts"
-              description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/gl-prod"
+              description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The cause is its user or its client secret, or the pod no longer accepts such tokens. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-user-gets-no-working-token
       - eval_time: 30m
         alertname: OracleFinancialsTokenRefused
@@ -288,7 +288,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: 2 password(s) are still needed, but the deadline for tokens is near"
-              description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials, or may keep copies of them. Oracle may reject them after that day. The agent's status page lists the integrations and the clients that read their passwords. Start with: oracle-financials-agent status"
+              description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials, or may keep copies of them. Oracle may reject them after that day. The agent's status page lists the integrations and the clients that read their passwords. Give each a signer, or a client secret for a connector that cannot read Vault. Start with: oracle-financials-agent status"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
     promql_expr_test:
       - expr: 'count by (alertname, name, signer) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'

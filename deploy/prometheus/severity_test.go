@@ -165,6 +165,56 @@ tests:
         exp_samples: [%s]
 `
 
+// Each case has its own mount. Another integration's failing signer neither hides nor repeats the alert of a client secret.
+func TestProblemOfClientSecretHasOneAlert(t *testing.T) {
+	t.Parallel()
+	var all mounts
+	var input, want strings.Builder
+	for reason, alert := range map[account.Reason]string{
+		account.ReasonDomainUnreachable: "PodUnreachable",
+		account.ReasonTokenDenied:       "TokenRefused",
+		account.ReasonTokenRefused:      "TokenRefused",
+		account.ReasonSecretOld:         "ClientSecretOld",
+	} {
+		state, severity := reason.ShownAs()
+		status := estate.Status{Name: "connector", ClientID: "4f5a6b", State: state, Severity: severity, Reason: reason}
+		status.Token = &estate.Token{State: state, Severity: severity, Reason: reason}
+		expect := func(path, alert string, severity account.Severity) {
+			fmt.Fprintf(&want, `{labels: '{mount=%q,alertname=%q,severity=%q}', value: 1},`, path, prefix+alert, severity)
+		}
+
+		all = append(all, estate.Mount{Path: string(reason), Up: true, Statuses: []estate.Status{status}})
+		expect(string(reason), alert, severity)
+
+		for signer, signersAlert := range map[account.SignerState]string{
+			account.SignerRefused:     "SignerRefused",
+			account.SignerUnreachable: "SignerFailing",
+		} {
+			mount := mountWith(fmt.Sprint(reason, "/", signer), account.ReasonSigner, account.SeverityCritical, signer)
+			mount.Statuses = append(mount.Statuses, status)
+			all = append(all, mount)
+			expect(mount.Path, alert, severity)
+			expect(mount.Path, signersAlert, account.SeverityCritical)
+		}
+	}
+
+	for series, value := range scrape(t, all) {
+		fmt.Fprintf(&input, "{series: '%s', values: '%sx6'},", series, value)
+	}
+	testRules(t, fmt.Sprintf(clientSecretTest, &input, &want))
+}
+
+const clientSecretTest = `
+evaluation_interval: 5m
+tests:
+  - interval: 5m
+    input_series: [%s]
+    promql_expr_test:
+      - expr: count by (mount, alertname, severity) (ALERTS{mount!=""})
+        eval_time: 20m
+        exp_samples: [%s]
+`
+
 // Each verdict lasts for two hours in a mount of its own, and is then repaired. Only the alert about failed logins outlasts that.
 func TestAlertsAgreeWithStatus(t *testing.T) {
 	t.Parallel()

@@ -228,7 +228,7 @@ func (d *directoryDraft) applyPasswordDate() error {
 	}
 
 	otherUser := account.IDOf(d.Entry.User, "") != account.IDOf(d.old.User, "")
-	request, err := d.patch.PasswordSetTime.addTo(dateRequest(d.old.Passwords(), d.Entry.Secret, otherUser), d.now)
+	request, err := d.patch.PasswordSetTime.addTo(dateRequest(d.old.Passwords(), d.Entry.Secret, otherUser), "password", d.now)
 	if err != nil {
 		return err
 	}

@@ -20,6 +20,7 @@ type Integration struct {
 	PasswordSetTime StatedDate
 	StandbyUsername Field[string]
 	StandbyPassword Field[secret.Value]
+	Client          Client
 
 	RetryAttempts Field[int]
 	Modules       Field[[]string]
@@ -64,6 +65,11 @@ type IntegrationChange struct {
 
 	Date        account.DateRemark // about the date that the password gets
 	StandbyDate account.DateRemark
+
+	NewSecret     bool // the client ID or its secret differs from the stored one
+	RepeatsSecret bool // the write sends the stored client secret, and changes nothing
+	EarlierSecret bool // Vault has held the new client secret before; the writer sets this
+	SecretDate    account.DateRemark
 }
 
 // An integrationDraft is an IntegrationChange while the steps of Apply build it.
@@ -71,6 +77,7 @@ type integrationDraft struct {
 	IntegrationChange
 	patch  Integration
 	old    store.IntegrationEntry
+	stored account.Snapshot // the state of old
 	now    time.Time
 	random secret.Stored
 }
@@ -83,8 +90,10 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 	}
 
 	d := p.draft(old, now, random)
+	d.stored = stored
 	for _, step := range []func() error{
 		d.applyEndpoint,
+		d.applyClient,
 		d.applyUser,
 		d.applySettings,
 		d.applyLabels,
@@ -95,6 +104,7 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 		d.applyStandby,
 		d.applySelfManaged,
 		d.applyAccess,
+		d.checkOnlyClient,
 		d.applyProxy,
 		d.checkSecretsSent,
 		d.checkPhase,
@@ -104,7 +114,7 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 		}
 	}
 
-	d.keepDirectoryDates(stored)
+	d.keepDirectoryDates()
 	d.countVersion()
 	d.carryPasswords()
 	if err := d.applyFormerUsers(); err != nil {
@@ -115,8 +125,10 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 	}
 
 	d.ConfirmationErr = p.checkSameUsers(old, d.Entry)
+	d.RepeatsSecret = p.Client.Secret.HasValue() && store.Unchanged(d.old, d.Entry)
 	d.warn(addressWarnings(old, d.Entry)...)
-	if old.Signer != "" && d.Entry.Signer == "" && stored.TokensInUse(now) {
+	d.warnOfLeftSecret()
+	if old.Signer != "" && !d.Entry.HasTokens() && stored.TokensInUse(now) {
 		d.warn("applications have read tokens in the last 35 days, and get none without a signer: " +
 			"to give them tokens again, run `vault patch MOUNT/integrations/" + p.Name + " signer=" + old.Signer + "`")
 	}

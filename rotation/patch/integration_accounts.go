@@ -52,7 +52,7 @@ func (d *integrationDraft) applyUser() error {
 
 // applyPasswordDate dates the password of the current account.
 func (d *integrationDraft) applyPasswordDate() error {
-	request, err := d.patch.PasswordSetTime.addTo(d.dateRequest(d.old.PasswordsEntry, d.Entry.PasswordsEntry), d.now)
+	request, err := d.patch.PasswordSetTime.addTo(d.dateRequest(d.old.PasswordsEntry, d.Entry.PasswordsEntry), "password", d.now)
 	if err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func (d *integrationDraft) applyPasswordDate() error {
 
 // keepDirectoryDates replaces the assumed date of each unchanged password with the earlier one that its identity domain has shown, if the
 // write takes that directory away.
-func (d *integrationDraft) keepDirectoryDates(stored account.Snapshot) {
+func (d *integrationDraft) keepDirectoryDates() {
 	keep := func(next *store.PasswordsEntry, before *account.Snapshot) {
 		if next == nil || before == nil || next.Username != before.Integration.Username {
 			return
@@ -80,8 +80,8 @@ func (d *integrationDraft) keepDirectoryDates(stored account.Snapshot) {
 	}
 
 	if d.Entry.Directory != d.old.Directory && !d.patch.PasswordSetTime.Null {
-		keep(&d.Entry.PasswordsEntry, &stored)
-		keep(d.Entry.Standby, stored.Standby)
+		keep(&d.Entry.PasswordsEntry, &d.stored)
+		keep(d.Entry.Standby, d.stored.Standby)
 	}
 }
 
@@ -185,8 +185,8 @@ func (d *integrationDraft) applyAccess() error {
 	name := d.patch.Name
 	removes := d.patch.Password.Null && !d.creates() && !d.old.NoPassword
 	switch {
-	case e.Signer == "" && (e.NoPassword || removes):
-		return usererror.New(usererror.PasswordNeeded, "an integration needs a password or a signer: send one of them")
+	case !e.HasTokens() && (e.NoPassword || removes):
+		return usererror.New(usererror.PasswordNeeded, "an integration needs a password, a signer or a client secret: send one of them")
 	case removes && e.Standby != nil:
 		return usererror.BadRequest("the password of a pair cannot be removed: "+
 			"end the pair first with `vault patch MOUNT/integrations/%s standby_username=null standby_password=null`", name)
@@ -201,6 +201,10 @@ func (d *integrationDraft) applyAccess() error {
 		e.NoPassword = true
 		e.PasswordsEntry = store.PasswordsEntry{Username: e.Username, LoginRevision: d.old.LoginRevision + 1}
 		e.SelfManaged = false
+	}
+	if e.Client != nil && !e.SameUser(d.old.PasswordsEntry) { // no password of the client's user is retired
+		e.Rotation.LastLoginRevision = max(e.Rotation.LastLoginRevision, e.LoginRevision)
+		e.LoginRevision = 0
 	}
 
 	switch {
@@ -220,6 +224,7 @@ func (d *integrationDraft) checkSecretsSent() error {
 	err := store.CheckSecretsSent(d.old, d.Entry, map[string]bool{
 		"password":         d.patch.Password.HasValue(),
 		"standby_password": d.patch.StandbyPassword.HasValue(),
+		"client_secret":    d.patch.Client.Secret.HasValue(),
 	})
 	if err != nil && exchangesUsers(d.old, d.Entry) { // the usual advice to set a password in Oracle would break the pair
 		return errExchangedUsers(usererror.SecretRequired)

@@ -58,7 +58,8 @@ func (p Integration) checkRefused(stored account.Snapshot) error {
 // checkRequired returns an error if a required field is empty, or is missing from a new integration.
 func (p Integration) checkRequired(old store.IntegrationEntry) error {
 	creates := old.ID == ""
-	needsPassword := creates && p.Signer.Value == "" // otherwise applyAccess requires a password or a signer
+	needsUser := creates && !p.Client.hasValue()
+	needsPassword := needsUser && p.Signer.Value == "" // otherwise applyAccess requires a password or tokens
 	switch {
 	case isCleared(p.Endpoint.URL):
 		return errEmpty("server_url")
@@ -72,7 +73,7 @@ func (p Integration) checkRequired(old store.IntegrationEntry) error {
 	if creates && !p.Endpoint.URL.Sent {
 		missing = append(missing, "server_url")
 	}
-	if creates && !p.Username.Sent {
+	if needsUser && !p.Username.Sent {
 		missing = append(missing, "username")
 	}
 	if needsPassword && !p.Password.Sent {
@@ -133,6 +134,10 @@ func (p Integration) hidePasswords(old store.IntegrationEntry, random secret.Sto
 	old = old.Clone()
 	if p.Password.HasValue() && !old.NoPassword {
 		hide(&old.PasswordsEntry)
+	}
+
+	if p.Client.Secret.HasValue() && old.Client != nil {
+		old.Client.Secret = random
 	}
 
 	// A write that ends a pair may send the standby's password as the current one.

@@ -26,8 +26,12 @@ func (d *integrationDraft) applyProxy() error {
 		}
 	}
 
-	if e.Username != d.old.Username {
-		e.ProxyUsername = "" // the proxy then expects the new user name
+	switch hasClient := e.Client != nil || d.old.Client != nil; {
+	case e.Username == d.old.Username:
+	case hasClient && d.old.ProxyURL != "": // connectors keep their login in a move to or from a client secret
+		e.ProxyUsername = d.old.ProxyLogin().Username
+	default: // the proxy then expects the new user name
+		e.ProxyUsername = ""
 	}
 	if e.ProxyPassword.IsZero() || d.patch.RotateProxyPassword {
 		e.ProxyPassword = d.random

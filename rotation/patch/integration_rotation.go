@@ -51,7 +51,7 @@ func (d *integrationDraft) changesLogin() bool {
 
 // countVersion updates the fields by which applications notice a new credential.
 func (d *integrationDraft) countVersion() {
-	newVersion := d.NewPassword || d.creates()
+	newVersion := d.NewPassword || d.NewSecret || d.creates()
 	if newVersion {
 		d.Entry.CredentialVersion = d.old.CredentialVersion + 1
 	}

@@ -1,6 +1,7 @@
 package patch
 
 import (
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -13,7 +14,7 @@ import (
 // clockSkew is how far password_set_time may be in the future, to allow for differences between clocks.
 const clockSkew = 5 * time.Minute
 
-// A StatedDate is the field password_set_time, with which an operator says when a password was set in Oracle.
+// A StatedDate is a field such as password_set_time, with which an operator says when a secret was set in Oracle.
 type StatedDate struct {
 	Field[time.Time]
 	Alone bool // the write has no other field, except for cas, dry_run and a directory's read-only fields
@@ -30,14 +31,15 @@ func dateRequest(old store.PasswordsEntry, password secret.Stored, otherAccount 
 	return r
 }
 
-// addTo returns r with the stated date.
-func (p StatedDate) addTo(r account.DateRequest, now time.Time) (account.DateRequest, error) {
+// addTo returns r with the stated date of the secret in the named field.
+func (p StatedDate) addTo(r account.DateRequest, field string, now time.Time) (account.DateRequest, error) {
 	r.Stated = p.Value
 	r.Reset = p.Null
 	r.OnlyDate = p.Alone
 	if r.Stated.After(now.Add(clockSkew)) {
-		return r, usererror.BadRequest("password_set_time is in the future, because it is %s in UTC: "+
-			"send the time at which the password was set in Oracle, in UTC or with its offset, as in 2026-11-03T14:00:00+01:00", clock.Stamp(now))
+		return r, usererror.BadRequest("%s_set_time is in the future, because it is %s in UTC: "+
+			"send the time at which the %s was set in Oracle, in UTC or with its offset, as in 2026-11-03T14:00:00+01:00",
+			field, clock.Stamp(now), strings.ReplaceAll(field, "_", " "))
 	}
 	return r, nil
 }

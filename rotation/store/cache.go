@@ -161,14 +161,18 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	return snapshot
 }
 
-// tokenAccess returns an integration's signer together with the results of its token checks, or nil if it has no signer.
+// tokenAccess returns the results of an integration's token checks together with its signer, or nil if it has no tokens.
 func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAccess {
-	if k.Entry.Signer == "" {
+	if !k.Entry.HasTokens() {
 		return nil
 	}
 
-	access := account.TokenAccess{Name: k.Entry.Signer, Signer: c.signers[k.Entry.Signer].ToAccount()}
-	access.NotServed = SignerServes(access.Signer, name, k.Entry, k.Entry.Username)
+	var access account.TokenAccess
+	if k.Entry.Signer != "" {
+		access.Name = k.Entry.Signer
+		access.Signer = c.signers[k.Entry.Signer].ToAccount()
+		access.NotServed = SignerServes(access.Signer, name, k.Entry, k.Entry.Username)
+	}
 	if k.Entry.Standby != nil {
 		access.StandbyNotServed = SignerServes(access.Signer, name, k.Entry, k.Entry.Standby.Username)
 	}
@@ -202,7 +206,7 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 		Policy:         policy,
 		Record:         record,
 		Ledger:         c.ledgers[integration.Account()].ObservedBy(integration.DirectoryID),
-		HostAllowed:    oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL),
+		HostAllowed:    oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL) && entry.domainAllowed(c.config.AllowedHosts),
 		ConfigModified: c.config.Modified,
 		PasswordsEnd:   c.config.PasswordsEnd(),
 		PodLogin:       c.pods.last[entry.ServerURL],
@@ -310,9 +314,9 @@ func (c *Cache) DirectoryNames() []string {
 	return sortedKeys(c.directories)
 }
 
-// NamesWithToken returns the integrations that have a signer.
+// NamesWithToken returns the integrations that have a signer or a client secret.
 func (c *Cache) NamesWithToken() []string {
-	return c.NamesWith(func(e IntegrationEntry) bool { return e.Signer != "" })
+	return c.NamesWith(IntegrationEntry.HasTokens)
 }
 
 // baseSnapshot is like snapshotOf, but omits Violations, DirectoryPassword and Usage, which are needed only to judge the state.

@@ -70,12 +70,13 @@ func shownValues(entry versioned) map[string]string {
 	switch e := entry.(type) {
 	case *IntegrationEntry:
 		return map[string]string{
-			"disabled":             flag(e.Disabled),
-			"auto_rotate":          flag(!e.NoAutoRotate),
-			"self_managed":         flag(e.SelfManaged),
-			"password_invalidated": flag(e.Invalidated),
-			"password_set_time":    stamp(e.PasswordSetTime),
-			"paused_until":         stamp(e.PausedUntil),
+			"client_secret_set_time": stamp(cmp.Or(e.Client, &ClientEntry{}).SetTime),
+			"disabled":               flag(e.Disabled),
+			"auto_rotate":            flag(!e.NoAutoRotate),
+			"self_managed":           flag(e.SelfManaged),
+			"password_invalidated":   flag(e.Invalidated),
+			"password_set_time":      stamp(e.PasswordSetTime),
+			"paused_until":           stamp(e.PausedUntil),
 		}
 	case *SignerEntry:
 		return map[string]string{
@@ -88,6 +89,7 @@ func shownValues(entry versioned) map[string]string {
 		return map[string]string{
 			"disable_automated_rotation": flag(p.DisableAutomatedRotation),
 			"password_max_age":           seconds(p.PasswordMaxAge),
+			"client_secret_max_age":      seconds(p.ClientSecretMaxAge),
 			"rotation_period":            seconds(p.RotationPeriod),
 			"rotation_schedule":          p.RotationSchedule,
 			"rotation_window":            seconds(p.RotationWindow),
@@ -130,7 +132,7 @@ var internalFields = []string{
 	"storage_version", "audit", "id", "modified", "writes", "revision", "basis", "logged_in", "known_user", "own", "previous",
 	"previous_set", "candidates", "rotation", "credential_version", "became_current", "password_set_source", "no_password",
 	"connector_username", "strict_address", "standby", "retired_standby", "keys", "health", "pod",
-	"former_users", "invalidation", "logins_ended", "age", "pods",
+	"former_users", "invalidation", "logins_ended", "age", "pods", "client",
 }
 
 // fieldValues returns an entry's non-empty audited fields. The values include secrets, so use them only for comparison.
@@ -151,6 +153,16 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 		add(json.Marshal(map[string][]string{"former_usernames": e.FormerUsernames()}))
 		if e.Standby != nil {
 			add(json.Marshal(map[string]string{"standby_username": e.Standby.Username, "standby_password": e.Standby.Password.Reveal()}))
+		}
+		if c := e.Client; c != nil {
+			add(json.Marshal(map[string]string{
+				"client_id":              e.Username,
+				"client_secret":          c.Secret.Reveal(),
+				"client_secret_set_time": clock.Stamp(c.SetTime),
+				"token_url":              c.URL,
+				"scope":                  c.Scope,
+				"password":               c.Secret.Reveal(), // an export takes a new credential_version without this field for a gap
+			}))
 		}
 	case *DirectoryEntry:
 		userField, secretField := SecretOf(e.Kind)

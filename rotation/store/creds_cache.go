@@ -112,6 +112,7 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 func (e IntegrationEntry) onlyServed() IntegrationEntry {
 	served := e.withoutPassword()
 	served.Password = e.Password
+	served.Client = e.Client
 	served.ProxyPassword = e.ProxyPassword
 	if e.Rotation.progress().Propagating() {
 		served.Rotation.Progress = e.Rotation.Progress

@@ -63,6 +63,7 @@ type Endpoint struct {
 type Login struct {
 	UserField, SecretField string // SecretField is empty for a user without a password
 	PasswordsEntry
+	DomainURL, Scope string // set for an integration's client secret: where it is sent, and what it asks for
 }
 
 func (r Reference) key() string { return string(r.Kind) + r.Name }
@@ -97,12 +98,16 @@ func (e IntegrationEntry) Endpoint() Endpoint {
 
 // Logins returns the current account, followed by the standby of a pair.
 func (e IntegrationEntry) Logins() []Login {
-	logins := []Login{{"username", "password", e.PasswordsEntry}}
+	if e.Client != nil {
+		return []Login{e.ClientLogin()}
+	}
+
+	logins := []Login{{UserField: "username", SecretField: "password", PasswordsEntry: e.PasswordsEntry}}
 	if e.NoPassword {
 		logins[0].SecretField = ""
 	}
 	if e.Standby != nil {
-		logins = append(logins, Login{"standby_username", "standby_password", *e.Standby})
+		logins = append(logins, Login{UserField: "standby_username", SecretField: "standby_password", PasswordsEntry: *e.Standby})
 	}
 	return logins
 }
@@ -126,7 +131,7 @@ func (e DirectoryEntry) Endpoint() Endpoint { return Endpoint{"url", e.URL, e.CA
 // Logins returns the directory's own user or client.
 func (e DirectoryEntry) Logins() []Login {
 	userField, secretField := SecretOf(e.Kind)
-	return []Login{{userField, secretField, e.Passwords()}}
+	return []Login{{UserField: userField, SecretField: secretField, PasswordsEntry: e.Passwords()}}
 }
 
 // References returns the policy, if one is named.

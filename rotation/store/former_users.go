@@ -52,6 +52,9 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 	if existed && (!old.NoPassword || retiredMayWork) {
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
 	}
+	if old.Client != nil {
+		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.Client.URL, Client: true})
+	}
 	if old.Standby != nil {
 		standby := account.FormerUser{Username: old.Standby.Username, Since: now, NeverLoggedIn: !old.Standby.KnownUser}
 		if next.Standby != nil { // if the standby leaves, it is replaced and not just removed
@@ -67,7 +70,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 		if next.accountOf(user) != old.accountOf(user) { // the user stays behind on the old pod
 			user.ReplacedOn = old.ServerURL
 		}
-		if !slices.Contains(next.Accounts(), next.accountOf(user)) {
+		if !next.stillHas(user) {
 			next.Former = append(next.Former, user)
 		}
 	}
@@ -80,6 +83,20 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 		next.LoginsEnded = time.Time{}
 	}
 	return next
+}
+
+// stillHas reports whether the entry uses the account of a user, or holds the secret of a client.
+func (e IntegrationEntry) stillHas(user account.FormerUser) bool {
+	if client := e.ClientLogin(); user.Client {
+		return client.Username == user.Username && client.DomainURL == user.ReplacedOn
+	}
+	return slices.Contains(e.Accounts(), e.accountOf(user))
+}
+
+// ResetsOwnUser reports whether an invalidation covers the integration's own user. The user of a client secret needs none, unless the
+// integration has held its password.
+func (e IntegrationEntry) ResetsOwnUser() bool {
+	return e.NoPassword && (e.Client == nil || e.Retired())
 }
 
 // Forget releases a former user, or the integration's own user if that has no password. It reports whether there is such a user.
@@ -99,7 +116,7 @@ func (e *IntegrationEntry) Forget(username string) bool {
 // ResetTargets returns the users of an integration whose passwords Vault does not hold: its own user if that has only tokens, and its
 // former users.
 func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []account.ResetTarget) {
-	if entry.NoPassword {
+	if entry.ResetsOwnUser() {
 		targets = append(targets, account.ResetTarget{
 			FormerUser: account.FormerUser{Username: entry.Username, Invalidation: entry.Invalidation},
 			Current:    true,
@@ -110,7 +127,9 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 	}
 
 	for _, user := range entry.FormerUsers() {
-		targets = append(targets, account.ResetTarget{FormerUser: user, InUse: c.usedByOther(entry.accountOf(user), name)})
+		if !user.Client {
+			targets = append(targets, account.ResetTarget{FormerUser: user, InUse: c.usedByOther(entry.accountOf(user), name)})
+		}
 	}
 
 	// Describe each target as if it were the integration's only user, so that the directory's permission is judged for it.

@@ -86,7 +86,7 @@ func TestHistoryOfNewerVersionIsNotOverwritten(t *testing.T) {
 	m.Write()
 	m.AddEvents(2*account.MaxRecent - 1)
 	history := m.Entry("history/gl")
-	history["storage_version"] = 4
+	history["storage_version"] = 5
 	m.PutEntry("history/gl", history)
 
 	before := m.Stored()["history/gl"]

@@ -44,6 +44,11 @@ func (s *Store) carryAges(ctx context.Context, name string, old, next *Integrati
 		return nil, err
 	}
 
+	leavingSecret, err := s.carrySecretAge(ctx, name, old, next)
+	if err != nil {
+		return nil, err
+	}
+
 	now := clock.Now().UTC()
 	for _, p := range next.passwords() {
 		if p.Password.IsZero() {
@@ -65,7 +70,7 @@ func (s *Store) carryAges(ctx context.Context, name string, old, next *Integrati
 		age = age.WithDate(p.PasswordSetTime, p.PasswordSetSource, now)
 		p.Age = age.WithDirectoryDate(s.dateAtLastLogin(ctx, next.ServerURL, p))
 	}
-	return leaving, nil
+	return append(leaving, leavingSecret...), nil
 }
 
 // agedPasswords returns the passwords of a stored entry, with the ages that a write carries over.
@@ -140,6 +145,9 @@ func (s *Store) ageFromElsewhere(ctx context.Context, name string, old *Integrat
 		other, err := s.Integration(ctx, owner)
 		if StorageFailed(err) {
 			return account.AuditAge{}, err
+		}
+		if client := other.ClientLogin(); p.samePassword(&client.PasswordsEntry) {
+			return other.Client.Age, nil
 		}
 		for _, held := range other.passwords() {
 			if p.samePassword(held) {

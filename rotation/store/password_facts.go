@@ -9,6 +9,10 @@ import (
 
 // UserFacts returns what the audit knows about the password of an integration's current user, and then about that of its standby.
 func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.UserFacts {
+	if entry.Client != nil {
+		return []account.UserFacts{secretFacts(entry, snapshot)}
+	}
+
 	var users []account.UserFacts
 	for _, p := range entry.passwords() {
 		user := entry.snapshotOf(p, &snapshot)

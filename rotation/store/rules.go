@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// CheckSecretsSent returns an error if a write changes the URL, CA certificate or user name without supplying the secret again.
+// CheckSecretsSent returns an error if a write changes a URL, the CA certificate, a user name or a scope without supplying the secret again.
 // Otherwise a person with only write access could make the engine send the stored secret to their own server. The keys of sent are the
 // names of fields.
 func CheckSecretsSent(old, next Entry, sent map[string]bool) error {
@@ -19,15 +19,20 @@ func CheckSecretsSent(old, next Entry, sent map[string]bool) error {
 	to := next.Endpoint()
 	for before, after := range matchedLogins(old, next) {
 		moved := from.URL != to.URL || from.CACert != to.CACert || before.Username != after.Username
-		if !moved || after.SecretField == "" || sent[after.SecretField] {
+		otherGrant := before.DomainURL != after.DomainURL || before.Scope != after.Scope
+		if (!moved && !otherGrant) || after.SecretField == "" || sent[after.SecretField] {
 			continue
 		}
 		advice := "set a new one in Oracle, or give a pod its new address or CA by a move (`vault path-help MOUNT/moves/NAME`)"
 		if after.SecretField == "client_secret" {
 			advice = "copy it from the application in the identity domain"
 		}
+		fields := after.UserField
+		if after.DomainURL != "" {
+			fields += ", token_url, scope"
+		}
 		return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes: if nobody knows it, %s",
-			after.SecretField, to.Field, after.UserField, advice)
+			after.SecretField, to.Field, fields, advice)
 	}
 
 	return nil
@@ -66,8 +71,8 @@ func matchedLogins(old, next Entry) iter.Seq2[Login, Login] {
 
 // CheckEntry returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
 func CheckEntry(c *Cache, entry Entry) error {
-	if endpoint := entry.Endpoint(); !oracle.HostAllowed(c.Settings().AllowedHosts, endpoint.URL) {
-		return HostNotAllowed(endpoint.Field)
+	if field := cutOffField(c.Settings().AllowedHosts, entry); field != "" {
+		return HostNotAllowed(field)
 	}
 	for _, ref := range entry.References() {
 		if err := checkExists(c, ref); err != nil {
@@ -75,6 +80,17 @@ func CheckEntry(c *Cache, entry Entry) error {
 		}
 	}
 	return nil
+}
+
+// cutOffField returns the name of the entry's first address whose host is not among the allowed hosts, or "".
+func cutOffField(hosts []string, entry Entry) string {
+	if endpoint := entry.Endpoint(); !oracle.HostAllowed(hosts, endpoint.URL) {
+		return endpoint.Field
+	}
+	if integration, _ := entry.(IntegrationEntry); !integration.domainAllowed(hosts) {
+		return "token_url"
+	}
+	return ""
 }
 
 // HostNotAllowed returns the error for an address whose host is not in allowed_hosts. The command's placeholder is not a valid host,
@@ -107,7 +123,7 @@ func CheckUnused(c *Cache, ref Reference) error {
 func (c *Cache) CutOff() map[string][]string {
 	hosts := c.Settings().AllowedHosts
 	cut := map[string][]string{}
-	for _, ref := range c.Find(func(entry Entry) bool { return !oracle.HostAllowed(hosts, entry.Endpoint().URL) }) {
+	for _, ref := range c.Find(func(entry Entry) bool { return cutOffField(hosts, entry) != "" }) {
 		cut[ref.plural()] = append(cut[ref.plural()], ref.Name)
 	}
 	return cut

@@ -19,8 +19,9 @@ const (
 	passwordVersion = 1
 	tokenVersion    = 2 // signers, and integrations that have one
 	switchVersion   = 3 // entries with disabled=true or auto_rotate=false, which earlier releases would ignore
+	clientVersion   = 4 // integrations with a client secret, for which earlier releases would look for a signer
 
-	storageVersion = switchVersion // the highest format that this release opens
+	storageVersion = clientVersion // the highest format that this release opens
 )
 
 // Every key of the mount's storage.
@@ -103,7 +104,8 @@ type IntegrationEntry struct {
 	Probes            map[string]string `json:"probes,omitempty"`
 	Policy            string            `json:"policy"`
 	Directory         string            `json:"directory,omitempty"`
-	Signer            string            `json:"signer,omitempty"` // empty without token access
+	Signer            string            `json:"signer,omitempty"` // empty unless a signer gets the tokens
+	Client            *ClientEntry      `json:"client,omitempty"` // nil without a client secret
 	NoPassword        bool              `json:"no_password,omitempty"`
 	ProxyURL          string            `json:"proxy_url,omitempty"`          // where the integration's proxy listens
 	ProxyPassword     secret.Stored     `json:"connector_password,omitzero"`  // accepted only by the proxy, not by Oracle
@@ -207,6 +209,10 @@ func (e IntegrationEntry) withoutPassword() IntegrationEntry {
 		standby := e.Standby.withoutSecrets()
 		e.Standby = &standby
 	}
+	if e.Client != nil {
+		e.Client = new(*e.Client)
+		e.Client.Secret = secret.Stored{}
+	}
 	e.Rotation = e.Rotation.withoutSecrets()
 	e.ProxyPassword = secret.Stored{}
 	e.Audit = nil
@@ -216,6 +222,8 @@ func (e IntegrationEntry) withoutPassword() IntegrationEntry {
 // minVersion returns the lowest storage version that can represent the entry.
 func (e *IntegrationEntry) minVersion() int {
 	switch {
+	case e.Client != nil:
+		return clientVersion
 	case e.Disabled || e.NoAutoRotate:
 		return switchVersion
 	case e.Signer != "" || e.NoPassword:
@@ -263,6 +271,7 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 		ServerURL:         e.ServerURL,
 		Username:          e.Username,
 		NoPassword:        e.NoPassword,
+		Client:            e.Client.toAccount(),
 		BecameCurrent:     e.BecameCurrent,
 		Modules:           e.Modules,
 		Probes:            probes,
@@ -328,6 +337,9 @@ func (e IntegrationEntry) Clone() IntegrationEntry {
 	e.Probes = maps.Clone(e.Probes)
 	e.Candidates = slices.Clone(e.Candidates)
 	e.Former = slices.Clone(e.Former)
+	if e.Client != nil {
+		e.Client = new(*e.Client)
+	}
 	if e.Standby != nil {
 		standby := *e.Standby
 		standby.Candidates = slices.Clone(standby.Candidates)

@@ -38,12 +38,15 @@ type userTokens struct {
 
 // tokenOwner is the cache key of a token. It includes the signer's revision, so that editing a signer invalidates its tokens.
 type tokenOwner struct {
-	signer   string // the signer's ID
+	signer   string // the signer's ID, or the revision of a client secret
 	revision int64
 	user     string
 }
 
 func ownerOf(signer store.SignerEntry, entry store.IntegrationEntry) tokenOwner {
+	if entry.Client != nil {
+		return tokenOwner{signer: entry.Client.Revision, user: string(entry.Account())}
+	}
 	return tokenOwner{signer.Signer.ID, signer.Signer.Revision, string(entry.Account())}
 }
 
@@ -109,6 +112,23 @@ func (t *userTokens) set(cached *cachedToken, change func(*cachedToken)) {
 	change(cached)
 }
 
+// noteResult caches the result of a token request.
+func (t *userTokens) noteResult(cached *cachedToken, token oracle.UserToken, err error) {
+	t.set(cached, func(k *cachedToken) {
+		if err == nil {
+			k.token = token
+			k.received = time.Now()
+			k.failed = time.Time{}
+			k.err = nil
+			k.refused = false
+		} else if IsNoToken(err) {
+			k.failed = time.Now()
+			k.err = err
+			k.refused = k.refused || isTokenRefusal(err)
+		}
+	})
+}
+
 // dropFailures forgets the cached failures of a signer's users.
 func (t *userTokens) dropFailures(signerID string) {
 	t.mu.Lock()
@@ -121,7 +141,7 @@ func (t *userTokens) dropFailures(signerID string) {
 	}
 }
 
-// pacerOf returns the pacer that all signers of a domain share.
+// pacerOf returns the pacer that all signers and client secrets of a domain share.
 func (t *userTokens) pacerOf(domainURL string) *pacer {
 	t.mu.Lock()
 	defer t.mu.Unlock()

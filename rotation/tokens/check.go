@@ -16,15 +16,15 @@ import (
 func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.IntegrationEntry) (oracle.UserToken, error) {
 	const longerThanAnyToken = account.MaxPeriod
 
-	signer, err := m.permittedSigner(ctx, name, entry)
+	from, err := m.permittedSource(ctx, name, entry)
 	if err != nil {
 		return oracle.UserToken{}, err
 	}
 
-	cached := m.tokens.entryFor(ownerOf(signer, entry))
+	cached := m.tokens.entryFor(from.owner)
 	known := m.tokens.peek(cached)
 	hasFallback := known.valid() && !known.refused
-	pacer := m.tokens.pacerOf(signer.Signer.URL)
+	pacer := m.tokens.pacerOf(from.domainURL)
 	if hasFallback && (known.serves(longerThanAnyToken) || pacer.lastMinute(time.Now()) >= busyMinute) {
 		return known.token, nil
 	}

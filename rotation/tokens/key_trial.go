@@ -23,7 +23,7 @@ type keyTrial struct {
 	signer  store.SignerEntry
 	cache   *userTokens
 	client  pacedClient
-	request func(store.SignerEntry, store.SigningKey, string) oracle.TokenRequest
+	request func(context.Context, store.SignerEntry, store.SigningKey, string) tokenRequest
 
 	keys     []store.SigningKey           // the keys that are still worth trying, in order
 	results  map[string]account.KeyResult // the last answer for each key, by alias
@@ -43,7 +43,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 	keys := slices.Clone(t.keys) // the loop removes keys from t.keys
 	for i, key := range keys {
 		t.sequence = t.cache.sequence.Add(1)
-		token, err := t.client.token(ctx, t.request(t.signer, key, username))
+		token, err := t.client.token(ctx, t.request(ctx, t.signer, key, username))
 		if err == nil {
 			t.issued = true
 			t.results[key.Alias] = account.KeyResult{User: username, Answer: oracle.Answer{Outcome: oracle.OK}}
@@ -206,8 +206,8 @@ func (m *Manager) signerEndpoint(s store.SignerEntry) oracle.Endpoint {
 	}
 }
 
-func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, username string) oracle.TokenRequest {
-	return oracle.TokenRequest{
+func (m *Manager) tokenRequest(ctx context.Context, s store.SignerEntry, key store.SigningKey, username string) tokenRequest {
+	request := oracle.TokenRequest{
 		Endpoint: m.signerEndpoint(s),
 		ClientID: s.Signer.ClientID,
 		Scope:    s.Signer.Scope,
@@ -216,6 +216,7 @@ func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, userna
 		Username: username,
 		Life:     s.Signer.TokenTTL,
 	}
+	return func() (oracle.UserToken, oracle.Refusal, oracle.Answer) { return m.oracle.UserToken(ctx, request) }
 }
 
 // EstablishTrust requests a token for the integration's user, to confirm that the identity domain trusts a new signer's key. A signer that
@@ -239,7 +240,7 @@ func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPha
 		results:  map[string]account.KeyResult{},
 		ledgers:  map[string]lockout.Ledger{},
 		sequence: m.tokens.sequence.Add(1),
-		client:   pacedClient{client: m.oracle, pacer: m.tokens.pacerOf(signer.Signer.URL), attempts: tokenAttempts},
+		client:   pacedClient{pacer: m.tokens.pacerOf(signer.Signer.URL), attempts: tokenAttempts},
 	}
 	if signer.Signer.Health.State == account.SignerUnreachable { // quick retries do not help during a known outage
 		t.client.attempts = 1

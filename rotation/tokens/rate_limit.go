@@ -145,21 +145,23 @@ func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 
 // pacedClient requests tokens within a domain's rate limit. Contexts passed to its methods must have a deadline.
 type pacedClient struct {
-	client   Issuer
 	pacer    *pacer
 	attempts int                              // maximum requests per token, not counting those answered with HTTP 429
 	onDelay  func(until time.Time, err error) // optional; called before a wait, with the error for callers that cannot wait
 	onSend   func() (ended func())            // optional; called before each request
 }
 
-// token requests one token and retries after transient failures. Each attempt signs new JWT assertions.
-func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, error) {
+// A tokenRequest sends one request for a token.
+type tokenRequest func() (oracle.UserToken, oracle.Refusal, oracle.Answer)
+
+// token requests one token and retries after transient failures.
+func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.UserToken, error) {
 	for failures := 0; ; {
 		if err := c.wait(ctx); err != nil {
 			return oracle.UserToken{}, err
 		}
 
-		token, refusal, answer := c.send(ctx, request)
+		token, refusal, answer := c.send(request)
 		c.pacer.observe(answer, time.Now())
 		if answer.Outcome == oracle.OK {
 			return token, nil
@@ -179,11 +181,11 @@ func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (or
 	}
 }
 
-func (c pacedClient) send(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
+func (c pacedClient) send(request tokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
 	if c.onSend != nil {
 		defer c.onSend()()
 	}
-	return c.client.UserToken(ctx, request)
+	return request()
 }
 
 // wait blocks until a request may be sent.

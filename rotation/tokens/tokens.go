@@ -19,6 +19,7 @@ import (
 // Issuer requests user tokens from identity domains.
 type Issuer interface {
 	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer)
+	ClientToken(ctx context.Context, domain oracle.Endpoint, client oracle.Login, scope string) (oracle.UserToken, oracle.Refusal, oracle.Answer)
 }
 
 const (
@@ -68,19 +69,16 @@ func (m *Manager) userToken(
 	ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration, givesUp func(cachedToken) bool,
 ) (oracle.UserToken, error) {
 	for {
-		signer, err := m.permittedSigner(ctx, name, entry)
+		from, err := m.permittedSource(ctx, name, entry)
 		if err != nil {
 			return oracle.UserToken{}, err
 		}
 
-		owner := ownerOf(signer, entry)
-		cached := m.tokens.entryFor(owner)
+		cached := m.tokens.entryFor(from.owner)
 		if known := m.tokens.peek(cached); known.serves(atLeast) {
 			return known.token, nil
 		}
-
-		// Without a trusted key a request is pointless, unless the key is untested only because there was no user to test it with.
-		if _, trusted := signer.Key(account.KeyCurrent); !trusted && !signer.Signer.Health.NeedsUser {
+		if from.untrusted {
 			return oracle.UserToken{}, errUntrusted(entry.Signer)
 		}
 
@@ -91,8 +89,7 @@ func (m *Manager) userToken(
 		}
 
 		// Start over if the signer was changed while waiting for the token.
-		signer, err = m.permittedSigner(ctx, name, entry)
-		if err == nil && ownerOf(signer, entry) == owner {
+		if latest, err := m.permittedSource(ctx, name, entry); err == nil && latest.owner == from.owner {
 			return token, nil
 		}
 	}
@@ -105,8 +102,8 @@ func errUntrusted(signer string) error {
 
 // CheckConfigured returns an error if an integration's signer could not even ask for a token. It sends no request.
 func (m *Manager) CheckConfigured(ctx context.Context, name string, entry store.IntegrationEntry) error {
-	signer, err := m.permittedSigner(ctx, name, entry)
-	if err == nil && !signer.Signer.Configured() {
+	from, err := m.permittedSource(ctx, name, entry)
+	if err == nil && from.unconfigured {
 		return errUntrusted(entry.Signer)
 	}
 	return err
@@ -198,6 +195,10 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 		return known.err
 	}
 
+	if entry.Client != nil {
+		return m.requestClientToken(ctx, name, entry, cached)
+	}
+
 	signer, err := m.store.Signer(ctx, entry.Signer)
 	if err != nil {
 		return err
@@ -212,19 +213,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	if trial.issued && signer.ToAccount().State() != account.SignerOK { // otherwise each failure concerns its user alone
 		m.tokens.dropFailures(signer.Signer.ID)
 	}
-	m.tokens.set(cached, func(k *cachedToken) {
-		if err == nil {
-			k.token = token
-			k.received = time.Now()
-			k.failed = time.Time{}
-			k.err = nil
-			k.refused = false
-		} else if IsNoToken(err) {
-			k.failed = time.Now()
-			k.err = err
-			k.refused = k.refused || isTokenRefusal(err)
-		}
-	})
+	m.tokens.noteResult(cached, token, err)
 
 	// The domain's answers also show the signer's health.
 	m.store.NoteTokenRequests(ctx, entry.Signer, signer.ToAccount(), trial.results)
@@ -240,12 +229,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 
 // ForgetToken removes a token from the cache after the pod has refused it.
 func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserToken) {
-	signer, found := m.cache.Signer(entry.Signer)
-	if !found {
-		return
-	}
-	cached := m.tokens.entryFor(ownerOf(signer, entry))
-	m.tokens.set(cached, func(k *cachedToken) {
+	m.tokens.set(m.cachedFor(entry), func(k *cachedToken) {
 		if k.token.Token.Equal(refused.Token) {
 			k.token = oracle.UserToken{}
 		}
@@ -321,40 +305,15 @@ func (m *Manager) TokenLife(entry store.IntegrationEntry) time.Duration {
 
 // CachedToken returns the cached token of an integration's user, or a zero token.
 func (m *Manager) CachedToken(entry store.IntegrationEntry) oracle.UserToken {
-	signer, found := m.cache.Signer(entry.Signer)
-	if !found {
-		return oracle.UserToken{}
-	}
-	return m.tokens.peek(m.tokens.entryFor(ownerOf(signer, entry))).token
+	return m.tokens.peek(m.cachedFor(entry)).token
 }
 
 // LastRequest returns the identity domain's refusal of the user's last token request, and its time. If there was none, it returns the
 // time at which the cached token was issued, or zero.
 func (m *Manager) LastRequest(entry store.IntegrationEntry) (refusal NoTokenError, at time.Time) {
-	signer, found := m.cache.Signer(entry.Signer)
-	if !found {
-		return NoTokenError{}, time.Time{}
-	}
-	known := m.tokens.peek(m.tokens.entryFor(ownerOf(signer, entry)))
+	known := m.tokens.peek(m.cachedFor(entry))
 	if errors.As(known.err, &refusal) && refusal.Refusal != oracle.NotRefused {
 		return refusal, known.failed
 	}
 	return NoTokenError{}, known.received
-}
-
-// permittedSigner returns an integration's signer, or an error if the signer may not get tokens for the integration.
-func (m *Manager) permittedSigner(ctx context.Context, name string, entry store.IntegrationEntry) (store.SignerEntry, error) {
-	if err := m.cache.Load(ctx); err != nil {
-		return store.SignerEntry{}, err
-	}
-
-	signer, found := m.cache.Signer(entry.Signer)
-	if !found {
-		return signer, usererror.New(usererror.NoSigner,
-			"integration %q has no access by tokens: add a signer with `vault patch MOUNT/integrations/%[1]s signer=SIGNER`", name)
-	}
-	if err := store.SignerServes(signer.Signer, name, entry, entry.Username); err != nil {
-		return signer, usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
-	}
-	return signer, nil
 }

@@ -62,4 +62,6 @@ var runbookHeadings = map[account.Reason]string{
 	account.ReasonCertificateExpired:  "tokens.md#the-identity-domain-refuses-a-signer",
 	account.ReasonTokenTrouble:        "tokens.md#the-password-works-but-the-token-does-not",
 	account.ReasonPasswordTrouble:     "tokens.md#tokens-work-but-the-unused-password-does-not",
+	account.ReasonDomainUnreachable:   "tokens.md#the-identity-domain-of-a-client-secret-does-not-respond",
+	account.ReasonSecretOld:           "tokens.md#a-client-secret-is-due-for-replacement",
 }

@@ -21,7 +21,8 @@ const (
 	lateLogins    exception = "A service checks logins late"
 	unreported    exception = "Vault has not heard of the failed logins"
 	wrongRepair   exception = "An operator tries a wrong password"
-	afterOutage   exception = "One password has ended during an outage" // nor does this one, because the search has one integration
+	afterOutage   exception = "One password has ended during an outage"      // nor does this one, because the search has one integration
+	clientTokens  exception = "An operator repeats a client's refused token" // nor this one, because that integration has no client secret
 
 	noException exception = "none"
 )
@@ -35,7 +36,7 @@ func TestManualListsTheAllowedLocks(t *testing.T) {
 	for _, item := range regexp.MustCompile(`(?m)^- \**([^.]*)`).FindAllStringSubmatch(section, -1) {
 		listed = append(listed, exception(item[1]))
 	}
-	if want := []exception{lostRefusals, hiddenRefusal, lateLogins, unreported, wrongRepair, afterOutage}; !slices.Equal(listed, want) {
+	if want := []exception{lostRefusals, hiddenRefusal, lateLogins, unreported, wrongRepair, afterOutage, clientTokens}; !slices.Equal(listed, want) {
 		t.Errorf("the manual lists %q, but the search allows %q", listed, want)
 	}
 }

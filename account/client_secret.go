@@ -1,0 +1,92 @@
+package account
+
+import (
+	"fmt"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// This file has the decisions about an integration that requests its own tokens with an OAuth client's secret. Its Oracle user is named
+// like the client ID. The engine never regenerates a secret, because that stops every copy at once.
+
+// A Client describes an integration's client secret, without the secret itself.
+type Client struct {
+	// Revision is new with each secret, and with each change of where it is sent. A check's result applies to one revision only.
+	Revision  string
+	DomainURL string
+	SecretSet time.Time // when the secret was generated, as stated by an operator or assumed
+	HeldSince time.Time // when Vault first stored the secret
+}
+
+// SecretAge returns when the client secret reaches the policy's client_secret_max_age. It is zero without a secret or without a limit.
+func (s Snapshot) SecretAge() PasswordAge {
+	limit := s.Policy.ClientSecretMaxAge
+	if s.Integration.Client == nil || limit == 0 {
+		return PasswordAge{}
+	}
+
+	expiry := s.Integration.Client.SecretSet.Add(limit)
+	return PasswordAge{Expiry: expiry, WarnFrom: expiry.Add(-withinLife(s.Policy.ExpiryWarning, limit))}
+}
+
+// secretOld returns a verdict if tokens work, but the client secret is near or past the policy's limit.
+func secretOld(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+	return Verdict{Reason: ReasonSecretOld}, r.verified() && s.SecretAge().warns(now)
+}
+
+// SecretDenied reports whether the identity domain has refused the stored client secret, and has issued no token for it since.
+func (s Snapshot) SecretDenied() bool {
+	return s.Integration.Client != nil && s.TokenRecord().Cause == ReasonTokenDenied
+}
+
+// SecretWorked reports whether the pod has accepted a token of the stored client secret.
+func (s Snapshot) SecretWorked() bool { return !s.TokenRecord().LastSuccess.IsZero() }
+
+// SilentDomain returns the URL of the client's identity domain if the last check got no answer there, and otherwise "".
+func (s Snapshot) SilentDomain() string {
+	if r := s.TokenRecord(); s.Integration.Client == nil || !r.AtDomain || r.Failures == 0 {
+		return ""
+	}
+	return s.Integration.Client.DomainURL
+}
+
+// SecretStillDenied returns the record after the domain gave no answer about a secret that it had refused. An outage must not hide that.
+func SecretStillDenied(s Snapshot, now time.Time) Record {
+	r := s.TokenRecord()
+	r.RetryAt = now.Add(keyRetry)
+	return r
+}
+
+// SecretResets says for the stored client secret, and for each that has left the integration, whether a copy from before the cutoff may
+// still work. A client has only one secret, so one that Vault first held later, and that has worked, proves the end of the earlier ones.
+func SecretResets(s Snapshot, former []FormerUser, cutoff time.Time) (resets []Reset) {
+	add := func(clientID string, result ResetResult, message string) {
+		resets = append(resets, Reset{Username: clientID, Result: result, Complete: result == ResetAlready, Message: message, ClientSecret: true})
+	}
+
+	switch i := s.Integration; {
+	case i.Client == nil:
+	case i.Client.HeldSince.Before(cutoff):
+		add(i.Username, ResetSkipped, fmt.Sprintf("the client secret of %s was not replaced, and the engine cannot do that: "+
+			"regenerate it in the identity domain, run `%s`, and repeat the command", i.Username, s.target().storeFile().command))
+	case !s.SecretWorked():
+		add(i.Username, ResetSkipped, fmt.Sprintf("the new client secret of %s has not worked yet, so the old one may still be valid: "+
+			"run `%s`, and repeat the command", i.Username, s.checkCommand().command))
+	default:
+		add(i.Username, ResetAlready, "a new client secret was stored at "+clock.Stamp(i.Client.HeldSince)+", and has worked")
+	}
+
+	for _, user := range former {
+		if user.Client {
+			add(user.Username, ResetSkipped, user.SecretLeft(s.Integration.Name))
+		}
+	}
+	return resets
+}
+
+// SecretLeft returns the warning for a client whose secret has left the named integration.
+func (u FormerUser) SecretLeft(integration string) string {
+	return fmt.Sprintf("the client secret of %s was removed from this integration, but its copies still work: "+
+		"regenerate it in the identity domain, then %s", u.Username, forgetAdvice(integration, u.Username))
+}

@@ -1,0 +1,162 @@
+package patch
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/input"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// Client holds the fields of an integration's client secret.
+type Client struct {
+	ID            Field[string]
+	Secret        Field[secret.Value] // null removes the secret, with the other fields
+	TokenURL      Field[string]
+	Scope         Field[string]
+	SecretSetTime StatedDate
+}
+
+// hasValue reports whether the write gives a value to one of the four fields that a client secret needs.
+func (p Client) hasValue() bool {
+	return p.ID.HasValue() || p.Secret.HasValue() || p.TokenURL.HasValue() || p.Scope.HasValue()
+}
+
+// applyClient applies the fields of a client secret. The client ID becomes the user name.
+func (d *integrationDraft) applyClient() error {
+	p := d.patch.Client
+	e := &d.Entry
+	if p.Secret.Null {
+		e.Client = nil
+	}
+	if e.Client == nil && !p.hasValue() {
+		return nil
+	}
+
+	login := e.ClientLogin()
+	p.ID.Apply(&login.Username, "")
+	p.TokenURL.Apply(&login.DomainURL, "")
+	p.Scope.Apply(&login.Scope, "")
+	if p.Secret.HasValue() { // Oracle generates the secret, so white space around it comes from the file
+		login.Password = secret.NewStored(strings.TrimSpace(p.Secret.Value.Reveal()))
+	}
+	login, err := parseClient(login)
+	if err != nil {
+		return err
+	}
+	if d.patch.Username.HasValue() && d.patch.Username.Value != login.Username {
+		return usererror.BadRequest("omit username, because the Oracle user of a client secret is named like client_id")
+	}
+
+	stored := d.old.ClientLogin()
+	d.NewSecret = !login.Password.Equal(stored.Password) || login.Username != stored.Username
+
+	e.Username = login.Username
+	e.Client = new(*cmp.Or(e.Client, &store.ClientEntry{}))
+	e.Client.Secret = login.Password
+	e.Client.URL = login.DomainURL
+	e.Client.Scope = login.Scope
+	if d.NewSecret || login.DomainURL != stored.DomainURL || login.Scope != stored.Scope || e.CACert != d.old.CACert {
+		e.Client.Revision = "" // the writer draws a new one
+	}
+	return d.applySecretDate()
+}
+
+// parseClient returns the login of a client in its canonical form, or an error if a field is missing or invalid.
+func parseClient(login store.Login) (_ store.Login, err error) {
+	login.Username = strings.TrimSpace(login.Username)
+	login.Scope = parseScope(login.Scope)
+
+	var missing []string
+	need := func(field string, present bool) {
+		if !present {
+			missing = append(missing, field)
+		}
+	}
+	need("client_id", login.Username != "")
+	need("client_secret", !login.Password.IsZero())
+	need("token_url", login.DomainURL != "")
+	need("scope", login.Scope != "")
+	if len(missing) > 0 {
+		return login, usererror.BadRequest("a client secret needs client_id, client_secret, token_url and scope, but lacks %s", strings.Join(missing, ", "))
+	}
+
+	if login.DomainURL, err = oracle.ParseTokenURL(login.DomainURL); err != nil {
+		return login, usererror.BadRequest("token_url %v", err)
+	}
+	if !validUsername(login.Username) {
+		return login, usererror.BadRequest("client_id must be copied from Oracle's console: at most %d characters, without a colon", maxUsername)
+	}
+	return login, cmp.Or(
+		checkOAuthText("client_id", login.Username),
+		checkOAuthText("scope", strings.ReplaceAll(login.Scope, " ", "")),
+		input.CheckSecret("client_secret", login.Password.Reveal()),
+	)
+}
+
+// applySecretDate dates the client secret by the rules for passwords.
+func (d *integrationDraft) applySecretDate() error {
+	client := d.Entry.Client
+	request := account.DateRequest{
+		OtherAccount: d.old.Client == nil || d.old.Username != d.Entry.Username,
+		Stored:       account.PasswordDate{Set: client.SetTime, Source: client.SetSource},
+		Previous:     client.PreviousSet,
+	}
+	switch {
+	case d.NewSecret && d.stored.SecretWorked():
+		request.Change = account.NextPassword
+		client.PreviousSet = client.SetTime
+	case d.NewSecret:
+		request.Change = account.CorrectedPassword
+	}
+	if request.OtherAccount {
+		client.PreviousSet = time.Time{}
+	}
+
+	request, err := d.patch.Client.SecretSetTime.addTo(request, "client_secret", d.now)
+	if err != nil {
+		return err
+	}
+
+	date, remark := request.Date(d.now)
+	client.SetTime = date.Set
+	client.SetSource = date.Source
+	d.SecretDate = remark
+	if remark == account.StaleIgnored {
+		d.warn("client_secret_set_time was ignored, because it is the date of an earlier secret: omit it, or send only that field")
+	}
+	return nil
+}
+
+// checkOnlyClient returns an error if the entry has a client secret beside another way to log in.
+func (d *integrationDraft) checkOnlyClient() error {
+	switch e := d.Entry; {
+	case e.Client == nil:
+		return nil
+	case d.patch.Password.HasValue():
+		return usererror.BadRequest("password and client_secret exclude each other: omit password, or to move to a password, add client_secret=null")
+	case !e.NoPassword:
+		return usererror.BadRequest("a client secret takes the place of the stored password: " +
+			"add password=null replace_user=true, or write the secret under another name while programs still read the password")
+	case e.Signer != "":
+		return usererror.BadRequest("signer and client_secret exclude each other: " +
+			"add signer=null to use the secret, or client_secret=null to use the signer")
+	case e.SelfManaged:
+		return usererror.BadRequest("omit self_managed, because the engine never regenerates a client secret")
+	}
+	return nil
+}
+
+// warnOfLeftSecret adds a warning if the write removes a client secret, or replaces it with that of another client.
+func (d *integrationDraft) warnOfLeftSecret() {
+	for _, user := range d.Entry.Former {
+		if user.Client && user.Since.Equal(d.now) {
+			d.warn(user.SecretLeft(d.patch.Name))
+		}
+	}
+}

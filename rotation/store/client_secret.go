@@ -1,0 +1,113 @@
+package store
+
+import (
+	"context"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// A ClientEntry is the client secret of an integration, whose Username is the client ID. It is apart from the passwords, so that no
+// login can send it to a pod:
+//
+//	{"storage_version": 4, "username": "4f5a6b", "no_password": true,
+//	 "client": {"revision": "K7QD", "secret": "idcscs-1", "url": "https://idcs.example", "scope": "urn:opc:resource:consumer::all",
+//	  "set_time": "2027-01-04T09:00:00Z", "set_source": "assumed", "age": {"held_since": "2027-01-04T09:00:00Z", "source": "assumed"}}}
+type ClientEntry struct {
+	// Revision identifies the secret's tokens and check results. It is random, so that those of a failed write never apply to the next.
+	Revision    string           `json:"revision"`
+	Secret      secret.Stored    `json:"secret"`
+	URL         string           `json:"url"` // the identity domain's address
+	Scope       string           `json:"scope"`
+	SetTime     time.Time        `json:"set_time"`
+	SetSource   string           `json:"set_source"`
+	PreviousSet time.Time        `json:"previous_set,omitzero"` // the date of the last secret that worked before this one
+	Age         account.AuditAge `json:"age,omitzero"`          // for the audit; see password_ages.go
+}
+
+// HasTokens reports whether the integration has a signer or a client secret.
+func (e IntegrationEntry) HasTokens() bool { return e.Signer != "" || e.Client != nil }
+
+// ClientRevision returns the revision of the client secret, or "" if there is none.
+func (e IntegrationEntry) ClientRevision() string {
+	if e.Client == nil {
+		return ""
+	}
+	return e.Client.Revision
+}
+
+// ClientLogin returns the client ID and its secret, for the rules that passwords and secrets share. It is zero without a secret.
+func (e IntegrationEntry) ClientLogin() Login {
+	if e.Client == nil {
+		return Login{}
+	}
+	return Login{
+		UserField:      "client_id",
+		SecretField:    "client_secret",
+		PasswordsEntry: PasswordsEntry{Username: e.Username, Password: e.Client.Secret},
+		DomainURL:      e.Client.URL,
+		Scope:          e.Client.Scope,
+	}
+}
+
+// domainAllowed reports whether the identity domain of the client secret, if there is one, is among the allowed hosts.
+func (e IntegrationEntry) domainAllowed(hosts []string) bool {
+	return e.Client == nil || oracle.HostAllowed(hosts, e.Client.URL)
+}
+
+func (c *ClientEntry) toAccount() *account.Client {
+	if c == nil {
+		return nil
+	}
+	return &account.Client{Revision: c.Revision, DomainURL: c.URL, SecretSet: c.SetTime, HeldSince: c.Age.HeldSince}
+}
+
+// carrySecretAge is like carryAges, for a client secret.
+func (s *Store) carrySecretAge(ctx context.Context, name string, old, next *IntegrationEntry) (leaving []account.FormerPassword, err error) {
+	was := old.ClientLogin().PasswordsEntry
+	is := next.ClientLogin().PasswordsEntry
+
+	var age account.AuditAge
+	if was.samePassword(&is) {
+		age = old.Client.Age
+	} else if old.Client != nil {
+		if leaving, err = s.leavingPasswords(ctx, []agedPassword{{&was, old.Client.Age}}, &IntegrationEntry{}); err != nil {
+			return nil, err
+		}
+	}
+	if next.Client == nil {
+		return leaving, nil
+	}
+
+	if age.HeldSince.IsZero() {
+		if age, err = s.ageFromElsewhere(ctx, name, old, &is); err != nil {
+			return nil, err
+		}
+	}
+	now := clock.Now().UTC()
+	if age.HeldSince.IsZero() {
+		age.HeldSince = now
+	}
+
+	next.Client = new(*next.Client) // the caller may share it with old
+	next.Client.Age = age.WithDate(next.Client.SetTime, next.Client.SetSource, now)
+	return leaving, nil
+}
+
+// secretFacts is like UserFacts, for an integration with a client secret.
+func secretFacts(entry IntegrationEntry, snapshot account.Snapshot) account.UserFacts {
+	age := entry.Client.Age
+	return account.UserFacts{
+		Username:      entry.Username,
+		MaxAgeSeconds: int64(snapshot.Policy.ClientSecretMaxAge / time.Second),
+		SetTime:       age.SetTime(),
+		SetSource:     age.Source,
+		HeldSince:     age.HeldSince,
+		Withdrawn:     age.Withdrawn,
+		Unverified:    !snapshot.SecretWorked(),
+		ClientSecret:  true,
+	}
+}

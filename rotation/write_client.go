@@ -1,0 +1,87 @@
+package rotation
+
+import (
+	"context"
+	"crypto/rand"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// This file has the steps and the errors that only the write of a client secret needs.
+
+// recallSecret notes whether Vault has held the write's new client secret before. If so, an undated secret gets the age that it had.
+func (w *Writer) recallSecret(ctx context.Context, p patch.Integration, old store.IntegrationEntry, change *patch.IntegrationChange) error {
+	if !change.NewSecret || p.DryRun { // a dry run must not confirm a guess
+		return nil
+	}
+
+	age, err := w.store.KnownAge(ctx, p.Name, change.Entry.ClientLogin().PasswordsEntry)
+	if err != nil || age.HeldSince.IsZero() {
+		return err
+	}
+
+	if change.SecretDate == account.AgeAssumed && !p.Client.SecretSetTime.Null {
+		change.Entry.Client.SetTime = age.Date().Set
+		change.Entry.Client.SetSource = age.Date().Source
+		change.SecretDate = account.AgeRecalled
+	}
+
+	// A playbook that runs again may send a secret that has been regenerated since.
+	change.EarlierSecret = old.ID != ""
+	if change.EarlierSecret && !p.Verify && change.Entry.Disabled {
+		change.Warnings = append(change.Warnings, "this is an earlier client secret: unless it is valid, store the valid one before you enable the integration")
+	}
+	return nil
+}
+
+// withClientRevision returns the entry of p with a new revision of its client secret, if earlier tokens and results must not apply to it.
+func (p plannedWrite) withClientRevision() store.IntegrationEntry {
+	entry := p.Entry.Clone()
+	if entry.Client != nil && (entry.Client.Revision == "" || p.plan.Token == LoginRequired) {
+		entry.Client.Revision = rand.Text()
+	}
+	return entry
+}
+
+// clientError returns the error for a client secret that the domain or the pod has refused, or whose domain gave no answer.
+// It does not repeat a client ID that the domain has not accepted, because that may be a misplaced secret.
+func (p plannedWrite) clientError(verified tokenVerification) error {
+	f := verified.findings
+	answer := account.AnswerText(f.Cause)
+
+	switch {
+	case verified.refusal == oracle.ScopeRefused:
+		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain refused the scope (%s): "+
+			"add Fusion's scope to the application's resources, and copy it from there", answer)
+	case verified.refusal != oracle.NotRefused && p.EarlierSecret:
+		return usererror.New(usererror.TokenDenied, "nothing was stored, because this is an earlier client secret, "+
+			"and the identity domain refused it (%s): omit client_secret, or send the current one", answer)
+	case verified.refusal != oracle.NotRefused:
+		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain refused the client (%s): "+
+			"check client_id and client_secret, and that the application is active and allows client credentials", answer)
+	case verified.atDomain:
+		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
+			"nothing was stored, because the identity domain %s could not be queried for a token (%s): %s. %s",
+			oracle.Host(p.Entry.Client.URL), answer, account.DomainAdvice, p.skipHint()))
+	default:
+		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token, but %s rejected it (%s): "+
+			"create an active Fusion user whose name is the client ID, %s. If it exists and the scope is this pod's, "+
+			"Oracle may not allow the client credentials grant here, and only a signer helps",
+			oracle.Host(p.Entry.ServerURL), answer, p.Entry.Username)
+	}
+}
+
+// skipHint returns the sentence that ends the error for a token that could not be tested.
+func (p plannedWrite) skipHint() string {
+	switch {
+	case p.EarlierSecret:
+		return "This is an earlier client secret, which is stored only after it has worked."
+	case p.NewSecret && p.RemovesPassword:
+		return "Then repeat the write."
+	}
+	return usererror.SkipLoginHint
+}
