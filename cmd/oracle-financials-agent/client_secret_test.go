@@ -1,0 +1,71 @@
+//go:build sim
+
+package main
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// TestCommandsWithClientSecret runs the commands for incidents and moves, with the operator's policy.
+func TestCommandsWithClientSecret(t *testing.T) {
+	t.Parallel()
+	const client = "4f5a6b"
+	synctest.Test(t, func(t *testing.T) {
+		site := startSite(t, &logical.InmemStorage{})
+		write := func(path string, data map[string]any) {
+			t.Helper()
+			_, err := site.Vault.Logical().WriteWithContext(t.Context(), siteMount+"/"+path, data)
+			must(t, err)
+		}
+		store := func(secret string) {
+			t.Helper()
+			must(t, site.Pod.Domain.SetApplicationSecret(client, secret))
+			write("integrations/ap", map[string]any{
+				"server_url": site.URL, "client_id": client, "client_secret": secret, "token_url": site.DomainURL, "scope": site.Pod.Domain.FusionScope(),
+			})
+		}
+		want := func(line string, code int, words string) {
+			t.Helper()
+			stdout, stderr, got := site.Agent(strings.Fields(line)...)
+			output := strings.Join(strings.Fields(stdout+stderr), " ")
+			if got != code || !strings.Contains(output, words) || strings.Contains(output, "the signer") {
+				t.Errorf("%s: exit code %d, want %d with %q and no signer:\n%s", line, got, code, words, stdout+stderr)
+			}
+		}
+
+		must(t, site.Pod.Domain.AddApplication(oraclesim.Application{ID: client}))
+		must(t, site.Pod.AddUser(oraclesim.User{Name: client, Password: "Unknown-Horse-4"}))
+		write("config", map[string]any{"allowed_hosts": "localhost,127.0.0.1"})
+		store("idcscs-first")
+		site.Pass(time.Hour)
+		before := " --yes --before " + time.Now().UTC().Format(time.RFC3339)
+		site.Pass(time.Minute)
+
+		want("status ap", 0, "from a client secret")
+		want("rotate --all --yes", 0, "does not regenerate")
+		want("set --all signer=fin", 0, "nothing was set")
+		want("set --all client_secret=x", 3, "client_secret=@FILE")
+
+		want("replace --all"+before, 2, "regenerate it in the identity domain")
+		want("recover --pod "+site.URL+before, 0, "")
+		store("idcscs-second")
+		want("replace --all"+before, 0, "has worked")
+
+		// A refresh removes the user.
+		must(t, site.Pod.RemoveUser(client))
+		want("recover --pod "+site.URL+before, 2, "active user")
+		must(t, site.Pod.AddUser(oraclesim.User{Name: client, Password: "Unknown-Horse-4"}))
+		want("recover --pod "+site.URL+before, 0, "")
+
+		write("moves/pod", map[string]any{"server_url": site.URL, "new_server_url": site.NewURL})
+		want("move pod --yes", 0, "")
+		want("status ap", 0, newAddress)
+	})
+}

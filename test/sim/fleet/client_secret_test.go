@@ -1,0 +1,113 @@
+package fleet_test
+
+import (
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+)
+
+// withAuditedSecret is like withAuditedMount, but the only integration is ap, which has a new client secret.
+func withAuditedSecret(t *testing.T, body func(m *mounttest.Mount)) {
+	t.Helper()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Put("config", fields{"disable_automated_sweep": true, "password_end_date": ""})
+		m.Delete("integrations/gl")
+		m.Advance(time.Minute)
+		m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
+		m.Put("integrations/ap", m.OAuthFields(fields{"client_secret_set_time": ago(time.Second)}))
+		body(m)
+	})
+}
+
+// regenerate gives the client a new secret, and stores it.
+func regenerate(m *mounttest.Mount, secret string, more fields) {
+	m.T.Helper()
+	mounttest.Must(m.T, m.Sim.Pod().Domain.SetApplicationSecret(mounttest.OAuthID, secret))
+	m.Patch("integrations/ap", mounttest.Merge(fields{"client_secret": secret, "client_secret_set_time": ago(0)}, more))
+}
+
+func TestAuditOfClientSecret(t *testing.T) {
+	t.Parallel()
+	limited := fields{"client_secret_max_age": "15d"}
+	for name, c := range map[string]struct {
+		policy fields
+		later  func(*mounttest.Mount) // after 10 of the 20 days
+		want   string
+	}{
+		"no limit":            {fields{}, func(*mounttest.Mount) {}, "no_limit 20"},
+		"a rotation schedule": {fields{"rotation_period": "5d"}, func(*mounttest.Mount) {}, "no_limit 20"},
+		"too old":             {limited, func(*mounttest.Mount) {}, "password_too_old 20"},
+		"limit lifted too late": {
+			fields{"client_secret_max_age": "5d"},
+			func(m *mounttest.Mount) { m.Put("policies/default", fields{"client_secret_max_age": 0}) },
+			"password_too_old 20",
+		},
+		"regenerated": {limited, func(m *mounttest.Mount) { regenerate(m, "idcscs-second", nil) }, "within_policy 10"},
+		"never worked": {
+			limited,
+			func(m *mounttest.Mount) { regenerate(m, "idcscs-second", fields{"verify_connection": false}) },
+			"password_unverified 10",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			withAuditedSecret(t, func(m *mounttest.Mount) {
+				m.Put("policies/default", c.policy)
+				from := time.Now().Add(time.Minute)
+
+				m.Advance(10 * day)
+				c.later(m)
+				m.Advance(10 * day)
+				wantVerdicts(m, from, open, mounttest.OAuthID+" "+c.want)
+			})
+		})
+	}
+}
+
+func TestOnlyNewWorkingSecretCompletesInvalidation(t *testing.T) {
+	t.Parallel()
+	withAuditedSecret(t, func(m *mounttest.Mount) {
+		m.Advance(time.Hour)
+		leak := fields{"before": ago(0)}
+		want := func(result string) {
+			t.Helper()
+			wantResets(m, "retire/ap/invalidate", leak, map[string]string{mounttest.OAuthID: result})
+		}
+		m.Advance(time.Minute)
+		want("skipped false")
+
+		// Neither a new date nor a new entry makes the secret a new one.
+		m.Delete("integrations/ap")
+		m.Put("integrations/ap", m.OAuthFields(fields{"client_secret_set_time": ago(0)}))
+		want("skipped false")
+
+		regenerate(m, "idcscs-second", fields{"verify_connection": false})
+		want("skipped false")
+		m.Put("check/ap", nil)
+		want("already_invalidated true")
+
+		// The secret's copies still work after it has left Vault.
+		m.Patch("integrations/ap", fields{"client_secret": nil, "username": mounttest.User, "password": mounttest.Password, "replace_user": true})
+		want("skipped false")
+		m.Patch("integrations/ap", fields{"forget_former_users": mounttest.OAuthID})
+		wantResets(m, "retire/ap/invalidate", leak, map[string]string{})
+	})
+}
+
+func TestClientSecretFollowsPermittedMove(t *testing.T) {
+	t.Parallel()
+	withAuditedSecret(t, func(m *mounttest.Mount) {
+		to := mounttest.Alias(m.Sim.URL())
+		m.Put("moves/pod", fields{"server_url": m.Sim.URL(), "new_server_url": to})
+		wantMove(m, nil, "moved")
+
+		creds := m.Read("creds/ap")
+		mounttest.AssertFields(t, "moved", creds, fields{"server_url": to, "credential_version": 1})
+		mounttest.AssertFields(t, "moved", m.Read("status/ap"), fields{"state": "ok", "former_usernames": nil})
+		if !m.OracleAccepts(creds) {
+			t.Error("the connector cannot log in")
+		}
+	})
+}
