@@ -130,6 +130,22 @@ var stories = []story{
 	{name: "pair-module-fails-briefly", play: failsBriefly(moduleOfPair, 1, mounttest.Unavailable, shortFault)},
 	{name: "pair-module-keeps-failing", mails: 2, play: keepsFailing(moduleOfPair, 1, 50*time.Minute)},
 	{name: "module-fails-for-one-user", mails: 2, play: moduleFailsForOneUser},
+
+	{name: "secret-regenerated", mails: 2, critical: 1, play: secretRegenerated},
+	{name: "secret-deactivated", mails: 2, critical: 1, play: applicationDeactivated},
+	{name: "secret-user-missing", mails: 8, critical: 7, play: clientUserMissingForAWeek},
+	{name: "secret-domain-fails-briefly", play: failsBriefly(secretsDomain, integrations, mounttest.Unavailable, shortFault)},
+	{name: "secret-domain-silent-for-one", mails: 2, critical: 1, play: secretsDomainSilent(1, 3*time.Hour, hangs)},
+	{name: "secret-domain-silent", mails: 3, critical: 2, play: secretsDomainSilent(integrations, 3*time.Hour, mounttest.Unavailable)},
+	{name: "secret-domain-silent-with-signer", mails: 4, critical: 3, play: secretsDomainSilentWithSigner},
+	{name: "secret-grant-ends-for-a-day", mails: 3, critical: 2, play: grantEnds(day, (*site).skip, true)},
+	{name: "secret-grant-ends-one-by-one", mails: 7, critical: 4, play: grantEnds(3*time.Hour, (*site).pass, true)},
+	{name: "secret-grant-returns-by-itself", mails: 4, critical: 3, play: grantEnds(day, (*site).skip, false)},
+	{name: "secret-grant-ends-for-a-week", mails: 9, critical: 8, play: grantEnds(7*day, (*site).skip, true)},
+	{name: "secret-grant-ends-for-good", mails: 2, critical: 1, play: grantEndsForGood},
+	{name: "secret-yearly-limit-for-one", mails: 2, play: yearlyLimit(1)},
+	{name: "secret-yearly-limit", mails: 2, play: yearlyLimit(integrations)},
+	{name: "secret-yearly-limit-ignored", mails: 14, unrepaired: true, play: yearlyLimitIgnored},
 }
 
 // installWithOldPassword is like install, but the password of the first integration has the given age.

@@ -47,19 +47,21 @@ func TestHealthyYear(t *testing.T) {
 
 	for _, setup := range []struct {
 		name    string
+		updates bool
 		mails   int
 		install func(*year)
 	}{
-		{"by-hand", 24, (*year).changedByHand},
-		{"rotated", 10, (*year).rotated},
-		{"tokens", 15, (*year).onlyTokens},
+		{"by-hand", true, 24, (*year).changedByHand},
+		{"rotated", true, 10, (*year).rotated},
+		{"tokens", true, 15, (*year).onlyTokens},
+		{"client-secrets", false, 0, (*year).clientSecrets},
 	} {
 		t.Run(setup.name, func(t *testing.T) {
 			t.Parallel()
 			messages := play(t, func(s *site) {
 				y := &year{site: s, random: rand.New(rand.NewPCG(seed, 0)), start: time.Now().Truncate(day)}
 				setup.install(y)
-				y.run()
+				y.run(setup.updates)
 			})
 
 			messages = withoutDeadline(t, messages)
@@ -67,7 +69,9 @@ func TestHealthyYear(t *testing.T) {
 			if len(messages) > setup.mails {
 				t.Errorf("got %d mails, want at most %d", len(messages), setup.mails)
 			}
-			checkYear(t, messages)
+			if setup.updates {
+				checkYear(t, messages)
+			}
 		})
 	}
 }
@@ -133,7 +137,10 @@ func (y *year) onlyTokens() {
 	y.plan(life-y.between(13*day, 18*day), func() { y.TrustSigner("fin") })
 }
 
-func (y *year) run() {
+func (y *year) clientSecrets() { y.addSecrets(yearIntegrations, fields{"modules": "GL,AP"}) }
+
+// run lets the year pass. Without updates, the pod has only short faults.
+func (y *year) run(updates bool) {
 	for month := range 12 {
 		inMonth := func() time.Duration { return time.Duration(month)*30*day + y.between(day, 30*day) }
 		y.plan(inMonth(), y.restartVault)
@@ -146,7 +153,7 @@ func (y *year) run() {
 			})
 		}
 
-		if month%3 == 1 {
+		if updates && month%3 == 1 {
 			y.plan(inMonth(), func() { y.failFor(y.between(2*time.Hour, 4*time.Hour), mounttest.Unavailable) })
 		}
 	}
