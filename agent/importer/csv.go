@@ -109,6 +109,9 @@ func (s *sheet) hasBetterHeader(other *sheet) bool {
 	if s.hasLogin() != other.hasLogin() {
 		return s.hasLogin()
 	}
+	if len(other.columns) == 0 && s.hasClientSecret() { // no field matches such a header, but checkHeader has advice for it
+		return true
+	}
 	return len(s.columns) > len(other.columns)
 }
 
@@ -138,14 +141,27 @@ func quotedLines(text string, separators []string) func(offset int) bool {
 func (s *sheet) has(field string) bool { return len(s.columns[field]) > 0 }
 func (s *sheet) hasLogin() bool        { return s.has(fieldUsername) && s.has(fieldPassword) }
 
+func (s *sheet) hasClientSecret() bool {
+	return len(indexesOf(s.header, "clientsecret oauthclientsecret")) > 0
+}
+
 // checkHeader returns an error if a field has several columns, or a required field has none.
 func (s *sheet) checkHeader(o Options) error {
+	given := func(field string) bool { return s.has(field) || o.Set[field] != "" }
+
+	// The errors below would lead people to map a client secret to the password, which is sent to the pod.
+	hasUsers := s.has(fieldUsername) && (s.has(fieldPassword) || given(fieldSigner))
+	if !hasUsers && s.hasClientSecret() {
+		return fmt.Errorf("the header in row %d has client secrets, which import does not take: store each with "+
+			"`vault write MOUNT/integrations/NAME server_url=ADDRESS client_id=ID client_secret=@FILE token_url=DOMAIN scope=SCOPE`, "+
+			"and if other columns hold users with passwords, add --map username=COLUMN --map password=COLUMN", s.row)
+	}
+
 	if len(s.columns) == 0 {
 		return errors.New("the file has no header: add a row such as name,server_url,username,password above the users, " +
 			"or name your columns with --map username=COLUMN --map password=COLUMN")
 	}
 
-	given := func(field string) bool { return s.has(field) || o.Set[field] != "" }
 	for _, f := range o.fields() {
 		columns := s.columns[f.name]
 		mayRepeat := f.name == fieldURL && s.format.isExport()
