@@ -53,7 +53,7 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 		switch {
 		case !o.Invalidate && result.Outcome != Unchanged:
 			result.Message += ", but not from Oracle"
-		case o.Invalidate && len(response.Users) == 0:
+		case o.Invalidate && len(response.Users) == 0 && !s.HasClientSecret(): // the user of a secret has no password to end
 			result = result.and(Resultf(Unfinished, "this version of the engine does not prove an invalidation: upgrade it and run the command again"))
 		}
 

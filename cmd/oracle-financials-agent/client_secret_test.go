@@ -50,6 +50,7 @@ func TestCommandsWithClientSecret(t *testing.T) {
 
 		want("status ap", 0, "from a client secret")
 		want("rotate --all --yes", 0, "does not regenerate")
+		want("retire --all --yes --invalidate", 0, "the client secret stays")
 		want("set --all signer=fin", 0, "nothing was set")
 		want("set --all client_secret=x", 3, "client_secret=@FILE")
 
