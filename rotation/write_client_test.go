@@ -187,6 +187,22 @@ func TestEarlierClientSecretIsStoredOnlyIfItWorks(t *testing.T) {
 	})
 }
 
+func TestEarlierClientSecretIsKnownAfterItsAuditEvent(t *testing.T) {
+	t.Parallel()
+	withClientSecret(t, func(m *mounttest.Mount) {
+		regenerate(m, secondSecret)
+		m.Patch("integrations/ap", fields{"client_secret": secondSecret})
+
+		m.Stop() // idle days are slow
+		time.Sleep(410 * account.Day)
+		m.Restart()
+		time.Sleep(2 * time.Hour) // the audit record is pruned
+
+		m.RefusedAs(usererror.TokenDenied, write, "integrations/ap", m.OAuthFields(fields{"verify_connection": false}))
+		assertOracleAccepts(m, "creds/ap")
+	})
+}
+
 func TestRepeatedWriteVerifiesOnlyDeniedClientSecret(t *testing.T) {
 	t.Parallel()
 	withClientSecret(t, func(m *mounttest.Mount) {

@@ -11,7 +11,8 @@ import (
 
 // A password that has left an integration keeps its age, in case somebody stores it again. The write that removes it puts
 // its fingerprint and age into the audit event. When that event is copied to the audit record, the age is also stored
-// under the fingerprint, where it can be found without a search. That key is deleted together with the event.
+// under the fingerprint, where it can be found without a search. That key is deleted together with the event. That of a client secret
+// stays, because no ledger remembers earlier secrets, and a playbook may send one for years.
 
 // A formerPasswordEntry is stored under former_password/ and the fingerprint of the password:
 //
@@ -86,6 +87,10 @@ func (s *Store) deleteFormerPasswords(ctx context.Context, eventID string) error
 	var audit auditEntry
 	if _, err := s.disk.get(ctx, auditPrefix+eventID, &audit); StorageFailed(err) {
 		return err
+	}
+
+	if before := audit.Event.Before.Users; len(before) > 0 && before[0].ClientSecret {
+		return nil
 	}
 
 	for _, former := range audit.Event.FormerPasswords {
