@@ -139,13 +139,14 @@ func (d *integrationDraft) checkOnlyClient() error {
 	case e.Client == nil:
 		return nil
 	case d.patch.Password.HasValue():
-		return usererror.BadRequest("password and client_secret exclude each other: omit password, or to move to a password, add client_secret=null")
+		return usererror.BadRequest("password and client_secret exclude each other: " +
+			"omit password, or to move to a password, use vault patch with client_secret=null")
 	case !e.NoPassword:
-		return usererror.BadRequest("a client secret takes the place of the stored password: " +
-			"add password=null replace_user=true, or write the secret under another name while programs still read the password")
+		return usererror.BadRequest("a client secret takes the place of the stored password: use vault patch with " +
+			"password=null replace_user=true, or write the secret under another name while programs still read the password")
 	case e.Signer != "":
 		return usererror.BadRequest("signer and client_secret exclude each other: " +
-			"add signer=null to use the secret, or client_secret=null to use the signer")
+			"use vault patch with signer=null to use the secret, or client_secret=null to use the signer")
 	case e.SelfManaged:
 		return usererror.BadRequest("omit self_managed, because the engine never regenerates a client secret")
 	}
