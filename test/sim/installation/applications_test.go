@@ -23,10 +23,11 @@ const ledgers = "/fscmRestApi/resources/latest/ledgersLOV?limit=1"
 
 // An application reads ledgers from the pod. The simulation judges the engine by whether that works.
 type application struct {
-	name, path string // path is creds or token
+	name, path string // path is creds for a password, token, or secret for a client secret
 	call       func() error
-	copy       credential  // what an application sends if it does not read Vault
-	stopped    func() bool // reports whether a person keeps it stopped; nil while it runs
+	copy       credential   // what an application sends if it does not read Vault
+	clientCopy *clientLogin // the same for a connector with a client secret
+	stopped    func() bool  // reports whether a person keeps it stopped; nil while it runs
 }
 
 func (w *world) addApplication(name, path string) {
@@ -41,11 +42,16 @@ func (w *world) addApplication(name, path string) {
 		w.must(err)
 		app.call = func() error { return getLedgers(c.HTTP(), w.podURL, "") }
 
-	case w.application == "proxy" && (path == "token" || w.access == "password"): // a proxy prefers tokens
+	case w.application == "proxy" && (path == "token" || !w.hasSigner()): // a proxy prefers tokens
+		settings, login := config.Proxy{Mount: mountPath, Name: name}, ""
+		if w.access == "moving" { // the connector's login is entered once
+			settings.Login, login = config.LoginConnector, w.proxyLogin(name)
+		}
+
 		transport := proxy.NewTransport(nil)
 		transport.DialTLSContext = w.dial
 		p, err := proxy.New(proxy.Options{
-			Config:    config.Proxy{Mount: mountPath, Name: name},
+			Config:    settings,
 			Vault:     w.vault.API.Logical(),
 			Transport: transport,
 			Log:       hclog.NewNullLogger(),
@@ -54,7 +60,7 @@ func (w *world) addApplication(name, path string) {
 		server, program := memnet.Serve(p), *w.http
 		w.t.Cleanup(server.Close)
 		program.Transport = &http.Transport{DialContext: server.Dial, DisableKeepAlives: true}
-		app.call = func() error { return getLedgers(&program, "http://localhost", "") }
+		app.call = func() error { return getLedgers(&program, "http://localhost", login) }
 	}
 
 	w.apps = append(w.apps, app)

@@ -26,6 +26,13 @@ func (w *world) events() []func() {
 		all = append(all, w.disable)
 	}
 
+	if w.hasSecrets() && w.directory == "domain" {
+		all = append(all, w.lockTokenUser, w.replaceSecret)
+	}
+	if w.hasSecrets() {
+		return w.selected(append(all, w.secretEvents()...)...)
+	}
+
 	if w.access != "token" {
 		all = append(all, w.restoreAfterFailedLogins, w.approachExpiry, w.maintenance, w.scriptLocks, w.shutOutVault, w.colleagueResets,
 			w.ignoreExpiryWarnings)
@@ -40,7 +47,7 @@ func (w *world) events() []func() {
 	if w.accounts == "pair" && w.directory == "domain" {
 		all = append(all, w.blockStandby)
 	}
-	if w.access != "password" {
+	if w.hasSigner() {
 		all = append(all, w.signerTrouble, w.withdraw, w.retireUser)
 	}
 
@@ -50,7 +57,7 @@ func (w *world) events() []func() {
 	if w.renewal == "automatic" {
 		all = append(all, w.loseTrust)
 	}
-	if w.access != "password" && w.renewal == "hand" {
+	if w.hasSigner() && w.renewal == "hand" {
 		all = append(all, w.ignoreCertificateWarnings)
 	}
 
@@ -146,7 +153,7 @@ func (w *world) outage() {
 	}
 
 	w.withDefaultLookups(func() { w.advance(time.Hour) })
-	w.wantTrueStatus(map[bool]int{false: failureThreshold, true: 1}[fault.Domain])
+	w.wantTrueStatus(map[bool]int{false: failureThreshold, true: 1}[fault.Domain && !w.hasSecrets()]) // a signer is checked by itself
 
 	w.advance(length - 7*time.Hour)
 	w.pod.ClearFaults()
@@ -306,6 +313,7 @@ func (w *world) redirect() {
 	}{
 		{"integrations/gl", "check/gl", fields{"server_url": otherURL, "replace_user": true}},
 		{"integrations/gl", "check/gl", fields{"server_url": otherURL, "replace_user": true, "password": "Guess-1234", "standby_username": gl.StandbyUsername}},
+		{"integrations/gl", "check/gl", fields{"token_url": otherURL, "replace_user": true}},
 		{"directories/domain", "check/gl", fields{"url": otherURL, "replace_user": true}},
 		{"signers/fin", "signers/fin/check", fields{"url": otherURL, "directory": ""}},
 	} {
@@ -327,6 +335,9 @@ func (w *world) redirect() {
 
 		if w.pod.HasPassword(user, password) {
 			w.fail("guarantee 6: another server received the password of %s, want no credential", user)
+		}
+		if c := w.clients["gl"]; c != nil && (password == c.valid || strings.Contains(text, c.valid)) {
+			w.fail("guarantee 6: another server received the client secret of gl, want no credential")
 		}
 		if user == "client" {
 			w.fail("guarantee 6: another server received the login of the directory's client, want no credential")

@@ -30,7 +30,7 @@ func (w *world) withdrawalTime() time.Duration {
 func (w *world) disable() {
 	w.wantAccess(1, "")
 	path := "integrations/ap"
-	if w.access != "password" {
+	if w.hasSigner() {
 		path = pick(w, path, "signers/fin")
 	}
 	w.configure(patch, path, fields{"disabled": true})
@@ -40,7 +40,7 @@ func (w *world) disable() {
 	}
 
 	for _, app := range w.apps {
-		stopped := path == "integrations/"+app.name || path == "signers/fin" && app.path == "token"
+		stopped := path == "integrations/"+app.name && app.clientCopy == nil || path == "signers/fin" && app.path == "token"
 		if err := app.call(); stopped != (err != nil) {
 			w.fail("guarantees 4 and 6: with %s disabled, %s/%s gets %v", path, app.path, app.name, err)
 		}
@@ -62,7 +62,7 @@ func (w *world) movePod() {
 	w.locked(func() { w.down = from })
 	w.podURL = map[string]string{podURL: movedURL, movedURL: podURL}[from]
 	w.advance(pick(w, time.Hour, 30*time.Hour))
-	if w.access != "password" {
+	if w.hasSigner() {
 		w.configure(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(w.podURL, "https://")})
 	}
 

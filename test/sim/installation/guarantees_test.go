@@ -18,7 +18,7 @@ import (
 
 // TestInstallation plays a few setups until each event has happened. YEARS=5 plays every pair of configuration values for that
 // long; SETUP and SEED repeat one run, and EVENT plays only the events in a comma-separated list. SETUPS=2 plays only two
-// of the setups, and the next SEED plays the next two.
+// of the setups, and the next SEED plays the next two. Each list ends with secretSetups.
 func TestInstallation(t *testing.T) {
 	years, _ := strconv.Atoi(os.Getenv("YEARS"))
 	seed, _ := strconv.ParseUint(os.Getenv("SEED"), 10, 64)
@@ -41,14 +41,27 @@ func TestInstallation(t *testing.T) {
 	if years > 0 && os.Getenv("SETUP") == "" {
 		setups = allPairs()
 	}
+	if os.Getenv("SETUP") == "" {
+		setups = append(setups, secretSetups...)
+	}
 	if count, _ := strconv.Atoi(os.Getenv("SETUPS")); count > 0 && count < len(setups) {
 		first := int(seed%uint64(len(setups))) * count % len(setups)
 		setups = slices.Concat(setups, setups)[first : first+count]
 	}
 
 	for _, s := range setups {
-		simulate(t, story{setup: s, seed: seed, years: years, onlyEvents: os.Getenv("EVENT")})
+		events := os.Getenv("EVENT")
+		if events == "" && testing.Short() && years == 0 {
+			events = shortEvents[s.access]
+		}
+		simulate(t, story{setup: s, seed: seed, years: years, onlyEvents: events})
 	}
+}
+
+// shortEvents holds the events that -short plays with client secrets, by access. Days with tokens are expensive.
+var shortEvents = map[string]string{
+	"secret": "regenerateUnannounced,deactivateApplication,loseUser,silenceDomain,endGrant,ignoreOldSecret,restore,redirect",
+	"moving": "regenerateUnannounced,refresh,restart,disable",
 }
 
 // TestSmokeInstallation is the short run for make test. The first setup plays the commonest events, and TestInstallation plays it in full.
@@ -95,7 +108,7 @@ func (w *world) play() {
 	w.endImport()
 
 	// If the schedule got no warning, the integrations must work without an operator.
-	w.unattended = w.schedule != "manual" && w.application != "copy" &&
+	w.unattended = w.schedule != "manual" && w.application != "copy" && !w.hasSecrets() &&
 		!slices.ContainsFunc(names, func(name string) bool { return len(w.readStatus("status/"+name).Warnings) > 0 })
 
 	// These do most harm before the first rotation, when no login has shown yet that the directory's passwords work.
@@ -110,10 +123,13 @@ func (w *world) play() {
 	if w.unattended && atLeast > 0 {
 		quiet = 365 * day
 	}
+	if w.access == "moving" || w.hasSecrets() && atLeast == 0 { // the deadline, or the limit of a secret, must not pass meanwhile
+		quiet = 10 * day
+	}
 
 	snapshot, healthy := w.copyOf(w.storage), time.Now()
 	w.runNormally(quiet)
-	if w.unattended {
+	if w.unattended || w.hasSecrets() {
 		w.wantSilence(healthy)
 	}
 
@@ -122,6 +138,11 @@ func (w *world) play() {
 	}
 
 	end, ends := map[string]time.Duration{"early": 200 * day, "late": max(340*day, atLeast*3/4)}[w.passwordsEnd]
+	if w.access == "moving" {
+		w.awaitDeadline()
+		w.moveToSecrets()
+	}
+
 	played := 0
 	for played == 0 || time.Since(w.began) < atLeast {
 		events := w.events()
@@ -133,11 +154,7 @@ func (w *world) play() {
 			if ends && time.Since(w.began) > end && !w.pod.Switches().PasswordLoginsEnded {
 				w.endPasswordLogins()
 			}
-			events[i]()
-			w.checkEvery(day)
-			w.wantAudited()
-
-			w.runNormally(time.Duration(1+w.rand.IntN(10)) * day)
+			w.playEvent(events[i])
 			played++
 			if atLeast > 0 && time.Since(w.began) > atLeast {
 				break
@@ -149,10 +166,21 @@ func (w *world) play() {
 		w.endPasswordLogins()
 	}
 	w.retirePasswords()
-	if w.access != "password" {
+	if w.hasSigner() {
 		w.outliveCertificate()
 	}
 	w.t.Logf("%d days, %d events, %d commands pasted, %d of them from action", time.Since(w.began)/day, played, w.commandsRun, w.actionsRun)
+}
+
+// playEvent plays an event and some quiet days.
+func (w *world) playEvent(event func()) {
+	began := time.Now()
+	event()
+	w.checkEvery(day)
+	w.wantAudited()
+
+	w.runNormally(time.Duration(1+w.rand.IntN(10)) * day)
+	w.wantExported(began)
 }
 
 // runNormally lets time pass while Oracle works. Operators read their mail every few days, but leave to the engine what it is
@@ -161,6 +189,7 @@ func (w *world) runNormally(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		w.wantAccess(1, w.retired)
 		w.wantExpiryAnnounced()
+		w.wantOldSecretsAnnounced()
 
 		clear(w.tried)
 		w.attendAll(true)
@@ -184,7 +213,7 @@ func (w *world) attendAll(routine bool) {
 		}
 	}
 
-	if w.access != "password" && w.mail.tellsOf("signers/fin") && !w.ignoresSigner && (!routine || w.renewal != "automatic") {
+	if w.hasSigner() && w.mail.tellsOf("signers/fin") && !w.ignoresSigner && (!routine || w.renewal != "automatic") {
 		w.follow("", w.readStatus("signers/fin"))
 	}
 

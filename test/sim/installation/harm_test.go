@@ -31,14 +31,16 @@ func (w *world) hasAccess(app *application) bool {
 	return w.works(c) && !state.Expired && state.Access[oraclesim.GeneralLedger] == oraclesim.AccessGranted
 }
 
-// wantHarmless asserts that each application that has access by password before a command of the advice still has it afterwards.
+// wantHarmless asserts that each application that has a valid password or client secret before a command of the advice still has one
+// afterwards.
 func (w *world) wantHarmless(c mounttest.Command, paste func()) {
-	working := slices.DeleteFunc(slices.Clone(w.apps), func(app *application) bool {
-		return app.path != "creds" || w.pod.Switches().PasswordLoginsEnded || !w.hasAccess(app)
-	})
+	valid := func(app *application) bool {
+		return w.hasValidSecret(app) || app.path == "creds" && !w.pod.Switches().PasswordLoginsEnded && w.hasAccess(app)
+	}
+	working := slices.DeleteFunc(slices.Clone(w.apps), func(app *application) bool { return !valid(app) })
 	paste()
 	for _, app := range working {
-		if !w.hasAccess(app) {
+		if !valid(app) {
 			w.fail("guarantee 3: %s ended the access of the application of %s", c.Line, app.name)
 		}
 	}

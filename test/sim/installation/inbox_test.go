@@ -28,16 +28,19 @@ type inbox struct {
 	mu       sync.Mutex
 	messages []receiver.Message
 	open     map[string]receiver.Message // the last message about each problem that has not ended, by key
+	deadline receiver.Message            // the last message about the deadline
 }
 
-// Send implements receiver.Receiver. The person ignores the announcement of the deadline, and waits for Oracle to end password logins.
+// Send implements receiver.Receiver. It keeps the announcement of the deadline apart, because most people wait for Oracle to end
+// password logins.
 func (b *inbox) Send(_ context.Context, m receiver.Message) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	if strings.HasPrefix(m.Key, "deadline/") {
+		b.deadline = m
 		return nil
 	}
 
-	b.mu.Lock()
-	defer b.mu.Unlock()
 	b.messages = append(b.messages, m)
 	if b.open[m.Key] = m; m.Kind == receiver.Resolved {
 		delete(b.open, m.Key)
@@ -62,6 +65,13 @@ func (b *inbox) tellsOf(name string) bool {
 		}
 	}
 	return false
+}
+
+// asksToMove reports whether the announcement of the deadline is open, and names the integration.
+func (b *inbox) asksToMove(name string) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.deadline.Kind != receiver.Resolved && isAbout(b.deadline, name)
 }
 
 func isAbout(m receiver.Message, name string) bool {

@@ -207,6 +207,9 @@ func (w *world) sensible(name string, s status, commands []mounttest.Command) []
 
 	onlyIfFailing := strings.Contains(s.Message, "If applications still work, change nothing")
 	return slices.DeleteFunc(commands, func(c mounttest.Command) bool {
+		if c.Fields["signer"] == "SIGNER" { // there is none to name
+			return true
+		}
 		if stores(c) && (c.Line != s.Action || onlyIfFailing) && w.failure(name) == nil {
 			return true
 		}
@@ -252,6 +255,9 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 		return
 	case removesPassword(c):
 		w.retire(name, c.Path)
+		return
+	case c.Secret == "client_secret" && name != "":
+		w.storeSecret(name, message, c)
 		return
 	case c.Secret != "":
 		secret = w.secretFor(name, message, c)

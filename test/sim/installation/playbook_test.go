@@ -17,12 +17,12 @@ func (w *world) advanceWithPlaybook(d time.Duration) {
 }
 
 // runPlaybook repeats the first write of each integration, as a nightly job does. Every other run skips the login. The job fails once
-// its password is outdated, and nobody corrects it. It must never end access.
+// its password or secret is outdated, and nobody corrects it. It must never end access.
 func (w *world) runPlaybook() {
 	w.playbookRuns++
 	for _, name := range names {
 		f := maps.Clone(w.firstWrites[name])
-		if f["password"] == nil || name == w.retired || !w.readsPasswords() {
+		if !w.hasSecrets() && (f["password"] == nil || name == w.retired || !w.readsPasswords()) {
 			continue
 		}
 
@@ -34,7 +34,7 @@ func (w *world) runPlaybook() {
 		_, _ = w.vault.Request(w.t.Context(), write, "integrations/"+name, f)
 		w.playbookRefusals[name] += w.refusedLogins(name) - refused
 		if after := w.readStatus("status/" + name); before.State == "ok" && after.Version != before.Version {
-			w.fail("guarantee 1: a repeated write has replaced the working password of %s", name)
+			w.fail("guarantee 1: a repeated write has replaced the working credential of %s", name)
 		}
 
 		if w.playbookRefusals[name] > len(usersOf(name)) {
@@ -45,6 +45,7 @@ func (w *world) runPlaybook() {
 
 var playbookFields = map[string]bool{
 	"server_url": true, "username": true, "password": true, "password_set_time": true, "standby_username": true, "standby_password": true,
+	"client_id": true, "client_secret": true, "token_url": true, "scope": true, "client_secret_set_time": true,
 }
 
 // refusedLogins returns how many logins in a row the pod has refused for the users of an integration.

@@ -41,6 +41,15 @@ func parseSetup(name string) setup {
 
 func (s setup) hasDirectory() bool { return s.directory == "fusion" || s.directory == "domain" }
 
+func (s setup) hasSigner() bool { return s.access == "token" || s.access == "both" }
+
+// secretSetups have client secrets: from the start, or after the deadline's mail has asked for a move. No other choice matters to a secret,
+// so allPairs leaves them out.
+var secretSetups = []setup{
+	parseSetup("single-secret-none-period-hand-direct-never"),
+	parseSetup("single-moving-domain-expiry-hand-proxy-never"),
+}
+
 // ordinary reports whether the applications have no lockout guard.
 func (s setup) ordinary() bool { return s.application == "direct" || s.application == "copy" }
 
@@ -106,14 +115,25 @@ func allPairs() (chosen []setup) {
 	}
 }
 
+// deadline returns the mount's password_end_date. An installation that moves spends most of its time with client secrets.
+func (w *world) deadline() time.Time {
+	if w.access == "moving" {
+		return w.began.Add(90*day + time.Duration(w.years)*100*day)
+	}
+	return w.began.Add(330 * day)
+}
+
 // install sets Oracle and Vault up as the guides say. If Vault refuses a step or warns, its advice is followed.
 func (w *world) install() {
 	w.must(w.pod.AddUser(oraclesim.User{Name: adminUser, Password: firstPassword, IdentityAdmin: true}))
 	w.must(w.pod.Domain.AddClient(oraclesim.Client{ID: "client", Secret: firstPassword}))
 	w.must(w.pod.Domain.AddApplication(oraclesim.Application{ID: "app"}))
-	w.configure(write, "config", fields{"allowed_hosts": "localhost", "password_end_date": w.began.Add(330 * day).Format(time.DateOnly)})
+	w.configure(write, "config", fields{"allowed_hosts": "localhost", "password_end_date": w.deadline().Format(time.DateOnly)})
 	w.configure(write, "config", fields{"lookup_period": quietLookups.String()})
 	w.configure(write, "policies/p", mounttest.Merge(fields{"check_period": "1d", "expiry_warning": expiryWarning.String()}, schedules[w.schedule]))
+	if w.access == "secret" || w.access == "moving" {
+		w.configure(patch, "policies/p", fields{"client_secret_max_age": secretMaxAge.String()})
+	}
 
 	if w.directory == "domain" || w.renewal == "automatic" {
 		w.configure(write, "directories/domain", fields{
@@ -137,7 +157,7 @@ func (w *world) install() {
 		}
 	}
 
-	if w.access != "password" {
+	if w.hasSigner() {
 		w.configure(write, "signers/fin", fields{
 			"url": domainURL, "client_id": "app", "scope": w.pod.Domain.FusionScope(),
 			"allowed_usernames": "API_AP,API_GL", "allowed_server_hosts": "localhost",
@@ -153,14 +173,22 @@ func (w *world) install() {
 }
 
 func (w *world) addIntegration(name string) {
+	if w.access == "secret" {
+		w.addClientIntegration(name)
+		return
+	}
+
 	users := usersOf(name)
 	f := fields{"server_url": w.podURL, "username": users[0], "policy": "p", "cas": 0, "auto_rotate": false}
 	if w.access != "token" {
 		state, _ := w.pod.State(users[0])
 		f["password"], f["password_set_time"] = firstPassword, state.PasswordSet.Format(time.RFC3339)
 	}
-	if w.access != "password" {
+	if w.hasSigner() {
 		f["signer"] = "fin"
+	}
+	if w.access == "moving" {
+		f["proxy_url"] = "https://proxy.example"
 	}
 
 	if w.accounts == "pair" {
@@ -178,9 +206,17 @@ func (w *world) addIntegration(name string) {
 	if w.access != "token" {
 		w.addApplication(name, "creds")
 	}
-	if w.access != "password" {
+	if w.hasSigner() {
 		w.addApplication(name, "token")
 	}
+}
+
+// addClientIntegration stores a client secret that connectors have used for months.
+func (w *world) addClientIntegration(name string) {
+	w.firstWrites[name] = w.createClient(name, time.Duration(270+w.rand.IntN(30))*day)
+	w.configure(write, "integrations/"+name, mounttest.Merge(w.firstWrites[name], fields{"policy": "p", "cas": 0}))
+	w.addConnector(name)
+	w.addApplication(name, "token")
 }
 
 func (w *world) configure(operation logical.Operation, path string, f fields) {

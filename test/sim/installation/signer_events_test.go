@@ -55,6 +55,9 @@ func (w *world) refresh() {
 	for _, s := range w.pod.States() {
 		w.setByStranger(s.Name)
 	}
+	for _, c := range w.clients { // production has other client IDs
+		w.must(w.pod.RemoveUser(c.noted.ID))
+	}
 	w.removeCertificates()
 	w.pod.Domain.RevokeUserTokens()
 	w.wantTrueStatus(1)

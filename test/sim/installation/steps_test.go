@@ -22,9 +22,9 @@ var steps = []step{
 	{regexp.MustCompile(`(unlock|activate) the user|Look at the account|unlock or activate|active and not locked|the user is active`), (*world).repairAccounts},
 	{regexp.MustCompile(`[Uu]nlock (the account|it) or sign in once`), (*world).clearFailedLogins},
 	{regexp.MustCompile(`remove this directory from its integrations`), (*world).removeDirectory},
-	{regexp.MustCompile(`the application is active`), func(w *world, _ string) bool {
-		return !w.pod.Domain.Applications()[0].Active && w.pod.Domain.SetApplicationActive("app", true) == nil
-	}},
+	{regexp.MustCompile(`the application is active`), (*world).repairApplication},
+	{regexp.MustCompile(`Fusion has an active user`), (*world).repairClientUser},
+	{regexp.MustCompile(`directory's allowed_usernames`), (*world).allowClients},
 	{regexp.MustCompile(`signer's allowed_usernames`), func(w *world, _ string) bool {
 		_, err := w.asPerson(patch, "signers/fin", fields{"allowed_usernames": "API_*"})
 		return err == nil
@@ -50,6 +50,9 @@ func (w *world) takeSteps(name, advice string) (stepped bool) {
 func (w *world) usersToRepair(name string) []string {
 	if name == "" { // the message is about a directory
 		return []string{adminUser}
+	}
+	if w.hasSecrets() {
+		return []string{w.clients[name].noted.ID}
 	}
 	if s := w.readStatus("status/" + name); s.Standby != nil && strings.Contains(s.Message, "standby account") {
 		return []string{s.Standby.Username}

@@ -90,10 +90,12 @@ func (w *world) shortLock() {
 	}
 }
 
-// wantSilence asserts that nobody has been told of a problem since the given time, except to import a signer's next certificate.
+// wantSilence asserts that nobody has been told of a problem since the given time, except to import a signer's next certificate,
+// or to replace an old client secret.
 func (w *world) wantSilence(since time.Time) {
 	needless := slices.DeleteFunc(slices.Concat(w.mail.since(since), w.pager.since(since)), func(m receiver.Message) bool {
-		return m.Kind == receiver.Resolved || m.Name == "signers/fin" && w.renewal == "hand" && m.Severity == account.SeverityWarning
+		needsPerson := m.Name == "signers/fin" && w.renewal == "hand" || isAboutAge(m)
+		return m.Kind == receiver.Resolved || needsPerson && m.Severity == account.SeverityWarning
 	})
 	if len(needless) > 0 {
 		w.fail("guarantee 9: nobody has anything to do, but the messages are %v", titles(needless))

@@ -77,6 +77,8 @@ type world struct {
 	unattended              bool              // the schedule got no warning, so no operator is needed
 	retired                 string            // an integration whose users stay disabled
 
+	clients map[string]*oauthClient // by integration; empty without client secrets
+
 	firstWrites      map[string]fields // by integration
 	playbookRuns     int
 	playbookRefusals map[string]int // the failed logins that runPlaybook has caused, by integration
@@ -102,7 +104,7 @@ func newWorld(t *testing.T, s story) *world {
 		story: s, t: t, rand: rand.New(rand.NewPCG(s.seed, uint64(crc32.ChecksumIEEE([]byte(s.String()))))), began: time.Now(),
 		podURL: podURL, period: day, byHand: map[string]int{}, tried: map[string]int{}, otherLocks: map[string]int{},
 		known: map[string]string{}, unguardedFailure: map[string]bool{}, advised: map[string]bool{}, written: make(chan struct{}, 1),
-		firstWrites: map[string]fields{}, playbookRefusals: map[string]int{},
+		firstWrites: map[string]fields{}, playbookRefusals: map[string]int{}, clients: map[string]*oauthClient{},
 	}
 
 	var err error
