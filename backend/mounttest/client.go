@@ -35,7 +35,8 @@ type Call struct {
 	Directory oracle.Directory // of a lookup, a change, an import or a removal
 	Username  string           // the user who logs in, is looked up, gets a password or gets a token
 	Usernames []string         // of a search
-	Password  secret.Value     // the password that the user logs in with, or gets
+	Password  secret.Value     // the password, client secret or token that the user logs in with, or the password that it gets
+	Scope     string           // of a client's request for a token
 
 	// The result of the call's kind. Before Do, it says that nothing was sent. A hook may change it.
 	Answer   oracle.Answer // of a ping, a request for a token, an import or a removal
@@ -44,7 +45,8 @@ type Call struct {
 	Search   oracle.Search
 	Setting  oracle.Setting
 	Token    oracle.UserToken
-	Done     bool // the boolean result of a call by token, an import or a removal
+	Refusal  oracle.Refusal // of a request for a token
+	Done     bool           // the boolean result of a call by token, an import or a removal
 
 	// Do sends the call, unless the process is dead.
 	Do func()
@@ -202,14 +204,22 @@ func (c *Client) SetPasswordByToken(
 // UserToken implements rotation.Oracle.
 func (c *Client) UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
 	call := &Call{Ctx: ctx, Kind: CallToken, Username: request.Username}
-	refusal := oracle.NotRefused
-	c.run(call, func() { call.Token, refusal, call.Answer = c.Client.UserToken(ctx, request) })
-	return call.Token, refusal, call.Answer
+	c.run(call, func() { call.Token, call.Refusal, call.Answer = c.Client.UserToken(ctx, request) })
+	return call.Token, call.Refusal, call.Answer
+}
+
+// ClientToken implements rotation.Oracle.
+func (c *Client) ClientToken(
+	ctx context.Context, domain oracle.Endpoint, client oracle.Login, scope string,
+) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
+	call := &Call{Ctx: ctx, Kind: CallToken, Username: client.Username, Password: client.Password, Scope: scope}
+	c.run(call, func() { call.Token, call.Refusal, call.Answer = c.Client.ClientToken(ctx, domain, client, scope) })
+	return call.Token, call.Refusal, call.Answer
 }
 
 // SurveyByToken implements rotation.Oracle.
 func (c *Client) SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.Plan) oracle.Findings {
-	call := &Call{Ctx: ctx, Kind: CallSurveyByToken}
+	call := &Call{Ctx: ctx, Kind: CallSurveyByToken, Password: token}
 	c.run(call, func() { call.Findings = c.Client.SurveyByToken(ctx, endpoint, token, plans) })
 	return call.Findings
 }
