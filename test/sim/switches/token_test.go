@@ -6,7 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hashicorp/vault/sdk/logical"
+
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -36,6 +39,28 @@ func assertSignerRefused(m *mounttest.Mount, places ...string) {
 		if !strings.Contains(signer["message"].(string), place) {
 			m.T.Errorf("the signer says %q, without %q", signer["message"], place)
 		}
+	}
+}
+
+// clientSecretNeedsSigner ends the grant of a client secret that has worked, and moves its integration to the signer fin.
+func clientSecretNeedsSigner(m *mounttest.Mount, p *oraclesim.Pod) {
+	m.T.Helper()
+	m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
+	m.RefusedAs(usererror.TokenRefused, logical.UpdateOperation, "integrations/ap", m.OAuthFields(nil), mounttest.OAuthID)
+
+	mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
+	m.Put("integrations/ap", m.OAuthFields(nil))
+	mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{ClientCredentialsEnded: true}))
+	status := m.Put("check/ap", nil).Data
+	mounttest.AssertFields(m.T, "the grant has ended", status, map[string]any{"state": "rejected", "reason": "token_refused"})
+
+	if advice := mounttest.AdviceOf(status); !strings.Contains(advice, "signer=SIGNER client_secret=null") {
+		m.T.Errorf("the advice lacks the move to a signer: %s", advice)
+	}
+	m.Patch("integrations/ap", map[string]any{"signer": "fin", "client_secret": nil})
+	mounttest.AssertFields(m.T, "with the signer", m.Read("status/ap"), map[string]any{"state": "ok"})
+	if !m.OracleAccepts(m.Read("token/ap")) {
+		m.T.Error("the pod refuses the signer's token")
 	}
 }
 
@@ -87,6 +112,8 @@ var tokenSwitches = map[string]switchCase{
 				m.T.Errorf("a token acts as %s", token.User)
 			}
 		}
+
+		clientSecretNeedsSigner(m, p)
 	}},
 	"DomainAudience": {on: oraclesim.Switches{DomainAudience: oraclesim.AudienceDomain}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		addSigner(m, map[string]any{"audience": m.Sim.DomainURL()})
