@@ -104,6 +104,7 @@ func foreignFailuresIn(verification Verification) *int {
 func Checked(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
 	r := s.Current().withNextSlot(s, now)
 	r.LastCheck = now
+	r.AtDomain = false // the record may be from a time when the integration had only tokens
 	r.ForeignFailures = foreignFailuresIn(verification)
 	r.DirectorySilent = directorySilent(s, verification)
 
