@@ -76,7 +76,7 @@ func (w *Writer) recallDates(ctx context.Context, name string, old store.Integra
 			return nil
 		}
 
-		age, err := w.store.KnownAge(ctx, name, *password)
+		age, err := w.store.KnownAge(ctx, name, old, *password)
 		if date := age.Date(); !date.Set.IsZero() {
 			password.PasswordSetTime = date.Set
 			password.PasswordSetSource = date.Source

@@ -19,7 +19,7 @@ func (w *Writer) recallSecret(ctx context.Context, p patch.Integration, old stor
 		return nil
 	}
 
-	age, err := w.store.KnownAge(ctx, p.Name, change.Entry.ClientLogin().PasswordsEntry)
+	age, err := w.store.KnownAge(ctx, p.Name, old, change.Entry.ClientLogin().PasswordsEntry)
 	if err != nil || age.HeldSince.IsZero() {
 		return err
 	}

@@ -160,11 +160,12 @@ func (s *Store) ageFromElsewhere(ctx context.Context, name string, old *Integrat
 }
 
 // KnownAge returns the audit's age of a password that a write brings into the named integration, or zero if Vault has never held it.
-func (s *Store) KnownAge(ctx context.Context, name string, p PasswordsEntry) (account.AuditAge, error) {
+// After a crash, only the stored entry old may know that the password has left.
+func (s *Store) KnownAge(ctx context.Context, name string, old IntegrationEntry, p PasswordsEntry) (account.AuditAge, error) {
 	if found, err := s.HasFingerprints(ctx); !found { // a write that is refused later must not create their key
 		return account.AuditAge{}, err
 	}
-	return s.ageFromElsewhere(ctx, name, &IntegrationEntry{}, &p)
+	return s.ageFromElsewhere(ctx, name, &old, &p)
 }
 
 // ownersOnAnyPod returns the integrations, other than the named one, that have this user name on some pod.
