@@ -3,6 +3,7 @@ package rotation
 import (
 	"context"
 	"crypto/rand"
+	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -48,9 +49,12 @@ func (p plannedWrite) withClientRevision() store.IntegrationEntry {
 }
 
 // clientError returns the error for a client secret that the domain or the pod has refused, or whose domain gave no answer.
-// It does not repeat a client ID that the domain has not accepted, because that may be a misplaced secret.
+// It does not repeat a client ID or a scope that the domain has not accepted, because either may be a misplaced secret.
 func (p plannedWrite) clientError(verified tokenVerification) error {
 	f := verified.findings
+	if verified.atDomain {
+		f.Cause.Detail = strings.NewReplacer(p.Entry.Username, "CLIENT_ID", p.Entry.Client.Scope, "SCOPE").Replace(f.Cause.Detail)
+	}
 	answer := account.AnswerText(f.Cause)
 
 	switch {
