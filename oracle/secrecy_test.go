@@ -139,6 +139,42 @@ func TestDetailsHoldNoPassword(t *testing.T) {
 	}
 }
 
+// No answer of a token endpoint contains the client secret, in whatever form the domain repeats it, as sent or decoded.
+func TestDetailsHoldNoClientSecret(t *testing.T) {
+	t.Parallel()
+	login := oracle.Login{Username: user, Password: secret.New(awkward)}
+	decoded := &http.Request{Header: http.Header{}}
+	decoded.SetBasicAuth(user, awkward)
+
+	for place, carry := range carriers() {
+		t.Run(place, func(t *testing.T) {
+			t.Parallel()
+			var echo func(*http.Request) string
+			p := startServer(t, func(w http.ResponseWriter, r *http.Request) { carry(w, echo(r)) })
+			p.endpoint.RetryAttempts = 0
+			client := newClient(t)
+
+			try := func(form string) {
+				_, _, answer := client.ClientToken(within(t, patience), p.endpoint, login, "scope")
+				if answer.Outcome == oracle.Timeout || answer.Delivery == oracle.NotSent {
+					t.Fatalf("%s: answer = %+v, so nothing was tried", form, answer)
+				}
+				asSent := oracle.Login{Username: user, Password: secret.New(url.QueryEscape(awkward))}
+				if hidden := revealed(answer.Detail, login) + revealed(answer.Detail, asSent); hidden != "" {
+					t.Errorf("%s: detail %q holds %q", form, answer.Detail, hidden)
+				}
+			}
+
+			for form, text := range echoes(decoded) {
+				echo = func(r *http.Request) string { return echoes(r)[form] }
+				try(form + ", as sent")
+				echo = func(*http.Request) string { return text }
+				try(form + ", decoded")
+			}
+		})
+	}
+}
+
 // Text without a password is kept, as one printable line of limited length.
 func TestDetails(t *testing.T) {
 	t.Parallel()

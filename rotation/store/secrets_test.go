@@ -25,6 +25,11 @@ var entriesWithSecrets = map[string]struct {
 		"password_set_time":ZERO,"password_set_source":""},"rotation":{"turn":{"phase":"sent","begun":ZERO,"by":"","actor":"",
 		"password":SECRET}},"credential_version":0,"became_current":ZERO,"timeout":0,"retry_attempts":0,"modules":null,"policy":"",
 		"connector_password":SECRET,"modified":ZERO,"writes":0}`},
+	"a client secret": {KindIntegration, `
+		{"storage_version":4,"id":"","server_url":"","username":"","password":"","basis":0,"password_set_time":ZERO,
+		"password_set_source":"","credential_version":0,"became_current":ZERO,"timeout":0,"retry_attempts":0,"modules":null,
+		"policy":"","client":{"revision":"","secret":SECRET,"url":"","scope":"","set_time":ZERO,"set_source":""},"modified":ZERO,
+		"writes":0}`},
 	"an integration without secrets": {KindIntegration, `
 		{"storage_version":1,"id":"","server_url":"","username":"","password":"","basis":0,"password_set_time":ZERO,
 		"password_set_source":"","rotation":{"turn":{"phase":"sent","begun":ZERO,"by":"","actor":""}},"credential_version":0,

@@ -81,7 +81,7 @@ func (c canaries) integrationMistakes(pod *oraclesim.Server, m e2etest.Mount) []
 	names := []string{
 		"server_url", "username", "password", "timeout", "retry_attempts", "modules", "probes", "policy", "password_set_time",
 		"ca_cert", "paused_until", "pause_reason", "verify_connection", "cas", "password_set", "password_set_source",
-		"credential_version", "unknown",
+		"credential_version", "client_id", "client_secret", "token_url", "scope", "client_secret_set_time", "unknown",
 	}
 
 	for _, alias := range aliases {

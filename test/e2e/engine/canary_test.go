@@ -25,6 +25,7 @@ func TestSentPasswordsNeverLeak(t *testing.T) {
 	c := newCanaries()
 
 	password := usePassword(t, server, m, pod)
+	useClientSecret(m, pod)
 	for _, s := range c.mistakes(pod, m) {
 		got := s.send()
 		if !s.wanted(got.Status) {
@@ -137,6 +138,36 @@ func useDirectories(m e2etest.Mount, pod *oraclesim.Server) {
 	}
 }
 
+// useClientSecret stores, reads, misplaces and replaces the client secret of an integration.
+func useClientSecret(m e2etest.Mount, pod *oraclesim.Server) {
+	m.T.Helper()
+	const id = "4f5a6b"
+	first, second, domain := e2etest.NewPassword(), e2etest.NewPassword(), pod.Pod().Domain
+	e2etest.MustDo(m.T, domain.AddApplication(oraclesim.Application{ID: id, Secret: first}))
+	e2etest.MustDo(m.T, pod.Pod().AddUser(oraclesim.User{Name: id, Password: e2etest.NewPassword()}))
+	fields := func(more e2etest.Fields) e2etest.Fields {
+		return e2etest.Fields{
+			"server_url": pod.URL(), "ca_cert": string(pod.CACertPEM()),
+			"client_id": id, "client_secret": first, "token_url": pod.DomainURL(), "scope": domain.FusionScope(),
+		}.With(more)
+	}
+
+	for _, field := range []string{"client_id", "token_url", "scope", "client_secret_set_time", "username", "password"} {
+		m.Write("integrations/client", fields(e2etest.Fields{field: first})).Want(http.StatusBadRequest)
+	}
+	m.Write("integrations/client", fields(e2etest.Fields{"client_id": first, "client_secret": id})).Want(http.StatusBadRequest)
+	m.Write("integrations/client", fields(nil)).Want(http.StatusOK)
+	m.Read("creds/client").Want(http.StatusOK).Has(e2etest.Fields{"client_secret": first})
+
+	e2etest.MustDo(m.T, domain.SetApplicationSecret(id, second))
+	m.Patch("integrations/client", e2etest.Fields{"client_secret": second}).Want(http.StatusOK)
+	m.Patch("integrations/client", e2etest.Fields{"client_secret": first}).Want(http.StatusBadRequest)
+	m.Write("check/client", nil).Want(http.StatusOK)
+	for _, path := range []string{"integrations/client", "status/client", "history/client", "token/client", "report", "audit"} {
+		m.Read(path).Want(http.StatusOK)
+	}
+}
+
 // wantHashed checks that the audit file has the passwords of requests and responses, and only as hashes.
 func wantHashed(t *testing.T, audit []byte, path string) {
 	t.Helper()
@@ -179,7 +210,7 @@ func wantHashed(t *testing.T, audit []byte, path string) {
 
 	for _, what := range []string{
 		"creds/right response", "connector/right response", "integrations/right request",
-		"directories/fusion request", "directories/domain request",
+		"directories/fusion request", "directories/domain request", "integrations/client request", "creds/client response",
 	} {
 		if !seen[what] {
 			t.Errorf("the audit file has no hashed password of %s: %v", what, seen)
