@@ -23,8 +23,8 @@ run_part() {
     setups) go_test -run '^TestInstallation$' ./test/sim/installation ;;
     years) SEED=$seed YEARS=3 SETUPS=2 go_test -v -run '^TestInstallation$' ./test/sim/installation ;;
     crashes) RAPID_CHECKS=60 go_test -short -run '^TestNoPasswordIsLost' ./test/sim/crashes ;;
-    keys) RAPID_CHECKS=20 go_test -run '^TestNoKeyIsLost|^TestTokensInAnyOrder$' ./rotation/tokens ;;
-    sequences) RAPID_CHECKS=150 go_test -run '^TestGuardInAnyOrder$' ./test/sim/sequences ;;
+    keys) RAPID_CHECKS=20 go_test -run '^TestNoKeyIsLost|^TestTokensInAnyOrder$|^TestClientSecret' ./rotation/tokens ;;
+    sequences) RAPID_CHECKS=150 SEED=${seed}000 SEEDS=1000 go_test -run '^Test(Guard|ClientSecret)InAnyOrder$' ./test/sim/sequences ;;
     proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearchForLockout$' ./test/sim/proxies ;;
     playbooks) SEED=${seed}000 SEEDS=1000 go_test ./test/sim/playbooks ;;
     incidents) SEED=${seed}000 SEEDS=500 go_test -run '^TestIncidentsInAnyOrder$' ./test/sim/inbox ;;
