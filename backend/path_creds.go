@@ -207,6 +207,8 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 	data := map[string]any{
 		"server_url":          entry.ServerURL,
 		"rest_api_url":        oracle.RESTAPIURL(entry.ServerURL),
+		"username":            entry.Username,
+		"password":            entry.Password.Reveal(),
 		"timeout":             seconds(entry.Timeout),
 		"retry_attempts":      entry.RetryAttempts,
 		"modules":             moduleCodes(entry.Modules),
@@ -215,11 +217,10 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 	}
 
 	if entry.Client != nil {
+		delete(data, "username")
+		delete(data, "password")
 		addClient(data, entry)
 		data["client_secret"] = entry.Client.Secret.Reveal()
-	} else {
-		data["username"] = entry.Username
-		data["password"] = entry.Password.Reveal()
 	}
 
 	if watch.State != "" { // the request has watch=true
