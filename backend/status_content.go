@@ -84,17 +84,17 @@ func statusContent() map[string]*framework.FieldSchema {
 		},
 		"no_result": boolField("Only in the response to a requested check: true if it left a password or the token unverified. A warning says why."),
 		"rotated":   boolField("Only in the response to a rotate or reconcile that has finished a rotation: true. A login has verified the new password."),
-		"access":    textField("How applications log in: password, token or both."),
-		"token": mapField("Access by tokens, if there is a signer or a client secret: " +
-			"state, severity, reason, message, action, warnings, last_check_time, last_success_time and certificate_expiry_time."),
 	}
-	maps.Copy(content, clientStatusContent())
+	maps.Copy(content, accessContent())
 	return content
 }
 
-// clientStatusContent returns the fields that only the status of a client secret has.
-func clientStatusContent() map[string]*framework.FieldSchema {
+// accessContent returns the fields of a status that describe tokens and client secrets.
+func accessContent() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
+		"access": textField("How applications log in: password, token or both."),
+		"token": mapField("Access by tokens, if there is a signer or a client secret: " +
+			"state, severity, reason, message, action, warnings, last_check_time, last_success_time and certificate_expiry_time."),
 		"client_id":                 textField("ID of the OAuth client. Absent without a client secret."),
 		"client_secret_set_time":    timeField("When the client secret was generated."),
 		"client_secret_expiry_time": timeField("When the client secret reaches the policy's client_secret_max_age. Oracle does not expire it."),
