@@ -21,8 +21,7 @@ func (t messageInput) ofClientReason() diagnosis {
 	case ReasonTokenRefused:
 		return t.clientTokenRefused()
 	case ReasonDomainUnreachable:
-		return because(sentence(t.silentDomainText(t.record))).
-			do("The engine keeps trying. If the domain is up, "+DomainAdvice+".", t.checkCommand())
+		return t.domainUnreachable()
 	case ReasonSecretOld:
 		return because("By the policy's client_secret_max_age, the client secret is due for replacement on "+clock.Stamp(t.SecretAge().Expiry)+".").
 			do("Regenerating it stops every copy at once, so choose a quiet time, and then store the new one here and in each connector.",
@@ -30,6 +29,15 @@ func (t messageInput) ofClientReason() diagnosis {
 	default:
 		return diagnosis{}
 	}
+}
+
+// domainUnreachable returns the diagnosis for a client whose identity domain gives no answer. No pause hides that.
+func (t messageInput) domainUnreachable() diagnosis {
+	retry := "The engine keeps trying."
+	if t.now.Before(t.Integration.PausedUntil) {
+		retry = "Checks are paused, so run one after the outage."
+	}
+	return because(sentence(t.silentDomainText(t.record))).do(retry+" If the domain is up, "+DomainAdvice+".", t.checkCommand())
 }
 
 // silentDomainText returns the clause that says that the check in r got no answer from the client's identity domain.

@@ -201,7 +201,8 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 // alerts reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, which is usual during maintenance,
 // unless applications have reported so many failed logins that they wait for an operator.
 func (s Snapshot) alerts(v Verdict, now time.Time) bool {
-	maintenance := v.State == StateUnreachable && v.Reason != ReasonSigner && !s.Ledger.SpentWithReaders()
+	atDomain := v.Reason == ReasonSigner || v.Reason == ReasonDomainUnreachable
+	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.SpentWithReaders()
 	hidden := maintenance && now.Before(s.Integration.PausedUntil)
 	return v.critical() && !hidden
 }
