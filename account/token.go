@@ -147,6 +147,13 @@ func TokenHeld(s Snapshot) Record {
 			r.Login = LoginRefused
 		}
 	}
+
+	// Without a password, no check can correct the record until a person acts. So it shows the refusals that have stopped the checks.
+	stopped := s.Integration.NoPassword && s.Ledger.RefusedTokens() >= lockout.MaxInARow
+	if stopped && r.Login != LoginRefused {
+		r = r.withAnswer(LoginRefused)
+		r.Modules = nil
+	}
 	return r
 }
 

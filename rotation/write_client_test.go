@@ -252,6 +252,47 @@ func TestEngineStopsAfterFourRefusedTokensOfClient(t *testing.T) {
 	})
 }
 
+func TestStatusShowsRefusalsThatHaveStoppedChecks(t *testing.T) {
+	t.Parallel()
+	stories := map[string]func(*mounttest.Mount){
+		"writes are refused before a check is": func(m *mounttest.Mount) {
+			for range 4 {
+				m.RefusedAs(usererror.TokenRefused, logical.PatchOperation, "integrations/ap", fields{"modules": "GL,AP"})
+			}
+		},
+		"a secret is stored unverified": func(m *mounttest.Mount) {
+			m.Advance(5 * account.Day)
+			m.Patch("integrations/ap", fields{"client_secret": secondSecret, "verify_connection": false})
+			regenerate(m, secondSecret)
+		},
+		"the release of an unverified secret gets no answer": func(m *mounttest.Mount) {
+			m.Advance(5 * account.Day)
+			regenerate(m, secondSecret)
+			m.Patch("integrations/ap", fields{"client_secret": secondSecret, "verify_connection": false})
+			mounttest.Must(m.T, m.Sim.Pod().SetDown(true))
+			m.Put("reconcile/ap", fields{"action": "release"})
+			mounttest.Must(m.T, m.Sim.Pod().SetDown(false))
+		},
+	}
+
+	for name, play := range stories {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			withClientSecret(t, func(m *mounttest.Mount) {
+				m.Put("config", fields{"disable_automated_sweep": false})
+				endGrant(m, true)
+				play(m)
+				m.Advance(2 * account.Day)
+				mounttest.AssertFields(t, "held", m.Read("status/ap"), fields{"state": "rejected", "reason": "token_refused"})
+
+				endGrant(m, false)
+				released := m.Put("reconcile/ap", fields{"action": "release"}).Data
+				mounttest.AssertFields(t, "released", released, fields{"state": "ok"})
+			})
+		})
+	}
+}
+
 func TestLostRoleDoesNotKeepOutRegeneratedSecret(t *testing.T) {
 	t.Parallel()
 	withClientSecret(t, func(m *mounttest.Mount) {
