@@ -21,8 +21,8 @@ const (
 	lateLogins    exception = "A service checks logins late"
 	unreported    exception = "Vault has not heard of the failed logins"
 	wrongRepair   exception = "An operator tries a wrong password"
-	afterOutage   exception = "One password has ended during an outage"      // nor does this one, because the search has one integration
-	clientTokens  exception = "An operator repeats a client's refused token" // nor this one, because that integration has no client secret
+	afterOutage   exception = "One password has ended during an outage" // nor does this one, because the search has one integration
+	clientTokens  exception = "Oracle counts refused tokens"            // nor this one, because its pod does not count them
 
 	noException exception = "none"
 )

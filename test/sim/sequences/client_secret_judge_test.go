@@ -49,6 +49,7 @@ type clientJudge struct {
 
 	personActs    bool
 	personRefused bool // the pod has refused a token that a person's request sent
+	refusalsEnded bool // an accepted token has followed refused ones, which the simulator still counts
 	refusedInARow int  // tokens of the client's user, whoever sent them
 	engineInARow  int  // those of them that the engine sent by itself
 
@@ -157,6 +158,7 @@ func (j *clientJudge) noteSurvey(grant clientGrant, result oracle.LoginResult) {
 	switch result {
 	case oracle.LoginAccepted:
 		j.accepted[grant] = true
+		j.refusalsEnded = j.refusalsEnded || j.refusedInARow > 0
 		j.refusedInARow, j.engineInARow = 0, 0
 		j.shown["token_refused"] = false
 
@@ -271,7 +273,8 @@ func (j *clientJudge) checkPod(pod *oraclesim.Pod) {
 
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if state, err := pod.State(mounttest.OAuthID); err == nil && state.Locks > 0 && !j.personRefused {
+	excepted := j.personRefused || j.refusalsEnded // docs/guarantees.md lists both
+	if state, err := pod.State(mounttest.OAuthID); err == nil && state.Locks > 0 && !excepted {
 		j.t.Error("the engine's tokens have locked the user")
 	}
 }

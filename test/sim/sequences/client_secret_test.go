@@ -21,7 +21,7 @@ import (
 // TestClientSecretInAnyOrder plays seeded stories of one integration with a client secret, and checks these promises:
 //
 //  1. The secret goes only to the token endpoint.
-//  2. By itself, the engine sends at most four tokens in a row that the pod refuses, and so locks nobody.
+//  2. By itself, the engine sends at most four tokens in a row that the pod refuses, and so one fault locks nobody.
 //  3. The state is ok only after the pod has accepted a token of the stored secret, and token/ serves no token of another secret.
 //  4. An earlier secret replaces the stored one only after it has worked again, unless the integration is disabled.
 //  5. A check shows a refusal of the secret or of a new token, and no outage hides it afterwards.
