@@ -127,30 +127,37 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 		r.Modules = nil
 
 	default:
-		r = r.withFailure(s.Integration, f)
+		r = r.withoutDenial(s.Ledger).withFailure(s.Integration, f)
+	}
+	return r
+}
+
+// withoutDenial returns the record without ReasonTokenDenied. A refusal by the pod that came before the denial still stands.
+func (r Record) withoutDenial(l lockout.Ledger) Record {
+	if r.Cause != ReasonTokenDenied {
+		return r
+	}
+
+	r.Cause = ""
+	r.CauseDetail = ""
+	if l.RefusedTokens() > 0 {
+		r.Login = LoginRefused
 	}
 	return r
 }
 
 // TokenHeld returns the record after the domain issued a token but the lockout guard blocked sending it to the pod. It clears
 // ReasonTokenDenied, since the domain issues tokens for the user again.
-func TokenHeld(s Snapshot) Record {
-	r := s.TokenRecord()
+func TokenHeld(s Snapshot, now time.Time) Record {
+	r := s.TokenRecord().withoutDenial(s.Ledger)
 	r.RetryAt = time.Time{}
 	if s.SilentDomain() != "" {
 		r = r.withoutDomainFailure()
 	}
-	if r.Cause == ReasonTokenDenied {
-		r.Cause = ""
-		r.CauseDetail = ""
-		if s.Ledger.RefusedTokens() > 0 {
-			r.Login = LoginRefused
-		}
-	}
 
 	// Without a password, no check can correct the record until a person acts. So it shows the refusals that have stopped the checks.
-	stopped := s.Integration.NoPassword && s.Ledger.RefusedTokens() >= lockout.MaxInARow
-	if stopped && r.Login != LoginRefused {
+	stopped := s.Integration.NoPassword && lockout.AllowToken(s.Ledger, now).Denial == lockout.DenyInARow
+	if stopped && s.Ledger.RefusedTokens() > 0 && r.Login != LoginRefused {
 		r = r.withAnswer(LoginRefused)
 		r.Modules = nil
 	}
@@ -167,7 +174,7 @@ func TokenDenied(s Snapshot, refusal oracle.Refusal, answer oracle.Answer, now t
 
 // TokenIssued returns the record after the identity domain issued a token to a reader again, with a check due at once.
 func TokenIssued(s Snapshot, now time.Time) Record {
-	r := TokenHeld(s)
+	r := TokenHeld(s, now)
 	r.RetryAt = now
 	return r
 }

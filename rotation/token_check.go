@@ -62,7 +62,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 // recordAfterTokenCheck returns the token's record with the result of a check.
 func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, leastPrivilege bool, now time.Time) account.Record {
 	if verified.decision.Denial != lockout.Allowed {
-		return account.TokenHeld(s)
+		return account.TokenHeld(s, now)
 	}
 
 	// If no request was sent, the old results stay. Only the rate limit gives a time for the retry.

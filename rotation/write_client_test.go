@@ -293,6 +293,26 @@ func TestStatusShowsRefusalsThatHaveStoppedChecks(t *testing.T) {
 	}
 }
 
+func TestOutageAfterDenialHidesNoRefusedToken(t *testing.T) {
+	t.Parallel()
+	withClientSecret(t, func(m *mounttest.Mount) {
+		check := func(reason string) {
+			t.Helper()
+			m.Advance(time.Minute)
+			mounttest.AssertFields(t, "checked", m.Put("check/ap", nil).Data, fields{"reason": reason})
+		}
+		endGrant(m, true)
+		check("token_refused")
+
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.OAuthID, false))
+		check("token_denied")
+
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.OAuthID, true))
+		mounttest.Must(t, m.Sim.Pod().SetDown(true))
+		check("token_refused")
+	})
+}
+
 func TestLostRoleDoesNotKeepOutRegeneratedSecret(t *testing.T) {
 	t.Parallel()
 	withClientSecret(t, func(m *mounttest.Mount) {

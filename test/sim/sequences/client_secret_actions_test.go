@@ -223,6 +223,7 @@ func (s *clientStory) failStorage() {
 	fault, n := pickOne(s, append(mounttest.WriteFaults(), mounttest.ReadFails)...), 1+s.random.IntN(5)
 	s.judge.tell("at operation %d, %s", n, fault)
 	s.disk.Arm(fault, n)
+	s.diskFaults++
 	pickOne(s, s.writeSecret, s.writeSecret, s.check, s.move)()
 }
 

@@ -100,11 +100,11 @@ func (j *clientJudge) heldSecrets() map[string]bool {
 	return maps.Clone(j.held)
 }
 
-// engineMayRetry reports whether the engine has attempts left, without a person's release.
-func (j *clientJudge) engineMayRetry() bool {
+// engineMayRetry reports whether the engine has attempts left, without a person's release. Each fault of its storage may have cost one.
+func (j *clientJudge) engineMayRetry(storageFaults int) bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return j.refusedInARow < maxRefusedTokens
+	return j.refusedInARow+storageFaults < maxRefusedTokens
 }
 
 // byPerson runs a write or a release, whose tokens are not the engine's own.
@@ -228,7 +228,8 @@ func (j *clientJudge) checkStatus(status map[string]any) {
 	}
 
 	if status["state"] == "rejected" {
-		j.shown[fmt.Sprint(status["reason"])] = true
+		outdated := status["reason"] == "token_denied" && j.lastIssued // the check that got the token is still running
+		j.shown[fmt.Sprint(status["reason"])] = !outdated
 		return
 	}
 	for reason, stands := range j.shown {

@@ -73,6 +73,7 @@ type clientStory struct {
 
 	secrets     []string // all that Oracle has generated; only the last one is valid
 	userRemoved bool
+	diskFaults  int
 	cutoff      time.Time
 	leaked      map[string]bool // the secrets that Vault held before the cutoff
 }
@@ -172,7 +173,7 @@ func (s *clientStory) recoverByStatus() {
 	}
 	s.mustWrite(map[string]any{"disabled": false})
 
-	if s.random.IntN(2) == 0 && s.judge.stored().Client.Secret == s.validSecret() && s.judge.engineMayRetry() {
+	if s.random.IntN(2) == 0 && s.judge.stored().Client.Secret == s.validSecret() && s.judge.engineMayRetry(s.diskFaults) {
 		s.judge.tell("nobody acts")
 		s.counted.add("recoveries by time", 1)
 		s.Advance(26 * time.Hour)
