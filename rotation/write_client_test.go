@@ -313,6 +313,26 @@ func TestOutageAfterDenialHidesNoRefusedToken(t *testing.T) {
 	})
 }
 
+func TestPauseDuringDomainOutageAsksForCheck(t *testing.T) {
+	t.Parallel()
+	withClientSecret(t, func(m *mounttest.Mount) {
+		m.Put("config", fields{"disable_automated_sweep": false})
+		mounttest.Must(t, m.Sim.Pod().SetDomainDown(true))
+		m.Advance(2 * account.Day)
+		m.Patch("integrations/ap", fields{"paused_until": mounttest.FormatTime(time.Now().Add(account.Day)), "pause_reason": "update"})
+
+		status := m.Read("status/ap")
+		mounttest.AssertFields(t, "paused", status, fields{"severity": "critical", "reason": "domain_unreachable"})
+		if advice := mounttest.AdviceOf(status); !strings.Contains(advice, "paused") {
+			t.Errorf("got %q, want that checks are paused", advice)
+		}
+
+		mounttest.Must(t, m.Sim.Pod().SetDomainDown(false))
+		m.Advance(time.Minute)
+		mounttest.AssertFields(t, "checked", m.Put("check/ap", nil).Data, fields{"state": "paused"})
+	})
+}
+
 func TestLostRoleDoesNotKeepOutRegeneratedSecret(t *testing.T) {
 	t.Parallel()
 	withClientSecret(t, func(m *mounttest.Mount) {

@@ -6,7 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/vault/sdk/logical"
+
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -35,6 +38,27 @@ func TestRefusedTokensAreRetriedWithBackoff(t *testing.T) {
 
 		m.AssertLogins(0)
 		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"state": "ok"})
+	})
+}
+
+// Writes can use up the attempts before any check meets a refusal. The status must not stay ok then.
+func TestRefusedWritesShowInStatusWithSigner(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{DomainNotLoginStore: true}, func(m *mounttest.Mount) {
+		addSigner(m, nil)
+		m.Patch("integrations/gl", map[string]any{"password": nil})
+		m.Advance(2 * time.Hour)
+		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
+		for range 4 {
+			m.RefusedAs(usererror.TokenRefused, logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"})
+		}
+
+		m.Advance(2 * day)
+		mounttest.AssertFields(t, "held", m.Read("status/gl"), map[string]any{"state": "rejected", "reason": "token_refused"})
+
+		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
+		m.Put("reconcile/gl", map[string]any{"action": "release", "count_reset": true})
+		mounttest.AssertFields(t, "released", m.Read("status/gl"), map[string]any{"state": "ok"})
 	})
 }
 

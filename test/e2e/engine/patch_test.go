@@ -31,7 +31,7 @@ func TestPatchNullRestoresDefaultsWithoutLogin(t *testing.T) {
 		m.Patch("integrations/gl", e2etest.Fields{name: nil}).Want(http.StatusBadRequest).HasMessage("required")
 	}
 	for _, name := range []string{"password", "oracle-financials-password"} {
-		m.Patch("integrations/gl", e2etest.Fields{name: nil}).Want(http.StatusBadRequest).HasMessage("needs a password")
+		m.Patch("integrations/gl", e2etest.Fields{name: nil}).Want(http.StatusBadRequest).HasMessage("needs a password, a signer or a client secret")
 	}
 	m.Write("integrations/gl", e2etest.Fields{"timeout": nil}).Want(http.StatusBadRequest).HasMessage("null")
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password, "timeout": 30})
