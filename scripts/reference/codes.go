@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -117,14 +118,23 @@ func severities(root string) (string, error) {
 `, err
 }
 
-func reasons(root string) (string, error) {
-	return table(root, reasonFile, account.Reasons(), "## Reasons\n\n`reason` in `status/` explains the state. "+
-		"Each reason belongs to one state, and links to its section of the runbook.\n"+
-		"Some have two severities, so read `severity` to decide how urgent a problem is.",
-		"| reason | state | severity | meaning |", func(r account.Reason, meaning string) string {
-			state, _ := r.ShownAs()
-			return fmt.Sprintf("[`%s`](runbook/%s) | `%s` | %s | %s", r, runbookHeadings[r], state, severitiesOf(r), meaning)
-		})
+// reasons returns the severities of the reasons. Their states and meanings are in the runbook's index.
+func reasons(string) (string, error) {
+	bySeverities := map[string][]string{}
+	for _, reason := range account.Reasons() {
+		key := severitiesOf(reason)
+		bySeverities[key] = append(bySeverities[key], "`"+string(reason)+"`")
+	}
+	bySeverities[string(account.SeverityCritical)] = []string{"all others"}
+
+	text := "## Reasons\n\n`reason` in `status/` explains the state. " +
+		"[The runbook's index](runbook/README.md#symptoms-and-alerts) has each reason with its meaning,\nstate and alert. " +
+		"Some have two severities, so read `severity` to decide how urgent a problem is.\n\n| severity | reasons |\n|---|---|\n"
+	// The order is reversed, so that the row for all others is the last.
+	for _, key := range slices.Backward(slices.Sorted(maps.Keys(bySeverities))) {
+		text += fmt.Sprintf("| %s | %s |\n", key, strings.Join(bySeverities[key], ", "))
+	}
+	return text, nil
 }
 
 func confidences(root string) (string, error) {

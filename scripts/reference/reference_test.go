@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -56,13 +57,43 @@ func TestGeneratedTablesAreWellFormed(t *testing.T) {
 	}
 }
 
+// reasonRow matches a row of the runbook's index that has a reason. Its groups are the page, the heading, the state and the reason.
+var reasonRow = regexp.MustCompile(`(?m)^\| \[.+\]\((\w+\.md)?#([\w-]+)\) \| ` + "`(\\w+)` \\(`(\\w+)`\\)")
+
+// The runbook's index is the only list of the reasons' meanings. It has each reason once, with its state and a link to its section.
 func TestEveryReasonHasARunbookHeading(t *testing.T) {
 	t.Parallel()
+	want, got := map[string][]string{}, map[string][]string{}
 	for _, reason := range account.Reasons() {
-		file, heading, found := strings.Cut(runbookHeadings[reason], "#")
-		if !found || !anchors(readFile(t, "docs/runbook/"+file))[heading] {
-			t.Errorf("runbookHeadings has %q for %s, want a heading of the runbook", runbookHeadings[reason], reason)
+		state, _ := reason.ShownAs()
+		want[string(reason)] = []string{string(state)}
+	}
+
+	for _, row := range reasonRow.FindAllStringSubmatch(readFile(t, "docs/runbook/README.md"), -1) {
+		file, heading, state, reason := row[1], row[2], row[3], row[4]
+		got[reason] = append(got[reason], state)
+		if file == "" {
+			file = "README.md"
 		}
+		if !anchors(readFile(t, "docs/runbook/"+file))[heading] {
+			t.Errorf("the index links %s to %s#%s, want a heading of the runbook", reason, file, heading)
+		}
+	}
+
+	if difference := cmp.Diff(want, got); difference != "" {
+		t.Errorf("the reasons and their states in the runbook's index (-want +got):\n%s", difference)
+	}
+}
+
+// The runbook's index has the reasons' meanings in its own words, so no generated page reports a constant without a comment.
+func TestEveryReasonHasAComment(t *testing.T) {
+	t.Parallel()
+	found, err := constants(root, reasonFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := described(found, account.Reasons()); err != nil {
+		t.Error(err)
 	}
 }
 
