@@ -124,11 +124,11 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential
 		return "", unsent(reason)
 	}
 
-	// Asking for two resources shows whether the value is ambiguous.
+	// Asking for two resources shows whether the value is ambiguous. An application's default attributes would include its client secret.
 	var id string
 	answer := c.do(ctx, endpoint, request{
 		method: http.MethodGet,
-		place:  place + "?filter=" + escapeQuery(attribute+` eq "`+value+`"`) + "&count=2",
+		place:  place + "?filter=" + escapeQuery(attribute+` eq "`+value+`"`) + "&count=2&attributes=id",
 		accept: acceptSCIM,
 		auth:   auth,
 		parse: func(status int, body []byte) (Outcome, string) {
