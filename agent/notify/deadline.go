@@ -61,7 +61,6 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 		Mount:    mount.Path,
 		Title:    mount.Path + ": password logins may end on " + dateOf(end),
 		Since:    begins,
-		Action:   estate.Command("status", mount.Path),
 		Text: "Applications that log in by password may lose access on " + dateOf(end) + ", the unconfirmed deadline for tokens. " +
 			"Give these integrations a signer and let their applications read tokens, or give connectors a client secret. " +
 			"Then remove the passwords. " +
