@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
 // plainHTTPServer starts a server without TLS and returns its URL.
@@ -76,5 +77,25 @@ func TestNoSecretInLogsOrErrors(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestMistypedAddressIsNotQuoted(t *testing.T) {
+	for _, name := range []string{
+		"VAULT_ADDR", "VAULT_AGENT_ADDR", "VAULT_PROXY_ADDR", "VAULT_HTTP_PROXY", "BAO_ADDR", "BAO_AGENT_ADDR", "BAO_PROXY_ADDR", "BAO_HTTP_PROXY",
+	} {
+		for _, password := range []string{"canary%zz", "canary/canary", "canary#canary", "canary?canary", `canary\canary`, "canary canary"} {
+			t.Run(name, func(t *testing.T) {
+				if strings.HasPrefix(name, "BAO_") {
+					t.Setenv("BAO_ADDR", "http://127.0.0.1:1")
+				}
+				t.Setenv(name, "http://user:"+password+"@127.0.0.1:1")
+
+				_, err := login.New(config.Vault{Auth: approle(t, "x")}, (&logBuffer{}).logger())
+				if text := fmt.Sprintf("%v %#v", err, err); strings.Contains(text, canary) || !strings.Contains(text, name) {
+					t.Errorf("with the password %s, got %v, want an error that names the variable and not the password", password, err)
+				}
+			})
+		}
 	}
 }

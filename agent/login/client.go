@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"time"
 
@@ -33,7 +34,7 @@ const (
 func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http.RoundTripper) (client *api.Client, closeIdle func(), err error) {
 	settings := api.DefaultConfig()
 	if settings.Error != nil {
-		return nil, nil, fmt.Errorf("read Vault's environment variables: %w", settings.Error)
+		return nil, nil, fmt.Errorf("read Vault's environment variables: %w", withoutAddress(settings.Error, "VAULT_PROXY_ADDR or VAULT_HTTP_PROXY"))
 	}
 
 	transport, ok := settings.HttpClient.Transport.(*http.Transport)
@@ -43,7 +44,9 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 
 	transport.OnProxyConnectResponse = netproxy.CheckConnect
 	transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout}
+	addressVariables := "VAULT_ADDR or VAULT_AGENT_ADDR"
 	if openBao {
+		addressVariables = "BAO_ADDR or BAO_AGENT_ADDR"
 		if err := readOpenBaoEnvironment(settings, transport); err != nil {
 			return nil, nil, fmt.Errorf("read OpenBao's environment variables: %w", err)
 		}
@@ -72,7 +75,7 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 
 	client, err = api.NewClient(settings)
 	if err != nil {
-		return nil, nil, fmt.Errorf("create the Vault client: %w", err)
+		return nil, nil, fmt.Errorf("create the Vault client: %w", withoutAddress(err, addressVariables))
 	}
 
 	// Wrap the transport last, because api.NewClient requires an *http.Transport.
@@ -83,6 +86,14 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 		client.SetNamespace(cfg.Namespace)
 	}
 	return client, settings.HttpClient.CloseIdleConnections, nil
+}
+
+// withoutAddress replaces an error of url.Parse, which quotes the address with its password, by one that names the variables.
+func withoutAddress(err error, variables string) error {
+	if _, ok := errors.AsType[*url.Error](err); ok {
+		return fmt.Errorf("%s is not a valid URL: %s", variables, netproxy.EncodingAdvice)
+	}
+	return err
 }
 
 func wrapped(transport http.RoundTripper, wrap func(http.RoundTripper) http.RoundTripper) http.RoundTripper {

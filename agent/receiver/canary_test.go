@@ -140,6 +140,30 @@ func TestErrorsContainNoPartOfURL(t *testing.T) {
 	}
 }
 
+func TestErrorsContainNoLoginOfURL(t *testing.T) {
+	t.Parallel()
+	for _, login := range []string{"user:word-canary", "user:w%2Frd-canary", "token-canary", "token-canary:"} {
+		for _, form := range []string{"header", "plain"} {
+			var repeated string
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				user, password, _ := r.BasicAuth()
+				repeated = user + ":" + password
+				if form == "header" {
+					repeated = strings.TrimRight(r.Header.Get("Authorization"), "=")
+				}
+				http.Error(w, "invalid credentials: "+repeated, http.StatusUnauthorized)
+			}))
+
+			cfg := canarySettings(t, config.ReceiverAlertmanager, strings.Replace(server.URL, "://", "://"+login+"@", 1))
+			err := newReceiver(t, cfg, nil).Send(t.Context(), locked())
+			server.Close()
+			if err == nil || strings.Contains(err.Error(), repeated) || !strings.Contains(err.Error(), "401") {
+				t.Errorf("%s, %s: %v", login, form, err)
+			}
+		}
+	}
+}
+
 func TestTimeoutAndCancellationAreReported(t *testing.T) {
 	t.Parallel()
 	release := make(chan struct{})

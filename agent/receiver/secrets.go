@@ -1,6 +1,8 @@
 package receiver
 
 import (
+	"cmp"
+	"encoding/base64"
 	"fmt"
 	"net/url"
 	"strings"
@@ -89,8 +91,11 @@ func (s *sender) secretParts(address, key secret.Value) []secret.Value {
 		add(value)
 	}
 
-	if password, set := parsed.User.Password(); set {
-		add(password)
+	// The header Authorization has the login in Base64. A user name without a password is a token.
+	if parsed.User != nil {
+		password, _ := parsed.User.Password()
+		add(cmp.Or(password, parsed.User.Username()))
+		add(base64.RawStdEncoding.EncodeToString([]byte(parsed.User.Username() + ":" + password)))
 	}
 	return secrets
 }

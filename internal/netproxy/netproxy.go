@@ -32,13 +32,15 @@ func CheckConnect(_ context.Context, _ *url.URL, _ *http.Request, answer *http.R
 	return &RefusedError{answer.StatusCode}
 }
 
+// EncodingAdvice says how to correct a URL whose login has a reserved character.
+const EncodingAdvice = `percent-encode the user and password in it, such as %23 for #, %25 for % and %5C for \`
+
 // CheckEnvironment returns an error if HTTPS_PROXY or https_proxy is no valid URL. Package http then either connects without a proxy, or
 // takes a part of the value for the proxy's host.
 func CheckEnvironment() error {
 	for _, name := range []string{"HTTPS_PROXY", "https_proxy"} {
 		if value := os.Getenv(name); value != "" && !isValid(value) {
-			return fmt.Errorf(`%s is not a valid URL, so its proxy is not used: `+
-				`percent-encode the user and password in it, such as %%23 for #, %%25 for %% and %%5C for \`, name)
+			return fmt.Errorf("%s is not a valid URL, so its proxy is not used: %s", name, EncodingAdvice)
 		}
 	}
 	return nil
