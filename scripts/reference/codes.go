@@ -128,8 +128,9 @@ func reasons(string) (string, error) {
 	bySeverities[string(account.SeverityCritical)] = []string{"all others"}
 
 	text := "## Reasons\n\n`reason` in `status/` explains the state. " +
-		"[The runbook's index](runbook/README.md#symptoms-and-alerts) has each reason with its meaning,\nstate and alert. " +
-		"Some have two severities, so read `severity` to decide how urgent a problem is.\n\n| severity | reasons |\n|---|---|\n"
+		"[The runbook's index](runbook/README.md#symptoms-and-alerts) has each reason with its meaning,\nstate and alert.\n\n" +
+		"| severity | reasons |\n|---|---|\n"
+
 	// The order is reversed, so that the row for all others is the last.
 	for _, key := range slices.Backward(slices.Sorted(maps.Keys(bySeverities))) {
 		text += fmt.Sprintf("| %s | %s |\n", key, strings.Join(bySeverities[key], ", "))
