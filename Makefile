@@ -3,10 +3,14 @@ SHELL := bash -euo pipefail
 .DEFAULT_GOAL := help
 # With CDPATH, the scripts could change to a folder of the same name elsewhere.
 unexport CDPATH
+# These replace the user's settings, also those of go env -w, such as a workspace above this folder or -mod=vendor.
+export GOWORK = off
+export GO111MODULE = on
+export GOFLAGS = -trimpath -buildvcs=false
 
 VERSION ?= $(shell scripts/version.sh)
 COMMIT ?= $(shell git rev-parse HEAD 2>/dev/null)
-BUILD_TIME ?= $(shell git log -1 --format=%cI 2>/dev/null)
+BUILD_TIME ?= $(shell git log -1 --no-show-signature --format=%cI 2>/dev/null)
 FUZZTIME ?= 20s
 SHORT ?= -short
 BENCH ?=
@@ -22,7 +26,7 @@ help: ## List the targets
 
 .PHONY: build
 build: ## Build the plugin, the agent, the pod test and the simulator into bin/
-	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ ./cmd/...
+	CGO_ENABLED=0 go build -ldflags '$(LDFLAGS)' -o bin/ ./cmd/...
 
 .PHONY: vault
 vault: ## Find a Vault to test with, or get one, once: from conda-forge with micromamba, else from source
@@ -34,13 +38,12 @@ TIERS = test test-all test-slow test-unit test-smoke test-sim test-e2e test-brow
 # The packages with smoke tests, which the other tiers skip. ./* leaves out hidden folders, which --exclude-dir cannot do on macOS.
 SMOKE = $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir=bin '^func TestSmoke' ./*)))
 
-# These are the flags of a release, so each package is compiled once for all these targets, and no C compiler is needed.
+# These are the settings of a release, so each package is compiled once for all these targets, and no C compiler is needed.
 # Tests open thousands of short connections, and post-quantum key exchanges would take a seventh of their time.
 # Compilers and tests are short-lived. Collecting their garbage less often saves an eighth of the processor time.
 TESTING = $(TIERS) compat race soak
 COMPILING = $(TESTING) demo dev consumers vet lint chart-check vault-check
 $(COMPILING) soak-%: export CGO_ENABLED = 0
-$(COMPILING) soak-%: export GOFLAGS := $(GOFLAGS) -trimpath -buildvcs=false
 $(COMPILING) soak-%: export GOGC = 400
 $(TESTING) soak-%: export GODEBUG = tlsmlkem=0
 

@@ -12,10 +12,17 @@ import (
 	"strings"
 )
 
+// goEnvironment returns the environment of a go command, in which the builder's own settings cannot affect a release. No value is empty,
+// because go would then use the one that go env -w has stored. A comma is the empty list of experiments.
+func goEnvironment() []string {
+	return append(os.Environ(),
+		"CGO_ENABLED=0", "GOWORK=off", "GO111MODULE=on", "GOFLAGS=-mod=readonly", "GOEXPERIMENT=,", "GOAMD64=v1", "GOARM64=v8.0")
+}
+
 // modulePath returns the path of a source tree's module.
 func modulePath(ctx context.Context, source string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", "list", "-C", source, "-m")
-	cmd.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=")
+	cmd.Env = goEnvironment()
 	cmd.Stderr = os.Stderr
 	path, err := cmd.Output()
 	if err != nil {
@@ -35,9 +42,7 @@ func compile(ctx context.Context, source, into, cache string, t target, b build)
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = source
 
-	// The builder's own Go settings must not affect a release.
-	cmd.Env = append(without(os.Environ(), "GOFLAGS", "GOEXPERIMENT", "GOAMD64", "GOARM64"),
-		"CGO_ENABLED=0", "GOWORK=off", "GOOS="+t.os, "GOARCH="+t.arch)
+	cmd.Env = append(goEnvironment(), "GOOS="+t.os, "GOARCH="+t.arch)
 	if cache != "" {
 		cmd.Env = append(cmd.Env, "GOCACHE="+cache)
 	}
@@ -64,22 +69,6 @@ func checkVersions(ctx context.Context, dir string, t target, version string) er
 		}
 	}
 	return nil
-}
-
-func without(environment []string, names ...string) []string {
-	var kept []string
-	for _, variable := range environment {
-		name, _, _ := strings.Cut(variable, "=")
-		drop := false
-		for _, unwanted := range names {
-			drop = drop || name == unwanted
-		}
-		if !drop {
-			kept = append(kept, variable)
-		}
-	}
-
-	return kept
 }
 
 // copySource copies the files that Git tracks, with their uncommitted changes, to another directory.

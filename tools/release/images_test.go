@@ -48,7 +48,7 @@ func TestImagesHaveProgramOfTheirPlatform(t *testing.T) {
 
 func TestPluginIsWhereOpenBaoLooks(t *testing.T) {
 	t.Parallel()
-	name := regexp.MustCompile(`binary_name += "(.+)"`).FindStringSubmatch(read(t, "../../docs", "platforms.md"))
+	name := regexp.MustCompile(`binary_name += "(.+)"`).FindStringSubmatch(read(t, "../../docs/examples/openbao", "plugin.hcl"))
 	if _, files := openImage(t, packFakeImages(t), plugin, "amd64"); name == nil || files["/"+name[1]].text != "linux_amd64/"+plugin {
 		t.Errorf("the image lacks the manual's %q", name)
 	}

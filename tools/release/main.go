@@ -50,7 +50,7 @@ func run(ctx context.Context, args []string) error {
 	at, err := time.Parse(time.RFC3339, b.time)
 	switch {
 	case err != nil:
-		return errors.New("-time is when the commit was made, as git log -1 --format=%cI says it")
+		return errors.New("-time is when the commit was made, as git log -1 --no-show-signature --format=%cI says it")
 	case !semantic.MatchString(b.version):
 		return fmt.Errorf("-version is %q: Vault wants a semantic version with a v, such as v0.1.0", b.version)
 	case out == "" || flags.NArg() > 0:

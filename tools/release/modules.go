@@ -55,6 +55,7 @@ func withDirs(ctx context.Context, source string, all []dependency) ([]dependenc
 
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = source
+	cmd.Env = goEnvironment()
 	said, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("find the source of what is built in: %w", err)
