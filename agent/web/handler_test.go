@@ -3,8 +3,10 @@ package web_test
 import (
 	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -245,9 +247,8 @@ func TestReportShowsFailingNotifications(t *testing.T) {
 func TestUnencodableReportReturns500(t *testing.T) {
 	t.Parallel()
 	for name, mount := range map[string]estate.Mount{
-		"an integration": {Statuses: []estate.Status{{Name: "a", Raw: []byte(`{`)}}},
-		"a directory":    {Directories: []estate.Directory{{Name: "a", Raw: []byte(`[]`)}}},
-		"a signer":       {Signers: []estate.Signer{{Name: "a", Raw: []byte(`[]`)}}},
+		"a directory": {Directories: []estate.Directory{{Name: "a", Raw: []byte(`[]`)}}},
+		"a signer":    {Signers: []estate.Signer{{Name: "a", Raw: []byte(`[]`)}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -256,6 +257,49 @@ func TestUnencodableReportReturns500(t *testing.T) {
 				t.Errorf("got %d: %s", answer.Code, got)
 			}
 		})
+	}
+}
+
+func TestUnencodableIntegrationBreaksTheResponse(t *testing.T) {
+	t.Parallel()
+	statuses := append(slices.Repeat([]estate.Status{{Name: "a", Raw: []byte(`{}`)}}, 1000), estate.Status{Name: "b", Raw: []byte(`{`)})
+	server := httptest.NewServer(handler(&fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{{Statuses: statuses}}}}))
+	defer server.Close()
+
+	answer, err := server.Client().Get(server.URL + "/api/v1/report")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer answer.Body.Close()
+
+	if _, err := io.ReadAll(answer.Body); err == nil {
+		t.Error("an incomplete report looks like a success")
+	}
+}
+
+// leavingClient is a response whose client disconnects after it has received limit bytes.
+type leavingClient struct {
+	http.ResponseWriter
+	limit, offered int
+}
+
+func (c *leavingClient) Write(p []byte) (int, error) {
+	c.offered += len(p)
+	if c.offered > c.limit {
+		return 0, io.ErrClosedPipe
+	}
+	return len(p), nil
+}
+
+func TestReportIsNotBuiltAheadOfItsReader(t *testing.T) {
+	t.Parallel()
+	statuses := slices.Repeat([]estate.Status{{Name: "a", Raw: []byte(`{}`)}}, 10_000)
+	agent := &fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{{Statuses: statuses}}}}
+
+	client := &leavingClient{ResponseWriter: httptest.NewRecorder(), limit: 1000}
+	handler(agent).ServeHTTP(client, httptest.NewRequest(http.MethodGet, "/api/v1/report", nil))
+	if client.offered <= client.limit || client.offered > 2*client.limit {
+		t.Errorf("%d bytes were built for a client that left after %d", client.offered, client.limit)
 	}
 }
 

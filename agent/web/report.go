@@ -3,8 +3,10 @@ package web
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -16,14 +18,11 @@ import (
 // Schema is the version of /api/v1/report. Within one version, fields may be added but not removed.
 const Schema = "oracle-financials.report/v1"
 
-// reportBody is the response of /api/v1/report.
-type reportBody struct {
-	Schema       string           `json:"schema"`
-	Generated    time.Time        `json:"generated_time"`
-	Mounts       []reportedMount  `json:"mounts"`
-	Integrations []reportedStatus `json:"integrations"`
-
-	Notifications estate.Notifications `json:"notifications"`
+// reportHead has the first fields of /api/v1/report. The fields integrations and notifications follow them.
+type reportHead struct {
+	Schema    string          `json:"schema"`
+	Generated time.Time       `json:"generated_time"`
+	Mounts    []reportedMount `json:"mounts"`
 }
 
 // reportedMount is one mount in the report. Unknown values are omitted.
@@ -47,39 +46,58 @@ type reportedMount struct {
 // row holds the JSON fields of one integration, directory or signer from the engine's report, plus "mount" and "name".
 type row map[string]json.RawMessage
 
+// report sends the report, which has the engine's own fields of each entry and those that the agent derives. It sends each integration as
+// soon as it is encoded, so that a reader costs little memory however many there are.
 func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
-	text, err := encode(snapshot)
+	before, after, err := encodeFrame(snapshot)
 	if err != nil {
 		log.Error("report cannot be shown", "error", err)
 		http.Error(w, "The report cannot be shown: see the agent's log.", http.StatusInternalServerError)
 		return
 	}
-	w.Header().Set("Content-Type", "application/json")
-	_, _ = w.Write(text) // fails only if the client has disconnected
-}
 
-// encode returns the JSON of the report, which has the engine's own fields of each entry and those that the agent derives.
-func encode(snapshot estate.Snapshot) ([]byte, error) {
-	body := reportBody{
-		Schema:        Schema,
-		Generated:     snapshot.Taken.UTC().Truncate(time.Second),
-		Mounts:        []reportedMount{},
-		Integrations:  []reportedStatus{},
-		Notifications: reportedNotifications(snapshot.Notifications),
+	w.Header().Set("Content-Type", "application/json")
+	_, _ = io.WriteString(w, before) // a write fails only if the client has disconnected
+
+	separator := ""
+	for _, mount := range snapshot.Mounts {
+		for i := range mount.Statuses {
+			text, err := encodeStatus(mount.Path, &mount.Statuses[i], snapshot.Taken)
+			if err != nil {
+				log.Error("report cannot be shown", "error", err)
+				panic(http.ErrAbortHandler) // the status 200 may have been sent, so only a broken connection can show the failure
+			}
+			if _, err := fmt.Fprintf(w, "%s%s", separator, text); err != nil {
+				return
+			}
+			separator = ","
+		}
 	}
 
+	_, _ = io.WriteString(w, after)
+}
+
+// encodeFrame returns the report's JSON before the first integration and after the last.
+func encodeFrame(snapshot estate.Snapshot) (before, after string, err error) {
+	head := reportHead{Schema: Schema, Generated: snapshot.Taken.UTC().Truncate(time.Second), Mounts: []reportedMount{}}
 	for _, mount := range snapshot.Mounts {
 		reported, err := newReportedMount(mount, snapshot.Taken)
 		if err != nil {
-			return nil, err
+			return "", "", err
 		}
-		body.Mounts = append(body.Mounts, reported)
-
-		for i := range mount.Statuses {
-			body.Integrations = append(body.Integrations, reportedStatus{mount: mount.Path, status: &mount.Statuses[i], now: snapshot.Taken})
-		}
+		head.Mounts = append(head.Mounts, reported)
 	}
-	return json.Marshal(body)
+
+	object, err := json.Marshal(head)
+	if err != nil {
+		return "", "", err
+	}
+	notifications, err := json.Marshal(reportedNotifications(snapshot.Notifications))
+	if err != nil {
+		return "", "", err
+	}
+
+	return strings.TrimSuffix(string(object), "}") + `,"integrations":[`, `],"notifications":` + string(notifications) + "}", nil
 }
 
 // newReportedMount returns a mount with its directories and signers, to each of which it adds the severity.
@@ -123,27 +141,19 @@ func newReportedMount(mount estate.Mount, now time.Time) (reportedMount, error) 
 	return m, nil
 }
 
-// reportedStatus is one integration in the report. It builds its row only while it is encoded, because a row is several times as large
-// as its JSON.
-type reportedStatus struct {
-	mount  string
-	status *estate.Status
-	now    time.Time
-}
-
-// MarshalJSON returns the fields of the status. It recomputes those that depend on the time, because the engine resends only statuses
-// that changed.
-func (r reportedStatus) MarshalJSON() ([]byte, error) {
-	fields, err := newRow(r.mount, r.status.Name, r.status.Raw)
+// encodeStatus returns the JSON of an integration. It recomputes the fields that depend on the time, because the engine resends only
+// statuses that changed.
+func encodeStatus(mount string, status *estate.Status, now time.Time) ([]byte, error) {
+	fields, err := newRow(mount, status.Name, status.Raw)
 	if err != nil {
 		return nil, err
 	}
 
-	if r.status.Expiry != nil {
-		fields["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*r.status.Expiry, r.now)))
+	if status.Expiry != nil {
+		fields["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*status.Expiry, now)))
 	}
-	if r.status.Held {
-		fields["held"] = json.RawMessage(strconv.FormatBool(r.status.HeldAt(r.now)))
+	if status.Held {
+		fields["held"] = json.RawMessage(strconv.FormatBool(status.HeldAt(now)))
 	}
 	return json.Marshal(fields)
 }
