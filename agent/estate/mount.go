@@ -126,16 +126,27 @@ func (s Snapshot) Read() bool {
 	return len(s.Mounts) > 0 && !slices.ContainsFunc(s.Mounts, func(m Mount) bool { return m.Revision == "" })
 }
 
-// ByUrgency returns a copy of statuses sorted by severity (worst first), expiry, mount and name.
+// ByUrgency returns a copy of statuses sorted by CompareUrgency, expiry, mount and name.
 func ByUrgency(statuses []Status) []Status {
 	return slices.SortedStableFunc(slices.Values(statuses), func(a, z Status) int {
 		return cmp.Or(
-			rank(a.Severity)-rank(z.Severity),
+			CompareUrgency(&a, &z),
 			CompareTimes(a.Expiry, z.Expiry),
 			strings.Compare(a.Mount, z.Mount),
 			strings.Compare(a.Name, z.Name),
 		)
 	})
+}
+
+// CompareUrgency sorts the worst severity first. Within a severity, what somebody has disabled in Vault comes last.
+func CompareUrgency(a, z *Status) int {
+	intended := func(s *Status) int {
+		if s.DisabledOnPurpose() {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(rank(a.Severity)-rank(z.Severity), intended(a)-intended(z))
 }
 
 // CompareTimes compares two optional times. A nil time sorts last.

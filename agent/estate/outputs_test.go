@@ -175,7 +175,7 @@ func (c statusCase) check(t *testing.T) {
 
 	expires := map[string]bool{
 		"table": matches(o.table, `2027-02-08, in 77d`), "view": matches(o.view, `expires on 2027-02-08`),
-		"summary": matches(o.index, `next password to expire`), "list": matches(o.index, `\.com in 77 days`),
+		"summary": matches(o.index, `next password to expire`), "list": matches(o.index, `svc_gl in 77 days`),
 		"chart": matches(o.index, `See them by date`) && !matches(o.index, `already past|without a known date|does not expire`),
 		"page":  matches(o.detail, `Expiry 8 Feb 2027|expires soon|life are left`),
 	}
@@ -193,7 +193,7 @@ func (c statusCase) check(t *testing.T) {
 	})
 
 	agree(t, "logins are held", c.held, map[string]bool{ // the JSON of a command is the engine's own fresh answer
-		"view": matches(o.view, `guard holds logins`), "index": matches(o.index, `stops the engine`), "page": matches(o.detail, `stops the engine`),
+		"view": matches(o.view, `guard holds logins`), "index": matches(o.index, `the engine waits`), "page": matches(o.detail, `the engine waits`),
 		"report": matches(o.report, `"held":true`), "metric": matches(o.metrics, `credential_held\{.*\} 1`),
 	})
 }

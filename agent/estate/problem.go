@@ -11,7 +11,7 @@ import (
 // Problem lists the integrations of one mount and pod that have the same state, severity and reason. It is never empty.
 type Problem []Status
 
-// GroupProblems groups the statuses whose severity is not ok, and returns the most severe problems first. Within a severity, problems that
+// GroupProblems groups the statuses whose severity is not ok, and sorts the problems by CompareUrgency. Among equals, problems that
 // affect several integrations come first. Remaining ties, and the statuses within each problem, follow ByUrgency.
 func GroupProblems(statuses []Status) []Problem { return group(statuses, nil) }
 
@@ -46,7 +46,7 @@ func group(statuses []Status, causes Causes) []Problem {
 	// Only one or several counts, not how many, so that the larger problems keep their order of urgency.
 	slices.SortStableFunc(problems, func(a, z Problem) int {
 		severalFirst := min(len(z), 2) - min(len(a), 2)
-		return cmp.Or(rank(a[0].Severity)-rank(z[0].Severity), severalFirst)
+		return cmp.Or(CompareUrgency(&a[0], &z[0]), severalFirst)
 	})
 	return problems
 }

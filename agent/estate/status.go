@@ -134,6 +134,11 @@ const PlannedFor = 15 * time.Minute
 // InPlannedChange reports whether the integration is both disabled and paused, as it is during change-password.
 func (s Status) InPlannedChange(now time.Time) bool { return s.Disabled && s.PausedAt(now) }
 
+// DisabledOnPurpose reports whether the integration's problem is that somebody has disabled it or its signer in Vault.
+func (s Status) DisabledOnPurpose() bool {
+	return s.Reason == account.ReasonDisabled || s.Reason == account.ReasonSignerDisabled
+}
+
 // RotationOff reports whether the integration has a password whose scheduled rotation is turned off, as after an import.
 func (s Status) RotationOff() bool {
 	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken

@@ -30,7 +30,7 @@ type item struct {
 // maxNamed is the most owners, and the most further integrations, that the page names for one problem.
 const maxNamed = 8
 
-// separate gives each integration a row of its own, unless its problem is shared. Within a severity, shared rows come first.
+// separate gives each integration a row of its own, unless its problem is shared. Among equally urgent rows, shared ones come first.
 func separate(groups []estate.Problem) []estate.Problem {
 	var problems []estate.Problem
 	for _, group := range groups {
@@ -44,8 +44,7 @@ func separate(groups []estate.Problem) []estate.Problem {
 	slices.SortStableFunc(problems, func(a, z estate.Problem) int {
 		first := &a[0]
 		other := &z[0]
-		return cmp.Or(estate.CompareSeverities(other.Severity, first.Severity), min(len(z), 2)-min(len(a), 2),
-			estate.CompareTimes(first.Expiry, other.Expiry))
+		return cmp.Or(estate.CompareUrgency(first, other), min(len(z), 2)-min(len(a), 2), estate.CompareTimes(first.Expiry, other.Expiry))
 	})
 	return problems
 }
@@ -122,30 +121,39 @@ func (i item) Count() int { return 1 + len(i.Others) + i.OthersMore }
 // LastOther returns the last index of Others, so that the template can omit the comma after the last name.
 func (i item) LastOther() int { return len(i.Others) - 1 }
 
-// trouble is an entry in the Problems section. Exactly one field is set.
+// trouble is an entry in the Problems section. Exactly one pointer is set.
 type trouble struct {
 	Item      *item
 	Directory *directoryLine
 	Signer    *signerLine
+	disabled  bool // somebody has disabled it in Vault
 }
 
-func (t trouble) tone() tone {
+// rank returns a sort key that is lowest for the most urgent problem. It orders like estate.CompareUrgency.
+func (t trouble) rank() int {
+	var m mark
 	switch {
 	case t.Directory != nil:
-		return t.Directory.Mark.Tone
+		m = t.Directory.Mark
 	case t.Signer != nil:
-		return t.Signer.Mark.Tone
+		m = t.Signer.Mark
+	default:
+		m = t.Item.Mark
 	}
-	return t.Item.Mark.Tone
+
+	if t.disabled {
+		return 2*toneRank(m.Tone) + 1
+	}
+	return 2 * toneRank(m.Tone)
 }
 
-// troublesOf returns the problems that match q, sorted by severity, and the number of integrations whose problems exceed maxItems.
-// Within a severity, signers and directories come first, because many integrations depend on them.
+// troublesOf returns the problems that match q, the most urgent first, and the number of integrations whose problems exceed maxItems.
+// Among equally urgent problems, signers and directories come first, because many integrations depend on them.
 func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Time) (all []trouble, more int) {
 	problems, blamed := problemsOf(q.filter(rows, now), v.Signers)
 	for _, l := range v.Signers {
 		if blamed[[2]string{l.Mount, l.Name}] || (l.Trouble && q.matchesSigner(l)) {
-			all = append(all, trouble{Signer: &l})
+			all = append(all, trouble{Signer: &l, disabled: l.Disabled})
 		}
 	}
 
@@ -163,13 +171,13 @@ func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Ti
 
 	for i, p := range problems {
 		if i < maxItems {
-			all = append(all, trouble{Item: new(itemOf(s, p, whole, q, now))})
+			all = append(all, trouble{Item: new(itemOf(s, p, whole, q, now)), disabled: p[0].DisabledOnPurpose()})
 		} else {
 			more += len(p)
 		}
 	}
 
-	slices.SortStableFunc(all, func(a, z trouble) int { return toneRank(a.tone()) - toneRank(z.tone()) })
+	slices.SortStableFunc(all, func(a, z trouble) int { return a.rank() - z.rank() })
 	return all, more
 }
 

@@ -117,9 +117,9 @@ func checkFacts(r row, now time.Time) panel {
 // guardFacts returns the panel of the lockout guard.
 func guardFacts(r row, s details, now time.Time) panel {
 	var facts []fact
-	if g := guardOf(r, now); g.Word == guardStops {
+	if g := guardOf(r, now); g.Word == engineWaits {
 		facts = []fact{
-			{Term: "The guard", Text: g.Word, Tone: g.Tone, Note: "to avoid further failed logins"},
+			{Term: "Hold", Text: g.Word, Note: "with its own logins, to avoid further failures"},
 			{Term: "Since", At: momentOf(s.HeldSince, now)},
 			{Term: "Until", At: g.Until},
 		}

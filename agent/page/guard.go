@@ -35,26 +35,20 @@ func guardRank(r row, now time.Time) int {
 	return guardFree
 }
 
-// guardStops is what the lockout guard does during a hold.
-const guardStops = "stops the engine's logins"
+// engineWaits describes a hold. It has no colour of its own, because a hold is the result of a problem and not its cause.
+const engineWaits = "the engine waits"
 
 func guardOf(r row, now time.Time) guard {
 	counts := failureCounts(r)
-	g := guard{Detail: strings.Join(counts, ", ")}
+	g := guard{Detail: strings.Join(counts, ", "), Tone: toneQuiet}
 	switch guardRank(r, now) {
-	case guardWaits:
-		g.Word = guardStops
-		g.Tone = toneCritical
-	case guardHolds:
-		g.Word = guardStops
-		g.Tone = toneWarning
+	case guardWaits, guardHolds:
+		g.Word = engineWaits
 		g.Until = momentOf(r.HeldUntil, now)
 	case guardCounts:
 		g.Word = counts[0]
 		g.Detail = strings.Join(counts[1:], ", ")
 		g.Tone = toneWarning
-	default:
-		g.Tone = toneQuiet
 	}
 
 	return g

@@ -20,6 +20,9 @@ type indexView struct {
 	Tallies     []tally
 	Notes       []note
 	Unread      []mountLine // mounts that cannot be read
+	Deadlines   []deadline
+	StepsLink   string // a link to the integrations that have not finished the move to tokens
+	Pod         string // the host of the only pod, or "" if there are several
 	Troubles    []trouble
 	More        int // the number of integrations whose problems are omitted because of maxItems
 	MoreLink    string
@@ -92,6 +95,8 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 		Mounts:        mountLines(s, now),
 		Now:           momentAt(now, now),
 		Notifications: notificationsOf(s.Notifications, now),
+		Deadlines:     deadlinesOf(s.Mounts, now),
+		StepsLink:     query{Step: stepOpen, Size: q.Size, Refresh: q.Refresh}.link(),
 	}
 	for _, m := range v.Mounts {
 		if !m.Up {
@@ -116,20 +121,24 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	v.List = listOf(s, all, q, now)
 	v.Next = nextExpiry(all, now)
 	v.Undated = undatedWords(all, now)
+	v.nameOnlyPodOnce(all)
 
 	// If the mounts were read and are empty, the page shows how to add the first integration.
 	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
 
 	if !q.filtered() { // these summarize all integrations, and would stand between a search and its results
 		v.Expiries = expiriesOf(all, q, now)
-		v.Move = moveOf(v.Mounts, all, q, now)
+		v.Move = moveOf(nextDeadline(v.Deadlines), all, q, now)
 	}
 
-	// The headline gives the all-clear only if neither the mounts nor the notifications have a problem.
+	// The headline gives the all-clear only if neither the mounts nor the notifications have a problem, and no deadline is near.
 	v.Headline, v.Subline = headline(s, all, countRows(all, needsAttention), troubledSigners, troubledDirectories)
 	v.Headline = strings.TrimSpace(v.Headline + " " + v.Notifications.headline())
 	if v.Headline == "" {
 		v.Headline = allClear(all)
+		if next := nextDeadline(v.Deadlines); next.Urgent() {
+			v.Headline = next.Headline
+		}
 	}
 	if v.Subline == "" && v.Next == nil {
 		v.Subline = "No password has a future expiry date."
@@ -137,6 +146,34 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 
 	v.Frame.Title = v.Headline
 	return v
+}
+
+// nameOnlyPodOnce moves the pod's host from the lines of v to v.Pod, if all integrations have the same one.
+func (v *indexView) nameOnlyPodOnce(all []row) {
+	if len(all) == 0 || slices.ContainsFunc(all, func(r row) bool { return r.ServerURL != all[0].ServerURL }) {
+		return
+	}
+
+	v.Pod = all[0].Pod()
+	omit := func(host *string) {
+		if *host == v.Pod {
+			*host = ""
+		}
+	}
+	for i := range v.List.Lines {
+		omit(&v.List.Lines[i].Host)
+	}
+	for i := range v.Directories {
+		omit(&v.Directories[i].Host)
+	}
+	for _, t := range v.Troubles {
+		switch {
+		case t.Item != nil:
+			omit(&t.Item.Host)
+		case t.Directory != nil:
+			omit(&t.Directory.Host)
+		}
+	}
 }
 
 // headline returns the page's heading, or "" if the mounts have no problem. If there are no integrations to show, it also returns a hint.

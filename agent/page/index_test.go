@@ -163,9 +163,9 @@ func TestListRowCells(t *testing.T) {
 	}
 
 	for label, want := range map[string]string{
-		"State": "Rejected (critical)", "Account and pod": "svc_cm_treasury fa-eqxz-prod.fa.ocs.oraclecloud.com",
+		"State": "Rejected (critical)", "Account": "svc_cm_treasury fa-eqxz-prod.fa.ocs.oraclecloud.com",
 		"Password expiry": "in 36 days 30 Dec", "Last check": "22 minutes ago 09:19 today",
-		"Lockout guard": guardStops + " until 24 Nov, 06:41 1 failed login", "Rotation": "scheduled 15 Dec",
+		"Lockout guard": engineWaits + " until 24 Nov, 06:41 1 failed login", "Rotation": "scheduled 15 Dec",
 	} {
 		if cells[label] != want {
 			t.Errorf("%s is %q", label, cells[label])

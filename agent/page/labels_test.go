@@ -125,9 +125,9 @@ func TestGuardOf(t *testing.T) {
 		"free": {estate.Status{AttemptsLeft: &five}, "", "", toneQuiet},
 		"waits for an operator": {
 			estate.Status{Held: true, Refused: 2, AttemptsLeft: &five},
-			guardStops, "2 failed logins, 5 left before lockout", toneCritical,
+			engineWaits, "2 failed logins, 5 left before lockout", toneQuiet,
 		},
-		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, Refused: 1}, guardStops, "1 failed login", toneWarning},
+		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, Refused: 1}, engineWaits, "1 failed login", toneQuiet},
 		"a hold that is over":    {estate.Status{Held: true, HeldUntil: &past, Refused: 1}, "1 failed login", "", toneWarning},
 		"an end without a hold":  {estate.Status{HeldUntil: &later}, "", "", toneQuiet},
 		"other clients failed":   {estate.Status{Foreign: &two, AttemptsLeft: &two}, "2 failed from other clients", "2 left before lockout", toneWarning},

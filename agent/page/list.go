@@ -145,7 +145,7 @@ func headings(q query) []heading {
 	all := []named{
 		{"State", byState},
 		{"Integration", byName},
-		{"Account and pod", byAccount},
+		{"Account", byAccount},
 		{"Password expiry", byExpiry},
 		{"Last check", byLastCheck},
 		{"Lockout guard", byGuard},

@@ -13,19 +13,16 @@ import (
 
 // move is the view of the migration from passwords to tokens.
 type move struct {
-	End      string // a sentence about the deadline for password logins
-	EndTone  tone
-	NoEnd    bool // no deadline is set
+	Deadline deadline // the zero value if no deadline is set
 	Figures  []figure
 	Parts    []part
 	Steps    []stepLine
 	Readers  []readerLine
 	Folded   []readerLine // further readers, collapsed at first
 	More     int          // the number of readers that are not listed
-	Everyone string
 }
 
-// figure is a statistic such as "3 of 10 passwords are still read".
+// figure is a statistic such as "3 of 10 passwords are still needed".
 type figure struct {
 	Count, Of string
 	Word      string
@@ -64,12 +61,12 @@ const (
 )
 
 // moveOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
-func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
+func moveOf(next deadline, all []row, q query, now time.Time) *move {
 	counts := map[estate.Step]int{}
 	readers := map[readerID]int{}
 	total := 0
 	passwords := 0
-	passwordsRead := 0
+	needed := 0
 	withToken := 0
 	for _, r := range all {
 		if r.Access == "" { // its engine does not support tokens
@@ -89,12 +86,11 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 		}
 
 		passwords++
-		recent := r.Usage.RecentReaders(now)
-		for _, each := range recent {
+		for _, each := range r.Usage.RecentReaders(now) {
 			readers[readerID{each.Name, each.Entity}]++
 		}
-		if len(recent) > 0 {
-			passwordsRead++
+		if r.NeedsPassword() {
+			needed++
 		}
 	}
 
@@ -104,13 +100,13 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 
 	done := counts[estate.StepDone]
 	m := move{
+		Deadline: next,
 		Figures: []figure{
 			{Count: formatInt(withToken), Of: formatInt(total), Word: "integrations have a working token"},
-			{Count: formatInt(passwordsRead), Of: formatInt(passwords), Word: "passwords are still read"},
+			{Count: formatInt(needed), Of: formatInt(passwords), Word: "passwords are still needed"},
 			{Count: formatInt(total - passwords), Of: formatInt(total), Word: "integrations have no password any more"},
 		},
-		Parts:    partsOf(total, done, withToken-done),
-		Everyone: query{Step: stepOpen, Size: q.Size, Refresh: q.Refresh}.link(),
+		Parts: partsOf(total, done, withToken-done),
 	}
 
 	m.Steps = stepLines(counts, q)
@@ -119,7 +115,6 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	m.Readers = lines[:shown]
 	m.Folded = lines[shown:]
 	m.More = len(readers) - len(lines)
-	m.setDeadline(mounts, now)
 	return &m
 }
 
@@ -201,47 +196,4 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 	}
 
 	return lines
-}
-
-// setDeadline sets End, EndTone and NoEnd from the earliest deadline for password logins. Mounts that still need a password come first.
-func (m *move) setDeadline(mounts []mountLine, now time.Time) {
-	var first, firstNeeded *time.Time
-	for _, each := range mounts {
-		at := each.mount.PasswordEnd
-		if estate.CompareTimes(at, first) < 0 {
-			first = at
-		}
-		if estate.CompareTimes(at, firstNeeded) < 0 && slices.ContainsFunc(each.mount.Statuses, estate.Status.NeedsPassword) {
-			firstNeeded = at
-		}
-	}
-
-	if first == nil {
-		m.End = "No deadline for password logins is set."
-		m.NoEnd = true
-		m.EndTone = toneQuiet
-		return
-	}
-
-	end := *cmp.Or(firstNeeded, first)
-	date := end.UTC().Format("2 January 2006")
-	days := account.DaysUntil(end, now)
-	switch {
-	case !now.Before(end):
-		m.End = "The reported deadline for password logins passed on " + date + "."
-		m.EndTone = toneCritical
-	case days < 1:
-		m.End = "The reported deadline for password logins is within a day, on " + date + "."
-		m.EndTone = toneCritical
-	default:
-		m.End = count(days, "day", "days") + " until the reported deadline for password logins, on " + date + "."
-		m.EndTone = toneQuiet
-		if end.Sub(now) <= estate.DeadlineNotice {
-			m.EndTone = toneWarning
-		}
-	}
-
-	if firstNeeded == nil {
-		m.EndTone = toneOK
-	}
 }

@@ -3,7 +3,6 @@ package page
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
@@ -88,11 +87,11 @@ func TestPasswordReadersAreNamed(t *testing.T) {
 
 func TestMoveProgress(t *testing.T) {
 	m := indexViewOf(moving(t).Snapshot()).Move
-	if got := []string{m.Figures[0].Count, m.Figures[1].Count, m.Figures[1].Of, m.Figures[2].Count}; strings.Join(got, " ") != "4 2 6 1" {
-		t.Errorf("with a working token, still read, of those with a password, done: %v", got)
+	if got := []string{m.Figures[0].Count, m.Figures[1].Count, m.Figures[1].Of, m.Figures[2].Count}; strings.Join(got, " ") != "4 6 6 1" {
+		t.Errorf("with a working token, still needed, of those with a password, done: %v", got)
 	}
-	if want := "127 days until the reported deadline for password logins, on 31 March 2027."; m.End != want || m.EndTone != toneQuiet {
-		t.Errorf("got %q, %s", m.End, m.EndTone)
+	if want := "127 days until the reported deadline for password logins, on 31 March 2027."; m.Deadline.Text != want || m.Deadline.Tone != toneQuiet {
+		t.Errorf("got %+v", m.Deadline)
 	}
 	if m.Readers[0].Name != "approle" || m.Readers[0].Count != "2 passwords" || len(m.Readers) != 5 {
 		t.Errorf("they are read by %v", m.Readers)
@@ -108,44 +107,6 @@ func TestMoveProgress(t *testing.T) {
 	}
 	if old := indexViewOf(healthy(t).Snapshot()).Move; old != nil {
 		t.Errorf("an engine without tokens has a move: %+v", old)
-	}
-}
-
-func TestPasswordDeadlineTextAndTone(t *testing.T) {
-	read := pagetest.OK("a").With(fields{"access": "password"}).With(pagetest.ReadBy("x"))
-	unread := pagetest.OK("a").With(fields{"access": "password"})
-
-	for name, row := range map[string]struct {
-		end  any
-		one  fields
-		want string
-		tone tone
-	}{
-		"far": {
-			pagetest.In(90*day24 + time.Hour), read,
-			"90 days until the reported deadline for password logins, on 21 February 2027.", toneQuiet,
-		},
-		"near": {pagetest.In(59 * day24), read, "59 days until the reported deadline for password logins, on 21 January 2027.", toneWarning},
-		"tomorrow": {
-			pagetest.In(time.Hour), read, "The reported deadline for password logins is within a day, on 23 November 2026.",
-			toneCritical,
-		},
-		"past":              {pagetest.In(-3 * day24), read, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
-		"past, with copies": {pagetest.In(-3 * day24), unread, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
-		"near, and only tokens are read": {
-			pagetest.In(59 * day24), pagetest.OK("a").With(pagetest.Signed("both")).With(fields{"password_unused": true}),
-			"59 days until the reported deadline for password logins, on 21 January 2027.", toneOK,
-		},
-		"past, and all is done": {
-			pagetest.In(-3 * day24), pagetest.OK("a").With(pagetest.Signed("token")),
-			"The reported deadline for password logins passed on 20 November 2026.", toneOK,
-		},
-		"no day": {nil, read, "No deadline for password logins is set.", toneQuiet},
-	} {
-		m := indexViewOf(snapshotOf(pagetest.MountWith(t, "m", fields{"password_end_time": row.end}, row.one))).Move
-		if m.End != row.want || m.EndTone != row.tone || m.NoEnd != (row.end == nil) {
-			t.Errorf("%s: %q, %s", name, m.End, m.EndTone)
-		}
 	}
 }
 

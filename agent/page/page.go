@@ -33,6 +33,9 @@ type pages struct {
 	now       func() time.Time
 	templates *template.Template
 	assets    assets
+
+	// indexTurn admits one request at a time to indexOf, which makes several copies of each status with a problem.
+	indexTurn chan struct{}
 }
 
 // New returns the handler for /, /integrations/ and /assets/.
@@ -42,7 +45,16 @@ func New(source Source, history History, log hclog.Logger) http.Handler {
 
 // NewAt is like New, but calls now to get the current time. Tests and screenshots use a fixed time.
 func NewAt(source Source, history History, log hclog.Logger, now func() time.Time) http.Handler {
-	p := &pages{source: source, history: history, log: log, now: now, templates: parseTemplates(), assets: loadAssets()}
+	p := &pages{
+		source:    source,
+		history:   history,
+		log:       log,
+		now:       now,
+		templates: parseTemplates(),
+		assets:    loadAssets(),
+		indexTurn: make(chan struct{}, 1),
+	}
+
 	mux := http.NewServeMux()
 	mux.HandleFunc("/{$}", p.index)
 	mux.HandleFunc("/integrations/{path...}", p.integration)
@@ -65,8 +77,22 @@ func readOnly(next http.Handler) http.Handler {
 }
 
 func (p *pages) index(w http.ResponseWriter, r *http.Request) {
+	if view, built := p.buildIndex(r); built {
+		p.render(w, r, http.StatusOK, "index", view)
+	}
+}
+
+// buildIndex waits for its turn, and returns the view of the index page. It reports false if the client has left before that.
+func (p *pages) buildIndex(r *http.Request) (indexView, bool) {
+	select {
+	case p.indexTurn <- struct{}{}:
+		defer func() { <-p.indexTurn }()
+	case <-r.Context().Done():
+		return indexView{}, false
+	}
+
 	q := readQuery(r.URL.Query())
-	p.render(w, r, http.StatusOK, "index", indexOf(p.source.Snapshot(), q, p.now(), p.frame(r, q.Refresh)))
+	return indexOf(p.source.Snapshot(), q, p.now(), p.frame(r, q.Refresh)), true
 }
 
 func (p *pages) integration(w http.ResponseWriter, r *http.Request) {

@@ -166,3 +166,45 @@ func TestTitleTellsOfNotifications(t *testing.T) {
 		}
 	}
 }
+
+func TestLockedUserStandsAboveWhatSomebodyDisabled(t *testing.T) {
+	// Their passwords expire first, their names sort first, and some of them make a group.
+	all := []fields{locked("z-locked").With(fields{"password_expiry_time": pagetest.In(80 * day24)})}
+	for i := range 30 {
+		one := pagetest.OK(fmt.Sprintf("a-%02d", i)).With(pagetest.Because(account.ReasonDisabled)).With(fields{"disabled": true})
+		if i < 2*maxItems {
+			one["server_url"] = fmt.Sprintf("https://pod-%d", i)
+		}
+		all = append(all, one)
+	}
+	all = append(all, pagetest.OK("a-signed").With(pagetest.Signed("token")).With(pagetest.Because(account.ReasonSignerDisabled)))
+	signers := []fields{pagetest.Signer("fin").With(fields{"disabled": true})}
+	page := fixtureOf(pagetest.MountWith(t, "m", fields{"signers": signers}, all...)).page(t, "/")
+
+	if got := text(byClass(page, "trouble")[0]); !strings.Contains(got, "z-locked") {
+		t.Errorf("the first problem is %q", got)
+	}
+	if got := text(elements(byClass(page, "integrations")[0], "tr")[1]); !strings.Contains(got, "z-locked") {
+		t.Errorf("the first row is %q", got)
+	}
+}
+
+func TestOnlyPodIsNamedOnce(t *testing.T) {
+	const host = "fa-eqxz-prod.fa.ocs.oraclecloud.com"
+	directory := pagetest.Directory("fusion").With(fields{"type": "fusion", "url": "https://" + host, "state": "rejected"})
+	one := pagetest.Mount(t, "m", []fields{directory}, pagetest.OK("a").With(pagetest.Signed("token")), locked("b"), locked("c"))
+	for _, target := range []string{"/", "/?step=done"} {
+		if got := strings.Count(text(fixtureOf(one).page(t, target)), host); got != 1 {
+			t.Errorf("%s names the only pod %d times", target, got)
+		}
+	}
+
+	// A search that finds one of two pods still says which.
+	other := pagetest.Mount(t, "n", nil, pagetest.OK("d").With(fields{"server_url": "https://other"}))
+	page := fixtureOf(one, other).page(t, "/?mount=m&state=locked")
+	for _, class := range []string{"trouble", "integrations"} {
+		if got := text(byClass(page, class)[0]); !strings.Contains(got, host) {
+			t.Errorf("with two pods, %q lacks its own", got)
+		}
+	}
+}

@@ -233,9 +233,9 @@ func (q query) compareTimes(a, z *time.Time) int {
 	return q.directed(a.Compare(*z))
 }
 
-// urgency compares rows by severity, the worst first, and then by expiry.
+// urgency compares rows by estate.CompareUrgency, and then by expiry.
 func urgency(a, z row) int {
-	return cmp.Or(estate.CompareSeverities(z.Severity, a.Severity), estate.CompareTimes(a.Expiry, z.Expiry))
+	return cmp.Or(estate.CompareUrgency(a.Status, z.Status), estate.CompareTimes(a.Expiry, z.Expiry))
 }
 
 // stateRank returns the index of s in account.States. An unrecognized state sorts first.

@@ -17,7 +17,7 @@ type signerLine struct {
 	EndsTone          tone
 	Users             int // the number of integrations that use the signer
 	Stale             string
-	Trouble           bool
+	Trouble, Disabled bool
 }
 
 // signersOf returns the signers of all mounts, the worst first, and the number that have a problem.
@@ -44,6 +44,7 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 				Stale:       m.Stale,
 				diagnosis:   diagnosisOf(s.Message, s.Action, s.Warnings),
 				Trouble:     estate.Trouble(severity),
+				Disabled:    s.Disabled,
 			}
 			if standing == estate.SignerCertificateExpiring || standing == estate.SignerCertificateExpired {
 				view.EndsTone = view.Mark.Tone
