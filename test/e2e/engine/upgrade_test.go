@@ -12,10 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
 )
 
-const (
-	upgradePage     = "../../../docs/upgrade.md"
-	earlyBuildsPage = "../../../docs/contributors/upgrade-early-builds.md"
-)
+const upgradePage = "../../../docs/upgrade.md"
 
 // The old build is an untagged commit in a shallow clone. The new one adds an uncommitted file, so the two versions differ only
 // after the plus sign, which comparisons of semantic versions ignore.
@@ -70,11 +67,12 @@ func TestDocumentedUpgradeAndRollback(t *testing.T) {
 
 	m.Patch("signers/fin", e2etest.Fields{"disabled": true}).Want(http.StatusOK)
 	m.Patch("integrations/gl", e2etest.Fields{"disabled": true, "auto_rotate": false}).Want(http.StatusOK)
-	admin.run(shellBlocks(t, earlyBuildsPage, "Storage formats")[0])
+	downgrade := shellBlocks(t, upgradePage, "Downgrade")
+	admin.run(downgrade[0])
 	for _, path := range []string{"signers/fin", "integrations/gl"} {
 		if got := m.Read(path).Want(http.StatusOK); got.Text("disabled") == "true" || got.Text("auto_rotate") == "false" {
 			t.Errorf("%s still needs storage format 3: %s", path, got.Raw)
 		}
 	}
-	switchTo(oldVersion, oldChecksum, "OLD="+oldVersion+"\n"+section("Downgrade"))
+	switchTo(oldVersion, oldChecksum, "OLD="+oldVersion+"\n"+strings.Join(downgrade[1:], ""))
 }
