@@ -1,6 +1,9 @@
 # extract takes all fields from one read, so the user name and the password match. Separate data entries are separate reads.
 # connector/ has no ttl field, so the Secret changes only after a rotation.
 # Use a pair of accounts, because the Secret keeps the old password for up to refreshInterval.
+#
+# The operator's generator VaultDynamicSecret can read creds/, but ignores ttl. From version 2.4.0, it can read tokens with getParameters
+# such as min_ttl: ["7m"], which must exceed refreshInterval plus the time that a Secret takes to reach the container.
 apiVersion: external-secrets.io/v1
 kind: ExternalSecret
 metadata:

@@ -1,3 +1,28 @@
+// This example needs JDK 17 and Gson. On Debian, install default-jdk-headless and libgoogle-gson-java.
+//
+// To try it, start `make dev` in the source, and run these commands in a second terminal. They print the first ledger that matches the
+// filter. To try tokens, first give gl-prod a signer.
+//
+//     EXAMPLES="$PWD/docs/examples" && source bin/dev.env
+//     keytool -importcert -noprompt -alias pod -file "$CA" -keystore trust.p12 -storepass changeit
+//     echo 'LedgerId>0' | java -cp /usr/share/java/gson.jar -Djavax.net.ssl.trustStore=trust.p12 \
+//         -Djavax.net.ssl.trustStorePassword=changeit "$EXAMPLES/java/Fusion.java" oracle-financials/creds/gl-prod
+//
+// The trust store is only for a private CA. It replaces the usual CAs for Vault too, so also import Vault's CA into it.
+//
+// The class has these limits, besides those in docs/consumers.md:
+//
+// - Only a 401 counts as a rejection, although a timeout or a SOAP fault may hide one. The proxy of docs/proxy.md counts those too.
+// - The Vault token is not renewed. To run for longer than its TTL, point VAULT_ADDR at a Vault Proxy (../vault-proxy/proxy.hcl), and
+//   set VAULT_TOKEN to an empty string.
+// - Calls fail while Vault is down, once ttl has passed. They also fail if a standby node redirects instead of forwarding.
+//
+// In Spring, make the class a singleton bean. To use Spring's login to Vault, let the method read call VaultOperations.read with the same
+// path and query.
+//
+// In a translation to .NET, set Headers.Authorization on each request, leave the handler's Credentials unset, and turn off
+// AllowAutoRedirect.
+
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;

@@ -1,3 +1,20 @@
+# This example needs hvac and requests. On Debian, install python3-hvac and python3-requests, and use /usr/bin/python3.
+#
+# To try it, start `make dev` in the source, and run these commands in a second terminal. They print the first ledger that matches the
+# filter. To try tokens, first give gl-prod a signer.
+#
+#     EXAMPLES="$PWD/docs/examples" && source bin/dev.env
+#     echo 'LedgerId>0' | REQUESTS_CA_BUNDLE="$CA" python3 "$EXAMPLES/python/fusion.py" oracle-financials/creds/gl-prod
+#
+# REQUESTS_CA_BUNDLE is only for a private CA. It replaces the usual CAs for Vault too, so name Vault's CA in VAULT_CACERT.
+#
+# The class has these limits, besides those in docs/consumers.md:
+#
+# - Only a 401 counts as a rejection, although a timeout or a SOAP fault may hide one. The proxy of docs/proxy.md counts those too.
+# - The Vault token is not renewed. To run for longer than its TTL, point VAULT_ADDR at a Vault Proxy (../vault-proxy/proxy.hcl), and
+#   set VAULT_TOKEN to an empty string.
+# - Calls fail while Vault is down, once ttl has passed.
+
 import base64
 import json
 import os

@@ -1,12 +1,20 @@
 # Manages an integration's settings. The password is left out, so it never reaches the state file.
 # The token needs the Vault policy deploy/policies/operator.hcl.
+#
+# A field that you remove from this file keeps its value in the engine. So to end a schedule, write rotation_schedule = "".
+#
+# To avoid drift in vault_generic_endpoint:
+#
+# - Set ignore_absent_fields = true, because a read returns all fields.
+# - Write values as the engine returns them: durations in seconds, lists as lists, modules as codes, hosts in lower case, and
+#   ca_cert = trimspace(file("ca.pem")).
+# - Leave out username and standby_username of a pair, because a rotation exchanges them.
 
 variable "server_url" {
   type    = string
   default = "https://abcd.fa.us2.oraclecloud.com"
 }
 
-# Write lists as lists and durations in seconds, as the engine returns them. Otherwise every plan shows a difference.
 resource "vault_generic_endpoint" "policy" {
   path                 = "oracle-financials/policies/two-months"
   ignore_absent_fields = true
@@ -17,8 +25,7 @@ resource "vault_generic_endpoint" "policy" {
   })
 }
 
-# Create the integration first, with vault write or handover.tf. Leave out the password and a pair's user names,
-# because rotations change them.
+# Create the integration first, with vault write or handover.tf. Leave out the password, because rotations change it.
 resource "vault_generic_endpoint" "gl_prod" {
   path                 = "oracle-financials/integrations/gl-prod"
   ignore_absent_fields = true

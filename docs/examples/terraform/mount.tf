@@ -30,6 +30,8 @@ resource "vault_plugin" "oracle_financials" {
 # After a change of plugin_version, the old program keeps running until you run:
 #
 #     vault plugin reload -plugin=vault-plugin-secrets-oracle-financials -scope=global
+#
+# For a hosted platform that asks for the version of a KV mount, such as Workato, add options = { version = "1" }.
 resource "vault_mount" "oracle_financials" {
   path           = "oracle-financials"
   type           = vault_plugin.oracle_financials[var.plugin_version].name

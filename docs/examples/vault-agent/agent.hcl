@@ -1,4 +1,19 @@
 # Vault Agent writes the credential into a file, and again after each rotation. docs/consumers.md says how soon.
+#
+# To try it, run these commands in the top folder of the package or the source. They write ~/gl-prod/credential.json. Skip the second
+# if AppRole is enabled.
+#
+#     vault policy write oracle-financials-application deploy/policies/application.hcl
+#     vault auth enable approle
+#     vault write auth/approle/role/gl-application token_policies=oracle-financials-application token_period=1h
+#     mkdir -p ~/gl-prod && cp docs/examples/vault-agent/gl-prod.ctmpl ~/gl-prod/
+#     sed "s#/etc/vault-agent.d#$HOME/gl-prod#; s#/run/gl-prod#$HOME/gl-prod#" docs/examples/vault-agent/agent.hcl > ~/gl-prod/agent.hcl
+#     (umask 077 && vault read -field=role_id auth/approle/role/gl-application/role-id > ~/gl-prod/role-id)
+#     (umask 077 && vault write -f -field=secret_id auth/approle/role/gl-application/secret-id > ~/gl-prod/secret-id)
+#     vault agent -config="$HOME/gl-prod/agent.hcl"
+#
+# To run it as a service, enter Vault's URL below. Give each application its own AppRole role, because retries with an outdated SecretID
+# lock a role for everybody.
 
 vault {
   address = "https://vault.example.com:8200"
@@ -17,9 +32,12 @@ auto_auth {
 
 template_config {
   # How often to read connector/, which has no ttl (default: 5m). creds/ and token/ are read when their ttl ends.
+  # Vault Agent waits for 85 to 95 % of this interval.
   static_secret_render_interval = "1m"
 }
 
+# For a token, use this template: {{ with secret "oracle-financials/token/gl-prod?min_ttl=5m" }}{{ .Data.token }}{{ end }}
+# For connector/, write the fields as: index .Data "oracle-financials-password"
 template {
   source               = "/etc/vault-agent.d/gl-prod.ctmpl"
   destination          = "/run/gl-prod/credential.json"

@@ -1,4 +1,7 @@
-# Vault Agent starts the application with the credential in its environment, and starts it again after each rotation.
+# Vault Agent starts the application with the credential in its environment, and starts it again two seconds after a change.
+#
+# That does not suit tokens, which change every ten minutes. Nor does it suit an MCP server, whose client does not initialise it again
+# after a restart, so give that the proxy of docs/proxy.md.
 
 vault {
   address = "https://vault.example.com:8200"

@@ -1,4 +1,9 @@
 # Vault Proxy runs on the application's host and logs in to Vault. The application reads creds/ through it without a token.
+#
+# Create the two ID files as ../vault-agent/agent.hcl shows, and enter their paths and Vault's URL below. Then start it, and let
+# applications read http://127.0.0.1:8100/v1/oracle-financials/creds/gl-prod:
+#
+#     vault proxy -config=proxy.hcl
 
 vault {
   address = "https://vault.example.com:8200"
@@ -19,7 +24,8 @@ api_proxy {
   use_auto_auth_token = true
 }
 
-# The engine's answers are never cached, because they have no lease and are not kv secrets.
+# The engine's answers are never cached, because they have no lease and are not kv secrets. So an application should keep
+# each answer until its ttl ends.
 cache {}
 
 listener "tcp" {

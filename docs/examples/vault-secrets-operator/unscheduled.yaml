@@ -1,6 +1,10 @@
 # For an integration whose password is set manually. The operator copies each field of connector/ into the Secret.
 # connector/ has no ttl field, so the application restarts only after a real change.
 # It logs in with the VaultAuth named default in the operator's namespace. To use another one, add spec.vaultAuthRef.
+# The operator's chart creates that VaultAuth with defaultAuthMethod.enabled=true. Its role needs deploy/policies/application.hcl.
+#
+# On Vault Enterprise, instantUpdates needs the plugin registered under the name oracle-financials, because the operator subscribes to
+# the events of the mount's type.
 apiVersion: secrets.hashicorp.com/v1beta1
 kind: VaultStaticSecret
 metadata:
