@@ -89,8 +89,9 @@ type Credential struct {
 	DirectoryLogin  oracle.Directory
 	Endpoint        oracle.Endpoint
 	ServerURL       string
-	ReplacesExpired bool // see Snapshot.ReplacesExpired
-	Announce        bool // announce a password change RotationNotice in advance, because a proxy may be using the password
+	Expiry          time.Time // when the password that applications read expires; zero if it does not, or if the owner is a directory
+	ReplacesExpired bool      // see Snapshot.ReplacesExpired
+	Announce        bool      // announce a password change RotationNotice in advance, because a proxy may be using the password
 	// PasswordRules holds the rules that this rotation read from the directory, or nil if it has read none.
 	PasswordRules *oracle.PasswordRules
 }
@@ -283,11 +284,11 @@ func (c Credential) Failed(why Failure, detail string, jitter float64, now time.
 	c.LastErrorDetail = detail
 	c.Retry = c.Retry.Failed(now, jitter)
 
-	// Outages are retried indefinitely. The backoff can outlast a rotation_window, whose successor may be months away.
+	// Outages are retried indefinitely. The backoff can outlast the password, or a rotation_window, whose successor may be months away.
 	if slices.Contains([]Failure{DirectorySilent, PodSilent, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
 		c.Retry.Failures = min(c.Retry.Failures, MaxRotationRetries-1)
 		c.Retry.Stopped = false
-		c.Retry.NotBefore = firstOf(c.Retry.NotBefore, c.Policy.lastTryInWindow(now))
+		c.Retry.NotBefore = firstOf(c.Retry.NotBefore, c.Policy.lastTryInWindow(now), lastTryBefore(c.Expiry, now))
 	}
 	return c
 }

@@ -13,7 +13,7 @@ const (
 	lastYear = 9999
 	// firstRotationLead is how long before its expiry a rotation_period replaces a password that the engine did not set, at the latest.
 	firstRotationLead = 3 * Day
-	// lastTryLead is how long before the end of its rotation_window a rotation that an outage has stopped is tried again, at the latest.
+	// lastTryLead is how long before an expiry, or the end of its rotation_window, a rotation that an outage has stopped is tried again.
 	lastTryLead = 5 * time.Minute
 )
 
@@ -137,7 +137,12 @@ func (p Policy) lastTryInWindow(now time.Time) time.Time {
 		return time.Time{}
 	}
 
-	last := slotUpTo(schedule, now).Add(p.RotationWindow - lastTryLead)
+	return lastTryBefore(slotUpTo(schedule, now).Add(p.RotationWindow), now)
+}
+
+// lastTryBefore returns the time of the last try before end, or zero if that time does not lie ahead.
+func lastTryBefore(end, now time.Time) time.Time {
+	last := end.Add(-lastTryLead)
 	if !last.After(now) {
 		return time.Time{}
 	}

@@ -33,3 +33,21 @@ func TestRotationFollowsOutageOnlyWithinItsWindow(t *testing.T) {
 		})
 	}
 }
+
+// A user cannot change its own password after the expiry, and after six hours of failures the backoff is longer than the time that is left.
+func TestRotationFollowsOutageBeforeTheExpiry(t *testing.T) {
+	t.Parallel()
+	runRotation(t, "self", self, func(f *fixture) {
+		f.rotateOnce()
+		expiry := f.statusTime("password_expiry_time")
+		f.Advance(time.Until(expiry) - 6*time.Hour)
+
+		f.failChanges(oraclesim.Fault{Kind: "status", Status: 429})
+		f.setPolicy(fields{"rotation_period": "720h"})
+		f.run(time.Until(expiry) - 10*time.Minute)
+		f.Sim.Pod().ClearFaults()
+		f.run(10 * time.Minute)
+
+		mounttest.AssertFields(f.T, "status", f.Read("status/gl"), fields{"credential_version": 3, "reason": "logged_in"})
+	})
+}

@@ -85,6 +85,7 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 	}
 
 	if cached, found := s.cache.Snapshot(owner.Name); found {
+		cred.Expiry = cached.Expiry()
 		cred.ReplacesExpired = cached.ReplacesExpired(time.Now())
 	}
 

@@ -64,6 +64,7 @@ type status struct {
 	NextRotation                                                           time.Time `json:"next_rotation_time"`
 	LastRotation                                                           time.Time `json:"last_rotation_time"`
 	RotationError                                                          string    `json:"last_rotation_error"`
+	Expiry                                                                 time.Time `json:"password_expiry_time"`
 	LastSuccess                                                            time.Time `json:"last_success_time"`
 	Version                                                                int       `json:"credential_version"`
 	Warnings                                                               []string

@@ -88,13 +88,17 @@ func (w *world) failRotation() {
 	if !w.beforeRotation(time.Minute) {
 		return
 	}
-	version := w.readStatus("status/gl").Version
+	before := w.readStatus("status/gl")
+	if left := time.Until(before.Expiry); w.directory == "self" && left > 0 && left <= 15*time.Minute {
+		return // the fault would cover the last try, and a user cannot change its own password after the expiry
+	}
+
 	w.note("Oracle throttles password changes for ten minutes")
 	w.must(w.pod.Inject(w.passwordChanges(oraclesim.Fault{Kind: "status", Status: http.StatusTooManyRequests})))
 	w.advance(10 * time.Minute)
 	w.pod.ClearFaults()
 	w.advance(6 * time.Hour)
-	if s := w.readStatus("status/gl"); s.Version == version {
+	if s := w.readStatus("status/gl"); s.Version == before.Version {
 		w.fail("guarantee 5: the failed rotation was not repeated: %s", s.Message)
 	}
 	w.wantAccess(5, "")
