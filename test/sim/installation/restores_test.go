@@ -11,9 +11,20 @@ import (
 
 func (w *world) restore() {
 	snapshot := w.copyOf(w.storage)
+	generated := map[*oauthClient]time.Time{}
+	for _, c := range w.clients {
+		generated[c] = c.generated
+	}
+
 	w.runNormally(pick(w, day, 35*day))
 	w.restoreFrom(snapshot)
 	w.wantRepair()
+
+	for c, at := range generated {
+		if time.Since(at) > secretMaxAge {
+			c.lastRestoredOld = time.Now()
+		}
+	}
 }
 
 // restoreFrom restores a snapshot, and asserts that the status becomes correct. That must take only minutes if the domain shows

@@ -37,7 +37,7 @@ func (w *world) wantOldSecretsAnnounced() {
 }
 
 // wantExported asserts that the export since the given time judges each client secret by its real age (guarantee 8). The verdict may be
-// unknown only if the record is incomplete.
+// unknown only if the record is incomplete. As docs/audit.md says, a restore can make a secret look too old.
 func (w *world) wantExported(from time.Time) {
 	if !w.hasSecrets() {
 		return
@@ -54,7 +54,9 @@ func (w *world) wantExported(from time.Time) {
 		if c.lastOld.After(from) || time.Since(c.generated) > secretMaxAge {
 			want = export.PasswordTooOld
 		}
-		if got := rows[i].Reason; got != want && got != export.RecordIncomplete {
+		got := rows[i].Reason
+		restoredOld := got == export.PasswordTooOld && c.lastRestoredOld.After(from)
+		if got != want && got != export.RecordIncomplete && !restoredOld {
 			w.fail("guarantee 8: the export since %s judges the secret of %s as %s, want %s", from.Format(time.DateTime), name, got, want)
 		}
 		if got := rows[i].SecretSet; !got.Equal(c.generated) {

@@ -21,9 +21,10 @@ type oauthClient struct {
 	notedAt time.Time   // when that secret was generated
 
 	// Only the judges read these.
-	valid     string
-	generated time.Time // the day, as people state it
-	lastOld   time.Time // when a secret that was older than secretMaxAge was last replaced
+	valid           string
+	generated       time.Time // the day, as people state it
+	lastOld         time.Time // when a secret that was older than secretMaxAge was last replaced
+	lastRestoredOld time.Time // when Vault last held such a secret again, because a restore had lost its replacement
 }
 
 // hasSecrets reports whether the integrations have client secrets by now.
