@@ -31,6 +31,27 @@ var (
 	manyAgent pagetest.Agent
 )
 
+// nearDeadline returns a function that returns an agent with n integrations of one pod, three days before the deadline for tokens. Of
+// each fifteen, the second is disabled and the third is locked.
+func nearDeadline(n int) func(testing.TB) pagetest.Agent {
+	return func(t testing.TB) pagetest.Agent {
+		var all []fields
+		for i := range n {
+			one := pagetest.OK(fmt.Sprintf("gl-%04d", i)).With(fields{"access": "password"})
+			switch i % 15 {
+			case 1:
+				one = one.With(pagetest.Because(account.ReasonDisabled)).With(fields{"disabled": true})
+			case 2:
+				one = one.With(pagetest.Locked())
+			}
+			all = append(all, one)
+		}
+
+		end := fields{"password_end_time": pagetest.In(3 * day)}
+		return pagetest.Agent{Mounts: []estate.Mount{pagetest.MountWith(t, "oracle-financials", end, all...)}}
+	}
+}
+
 // moving returns an agent that is moving from passwords to tokens, with an integration at each step and signers in several
 // states.
 func moving(t testing.TB) pagetest.Agent {

@@ -14,7 +14,7 @@ import (
 // screenshotPages are the kinds of pages that TestPictures takes screenshots of.
 var screenshotPages = []string{
 	"empty", "healthy", "mixed", "fleet", "fleet-one", "fleet-locked", "fleet-expired", "many", "moving", "moving-steps", "moving-one",
-	"failing-receiver",
+	"failing-receiver", "deadline-1", "deadline-15", "deadline-1000",
 }
 
 // TestPictures takes screenshots of pages on a desktop, a phone and paper, in both colour schemes. If SCREENSHOTS names a folder,
