@@ -1,12 +1,15 @@
 package engine_test
 
 import (
+	"encoding/base64"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
@@ -236,6 +239,22 @@ func TestLoginFailureBecomesFault(t *testing.T) {
 	for _, reason := range []login.Reason{login.Unreachable, login.Sealed, login.Standby, login.Refused, login.Unready} {
 		if !seen[reason] {
 			t.Errorf("no case has the reason %s", reason)
+		}
+	}
+}
+
+func TestRepeatedRequestShowsNoSecret(t *testing.T) {
+	t.Parallel()
+	login := base64.StdEncoding.EncodeToString([]byte("user:canary"))
+	for _, status := range []int{400, 404, 500, 503} {
+		e, _, requests := serve(t, respond(status, `{"errors":["Basic realm, Proxy-Authorization: Basic `+login+` {\"password\":\"canary\\u00267\"}"]}`))
+
+		_, err := e.Write(t.Context(), "oracle-financials", "integrations/gl", engine.Fields{"password": secret.New("canary&7")}, nil)
+		if err == nil || len(*requests) != 1 || strings.Contains(err.Error(), "canary") || strings.Contains(err.Error(), login[:12]) {
+			t.Errorf("status %d: got %v, want an error without a secret", status, err)
+		}
+		if status != 404 && !strings.Contains(fmt.Sprint(err), "Basic realm") {
+			t.Errorf("status %d: got %v, want the rest of the message", status, err)
 		}
 	}
 }

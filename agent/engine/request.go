@@ -75,14 +75,8 @@ func (e *Engine) change(ctx context.Context, mount, path, capability string, fie
 		return nil, err
 	}
 
-	body := Fields{}
+	body := Fields{} // never nil, which would make the request a read
 	maps.Copy(body, fields)
-	for name, value := range body {
-		if hidden, ok := value.(secret.Value); ok {
-			body[name] = hidden.Reveal()
-		}
-	}
-
 	response, err := e.send(ctx, req, nil, body)
 	if err != nil || out == nil {
 		return response.Warnings, err
@@ -170,7 +164,7 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 	isWrite := body != nil
 	if isWrite {
 		request.Method = http.MethodPut
-		if err := request.SetJSONBody(body); err != nil {
+		if err := request.SetJSONBody(revealed(body)); err != nil {
 			return reply{}, err
 		}
 	}
@@ -184,6 +178,7 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 		return reply{}, err
 	}
 	defer response.Body.Close()
+	redactBody(err, body)
 
 	text, readErr := io.ReadAll(response.Body)
 	if namespace := namespaceOf(client); namespace != "" {
@@ -203,6 +198,33 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 		refusal.Errors = []string{} // KV's 404 has only warnings, and must not be taken for a load balancer's
 	}
 	return decoded, cmp.Or(err, readErr)
+}
+
+// revealed returns a copy of body that has the text of each secret.
+func revealed(body Fields) Fields {
+	plain := maps.Clone(body)
+	for name, value := range body {
+		if hidden, ok := value.(secret.Value); ok {
+			plain[name] = hidden.Reveal()
+		}
+	}
+	return plain
+}
+
+// redactBody removes the secrets of a request's body from the messages in err. Vault never repeats them, but a gateway in front of it may.
+func redactBody(err error, body Fields) {
+	response, ok := errors.AsType[*api.ResponseError](err)
+	if !ok {
+		return
+	}
+
+	for _, value := range body {
+		if hidden, ok := value.(secret.Value); ok {
+			for i, message := range response.Errors {
+				response.Errors[i] = hidden.RedactJSON(message)
+			}
+		}
+	}
 }
 
 // namespaceOf returns the Vault namespace of a client without slashes around it, or "" for the root.

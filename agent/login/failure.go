@@ -17,6 +17,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/client"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // Reason classifies a Failure.
@@ -224,7 +225,7 @@ func messagesOf(response *api.ResponseError) string {
 	}
 
 	var messages []string
-	for line := range strings.Lines(strings.Join(response.Errors, "\n")) {
+	for line := range strings.Lines(secret.RedactLogins(strings.Join(response.Errors, "\n"))) {
 		// Vault formats several errors as a bulleted list under a heading such as "2 errors occurred:". Drop bullets and heading.
 		line = strings.TrimPrefix(strings.TrimSpace(line), "* ")
 		if line != "" && !strings.HasSuffix(line, "occurred:") {

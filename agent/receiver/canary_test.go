@@ -2,6 +2,7 @@ package receiver_test
 
 import (
 	"context"
+	"encoding/base64"
 	"fmt"
 	"io"
 	"log"
@@ -161,6 +162,18 @@ func TestErrorsContainNoLoginOfURL(t *testing.T) {
 				t.Errorf("%s, %s: %v", login, form, err)
 			}
 		}
+	}
+}
+
+func TestErrorsContainNoLoginOfNetworkProxy(t *testing.T) {
+	t.Parallel()
+	login := base64.RawStdEncoding.EncodeToString([]byte("user:canary"))
+	to := withHandler(t, config.ReceiverAlertmanager, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "Proxy-Authorization: Basic "+login+"=", http.StatusBadRequest)
+	}))
+
+	if err := to.Send(t.Context(), locked()); err == nil || strings.Contains(err.Error(), login) || !strings.Contains(err.Error(), "400") {
+		t.Error(err)
 	}
 }
 

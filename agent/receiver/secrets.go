@@ -108,5 +108,5 @@ func quotable(answer string, secrets []secret.Value) string {
 			return ""
 		}
 	}
-	return oneLine(answer, maxQuote)
+	return oneLine(secret.RedactLogins(answer), maxQuote)
 }
