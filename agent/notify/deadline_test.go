@@ -103,6 +103,22 @@ func TestEndOfDeadlineSaysWhatIsTrue(t *testing.T) {
 	}
 }
 
+func TestDeadlineIsAnnouncedAgainIfAPasswordIsNeededAgain(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t)
+	o.seeDeadline(0, 3*day, integration("gl", ok, 1))
+	o.seeDeadline(time.Minute, 3*day, integration("gl", ok, 1, unusedPassword))
+	if got := o.Take("admins"); len(got) != 2 || got[1].Kind != receiver.Resolved {
+		t.Fatalf("got %+v, want the warning and its end", got)
+	}
+
+	o.seeDeadline(2*time.Minute, 3*day, integration("gl", ok, 1))
+	o.seeDeadline(notify.Cooldown, 3*day, integration("gl", ok, 1))
+	if got := o.Take("admins"); len(got) != 1 || got[0].Kind == receiver.Resolved {
+		t.Errorf("got %+v, want the warning again", got)
+	}
+}
+
 // An agent that starts while Vault is down knows no date, which does not show that the date was cleared.
 func TestDeadlineStaysOpenWhileMountIsUnread(t *testing.T) {
 	t.Parallel()
