@@ -248,14 +248,22 @@ func (p *plot) readMessage(r *reader, m receiver.Message) {
 	}
 
 	// No plot takes the signer's certificate away.
-	if m.Name == signerSubject && m.State == string(account.SignerRefused) && p.refusalsAreExplained() {
+	if m.Name == signerSubject && m.State == string(account.SignerRefused) && p.refusalsAreExplained(m.Since) {
 		p.fail(signerNotBlamed, r, m.Title)
 	}
 }
 
-// refusalsAreExplained reports whether the engine can tell locked users from a refused key. Without a domain, several refused users
-// point to the key.
-func (p *plot) refusalsAreExplained() bool { return p.directory == "domain" || len(p.subjects) == 1 }
+// refusalsAreExplained reports whether the engine could tell locked users from a refused key at the given time. Without a domain, several
+// refused users point to the key. So does a user whom the last round of look-ups still showed as unlocked, as docs/runbook/tokens.md says.
+func (p *plot) refusalsAreExplained(at time.Time) bool {
+	if p.directory != "domain" {
+		return len(p.subjects) == 1
+	}
+	return !slices.ContainsFunc(p.subjects, func(s *subject) bool {
+		lock := s.troubles[userLocked]
+		return lock != nil && at.Sub(lock.began).Abs() <= time.Minute
+	})
+}
 
 // checkResolved checks that the trouble which an alert has named has not lasted until its end, or notes that the end leaves that open.
 func (p *plot) checkResolved(r *reader, end receiver.Message) {
@@ -308,9 +316,9 @@ func (p *plot) checkCritical(r *reader, s *subject) {
 // engine takes the refusals of all its users for that unless something explains them.
 func (p *plot) toldOfSigner(r *reader, s *subject) bool {
 	isRefused := func(m receiver.Message) bool {
-		return m.State == string(account.SignerRefused) && m.Severity == account.SeverityCritical
+		return m.State == string(account.SignerRefused) && m.Severity == account.SeverityCritical && !p.refusalsAreExplained(m.Since)
 	}
-	return s.tokensOnly && !p.refusalsAreExplained() && r.told(&subject{name: signerSubject}, isRefused)
+	return s.tokensOnly && r.told(&subject{name: signerSubject}, isRefused)
 }
 
 // checkLock checks that a lock which the identity domain shows is named as one.
