@@ -50,7 +50,7 @@ func (w *world) reconcile(rt *rapid.T) {
 
 	phase := w.phase()
 	by := byCommand
-	if fields["action"] == "adopt" {
+	if fields["action"] == "adopt" && fields["password"] != w.storedPassword(name) { // adopting the stored password counts as a release
 		by = byWrite
 	}
 	got := w.ask(logical.UpdateOperation, "reconcile/gl", fields, by)
