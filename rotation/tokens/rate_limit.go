@@ -1,6 +1,7 @@
 package tokens
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -156,9 +157,11 @@ type tokenRequest func() (oracle.UserToken, oracle.Refusal, oracle.Answer)
 
 // token requests one token and retries after transient failures.
 func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.UserToken, error) {
+	var failure error
 	for failures := 0; ; {
+		// If the rate limit leaves no time for a retry, the failure is the result. Otherwise many readers could hide an outage from the checks.
 		if err := c.wait(ctx); err != nil {
-			return oracle.UserToken{}, err
+			return oracle.UserToken{}, cmp.Or(failure, err)
 		}
 
 		token, refusal, answer := c.send(request)
@@ -171,12 +174,13 @@ func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.Us
 		}
 
 		failures++
+		failure = NoTokenError{refusal, answer}
 		outage := answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.NoConnection || answer.Outcome == oracle.Timeout
 		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as a page, or a truncated body
 		blocked := answer.Outcome == oracle.Blocked || answer.Outcome == oracle.Firewall           // gateways send stray 403s
 		transient := refusal == oracle.NotRefused && (outage || damaged || blocked)
 		if !transient || failures >= c.attempts || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
-			return oracle.UserToken{}, NoTokenError{refusal, answer}
+			return oracle.UserToken{}, failure
 		}
 	}
 }
