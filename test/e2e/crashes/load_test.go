@@ -216,6 +216,11 @@ func (l *load) check(r e2etest.Rotating) {
 
 // help acts as an operator who follows the advice in the status.
 func (l *load) help(r e2etest.Rotating, status e2etest.Answer) {
+	if strings.Contains(status.Text("action"), "count_reset=true") {
+		l.resetCount(r, status)
+		return
+	}
+
 	user, actions := "current", []string{"release"}
 	if status.Text("state") == "unresolved" {
 		actions = []string{"use_pending", "use_current", "use_previous"}
