@@ -13,6 +13,9 @@ import (
 // resetCount acts as an operator whom the status asks to reset Oracle's count of failed logins, because the kills have lost too many.
 // The operator does not know the valid password, and so sets a new one, signs in with it once, and adopts it as the warning says.
 func (l *load) resetCount(r e2etest.Rotating, status e2etest.Answer) {
+	// An operator whose own logins were lost too has to wait for the end of this window. The test cannot wait for the usual hour.
+	_, _ = l.try("write", "policies/default", e2etest.Fields{"operator_login_window": "1m"}) // a failure is repeated at the next look
+
 	account := "current"
 	user := status.Text("username")
 	if strings.Contains(status.Text("action"), "account=standby") {

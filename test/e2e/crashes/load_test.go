@@ -273,7 +273,7 @@ func (l *load) took(d time.Duration) {
 // a rotation continues after its request has ended.
 func (l *load) want(r e2etest.Rotating) {
 	begun := time.Now()
-	for l.t.Context().Err() == nil {
+	for l.t.Context().Err() == nil && !l.t.Failed() {
 		creds, err := l.try("read", "creds/"+r.Name, nil)
 		fault := ""
 		if err == nil && creds.Status == http.StatusOK {
