@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 func TestFaultKindAndAdvice(t *testing.T) {
