@@ -3,14 +3,19 @@ package account
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/ryanuber/go-glob"
 
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
+// askForWholeList ends an error about an allowlist. It does not say "add", because a write with only the new value excludes all others.
+const askForWholeList = "ask an administrator to write the whole list with it"
+
 // ErrIntegrationNotAllowed reports that a signer or directory is reserved for other integrations.
-var ErrIntegrationNotAllowed = errors.New("allowed_integrations does not match the name of this integration: ask an administrator to add it")
+var ErrIntegrationNotAllowed = errors.New("allowed_integrations does not match the name of this integration: " + askForWholeList)
 
 // allowsIntegration returns an error unless patterns is empty or one of them matches name. Case matters, as in Vault policies.
 func allowsIntegration(patterns []string, name string) error {
@@ -29,4 +34,81 @@ func servesHost(hosts []string, serverURL string) bool {
 func listsAddress(hosts []string, serverURL string) bool {
 	address := oracle.Host(serverURL)
 	return slices.ContainsFunc(hosts, func(host string) bool { return host == address || "["+host+"]" == address })
+}
+
+// Allowlists holds the allowed_* fields of a signer or directory, or values to add to them.
+type Allowlists struct {
+	Usernames    []string
+	ServerHosts  []string
+	Integrations []string // as a stored field, an empty list allows all
+}
+
+// lacking returns the users and the name of an integration that the lists do not match.
+func (a Allowlists) lacking(integration string, usernames []string) (lacking Allowlists) {
+	for _, username := range usernames {
+		if !matchesAny(a.Usernames, username) {
+			lacking.Usernames = append(lacking.Usernames, username)
+		}
+	}
+	if allowsIntegration(a.Integrations, integration) != nil {
+		lacking.Integrations = []string{integration}
+	}
+	return lacking
+}
+
+// With returns the lists with the values of more at their ends. It repeats no value.
+func (a Allowlists) With(more Allowlists) Allowlists {
+	add := func(list, values []string) []string {
+		list = slices.Clone(list)
+		for _, value := range values {
+			if !slices.Contains(list, value) {
+				list = append(list, value)
+			}
+		}
+		return list
+	}
+
+	return Allowlists{
+		Usernames:    add(a.Usernames, more.Usernames),
+		ServerHosts:  add(a.ServerHosts, more.ServerHosts),
+		Integrations: add(a.Integrations, more.Integrations),
+	}
+}
+
+// Union returns lists that allow everything that a or other allows.
+func (a Allowlists) Union(other Allowlists) Allowlists {
+	union := a.With(other)
+	if len(a.Integrations) == 0 || len(other.Integrations) == 0 {
+		union.Integrations = nil
+	}
+	return union
+}
+
+// PatchCommand returns the command that changes the lists of the entry at path from a to next. It reports false if they are equal, or if
+// the vault command would misread a value.
+func (a Allowlists) PatchCommand(path string, next Allowlists) (command string, ok bool) {
+	var fields []string
+	for _, list := range []struct {
+		field    string
+		from, to []string
+	}{
+		{"allowed_usernames", a.Usernames, next.Usernames},
+		{"allowed_server_hosts", a.ServerHosts, next.ServerHosts},
+		{"allowed_integrations", a.Integrations, next.Integrations},
+	} {
+		if slices.Equal(list.from, list.to) {
+			continue
+		}
+		if slices.ContainsFunc(list.to, unsafeInCommand) {
+			return "", false
+		}
+		fields = append(fields, list.field+"="+shell.Quote(strings.Join(list.to, ",")))
+	}
+
+	return shell.AnyMount.Patch(path, fields...), len(fields) > 0
+}
+
+// unsafeInCommand reports whether the vault command would misread a pattern, or a backtick in it would end the command within a message.
+func unsafeInCommand(pattern string) bool {
+	return !shell.Literal(strings.ReplaceAll(pattern, "*", "x")) || strings.Contains(pattern, "`")
 }

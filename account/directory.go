@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -48,9 +49,8 @@ func (d Directory) Account() ID { return IDOf(d.User, d.URL) }
 // Errors returned by Directory.Permits.
 var (
 	ErrOwnUser        = errors.New("a directory never reads or changes its own user: choose another user for this integration, or another directory")
-	ErrUserNotAllowed = errors.New("the directory's allowed_usernames does not match this user: ask the directory's administrator to add it")
-	ErrHostNotServed  = errors.New("the directory does not serve this host: a fusion directory serves only its own host, " +
-		"and an identity_domain the hosts in allowed_server_hosts")
+	ErrUserNotAllowed = errors.New("the directory's allowed_usernames does not match this user: " + askForWholeList)
+	ErrHostNotServed  = errors.New("the directory does not serve this host")
 	ErrUserUnaskable = errors.New(`directories cannot look this user name up, because it contains a quotation mark, ` +
 		`a backslash, a control character or surrounding white space`)
 )
@@ -69,12 +69,34 @@ func (d Directory) Permits(username, serverURL string) error {
 		return ErrUserNotAllowed
 	}
 
-	ownPod := d.Kind == oracle.FusionDirectory && oracle.Host(serverURL) == oracle.Host(d.URL)
-	listedPod := d.Kind == oracle.IdentityDomain && servesHost(d.AllowedServerHosts, serverURL)
-	if !ownPod && !listedPod {
-		return ErrHostNotServed
+	switch {
+	case d.Kind == oracle.FusionDirectory && oracle.Host(serverURL) != oracle.Host(d.URL):
+		return fmt.Errorf("%w, because a fusion directory serves only its own: give this pod another directory", ErrHostNotServed)
+	case d.Kind == oracle.FusionDirectory, d.Kind == oracle.IdentityDomain && servesHost(d.AllowedServerHosts, serverURL):
+		return nil
 	}
-	return nil
+	return fmt.Errorf("%w, because allowed_server_hosts does not match it: %s", ErrHostNotServed, askForWholeList)
+}
+
+// Allowlists returns the directory's allowed_* fields.
+func (d Directory) Allowlists() Allowlists {
+	return Allowlists{Usernames: d.AllowedUsernames, ServerHosts: d.AllowedServerHosts, Integrations: d.AllowedIntegrations}
+}
+
+// Lacking returns the values that the allowlists need before the directory serves these users of an integration. It returns none if
+// that would not be enough, as for the directory's own user.
+func (d Directory) Lacking(integration string, usernames []string, serverURL string) Allowlists {
+	lacking := d.Allowlists().lacking(integration, usernames)
+	if d.Kind == oracle.IdentityDomain && !servesHost(d.AllowedServerHosts, serverURL) {
+		lacking.ServerHosts = []string{oracle.Host(serverURL)}
+	}
+
+	d.AllowedUsernames = usernames
+	d.AllowedServerHosts = []string{oracle.Host(serverURL)}
+	if slices.ContainsFunc(usernames, func(username string) bool { return d.Permits(username, serverURL) != nil }) {
+		return Allowlists{}
+	}
+	return lacking
 }
 
 // Serves returns an error if this integration may not use the directory for a user.
@@ -91,8 +113,8 @@ func (d Directory) PermitsAddress(serverURL string) error {
 	if len(d.Pods) == 0 || listsAddress(d.Pods, serverURL) || listsAddress(d.AllowedServerHosts, serverURL) {
 		return nil
 	}
-	return fmt.Errorf("%w: if %s is one of them, ask an administrator to add exactly that to allowed_server_hosts of the directory %s",
-		ErrNotOwnPod, oracle.Host(serverURL), d.Name)
+	return fmt.Errorf("%w: if %s is one of them, exactly that must be in allowed_server_hosts of the directory %s, so %s",
+		ErrNotOwnPod, oracle.Host(serverURL), d.Name, askForWholeList)
 }
 
 // matchesAny reports whether one of the globs matches the user name. It ignores case, as Oracle does.

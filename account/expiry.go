@@ -161,6 +161,9 @@ func (s Snapshot) configurationTrouble(now time.Time) diagnosis {
 		d = directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPassword.Expiry, now)
 	}
 
+	if cause := s.excludedByDirectory(); cause != "" {
+		d.causes = append(d.causes, cause)
+	}
 	for _, violation := range s.Violations {
 		if strings.Contains(violation, runs) {
 			d = d.note(s.Mount.Fill(violation))
@@ -173,6 +176,18 @@ func (s Snapshot) configurationTrouble(now time.Time) diagnosis {
 		d.causes = append(d.causes, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServed))
 	}
 	return d
+}
+
+// excludedByDirectory returns a sentence if the integration's directory no longer allows one of its accounts, and otherwise "".
+func (s Snapshot) excludedByDirectory() string {
+	i := s.Integration
+	if i.NotServed == nil && s.Standby != nil {
+		i = s.Standby.Integration
+	}
+	if i.NotServed == nil {
+		return ""
+	}
+	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.", i.Directory, i.Username, i.NotServed)
 }
 
 // ClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot be

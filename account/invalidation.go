@@ -206,7 +206,7 @@ func (t ResetTarget) Proved(v Verification) Reset {
 		return t.result(ResetInvalidated, true, "invalidated the password of "+t.Username)
 	case v.Refused():
 		return t.Unverified("the pod rejected the new password; the user may be locked, the pod may check logins in another directory, " +
-			"or it may have ended password logins (then run `vault write MOUNT/config password_end_date=YYYY-MM-DD`)")
+			"or it may have ended password logins (only if every pod of the mount has, run `vault write MOUNT/config password_end_date=YYYY-MM-DD`)")
 	case v.Decision.Denial != lockout.Allowed:
 		return t.Unverified("no login was sent: " + Denied(v.Decision))
 	}

@@ -135,8 +135,10 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 
 	status, fresh := t.Ledger.Evidence()
 	switch {
+	case t.Integration.NotServed != nil && t.verdict.Reason == ReasonConfiguration: // d has that cause
+		return d
 	case t.Integration.NotServed != nil:
-		return d.note(fmt.Sprintf("The engine does not query the directory %s: %v.", directory, t.Integration.NotServed))
+		return d.note(t.excludedByDirectory())
 	case t.Integration.DirectoryState == DirectoryRejected:
 		d = d.note(fmt.Sprintf("Oracle rejects the login of the directory %s.", directory))
 	case t.record.DirectorySilent && t.Integration.DirectoryState == DirectoryForbidden:

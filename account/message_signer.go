@@ -127,7 +127,7 @@ func (s signerInput) unreachable() diagnosis {
 // NoTrialUser returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
 func NoTrialUser(name string) string {
 	return fmt.Sprintf("the signer needs a user to request a token for: write an integration with signer=%s, "+
-		"which verifies the key, or add a full name to allowed_usernames",
+		"which verifies the key, or write the whole list allowed_usernames with a full name",
 		name)
 }
 

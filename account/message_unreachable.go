@@ -33,10 +33,10 @@ func (t messageInput) noAnswer() diagnosis {
 func (t messageInput) hostNotAllowed() diagnosis {
 	if t.TokenKind() == LoginByClientSecret {
 		return because("The mount's allowed_hosts no longer allows the host of server_url or token_url, so the engine sends nothing to it.").
-			do("Correct allowed_hosts in the mount's config.", action{})
+			do("Write the whole list again in the mount's config, with that host.", action{})
 	}
 	return because("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it.").
-		do("Correct allowed_hosts in the mount's config, or server_url.", action{})
+		do("Write the whole list again in the mount's config, with this host, or correct server_url.", action{})
 }
 
 // loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
@@ -177,7 +177,7 @@ func unreachableText(reason Reason, detail string) (cause, next string) {
 		next = "check whether the pod is in maintenance"
 	case ReasonHostNotAllowed:
 		cause = "is not in the mount's allowed_hosts"
-		next = "add the host to allowed_hosts in config"
+		next = "write the whole list allowed_hosts in config with the host"
 	case ReasonFirewall:
 		cause = "is behind a firewall that blocks Vault"
 		next = firewallAdvice

@@ -37,8 +37,8 @@ type Signer struct {
 
 // Errors returned by Signer.Permits.
 var (
-	ErrUserNotSigned = errors.New("the signer's allowed_usernames does not match this user: ask the signer's administrator to add it")
-	ErrHostNotSigned = errors.New("the signer's allowed_server_hosts does not match this host: ask the signer's administrator to add it")
+	ErrUserNotSigned = errors.New("the signer's allowed_usernames does not match this user: " + askForWholeList)
+	ErrHostNotSigned = errors.New("the signer's allowed_server_hosts does not match this host: " + askForWholeList)
 )
 
 // Permits returns an error if the signer may not request tokens for a user on a pod. The key can impersonate any Fusion user, so
@@ -64,9 +64,22 @@ func (s Signer) PermitsAddress(serverURL string) error {
 	if s.Pod == "" || s.Pod == serverURL || listsAddress(s.AllowedServerHosts, serverURL) {
 		return nil
 	}
-	return fmt.Errorf("the signer's tokens open %s, so another address must be listed exactly: "+
-		"ask the signer's administrator to add %s to allowed_server_hosts",
-		oracle.Host(s.Pod), oracle.Host(serverURL))
+	return fmt.Errorf("the signer's tokens open %s, so %s must be listed exactly in allowed_server_hosts: %s",
+		oracle.Host(s.Pod), oracle.Host(serverURL), askForWholeList)
+}
+
+// Allowlists returns the signer's allowed_* fields.
+func (s Signer) Allowlists() Allowlists {
+	return Allowlists{Usernames: s.AllowedUsernames, ServerHosts: s.AllowedServerHosts, Integrations: s.AllowedIntegrations}
+}
+
+// Lacking returns the values that the allowlists need before the signer serves these users of an integration.
+func (s Signer) Lacking(integration string, usernames []string, serverURL string) Allowlists {
+	lacking := s.Allowlists().lacking(integration, usernames)
+	if !servesHost(s.AllowedServerHosts, serverURL) || s.PermitsAddress(serverURL) != nil {
+		lacking.ServerHosts = []string{oracle.Host(serverURL)}
+	}
+	return lacking
 }
 
 // Configured reports whether the client ID and scope are set.

@@ -253,5 +253,5 @@ func foreignFailures(r Record) int {
 func (s Snapshot) misconfigured(now time.Time) bool {
 	directoryExpires := !s.Integration.NoPassword && s.DirectoryPassword.warns(now)
 	standbyUnsigned := s.Token != nil && s.Token.StandbyNotServed != nil
-	return directoryExpires || standbyUnsigned || len(s.Violations) > 0
+	return directoryExpires || standbyUnsigned || s.excludedByDirectory() != "" || len(s.Violations) > 0
 }

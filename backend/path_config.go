@@ -202,7 +202,7 @@ func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Respons
 // cutOffAnswer returns a response that warns about the integrations, directories and signers whose hosts are not in allowed_hosts. It
 // returns nil if all hosts are allowed.
 func cutOffAnswer(cache *store.Cache) *logical.Response {
-	names := cache.CutOff()
+	names, hosts := cache.CutOff()
 	var cut []string
 	for _, kind := range []string{nounIntegrations, nounDirectories, nounSigners} {
 		if len(names[kind]) > 0 {
@@ -214,5 +214,6 @@ func cutOffAnswer(cache *store.Cache) *logical.Response {
 		return nil
 	}
 	return withWarnings(nil, []string{"allowed_hosts no longer allows the hosts of " + strings.Join(cut, " and ") +
-		", so the engine neither checks nor rotates them, and requests no tokens there: a write replaces the whole list, so send every host that you use"})
+		", so the engine neither checks nor rotates them, and requests no tokens there: " +
+		"a write replaces the whole list, so if you still use them, run `" + store.HostsCommand(cache.Settings().AllowedHosts, hosts...) + "`"})
 }

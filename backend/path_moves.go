@@ -101,7 +101,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	case move.From == move.To && move.CACert == nil:
 		return nil, usererror.BadRequest("a move needs new_server_url or new_ca_cert")
 	case !oracle.HostAllowed(b.cache.Settings().AllowedHosts, move.To):
-		return nil, store.HostNotAllowed("new_server_url")
+		return nil, store.HostNotAllowed(b.cache.Settings().AllowedHosts, "new_server_url", move.To)
 	}
 
 	if err := b.store.SetMove(ctx, req.name, &move); err != nil {

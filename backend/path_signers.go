@@ -216,7 +216,7 @@ func signerWarnings(cache *store.Cache, name string) []string {
 	if len(standbyExcluded) > 0 {
 		warnings = append(warnings,
 			"this signer does not allow the standby accounts of "+usererror.SomeOf(standbyExcluded)+", which need tokens after the next rotation: "+
-				"add them to allowed_usernames")
+				"write the whole list allowed_usernames with them")
 	}
 	if len(excluded) > 0 {
 		warnings = append(warnings,

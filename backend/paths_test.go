@@ -11,7 +11,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 func TestConfig(t *testing.T) {
@@ -34,16 +33,6 @@ func TestConfig(t *testing.T) {
 		t.Errorf("what was left out was not kept: %v", config)
 	}
 	m.RefusedAs(usererror.HostNotAllowed, logical.UpdateOperation, "integrations/gl", m.Fields(), "allowed_hosts")
-}
-
-func TestPlaceholderForAllowedHostsIsRefused(t *testing.T) {
-	t.Parallel()
-	advice := store.HostNotAllowed("server_url").Error()
-	_, placeholder, _ := strings.Cut(strings.TrimSuffix(advice, "`"), "allowed_hosts=")
-	if placeholder == "" {
-		t.Fatalf("there is no command in %q", advice)
-	}
-	mounttest.NewMount(t).RefusedAs(usererror.Invalid, logical.UpdateOperation, "config", map[string]any{"allowed_hosts": placeholder})
 }
 
 func TestRemovedHostGetsNoRequests(t *testing.T) {

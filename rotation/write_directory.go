@@ -33,6 +33,12 @@ func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (Directo
 	if err != nil {
 		return DirectoryResult{}, err
 	}
+
+	ref := store.DirectoryRef(p.Name)
+	if err := store.CheckNotRepurposed(w.cache, ref, old, change.Entry); err != nil {
+		return DirectoryResult{}, err
+	}
+	change.Warnings = append(change.Warnings, w.cache.RestoreWarnings(ref, old, change.Entry)...)
 	return w.writeDirectory(ctx, p.Options, old, change)
 }
 

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"vault-plugin-secrets-oracle-financials/internal/input"
 )
 
 // A leaf is a value of a KV secret that is no object or list.
@@ -29,7 +31,7 @@ func leaves(path, label string, value any, depth int) (found []leaf) {
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(value)) {
 			shown := key
-			if !plainKey.MatchString(key) || resemblesPassword(key) {
+			if !plainKey.MatchString(key) || input.ResemblesPassword(key) {
 				shown = "*" // a key inside a value is part of the secret, and could be a password
 			}
 			found = append(found, leaves(path+"."+shown, key, value[key], depth+1)...)
@@ -105,7 +107,7 @@ func findLoginKeys(values []leaf) (k loginKeys) {
 			k.secrets = append(k.secrets, v.path)
 		case usernameKey.MatchString(label):
 			k.usernames = append(k.usernames, v.path)
-		case resemblesPassword(v.text) && !strings.Contains(v.text, " "):
+		case input.ResemblesPassword(v.text) && !strings.Contains(v.text, " "):
 			k.secrets = append(k.secrets, v.path)
 		}
 	}
@@ -120,10 +122,10 @@ func holdsPair(v leaf) bool {
 		return false
 	}
 	if username, password, ok := strings.Cut(v.text, ":"); ok {
-		return resemblesUsername(username) && resemblesPassword(password) && !strings.HasPrefix(password, "//")
+		return resemblesUsername(username) && input.ResemblesPassword(password) && !strings.HasPrefix(password, "//")
 	}
 	isUsername := resemblesUsername(v.label) && (v.label == strings.ToUpper(v.label) || strings.Contains(v.label, "@"))
-	return isUsername && resemblesPassword(v.text) && !usernameKey.MatchString(label) && !secretKey.MatchString(label)
+	return isUsername && input.ResemblesPassword(v.text) && !usernameKey.MatchString(label) && !secretKey.MatchString(label)
 }
 
 // found reports whether the keys amount to a login. With a signer, a user name is enough.

@@ -171,7 +171,7 @@ func (l *nameList) claim(u User) error {
 	_, exists := l.others[u.name()]
 	switch {
 	case u.disallowed:
-		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to add it")
+		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to write the whole list with it")
 	case u.nameErr != nil:
 		return u.nameErr
 	case exists, l.others[u.oldName.Reveal()]: // an older agent may have stored this row, whose user or pod has been replaced since

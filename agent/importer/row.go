@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -79,7 +80,7 @@ func (s *sheet) newRecord(where string, cells []string) record {
 	}
 
 	// A title in a password manager is free text, such as AP/AR. It is made a valid name, unless it may be a password or would lose letters.
-	if c := r.fields[fieldName]; s.format.isExport() && !resemblesWeakPassword(c.text) && !losesLetters(c.text) {
+	if c := r.fields[fieldName]; s.format.isExport() && !input.ResemblesWeakPassword(c.text) && !losesLetters(c.text) {
 		if _, err := checkTitle(c.text); err != nil {
 			c.text = slug(transliterate(c.text))
 			r.fields[fieldName] = c
@@ -135,7 +136,7 @@ func (s *sheet) resemblesRow(cells []string) bool {
 	}
 
 	isMixed := strings.ContainsFunc(password, unicode.IsDigit) && strings.ContainsFunc(password, unicode.IsLetter)
-	return len(password) >= minPassword && isMixed &&
+	return len(password) >= input.MinPassword && isMixed &&
 		!resemblesUsername(password) && !ldapPart.MatchString(password) && !mailAddress.MatchString(password)
 }
 
@@ -204,8 +205,8 @@ func (s *sheet) findLogin(cells []string) int {
 			label = s.header[i]
 		}
 		// A password manager puts identifiers into its other columns, and never shifts a row.
-		isShifted := i > 0 && !s.format.isExport() && resemblesPassword(text) && !strings.ContainsAny(text, " /") && hasText(cells[i-1])
-		isLabelled := isPasswordLabel(label) && resemblesWeakPassword(text) && fold(text) != fold(label)
+		isShifted := i > 0 && !s.format.isExport() && input.ResemblesPassword(text) && !strings.ContainsAny(text, " /") && hasText(cells[i-1])
+		isLabelled := isPasswordLabel(label) && input.ResemblesWeakPassword(text) && fold(text) != fold(label)
 		if isShifted || isLabelled || mentionsLogin(text) {
 			return i
 		}
@@ -230,5 +231,5 @@ var labelledPassword = regexp.MustCompile(`(?i)(?:pass(?:word|wd|wort)?|pwd)["']
 
 // mentionsPassword reports whether free text gives a password, as opposed to a remark such as "password: see Vault".
 func mentionsPassword(text string) bool {
-	return slices.ContainsFunc(labelledPassword.FindAllStringSubmatch(text, -1), func(m []string) bool { return resemblesWeakPassword(m[1]) })
+	return slices.ContainsFunc(labelledPassword.FindAllStringSubmatch(text, -1), func(m []string) bool { return input.ResemblesWeakPassword(m[1]) })
 }

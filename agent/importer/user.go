@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -180,11 +181,11 @@ func (u *User) checkName(title, password string) {
 	if u.namedBy == fieldName {
 		nameSource = title
 	}
-	u.aligned = len(password) >= minPassword && !resemblesUsername(password) && !strings.Contains(nameSource, password)
+	u.aligned = len(password) >= input.MinPassword && !resemblesUsername(password) && !strings.Contains(nameSource, password)
 
 	switch {
 	case u.Err != nil:
-	case password != "" && !u.aligned && resemblesPassword(nameSource):
+	case password != "" && !u.aligned && input.ResemblesPassword(nameSource):
 		// The name goes into the request path, which Vault logs even if the Oracle login fails.
 		u.Err = u.errorf(u.namedBy, "looks more like a password than the password does: swap them, or fill a column \"name\" in lower case")
 	case !engine.ValidName(u.name()):
@@ -247,19 +248,8 @@ func (o Options) parseFields(u *User, cells map[string]cell) {
 // usernameShape matches typical user names: without digits (payables), in capitals (GL01), or with separators (svc.ap01@example.com).
 var usernameShape = regexp.MustCompile(`^(\pL[\pL-]*|\p{Lu}[\p{Lu}\d-]*|\pL[\pL\d-]*([_.@][\pL\d-]+)+)$`)
 
-// minPassword is the length that Oracle's weakest password policy requires.
-const minPassword = 8
-
-func resemblesWeakPassword(text string) bool {
-	return len(text) >= minPassword && strings.ContainsFunc(text, unicode.IsDigit) && strings.ContainsFunc(text, unicode.IsLower)
-}
-
-func resemblesPassword(text string) bool {
-	return resemblesWeakPassword(text) && strings.ContainsFunc(text, unicode.IsUpper)
-}
-
 func resemblesUsername(text string) bool {
-	return usernameShape.MatchString(text) && !resemblesPassword(text)
+	return usernameShape.MatchString(text) && !input.ResemblesPassword(text)
 }
 
 // checkFields returns an error if a required field is empty, or if a password appears in a field that is visible in the status.
@@ -285,7 +275,7 @@ func (u User) checkFields() error {
 
 	for _, password := range []string{u.get(fieldPassword), u.get(fieldStandbyPassword)} {
 		for _, field := range []string{fieldName, fieldUsername, fieldOwner, fieldDescription} {
-			if len(password) >= minPassword && strings.Contains(u.get(field), password) {
+			if len(password) >= input.MinPassword && strings.Contains(u.get(field), password) {
 				return u.errorf(field, "contains the password, which status would then show: remove it there")
 			}
 		}
@@ -317,8 +307,8 @@ func (u User) request() engine.Fields {
 // successful login to Oracle has shown that the columns are right.
 func (u User) label() string {
 	origin := u.get(u.namedBy)
-	doubtful := (len(origin) >= minPassword && !resemblesUsername(origin)) || (!u.aligned && resemblesWeakPassword(origin))
-	if resemblesPassword(origin) || (u.namedBy == fieldUsername && (doubtful || origin == "")) {
+	doubtful := (len(origin) >= input.MinPassword && !resemblesUsername(origin)) || (!u.aligned && input.ResemblesWeakPassword(origin))
+	if input.ResemblesPassword(origin) || (u.namedBy == fieldUsername && (doubtful || origin == "")) {
 		return ""
 	}
 	return u.name()
@@ -344,7 +334,7 @@ func (u User) redact(message string) string {
 		// Skip short values and passwords that are plain words. They could match ordinary words of the message, and a reader could then
 		// guess the value from the words that were replaced.
 		isWord := isSecret(field) && strings.TrimFunc(value, unicode.IsLetter) == ""
-		if len(value) >= minPassword && !isWord && !strings.EqualFold(value, u.failedLabel()) {
+		if len(value) >= input.MinPassword && !isWord && !strings.EqualFold(value, u.failedLabel()) {
 			pairs = append(pairs, strconv.Quote(value), mark, value, mark, strings.ToLower(value), mark)
 		}
 	}

@@ -22,22 +22,32 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	}
 
 	// The signer and the directory must each permit every user. The error names the field that the operator has to change.
-	directory, hasDirectory := c.Directory(next.Directory)
+	signer, _ := c.Signer(next.Signer)
+	cached, hasDirectory := c.Directory(next.Directory)
+	directory := cached.Entry.ToAccount(next.Directory)
+	var usernames []string
+	for _, login := range next.Logins() {
+		usernames = append(usernames, login.Username)
+	}
+
 	for i, login := range next.Logins() {
-		field := "signer"
-		err := checkSignerUse(c, name, old, next, login.Username)
-		if err == nil && hasDirectory {
-			field = "directory"
-			err = directory.Entry.ToAccount(next.Directory).Serves(name, login.Username, next.ServerURL)
-		}
-		if err == nil {
-			continue
+		refuse := func(ref Reference, service Service, lacking account.Allowlists, err error) error {
+			field := ref.Noun()
+			if i > 0 { // the first user is permitted, so the fault is with the standby
+				field = login.UserField
+			}
+			if usererror.Is(err) { // no list can repair it
+				return usererror.New(usererror.CodeOf(err), "%s: %v", field, err)
+			}
+			return usererror.New(usererror.NotPermitted, "%s: %v%s", field, err, extensionAdvice(ref, service, lacking, old, next))
 		}
 
-		if i > 0 { // the first user is permitted, so the fault is with the standby
-			field = login.UserField
+		if err := checkSignerUse(c, name, old, next, login.Username); err != nil {
+			return refuse(SignerRef(next.Signer), signer, signer.Signer.Lacking(name, usernames, next.ServerURL), err)
 		}
-		return usererror.New(cmp.Or(usererror.CodeOf(err), usererror.NotPermitted), "%s: %v", field, err)
+		if err := directory.Serves(name, login.Username, next.ServerURL); hasDirectory && err != nil {
+			return refuse(DirectoryRef(next.Directory), cached.Entry, directory.Lacking(name, usernames, next.ServerURL), err)
+		}
 	}
 
 	return nil
@@ -83,7 +93,7 @@ func checkSoleUser(name string, holders ...string) error {
 	for _, other := range holders {
 		if other != name && other != "" {
 			return usererror.New(usererror.UserTaken, "integration %q already has this user, "+
-				"and a signer serves a user in one integration only: use another user, or delete one of the two", other)
+				"and a signer serves a user in one integration only: change that one, or use another user", other)
 		}
 	}
 	return nil

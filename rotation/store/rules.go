@@ -71,8 +71,9 @@ func matchedLogins(old, next Entry) iter.Seq2[Login, Login] {
 
 // CheckEntry returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
 func CheckEntry(c *Cache, entry Entry) error {
-	if field := cutOffField(c.Settings().AllowedHosts, entry); field != "" {
-		return HostNotAllowed(field)
+	hosts := c.Settings().AllowedHosts
+	if cut := cutOffAddresses(hosts, entry); len(cut) > 0 {
+		return HostNotAllowed(hosts, cut[0].Field, cut[0].URL)
 	}
 	for _, ref := range entry.References() {
 		if err := checkExists(c, ref); err != nil {
@@ -82,22 +83,13 @@ func CheckEntry(c *Cache, entry Entry) error {
 	return nil
 }
 
-// cutOffField returns the name of the entry's first address whose host is not among the allowed hosts, or "".
-func cutOffField(hosts []string, entry Entry) string {
-	if endpoint := entry.Endpoint(); !oracle.HostAllowed(hosts, endpoint.URL) {
-		return endpoint.Field
+// cutOffAddresses returns the entry's addresses whose hosts are not among the allowed hosts.
+func cutOffAddresses(hosts []string, entry Entry) []Endpoint {
+	addresses := []Endpoint{entry.Endpoint()}
+	if integration, _ := entry.(IntegrationEntry); integration.Client != nil {
+		addresses = append(addresses, Endpoint{Field: "token_url", URL: integration.Client.URL})
 	}
-	if integration, _ := entry.(IntegrationEntry); !integration.domainAllowed(hosts) {
-		return "token_url"
-	}
-	return ""
-}
-
-// HostNotAllowed returns the error for an address whose host is not in allowed_hosts. The command's placeholder is not a valid host,
-// because pasting it unchanged would otherwise cut off every pod.
-func HostNotAllowed(field string) error {
-	return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: see the list with `vault read MOUNT/config`, "+
-		"and ask an administrator to write the whole list with the new host, as in `vault write MOUNT/config allowed_hosts=…`", field)
+	return slices.DeleteFunc(addresses, func(address Endpoint) bool { return oracle.HostAllowed(hosts, address.URL) })
 }
 
 func checkExists(c *Cache, ref Reference) error {
@@ -119,14 +111,24 @@ func CheckUnused(c *Cache, ref Reference) error {
 	return nil
 }
 
-// CutOff returns the names of the entries whose hosts are not in allowed_hosts. The keys are kinds of entry, such as "signers".
-func (c *Cache) CutOff() map[string][]string {
-	hosts := c.Settings().AllowedHosts
-	cut := map[string][]string{}
-	for _, ref := range c.Find(func(entry Entry) bool { return cutOffField(hosts, entry) != "" }) {
-		cut[ref.plural()] = append(cut[ref.plural()], ref.Name)
+// CutOff returns the names of the entries whose hosts are not in allowed_hosts, and those hosts. The keys are kinds of entry, such as
+// "signers".
+func (c *Cache) CutOff() (names map[string][]string, hosts []string) {
+	allowed := c.Settings().AllowedHosts
+	refs := c.Find(func(entry Entry) bool {
+		addresses := cutOffAddresses(allowed, entry)
+		for _, address := range addresses {
+			hosts = append(hosts, hostName(address.URL))
+		}
+		return len(addresses) > 0
+	})
+
+	names = map[string][]string{}
+	for _, ref := range refs {
+		names[ref.plural()] = append(names[ref.plural()], ref.Name)
 	}
-	return cut
+	slices.Sort(hosts)
+	return names, slices.Compact(hosts)
 }
 
 // Labels returns the label of each reference.

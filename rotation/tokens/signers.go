@@ -38,6 +38,10 @@ func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []s
 		if err := checkSigner(m.cache, next); err != nil && !store.OnlyDisables(&old, &next) {
 			return nil, err
 		}
+		if err := store.CheckNotRepurposed(m.cache, store.SignerRef(p.Name), old, next); err != nil {
+			return nil, err
+		}
+		warnings = append(warnings, m.cache.RestoreWarnings(store.SignerRef(p.Name), old, next)...)
 
 		if next.Signer.URL != old.Signer.URL {
 			// Replace the keys, which the old domain still trusts. Otherwise the new server could replay signed token requests there.

@@ -1,0 +1,19 @@
+package input
+
+import (
+	"strings"
+	"unicode"
+)
+
+// MinPassword is the length that Oracle's weakest password policy requires.
+const MinPassword = 8
+
+// ResemblesWeakPassword reports whether text is long enough for a password, and has a digit and a lower-case letter.
+func ResemblesWeakPassword(text string) bool {
+	return len(text) >= MinPassword && strings.ContainsFunc(text, unicode.IsDigit) && strings.ContainsFunc(text, unicode.IsLower)
+}
+
+// ResemblesPassword is like ResemblesWeakPassword, but also requires an upper-case letter. Few user names have all three kinds.
+func ResemblesPassword(text string) bool {
+	return ResemblesWeakPassword(text) && strings.ContainsFunc(text, unicode.IsUpper)
+}

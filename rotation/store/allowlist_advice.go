@@ -1,0 +1,90 @@
+package store
+
+import (
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/input"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// A write replaces an allowlist, so a person who sends only a new value excludes all others. The functions in this file build the
+// commands that keep them. Only the answers to writes have these commands, because a reader must not learn the lists.
+
+// withheld stands in a command for a value of the request that could be a misplaced password. It is not a valid host.
+const withheld = "…"
+
+// extensionAdvice returns the end of an error that asks for a whole list: the command that makes the service permit the integration. The
+// argument lacking holds the values to add. The result is "" if there are none, or if the vault command would misread one.
+func extensionAdvice(ref Reference, service Service, lacking account.Allowlists, old, next IntegrationEntry) string {
+	for i, username := range lacking.Usernames {
+		if mayBePassword(username, old, next) {
+			lacking.Usernames[i] = withheld
+		} else if !shell.Literal(username) {
+			return ""
+		}
+	}
+
+	lists := service.Allowlists()
+	command, ok := lists.PatchCommand(ref.Path(), lists.With(lacking))
+	if !ok {
+		return ""
+	}
+
+	advice := ", as in `" + command + "`"
+	if slices.Contains(lacking.Usernames, withheld) {
+		advice += " with the user's name in place of the dots"
+	}
+	if len(lacking.ServerHosts) > 0 {
+		advice += "; but if this pod does not log in through " + oracle.Host(service.Endpoint().URL) + ", give it a " + ref.Noun() + " of its own instead"
+	}
+	return advice
+}
+
+// mayBePassword reports whether a user name is new to the integration, and could be a password in the wrong field.
+func mayBePassword(username string, old, next IntegrationEntry) bool {
+	hasName := func(login Login) bool { return login.Username == username }
+	if slices.ContainsFunc(old.Logins(), hasName) {
+		return false
+	}
+
+	password := next.Logins()[slices.IndexFunc(next.Logins(), hasName)].Password.Reveal()
+	mayBeSwapped := input.ResemblesWeakPassword(username) && !input.ResemblesPassword(password)
+	return username == password || input.ResemblesPassword(username) || mayBeSwapped
+}
+
+// HostNotAllowed returns the error for a field whose address has a host that is not among the allowed hosts.
+func HostNotAllowed(hosts []string, field, address string) error {
+	host := hostName(address)
+	place := ""
+	if !plainlyHost(host) {
+		host = withheld
+		place = " with that host in place of the dots"
+	}
+	return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: "+
+		"if it is yours, ask an administrator to write the whole list with it, as in `%s`%s", field, HostsCommand(hosts, host), place)
+}
+
+// plainlyHost reports whether a host name cannot be a password in the wrong field.
+func plainlyHost(host string) bool {
+	return strings.HasSuffix(host, ".oraclecloud.com") || host == "localhost" || net.ParseIP(host) != nil
+}
+
+// HostsCommand returns the command that writes allowed_hosts with further hosts at its end.
+func HostsCommand(hosts []string, more ...string) string {
+	return shell.AnyMount.Write("config", "allowed_hosts="+shell.Quote(strings.Join(slices.Concat(hosts, more), ",")))
+}
+
+// hostName returns the host of a valid address without its port.
+func hostName(address string) string {
+	parsed, err := url.Parse(address)
+	if err != nil {
+		return ""
+	}
+	return parsed.Hostname()
+}
