@@ -24,6 +24,9 @@ import (
 
 var record = flag.Bool("record", false, "replace the answers in testdata with those of this checkout")
 
+// clientSecret is the secret of the applications that request their own tokens.
+const clientSecret = "idcscs-first-0a1b"
+
 // exchange is one line of a recording.
 type exchange struct {
 	Operation logical.Operation `json:"operation"`
@@ -86,8 +89,8 @@ func replay(t *testing.T, file string) {
 func start(t *testing.T) func(exchange) exchange {
 	t.Helper()
 	const password = "Correct-Horse-9"
-	users := []oraclesim.User{{Name: "ADMIN", Password: password, IdentityAdmin: true}}
-	for _, name := range []string{"API_GL", "API_A", "API_B", "API_C", "API_D", "API_TOKEN"} {
+	users := []oraclesim.User{{Name: "ADMIN", Password: password, IdentityAdmin: true}, {Name: "ADMIN_2", Password: password, IdentityAdmin: true}}
+	for _, name := range []string{"API_GL", "API_A", "API_B", "API_C", "API_D", "API_E", "API_F", "API_TOKEN", "API_CLIENT", "API_CLIENT_2"} {
 		users = append(users, oraclesim.User{Name: name, Password: password})
 	}
 
@@ -108,6 +111,7 @@ func start(t *testing.T) func(exchange) exchange {
 	values := strings.NewReplacer("$POD", sim.URL(), "$ALIAS", strings.Replace(sim.URL(), "localhost", "127.0.0.1", 1), "$DOMAIN", sim.DomainURL(),
 		"$CA", strings.ReplaceAll(string(sim.CACertPEM()), "\n", `\n`), "$PASSWORD", password, "$SCOPE", scope,
 		"$BARE_ALIAS", strings.Replace(sim.URL(), "https://localhost", "127.0.0.1", 1),
+		"$OTHER_DOMAIN", strings.Replace(sim.DomainURL(), "localhost", "127.0.0.1", 1), "$CLIENT_SECRET", clientSecret,
 		"$GATEWAY_URL", gatewayURL, "$GATEWAY_CA", strings.ReplaceAll(string(gatewayCA), "\n", `\n`))
 	return func(e exchange) exchange {
 		req := &logical.Request{Operation: e.Operation, Path: e.Path, Storage: config.StorageView, MountPoint: "oracle-financials/"}
