@@ -11,13 +11,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // TestStorageOfReleasesOpens opens the mounts that released commits stored. Each has a single account with a signer and a proxy, a pair
 // whose directory has rotated its own password, a retired password, and a hold.
 func TestStorageOfReleasesOpens(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, openRelease, "511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
+	forEachRelease(t, openRelease, "511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func openRelease(t *testing.T, file string) {
@@ -99,7 +100,7 @@ func sweepToTheEnd(m *mounttest.Mount) {
 // TestReleasedSettingsAndLockSurviveUpgrade checks what the mounts of d24cafb7 and later store beyond those of earlier releases.
 func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkSettingsAndLock, "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
+	forEachRelease(t, checkSettingsAndLock, "d24cafb7", "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func checkSettingsAndLock(t *testing.T, file string) {
@@ -123,7 +124,7 @@ func checkSettingsAndLock(t *testing.T, file string) {
 // TestReleasedChangeByHandSurvivesUpgrade finishes a change of a password that began with a released commit.
 func TestReleasedChangeByHandSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, finishChangeByHand, "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
+	forEachRelease(t, finishChangeByHand, "26a7c401", "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func finishChangeByHand(t *testing.T, file string) {
@@ -146,7 +147,7 @@ func finishChangeByHand(t *testing.T, file string) {
 
 func TestReleasedProbeSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkProbe, "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
+	forEachRelease(t, checkProbe, "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func checkProbe(t *testing.T, file string) {
@@ -166,7 +167,7 @@ func checkProbe(t *testing.T, file string) {
 
 func TestReleasedForbiddenModuleSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkForbiddenModule, "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c")
+	forEachRelease(t, checkForbiddenModule, "7e167ad5", "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func checkForbiddenModule(t *testing.T, file string) {
@@ -186,7 +187,7 @@ func checkForbiddenModule(t *testing.T, file string) {
 
 func TestReleasedExplanationsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkExplanations, "a6eb7c19", "093c1865", "ad3cd29c")
+	forEachRelease(t, checkExplanations, "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func checkExplanations(t *testing.T, file string) {
@@ -213,7 +214,7 @@ func checkExplanations(t *testing.T, file string) {
 
 func TestReleasedFaultsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkFaults, "a6eb7c19", "093c1865", "ad3cd29c")
+	forEachRelease(t, checkFaults, "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func checkFaults(t *testing.T, file string) {
@@ -238,7 +239,7 @@ func checkFaults(t *testing.T, file string) {
 
 func TestReleasedMissedWindowSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkMissedWindow, "a6eb7c19", "093c1865", "ad3cd29c")
+	forEachRelease(t, checkMissedWindow, "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func checkMissedWindow(t *testing.T, file string) {
@@ -255,7 +256,7 @@ func checkMissedWindow(t *testing.T, file string) {
 
 func TestReleasedInheritedLifetimeSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkInheritedLifetime, "a6eb7c19", "093c1865", "ad3cd29c")
+	forEachRelease(t, checkInheritedLifetime, "a6eb7c19", "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func checkInheritedLifetime(t *testing.T, file string) {
@@ -270,7 +271,7 @@ func checkInheritedLifetime(t *testing.T, file string) {
 
 func TestReleasedRefusalOfTokenSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkRefusalOfToken, "093c1865", "ad3cd29c")
+	forEachRelease(t, checkRefusalOfToken, "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func checkRefusalOfToken(t *testing.T, file string) {
@@ -287,7 +288,7 @@ func checkRefusalOfToken(t *testing.T, file string) {
 // the password of passwordread.
 func TestReleasedReadsSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEachRelease(t, checkReads, "093c1865", "ad3cd29c")
+	forEachRelease(t, checkReads, "093c1865", "ad3cd29c", "a4e61278")
 }
 
 func checkReads(t *testing.T, file string) {
@@ -331,22 +332,120 @@ func checkReads(t *testing.T, file string) {
 
 func TestReleasedDeadlineSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	m, _ := openGolden(t, "testdata/storage-ad3cd29c.json")
+	forEachRelease(t, checkDeadline, "ad3cd29c", "a4e61278")
+}
+
+func checkDeadline(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
 
 	mounttest.AssertFields(t, "the configuration", m.Read("config"), map[string]any{"password_end_date": "2099-01-01"})
 	mounttest.AssertFields(t, "the report", m.Read("report"), map[string]any{"password_end_time": "2099-01-01T00:00:00Z"})
 }
 
-// In this mount, a proxy has reported three failed logins, and Oracle has then rejected the engine's check.
+// In these mounts, a proxy has reported three failed logins, and Oracle has then rejected the engine's check.
 func TestReleasedReportOfProxySurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	m, _ := openGolden(t, "testdata/storage-ad3cd29c.json")
+	forEachRelease(t, checkReportOfProxy, "ad3cd29c", "a4e61278")
+}
+
+func checkReportOfProxy(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
 
 	status := m.Read("status/reported")
 	creds := m.ReadWith("creds/reported", map[string]any{"watch": true})
 
 	mounttest.AssertFields(t, "the status", status, map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
 	mounttest.AssertFields(t, "the credential", creds, map[string]any{"password_state": "refused", "failed_logins": 1, "reported_logins": 3})
+}
+
+// In this mount, the secret of client was regenerated 360 days ago, and its policy allows 365.
+func TestReleasedClientSecretSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	m := openWithClients(t, map[string]string{mounttest.OAuthID: mounttest.OAuthSecret})
+
+	old := map[string]any{"state": "ok", "reason": "client_secret_old", "client_id": mounttest.OAuthID, "credential_version": 2}
+	mounttest.AssertFields(t, "opened", m.Read("status/client"), old)
+	mounttest.AssertFields(t, "checked", m.Put("check/client", nil).Data, old)
+	for _, path := range []string{"creds/client", "token/client"} {
+		if !m.OracleAccepts(m.Read(path)) {
+			t.Errorf("an application that reads %s cannot log in", path)
+		}
+	}
+
+	// A playbook cannot bring back the earlier secret, but a new one ends the warning.
+	earlier := map[string]any{"client_secret": "idcscs-earlier", "verify_connection": false}
+	m.RefusedAs(usererror.TokenDenied, logical.PatchOperation, "integrations/client", earlier)
+	mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationSecret(mounttest.OAuthID, "idcscs-next"))
+	m.Patch("integrations/client", map[string]any{"client_secret": "idcscs-next"})
+	mounttest.AssertFields(t, "regenerated", m.Read("status/client"), map[string]any{"severity": "ok", "credential_version": 3})
+}
+
+// In this mount, the identity domain has refused the secret of denied, and has answered three checks of silent with a 503.
+func TestReleasedFaultsOfClientSecretsSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	m := openWithClients(t, map[string]string{"API_DENIED": "idcscs-denied", "API_SILENT": "idcscs-silent"})
+
+	for name, want := range map[string]map[string]any{
+		"denied": {"reason": "token_denied", "failing_url": nil},
+		"silent": {"reason": "domain_unreachable", "failing_url": m.Sim.DomainURL()},
+	} {
+		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), want)
+		// The new simulator accepts both secrets.
+		mounttest.AssertFields(t, name+" is checked", m.Put("check/"+name, nil).Data, map[string]any{"state": "ok", "failing_url": nil})
+	}
+}
+
+// In this mount, moved has gone from a password to a client secret, and left the other way.
+func TestReleasedMovesOfClientSecretsSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	m := openWithClients(t, map[string]string{"API_MOVED_CLIENT": "idcscs-moved"})
+
+	for name, former := range map[string]string{"moved": "API_MOVED", "left": "API_LEFT_CLIENT"} {
+		mounttest.AssertFields(t, name, m.Read("integrations/"+name), map[string]any{"former_usernames": []string{former}})
+		if !m.OracleAccepts(m.Read("creds/" + name)) {
+			t.Errorf("an application that reads creds/%s cannot log in", name)
+		}
+	}
+
+	users, _ := m.Put("retire/left/invalidate", nil).Data["users"].([]map[string]any)
+	if len(users) != 1 {
+		t.Fatalf("the invalidation is about %v, want one user", users)
+	}
+	mounttest.AssertFields(t, "the secret that has left", users[0], map[string]any{"is_client_secret": true, "complete": false})
+}
+
+// TestReleasedMountOpensWhole checks that the report has every stored integration, and the audit record every stored event.
+func TestReleasedMountOpensWhole(t *testing.T) {
+	t.Parallel()
+	m, written := openGolden(t, "testdata/storage-a4e61278.json")
+	report := m.Read("report")
+	audit := m.Read("audit")
+
+	stored := 0
+	for key := range written.Entries {
+		switch kind, name, _ := strings.Cut(key, "/"); kind {
+		case "integration":
+			rowOf(t, report, "integrations", name)
+		case "audit":
+			stored++
+		}
+	}
+
+	if events, _ := audit["events"].([]any); len(events) != stored || audit["damaged"] != nil {
+		t.Errorf("the audit record has %d events and %v damaged ones, want %d and none", len(events), audit["damaged"], stored)
+	}
+}
+
+// openWithClients opens the mount of a4e61278, with an identity domain that accepts the secrets, which are given by client ID.
+func openWithClients(t *testing.T, secrets map[string]string) *mounttest.Mount {
+	t.Helper()
+	m, _ := openGolden(t, "testdata/storage-a4e61278.json")
+	for id, secret := range secrets {
+		mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: id, Secret: secret}))
+	}
+	return m
 }
 
 // readsIn returns for how many days a status has recorded reads, and who has read the password when.
