@@ -198,7 +198,42 @@ func undatedProblems(after time.Duration) []estate.Status {
 	return append(explainedProblems(after), integration("undated", ok, 1, expires(start.Add(20*day)), assumed))
 }
 
-// storedDeadline is the time from start to the password_end_date that the agent of commit ad3cd29c has announced.
+// clientProblems is like undatedProblems, for the agent of commit a4e61278. That agent also told of three old client secrets, of two whose
+// identity domain is down, and of retried.
+func clientProblems(after time.Duration) []estate.Status {
+	statuses := append(undatedProblems(after), retried(lastTry))
+	for _, name := range []string{"old-a", "old-b", "old-c"} {
+		statuses = append(statuses, integration(name, ok, 2, withClientSecret, warnsOf(account.ReasonSecretOld), startingAt(-day)))
+	}
+
+	domainDown := func(s *estate.Status) {
+		s.Reason = account.ReasonDomainUnreachable
+		s.Severity = account.SeverityCritical
+		s.FailingURL = "https://idcs.example.com"
+	}
+	for _, name := range []string{"silent-a", "silent-b"} {
+		statuses = append(statuses, integration(name, unreachable, 2, withClientSecret, domainDown, startingAt(-day)))
+	}
+	return statuses
+}
+
+func withClientSecret(s *estate.Status) {
+	s.Access = account.AccessToken
+	s.ClientID = "client-" + s.Name
+}
+
+// retried returns an integration whose release Oracle has rejected at the given time after start.
+func retried(after time.Duration) estate.Status {
+	return integration("retried", rejected, 2, on("https://fourth.example.com"), startingAt(-day), releaseRefused, func(s *estate.Status) {
+		s.PasswordRefused = true
+		s.LastCheck = new(start.Add(after))
+	})
+}
+
+// lastTry is the time from start to the rejected release of which the agent of commit a4e61278 has told.
+const lastTry = -10 * time.Hour
+
+// storedDeadline is the time from start to the password_end_date that the agents of commit ad3cd29c and later have announced.
 const storedDeadline = 40 * day
 
 func TestStateOfTwoReceiversSendsNothingTwice(t *testing.T) {
@@ -210,6 +245,7 @@ func TestStateOfTwoReceiversSendsNothingTwice(t *testing.T) {
 		"a6eb7c19": {overlappingProblems, nil},
 		"093c1865": {explainedProblems, nil},
 		"ad3cd29c": {undatedProblems, new(start.Add(storedDeadline))},
+		"a4e61278": {clientProblems, new(start.Add(storedDeadline))},
 	} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
@@ -232,9 +268,13 @@ func TestStateOf093c1865KeepsTheQuotationForTheEnd(t *testing.T) {
 	wantQuotation(t, sent, "Account is locked")
 }
 
-func TestStateOfAd3cd29cContinuesTheDeadline(t *testing.T) {
+func TestStateOfReleaseContinuesTheDeadline(t *testing.T) {
 	t.Parallel()
-	o := officeStoredBy(t, "ad3cd29c")
+	forEachStoredState(t, continueDeadline, "ad3cd29c", "a4e61278")
+}
+
+func continueDeadline(t *testing.T, o *office) {
+	t.Helper()
 	take := func() []receiver.Message {
 		return slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return !strings.HasPrefix(m.Key, "deadline/") })
 	}
@@ -260,14 +300,69 @@ func TestStateOfAd3cd29cContinuesTheDeadline(t *testing.T) {
 	}
 }
 
-func TestStateOfAd3cd29cKeepsAnAssumedExpiry(t *testing.T) {
+func TestStateOfReleaseKeepsAnAssumedExpiry(t *testing.T) {
 	t.Parallel()
-	o := officeStoredBy(t, "ad3cd29c")
+	forEachStoredState(t, checkAssumedExpiry, "ad3cd29c", "a4e61278")
+}
 
+func checkAssumedExpiry(t *testing.T, o *office) {
+	t.Helper()
 	assumed := slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return !m.ExpiryAssumed })
 
 	if len(assumed) != 1 || assumed[0].Name != "undated" || assumed[0].Kind != receiver.Expiry {
 		t.Errorf("the messages with an assumed expiry are %+v, want the reminder of undated", assumed)
+	}
+}
+
+func TestStateOfA4e61278AnnouncesOnlyTheNextRejectedLogin(t *testing.T) {
+	t.Parallel()
+	o := officeStoredBy(t, "a4e61278")
+	take := func() []receiver.Message {
+		return slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return m.Name != "retried" })
+	}
+	stored := take()
+
+	o.see(time.Minute, retried(lastTry))
+	repeated := take()
+	o.see(time.Hour, retried(time.Hour))
+	next := take()
+
+	if len(repeated) > 0 {
+		t.Errorf("got %+v, want no message about the known login", repeated)
+	}
+	if len(stored) != 1 || len(next) != 1 || next[0].Thread != stored[0].ID {
+		t.Errorf("got %+v, want one message in the thread of %+v", next, stored)
+	}
+}
+
+func TestStateOfA4e61278RemindsOfOldSecretsAfterAMonth(t *testing.T) {
+	t.Parallel()
+	o := officeStoredBy(t, "a4e61278")
+	o.Take("admins")
+
+	var got []string
+	for after := day; after <= 35*day; after += day {
+		o.seeDeadline(after, storedDeadline, clientProblems(after)...)
+		for _, m := range o.Take("admins") {
+			if names := namesIn(m); slices.Contains(names, "old-a") {
+				got = append(got, fmt.Sprintf("day %d: %s of %s", after/day, m.Kind, names))
+			}
+		}
+	}
+
+	if want := []string{"day 30: reminder of [old-a old-b old-c]"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// forEachStoredState runs check in a parallel subtest for each commit, with a notifier on the state that its agent has stored.
+func forEachStoredState(t *testing.T, check func(*testing.T, *office), commits ...string) {
+	t.Helper()
+	for _, commit := range commits {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			check(t, officeStoredBy(t, commit))
+		})
 	}
 }
 
