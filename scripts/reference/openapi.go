@@ -49,6 +49,8 @@ func (e engine) openAPI() ([]byte, error) {
 		}
 	}
 
+	setPatchContentType(document)
+
 	var out bytes.Buffer
 	encoder := json.NewEncoder(&out) // sorts the keys of maps
 	encoder.SetEscapeHTML(false)
@@ -58,4 +60,20 @@ func (e engine) openAPI() ([]byte, error) {
 		return nil, fmt.Errorf("encode the OpenAPI document: %w", err)
 	}
 	return out.Bytes(), nil
+}
+
+// setPatchContentType gives each PATCH the only content type that Vault accepts for it. Vault's SDK describes every request as
+// application/json.
+func setPatchContentType(document map[string]any) {
+	object := func(parent any, key string) map[string]any {
+		fields, _ := parent.(map[string]any)
+		child, _ := fields[key].(map[string]any)
+		return child
+	}
+
+	for _, item := range object(document, "paths") {
+		if body := object(object(item, "patch"), "requestBody"); body != nil {
+			body["content"] = map[string]any{"application/merge-patch+json": object(body["content"], "application/json")}
+		}
+	}
 }

@@ -6,12 +6,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
 	"vault-plugin-secrets-oracle-financials/test/vaultdev"
@@ -263,27 +264,30 @@ func TestPathHelpShowsAnExampleOnEveryPath(t *testing.T) {
 	}
 }
 
+// checkedInOpenAPI returns the paths of docs/openapi.json.
+func checkedInOpenAPI(t *testing.T) map[string]openAPIPath {
+	t.Helper()
+	var document struct {
+		Paths map[string]openAPIPath `json:"paths"`
+	}
+	e2etest.MustDo(t, json.Unmarshal(e2etest.ReadAll(t, "../../../docs/openapi.json"), &document))
+	return document.Paths
+}
+
 // docs/openapi.json must have the operation IDs that Vault serves, so that both produce the same generated client.
 func TestCheckedInOpenAPIMatchesVault(t *testing.T) {
 	t.Parallel()
 	needsMinor(t, 20, patchesInOpenAPI)
-	raw, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "openapi.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var checkedIn struct {
-		Paths map[string]openAPIPath `json:"paths"`
-	}
-	e2etest.MustDo(t, json.Unmarshal(raw, &checkedIn))
+	checkedIn := checkedInOpenAPI(t)
 
 	served, _ := openAPI(t, e2etest.NewMount(t, e2etest.OwnVault(t, vaultdev.StartDev), ""))
 	for below, item := range served {
-		if got, want := operationIDs(checkedIn.Paths["/"+below]), operationIDs(item); !maps.Equal(got, want) {
+		if got, want := operationIDs(checkedIn["/"+below]), operationIDs(item); !maps.Equal(got, want) {
 			t.Errorf("docs/openapi.json has of %s the operations %v, and Vault %v", below, got, want)
 		}
 	}
-	if len(served) != len(checkedIn.Paths) {
-		t.Errorf("docs/openapi.json has %d paths, and Vault %d", len(checkedIn.Paths), len(served))
+	if len(served) != len(checkedIn) {
+		t.Errorf("docs/openapi.json has %d paths, and Vault %d", len(checkedIn), len(served))
 	}
 }
 
@@ -296,4 +300,44 @@ func operationIDs(item openAPIPath) map[string]string {
 		}
 	}
 	return ids
+}
+
+// A generated client sends the content type that the document names, and Vault answers a PATCH of the wrong type with 415.
+func TestVaultAcceptsEachPatchOfCheckedInOpenAPI(t *testing.T) {
+	t.Parallel()
+	password := e2etest.NewPassword()
+	pod, signer := e2etest.StartSigningPod(t, password)
+	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
+	entries := map[string]struct{ stored, change e2etest.Fields }{
+		"/policies/{name}":     {e2etest.Fields{"password_length": 20}, e2etest.Fields{"password_length": 24}},
+		"/integrations/{name}": {e2etest.Integration(pod, e2etest.User, password), e2etest.Fields{"owner": "Treasury"}},
+		"/directories/{name}":  {e2etest.DomainDirectory(pod, password), e2etest.Fields{"timeout": 20}},
+		"/signers/{name}":      {signer, e2etest.Fields{"disabled": true}},
+	}
+
+	for documented, item := range checkedInOpenAPI(t) {
+		operation, hasPatch := item["patch"].(map[string]any)
+		entry, hasCase := entries[documented]
+		if hasPatch != hasCase {
+			t.Fatalf("%s: the document has a PATCH: %t, and this test has one: %t, want both or neither", documented, hasPatch, hasCase)
+		}
+		if !hasPatch {
+			continue
+		}
+
+		path := strings.Replace(documented[1:], "{name}", "x", 1)
+		m.Write(path, entry.stored)
+		for contentType := range operation["requestBody"].(map[string]any)["content"].(map[string]any) {
+			if got := patchAs(m, contentType, path, entry.change); got.Status >= http.StatusMultipleChoices {
+				t.Errorf("PATCH %s as %s: got %d %q, want a success", path, contentType, got.Status, got.Errors)
+			}
+		}
+		m.Read(path).Want(http.StatusOK).Has(entry.change)
+	}
+}
+
+// patchAs is like Mount.Patch, but sends the given content type.
+func patchAs(m e2etest.Mount, contentType, path string, data e2etest.Fields) e2etest.Answer {
+	m.Client = m.Client.WithRequestCallbacks(func(request *api.Request) { request.Headers.Set("Content-Type", contentType) })
+	return m.Patch(path, data)
 }
