@@ -15,9 +15,11 @@ server:
         requests: {cpu: 100m, memory: 128Mi}
         limits: {memory: 128Mi}
       securityContext:
+        runAsNonRoot: true
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
         capabilities: {drop: [ALL]}
+        seccompProfile: {type: RuntimeDefault}
   volumes:
     - {name: plugins, emptyDir: {}}
   volumeMounts:

@@ -17,6 +17,7 @@ import (
 	corev1conversion "k8s.io/kubernetes/pkg/apis/core/v1"
 	podsecurity "k8s.io/pod-security-admission/api"
 	"k8s.io/pod-security-admission/policy"
+	"sigs.k8s.io/yaml"
 )
 
 // templates returns the pod templates for the given values, by file name.
@@ -56,14 +57,24 @@ func deployment(t *testing.T, with string) *apps.Deployment {
 	return decode(t, rendered(t, with)["deployment.yaml"]).(*apps.Deployment)
 }
 
-// A namespace may enforce the strictest Pod Security Standard. The test uses the code that enforces it.
-func TestPodsFitTheRestrictedPodSecurityStandard(t *testing.T) {
+// wantRestricted checks a pod against the strictest Pod Security Standard, with the code that enforces it.
+func wantRestricted(t *testing.T, what string, meta *metav1.ObjectMeta, pod *corev1.PodSpec) {
+	t.Helper()
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	restricted := podsecurity.LevelVersion{Level: podsecurity.LevelRestricted, Version: podsecurity.LatestVersion()}
 
+	restricted := podsecurity.LevelVersion{Level: podsecurity.LevelRestricted, Version: podsecurity.LatestVersion()}
+	for _, result := range evaluator.EvaluatePod(restricted, meta, pod) {
+		if !result.Allowed {
+			t.Errorf("%s: %s: %s", what, result.ForbiddenReason, result.ForbiddenDetail)
+		}
+	}
+}
+
+// A namespace may enforce the strictest Pod Security Standard.
+func TestPodsFitTheRestrictedPodSecurityStandard(t *testing.T) {
 	for _, file := range valueFiles(t) {
 		for name, template := range templates(t, read(t, file)) {
 			var pod corev1.PodSpec
@@ -71,13 +82,27 @@ func TestPodsFitTheRestrictedPodSecurityStandard(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			for _, result := range evaluator.EvaluatePod(restricted, &template.ObjectMeta, &pod) {
-				if !result.Allowed {
-					t.Errorf("%s: %s: %s: %s", file, name, result.ForbiddenReason, result.ForbiddenDetail)
-				}
-			}
+			wantRestricted(t, file+": "+name, &template.ObjectMeta, &pod)
 		}
 	}
+}
+
+// Vault's pod may have its security settings only on its own container, so the init container can inherit none.
+func TestPluginInitContainerFitsTheRestrictedStandardAlone(t *testing.T) {
+	const file = deploy + "/kubernetes/vault-values.yaml"
+	var vault struct {
+		Server struct {
+			InitContainers []corev1.Container `json:"extraInitContainers"`
+		} `json:"server"`
+	}
+	if err := yaml.Unmarshal([]byte(read(t, file)), &vault); err != nil {
+		t.Fatal(err)
+	}
+	if len(vault.Server.InitContainers) == 0 {
+		t.Fatalf("%s has no init container, want one", file)
+	}
+
+	wantRestricted(t, file, &metav1.ObjectMeta{}, &corev1.PodSpec{InitContainers: vault.Server.InitContainers})
 }
 
 // OpenShift refuses a pod that names a user outside of its namespace's range.
