@@ -8,6 +8,7 @@
 # - Set ignore_absent_fields = true, because a read returns all fields.
 # - Write values as the engine returns them: durations in seconds, lists as lists, modules as codes, hosts in lower case, and
 #   ca_cert = trimspace(file("ca.pem")).
+# - Give token_url as the token endpoint (https://DOMAIN/oauth2/v1/token), or the plan shows a change each time.
 # - Leave out username and standby_username of a pair, because a rotation exchanges them.
 
 variable "server_url" {
