@@ -2,10 +2,13 @@ package prometheus_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"regexp"
 	"slices"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 const dashboardFile = "../grafana/dashboard.json"
@@ -28,20 +31,99 @@ type panel struct {
 	}
 	Transformations []struct {
 		ID      string
-		Options struct{ ExcludeByName map[string]bool }
-	}
-	FieldConfig struct {
-		Defaults struct {
-			Thresholds struct{ Steps []struct{ Color string } }
-			Mappings   []struct {
-				Options struct {
-					Match  string
-					Result struct{ Color string }
-				}
-			}
+		Options struct {
+			ExcludeByName map[string]bool
+			IndexByName   map[string]int
+			RenameByName  map[string]string
 		}
 	}
+	Options     struct{ SortBy []sortKey }
+	FieldConfig struct {
+		Defaults  style
+		Overrides []override
+	}
 	Panels []panel
+}
+
+type sortKey struct {
+	DisplayName string
+	Desc        bool
+}
+
+// A style says how Grafana draws the values of a panel, a column or a series.
+type style struct {
+	Color      struct{ FixedColor string }
+	Cell       struct{ Type string } `json:"custom.cellOptions"`
+	Thresholds struct {
+		Steps []struct {
+			Color string
+			Value *float64 // nil in the first step
+		}
+	}
+	Mappings []mapping
+}
+
+// A mapping replaces values by a text and a colour. Its key for a missing value is "null".
+type mapping map[string]struct{ Text, Color string }
+
+func (m *mapping) UnmarshalJSON(data []byte) error {
+	var special struct {
+		Options struct {
+			Match  string
+			Result struct{ Text, Color string }
+		}
+	}
+	if err := json.Unmarshal(data, &special); err != nil {
+		return err
+	}
+	if special.Options.Match != "" {
+		*m = mapping{special.Options.Match: special.Options.Result}
+		return nil
+	}
+
+	var plain struct {
+		Options map[string]struct{ Text, Color string }
+	}
+	err := json.Unmarshal(data, &plain)
+	*m = plain.Options
+	return err
+}
+
+// An override is the style of the column or series with this name.
+type override struct {
+	name  string
+	style style
+}
+
+func (o *override) UnmarshalJSON(data []byte) error {
+	var listed struct {
+		Matcher    struct{ Options string }
+		Properties []struct {
+			ID    string
+			Value json.RawMessage
+		}
+	}
+	if err := json.Unmarshal(data, &listed); err != nil {
+		return err
+	}
+
+	o.name = listed.Matcher.Options
+	for _, property := range listed.Properties {
+		if err := json.Unmarshal(fmt.Appendf(nil, "{%q: %s}", property.ID, property.Value), &o.style); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// columnStyle returns the style that the panel has for one column, if any.
+func (p panel) columnStyle(name string) style {
+	for _, o := range p.FieldConfig.Overrides {
+		if o.name == name {
+			return o.style
+		}
+	}
+	return style{}
 }
 
 type dashboard struct {
@@ -180,6 +262,48 @@ func TestDashboardShowsEveryMetric(t *testing.T) {
 	for name := range contract {
 		if !shown[name] {
 			t.Errorf("the dashboard shows nothing of %s", name)
+		}
+	}
+}
+
+// listsStates reports whether the panel is a table with a column of states or reasons.
+func (p panel) listsStates() bool {
+	for _, change := range p.Transformations {
+		_, hasState := change.Options.IndexByName["state"]
+		_, hasReason := change.Options.IndexByName["reason"]
+		if hasState || hasReason {
+			return true
+		}
+	}
+	return false
+}
+
+// Only a few rows fit into a table, and a state does not tell how severe it is. A row's value is the rank of its severity, because
+// Grafana would sort the words by their spelling.
+func TestTablesOfStatesShowCriticalRowsFirst(t *testing.T) {
+	t.Parallel()
+	for _, p := range readDashboard(t).Panels {
+		if !p.listsStates() {
+			continue
+		}
+
+		columns := p.Transformations[0].Options
+		if columns.ExcludeByName["Value"] || columns.RenameByName["Value"] != "severity" {
+			t.Errorf("table %q does not show its value as the column severity", p.Title)
+		}
+		if diff := cmp.Diff([]sortKey{{"severity", true}}, p.Options.SortBy); diff != "" {
+			t.Errorf("order of table %q (-want +got):\n%s", p.Title, diff)
+		}
+
+		severity := p.columnStyle("severity")
+		if severity.Cell.Type != "color-text" || len(severity.Mappings) != 1 {
+			t.Errorf("table %q does not colour the column severity", p.Title)
+			continue
+		}
+		got := severity.Mappings[0]
+		want := mapping{"3": {"critical", "red"}, "2": {"warning", "orange"}, "1": {"unknown", "gray"}, "0": {"ok", got["0"].Color}}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("severities of table %q (-want +got):\n%s", p.Title, diff)
 		}
 	}
 }

@@ -185,7 +185,7 @@ func TestDashboardNamesEachVault(t *testing.T) {
 				t.Errorf("panel %q has the transformation %s, which may merge the rows of two Vaults", p.Title, change.ID)
 			}
 			for column := range change.Options.ExcludeByName {
-				if !slices.Contains([]string{"Time", "Value", "__name__", "commit"}, column) {
+				if !slices.Contains([]string{"Time", "Value", "__name__", "commit", "severity"}, column) {
 					t.Errorf("panel %q hides the column %s", p.Title, column)
 				}
 			}

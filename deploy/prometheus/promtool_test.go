@@ -177,8 +177,8 @@ func (p panel) baseColour() string { return p.FieldConfig.Defaults.Thresholds.St
 // colourWithoutData returns the colour of the panel's mapping for null, or else its base colour, as Grafana does.
 func (p panel) colourWithoutData() string {
 	for _, mapping := range p.FieldConfig.Defaults.Mappings {
-		if mapping.Options.Match == "null" {
-			return mapping.Options.Result.Color
+		if null, found := mapping["null"]; found {
+			return null.Color
 		}
 	}
 	return p.baseColour()
