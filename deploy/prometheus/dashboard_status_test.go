@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/metrics"
 )
 
 // These tests run the panels' queries on the agent's own metrics, and compare the result with what package estate tells the other outputs.
@@ -82,4 +83,141 @@ func TestDashboardRanksRowsBySeverity(t *testing.T) {
 			})
 		}
 	}
+}
+
+// whereRed returns queries whose results are what the panel paints red for one of its own queries. It ignores Grafana's palette, whose
+// colours only tell lines apart.
+func (p panel) whereRed(query string) []string {
+	var red []string
+	if p.Type == "stat" && isRed(p.colourWithoutData()) {
+		red = append(red, "absent("+query+")")
+	}
+
+	for _, o := range append([]override{{style: p.FieldConfig.Defaults}}, p.FieldConfig.Overrides...) {
+		steps := o.style.Thresholds.Steps
+		for i, step := range steps {
+			within := "(" + query + ")"
+			if step.Value != nil {
+				within += fmt.Sprint(" >= ", *step.Value)
+			}
+			if i+1 < len(steps) {
+				within += fmt.Sprint(" < ", *steps[i+1].Value)
+			}
+			if isRed(step.Color) {
+				red = append(red, within)
+			}
+		}
+
+		for _, values := range o.style.Mappings {
+			for value, shown := range values {
+				if value != "null" && isRed(shown.Color) {
+					red = append(red, fmt.Sprintf("(%s) == %s", query, value))
+				}
+			}
+		}
+
+		if isRed(o.style.Color.FixedColor) {
+			label := strings.Trim(p.Targets[0].Legend, "{}")
+			red = append(red, fmt.Sprintf(`(%s) and on (%s) label_replace(vector(1), %[2]q, %q, "", "")`, query, label, o.name))
+		}
+	}
+
+	return red
+}
+
+// busyAgent is a metrics.Source with a receiver, and a Vault token that expires.
+type busyAgent struct {
+	mounts
+	tokenEnd time.Time
+}
+
+func (a busyAgent) TokenExpiry() (time.Time, bool) { return a.tokenEnd, true }
+func (busyAgent) Waiting() []metrics.Waiting       { return []metrics.Waiting{{Receiver: "mail"}} }
+
+// healthyAgents returns agents that have nothing to report. Each lacks whatever its name does not mention.
+func healthyAgents(now time.Time) map[string]metrics.Source {
+	in := func(d time.Duration) *time.Time { return new(now.Add(d)) }
+	with := func(mount estate.Mount, status estate.Status) mounts {
+		status.Name = "gl"
+		status.Reason = account.ReasonLoggedIn
+		status.State, status.Severity = status.Reason.ShownAs()
+		mount.Path = "m"
+		mount.Up = true
+		mount.Statuses = []estate.Status{status}
+		return mounts{mount}
+	}
+
+	password := estate.Status{Access: account.AccessPassword}
+	token := estate.Status{Access: account.AccessToken}
+	rotating := estate.Status{Expiry: in(2 * account.Day), NextRotation: in(36 * time.Hour)}
+	unenforced := estate.Status{Expiry: in(time.Hour), Rules: estate.Rules{MaxAgeEnforced: new(false)}}
+	directory := estate.Directory{Name: "d", State: account.DirectoryOK, Expiry: rotating.Expiry, NextRotation: rotating.NextRotation}
+	signer := estate.Signer{
+		Name:         "fin",
+		State:        account.SignerOK,
+		RenewBefore:  int64(account.Day.Seconds()),
+		Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: in(2 * account.Day)}},
+	}
+
+	return map[string]metrics.Source{
+		"empty mount":                         mounts{{Path: "m", Up: true}},
+		"password without expiry":             with(estate.Mount{}, password),
+		"password long before the end date":   with(estate.Mount{PasswordEnd: in(200 * account.Day)}, password),
+		"password before its rotation":        with(estate.Mount{}, rotating),
+		"password that Oracle never expires":  with(estate.Mount{}, unenforced),
+		"only tokens before the end date":     with(estate.Mount{PasswordEnd: in(10 * account.Day)}, token),
+		"only tokens after the end date":      with(estate.Mount{PasswordEnd: in(-account.Day)}, token),
+		"directory before its rotation":       with(estate.Mount{Directories: []estate.Directory{directory}}, password),
+		"signer before its next certificate":  with(estate.Mount{Signers: []estate.Signer{signer}}, token),
+		"receiver and a token before renewal": busyAgent{with(estate.Mount{}, password), now.Add(2 * time.Minute)},
+	}
+}
+
+func TestNothingIsRedWhileAllIsWell(t *testing.T) {
+	t.Parallel()
+	assertions := wantRows(`ALERTS{severity!="none"}`) // the rules agree that all is well
+	for _, p := range readDashboard(t).Panels {
+		for _, target := range p.Targets {
+			for _, red := range p.whereRed(variable.ReplaceAllString(target.Expr, ".*")) {
+				assertions += wantRows(red)
+			}
+		}
+	}
+
+	for name, agent := range healthyAgents(time.Now()) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var r recording
+			r.addSource(t, agent)
+
+			testQueries(t, r.input(), assertions)
+		})
+	}
+}
+
+// Each panel that TestNothingIsRedWhileAllIsWell keeps calm is still red for its own trouble.
+func TestDeadlinesAreRedWhenMissed(t *testing.T) {
+	t.Parallel()
+	past := time.Now().Add(-time.Hour)
+	var r recording
+	r.addSource(t, busyAgent{
+		tokenEnd: past,
+		mounts: mounts{{
+			Path:        "m",
+			PasswordEnd: &past,
+			Statuses:    []estate.Status{{Name: "gl", Access: account.AccessPassword, Expiry: &past}},
+			Signers:     []estate.Signer{{Name: "fin", Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: &past}}}},
+		}},
+	})
+
+	deadlines := []string{"Days to expiry", "Password logins end in", "Days to the end of a signer's certificate", "Vault token ends in"}
+	var assertions string
+	for _, p := range readDashboard(t).Panels {
+		if slices.Contains(deadlines, p.Title) {
+			red := strings.Join(p.whereRed(panelQuery(t, p.Title)), " or ")
+			assertions += wantRows("count("+red+")", "{value: 1}")
+		}
+	}
+
+	testQueries(t, r.input(), assertions)
 }

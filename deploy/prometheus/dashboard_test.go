@@ -6,6 +6,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -307,3 +308,35 @@ func TestTablesOfStatesShowCriticalRowsFirst(t *testing.T) {
 		}
 	}
 }
+
+// baseColour returns the colour below the panel's first threshold.
+func (p panel) baseColour() string { return p.FieldConfig.Defaults.Thresholds.Steps[0].Color }
+
+// colourWithoutData returns the colour of the panel's mapping for null, or else its base colour, as Grafana does.
+func (p panel) colourWithoutData() string {
+	for _, mapping := range p.FieldConfig.Defaults.Mappings {
+		if null, found := mapping["null"]; found {
+			return null.Color
+		}
+	}
+	return p.baseColour()
+}
+
+// Grafana paints a stat without a value in its base colour. Most metrics have no series while a feature is unused, so red would be a
+// false alarm. Only the panels on metrics that every agent exports are red then, because there it means that no agent is scraped.
+func TestOnlyMissingAgentIsRedWithoutData(t *testing.T) {
+	t.Parallel()
+	var red []string
+	for _, p := range readDashboard(t).Panels {
+		if len(p.FieldConfig.Defaults.Thresholds.Steps) > 0 && isRed(p.colourWithoutData()) {
+			red = append(red, p.Title)
+		}
+	}
+
+	if diff := cmp.Diff([]string{"Mounts", "Last reload"}, red); diff != "" {
+		t.Errorf("panels that are red without data (-want +got):\n%s", diff)
+	}
+}
+
+// isRed reports whether a colour of Grafana is a shade of red, such as dark-red.
+func isRed(colour string) bool { return strings.HasSuffix(colour, "red") }

@@ -170,16 +170,3 @@ func TestDashboardShowsNoNumberWithoutAgent(t *testing.T) {
 	}
 	testRules(t, fmt.Sprintf("\ntests: [{interval: 10m, input_series: [%s], promql_expr_test: [%s]}]", r.input(), &tests))
 }
-
-// baseColour returns the colour below the panel's first threshold.
-func (p panel) baseColour() string { return p.FieldConfig.Defaults.Thresholds.Steps[0].Color }
-
-// colourWithoutData returns the colour of the panel's mapping for null, or else its base colour, as Grafana does.
-func (p panel) colourWithoutData() string {
-	for _, mapping := range p.FieldConfig.Defaults.Mappings {
-		if null, found := mapping["null"]; found {
-			return null.Color
-		}
-	}
-	return p.baseColour()
-}

@@ -52,7 +52,7 @@ func mountWith(path string, reason account.Reason, severity account.Severity, si
 }
 
 // scrape returns the agent's series with their values.
-func scrape(t *testing.T, source mounts) map[string]string {
+func scrape(t *testing.T, source metrics.Source) map[string]string {
 	t.Helper()
 	registry := client.NewRegistry()
 	registry.MustRegister(metrics.New(source, metrics.Version{}))

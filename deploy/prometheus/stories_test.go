@@ -12,6 +12,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
@@ -24,17 +25,24 @@ type recording struct {
 
 // add records the series for the mount's report, and returns what the agent has read.
 func (r *recording) add(m *mounttest.Mount) mounts {
-	if r.began.IsZero() {
-		r.began = time.Now()
-	}
-
 	data, err := json.Marshal(m.Read("report"))
 	mounttest.Must(m.T, err)
 	report, err := estate.ReadReport("m", data)
 	mounttest.Must(m.T, err)
 	source := mounts{estate.Mount{Path: "m"}.With(report)}
 
-	scraped := scrape(m.T, source)
+	r.addSource(m.T, source)
+	return source
+}
+
+// addSource records the series of an agent.
+func (r *recording) addSource(t *testing.T, source metrics.Source) {
+	t.Helper()
+	if r.began.IsZero() {
+		r.began = time.Now()
+	}
+
+	scraped := scrape(t, source)
 	for series, value := range scraped {
 		if strings.Contains(series, "_timestamp_seconds") { // promtool's clock starts in 1970
 			seconds, _ := strconv.ParseInt(value, 10, 64)
@@ -42,7 +50,6 @@ func (r *recording) add(m *mounttest.Mount) mounts {
 		}
 	}
 	r.scrapes = append(r.scrapes, scraped)
-	return source
 }
 
 // run records the mount n times, and lets step pass after each.
