@@ -221,3 +221,33 @@ func TestDeadlinesAreRedWhenMissed(t *testing.T) {
 
 	testQueries(t, r.input(), assertions)
 }
+
+// Status.ExpiryMisleads decides which dates status and the page hide. The metric keeps those dates, because a monitor's alert would
+// otherwise end just when a password expires early. So the panel's query lists the reasons, and this test keeps that list true.
+func TestDashboardShowsNoExpiryThatStatusHides(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	var all mounts
+	var shown, exported []string
+	for _, reason := range account.Reasons() {
+		for when, expiry := range map[string]time.Time{"ahead": now.Add(90 * account.Day), "past": now.Add(-account.Day)} {
+			// No metric tells whether the directory shows an expiry behind a lock, so the panel has to assume that it does.
+			status := estate.Status{Name: "gl", Reason: reason, Expiry: &expiry, View: estate.View{Expired: true}}
+			status.State, status.Severity = reason.ShownAs()
+			path := fmt.Sprint(reason, "/", when)
+			all = append(all, estate.Mount{Path: path, Statuses: []estate.Status{status}})
+
+			row := fmt.Sprintf(`{labels: '{mount=%q}', value: 1}`, path)
+			exported = append(exported, row)
+			if !status.ExpiryMisleads(now) && !status.OutlivesMaxAge() {
+				shown = append(shown, row)
+			}
+		}
+	}
+
+	var r recording
+	r.addSource(t, all)
+
+	testQueries(t, r.input(), wantRows("count by (mount) ("+panelQuery(t, "Days to expiry")+")", shown...)+
+		wantRows("count by (mount) (oracle_financials_credential_password_expiry_timestamp_seconds)", exported...))
+}
