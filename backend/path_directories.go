@@ -128,6 +128,7 @@ or disabled user. Through a directory, the engine can look up the real reason. A
 domain shows nearly everything, and Fusion SCIM shows whether the user is active. To use a
 directory, name it in the field directory of the integration.
 
+Give each pod its own directory, with another name. A write replaces each list that it sends.
 The engine can reset the password of every user that allowed_usernames matches. List only
 integration users there, and allow only administrators to write directories.
 

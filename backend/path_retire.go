@@ -189,7 +189,7 @@ func (r retirement) checkTokensWork(name string, now time.Time) error {
 	if snapshot.Token == nil {
 		return usererror.New(usererror.PasswordNeeded,
 			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`, "+
-				"or replace the password with a client secret", name)
+				"or replace the password with a client secret; if its applications have moved to another integration, remove this one instead", name)
 	}
 	if snapshot.Retirement(now) != account.RetirementNeedsTokens {
 		return nil

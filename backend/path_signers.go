@@ -93,7 +93,8 @@ func pathSigners(b *backend) *framework.Path {
 A signer gets tokens through OAuth 2.0's JWT bearer grant. The engine creates the signer's key,
 which nobody can read. Once a year, a person or a directory's client must import its
 certificate into Oracle. Allow only administrators to write signers, because a signer can get
-tokens for every Fusion user that allowed_usernames matches.
+tokens for every Fusion user that allowed_usernames matches. Give each pod its own signer,
+with another name. A write replaces each list that it sends.
 
     vault write oracle-financials/signers/fin url=https://idcs-0123.identity.oraclecloud.com \
         allowed_usernames='INT_*' allowed_server_hosts=abcd.fa.us2.oraclecloud.com

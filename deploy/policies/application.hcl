@@ -1,4 +1,4 @@
-# Lets an application read the credential of one integration, and nothing else.
+# Lets an application read the credential of one integration, and nothing else. That is its password or its client secret.
 # Replace gl-prod with the integration's name. To isolate applications, give each its own integration and policy.
 
 path "oracle-financials/creds/gl-prod" {

@@ -125,7 +125,7 @@ func TestEveryCommandWorks(t *testing.T) {
 		}
 	}
 
-	// The page promises that its variables are set. With set -u, a missing one is an error.
+	// The page promises that its variables are set, and commands.txt adds SIGNER. With set -u, a missing one is an error.
 	page, err := os.ReadFile("../../docs/move-off-passwords.md")
 	if err != nil {
 		t.Fatal(err)

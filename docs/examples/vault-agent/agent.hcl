@@ -1,7 +1,7 @@
 # Vault Agent writes the credential into a file, and again after each rotation. docs/consumers.md says how soon.
 #
-# To try it, run these commands in the top folder of the package or the source. They write ~/gl-prod/credential.json. Skip the second
-# if AppRole is enabled.
+# To try it, run these commands in the top folder of the package or the source. They write ~/gl-prod/credential.json. Skip the first
+# if that policy exists, because it would overwrite your changes, and the second if AppRole is enabled.
 #
 #     vault policy write oracle-financials-application deploy/policies/application.hcl
 #     vault auth enable approle

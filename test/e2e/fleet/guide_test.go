@@ -18,41 +18,30 @@ import (
 
 type step struct{ role, command string }
 
-// guideSteps returns the commands of the guide, and checks that none is a script.
-func guideSteps(t *testing.T) (steps []step) {
+// guideSteps returns the guide's imports, and its commands for one pod. It checks that none is a script.
+func guideSteps(t *testing.T) (imports, forPod []step) {
 	page, err := os.ReadFile("../../../docs/fleet.md")
 	e2etest.MustDo(t, err)
-	single, role := regexp.MustCompile("^(vault|oracle-financials-agent) [^;|&$`]+$"), ""
+
+	single := regexp.MustCompile("^(vault|oracle-financials-agent|export) [^;|&(`]+$")
+	var role string
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)\n```").FindAllStringSubmatch(string(page), -1) {
 		for line := range strings.SplitSeq(strings.ReplaceAll(block[1], "\\\n", ""), "\n") {
-			if name, ok := strings.CutPrefix(line, "# as "); ok {
+			name, namesRole := strings.CutPrefix(line, "# as ")
+			switch {
+			case namesRole:
 				role = name
-				continue
-			}
-			for _, command := range forEachPod(line) {
-				steps = append(steps, step{role, command})
-			}
-
-			if !single.MatchString(line) {
+			case !single.MatchString(line):
 				t.Fatalf("not a single command: %s", line)
+			case strings.Contains(line, " import "):
+				imports = append(imports, step{role, line})
+			default:
+				forPod = append(forPod, step{role, line})
 			}
 		}
 	}
 
-	return steps
-}
-
-// forEachPod returns a command for the pod prod once for each pod, as the guide asks. It returns an import or any other command alone.
-func forEachPod(command string) []string {
-	if !strings.Contains(command, "prod") || strings.Contains(command, " import ") {
-		return []string{command}
-	}
-
-	var all []string
-	for _, pod := range []string{"dev", "test", "prod"} {
-		all = append(all, strings.NewReplacer("prod", pod, "PROD", strings.ToUpper(pod)).Replace(command))
-	}
-	return all
+	return imports, forPod
 }
 
 type user struct {
@@ -67,10 +56,11 @@ type company struct {
 	pods   map[string]*oraclesim.Server
 	users  map[string]user // by integration
 	values []string        // pairs of an example value and its replacement
+	moved  map[string]bool // by pod: its applications have given up their copies of the passwords, and read tokens
 }
 
 func newCompany(t *testing.T) *company {
-	c := &company{shell: newShell(t, "2"), pods: map[string]*oraclesim.Server{}, users: map[string]user{}}
+	c := &company{shell: newShell(t, "2"), pods: map[string]*oraclesim.Server{}, users: map[string]user{}, moved: map[string]bool{}}
 	c.tokens["operator and import"] = c.tokens["operator"] // The shell's operator has both policies.
 	c.values = []string{
 		"oracle-financials/", c.Path + "/", "secret/", c.kv + "/", "allowed_usernames=", "ca_cert=@ca.pem allowed_usernames=",
@@ -117,18 +107,17 @@ func newCompany(t *testing.T) *company {
 	return c
 }
 
-// trustSigners does the work in Oracle's console.
-func (c *company) trustSigners() {
-	for name, pod := range c.pods {
-		var file struct {
-			Data struct{ Alias, Certificate string }
-		}
-		c.readJSON(name+".json", &file)
-		domain := pod.Pod().Domain
-		e2etest.MustDo(c.T, domain.AddApplication(oraclesim.Application{ID: "0a1b2c"}))
-		e2etest.MustDo(c.T, domain.ImportCertificate(file.Data.Alias, []byte(file.Data.Certificate)))
-		e2etest.MustDo(c.T, domain.AssignCertificate("0a1b2c", file.Data.Alias, []byte(file.Data.Certificate)))
+// trustSigner does the work in Oracle's console for one pod.
+func (c *company) trustSigner(pod string) {
+	var file struct {
+		Data struct{ Alias, Certificate string }
 	}
+	c.readJSON(pod+".json", &file)
+
+	domain := c.pods[pod].Pod().Domain
+	e2etest.MustDo(c.T, domain.AddApplication(oraclesim.Application{ID: "0a1b2c"}))
+	e2etest.MustDo(c.T, domain.ImportCertificate(file.Data.Alias, []byte(file.Data.Certificate)))
+	e2etest.MustDo(c.T, domain.AssignCertificate("0a1b2c", file.Data.Alias, []byte(file.Data.Certificate)))
 }
 
 // opens reports whether the pod accepts a token, or without one the user's original password.
@@ -145,40 +134,36 @@ func (u user) opens(t *testing.T, token string) bool {
 	return response.StatusCode == http.StatusOK
 }
 
-func TestGuide(t *testing.T) {
-	t.Parallel()
-	c := newCompany(t)
-	sweep := func() { c.run("operator", "oracle-financials-agent sweep", 0) }
-	var imports []string
+// follow runs a command of the guide, and then verifies that the applications of three users of each pod still log in.
+func (c *company) follow(s step, exports string) {
+	start := time.Now()
+	output := c.run(s.role, strings.NewReplacer(c.values...).Replace(exports+s.command), 0)
+	c.T.Logf("%5.1fs %s\n%s", time.Since(start).Seconds(), s.command, output)
+
+	for pod := range c.pods {
+		for i := range 3 {
+			name := fmt.Sprintf("%s-int_%d", pod, i)
+			var token string
+			if c.moved[pod] {
+				token = c.Read("token/" + name).Want(http.StatusOK).Text("token")
+			}
+			if !c.users[name].opens(c.T, token) {
+				c.T.Fatalf("after %s, the application of %s cannot log in", s.command, name)
+			}
+		}
+	}
+}
+
+// finishPod runs the guide's commands with the name of a pod in place of prod, and does the work that people do between them.
+func (c *company) finishPod(pod string, steps []step) {
 	before := map[string]func(){
-		"vault patch": c.trustSigners,
-		"auto_rotate=true": func() {
-			sweep()
-			for name, u := range c.users {
-				if !u.opens(t, "") {
-					t.Errorf("%s was rotated before its readers had moved", name)
-				}
-			}
-		},
-		"agent retire": func() {
-			deadline := time.Now().Add(e2etest.WaitLimit)
-			for name, u := range c.users {
-				for u.due && c.Read("status/" + name).Data["last_rotation_time"] == nil {
-					sweep()
-					if time.Now().After(deadline) {
-						t.Fatalf("%s was due, but was not rotated", name)
-					}
-				}
-			}
-		},
-		"agent export": func() {
-			for _, command := range imports { // must change nothing
-				c.run("operator", command, 0)
-			}
-		},
+		"vault patch":      func() { c.trustSigner(pod) },
+		"auto_rotate=true": func() { c.moveApplications(pod) },
+		"agent retire":     func() { c.awaitRotations(pod) },
 	}
 
-	for _, s := range guideSteps(t) {
+	var exports string
+	for _, s := range steps {
 		for marker, do := range before {
 			if strings.Contains(s.command, marker) {
 				do()
@@ -186,19 +171,64 @@ func TestGuide(t *testing.T) {
 			}
 		}
 
-		command := strings.NewReplacer(c.values...).Replace(s.command)
-		start := time.Now()
-		output := c.run(s.role, command, 0)
-		t.Logf("%5.1fs %s\n%s", time.Since(start).Seconds(), s.command, output)
-		if strings.Contains(command, " import ") {
-			imports = append(imports, command)
+		s.command = strings.NewReplacer("prod", pod, "PROD", strings.ToUpper(pod)).Replace(s.command)
+		c.follow(s, exports)
+		if strings.HasPrefix(s.command, "export ") {
+			exports += s.command + "\n"
 		}
 	}
 
+	if len(before) > 0 {
+		c.T.Fatalf("steps not reached: %v", before)
+	}
+}
+
+// moveApplications lets the pod's applications read tokens, after checking that no password was rotated while they needed it.
+func (c *company) moveApplications(pod string) {
+	c.run("operator", "oracle-financials-agent sweep", 0)
+	for name, u := range c.users {
+		if u.pod == c.pods[pod] && !u.opens(c.T, "") {
+			c.T.Errorf("%s was rotated before its readers had moved", name)
+		}
+	}
+	c.moved[pod] = true
+}
+
+// awaitRotations waits until the pod's passwords that are due have been rotated.
+func (c *company) awaitRotations(pod string) {
+	deadline := time.Now().Add(e2etest.WaitLimit)
+	for name, u := range c.users {
+		for u.pod == c.pods[pod] && u.due && c.Read("status/" + name).Data["last_rotation_time"] == nil {
+			c.run("operator", "oracle-financials-agent sweep", 0)
+			if time.Now().After(deadline) {
+				c.T.Fatalf("%s was due, but was not rotated", name)
+			}
+		}
+	}
+}
+
+// TestGuide finishes the guide for one pod before it begins with the next.
+func TestGuide(t *testing.T) {
+	t.Parallel()
+	c := newCompany(t)
+	imports, forPod := guideSteps(t)
+	for _, s := range imports {
+		c.follow(s, "")
+	}
+	for _, pod := range []string{"dev", "test", "prod"} {
+		c.finishPod(pod, forPod)
+	}
+
+	// A second import must change nothing.
+	for _, s := range imports {
+		c.follow(s, "")
+	}
+	c.run("auditor", "oracle-financials-agent export evidence", 0)
+
 	var evidence struct{ Inventory []export.User }
 	c.readJSON("evidence/export.json", &evidence)
-	if len(evidence.Inventory) != 100 || len(before) > 0 {
-		t.Fatalf("%d users were exported; steps not reached: %v", len(evidence.Inventory), before)
+	if len(evidence.Inventory) != 100 {
+		t.Fatalf("%d users were exported, want 100", len(evidence.Inventory))
 	}
 
 	for _, row := range evidence.Inventory {

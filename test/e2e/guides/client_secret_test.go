@@ -3,13 +3,19 @@
 package guides_test
 
 import (
+	"net/http"
 	"os"
 	"strings"
 	"testing"
+
+	"vault-plugin-secrets-oracle-financials/oraclesim"
+	"vault-plugin-secrets-oracle-financials/test/e2e/e2etest"
+	"vault-plugin-secrets-oracle-financials/test/vaultdev"
 )
 
 // trustSigner creates the signer that the page asks for, and plays the administrator who imports its certificate.
 const trustSigner = `
+SIGNER=fin
 vault write oracle-financials/signers/fin url="$DOMAIN" allowed_server_hosts="$POD" allowed_usernames="$ID" ca_cert=@"$CA" \
     client_id="$CLIENT_ID" scope="$SCOPE"
 vault read -field=certificate oracle-financials/signers/fin/certificate > fin.pem
@@ -42,7 +48,7 @@ func TestClientSecretOnMakeDev(t *testing.T) {
 			wantShown(t, b, output)
 		case strings.Contains(b.text, "password=null"): // "with the values of another application"
 			term.enter(block{text: strings.Replace(blocks[0].text, "ID=", "ID=7", 1) + b.text + "NAME=gl-prod" + connector})
-		case strings.Contains(b.text, "signer=fin"):
+		case strings.Contains(b.text, "client_secret=null"):
 			term.enter(block{text: trustSigner + b.text})
 		default:
 			output = term.enter(b)
@@ -51,4 +57,35 @@ func TestClientSecretOnMakeDev(t *testing.T) {
 
 	term.enter(block{text: "NAME=ap-prod" + connector})
 	term.enter(block{text: "vault read oracle-financials/token/gl-prod; oracle-financials-agent check ap-prod"})
+}
+
+// With the lines in the comment of its Vault policy, a proxy works with a password and with a client secret, but cannot read that secret.
+func TestProxyPolicyCanWithholdClientSecret(t *testing.T) {
+	t.Parallel()
+	r := newReader(t, vaultdev.StartDev)
+	r.setUp()
+	r.run(installer, `sed -E 's/# ([a-z]+_parameters)/\1/' deploy/policies/proxy.hcl | vault policy write oracle-financials-proxy -`)
+	callThroughProxy := section(t, r.steps("docs/proxy.md"), "Start it")
+	r.wantIn(r.follow(callThroughProxy), `"items"`)
+
+	pod := r.oracle.Pod()
+	e2etest.MustDo(t, pod.Domain.AddApplication(oraclesim.Application{ID: "4f5a6b", Secret: r.password}))
+	e2etest.MustDo(t, pod.AddUser(oraclesim.User{Name: "4f5a6b", Password: r.password}))
+	r.as("operator").Patch("integrations/gl-prod", e2etest.Fields{
+		"password":      nil,
+		"directory":     nil,
+		"replace_user":  true,
+		"client_id":     "4f5a6b",
+		"client_secret": r.password,
+		"token_url":     r.oracle.DomainURL(),
+		"scope":         pod.Domain.FusionScope(),
+	}).Want(http.StatusOK)
+	r.wantIn(r.follow(callThroughProxy), `"items"`)
+
+	r.wantIn(r.as("application").Read("creds/gl-prod").Text("client_secret"), r.password)
+	for _, watch := range [][]string{nil, {"true"}, {"false"}, {"true", "false"}} {
+		if got := r.as("proxy").ReadWith("creds/gl-prod", map[string][]string{"watch": watch}); got.Data["client_secret"] != nil {
+			t.Errorf("with watch=%v, the proxy's token reads the client secret", watch)
+		}
+	}
 }

@@ -25,6 +25,13 @@ const (
 	tokensPage  = "docs/move-off-passwords.md"
 )
 
+// The guides name signers and directories after the pod's host.
+const (
+	signerName = "localhost"
+	signerPath = "signers/" + signerName
+	fusionName = "localhost-fusion"
+)
+
 // TestGuidesInOrder runs every command of the guides. Each page builds on the earlier ones. With -v it prints the session.
 func TestGuidesInOrder(t *testing.T) {
 	t.Parallel()
@@ -72,7 +79,7 @@ func (r *reader) setUp() {
 // storeWithFusion stores ap-prod with the directory of the type fusion.
 func (r *reader) storeWithFusion() {
 	r.run("operator", "vault write oracle-financials/integrations/ap-prod server_url="+r.oracle.URL()+
-		" ca_cert=@ca.pem username=INT_AP password=@password.txt modules=GL,AP directory=pod")
+		" ca_cert=@ca.pem username=INT_AP password=@password.txt modules=GL,AP directory="+fusionName)
 }
 
 // steps returns the steps of a guide. Those that name no role run without a Vault token.
@@ -103,7 +110,7 @@ func (r *reader) moveOffPasswords() {
 	signer, rest := cut(r.t, r.steps(tokensPage), "2.")
 	rest, _ = cut(r.t, rest, "Renew")
 	r.follow(signer)
-	r.importCertificate()
+	r.importCertificate(signerName)
 
 	output := r.follow(rest)
 	r.wantIn(output, `"items"`)
@@ -123,14 +130,14 @@ func (r *reader) makeMistakes() {
 	pod, admin := r.oracle.Pod(), r.as("administrator")
 	must := func(err error) { e2etest.MustDo(r.t, err) }
 	patch := func(field, value string) {
-		admin.Patch("signers/fin", e2etest.Fields{field: value}).Want(http.StatusOK)
+		admin.Patch(signerPath, e2etest.Fields{field: value}).Want(http.StatusOK)
 	}
 	want := func(message string, repair func()) {
 		r.t.Helper()
-		r.wantIn(admin.Write("signers/fin/check", nil).Text("message"), message)
+		r.wantIn(admin.Write(signerPath+"/check", nil).Text("message"), message)
 		r.wantIn(page, message+"` |")
 		repair()
-		admin.Write("signers/fin/check", nil).Has(e2etest.Fields{"state": "ok"})
+		admin.Write(signerPath+"/check", nil).Has(e2etest.Fields{"state": "ok"})
 	}
 	forAllUsers := func(change func(string) error) {
 		for _, user := range pod.States() {
@@ -138,9 +145,9 @@ func (r *reader) makeMistakes() {
 		}
 	}
 
-	must(pod.Domain.UnassignCertificate(application, r.alias()))
+	must(pod.Domain.UnassignCertificate(application, r.alias(signerName)))
 	want("rejects the application", func() {
-		must(pod.Domain.AssignCertificate(application, r.alias(), e2etest.ReadAll(r.t, filepath.Join(r.dir, "fin.pem"))))
+		must(pod.Domain.AssignCertificate(application, r.alias(signerName), e2etest.ReadAll(r.t, filepath.Join(r.dir, signerName+".pem"))))
 	})
 	must(pod.Domain.SetApplicationActive(application, false))
 	want("rejects the application", func() { must(pod.Domain.SetApplicationActive(application, true)) })
@@ -178,19 +185,19 @@ func (r *reader) renewKey() {
 	byHand, automatically := renewal[:2], renewal[2:]
 	operator := r.as("operator")
 	renewed := func(old string) bool {
-		return r.alias() != old && operator.Read("signers/fin/certificate").Text("phase") == "current"
+		return r.alias(signerName) != old && operator.Read(signerPath+"/certificate").Text("phase") == "current"
 	}
-	old := r.alias()
+	old := r.alias(signerName)
 	r.follow(byHand[:1])
-	r.importCertificate()
+	r.importCertificate(signerName)
 	r.wantIn(r.follow(byHand[1:]), old)
 	if !renewed(old) {
 		r.t.Fatal("the signer does not use the imported key")
 	}
 
-	old = r.alias()
+	old = r.alias(signerName)
 	r.follow(automatically)
-	operator.Write("signers/fin/rotate", nil).Want(http.StatusOK)
+	operator.Write(signerPath+"/rotate", nil).Want(http.StatusOK)
 	operator.Write("sweep", nil).Want(http.StatusOK)
 	e2etest.Await(r.t, "the directory to import the next key", func() bool { return renewed(old) })
 }
@@ -239,7 +246,7 @@ func (r *reader) checkRolesStayApart() {
 	r.as("operator").Write("moves/prod", nil).Want(http.StatusForbidden)
 	r.as("administrator").Write("move/prod", nil).Want(http.StatusForbidden)
 	r.as("auditor").Read("audit").Want(http.StatusOK)
-	for _, path := range []string{"config", "integrations/gl-prod", "policies/default", "directories/pod", "signers/fin", "moves/prod", "rotate/ap-prod"} {
+	for _, path := range []string{"config", "integrations/gl-prod", "policies/default", "directories/pod", signerPath, "moves/prod", "rotate/ap-prod"} {
 		r.as("auditor").Write(path, nil).Want(http.StatusForbidden)
 	}
 }

@@ -61,22 +61,30 @@ func newReader(t *testing.T, start e2etest.Start) *reader {
 	})
 
 	r.tokens = map[string]string{anonymous: "", installer: r.vault.RootToken()}
-	r.startOracle()
+	r.oracle = r.startOracle()
 	r.createFiles()
 
 	// The pod and its identity domain have different host names, as Oracle's do.
-	r.values = strings.NewReplacer(
-		"DNS:"+podHost, "DNS:"+podHost,
-		"https://"+podHost, r.oracle.URL(), podHost, "localhost",
-		"https://"+domainHost, strings.Replace(r.oracle.DomainURL(), "localhost", "127.0.0.1", 1), domainHost, "127.0.0.1",
-		"urn:opc:resource:faaas:fa:SYSTEMurn:opc:resource:consumer::all", r.oracle.Pod().Domain.FusionScope(),
-		"export CA=", "export CA=ca.pem",
-		"password_set_time=2026-12-01", "password_set_time="+time.Now().UTC().Format(time.DateOnly),
-	)
+	r.values = strings.NewReplacer(exampleValues(r.oracle, "localhost", "127.0.0.1")...)
 	return r
 }
 
-func (r *reader) startOracle() {
+// exampleValues returns pairs of an example value and its replacement, for a pod and an identity domain with the given host names.
+func exampleValues(oracle *oraclesim.Server, pod, domain string) []string {
+	return []string{
+		"DNS:" + podHost, "DNS:" + podHost,
+		"https://" + podHost, atHost(oracle.URL(), pod), "https://$POD", atHost(oracle.URL(), pod), podHost, pod,
+		"https://" + domainHost, atHost(oracle.DomainURL(), domain), domainHost, domain,
+		"urn:opc:resource:faaas:fa:SYSTEMurn:opc:resource:consumer::all", oracle.Pod().Domain.FusionScope(),
+		"export CA=", "export CA=ca.pem",
+		"password_set_time=2026-12-01", "password_set_time=" + time.Now().UTC().Format(time.DateOnly),
+	}
+}
+
+// atHost returns a URL of the simulator with another of its host names.
+func atHost(url, host string) string { return strings.Replace(url, "localhost", host, 1) }
+
+func (r *reader) startOracle() *oraclesim.Server {
 	config := oraclesim.Config{
 		Domain:       true,
 		Applications: []oraclesim.Application{{ID: application}},
@@ -95,10 +103,10 @@ func (r *reader) startOracle() {
 		config.Users = append(config.Users, oraclesim.User{Name: name, Password: r.password, IdentityAdmin: admin})
 	}
 
-	var err error
-	r.oracle, err = oraclesim.Start(config)
+	oracle, err := oraclesim.Start(config)
 	e2etest.MustDo(r.t, err)
-	r.t.Cleanup(r.oracle.Close)
+	r.t.Cleanup(oracle.Close)
+	return oracle
 }
 
 // createFiles fills the working directory with the results of make build, and with the files that the pages ask for.
@@ -221,16 +229,16 @@ func (r *reader) startProxy(role, command string) {
 	})
 }
 
-// importCertificate imports fin.pem in both places, as the administrator of the identity domain does.
-func (r *reader) importCertificate() {
-	certificate := e2etest.ReadAll(r.t, filepath.Join(r.dir, "fin.pem"))
-	e2etest.MustDo(r.t, r.oracle.Pod().Domain.ImportCertificate(r.alias(), certificate))
-	e2etest.MustDo(r.t, r.oracle.Pod().Domain.AssignCertificate(application, r.alias(), certificate))
+// importCertificate imports the file with a signer's certificate in both places, as the administrator of the identity domain does.
+func (r *reader) importCertificate(signer string) {
+	certificate := e2etest.ReadAll(r.t, filepath.Join(r.dir, signer+".pem"))
+	e2etest.MustDo(r.t, r.oracle.Pod().Domain.ImportCertificate(r.alias(signer), certificate))
+	e2etest.MustDo(r.t, r.oracle.Pod().Domain.AssignCertificate(application, r.alias(signer), certificate))
 }
 
-// alias returns the alias of the signer's newest certificate.
-func (r *reader) alias() string {
-	return r.as("operator").Read("signers/fin/certificate").Text("alias")
+// alias returns the alias of a signer's newest certificate.
+func (r *reader) alias(signer string) string {
+	return r.as("operator").Read("signers/" + signer + "/certificate").Text("alias")
 }
 
 func (r *reader) wantIn(output, want string) {

@@ -170,7 +170,7 @@ func newProduction(t *testing.T) *reader {
 	e2etest.MustDo(t, e2etest.Register(t.Context(), r.vault, plugin, e2etest.FirstVersion))
 	e2etest.MustDo(t, vaultdev.Mount(t.Context(), r.vault.Client(), "oracle-financials", e2etest.PluginName, e2etest.FirstVersion))
 	r.follow([]step{{role: installer, commands: production}})
-	r.importCertificate()
+	r.importCertificate("fin")
 	r.as("operator").Patch("integrations/gl-prod", e2etest.Fields{"signer": "fin"}).Want(http.StatusOK)
 	r.token("administrator") // Tokens that are created after the snapshot are lost with the restore.
 	return r
@@ -207,7 +207,7 @@ func (r *reader) replaceCertificates() {
 		e2etest.MustDo(r.t, domain.UnassignCertificate(application, certificate.Alias))
 		e2etest.MustDo(r.t, domain.RemoveCertificate(certificate.Alias))
 	}
-	r.importCertificate()
+	r.importCertificate("fin")
 }
 
 // startApplication starts Vault Agent, and the application when its file is there.

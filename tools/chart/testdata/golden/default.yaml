@@ -5,7 +5,7 @@ The agent monitors oracle-financials in https://vault.vault.svc:8200.
 1. Allow the agent to log in, once for each Vault. The policy deploy/policies/agent.hcl is for a mount called oracle-financials.
    `oracle-financials-agent policy` prints the policy for other mounts:
 
-   vault policy write oracle-financials-agent deploy/policies/agent.hcl
+   vault policy read oracle-financials-agent > /dev/null 2>&1 || vault policy write oracle-financials-agent deploy/policies/agent.hcl
    vault write auth/kubernetes/role/oracle-financials-agent \
        bound_service_account_names=fusion-oracle-financials-agent \
        bound_service_account_namespaces=monitoring \
