@@ -53,9 +53,6 @@ func (u Usage) Brief(now time.Time) bool {
 	return since == nil || account.WatchedBriefly(*since, now)
 }
 
-// DeadlineNotice is how long before password_end_date people are warned of it. The Prometheus rules use the same value.
-const DeadlineNotice = 60 * account.Day
-
 // NeedsPassword reports whether applications may depend on the integration's password. One that is not read from Vault may have copies,
 // so it counts as needed until applications read tokens.
 func (s Status) NeedsPassword() bool { return s.Access != account.AccessToken && !s.PasswordUnused }

@@ -34,6 +34,8 @@ type Estate struct {
 	Services      []estate.Service // the directories and signers in trouble
 	CountServices bool             // Services affect the exit code; otherwise they are only shown
 
+	Deadlines []estate.Deadline // those of the whole mounts; only the table names them, and they do not affect the exit code
+
 	Reminders []estate.Reminder // each makes the result critical, whatever the severity of its subject
 }
 

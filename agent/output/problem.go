@@ -126,3 +126,14 @@ func (e Estate) notes() []line {
 	}
 	return notes
 }
+
+// deadlineNotes returns a note for each deadline that the status page shows at its top.
+func (e Estate) deadlineNotes() (notes []line) {
+	for _, d := range e.Deadlines {
+		if d.Urgent(e.Now) {
+			notes = append(notes, line{text: d.Sentence(e.Now) + " A password is still needed for " + count(d.Needed, "integration") +
+				" in all. The guide is docs/move-off-passwords.md."})
+		}
+	}
+	return notes
+}

@@ -96,3 +96,31 @@ func TestFailedCheckIsNoted(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheTableNamesANearDeadline(t *testing.T) {
+	t.Parallel()
+	const sentence = "reported deadline"
+	e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK, `"access":"password"`)}, Now: now()}
+
+	for name, c := range map[string]struct {
+		days, needed int
+		want         bool
+	}{
+		"far":                   {61, 1, false},
+		"near":                  {60, 1, true},
+		"past":                  {-3, 1, true},
+		"no password is needed": {2, 0, false},
+	} {
+		e.Deadlines = []estate.Deadline{{End: now().AddDate(0, 0, c.days), Needed: c.needed}}
+
+		if got := strings.Contains(render(t, e, output.Text, output.Style{}), sentence); got != c.want {
+			t.Errorf("%s: the table names the deadline = %t, want %t", name, got, c.want)
+		}
+		if other := render(t, e, output.Nagios, output.Style{}) + render(t, e, output.JSON, output.Style{}); strings.Contains(other, "deadline") {
+			t.Errorf("%s: got %s, want the other formats without the deadline", name, other)
+		}
+		if got := e.ExitCode(); got != 0 {
+			t.Errorf("%s: exit code = %d, want 0", name, got)
+		}
+	}
+}

@@ -101,7 +101,7 @@ func (e Estate) writeProblems(w io.Writer, style Style) error {
 		}
 	}
 
-	for _, note := range e.notes() {
+	for _, note := range append(e.notes(), e.deadlineNotes()...) {
 		if !note.command {
 			text.WriteString("\n")
 		}

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -14,53 +13,33 @@ type deadline struct {
 	Text     string
 	Headline string // the page's heading, if nothing else is wrong
 	Tone     tone
-	Needed   int // the number of integrations that have this deadline and still need a password, as in the notification
+	Needed   int // see estate.Deadline
 }
 
 // deadlinesOf returns a deadline for each date that the mounts have, the earliest first.
-func deadlinesOf(mounts []estate.Mount, now time.Time) []deadline {
-	needed := map[time.Time]int{}
-	for _, m := range mounts {
-		if m.PasswordEnd == nil {
-			continue
-		}
-
-		n := 0
-		for i := range m.Statuses {
-			if m.Statuses[i].NeedsPassword() {
-				n++
-			}
-		}
-		needed[m.PasswordEnd.UTC()] += n
-	}
-
-	var deadlines []deadline
-	for _, end := range slices.SortedFunc(maps.Keys(needed), time.Time.Compare) {
-		deadlines = append(deadlines, deadlineOf(end, needed[end], now))
+func deadlinesOf(mounts []estate.Mount, now time.Time) (deadlines []deadline) {
+	for _, each := range estate.Deadlines(mounts) {
+		deadlines = append(deadlines, deadlineOf(each, now))
 	}
 	return deadlines
 }
 
-func deadlineOf(end time.Time, needed int, now time.Time) deadline {
-	d := deadline{Tone: toneCritical, Needed: needed}
-	date := end.Format("2 January 2006")
-	switch days := account.DaysUntil(end, now); {
-	case !now.Before(end):
-		d.Text = "The reported deadline for password logins passed on " + date + "."
+func deadlineOf(from estate.Deadline, now time.Time) deadline {
+	d := deadline{Text: from.Sentence(now), Tone: toneCritical, Needed: from.Needed}
+	switch days := account.DaysUntil(from.End, now); {
+	case !now.Before(from.End):
 		d.Headline = "Password logins may end at any time."
 	case days < 1:
-		d.Text = "The reported deadline for password logins is within a day, on " + date + "."
 		d.Headline = "Password logins may end within a day."
 	default:
-		d.Text = count(days, "day", "days") + " until the reported deadline for password logins, on " + date + "."
 		d.Headline = "Password logins may end in " + count(days, "day", "days") + "."
 		d.Tone = toneWarning
 	}
 
 	switch {
-	case needed == 0:
+	case from.Needed == 0:
 		d.Tone = toneOK
-	case end.Sub(now) > estate.DeadlineNotice:
+	case !from.Urgent(now):
 		d.Tone = toneQuiet
 	}
 	return d

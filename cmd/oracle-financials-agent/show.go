@@ -33,7 +33,9 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
 // readSelected returns the statuses of the selected integrations, and an output.Fault for each mount that cannot be read. With --all, the
 // result may be empty. Without it, the result has only the directories and signers that the selected integrations use.
 func (c *connection) readSelected(ctx context.Context, selection fleet.Selection) (shown output.Estate, err error) {
-	shown = c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
+	mounts := once.Read(ctx, c.engine, c.config.Mounts)
+	shown = c.estateOfMounts(mounts)
+	shown.Deadlines = estate.Deadlines(mounts)
 	if !selection.All {
 		shown.Causes = estate.CausesIn(shown.Statuses)
 		shown.Statuses, err = selection.Select(shown.Statuses)
