@@ -165,7 +165,7 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 func (c call) policy() string {
 	switch c.firstSegment() {
 	case "report", "sweep", "status", "history", "check":
-		return "deploy/policies/agent.hcl"
+		return "deploy/policies/agent.hcl, or operator.hcl for a person,"
 	case "audit":
 		return "deploy/policies/auditor.hcl"
 	case "rotate":

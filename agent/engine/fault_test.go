@@ -60,7 +60,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		"denied report": {
 			respond(403, `{"errors":["1 error occurred:\n\t* permission denied\n\n"]}`), report, engine.Denied,
 			"Vault denied the agent's token the capability read on oracle-financials/report: " +
-				"give the token the policy deploy/policies/agent.hcl with the path of this mount; " +
+				"give the token the policy deploy/policies/agent.hcl, or operator.hcl for a person, with the path of this mount; " +
 				"if the engine was moved, correct mounts",
 		},
 		"expired token": {

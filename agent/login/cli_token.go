@@ -50,7 +50,7 @@ func tokenMethod(openBao bool) (method, error) {
 	source.variable = variable
 	hint := "run " + command + " login, or set " + variable + " to a new token"
 	if !source.fromEnv.IsZero() {
-		hint = "restart the agent with a new " + variable + ", or use an auth method that can log in again"
+		hint = "set " + variable + " to a new token and start the command again, or use an auth method that can log in again"
 	}
 
 	return method{

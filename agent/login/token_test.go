@@ -262,7 +262,7 @@ func TestEnvironmentTokenIsRenewedUpToMaxTTL(t *testing.T) {
 				t.Errorf("%d turns failed while it could be renewed", failed)
 			}
 			failedPolls(t, session, time.Hour)
-			if _, err := session.Client(); err == nil || !strings.Contains(err.Error(), "a new VAULT_TOKEN") {
+			if _, err := session.Client(); err == nil || !strings.Contains(err.Error(), "VAULT_TOKEN to a new token") {
 				t.Errorf("the session says %v", err)
 			}
 		})
@@ -323,7 +323,7 @@ func TestRejectedTokenIsReported(t *testing.T) {
 		session, _ := newSession(t, newFakeVault(), config.Auth{Method: config.MethodToken})
 		err := session.Login(t.Context())
 		want := "Vault rejected the token (403 permission denied; invalid token): " +
-			"restart the agent with a new VAULT_TOKEN, or use an auth method that can log in again"
+			"set VAULT_TOKEN to a new token and start the command again, or use an auth method that can log in again"
 		if err == nil || err.Error() != want {
 			t.Errorf("it says %v", err)
 		}
