@@ -40,7 +40,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	if known.PasswordEnd == nil {
 		t.Error("PasswordEnd = nil, want a date")
 	}
-	if !signer.Permits(known.Statuses[0]) {
+	if len(known.SignersFor(&known.Statuses[0])) != 1 {
 		t.Errorf("signer = %+v, want it to permit %s", signer, known.Statuses[0].Name)
 	}
 

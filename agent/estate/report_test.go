@@ -146,7 +146,7 @@ func TestReadReport(t *testing.T) {
 	if diff := cmp.Diff([]estate.Signer{signer}, got.Signers); diff != "" {
 		t.Errorf("signers (-want +got):\n%s", diff)
 	}
-	if !got.Signers[0].Permits(got.Statuses[0]) || got.Signers[0].Permits(got.Statuses[1]) {
+	if mount := (estate.Mount{Signers: got.Signers}); len(mount.SignersFor(&got.Statuses[0])) != 1 || len(mount.SignersFor(&got.Statuses[1])) != 0 {
 		t.Error("the signer permits API_USER on its pod, and nobody else")
 	}
 

@@ -3,6 +3,7 @@ package estate
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -39,14 +40,36 @@ type Certificate struct {
 	NotAfter *time.Time       `json:"not_after"`
 }
 
-// Permits reports whether the signer's allowlists include the integration's name, user and pod.
-func (s Signer) Permits(status Status) bool {
-	allowlists := account.Signer{
-		AllowedUsernames:    s.AllowedUsernames,
-		AllowedServerHosts:  s.AllowedServerHosts,
-		AllowedIntegrations: s.AllowedIntegrations,
+// SignersFor returns the signers that the engine would accept for an integration: those that allow its name, its pod and all its users.
+func (m Mount) SignersFor(status *Status) (signers []Signer) {
+	for _, s := range m.Signers {
+		settings := account.Signer{
+			AllowedUsernames:    s.AllowedUsernames,
+			AllowedServerHosts:  s.AllowedServerHosts,
+			AllowedIntegrations: s.AllowedIntegrations,
+		}
+		excluded := func(a Status) bool { return settings.Serves(status.Name, a.Username, status.ServerURL) != nil }
+		if slices.ContainsFunc(status.Accounts(), excluded) {
+			continue
+		}
+
+		// A signer that one pod uses serves another only if that is listed exactly.
+		settings.Pod = m.podOfSigner(s.Name, status.ServerURL)
+		if settings.PermitsAddress(status.ServerURL) == nil {
+			signers = append(signers, s)
+		}
 	}
-	return allowlists.Serves(status.Name, status.Username, status.ServerURL) == nil
+	return signers
+}
+
+// podOfSigner returns the URL of a pod whose integrations use the signer, or "" if there is none. It prefers the given one.
+func (m Mount) podOfSigner(signer, preferred string) (serverURL string) {
+	for i := range m.Statuses {
+		if s := &m.Statuses[i]; serverURL != preferred && s.Token != nil && s.Token.Signer == signer {
+			serverURL = s.ServerURL
+		}
+	}
+	return serverURL
 }
 
 // CertificateEnds returns the expiry of the current certificate, or nil if there is none.

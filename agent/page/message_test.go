@@ -96,7 +96,7 @@ func TestEveryDiagnosisShowsActionAndWarnings(t *testing.T) {
 }
 
 func TestOwnCommandsQuoteMount(t *testing.T) {
-	gl := pagetest.OK("gl").With(pagetest.Signed("both")).With(fields{"auto_rotate": false})
+	gl := pagetest.OK("gl").With(pagetest.Signed("both")).With(fields{"auto_rotate": false, "password_retirement": "possible"})
 	wantText(t, fixtureOf(pagetest.Mount(t, "team b", nil, gl)).page(t, "/integrations/team%20b/gl"),
 		"vault read 'team b/status/gl'", "vault write -f 'team b/retire/gl'", "vault patch 'team b/integrations/gl' auto_rotate=true")
 }

@@ -52,7 +52,10 @@ type readerLine struct {
 }
 
 // readerID identifies a Vault client that reads passwords. It includes the entity ID, because display names need not be unique.
-type readerID struct{ name, entity string }
+type readerID struct {
+	name, entity string
+	step         string // the filter that finds the integrations: stepOpen, or estate.StepDone if their passwords have been removed
+}
 
 const (
 	// The index page lists at most maxReaders clients that read passwords. It shows the first openReaders and collapses the rest.
@@ -81,14 +84,18 @@ func moveOf(next deadline, all []row, q query, now time.Time) *move {
 			withToken++
 		}
 
+		filter := stepOpen
+		if step == estate.StepDone {
+			filter = string(step)
+		}
+		for _, each := range r.Usage.RecentReaders(now) {
+			readers[readerID{each.Name, each.Entity, filter}]++
+		}
 		if r.Access == account.AccessToken {
 			continue
 		}
 
 		passwords++
-		for _, each := range r.Usage.RecentReaders(now) {
-			readers[readerID{each.Name, each.Entity}]++
-		}
 		if r.NeedsPassword() {
 			needed++
 		}
@@ -144,7 +151,7 @@ func stepLines(counts map[estate.Step]int, q query) []stepLine {
 		estate.StepVerify:  "No check has tested the token yet, or Oracle is unreachable.",
 		estate.StepSigner:  "These integrations need a signer, or a client secret if a connector cannot read Vault.",
 		estate.StepToken:   "The identity domain issues no token, or the pod rejects it.",
-		estate.StepReaders: "The token works, but clients still read the password.",
+		estate.StepReaders: "The token works, but the password was read in the last 35 days.",
 		estate.StepWait:    "The token works, but reads of the password have been counted for less than 35 days.",
 		estate.StepRemove:  "The token works, and nobody has read the password for 35 days.",
 		estate.StepDone:    "The token works, and Vault stores no password.",
@@ -169,11 +176,15 @@ func stepLines(counts map[estate.Step]int, q query) []stepLine {
 // readerLines returns a line for each of up to maxReaders Vault clients. Clients that read the most passwords come first.
 func readerLines(counts map[readerID]int, q query) []readerLine {
 	ids := slices.SortedFunc(maps.Keys(counts), func(a, z readerID) int {
-		return cmp.Or(counts[z]-counts[a], cmp.Compare(a.name, z.name), cmp.Compare(a.entity, z.entity))
+		return cmp.Or(counts[z]-counts[a], cmp.Compare(a.name, z.name), cmp.Compare(a.entity, z.entity), cmp.Compare(a.step, z.step))
 	})
-	sameName := map[string]int{}
+	entities := map[string]string{}
+	ambiguous := map[string]bool{}
 	for _, id := range ids {
-		sameName[id.name]++
+		if entity, found := entities[id.name]; found && entity != id.entity {
+			ambiguous[id.name] = true
+		}
+		entities[id.name] = id.entity
 	}
 
 	var lines []readerLine
@@ -182,13 +193,16 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 			Name:  cmp.Or(id.name, "unnamed"),
 			Count: count(counts[id], "password", "passwords"),
 			Link: query{
-				Step:    stepOpen,
+				Step:    id.step,
 				Text:    strings.TrimSpace(id.name + " " + id.entity),
 				Size:    q.Size,
 				Refresh: q.Refresh,
 			}.link(),
 		}
-		if sameName[id.name] > 1 {
+		if id.step != stepOpen {
+			l.Count = count(counts[id], "removed password", "removed passwords")
+		}
+		if ambiguous[id.name] {
 			l.Entity = id.entity
 		}
 

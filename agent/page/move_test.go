@@ -43,13 +43,10 @@ func TestEachIntegrationShowsNextStep(t *testing.T) {
 
 	for name, parts := range map[string][]string{
 		"a-signer": {"Needs a signer", "The signer fin can get tokens for its user", "vault patch oracle-financials/integrations/a-signer signer=fin"},
-		"a-stranger": {
-			"Needs a signer", "no signer can get tokens for its user",
-			`allowed_usernames='O'\''Hara' allowed_server_hosts=fa-us2.fa.ocs.oraclecloud.com`,
-		},
+		"a-stranger": {"Needs a signer", "no signer can get tokens for its user"},
 		"b-token":   {"Token does not work", "The identity domain gives no token.", "vault write -f oracle-financials/check/b-token", "Ask its administrator."},
-		"c-readers": {"Password still read", "vault read oracle-financials/token/c-readers"},
-		"d-wait":    {"Wait 35 days", `vault write -f oracle-financials/retire/d-wait`},
+		"c-readers": {"Password recently read", "vault read oracle-financials/token/c-readers"},
+		"d-wait":    {"Wait 35 days"},
 		"e-remove":  {"Remove the password", `vault write -f oracle-financials/retire/e-remove`},
 	} {
 		for _, part := range parts {
@@ -78,7 +75,7 @@ func TestPasswordReadersAreNamed(t *testing.T) {
 	}
 
 	one := text(byClass(moving(t).page(t, "/integrations/oracle-financials/c-readers"), "onward")[0])
-	for _, part := range []string{"Password still read", "password or token", "cron", "7d2f1c9e", "vault read oracle-financials/token/c-readers"} {
+	for _, part := range []string{"Password recently read", "password or token", "cron", "7d2f1c9e", "vault read oracle-financials/token/c-readers"} {
 		if !strings.Contains(one, part) {
 			t.Errorf("its own page says %q, without %q", one, part)
 		}

@@ -1,0 +1,165 @@
+package page
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+)
+
+// The commands in this file change only the integration that they stand beside. The page builds none that writes a signer or a
+// directory, because such a write affects the other integrations too.
+
+// An instruction says what to do at a step of the move to tokens.
+type instruction struct {
+	diagnosis
+	Guide guide
+}
+
+// A guide is a section of the manual, which has no URL of its own.
+type guide struct{ Page, Section string }
+
+func tokenGuide(section string) guide { return guide{"docs/move-off-passwords.md", section} }
+
+func instruct(message string, action command, g guide) instruction {
+	return instruction{diagnosis{Message: message, Action: action}, g}
+}
+
+// instructionFor returns what to do at a step.
+func instructionFor(r row, step estate.Step) instruction {
+	tokenRepairs := guide{"docs/runbook/tokens.md", "A user gets no working token"}
+	retirement := tokenGuide("6. Retire the password")
+
+	switch step {
+	case stepRepair:
+		return instruct("The move to tokens can continue when the integration's problem is repaired.", command{},
+			guide{"docs/runbook/README.md", "Symptoms and alerts"})
+	case estate.StepEnable:
+		return instruct("The move to tokens can continue when the integration is enabled again.", command{},
+			guide{"docs/runbook/logins.md", "The user is inactive, or the integration is disabled"})
+	case estate.StepSigner:
+		return signerInstruction(r)
+	case estate.StepToken:
+		return instruct(r.Token.Message, command{Line: r.Token.Action}, tokenRepairs)
+	case estate.StepVerify:
+		return instruct(r.Token.Message, command{Line: cmp.Or(r.Token.Action, r.vault().Write("check/"+r.Name))}, tokenRepairs)
+	case estate.StepReaders:
+		return instruct("The token works, but the password was read in the last 35 days. This step ends 35 days after the last read, "+
+			"or when you retire the password as the guide says. A proxy changes to tokens by itself. "+
+			"Give every other client the Vault policy application-token.hcl for this integration, and let it read the token with that policy:",
+			command{Line: r.vault().Read("token/" + r.Name)}, tokenGuide("5. Applications read token/"))
+	case estate.StepWait:
+		return instruct("The token works, and no read of the password is known, but a monthly job may still need it. "+
+			"After 35 days without a read, this step has the command that removes it.", command{}, retirement)
+	case estate.StepRemove:
+		return instruct(removalText(r), retireCommand(r), retirement)
+	case estate.StepDone:
+		return doneInstruction(r)
+	case estate.StepUnknown:
+	}
+
+	return instruct("The engine of this mount is too old to support tokens.", command{}, guide{"docs/upgrade.md", "Upgrade the engine"})
+}
+
+// signerInstruction returns how an integration without a signer gets one.
+func signerInstruction(r row) instruction {
+	const needs = "It needs a signer, or a client secret if a connector cannot read Vault. "
+	users := "its user"
+	if r.Standby != nil {
+		users = "both users of its pair"
+	}
+
+	signers := r.mount.SignersFor(r.Status)
+	usable := slices.IndexFunc(signers, func(s estate.Signer) bool { return !s.Disabled })
+	switch {
+	case len(signers) == 0:
+		return instruct(needs+"So far, no signer can get tokens for "+users+". An administrator can add it to the signer of its pod, "+
+			"or create one if the pod has none.", command{}, tokenGuide("Add a user later"))
+	case usable < 0:
+		return instruct(needs+"Every signer that allows "+users+" is disabled. An administrator can enable one.", command{},
+			guide{"docs/runbook/incidents.md", "Stop an integration or signer"})
+	}
+
+	signer := signers[usable]
+	text := needs + "The signer " + signer.Name + " can get tokens for " + users
+	if signer.State == account.SignerUnproven {
+		return instruct(text+", but the identity domain does not trust it yet. Import its certificate:",
+			command{Line: r.vault().Read("signers/" + signer.Name + "/certificate")}, tokenGuide("2. Let Oracle trust it"))
+	}
+
+	text += ". A proxy then changes to tokens at once, which stops logins to Analytics and BI Publisher through it. If no application needs those, "
+	assignment := tokenGuide("3. Switch one integration")
+	if signer.Name == "null" { // "vault patch signer=null" would clear the field
+		return instruct(text+"assign it with vault write.", command{}, assignment)
+	}
+	return instruct(text+"assign the signer:", command{Line: r.vault().Patch("integrations/"+r.Name, "signer="+shell.Quote(signer.Name))}, assignment)
+}
+
+// secretInstruction returns how an integration moves from its password to a client secret.
+func secretInstruction(r row) instruction {
+	fields := []string{"password=null", "replace_user=true"}
+	if r.Standby != nil {
+		fields = append(fields, "standby_username=null")
+	}
+	if r.Directory != "" { // it would have to allow the client's user
+		fields = append(fields, "directory=null")
+	}
+	fields = append(fields, `client_id="$ID"`, "client_secret=@secret.txt", `token_url="$DOMAIN"`, `scope="$SCOPE"`, "dry_run=true")
+
+	return instruct("Get an application and its secret from the identity domain's administrator, and enter them in the connector. "+
+		"If you stored them as another integration, remove this one when nothing uses its user. "+
+		"Otherwise replace the password, which its readers then lose. Set the guide's variables, and run this dry run, which names the readers. "+
+		"When none needs the password, repeat it without dry_run:",
+		command{Line: r.vault().Patch("integrations/"+r.Name, fields...), Plain: true},
+		guide{"docs/client-secret.md", "Move between a password, a secret and a signer"})
+}
+
+// removalText returns the advice for a password that is no longer read.
+func removalText(r row) string {
+	needer := "a quarterly or yearly job needs it"
+	if r.NeedsPassword() { // no token was read either
+		needer = "an application keeps a copy, or a quarterly or yearly job needs it"
+	}
+
+	text := "The token works, and the password has not been read for 35 days. Unless " + needer + ", remove it"
+	if r.Standby != nil {
+		text = "Removing the passwords ends the pair, and keeps the user " + r.Username + ". " + text
+	}
+	if r.Directory == "" {
+		return text + ", and reset it in Fusion so that old copies stop working:"
+	}
+	return text + ". The directory sets a password that nobody knows, so old copies stop working:"
+}
+
+func retireCommand(r row) command {
+	if r.Directory == "" {
+		return command{Line: r.vault().Write("retire/" + r.Name)}
+	}
+	return command{Line: r.vault().Write("retire/"+r.Name, "invalidate=true")}
+}
+
+// doneInstruction returns what is left to do in Oracle for an integration without a password.
+func doneInstruction(r row) instruction {
+	const (
+		done   = "The token works, and Vault stores no password. "
+		copies = "Vault cannot see an application that still sends a copy. "
+	)
+	retirement := tokenGuide("6. Retire the password")
+
+	switch {
+	case r.HasClientSecret() && len(r.FormerUsernames) > 0 && !r.Invalidated:
+		return instruct(done+"An earlier password or secret of "+strings.Join(r.FormerUsernames, " or ")+" may still work in Oracle. "+copies+
+			"When every connector has the new secret, end the old login in Oracle.", command{}, guide{"docs/runbook/repairs.md", "Former users"})
+	case r.HasClientSecret():
+		return instruct(done+"The integration has a client secret.", command{}, guide{"docs/client-secret.md", "Store a new secret"})
+	case r.Invalidated:
+		return instruct(done+"The old password no longer works in Oracle.", command{}, retirement)
+	case r.Directory != "":
+		return instruct(done+"An old password may still work in Oracle. "+copies+"When none does, replace it with one that nobody knows:",
+			retireCommand(r), retirement)
+	}
+	return instruct(done+"An old password works in Oracle until it expires or you reset it in Fusion. "+strings.TrimSpace(copies), command{}, retirement)
+}

@@ -1,0 +1,104 @@
+package page
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"golang.org/x/net/html"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
+)
+
+// nextStep returns the section about the next step on the page of gl, in a mount with these signers and integrations.
+func nextStep(t *testing.T, signers []fields, integrations ...fields) *html.Node {
+	t.Helper()
+	mount := pagetest.MountWith(t, "m", fields{"signers": signers}, integrations...)
+	return byClass(fixtureOf(mount).page(t, "/integrations/m/gl"), "onward")[0]
+}
+
+func withPassword(name string) fields { return pagetest.OK(name).With(fields{"access": "password"}) }
+
+func TestStepsWriteNoSignerOrDirectory(t *testing.T) {
+	page := text(moving(t).page(t, "/?step=open"))
+
+	if found := regexp.MustCompile(`vault (write|patch) \S+/(signers|directories)/\S+`).FindString(page); found != "" {
+		t.Errorf("the page offers %q, want no command that affects other integrations", found)
+	}
+}
+
+func TestSignerIsOfferedWithAWarningAboutProxies(t *testing.T) {
+	step := nextStep(t, []fields{pagetest.Signer("fin")}, withPassword("gl"))
+
+	wantText(t, step, "signer=fin", "proxy", "Analytics")
+}
+
+func TestSignerMustAllowBothUsersOfAPair(t *testing.T) {
+	pair := withPassword("gl").With(fields{"standby": fields{"username": "second", "state": "ok", "severity": "ok"}})
+	both := pagetest.Signer("pair").With(fields{"allowed_usernames": []string{"svc_*", "second"}})
+
+	wantAbsent(t, nextStep(t, []fields{pagetest.Signer("fin")}, pair), "signer=")
+	wantText(t, nextStep(t, []fields{pagetest.Signer("fin"), both}, pair), "signer=pair")
+}
+
+func TestSignerOfAnotherPodIsNotOffered(t *testing.T) {
+	signers := []fields{pagetest.Signer("fin").With(fields{"allowed_server_hosts": []string{"*.oraclecloud.com"}})}
+	samePod := pagetest.OK("ap").With(pagetest.Signed("both"))
+	otherPod := pagetest.OK("ar").With(pagetest.Signed("both")).With(fields{"server_url": "https://test.oraclecloud.com"})
+
+	wantAbsent(t, nextStep(t, signers, withPassword("gl"), otherPod), "signer=")
+	wantText(t, nextStep(t, signers, withPassword("gl"), samePod, otherPod), "signer=fin")
+}
+
+func TestStepForAClientSecretIsADryRun(t *testing.T) {
+	wantText(t, nextStep(t, nil, withPassword("gl")), "client_secret=@secret.txt", "dry_run=true", "docs/client-secret.md")
+}
+
+func TestWaitingStepOffersNoRetirement(t *testing.T) {
+	waiting := pagetest.OK("gl").With(pagetest.Signed("both")).With(fields{"password_retirement": "too_early"})
+
+	wantAbsent(t, nextStep(t, nil, waiting), "retire/")
+}
+
+func TestDoneStandsBesideRecentReaders(t *testing.T) {
+	done := pagetest.OK("gl").With(pagetest.Signed("token")).With(pagetest.ReadBy("payables-job"))
+	f := fixtureOf(pagetest.Mount(t, "m", nil, done))
+
+	wantText(t, nextStep(t, nil, done), "Done", "payables-job")
+	wantText(t, byClass(f.page(t, "/"), "move")[0], "Done", "payables-job")
+
+	link := indexViewOf(f.Snapshot()).Move.Readers[0].Link
+	wantText(t, byClass(f.page(t, "/"+strings.TrimSuffix(link, "#integrations")), "onward")[0], "Done", "payables-job")
+}
+
+func TestEveryStepNamesASectionOfTheManual(t *testing.T) {
+	token := &estate.Token{}
+	signer := estate.Signer{AllowedUsernames: []string{"*"}, AllowedServerHosts: []string{"*"}}
+	unproven := signer
+	unproven.State = "unproven"
+	disabled := signer
+	disabled.Disabled = true
+
+	var all []instruction
+	for _, status := range []estate.Status{{}, {ClientID: "c"}, {ClientID: "c", FormerUsernames: []string{"u"}}} {
+		status.Token = token
+		status.ServerURL = "https://pod.example"
+		for _, signers := range [][]estate.Signer{nil, {signer}, {unproven}, {disabled}} {
+			r := row{&status, &estate.Mount{Path: "m", Signers: signers}}
+			all = append(all, secretInstruction(r))
+			for _, step := range steps() {
+				all = append(all, instructionFor(r, step))
+			}
+		}
+	}
+
+	for _, each := range all {
+		manual, err := os.ReadFile(filepath.Join("..", "..", each.Guide.Page))
+		if err != nil || !strings.Contains(strings.ReplaceAll(string(manual), "`", ""), "\n## "+each.Guide.Section+"\n") {
+			t.Errorf("%q names the guide %+v (%v), want a section of the manual", each.Message, each.Guide, err)
+		}
+	}
+}
