@@ -14,6 +14,9 @@ import (
 // askForWholeList ends an error about an allowlist. It does not say "add", because a write with only the new value excludes all others.
 const askForWholeList = "ask an administrator to write the whole list with it"
 
+// askIfSameDomain is like askForWholeList, for a host. Another pod's identity domain may have users of the same names.
+const askIfSameDomain = "if the pod logs in through its identity domain, " + askForWholeList
+
 // ErrIntegrationNotAllowed reports that a signer or directory is reserved for other integrations.
 var ErrIntegrationNotAllowed = errors.New("allowed_integrations does not match the name of this integration: " + askForWholeList)
 

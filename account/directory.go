@@ -51,7 +51,7 @@ var (
 	ErrOwnUser        = errors.New("a directory never reads or changes its own user: choose another user for this integration, or another directory")
 	ErrUserNotAllowed = errors.New("the directory's allowed_usernames does not match this user: " + askForWholeList)
 	ErrHostNotServed  = errors.New("the directory does not serve this host")
-	ErrUserUnaskable = errors.New(`directories cannot look this user name up, because it contains a quotation mark, ` +
+	ErrUserUnaskable  = errors.New(`directories cannot look this user name up, because it contains a quotation mark, ` +
 		`a backslash, a control character or surrounding white space`)
 )
 
@@ -75,7 +75,7 @@ func (d Directory) Permits(username, serverURL string) error {
 	case d.Kind == oracle.FusionDirectory, d.Kind == oracle.IdentityDomain && servesHost(d.AllowedServerHosts, serverURL):
 		return nil
 	}
-	return fmt.Errorf("%w, because allowed_server_hosts does not match it: %s", ErrHostNotServed, askForWholeList)
+	return fmt.Errorf("%w, because allowed_server_hosts does not match it: %s", ErrHostNotServed, askIfSameDomain)
 }
 
 // Allowlists returns the directory's allowed_* fields.

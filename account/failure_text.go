@@ -100,7 +100,8 @@ func errorText(why Failure, i Integration) string {
 		if i.NotOwnPod != nil {
 			return i.NotOwnPod.Error()
 		}
-		return fmt.Sprintf("the directory %s does not allow this user or host: write the whole list allowed_usernames or allowed_server_hosts with it", directory)
+		return fmt.Sprintf("the directory %s does not allow this user or host: "+
+			"write the whole list allowed_usernames or allowed_server_hosts with it", directory)
 	case NoSuchUser:
 		return "the directory does not know the user: if it was deleted, create it again with its roles; otherwise " + usernameAdvice
 	case PolicyRefused:

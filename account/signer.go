@@ -38,7 +38,7 @@ type Signer struct {
 // Errors returned by Signer.Permits.
 var (
 	ErrUserNotSigned = errors.New("the signer's allowed_usernames does not match this user: " + askForWholeList)
-	ErrHostNotSigned = errors.New("the signer's allowed_server_hosts does not match this host: " + askForWholeList)
+	ErrHostNotSigned = errors.New("the signer's allowed_server_hosts does not match this host: " + askIfSameDomain)
 )
 
 // Permits returns an error if the signer may not request tokens for a user on a pod. The key can impersonate any Fusion user, so
@@ -65,7 +65,7 @@ func (s Signer) PermitsAddress(serverURL string) error {
 		return nil
 	}
 	return fmt.Errorf("the signer's tokens open %s, so %s must be listed exactly in allowed_server_hosts: %s",
-		oracle.Host(s.Pod), oracle.Host(serverURL), askForWholeList)
+		oracle.Host(s.Pod), oracle.Host(serverURL), askIfSameDomain)
 }
 
 // Allowlists returns the signer's allowed_* fields.

@@ -131,8 +131,8 @@ func (e Estate) notes() []line {
 func (e Estate) deadlineNotes() (notes []line) {
 	for _, d := range e.Deadlines {
 		if d.Urgent(e.Now) {
-			notes = append(notes, line{text: d.Sentence(e.Now) + " A password is still needed for " + count(d.Needed, "integration") +
-				" in all. The guide is docs/move-off-passwords.md."})
+			notes = append(notes, line{text: d.Sentence(e.Now) + " In all, applications may still need " + count(d.Needed, "password") +
+				". The guide is docs/move-off-passwords.md."})
 		}
 	}
 	return notes

@@ -42,9 +42,11 @@ func TestEachIntegrationShowsNextStep(t *testing.T) {
 	}
 
 	for name, parts := range map[string][]string{
-		"a-signer": {"Needs a signer", "The signer fin can get tokens for its user", "vault patch oracle-financials/integrations/a-signer signer=fin"},
+		"a-signer":   {"Needs a signer", "The signer fin can get tokens for its user", "vault patch oracle-financials/integrations/a-signer signer=fin"},
 		"a-stranger": {"Needs a signer", "no signer can get tokens for its user"},
-		"b-token":   {"Token does not work", "The identity domain gives no token.", "vault write -f oracle-financials/check/b-token", "Ask its administrator."},
+		"b-token": {
+			"Token does not work", "The identity domain gives no token.", "vault write -f oracle-financials/check/b-token", "Ask its administrator.",
+		},
 		"c-readers": {"Password recently read", "vault read oracle-financials/token/c-readers"},
 		"d-wait":    {"Wait 35 days"},
 		"e-remove":  {"Remove the password", `vault write -f oracle-financials/retire/e-remove`},

@@ -41,7 +41,7 @@ func extensionAdvice(ref Reference, service Service, lacking account.Allowlists,
 		advice += " with the user's name in place of the dots"
 	}
 	if len(lacking.ServerHosts) > 0 {
-		advice += "; but if this pod does not log in through " + oracle.Host(service.Endpoint().URL) + ", give it a " + ref.Noun() + " of its own instead"
+		advice += "; a pod with another domain than " + oracle.Host(service.Endpoint().URL) + " needs a " + ref.Noun() + " of its own instead"
 	}
 	return advice
 }
