@@ -241,10 +241,16 @@ func oneLine(text string) string { return truncatedLine(text, maxMessageBytes) }
 func truncatedLine(text string, limit int) string {
 	fields := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
 	line := strings.Join(fields, " ")
-	if len(line) > limit {
-		line = strings.ToValidUTF8(line[:limit], "") + "…"
+	if len(line) <= limit {
+		return line
 	}
-	return line
+
+	// Leave out a command that does not fit, because a part of it could replace a list with its first values.
+	line = strings.ToValidUTF8(line[:limit], "")
+	if strings.Count(line, "`")%2 == 1 {
+		line = line[:strings.LastIndex(line, "`")]
+	}
+	return line + "…"
 }
 
 // quoted formats Vault's message as the suffix of a sentence. It returns "" for an empty message.

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/vault/api"
+
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
@@ -125,5 +127,16 @@ func TestHTTPSAddressOfHTTPServerIsExplained(t *testing.T) {
 	}
 	if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "Vault uses http at this address") {
 		t.Errorf("it says %v", err)
+	}
+}
+
+func TestLongRefusalHasNoPartOfACommand(t *testing.T) {
+	const advice = "write the whole list, as in "
+	command := "`vault patch m/signers/fin allowed_usernames=" + strings.Repeat("integration.user@example.com,", 99) + "new`"
+
+	got := login.RefusalText(&api.ResponseError{Errors: []string{advice + command}})
+
+	if want := advice + "…"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
