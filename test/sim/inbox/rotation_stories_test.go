@@ -120,6 +120,19 @@ func copyFallsBehind(s *site) {
 	s.pass(3 * day)
 }
 
+// directoryExcludes returns a story in which an administrator replaces a directory's list of users, and restores it two hours later.
+func directoryExcludes(remaining string) func(*site) {
+	return func(s *site) {
+		s.installWithDomain()
+		warnings := s.Patch("directories/domain", fields{"allowed_usernames": remaining}).Warnings
+		s.pass(2 * time.Hour)
+
+		restore := mounttest.CommandsIn(warnings[0])[0]
+		s.Patch(restore.Path, restore.Fields)
+		s.pass(2 * time.Hour)
+	}
+}
+
 func TestRotationsThatNeedNobodySendNothing(t *testing.T) {
 	t.Parallel()
 	for name, story := range map[string]func(*site){

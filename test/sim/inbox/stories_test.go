@@ -52,6 +52,8 @@ var stories = []story{
 	{name: "refusal", mails: 2, critical: 1, play: refusal},
 	{name: "one-refused-with-domain", mails: 2, critical: 1, play: oneRefusedWithDomain},
 	{name: "lock-with-domain", mails: 2, critical: 1, play: lockWithDomain},
+	{name: "directory-excludes-one", mails: 2, play: directoryExcludes("API_0*,API_1*")},
+	{name: "directory-excludes-all", mails: 2, play: directoryExcludes("REPORTS")},
 	{name: "four-locks", mails: 8, critical: 4, play: fourLocks},
 	{name: "pair-with-copies", mails: 2, play: pairWithCopies},
 	{name: "abandoned-change", mails: 4, critical: 2, play: abandonedChange},
