@@ -120,7 +120,8 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 		warnings = append(warnings, account.WatchedBrieflyWarning)
 	}
 	if len(readers) > 0 && !force {
-		warnings = append(warnings, "the password is kept for its readers: once they all use tokens, repeat this command with force=true")
+		warnings = append(warnings, "the password is kept for its readers: once they all use tokens, "+
+			"repeat this command with force=true, or the agent's with --force")
 		return r.answer(req, "recently_read", nil, warnings), nil
 	}
 

@@ -29,6 +29,9 @@ func (e *Engine) CheckInvalidate(name string) error {
 	entry, _ := e.cache.EntryOf(name)
 	entry.Standby = nil // a standby that another entry uses is skipped later
 	switch s := e.cache.SnapshotWith(name, entry); {
+	case s.Integration.Directory == "" && entry.Client != nil: // a directory would not reset the user whom the client has replaced
+		return usererror.BadRequest("the engine cannot end the logins that this client secret has replaced: end them in Oracle, "+
+			"then run `vault patch MOUNT/integrations/%s forget_former_users=USER`", name)
 	case s.Integration.Directory == "":
 		return usererror.BadRequest("invalidate needs a directory: add one with `vault patch MOUNT/integrations/%s directory=DIRECTORY`, "+
 			"or omit invalidate and reset the password in Fusion", name)

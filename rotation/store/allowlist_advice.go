@@ -41,9 +41,9 @@ func extensionAdvice(ref Reference, service Service, lacking account.Allowlists,
 		advice += " with the user's name in place of the dots"
 	}
 	if len(lacking.ServerHosts) > 0 {
-		advice += "; a pod with another domain than " + oracle.Host(service.Endpoint().URL) + " needs a " + ref.Noun() + " of its own instead"
+		return advice + "; a pod with another domain than " + oracle.Host(service.Endpoint().URL) + " needs a " + ref.Noun() + " of its own instead"
 	}
-	return advice
+	return advice + "; merge several such commands into one, because each undoes the others"
 }
 
 // mayBePassword reports whether a user name is new to the integration, and could be a password in the wrong field.

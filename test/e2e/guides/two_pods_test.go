@@ -10,6 +10,7 @@ import (
 	"slices"
 	"syscall"
 	"testing"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/ports"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
@@ -28,6 +29,9 @@ func TestGuidesForTwoPods(t *testing.T) {
 	c.adaptPolicies()
 
 	c.forEachPod(c.storeUsers)
+	c.run("administrator", "vault write oracle-financials/config password_end_date="+time.Now().AddDate(0, 0, 40).Format(time.DateOnly))
+	c.wantIn(c.run("operator", "oracle-financials-agent status"), "reported deadline")
+
 	c.forEachPod(c.connectDirectories)
 	c.forEachPod(c.rotatePasswords)
 	c.forEachPod(c.moveToTokens)

@@ -4,7 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/vault/sdk/logical"
+
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
@@ -109,5 +112,22 @@ func TestClientSecretFollowsPermittedMove(t *testing.T) {
 		if !m.OracleAccepts(creds) {
 			t.Error("the connector cannot log in")
 		}
+	})
+}
+
+func TestInvalidationAfterMoveToSecretNamesARepairThatWorks(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
+		m.Patch("integrations/gl", m.OAuthFields(fields{"password": nil, "replace_user": true}))
+		invalidate := fields{"invalidate": true}
+
+		repair := mounttest.CommandsIn(m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "retire/gl", invalidate))[0]
+		for field := range repair.Fields {
+			repair.Fields[field] = mounttest.User
+		}
+		m.Patch(repair.Path, repair.Fields)
+
+		m.Put("retire/gl", invalidate)
 	})
 }
