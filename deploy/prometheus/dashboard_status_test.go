@@ -184,10 +184,11 @@ func TestNothingIsRedWhileAllIsWell(t *testing.T) {
 		}
 	}
 
-	for name, agent := range healthyAgents(time.Now()) {
+	now := time.Now()
+	for name, agent := range healthyAgents(now) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var r recording
+			r := recording{began: now} // a parallel test may start minutes later
 			r.addSource(t, agent)
 
 			testQueries(t, r.input(), assertions)

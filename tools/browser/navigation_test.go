@@ -81,7 +81,7 @@ func TestNavigationWorksWithoutJavaScript(t *testing.T) {
 	if lastEventVisible() {
 		t.Error("all of a long history stands open")
 	}
-	b.do(t, chromedp.Click(chromedp.CSS("details.older summary")))
+	b.do(t, chromedp.Click(chromedp.CSS(".history details summary")))
 	if !lastEventVisible() {
 		t.Error("what is folded away does not open")
 	}
