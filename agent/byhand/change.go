@@ -94,7 +94,8 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 
 	// In two cases, the change may not be needed at all.
 	if s.PasswordRefused && s.State == account.StateRejected && !s.PasswordEnded(c.now()) {
-		c.sayf("If applications still work, answer no and change nothing: Oracle may be rejecting only Vault.")
+		c.sayf("If applications still work, answer no and change nothing: Oracle may be rejecting only Vault. When that has ended, run `%s`.",
+			shell.Mount(c.mount).Write("reconcile/"+c.name, "action=release"))
 	}
 	if s.RotatesInTime(c.now()) && !s.Critical() {
 		c.sayf("The engine rotates this password on %s, so it needs no change by hand. To rotate it now, run `%s` instead.",

@@ -2,6 +2,7 @@ package byhand_test
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -183,6 +184,31 @@ func TestOnlyUnexplainedRefusalAdvisesToChangeNothing(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAdviceToChangeNothingLeadsToLogin(t *testing.T) {
+	t.Parallel()
+	runTest(t, "only Vault is rejected", func(f *fixture) {
+		mounttest.Must(f.T, f.pod.Inject(oraclesim.Fault{Kind: "status", Status: http.StatusUnauthorized}))
+		f.Advance(72 * time.Hour) // the engine stops trying
+		f.pod.ClearFaults()
+		f.wantExit(1, "no")
+		if state := f.Read("status/gl")["state"]; state != "rejected" {
+			f.T.Fatalf("before the advice, the state is %v, want rejected", state)
+		}
+
+		commands := mounttest.CommandsIn(strings.Join(f.screen, " "))
+		if len(commands) != 1 {
+			f.T.Fatalf("the output has the vault commands %v, want one", commands)
+		}
+		_, err := f.Do(commands[0].Operation, commands[0].Path, commands[0].Fields)
+		mounttest.Must(f.T, err)
+
+		if state := f.Read("status/gl")["state"]; state != "ok" {
+			f.T.Errorf("after %s, the state is %v, want ok", commands[0].Line, state)
+		}
+		f.wantServed()
+	})
 }
 
 func TestPasswordChangedDaysAgoKeepsItsDate(t *testing.T) {
