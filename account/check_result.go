@@ -198,10 +198,7 @@ func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, n
 
 	case sameAccount && before.Refusal().Refused:
 		// The password is the same, so its refusal still holds, and so do the facts that explain it.
-		after.Record.Login = old.Login
-		after.Record.LastCheck = old.LastCheck
-		after.Record.LastSuccess = old.LastSuccess
-		after.Record.UserRefused = old.UserRefused
+		after.Record = after.Record.withLoginOf(old)
 		after.Record.Interrupted = old.interruptedAt(now)
 	}
 	return after

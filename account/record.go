@@ -69,6 +69,16 @@ func (r Record) withAnswer(login LoginKnown) Record {
 	return r
 }
 
+// withLoginOf returns the record with the last login of old, and the facts that explain its result.
+func (r Record) withLoginOf(old Record) Record {
+	r.Login = old.Login
+	r.LastCheck = old.LastCheck
+	r.LastSuccess = old.LastSuccess
+	r.UserRefused = old.UserRefused
+	r.Interrupted = old.Interrupted
+	return r
+}
+
 // withAccepted returns the record after a check whose login Oracle accepted. Set leastPrivilege if the check also probed the modules
 // that are not selected.
 func (r Record) withAccepted(i Integration, f oracle.Findings, leastPrivilege bool, now time.Time) Record {

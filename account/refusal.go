@@ -2,6 +2,7 @@ package account
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -65,7 +66,7 @@ func (s Snapshot) chargedRefusal() Refusal {
 // refusesStored reports whether c is a refused login with the stored password.
 func (s Snapshot) refusesStored(c lockout.Charge) bool {
 	switch {
-	case c.State != lockout.ChargeRefused || c.Token:
+	case !refusesPassword(c):
 		return false
 	case c.For == s.Integration.Subject():
 		return true
@@ -76,8 +77,24 @@ func (s Snapshot) refusesStored(c lockout.Charge) bool {
 	return s.refusalRecorded() && c.For.IntegrationID == s.Integration.ID && !c.Time.Before(s.Integration.BecameCurrent)
 }
 
-func (s Snapshot) refusalRecorded() bool {
-	return s.Record.Of == s.Integration.Subject() && s.Record.Login == LoginRefused
+func refusesPassword(c lockout.Charge) bool { return c.State == lockout.ChargeRefused && !c.Token }
+
+func (s Snapshot) refusalRecorded() bool { return s.storedRecord().Login == LoginRefused }
+
+// refusedBeforeEdit reports whether the stored password was refused before a write that kept it, and whose record was lost. The record must
+// be of an earlier revision. It cannot answer alone, because the write may have stored another password, or logged in.
+func (s Snapshot) refusedBeforeEdit() bool {
+	// A refusal after BecameCurrent is of the stored password, unless that time precedes its storing. So it does for a standby, where it is
+	// the password's date, and during a rotation, where it is the time of Oracle's change. A write, too, takes the time before it stores.
+	i := s.Integration
+	if i.NoPassword || i.Rotation.Standby || s.Barred() || s.Ledger.NewPassword {
+		return false
+	}
+
+	return slices.ContainsFunc(s.Ledger.Charges, func(c lockout.Charge) bool {
+		counted := c.For == s.Record.Of || (s.Record.Login == LoginRefused && c.For.IntegrationID == i.ID)
+		return refusesPassword(c) && counted && c.Time.After(i.BecameCurrent)
+	})
 }
 
 // refusedBeforeStored reports whether an operator stored the password without a login, although Oracle had refused it. The ledger's mark

@@ -51,6 +51,51 @@ func TestRefusal(t *testing.T) {
 	}
 }
 
+// The entry has revision 3, and the record is still that of revision 2.
+func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
+	t.Parallel()
+	stored := accounttest.Start
+	now := stored.Add(time.Hour)
+	recorded := lockout.Subject{IntegrationID: "gl", LoginRevision: 2}
+
+	for name, tt := range map[string]struct {
+		change  func(*account.Snapshot)
+		refused bool
+	}{
+		"an edit":                {func(*account.Snapshot) {}, true},
+		"a second edit":          {func(s *account.Snapshot) { s.Ledger.Charges[0].For.LoginRevision = 1 }, true},
+		"only in the ledger":     {func(s *account.Snapshot) { s.Record.Login = account.LoginAccepted }, true},
+		"a verified edit":        {func(s *account.Snapshot) { s.Ledger = lockout.Ledger{} }, false},
+		"a new password":         {func(s *account.Snapshot) { s.Integration.BecameCurrent = now }, false},
+		"refused during a write": {func(s *account.Snapshot) { s.Ledger.NewPassword = true }, false},
+		"a standby":              {func(s *account.Snapshot) { s.Integration.Rotation.Standby = true }, false},
+		"a rotation":             {func(s *account.Snapshot) { s.Integration.Rotation.Phase = account.PhaseUnverified }, false},
+		"a mistyped password":    {func(s *account.Snapshot) { s.Ledger.Charges[0].For = lockout.Subject{} }, false},
+		"a deleted entry":        {func(s *account.Snapshot) { s.Integration.ID = "again" }, false},
+		"late for an older one": {func(s *account.Snapshot) {
+			s.Record.Login = account.LoginNever
+			s.Ledger.Charges[0].For.LoginRevision = 1
+		}, false},
+	} {
+		s := account.Snapshot{
+			Integration: account.Integration{ID: "gl", LoginRevision: 3, BecameCurrent: stored},
+			Policy:      account.DefaultPolicy(),
+			Record:      account.Record{Of: recorded, Login: account.LoginRefused},
+			Ledger:      lockout.Ledger{}.Failed(lockout.Charge{For: recorded}, lockout.ChargeRefused, now),
+		}
+		tt.change(&s)
+
+		if got := s.Refusal().Refused; got != tt.refused {
+			t.Errorf("%s: refused is %t, want %t", name, got, tt.refused)
+		}
+
+		s.Record = s.Scheduled(now)
+		if got := s.Refusal().Refused; got != tt.refused {
+			t.Errorf("%s: after a token check has stored the record, refused is %t, want %t", name, got, tt.refused)
+		}
+	}
+}
+
 func TestRefusalOfServedPasswordLeavesRotationUnverified(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Snapshot(), accounttest.Start.Add(time.Hour)

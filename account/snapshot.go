@@ -86,7 +86,7 @@ func (s Snapshot) Scheduled(now time.Time) Record {
 	return r
 }
 
-// storedRecord returns the stored record, without its results if they belong to another credential.
+// storedRecord returns the stored record, without its results if they belong to another revision. Only a refusal of the same password stays.
 func (s Snapshot) storedRecord() Record {
 	subject := s.Integration.Subject()
 	if s.Record.Of == subject {
@@ -100,6 +100,11 @@ func (s Snapshot) storedRecord() Record {
 		r.SlotBase = s.Record.SlotBase
 		r.SlotKey = s.Record.SlotKey
 		r.Reported = s.Record.Reported
+
+		if s.refusedBeforeEdit() {
+			r = r.withLoginOf(s.Record)
+			r.Login = LoginRefused // the old record may lack a refusal that an application has reported
+		}
 	}
 
 	// If the new credential has logged in, a check of its modules is due at once.
