@@ -54,8 +54,9 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) 
 		return entry, Watch{}, err
 	}
 
-	if cached, found := e.cache.Cached(name); found {
-		snapshot.Record = cached.Record
+	// After an edit, only the record shows that a refusal in the ledger is of the stored password.
+	if snapshot.Record, err = e.cache.RecordOf(ctx, name); err != nil {
+		return entry, Watch{}, err
 	}
 
 	state := snapshot.PasswordState(time.Now())

@@ -3,6 +3,7 @@ package rotation_test
 import (
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -68,5 +69,22 @@ func TestNewPasswordWhoseRecordIsLostIsNotRefused(t *testing.T) {
 		if state := m.Read("status/gl")["state"]; state == "rejected" {
 			m.T.Errorf("the state is %v, although Oracle has never rejected this password", state)
 		}
+	})
+}
+
+// A proxy reads creds/ as soon as Vault answers, which may be before the new process has loaded the mount.
+func TestRefusalOutlastsEditInFirstReadAfterRestart(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewMount(t)
+		m.Write()
+		m.Advance(time.Minute)
+		m.ChangePassword(endedPassword)
+		m.Check()
+		m.Patch("integrations/gl", fields{"modules": "GL,AP", "verify_connection": false})
+
+		m.Restart()
+
+		mounttest.AssertFields(t, "creds", m.ReadWith("creds/gl", fields{"watch": true}), fields{"password_state": "refused"})
 	})
 }

@@ -100,6 +100,17 @@ func (c *Cache) PartialSnapshot(ctx context.Context, name string, entry Integrat
 	return source.baseSnapshot(name, &CachedIntegration{Entry: entry}), err
 }
 
+// RecordOf returns the record of an integration's current account. If the cache is outdated, RecordOf reads only that record.
+func (c *Cache) RecordOf(ctx context.Context, name string) (account.Record, error) {
+	if c.isLoaded() {
+		cached, _ := c.Cached(name)
+		return cached.Record, nil
+	}
+
+	results, err := c.readRecord(ctx, name)
+	return results.Record, err
+}
+
 // loadReferences loads the mount's settings, and the policy, directory, signer and ledgers of one integration.
 func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) error {
 	keys := []string{configKey}
