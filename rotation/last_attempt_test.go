@@ -77,6 +77,48 @@ func TestNoReleaseSpendsTheLastAttempt(t *testing.T) {
 	}
 }
 
+// A refresh of the pod changes both passwords, and an outage neither. Only the second shows that the other user's password may work again.
+func TestOnlyUnchangedPasswordShowsEndOfOutage(t *testing.T) {
+	t.Parallel()
+	rejectBoth := func(m *mounttest.Mount, cause func()) {
+		m.Put("integrations/ap", m.Fields(fields{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword}))
+		m.Advance(time.Minute)
+		cause()
+		failThroughProxy(m, 3)
+		mounttest.AssertFields(m.T, "ap", m.Put("check/ap", nil).Data, fields{"state": "rejected"})
+		m.Advance(time.Minute)
+	}
+
+	for name, repair := range map[string]func(m *mounttest.Mount){
+		"a write": func(m *mounttest.Mount) { m.Patch("integrations/ap", fields{"password": endedPassword}) },
+		"adopt":   func(m *mounttest.Mount) { m.Put("reconcile/ap", fields{"action": "adopt", "password": endedPassword}) },
+	} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			rejectBoth(m, func() {
+				m.ChangePassword(endedPassword)
+				mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.StandbyUser, endedPassword))
+			})
+			repair(m)
+			m.Advance(time.Minute)
+
+			m.Put("release", fields{"server_url": m.Sim.URL()})
+
+			assertFailures(m, "after a refresh, "+name+" for ap and a release", 4)
+		})
+	}
+
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		rejectBoth(m, func() {
+			mounttest.Must(m.T, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized}))
+		})
+		m.Sim.Pod().ClearFaults()
+
+		m.Put("release", fields{"server_url": m.Sim.URL()})
+
+		mounttest.AssertFields(m.T, "after an outage and a release", m.Read("status/gl"), fields{"state": "ok"})
+	})
+}
+
 func TestNoReleaseRepeatsARotationsRejectedLoginAtTheLastAttempt(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
