@@ -140,6 +140,17 @@ func TestDryRunDoesNotRevealStoredPassword(t *testing.T) {
 	}
 }
 
+func TestDryRunDoesNotRevealClientSecret(t *testing.T) {
+	t.Parallel()
+	withOAuthClient(t, func(m *mounttest.Mount) {
+		m.Delete("integrations/gl")
+		m.Put("integrations/gl", m.OAuthFields(nil))
+
+		compareGuesses(m, "client_secret", mounttest.OAuthSecret, nil)
+		compareGuesses(m, "client_secret", mounttest.OAuthSecret, noLogin)
+	})
+}
+
 func TestDryRunAgreesWithRotation(t *testing.T) {
 	t.Parallel()
 	refuse := func(m *mounttest.Mount) {
