@@ -33,13 +33,16 @@ func (tr *trial) send(disk *mounttest.ProcessStorage, call *mounttest.Call) {
 	if disk.IsDead() {
 		return
 	}
+	if setsPassword(call) {
+		tr.recordPossible(call.Username, call.Password.Reveal())
+	}
 	if call.Is(mounttest.CallSet) {
-		tr.recordSent(call.Username, call.Password.Reveal())
+		tr.recordSent(call.Password.Reveal())
 	}
 
 	call.Do()
 	if call.Is(mounttest.CallSetByToken) && call.Done {
-		tr.recordSent(call.Username, call.Password.Reveal())
+		tr.recordSent(call.Password.Reveal())
 	}
 	tr.afterCall(disk)
 	after(disk, call)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -63,7 +64,13 @@ func (tr *trial) failf(format string, values ...any) {
 // password that applications read of a pair logs in.
 func (tr *trial) checkInvariants(when string) {
 	for _, key := range []string{"integration/gl", "directory/idm"} {
+		// A rotation may run beside this check. The entry is from the same instant as the passwords only if they are the same afterwards.
+		live := tr.livePasswords()
 		h, text, found := tr.readEntry(key)
+		for after := tr.livePasswords(); !maps.Equal(live, after); after = tr.livePasswords() {
+			live = after
+			h, text, found = tr.readEntry(key)
+		}
 		if !found {
 			continue
 		}
@@ -71,18 +78,18 @@ func (tr *trial) checkInvariants(when string) {
 		users := []string{h.Username}
 		if h.Standby != nil {
 			users = append(users, h.Standby.Username)
-			if live := tr.live(h.Username); live != h.Password && live != tr.byHand {
+			if current := live[h.Username]; current.text != h.Password && !current.byHand {
 				tr.failf("%s: what applications read of the pair does not log in", when)
 			}
 		}
 
 		for _, name := range users {
-			tr.checkUser(name, text, when)
+			tr.checkUser(name, live[name], text, when)
 		}
 	}
 }
 
-func (tr *trial) checkUser(name, text, when string) {
+func (tr *trial) checkUser(name string, live livePassword, text, when string) {
 	state, err := tr.pod().State(name)
 	if err != nil {
 		return // it is a client of the domain, not a user
@@ -91,9 +98,9 @@ func (tr *trial) checkUser(name, text, when string) {
 		tr.failf("%s: %s is locked", when, name)
 	}
 
-	if live := tr.live(name); live == "" {
+	if live.text == "" {
 		tr.failf("%s: nobody knows the password of %s", when, name)
-	} else if !strings.Contains(text, `"`+live+`"`) && live != tr.byHand {
+	} else if !strings.Contains(text, `"`+live.text+`"`) && !live.byHand {
 		tr.failf("%s: the live password of %s is not stored", when, name)
 	}
 }

@@ -138,12 +138,19 @@ func (tr *trial) end() {
 }
 
 // recordSent remembers a password that Oracle is asked to set.
-func (tr *trial) recordSent(username, password string) {
+func (tr *trial) recordSent(password string) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	if !slices.Contains(tr.sent, password) {
 		tr.sent = append(tr.sent, password)
 	}
+}
+
+// recordPossible remembers a password that the user may get. Call it before Oracle can set the password, because the invariants may be
+// checked at any instant.
+func (tr *trial) recordPossible(username, password string) {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
 	if !slices.Contains(tr.passwords[username], password) {
 		tr.passwords[username] = append(tr.passwords[username], password)
 	}
@@ -159,25 +166,38 @@ func (tr *trial) addUser(u oraclesim.User) {
 // setByHand sets a password in Oracle without telling Vault.
 func (tr *trial) setByHand(username, password string) {
 	tr.T.Helper()
-	mounttest.Must(tr.T, tr.pod().SetPassword(username, password))
+	tr.recordPossible(username, password)
+
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
+	mounttest.Must(tr.T, tr.pod().SetPassword(username, password))
 	tr.byHand = password
-	if !slices.Contains(tr.passwords[username], password) {
-		tr.passwords[username] = append(tr.passwords[username], password)
-	}
 }
 
 func (tr *trial) pod() *oraclesim.Pod { return tr.Sim.Pod() }
 
 // live returns the user's password in Oracle, or "" if the test does not know it.
-func (tr *trial) live(username string) string {
+func (tr *trial) live(username string) string { return tr.livePasswords()[username].text }
+
+// A livePassword is a user's password in Oracle.
+type livePassword struct {
+	text   string
+	byHand bool // Vault cannot know it
+}
+
+// livePasswords returns the passwords in Oracle by user, without those that the test does not know.
+func (tr *trial) livePasswords() map[string]livePassword {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	for _, password := range tr.passwords[username] {
-		if tr.pod().HasPassword(username, password) {
-			return password
+
+	live := map[string]livePassword{}
+	for username, passwords := range tr.passwords {
+		for _, password := range passwords {
+			if tr.pod().HasPassword(username, password) {
+				live[username] = livePassword{text: password, byHand: password == tr.byHand}
+				break
+			}
 		}
 	}
-	return ""
+	return live
 }
