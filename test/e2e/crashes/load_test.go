@@ -54,7 +54,7 @@ const settleLimit = 4 * time.Minute
 func newLoad(t *testing.T, m e2etest.Mount, perMode int) *load {
 	t.Helper()
 	l := &load{
-		t: t, pod: e2etest.StartRotatingPod(t, oraclesim.Switches{}), seed: e2etest.Seed(t),
+		t: t, pod: e2etest.StartRotatingPod(t, oraclesim.Switches{NoAPILockLag: true}), seed: e2etest.Seed(t),
 		rest: 400 * time.Millisecond, found: map[string]int{}, helped: map[string]int{},
 	}
 	l.ask(m)
@@ -196,7 +196,12 @@ func (l *load) settle(r e2etest.Rotating) {
 // needsOperator reports whether the engine has used up its login budget on lost or refused logins. That is the only case in which
 // the rotation protocol waits for an operator.
 func needsOperator(status e2etest.Answer) bool {
-	return status.Text("state") == "unresolved" || status.Text("reason") == "login_unanswered" || status.Text("state") == "rejected"
+	state := status.Text("state")
+	return state == "unresolved" || state == "rejected" || status.Text("reason") == "login_unanswered" || needsReset(status)
+}
+
+func needsReset(status e2etest.Answer) bool {
+	return strings.Contains(status.Text("action"), "count_reset=true")
 }
 
 // lacksRecord reports whether a rotation has ended without its check record, which it stores after the password. The status then knows
@@ -214,13 +219,8 @@ func (l *load) check(r e2etest.Rotating) {
 	}
 }
 
-// help acts as an operator who follows the advice in the status.
+// help acts as an operator who follows the advice in the status, but enters no password. So it succeeds only if the engine holds the valid one.
 func (l *load) help(r e2etest.Rotating, status e2etest.Answer) {
-	if strings.Contains(status.Text("action"), "count_reset=true") {
-		l.resetCount(r, status)
-		return
-	}
-
 	user, actions := "current", []string{"release"}
 	if status.Text("state") == "unresolved" {
 		actions = []string{"use_pending", "use_current", "use_previous"}
@@ -229,9 +229,14 @@ func (l *load) help(r e2etest.Rotating, status e2etest.Answer) {
 		}
 	}
 
+	reset := needsReset(status)
+	if reset {
+		user = l.resetCount(r, status)
+	}
+
 	for _, action := range actions {
-		if l.reconcile("reconcile/"+r.Name, e2etest.Fields{"action": action, "account": user}) {
-			l.note(l.helped, fmt.Sprintf("%s of %s in %s (%s)", action, r.Mode, status.Text("state"), status.Text("reason")))
+		if l.reconcile("reconcile/"+r.Name, e2etest.Fields{"action": action, "account": user, "count_reset": reset}) {
+			l.note(l.helped, fmt.Sprintf("%s of %s in %s (%s), count_reset=%t", action, r.Mode, status.Text("state"), status.Text("reason"), reset))
 			return
 		}
 	}

@@ -1,6 +1,7 @@
 package e2etest
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -32,6 +33,8 @@ type Rotating struct {
 	Mode    RotationMode
 	Users   []string // two for a pair
 	Written Fields   // the fields with which it was created
+
+	resets map[string]int // by user: the locks that ResetCount has caused
 }
 
 // StartRotatingPod starts a pod that has an identity domain and no users.
@@ -58,7 +61,7 @@ func (m Mount) AddAged(pod *oraclesim.Server, name string, w RotationMode, set t
 	password := NewPassword()
 	MustDo(m.T, pod.Pod().AddUser(oraclesim.User{Name: user, Password: password, PasswordSet: set, IdentityAdmin: w == SelfManaged}))
 
-	r := Rotating{Name: name, Mode: w, Users: []string{user}, Written: Integration(pod, user, password)}
+	r := Rotating{Name: name, Mode: w, Users: []string{user}, Written: Integration(pod, user, password), resets: map[string]int{}}
 	switch w {
 	case ThroughFusion, AsPair:
 		m.AddFusion(pod, name)
@@ -104,8 +107,22 @@ func SetsPassword(r oraclesim.Request) bool {
 		r.Method == "PUT" && strings.HasPrefix(r.Path, "/admin/v1/UserPasswordChanger")
 }
 
-// Problem returns a description if the pod does not have the password in creds, or has ever locked one of the users. Otherwise it
-// returns "". It sends no login.
+// ResetCount resets a user's count of failed logins by a lock and an unlock, which leave the password as it is. The pod should have the
+// switch NoAPILockLag. ResetCount must not run concurrently with Problem.
+func (r Rotating) ResetCount(pod *oraclesim.Pod, user string) error {
+	state, err := pod.State(user)
+	if err != nil {
+		return err
+	}
+
+	if !state.Locked { // otherwise the pod counts no further lock
+		r.resets[user]++
+	}
+	return errors.Join(pod.Lock(user), pod.Unlock(user))
+}
+
+// Problem returns a description if the pod does not have the password in creds, or has ever locked one of the users, except for
+// ResetCount. Otherwise it returns "". It sends no login.
 func (r Rotating) Problem(pod *oraclesim.Pod, creds Answer) string {
 	if username := creds.Text("username"); !pod.HasPassword(username, creds.Text("password")) {
 		return fmt.Sprintf("creds/%s serves a password of %s that is not the live one", r.Name, username)
@@ -115,8 +132,8 @@ func (r Rotating) Problem(pod *oraclesim.Pod, creds Answer) string {
 		switch state, err := pod.State(user); {
 		case err != nil:
 			return err.Error()
-		case state.Locked || state.Locks > 0:
-			return fmt.Sprintf("%s was locked %d times", user, state.Locks)
+		case state.Locked || state.Locks > r.resets[user]:
+			return fmt.Sprintf("%s was locked %d times", user, state.Locks-r.resets[user])
 		}
 	}
 	return ""
