@@ -78,8 +78,7 @@ func (t messageInput) withDoubts(d diagnosis) diagnosis {
 // The causes and steps for an account whose failed logins have used up all attempts but one.
 const (
 	lastAttemptCause = "One more failed login locks the account."
-	mayLockCaution   = "One more failed login may lock the account, so test the password in Fusion first."
-	inARowCause      = "One more failed login may lock the account."
+	mayLockCause     = "One more failed login may lock the account."
 	inARowStep       = "Lock and unlock the account or sign in once with the right password, then confirm that to the engine."
 )
 
@@ -94,12 +93,12 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 		return t.inARow(d)
 	case t.does(d, releaseAction) && t.releaseNeedsReset(t.now):
 		return t.inARow(d)
-	case !t.Ledger.ReleaseMayLock(t.Policy.Limits) || t.Ledger.AnyPending():
+	case !t.Ledger.SpentWithReaders() || t.Ledger.AnyPending():
 	case d.guided != "": // the steps without the agent become a warning, which needs the caution too
-		d.step = Paragraph(d.step, mayLockCaution)
-		return d.caution(mayLockCaution)
+		d.step = Paragraph(d.step, mayLockCause)
+		return d.caution(mayLockCause)
 	default:
-		return d.caution(mayLockCaution)
+		return d.caution(mayLockCause)
 	}
 
 	return d
@@ -123,15 +122,15 @@ func (t messageInput) lastAttempt(d diagnosis) diagnosis {
 func (t messageInput) inARow(d diagnosis) diagnosis {
 	switch {
 	case t.passwordEnded():
-		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).caution(inARowCause)
+		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).caution(mayLockCause)
 	case t.record.Login == LoginRefused && (!t.managed() || t.guidesAfterRelease()) && !t.verdict.byToken() && !t.tokenAwaitsTest():
-		d = t.insteadOfRelease(t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset))).caution(inARowCause)
+		d = t.insteadOfRelease(t.byHand(d, resetCount+", and "+enterValid, t.target().adopt(countReset))).caution(mayLockCause)
 		if t.managed() { // nobody may know the stored password, although it is right
 			d = d.note(orRun("If the stored password is right, "+resetCount+"; to confirm that", t.target().releaseFromZero()))
 		}
 		return d
 	}
-	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).caution(inARowCause)
+	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).caution(mayLockCause)
 	adopt := t.target().reconcile(adoptAction, "action=adopt", "password=@FILE", countReset)
 	d.notes = slices.Concat([]string{orRun("If another password is valid", adopt)}, d.notes)
 	return t.afterRelease(d)

@@ -84,8 +84,8 @@ func (t messageInput) orReleased(d diagnosis) diagnosis {
 	switch {
 	case t.releaseNeedsReset(t.now):
 		release = t.whileStopped(release, resetCount+", and confirm that to the engine", t.target().releaseFromZero())
-	case t.Ledger.ReleaseMayLock(t.Policy.Limits):
-		release.step = mayLockCaution
+	case t.Ledger.SpentWithReaders():
+		release.step = mayLockCause
 	}
 	return d.note(release.offer("To release the account"))
 }

@@ -52,7 +52,7 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold lockout
 		if d.Rotating {
 			return directoryRotating(d)
 		}
-		return directoryRefused(d, h, hold, detail)
+		return directoryRefused(d, h, hold, detail, now)
 	case DirectoryForbidden:
 		return because(fmt.Sprintf("%s is not allowed to look users up or set their passwords%s.", d.User, detail)).
 			do(sentence(RightsAdvice(d.Kind)), action{})
@@ -101,7 +101,7 @@ func directoryRotating(d Directory) diagnosis {
 }
 
 // directoryRefused returns the diagnosis for a directory whose own logins failed.
-func directoryRefused(d Directory, h Health, hold lockout.Hold, detail string) diagnosis {
+func directoryRefused(d Directory, h Health, hold lockout.Hold, detail string, now time.Time) diagnosis {
 	consequence := ""
 	switch {
 	case hold.Held && hold.Until.IsZero():
@@ -110,15 +110,25 @@ func directoryRefused(d Directory, h Health, hold lockout.Hold, detail string) d
 		consequence = ", so the engine does not log in again before " + clock.Stamp(hold.Until)
 	}
 
-	// The first repair is a new secret only if Oracle has refused the stored one.
-	if h.StateOf(d) == DirectoryRejected {
-		return because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.User, detail, consequence)).
-			do("Store the right secret.", d.target().store()).
-			note(orRun("If the stored one is right", d.target().release()))
+	release := d.target().release()
+	another := orRun("To store another one", d.target().storeFile())
+	if h.StateOf(d) != DirectoryRejected {
+		return because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.User, consequence)).
+			do("If the stored secret is right, release the hold.", release).
+			note(another)
 	}
-	return because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.User, consequence)).
-		do("If the stored secret is right, release the hold.", d.target().release()).
-		note(orRun("To store another one", d.target().storeFile()))
+
+	// An outage of the pod rejects a fusion directory too, so nobody is asked for its password before a second login has failed.
+	rejected := because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.User, detail, consequence))
+	step := "Store the right secret."
+	switch {
+	case d.Kind != oracle.FusionDirectory, reached(d.Password.Expiry, now), d.PasswordsMayHaveEnded:
+	case hold.Refused <= 1:
+		return rejected.do("Unless somebody has changed that password, release the hold.", release).note(another)
+	default:
+		step = "If the whole pod was failing, release the hold when it works. Otherwise, store the right secret."
+	}
+	return rejected.do(step, d.target().store()).note(orRun("If the stored one is right", release))
 }
 
 // orDirectoryRemoved returns diagnosed with the repair for a pod without password logins, if the directory's

@@ -34,7 +34,11 @@ func (t messageInput) locked() diagnosis {
 }
 
 func (t messageInput) inactive() diagnosis {
-	return t.reopened(t.Integration.Username+" is not active: suspended or, on some pods, locked", "activate or unlock the user in Fusion")
+	steps := "activate or unlock the user in Fusion"
+	if t.Ledger.ReaderFailures > 0 { // the engine drops those after an activation, but Oracle's count stays
+		steps = "activate the user, lock and unlock it"
+	}
+	return t.reopened(t.Integration.Username+" is not active: suspended or, on some pods, locked", steps)
 }
 
 // reopened returns the diagnosis for a problem that the directory reports, with steps that open the account in Oracle. Its action is a

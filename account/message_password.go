@@ -158,7 +158,7 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 		return t.rotated(d, Paragraph(stopped.step, stopped.afterStep)).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(t.byHand(d, first+enterValid, t.target().adopt()).note(right))
-	case t.Ledger.ReleaseMayLock(t.Policy.Limits), t.guidesAfterRelease():
+	case t.guidesAfterRelease(), t.guides() && t.Ledger.SpentWithReaders(): // change-password can keep the password, which nobody may know
 		return t.insteadOfRelease(t.askForPassword(d, first))
 	}
 	return t.orRotated(t.afterRelease(t.whileStopped(d, first+"release the hold", release)).note(t.byHandNote()))
@@ -202,6 +202,9 @@ func (t messageInput) afterRelease(d diagnosis) diagnosis {
 	}
 	cause := "Oracle still rejects " + t.Integration.Username + "."
 	next := "If applications fail too, store the valid password; if nobody knows it, " + lastResort + "."
+	if t.Standby != nil && t.canRotate() && t.directoryNeedsRepair() { // nobody knows the password of a pair
+		next = "If applications fail too, repair the directory " + t.Integration.Directory + ", and request a rotation."
+	}
 	if !t.suspectsEnd(t.now) {
 		cause += " " + next
 		return d.after(cause).keeping(cause)
@@ -213,10 +216,13 @@ func (t messageInput) afterRelease(d diagnosis) diagnosis {
 }
 
 // swapMayHarm reports whether a rotation of a pair can harm applications for which this account's password still works. They may hold
-// the standby's password since the last rotation, or get less from the standby than from the current account.
+// the standby's password since the last rotation, or get less from the standby than from the current account. A password that Oracle
+// rejected before that rotation is of no use to them, and its release would only spend attempts.
 func (t messageInput) swapMayHarm() bool {
 	if r := t.Integration.Rotation; t.Standby == nil {
-		return r.Phase == PhaseIdle && t.now.Before(r.Last.Add(MaxCredentialTTL))
+		refusal := t.Refusal()
+		useless := refusal.Charged && refusal.Since().Before(r.Last) && !t.PastPasswordsEnd(t.now)
+		return r.Phase == PhaseIdle && t.now.Before(r.Last.Add(MaxCredentialTTL)) && !useless
 	}
 	return slices.ContainsFunc(t.Standby.Current().Modules, func(f oracle.Finding) bool { return f.Result != oracle.Accessible })
 }

@@ -18,7 +18,7 @@ func (t messageInput) unresolved() diagnosis {
 		return t.byHand(d, t.unlockStep()+setAndStore, d.action)
 	}
 	if lockout.Allow(t.Standby.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow {
-		return d.do(inARowStep, t.Standby.target().releaseFromZero()).caution(inARowCause)
+		return d.do(inARowStep, t.Standby.target().releaseFromZero()).caution(mayLockCause)
 	}
 
 	return d
@@ -133,7 +133,7 @@ func settleText(s Snapshot, now time.Time) string {
 	case lockout.DenyWaits, lockout.DenyUnanswered:
 		return "The policy's login_failure_budget is used up, so the engine does not log in again."
 	case lockout.DenyInARow:
-		return inARowCause
+		return mayLockCause
 	case lockout.DenyLocked:
 		return "The directory shows that the account is locked."
 	case lockout.DenyLastAttempt:

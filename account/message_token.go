@@ -64,7 +64,7 @@ func (t messageInput) tokenNeverChecked() diagnosis {
 	case t.TokenKind() == LoginByClientSecret:
 		return d.do("Check that Fusion has an active user of this name, and then test a token.", t.target().release()).note(tokensHeld + ".")
 	}
-	return d.caution(inARowCause).do(t.resetForToken(), t.target().releaseFromZero())
+	return d.caution(mayLockCause).do(t.resetForToken(), t.target().releaseFromZero())
 }
 
 // tokenAwaitsTest reports whether no token has reached the pod, and the guard allows none before Oracle's count of failed logins is reset.

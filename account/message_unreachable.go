@@ -41,8 +41,11 @@ func (t messageInput) hostNotAllowed() diagnosis {
 
 // loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
 func (t messageInput) loginUnanswered() diagnosis {
-	if t.Ledger.ReleaseMayLock(t.Policy.Limits) {
+	if t.Ledger.SpentWithReaders() {
 		d := because("An application reported failed logins, so the password may be wrong, which can be tested only when the pod is up.")
+		if t.managed() && !t.guides() { // nobody may know the password
+			return t.whileStopped(d, "wait until the pod is up, "+resetCount+", and confirm that to the engine", t.target().releaseFromZero())
+		}
 		return t.askForPassword(d, "wait until the pod is up, and ")
 	}
 	return because("Oracle did not respond to the last logins and may have counted them as failed, so the engine waits for a person.").

@@ -89,7 +89,7 @@ func (p Progress) CurrentSince(now time.Time) time.Time {
 
 // RetryMayLock reports whether Oracle has refused the new password, and applications have left so few attempts that another refusal
 // would lock the account. The guard allows a rotation that last login, but only for a password that may work.
-func (p Progress) RetryMayLock(l lockout.Ledger) bool { return p.Refusals > 0 && l.StoppedByReaders() }
+func (p Progress) RetryMayLock(l lockout.Ledger) bool { return p.Refusals > 0 && l.SpentWithReaders() }
 
 // Stale reports whether the rotation began so long ago that it may come from a snapshot, and another Vault may have rotated since.
 func (p Progress) Stale(now time.Time) bool { return now.Sub(p.Began) > candidateLife }

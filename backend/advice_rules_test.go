@@ -96,11 +96,19 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"no release locks the account without a warning": func(a advised) bool {
 		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.Action, "count_reset=true")
-		return !a.sendsPassword() || !a.Ledger.ReleaseMayLock(a.Policy.Limits) || warns
+		return !a.sendsPassword() || !a.Ledger.SpentWithReaders() || warns
+	},
+	"no advice asks for a test of the password, which may be the fifth login": func(a advised) bool {
+		return !phrases{"test the password in fusion"}.in(a.all())
+	},
+	"after an unexplained rejection, a managed pair is not asked for its password": func(a advised) bool {
+		managedPair := a.Standby != nil && !a.Integration.NoAutoRotate && a.Integration.Rotation.KnownUser && a.Integration.Rotation.Phase == account.PhaseIdle
+		unexplained := a.Reason == account.ReasonRefused || a.Reason == account.ReasonLoginUnanswered
+		return !managedPair || !unexplained || !strings.Contains(a.Action, "password=-")
 	},
 	"no release is advised that the last attempt forbids": func(a advised) bool {
 		failures := len(a.Ledger.Charges) + a.Ledger.ReaderFailures
-		lastAttempt := a.has("refused after a proxy's failure", "refused after a busy proxy") && !a.Barred() && failures == 4
+		lastAttempt := a.has("refused after a proxy's failure", "refused after a busy proxy") && !a.Barred() && failures >= 4
 		return !a.sendsPassword() || !lastAttempt || strings.Contains(a.Action, "count_reset=true")
 	},
 	"a rejected release without a retry leads to change-password, and names the rotation": func(a advised) bool {
@@ -159,7 +167,7 @@ var adviceRules = map[string]func(advised) bool{
 	"no advice removes a password except by retire/": func(a advised) bool { return !strings.Contains(a.all(), "password=null") },
 	"after a rejected release, the advice names another repair than a release": func(a advised) bool {
 		stuck := a.has("refused after a release") && a.sendsPassword() && !a.Barred()
-		return !stuck || storesAnother.in(a.all())
+		return !stuck || storesAnother.in(a.all()) || (a.Standby != nil && strings.Contains(a.Message, "request a rotation"))
 	},
 	"without a signer, nothing else names the end of password logins": func(a advised) bool {
 		return a.Token != nil || (!a.PasswordsEnd.IsZero() && !a.has("others log in")) || !strings.Contains(a.all(), "password logins")

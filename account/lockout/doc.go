@@ -30,7 +30,7 @@
 //
 //  4. Operators have caused OperatorLoginBudget charges within the last OperatorLoginWindow (DenyPeopleBudget).
 //
-// A release is also denied if a refusal and the failed logins of readers leave exactly one attempt ([Ledger.OneAttemptLeft], DenyInARow),
+// A release is also denied if a refusal and the failed logins of readers leave at most one attempt ([Ledger.OneAttemptLeft], DenyInARow),
 // and the retry of case 8 is then cancelled. Package rotation lets a release pass as any operator's login if another user of the pod shows
 // that an outage is over.
 //

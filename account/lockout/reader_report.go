@@ -63,19 +63,10 @@ func (l Ledger) SpentWithReaders() bool {
 	return l.ReaderFailures+len(l.Charges) >= MaxInARow
 }
 
-// StoppedByReaders is like SpentWithReaders, unless an unlock or a release has followed.
-func (l Ledger) StoppedByReaders() bool { return l.SpentWithReaders() && l.Lifted.IsZero() }
-
-// OneAttemptLeft reports whether a refusal and the failed logins of applications add up to exactly MaxInARow, so that the next failure
-// would lock the account. After more, it is locked already, or somebody has reset Oracle's count.
+// OneAttemptLeft reports whether a refusal and the failed logins of applications add up to MaxInARow or more, so that the next failure may
+// lock the account. A higher sum proves no lock, because Oracle may not have counted each of them.
 func (l Ledger) OneAttemptLeft() bool {
-	return l.ReaderFailures > 0 && l.Refusals() > 0 && l.ReaderFailures+len(l.Charges) == MaxInARow && !l.directoryCounts()
-}
-
-// ReleaseMayLock reports whether applications have left so few attempts that a wrong password may lock the account. It returns false while
-// a retry is ahead, because that needs no release.
-func (l Ledger) ReleaseMayLock(limits Limits) bool {
-	return l.SpentWithReaders() && !l.AwaitsRetry(limits)
+	return l.ReaderFailures > 0 && l.Refusals() > 0 && l.ReaderFailures+len(l.Charges) >= MaxInARow && !l.directoryCounts()
 }
 
 // Outdates reports whether an unlock has dropped the failed logins that an application had at the given time. Applications repeat their
@@ -87,5 +78,5 @@ func (l Ledger) Outdates(failedAt time.Time) bool {
 // overspentWithReaders reports whether not even a rotation may log in before an unlock or a release. A rotation may verify a new
 // password after MaxInARow failures, but only once.
 func (l Ledger) overspentWithReaders() bool {
-	return l.StoppedByReaders() && l.ReaderFailures+len(l.Charges) > MaxInARow
+	return l.SpentWithReaders() && l.Lifted.IsZero() && l.ReaderFailures+len(l.Charges) > MaxInARow
 }

@@ -41,8 +41,8 @@ func TestAllowAfterReadersFailed(t *testing.T) {
 	five := accounttest.Spent(accounttest.EngineRefused, accounttest.PersonRefused)
 	counted := accounttest.HeldOnce
 	counted.DirectoryCountedRefusal = true
-	unlocked := five
-	unlocked.Lifted = accounttest.Start.Add(time.Hour)
+	released := five
+	released.Lifted = accounttest.Start.Add(time.Hour)
 
 	for name, tt := range map[string]struct {
 		ledger           lockout.Ledger // readers add three failures
@@ -53,7 +53,7 @@ func TestAllowAfterReadersFailed(t *testing.T) {
 		"four, one unanswered":  {accounttest.Spent(accounttest.EngineUnanswered), lockout.DenyUnanswered, lockout.DenyUnanswered},
 		"four, which it counts": {counted, lockout.Allowed, lockout.Allowed},
 		"five":                  {five, lockout.DenyWaits, lockout.DenyWaits},
-		"five, then an unlock":  {unlocked, lockout.Allowed, lockout.Allowed},
+		"five, then a release":  {released, lockout.DenyWaits, lockout.DenyWaits},
 	} {
 		tt.ledger.ReaderFailures = 3
 		for by, want := range map[lockout.Initiator]lockout.Denial{
@@ -64,6 +64,31 @@ func TestAllowAfterReadersFailed(t *testing.T) {
 			if got := lockout.Allow(tt.ledger, defaultLimits, by, now).Denial; got != want {
 				t.Errorf("%s, by %s: got %q, want %q", name, by, got, want)
 			}
+		}
+	}
+}
+
+func TestReleaseKeepsTheLastAttempt(t *testing.T) {
+	t.Parallel()
+	now := accounttest.Start.Add(48 * time.Hour)
+	five := accounttest.Spent(accounttest.EngineUnanswered, accounttest.PersonRefused)
+
+	for name, tt := range map[string]struct {
+		ledger  lockout.Ledger
+		readers int
+		want    lockout.Denial
+	}{
+		"three":               {accounttest.HeldOnce, 2, lockout.Allowed},
+		"four":                {accounttest.HeldOnce, 3, lockout.DenyInARow},
+		"five":                {five, 3, lockout.DenyInARow},
+		"four, but none seen": {accounttest.Spent(accounttest.EngineUnanswered), 3, lockout.Allowed},
+	} {
+		tt.ledger.ReaderFailures = tt.readers
+		if got := lockout.Allow(tt.ledger, defaultLimits, lockout.ByRelease, now).Denial; got != tt.want {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+		if got := lockout.Allow(tt.ledger.CountReset(defaultLimits, now), defaultLimits, lockout.ByRelease, now).Denial; got != lockout.Allowed {
+			t.Errorf("%s, after a reset: got %q, want a login", name, got)
 		}
 	}
 }

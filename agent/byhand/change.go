@@ -223,7 +223,8 @@ func (c *change) setInFusion(context.Context) (step, error) {
 	c.sayf("To change the password, give %s a new one %s, unless it has a valid one that you want to store. "+
 		"Unlock or activate the user if necessary, and answer done.", c.entry.Username, how)
 	if c.sawRefusalOrLock {
-		c.sayf("If you set a password, sign in to Fusion once with it, so that Oracle counts failed logins from 0 again.")
+		c.sayf("If you set a password, sign in to Fusion once with it, so that Oracle counts failed logins from 0 again. " +
+			"If you activate the user, lock and unlock it for the same reason.")
 	}
 	return c.awaitFusion, nil
 }
