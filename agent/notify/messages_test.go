@@ -134,7 +134,7 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 		now := start.Add(row.at)
 		messages, told := notify.Next(told, notify.Look(row.after, nil, now), defaultReceiver(), now)
 		if strings.Contains(row.want, "unchecked") { // the agent waits for a check
-			now = now.Add(2 * time.Minute)
+			now = now.Add(3 * time.Hour)
 			messages, _ = notify.Next(told, notify.Look(row.after, nil, now), defaultReceiver(), now)
 		}
 

@@ -73,15 +73,17 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 
 func TestEndOfProblemWaitsForCheck(t *testing.T) {
 	t.Parallel()
-	for _, n := range []int{1, 12} {
-		for state, want := range map[account.State]receiver.Outcome{ok: "", account.StateUnchecked: receiver.Unchecked} {
-			expect := newRestartingPlanner(t, defaultReceiver())
-			expect(1, 0, many(n, locked, 1)...)
-			expect(0, time.Hour, many(n, account.StateUnchecked, 2)...)
-			expect(0, time.Hour+time.Minute, many(n, account.StateUnchecked, 2)...)
-			end := expect(1, time.Hour+2*time.Minute, many(n, state, 2)...)[0]
-			if end.Kind != receiver.Resolved || end.Outcome != want {
-				t.Errorf("%d %s: got %s with outcome %q, want resolved with %q", n, state, end.Kind, end.Outcome, want)
+	for problem, wait := range map[account.State]time.Duration{locked: 3 * time.Hour, account.StateLimited: 2 * time.Minute} {
+		for _, n := range []int{1, 12} {
+			for state, want := range map[account.State]receiver.Outcome{ok: "", account.StateUnchecked: receiver.Unchecked} {
+				expect := newRestartingPlanner(t, defaultReceiver())
+				expect(1, 0, many(n, problem, 1)...)
+				expect(0, time.Hour, many(n, account.StateUnchecked, 2)...)
+				expect(0, time.Hour+wait-time.Minute, many(n, account.StateUnchecked, 2)...)
+				end := expect(1, time.Hour+wait, many(n, state, 2)...)[0]
+				if end.Kind != receiver.Resolved || end.Outcome != want {
+					t.Errorf("%d %s, then %s: got %s with outcome %q, want resolved with %q", n, problem, state, end.Kind, end.Outcome, want)
+				}
 			}
 		}
 	}

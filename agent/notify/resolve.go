@@ -12,6 +12,10 @@ import (
 // an account that has recovered is unchecked between the two writes. At the default interval, the agent reads it again in this time.
 const uncheckedAfter = 2 * time.Minute
 
+// criticalUncheckedAfter takes the place of uncheckedAfter for a critical incident, whose advice may have stopped applications until the
+// engine has logged in. That can take the delay after an unlock, the operators' login window and a period of checks.
+const criticalUncheckedAfter = 3 * time.Hour
+
 // resolveEnded resolves the incidents that have disappeared. It leaves groups to followGroups.
 func (p *planner) resolveEnded() {
 	for _, key := range sortedKeys(p.ledger.Entries) {
@@ -109,7 +113,11 @@ func (p *planner) resolutionWaits(key string, e Entry) bool {
 // awaitsCheck reports whether the problem of e has only just disappeared, and left one of its subjects unchecked.
 func (p *planner) awaitsCheck(key string, e Entry) bool {
 	unchecked := func(subject string) bool { return p.outcomeFor(subject, e) == receiver.Unchecked }
-	return elapsed(e.Gone, p.now) < uncheckedAfter && slices.ContainsFunc(e.subjects(key), unchecked)
+	limit := uncheckedAfter
+	if e.isCritical() {
+		limit = criticalUncheckedAfter
+	}
+	return elapsed(e.Gone, p.now) < limit && slices.ContainsFunc(e.subjects(key), unchecked)
 }
 
 // resetCooldownIfUnwatched returns e without its cooldown if it ended because a subject is no longer watched. Such a problem did not come
