@@ -21,11 +21,11 @@ const (
 	GroupAbove = 10
 )
 
-// Gathers reports whether a fault of the pod can give one integration after another this problem, although the pod is reachable.
+// Gathers reports whether a fault of the pod can give one integration after another this problem, although the pod may be reachable.
 // The same holds for client secrets that were generated together, and grow old together.
 func Gathers(state account.State, reason account.Reason) bool {
 	gatheringState := state == account.StateRejected || state == account.StateLimited
-	return gatheringState || reason == account.ReasonRotationStopped || reason == account.ReasonSecretOld
+	return gatheringState || reason == account.ReasonLoginUnanswered || reason == account.ReasonRotationStopped || reason == account.ReasonSecretOld
 }
 
 // A Symptom holds the facts about an integration's problem that decide its cause and the advice for its pod.
@@ -36,7 +36,7 @@ type Symptom struct {
 	// Began is when the integration got its state, because the engine reports no time for a reason. It is zero for the state ok, which is
 	// older than its problem. A caller that has seen the reason appear sets that time.
 	Began time.Time
-	// LastLogin is when Oracle last accepted the password or token that it rejects. It is zero if that is unknown, or for other problems.
+	// LastLogin is when Oracle last accepted the password or token that it rejects or does not answer. It is zero for other problems.
 	LastLogin time.Time
 	// ReleaseRefused means that Oracle has rejected the login after a release too.
 	ReleaseRefused bool
@@ -88,7 +88,7 @@ func (s Status) Symptom() Symptom {
 	}
 
 	switch {
-	case s.State != account.StateRejected:
+	case s.State != account.StateRejected && s.Reason != account.ReasonLoginUnanswered:
 	case s.Token != nil && s.Token.Reason == s.Reason:
 		symptom.LastLogin = orZero(s.Token.LastSuccess)
 	default:

@@ -19,6 +19,10 @@ func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (account.Adv
 		return account.Advice{}, false
 	}
 
+	if reason == account.ReasonLoginUnanswered {
+		return unansweredAdvice(first), cause != nil
+	}
+
 	has := func(kind account.LoginKind) bool {
 		return slices.ContainsFunc(members, func(s Symptom) bool { return s.TokenKind == kind })
 	}
@@ -59,6 +63,9 @@ func quoteOf(members []Symptom) (text string) {
 // shown ends the advice whose command shows the first integration.
 const shown = " For each of them, status NAME shows the next step."
 
+// stopFailing is the first step after a pod's rejections, because those applications lock their users.
+const stopFailing = " Stop all applications whose logins fail."
+
 // releaseCommand returns the command that tests each user of a pod once. It leaves out paused integrations.
 func releaseCommand(s Symptom) string {
 	return shell.Mount(s.Mount).Write("release", "server_url="+shell.Pod(s.ServerURL))
@@ -69,10 +76,19 @@ func releaseCommand(s Symptom) string {
 func deadlineMessage(releases bool) string {
 	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + account.DeadlineAdvice
 	if releases {
-		return opening + " Change no password yet. If it was an outage, test each user once when the pod accepts logins. " +
+		return opening + stopFailing + " Change no password yet. If it was an outage, test each user once when the pod accepts logins. " +
 			"After a refresh, follow the runbook."
 	}
 	return opening + " Otherwise, look in Fusion for locks and changed passwords." + shown
+}
+
+// unansweredAdvice returns the advice for a pod on which several users wait after logins that got no answer.
+func unansweredAdvice(first Symptom) account.Advice {
+	return account.Advice{
+		Message: "Applications probably cannot reach Oracle. Logins of several users of this pod got no response, so the engine waits for " +
+			"a person. Change no password yet. When the pod accepts logins, test each user once. After a refresh, follow the runbook instead.",
+		Action: releaseCommand(first),
+	}
 }
 
 // grantAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command works after any number of refusals.
@@ -104,8 +120,8 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (account
 		}
 		return account.Advice{
 			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
-				"a block of Vault's address, or a refresh. Change no password yet. When the pod accepts logins, test each user once. " +
-				"If that fails, or after a refresh, follow the runbook.",
+				"a block of Vault's address, or a refresh." + stopFailing + " Change no password yet. " +
+				"When the pod accepts logins, test each user once. If that fails, or after a refresh, follow the runbook.",
 			Action: release,
 		}, true
 	case account.ReasonTokenRefused:
@@ -123,14 +139,14 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (account
 		}, true
 	case account.ReasonSetElsewhere:
 		return account.Advice{
-			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod. " +
-				"After a refresh, follow the runbook, which replaces them all." + shown,
+			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod." + stopFailing +
+				" After a refresh, follow the runbook, which replaces them all." + shown,
 			Action: show,
 		}, true
 	case account.ReasonUnlockedWaiting:
 		return account.Advice{
 			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can reject " +
-				"them for a while longer. Stop all applications whose logins fail." + shown,
+				"them for a while longer." + stopFailing + shown,
 			Action: show,
 		}, true
 	case account.ReasonPasswordsEnded:

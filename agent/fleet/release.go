@@ -41,6 +41,9 @@ func Release(e *engine.Engine, countReset bool) Action {
 			warnings = append(warnings, more...)
 		}
 
+		if awaitsTest(s) { // the advice of the status may ask for a password, although the stored one is valid
+			return Resultf(Failed, "still held, and not tested").withWarnings(warnings...)
+		}
 		if len(heldSides(s)) > 0 {
 			return Resultf(Failed, "still held: %s", s.Message).WithAction(s.Action).withWarnings(warnings...).
 				throttledIf(s.Reason == account.ReasonThrottled)
@@ -50,6 +53,12 @@ func Release(e *engine.Engine, countReset bool) Action {
 		}
 		return Resultf(Done, "released; the state is %s", s.State).withWarnings(warnings...)
 	}
+}
+
+// awaitsTest reports whether a release has sent no login for a held password whose failures nothing explains. Its warning has the next step.
+func awaitsTest(s estate.Status) bool {
+	unexplained := []account.Reason{account.ReasonRefused, account.ReasonWrongPassword, account.ReasonLoginUnanswered}
+	return s.Held && s.NoResult && slices.Contains(unexplained, s.Reason)
 }
 
 // planRelease is the dry run of Release.

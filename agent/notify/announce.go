@@ -18,6 +18,10 @@ func (p *planner) announce(i Incident) {
 	e := p.announcedEntry(i, p.baseID(i))
 	e.Affected = affectedBy(i, before)
 	e.Named = keysOf(i.Members)
+	delete(e.Recent, podFingerprint)
+	if i.ReleasesPod {
+		e = e.markSent(podFingerprint, p.now)
+	}
 	p.ledger.Entries[i.Key] = e
 
 	m := messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now)

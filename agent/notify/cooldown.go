@@ -26,6 +26,7 @@ const (
 	resolvedFingerprint = "over"     // the incident was reported as resolved
 	easedFingerprint    = "easier"   // the incident was reported as no longer critical
 	releasedFingerprint = "released" // a rejection after a release was reported; see Entry.withLastTry
+	podFingerprint      = "pod"      // an outage was reported with the pod's release
 )
 
 // markSent returns a copy of e that records a message with this fingerprint as sent now.

@@ -191,7 +191,9 @@ func (f *Findings) addHost(mount, name string, failing []Incident) {
 			f.Covered[i.Key] = true
 		}
 	}
-	f.Hosts = append(f.Hosts, Host{Mount: mount, Name: name, Failing: failing})
+
+	causes := estate.Gather(symptomsOf(filter(failing, (*Incident).canShareCause)))
+	f.Hosts = append(f.Hosts, Host{Mount: mount, Name: name, Failing: failing, causes: causes})
 }
 
 // noteVerified records the latest of the times that are not nil.

@@ -52,6 +52,8 @@ type Incident struct {
 	Planned bool
 	// Suspected means that a check of a member of a Host has failed, which is no problem of its own yet.
 	Suspected bool
+	// ReleasesPod means that an outage has the pod's advice in place of a member's.
+	ReleasesPod bool
 }
 
 func byKey(a, z Incident) int { return strings.Compare(a.Key, z.Key) }
@@ -64,7 +66,8 @@ type Host struct {
 	Name    string
 	Failing []Incident
 
-	other *Incident // the integration outside the receiver's scope that became unreachable last, or nil
+	causes estate.Causes // among the failing subjects of all teams
+	other  *Incident     // the integration outside the receiver's scope that became unreachable last, or nil
 }
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }

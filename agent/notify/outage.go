@@ -73,7 +73,7 @@ func (p *planner) joinsOutage(i Incident, e Entry) bool {
 	return sameReason && e.admits(p.symptomOf(i))
 }
 
-// outage returns the incident for members of a host. It has the advice of the most severe member.
+// outage returns the incident for members of a host. It has the advice of the most severe member, or that of the pod.
 func (p *planner) outage(key string, host Host, members []Incident) Incident {
 	slices.SortStableFunc(members, func(a, z Incident) int { return estate.CompareSeverities(z.Severity, a.Severity) })
 	worst := members[0]
@@ -109,12 +109,25 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 	}
 
 	e := p.ledger.Entries[key]
-	outage = host.withOtherTeams(outage, members, e)
+	outage = host.withPodAdvice(host.withOtherTeams(outage, members, e), members)
 
 	// An outage is not less severe while the checks of some members have yet to show that it is over.
 	wasWorse := e.isOpen() && estate.CompareSeverities(e.Severity, outage.Severity) > 0
 	if wasWorse && slices.ContainsFunc(members, isSuspected) {
 		outage.Severity = e.Severity
+	}
+	return outage
+}
+
+// withPodAdvice returns the outage with the pod's advice, if one of its members is among several that wait after unanswered logins.
+func (h Host) withPodAdvice(outage Incident, members []Incident) Incident {
+	for n, i := range members {
+		if advice, applies := h.causes.PodAdvice(i.Symptom.Reason, []estate.Symptom{i.Symptom}); applies {
+			outage.Text = advice.Message
+			outage.Action = advice.Action
+			outage.Members[n].Action = advice.Action
+			outage.ReleasesPod = true
+		}
 	}
 	return outage
 }

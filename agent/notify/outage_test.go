@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -141,5 +142,27 @@ func TestOutageThatAnEarlierAgentAnnouncedIsNotRepeated(t *testing.T) {
 	}
 	if sent, _ := notify.Next(ledger, seen, onlyCritical(), start.Add(time.Hour)); len(sent) > 0 {
 		t.Errorf("got %+v", sent)
+	}
+}
+
+// One user's advice after unanswered logins can be to change its password.
+func TestThirdUnansweredUserBringsThePodsRelease(t *testing.T) {
+	t.Parallel()
+	unanswered := because(account.ReasonLoginUnanswered)
+	releasesPod := func(m receiver.Message) bool { return strings.Contains(m.Action, "m/release server_url=") }
+
+	s := newSite(t)
+	for _, begin := range []int{0, 600} {
+		s.at(begin).set(0, 20, ok, failedOnce).sends(0)
+		first := s.at(begin+5).set(0, 1, unreachable, unanswered).sends(1)
+		s.at(begin+6).set(1, 2, unreachable, unanswered).sends(0)
+		third := s.at(begin+7).set(2, 3, unreachable, unanswered).sends(1)
+		if releasesPod(first[0]) || !releasesPod(third[0]) {
+			t.Errorf("got the actions %q and %q, want the pod's release only in the second", first[0].Action, third[0].Action)
+		}
+
+		s.at(begin+20).set(3, 20, unreachable, unanswered).sends(0)
+		s.at(begin+90).set(1, 20, ok).sends(0)
+		wantThread(t, first, s.at(begin+91).set(0, 1, ok).sends(1))
 	}
 }

@@ -188,6 +188,9 @@ func (p *planner) followUp(i Incident, e Entry) {
 	switch {
 	case e.missesLastTry(i, p.now):
 		p.announceLastTry(i, e)
+	case i.ReleasesPod && e.Recent[podFingerprint].IsZero(): // the earlier advice may have been to change a password
+		p.ledger.Entries[i.Key] = e.markSent(podFingerprint, p.now)
+		p.announceAgain(i)
 	case i.State != StatePasswordsEnding && p.namingDue(e, e.Affected, keysOf(i.Members)):
 		p.announceAgain(i)
 	case e.Group != "":
