@@ -28,7 +28,7 @@ run_part() {
     proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearchForLockout$' ./test/sim/proxies ;;
     playbooks) SEED=${seed}000 SEEDS=1000 go_test ./test/sim/playbooks ;;
     incidents) SEED=${seed}000 SEEDS=500 go_test -run '^TestIncidentsInAnyOrder$' ./test/sim/inbox ;;
-    mails) SEED=${seed}000 SEEDS=300 go_test -run '^TestMailIsEnough$' ./test/sim/inbox ;;
+    mails) SEED=${seed}000 SEEDS=500 go_test -run '^TestMailIsEnough$' ./test/sim/inbox ;;
     pace) go_test -skip '^TestNoPasswordIsLost|^TestIncidentsInAnyOrder$|^TestMailIsEnough$' ./test/sim/inbox ./test/sim/crashes ./rotation ;;
     commands) SEED=$seed go_test -run '^TestCommandsKeepPromises$' ./cmd/oracle-financials-agent ;;
     samples) go_test ./agent/notify ./internal/generator ;;

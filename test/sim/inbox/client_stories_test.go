@@ -15,8 +15,11 @@ import (
 
 // This file has the stories of integrations with a client secret. Their pod counts refused tokens, so that too many would lock a user.
 
+// clientPrefix begins each client ID.
+const clientPrefix = "c11e47"
+
 // clientOf returns the client ID of an integration.
-func clientOf(n int) string { return fmt.Sprintf("c11e47%02d", n) }
+func clientOf(n int) string { return fmt.Sprintf("%s%02d", clientPrefix, n) }
 
 // addSecrets stores integrations with a client secret.
 func (s *site) addSecrets(count int, more fields) {

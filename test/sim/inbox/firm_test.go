@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -31,28 +32,35 @@ import (
 type firm struct {
 	*site
 
-	random *rand.Rand
-	apps   []*application
-	lines  []string // the story
+	random         *rand.Rand
+	apps           []*application
+	directoryUsers []string // the user of a fusion directory, if there is one
+	lines          []string // the story
 
 	outageEnds time.Time     // zero unless the pod rejects everybody
 	tick       time.Duration // the interval of polls and calls
-	afterTick  func()
+	afterTick  []func()
 
 	sender   sender              // who is behind the logins that come from Vault
 	failures map[string][]sender // by user, the failed logins since the last accepted one
 	advised  map[string]bool     // the users that the operator has begun to repair
 	counted  map[string]int      // how many locks of each user have been noticed
 	locks    []lock
+
+	lastFault time.Time
+	recovered bool // since the last fault or lock, Vault has logged in with a password that is older than the fault
+
+	endedPasswords int // how often a person has replaced a valid password that Vault had
 }
 
 // An application calls Oracle regularly, unless it is stopped.
 type application struct {
-	name    string   // of its integration
-	users   []string // two for a pair
-	every   time.Duration
-	proxied bool
-	call    func() bool
+	name  string   // of its integration
+	users []string // two for a pair
+	every time.Duration
+	call  func() bool
+
+	proxied, readsTokens bool
 
 	stopped bool
 	works   bool
@@ -65,7 +73,7 @@ type sender string
 const (
 	byEngine    sender = "engine"
 	byCommand   sender = "command"
-	byTypo      sender = "mistyped command"
+	byTypo      sender = "wrong password of a person" // mistyped or outdated
 	byPerson    sender = "person"
 	byProxy     sender = "proxy"
 	byStranger  sender = "stranger"
@@ -80,28 +88,28 @@ const senderPrefix = "sent by "
 type lock struct {
 	user     string
 	failures []sender
+	gambled  bool // a release has taken another user's recovery for the end of an outage, which may lock one user
 }
 
-// avoidable reports whether the engine or its advice has caused the lock. The manual excepts a mistyped password, and programs that are
-// outside the budget of failed logins until the advice has stopped them.
+// avoidable reports whether the engine or its advice has caused the lock. The manual excepts a person's wrong password, and programs that
+// are outside the budget of failed logins until the advice has stopped them.
 func (l lock) avoidable() bool {
 	if slices.Contains(l.failures, byRestarted) {
 		return true
 	}
 	unguarded := slices.Contains(l.failures, byApp) || slices.Contains(l.failures, byStranger)
-	return !unguarded && l.failures[len(l.failures)-1] != byTypo
+	return !unguarded && !l.gambled && l.failures[len(l.failures)-1] != byTypo
 }
 
 func newFirm(s *site, random *rand.Rand) *firm {
 	return &firm{
-		site:      s,
-		random:    random,
-		tick:      time.Minute,
-		afterTick: func() {},
-		sender:    byEngine,
-		failures:  map[string][]sender{},
-		advised:   map[string]bool{},
-		counted:   map[string]int{},
+		site:     s,
+		random:   random,
+		tick:     time.Minute,
+		sender:   byEngine,
+		failures: map[string][]sender{},
+		advised:  map[string]bool{},
+		counted:  map[string]int{},
 	}
 }
 
@@ -131,6 +139,27 @@ func (f *firm) addApplication(name string, users []string, workers int, every ti
 		app.call = f.startProxy(name, workers)
 	}
 	f.apps = append(f.apps, app)
+}
+
+// addTokenReader adds an application that reads token/ before each request. Oracle counts only the engine's refused tokens, so that each
+// lock is the engine's.
+func (f *firm) addTokenReader(name, user string, every time.Duration) {
+	countRefusals := func(counts bool) {
+		f.setSwitches(func(switches *oraclesim.Switches) { switches.BearerRefusalsCount = counts })
+	}
+	countRefusals(true)
+
+	f.addApplication(name, []string{user}, 0, every)
+	app := f.application(name)
+	app.readsTokens = true
+	app.call = func() bool {
+		answer, err := f.Do(logical.ReadOperation, "token/"+name, nil)
+		f.countLogins()
+		countRefusals(false)
+		defer countRefusals(true)
+		defer f.pod.ResetLogs()
+		return err == nil && !answer.IsError() && f.OracleAccepts(answer.Data)
+	}
 }
 
 // application returns the application of an integration, or nil.
@@ -232,7 +261,9 @@ func (f *firm) work(length time.Duration) {
 				f.readReport()
 			}
 			f.look()
-			f.afterTick()
+			for _, hook := range f.afterTick {
+				hook()
+			}
 		}
 	})
 }
@@ -265,13 +296,19 @@ func (f *firm) sendAs(by sender, act func()) {
 
 // countLogins follows the pod's count of failed logins, and notes each new lock.
 func (f *firm) countLogins() {
+	users := slices.Clone(f.directoryUsers)
 	for _, app := range f.apps {
-		for _, user := range app.users {
-			for _, login := range f.pod.Logins(user) {
-				f.countLogin(user, login)
-			}
-			f.noteLock(user)
+		users = append(users, app.users...)
+	}
+
+	for _, user := range users {
+		for _, login := range f.pod.Logins(user) {
+			f.countLogin(user, login)
 		}
+		for _, request := range f.pod.BearerRequests(user) {
+			f.countLogin(user, oraclesim.Login{Accepted: request.Accepted, Reason: oraclesim.Reason(request.Reason)})
+		}
+		f.noteLock(user)
 	}
 	f.pod.ResetLogs()
 }
@@ -283,6 +320,10 @@ func (f *firm) countLogin(user string, login oraclesim.Login) {
 	}
 	if by == byApp && f.advised[user] {
 		by = byRestarted
+	}
+
+	if state, err := f.pod.State(user); err == nil && login.Accepted && (by == byEngine || by == byCommand) {
+		f.recovered = f.recovered || (len(f.failures[user]) > 0 && state.PasswordSet.Before(f.lastFault))
 	}
 
 	switch {
@@ -298,16 +339,63 @@ func (f *firm) countLogin(user string, login oraclesim.Login) {
 // noteLock notes a new lock of the user, unless an administrator has set it.
 func (f *firm) noteLock(user string) {
 	state, err := f.pod.State(user)
-	f.must(err)
-	if state.Locks == f.counted[user] {
+	if err != nil || state.Locks == f.counted[user] { // a story may delete the user
 		return
 	}
 
 	if failures := f.failures[user]; state.Locked && len(failures) >= oraclesim.DefaultLockThreshold {
 		l := lock{user: user, failures: failures[len(failures)-oraclesim.DefaultLockThreshold:]}
+		l.gambled = f.recovered && len(f.apps) > 1 && failures[len(failures)-1] == byCommand
+		f.recovered = false
 		f.say("    %s is LOCKED by %q", user, l.failures)
 		f.locks = append(f.locks, l)
 	}
 	f.counted[user] = state.Locks
 	f.failures[user] = nil
+}
+
+var storedPassword = regexp.MustCompile(`"(?:password|secret)":"([^"]+)"`)
+
+// storedPasswords returns those in the entry that has the user. Only the judge may look there.
+func (f *firm) storedPasswords(user string) (passwords []string) {
+	key := "directory/d"
+	if i := slices.IndexFunc(f.apps, func(app *application) bool { return slices.Contains(app.users, user) }); i >= 0 {
+		key = "integration/" + f.apps[i].name
+	}
+	entry, err := f.Storage.Get(f.T.Context(), key)
+	f.must(err)
+
+	for _, found := range storedPassword.FindAllStringSubmatch(string(entry.Value), -1) {
+		passwords = append(passwords, found[1])
+	}
+	return passwords
+}
+
+// noteNewPassword counts a password that a person is about to replace, if it is valid and Vault has it.
+func (f *firm) noteNewPassword(user string) {
+	state, err := f.pod.State(user)
+	f.must(err)
+
+	isValid := func(password string) bool { return f.pod.HasPassword(user, password) }
+	if !state.Expired && slices.ContainsFunc(f.storedPasswords(user), isValid) {
+		f.say("    the password of %s was VALID", user)
+		f.endedPasswords++
+	}
+}
+
+// senderOf returns who is behind the login of a command for which a person has entered the password. The stored one counts as a release.
+func (f *firm) senderOf(user, password string) sender {
+	if password == "" || f.pod.HasPassword(user, password) || slices.Contains(f.storedPasswords(user), password) {
+		return byCommand
+	}
+	return byTypo
+}
+
+// setCredential gives a user a password, or a client a secret.
+func (s *site) setCredential(user, credential string) {
+	if strings.HasPrefix(user, clientPrefix) {
+		s.must(s.pod.Domain.SetApplicationSecret(user, credential))
+	} else {
+		s.must(s.pod.SetPassword(user, credential))
+	}
 }

@@ -4,32 +4,51 @@ package inbox_test
 
 import (
 	"fmt"
-	"math/rand/v2"
+	"slices"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"testing"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
-// longSilence is how long applications may be down while the operator has no mail to act on.
+// longSilence is how long a problem may last while the operator has no mail to act on.
 const longSilence = 6 * time.Hour
 
-// TestMailIsEnough plays one fault in each story, with default settings and an operator who reads only the mails. Neither the engine nor
-// its advice may lock a user, and the applications must work again. One story in a hundred may have a long silence.
+// A harm is something that the search counts.
+type harm string
+
+const (
+	deadEnd       harm = "a dead end"
+	avoidableLock harm = "a lock by the engine or its advice"
+	exceptedLock  harm = "an excepted lock"
+	silentOutage  harm = "six critical hours without a mail"
+	silentWarning harm = "six hours of a warning without a mail"
+	endedPassword harm = "a valid password ended"
+)
+
+// tolerated says in how many of a hundred stories each harm may occur. A story with another harm fails.
+var tolerated = map[harm]int{exceptedLock: 100, silentOutage: 2, silentWarning: 4, endedPassword: 12}
+
+// TestMailIsEnough plays faults with default settings and an operator who knows only what mails, commands and Fusion's console show.
+// Neither the engine nor its advice may lock a user, and every story must end with working applications and nothing critical.
 //
 // SEED and SEEDS select the stories as for TestIncidentsInAnyOrder.
 func TestMailIsEnough(t *testing.T) {
 	t.Parallel()
-	seeds := seedsOf(t, 16)
+	seeds := seedsOf(t, 100)
 
-	var silent atomic.Int64
+	var mu sync.Mutex
+	seedsWith := map[harm][]uint64{}
 	t.Cleanup(func() {
-		t.Logf("%d of %d stories have %s without a mail", silent.Load(), len(seeds), longSilence)
-		if most := int64(len(seeds) / 100); silent.Load() > most {
-			t.Errorf("got %d silent stories, want at most %d; -v prints them", silent.Load(), most)
+		for _, h := range []harm{deadEnd, avoidableLock, exceptedLock, silentOutage, silentWarning, endedPassword} {
+			found := slices.Sorted(slices.Values(seedsWith[h]))
+			t.Logf("%d of %d stories have %s: %v", len(found), len(seeds), h, found)
+			if most := tolerated[h] * max(len(seeds), 100) / 100; len(found) > most {
+				t.Errorf("got %d stories with %s, want at most %d", len(found), h, most)
+			}
 		}
 	})
 
@@ -37,194 +56,111 @@ func TestMailIsEnough(t *testing.T) {
 		t.Run(fmt.Sprint("seed-", seed), func(t *testing.T) {
 			t.Parallel()
 			play(t, func(s *site) {
-				if silence := newEmergency(s, seed).play(); silence >= longSilence {
-					silent.Add(1)
+				e := newEmergency(s, seed)
+				harms := e.play()
+				s.T.Logf("harms: %q\n%s", harms, strings.Join(e.firm.lines, "\n"))
+
+				mu.Lock()
+				defer mu.Unlock()
+				for _, h := range harms {
+					seedsWith[h] = append(seedsWith[h], seed)
 				}
 			})
 		})
 	}
 }
 
-// An emergency is one story of the search.
-type emergency struct {
-	*shift
-
-	directory string // none, fusion or domain
-	kind      string // plain, managed or pair
-	workers   int    // see firm.addApplication
-	every     time.Duration
-	fault     string
-	users     int
-
-	reacts        time.Duration // how long the first mail stays unread
-	knowsOriginal bool          // the operator has the password of a user that was never rotated
-}
-
-func newEmergency(s *site, seed uint64) *emergency {
-	random := rand.New(rand.NewPCG(seed, 107))
-	word := func(words ...string) string { return words[random.IntN(len(words))] }
-	number := func(numbers ...int) int { return numbers[random.IntN(len(numbers))] }
-	minutes := func(numbers ...int) time.Duration { return time.Duration(number(numbers...)) * time.Minute }
-	oneIn := func(n int) bool { return random.IntN(n) == 0 }
-
-	e := &emergency{
-		shift:     newShift(newFirm(s, random), habits{}),
-		directory: word("none", "fusion", "domain"),
-		kind:      word("plain", "managed", "managed", "pair"),
-		workers:   number(0, 0, 0, 1, 1, 2, 3),
-		every:     minutes(5, 5, 15, 60),
-		fault:     word("changed", "replaced", "expired", "locked", "locked", "suspended", "outage"),
-		users:     number(1, 1, 1, 3),
-	}
-	if e.directory == "none" { // the other kinds need a directory
-		e.kind = "plain"
-	}
-
-	keepsLocks := oneIn(2)
-	if keepsLocks {
-		s.keepLocks()
-	}
-	lag := minutes(0, 30, 60, 60)
-	s.setSwitches(func(switches *oraclesim.Switches) {
-		switches.APILockLag = lag
-		switches.NoAPILockLag = lag == 0
-	})
-
-	e.reacts = minutes(5, 5, 10, 10, 40, 40, 180, 1560)
-	e.step = minutes(1, 3, 10)
-	e.mistypes = oneIn(3)
-	e.knowsOriginal = oneIn(2)
-	e.triesStored = oneIn(2)
-	e.calledAway = oneIn(4)
-
-	e.say("%d %s users, directory %s, %d workers every %s; locks stay: %t, the API lags for %s",
-		e.users, e.kind, e.directory, e.workers, e.every, keepsLocks, lag)
-	return e
-}
-
-// play plays the story, judges it, and returns the longest time in which applications were down and no mail was unread.
-func (e *emergency) play() (silence time.Duration) {
+// play plays the story, judges it, and returns its harms.
+func (e *emergency) play() (harms []harm) {
 	f := e.firm
-	defer f.tellIfFailed()
-
 	e.install()
-	e.strike()
-	silence = e.repair()
+	e.precede()
+	e.strike(e.fault)
+	silences := e.repair()
 
-	if !f.allWork() {
-		f.T.Error("the applications are still down after two reminders, want them to work")
-	}
-	for _, l := range f.locks {
-		if l.avoidable() {
-			f.T.Errorf("%s was locked by %q, want no lock by the engine or its advice", l.user, l.failures)
+	severity := e.worstSeverity()
+	for h, occurred := range map[harm]bool{
+		deadEnd:       severity == account.SeverityCritical,
+		avoidableLock: slices.ContainsFunc(f.locks, lock.avoidable),
+		exceptedLock:  slices.ContainsFunc(f.locks, func(l lock) bool { return !l.avoidable() }),
+		silentOutage:  silences[account.SeverityCritical] >= longSilence,
+		silentWarning: silences[account.SeverityWarning] >= longSilence,
+		endedPassword: f.endedPasswords > 0,
+	} {
+		if !occurred {
+			continue
+		}
+		harms = append(harms, h)
+		if tolerated[h] == 0 {
+			f.T.Errorf("the story has %s", h)
 		}
 	}
-	if silence >= longSilence && !f.T.Failed() {
-		f.T.Logf("no mail came for %s:\n%s", silence, strings.Join(f.lines, "\n"))
-	}
-	return silence
+	return harms
 }
 
-func (e *emergency) install() {
-	f := e.firm
-	entry := fields{}
-	switch e.directory {
-	case "fusion":
-		f.Put("directories/d", f.FusionFields(nil))
-		entry["directory"] = "d"
-	case "domain":
-		f.Put("directories/d", f.DomainFields(nil))
-		entry["directory"] = "d"
+// worstSeverity returns the severity of the firm's worst problem. An application that is down is critical, whatever its status says.
+func (e *emergency) worstSeverity() account.Severity {
+	if !e.firm.allWork() {
+		return account.SeverityCritical
 	}
 
-	for n := 1; n <= e.users; n++ {
-		users := []string{userOf(n)}
-		if e.kind == "pair" {
-			users = append(users, userOf(n)+"_B")
-			f.must(f.pod.AddUser(oraclesim.User{Name: users[1], Password: mounttest.Password}))
-			entry["standby_username"] = users[1]
-			entry["standby_password"] = mounttest.Password
+	mount := e.firm.snapshot().Mounts[0]
+	var all []account.Severity
+	for _, status := range mount.Statuses {
+		all = append(all, status.Severity)
+	}
+	for _, directory := range mount.Directories {
+		all = append(all, directory.Severity())
+	}
+
+	for _, severity := range []account.Severity{account.SeverityCritical, account.SeverityWarning} {
+		if slices.Contains(all, severity) {
+			return severity
 		}
-		f.add(n, n, 0, entry)
-
-		if e.kind == "managed" {
-			f.Advance(time.Minute)
-			f.Put("rotate/"+nameOf(n), nil)
-		} else if e.knowsOriginal {
-			e.noteOn(userOf(n)).password = mounttest.Password
-		}
-		f.addApplication(nameOf(n), users, e.workers, e.every)
 	}
-
-	// A proxy sends concurrent requests only with a password that has worked.
-	f.Advance(time.Duration(1+f.random.IntN(20)) * time.Minute)
-	for _, app := range f.apps {
-		app.call()
-	}
-	f.work(2 * time.Minute)
+	return account.SeverityOK
 }
 
-func (e *emergency) strike() {
-	f := e.firm
-	f.say("FAULT: %s", e.fault)
-	for _, app := range f.apps {
-		app.works = false
-		switch user := app.users[0]; e.fault {
-		case "changed": // by a colleague, who passes the password on
-			e.setPassword(user)
-		case "replaced": // by somebody unknown, or by a refresh
-			f.must(f.pod.SetPassword(user, strangersPassword))
-		case "expired":
-			f.must(f.pod.Expire(user))
-		case "locked":
-			for range oraclesim.DefaultLockThreshold {
-				f.logIn(byStranger, user, strangersPassword)
-			}
-		case "suspended":
-			f.must(f.pod.Disable(user))
-		}
-	}
-
-	if e.fault == "outage" {
-		f.rejectEverybody(time.Duration(20+f.random.IntN(100)) * time.Minute)
-		e.hadOutage = true
-	}
-}
-
-// repair lets the operator follow each mail until the applications work, or two reminders have passed. It returns the longest silence.
-func (e *emergency) repair() (silence time.Duration) {
+// repair lets the operator follow each mail until no problem is left, or two reminders have passed. It returns for each severity the
+// longest time that it lasted while no mail was unread.
+func (e *emergency) repair() map[account.Severity]time.Duration {
 	f := e.firm
 	end := time.Now().Add(e.reacts + 52*time.Hour)
-	lastMail := time.Now() // when the operator last had a mail to act on
-	var waitsSince time.Time
+	silences := map[account.Severity]time.Duration{}
+	var severity account.Severity
+	var quietSince, waitsSince time.Time
 
-	for rounds := 0; time.Now().Before(end) && rounds < 8*e.users; {
+	for rounds := 0; time.Now().Before(end) && rounds < 8*e.users+4; {
 		f.work(f.tick)
 		m, found := e.unread()
+		if worst := e.worstSeverity(); found || worst != severity {
+			severity = worst
+			quietSince = time.Now()
+		}
+		silences[severity] = max(silences[severity], time.Since(quietSince))
+
 		if !found {
-			silence = max(silence, time.Since(lastMail))
 			waitsSince = time.Time{}
 		} else if waitsSince.IsZero() {
 			waitsSince = m.Time
 		}
 
 		switch waited := time.Since(waitsSince); {
-		case f.allWork():
-			return silence
+		case severity == account.SeverityOK && e.secondFault == "":
+			return silences
 		case !found:
-			e.setIdle(time.Since(lastMail) > 130*time.Minute)
+			e.setIdle(time.Since(quietSince) > 130*time.Minute)
 		case waited < e.reacts:
 			e.setIdle(waited > 10*time.Minute && e.reacts-waited > 40*time.Minute)
-			lastMail = time.Now()
 		default:
 			e.setIdle(false)
-			e.attend(m)
+			e.attendWithColleague(m)
 			e.reacts = min(e.reacts, 40*time.Minute)
-			lastMail = time.Now()
+			quietSince = time.Now()
 			rounds++
 		}
 	}
-	return silence
+	return silences
 }
 
 // setIdle makes the hours in which nobody does anything cheap, by fewer polls, calls and look-ups.

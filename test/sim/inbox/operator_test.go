@@ -32,20 +32,21 @@ type operator struct {
 
 	pass           func(time.Duration) // lets time pass while the operator works
 	choosePassword func() string
+	beforeReset    func(user string)                  // is called before the operator replaces a password
 	say            func(format string, values ...any) // adds a line to the story
 }
 
 // A note holds what an operator knows about a user.
 type note struct {
-	password    string
-	storedWrong bool      // the password in Vault is known to be wrong
+	password    string    // the one that the operator believes to be valid, or ""
+	isNew       bool      // it was set during this shift, so the operator blames Oracle for its first rejection
+	storedWrong bool      // the operator believes that the password in Vault is wrong
 	unlocked    time.Time // when the operator last unlocked or activated the user
 	countReset  time.Time // when the operator last made Oracle count failed logins from 0
-	ownLocks    int       // how often the operator has locked the user for that
 }
 
 func newOperator(s *site, h habits) *operator {
-	return &operator{habits: h, site: s, notes: map[string]*note{}, pass: s.pass, say: func(string, ...any) {}}
+	return &operator{habits: h, site: s, notes: map[string]*note{}, pass: s.pass, beforeReset: func(string) {}, say: func(string, ...any) {}}
 }
 
 func (o *operator) noteOn(user string) *note {
@@ -58,23 +59,35 @@ func (o *operator) noteOn(user string) *note {
 // learn tells the operator the password that is to replace the one in Vault.
 func (o *operator) learn(user, password string) {
 	o.noteOn(user).password = password
+	o.noteOn(user).isNew = true
 	o.noteOn(user).storedWrong = true
 }
 
-// lookUp returns what Fusion's Security Console shows of a user.
-func (o *operator) lookUp(user string) oraclesim.State {
-	state, err := o.site.pod.State(user)
-	o.site.must(err)
-	return state
+// doubt tells the operator that Oracle has rejected the noted password.
+func (o *operator) doubt(user string) {
+	n := o.noteOn(user)
+	if !n.isNew {
+		n.password = ""
+	}
+	n.isNew = false
 }
 
-// knowsPassword reports whether the noted password is valid. The console shows that by the date of the last change and by the expiry.
+// A consolePage is what Fusion's Security Console shows of a user.
+type consolePage struct{ exists, locked, disabled, expired bool }
+
+func (o *operator) lookUp(user string) consolePage {
+	state, err := o.site.pod.State(user)
+	return consolePage{exists: err == nil, locked: state.Locked, disabled: state.Disabled, expired: state.Expired}
+}
+
+// knowsPassword reports whether the operator has a password that neither the console nor a rejection has disproved.
 func (o *operator) knowsPassword(user string) bool {
-	return o.site.pod.HasPassword(user, o.noteOn(user).password) && !o.lookUp(user).Expired
+	return o.noteOn(user).password != "" && !o.lookUp(user).expired
 }
 
 func (o *operator) setPassword(user string) {
 	o.say("sets a password for %s", user)
+	o.beforeReset(user)
 	o.learn(user, o.choosePassword())
 	o.site.must(o.site.pod.SetPassword(user, o.noteOn(user).password))
 }
@@ -82,7 +95,7 @@ func (o *operator) setPassword(user string) {
 // open unlocks and activates a user, and reports whether that was necessary.
 func (o *operator) open(user string) bool {
 	state := o.lookUp(user)
-	if !state.Locked && !state.Disabled {
+	if !state.locked && !state.disabled {
 		return false
 	}
 
@@ -90,60 +103,82 @@ func (o *operator) open(user string) bool {
 	o.site.must(o.site.pod.Unlock(user))
 	o.site.must(o.site.pod.Enable(user))
 	o.noteOn(user).unlocked = time.Now()
-	if state.Locked {
+	if state.locked {
 		o.noteOn(user).countReset = time.Now()
 	}
 	return true
 }
 
-// signIn stands for a sign-in in a browser. The simulated pod has only the API, so it is left out while that lags behind an unlock.
-func (o *operator) signIn(user string) {
-	password := o.noteOn(user).password
-	if reason, _ := o.site.pod.TryPassword(user, password); reason == oraclesim.ReasonAccepted && o.site.logIn(byPerson, user, password) {
-		o.say("signs in as %s", user)
-		o.noteOn(user).countReset = time.Now()
+// signIn stands for a sign-in in a browser, and reports whether that has worked. The simulated pod has only the API, so it is left out
+// while that lags behind an unlock.
+func (o *operator) signIn(by sender, user string) bool {
+	state, err := o.site.pod.State(user)
+	o.site.must(err)
+	if !o.knowsPassword(user) || state.Locked || !state.APILockedUntil.IsZero() {
+		return false
 	}
+
+	if !o.site.logIn(by, user, o.noteOn(user).password) {
+		o.say("cannot sign in as %s", user)
+		o.doubt(user)
+		return false
+	}
+	o.say("signs in as %s", user)
+	o.noteOn(user).countReset = time.Now()
+	return true
 }
 
 // resetCount makes Oracle count a user's failed logins from 0. Without the password, the only way is to lock and unlock the user.
 func (o *operator) resetCount(user string) {
-	if o.knowsPassword(user) {
-		o.signIn(user)
+	if o.signIn(byTypo, user) {
 		return
 	}
 
-	o.site.must(o.site.pod.Lock(user))
-	o.noteOn(user).ownLocks++
-	o.open(user)
+	o.lockAndUnlock(user)
 }
 
-// changePassword runs change-password after the operator has read a mail with the given text, and returns the exit code.
-func (o *operator) changePassword(name, user, mail string) int {
-	o.say("runs change-password %s", name)
-	person := &dialogue{operator: o, user: user, read: mail}
-	return byhand.Change(o.site.T.Context(), o.site.engine, person, estate.Status{Mount: mountPath, Name: name}, time.Now())
+func (o *operator) lockAndUnlock(user string) {
+	o.site.must(o.site.pod.Lock(user))
+	o.open(user)
 }
 
 // A dialogue is a byhand.Person for one run of change-password. The operator answers truthfully.
 type dialogue struct {
 	*operator
 
-	user       string
-	read       string // the mail, and all that the command has printed
-	unverified bool   // the command has said that it has stored a password without a login
-	menus      int
+	user        string
+	read        string // the mail, and all that the command has printed
+	sinceAnswer string // what it has printed since the last answer
+	unverified  bool   // the command has said that it has stored a password without a login
+	menus       int
+
+	appWorks bool
+	yields   bool                  // the operator leaves a change that has begun to the colleague
+	stopApp  func()                // or nil
+	entered  func(password string) // or nil; is called with "" at the next menu
+	declined bool                  // the operator has changed nothing, because the application works
+}
+
+// run runs change-password for an integration, and returns the exit code.
+func (d *dialogue) run(name string) int {
+	d.say("runs change-password %s", name)
+	return byhand.Change(d.site.T.Context(), d.site.engine, d, estate.Status{Mount: mountPath, Name: name}, time.Now())
 }
 
 func (d *dialogue) Step(text string) { d.Say(text) }
 
 func (d *dialogue) Say(text string) {
 	d.read += " " + text
+	d.sinceAnswer += " " + text
 	d.unverified = d.unverified || strings.Contains(text, "stored without a login")
 }
 
 //nolint:contextcheck // the agent's polls use the test's context
 func (d *dialogue) Ask(_ context.Context, question string) (answer string, err error) {
-	defer func() { d.say("  %s %s", question, answer) }()
+	defer func() {
+		d.say("  %s %s", question, answer)
+		d.sinceAnswer = ""
+	}()
 
 	switch asks := func(words string) bool { return strings.Contains(question, words) }; {
 	case asks("(done/keep/"):
@@ -159,6 +194,14 @@ func (d *dialogue) Ask(_ context.Context, question string) (answer string, err e
 		return yesIf(time.Since(d.noteOn(d.user).unlocked) < time.Hour), nil
 	case asks("Has somebody unlocked"):
 		return yesIf(time.Since(d.noteOn(d.user).countReset) < 30*time.Minute), nil
+	case d.yields && strings.Contains(d.read, "If a colleague is still at it"):
+		return "", io.EOF
+	case asks("Are the applications stopped"):
+		d.declined = d.appWorks && strings.Contains(d.read, "answer no and change nothing")
+		if !d.declined && d.stopApp != nil {
+			d.stopApp()
+		}
+		return yesIf(!d.declined), nil
 	case asks("(yes/no)"):
 		return "yes", nil
 	}
@@ -177,10 +220,14 @@ func yesIf(yes bool) string {
 func (d *dialogue) workInFusion() (string, error) {
 	d.pass(d.step)
 	known := d.noteOn(d.user)
-	if _, err := d.site.pod.State(d.user); err != nil { // the user was deleted
+	if !d.lookUp(d.user).exists {
+		d.learn(d.user, d.choosePassword())
 		d.site.must(d.site.pod.AddUser(oraclesim.User{Name: d.user, Password: known.password}))
 	}
 
+	if d.lookUp(d.user).disabled && strings.Contains(d.read, "If you activate the user, lock and unlock it") {
+		d.site.must(d.site.pod.Lock(d.user))
+	}
 	opened := d.open(d.user)
 	keeps := strings.Contains(d.read, "answer keep") && !known.storedWrong && (opened || d.triesStored)
 	known.storedWrong = true // whoever comes here again has tried it
@@ -190,9 +237,9 @@ func (d *dialogue) workInFusion() (string, error) {
 
 	if !d.knowsPassword(d.user) {
 		d.setPassword(d.user)
-	}
-	if strings.Contains(d.read, "sign in to Fusion once") {
-		d.signIn(d.user)
+		if strings.Contains(d.read, "If you set a password, sign in") {
+			d.signIn(byPerson, d.user)
+		}
 	}
 	if d.closesTerminal {
 		return "", io.EOF
@@ -202,6 +249,11 @@ func (d *dialogue) workInFusion() (string, error) {
 
 // chooseNext answers a menu. The operator gives up at the fourth.
 func (d *dialogue) chooseNext(question string) (string, error) {
+	d.enter("")
+	untested := strings.Contains(d.sinceAnswer, "lock and unlock the user, and then choose test")
+	if !d.unverified && !untested {
+		d.doubt(d.user)
+	}
 	d.menus++
 	if d.menus > 3 {
 		return "", io.EOF
@@ -211,9 +263,14 @@ func (d *dialogue) chooseNext(question string) (string, error) {
 	switch {
 	case strings.Contains(question, "(wait/"):
 		return "wait", nil
+	case strings.Contains(question, "/store/") && !d.knowsPassword(d.user):
+		return "quit", nil
 	case strings.Contains(question, "/store/"):
 		d.open(d.user)
 		return "store", nil
+	case untested:
+		d.resetCount(d.user)
+		return "test", nil
 	case d.unverified:
 		d.unverified = false
 		return "test", nil
@@ -224,7 +281,14 @@ func (d *dialogue) chooseNext(question string) (string, error) {
 // AskSecret types the password without a mistake. The command asks twice, so a mistake would cost no login.
 func (d *dialogue) AskSecret(context.Context, string) (secret.Value, error) {
 	time.Sleep(time.Second)
+	d.enter(d.noteOn(d.user).password)
 	return secret.New(d.noteOn(d.user).password), nil
+}
+
+func (d *dialogue) enter(password string) {
+	if d.entered != nil {
+		d.entered(password)
+	}
 }
 
 func (d *dialogue) Wait(_ context.Context, length time.Duration) error {

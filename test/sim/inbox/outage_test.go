@@ -3,6 +3,7 @@
 package inbox_test
 
 import (
+	"math"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -38,6 +39,10 @@ func TestPodWithBusyProxies(t *testing.T) {
 		"an unrelated user recovers": {workers: 3, oneQuiet: true, play: unrelatedRecovery, down: 5},
 		"a reset during the outage":  {workers: 3, play: resetTooEarly, resets: 1, down: integrations},
 		"refresh":                    {workers: 3, play: refresh, down: integrations},
+		"dropped, then a refresh":    {workers: 3, play: following("dropped connections", refresh), down: integrations},
+		"dropped, then an outage":    {workers: 3, play: following("dropped connections", outageAndMails), resets: 1},
+		"a write, then a refresh":    {workers: 3, play: following("refused write", refresh), down: integrations},
+		"a write, then an outage":    {workers: 3, play: following("refused write", outageAndMails), resets: 1},
 		"refresh, and one set back":  {workers: 3, play: refreshWithOneSetBack, locks: 1, down: integrations - 1},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -53,6 +58,9 @@ func TestPodWithBusyProxies(t *testing.T) {
 				if locks := len(p.firm.locks); resets > story.resets || locks > story.locks || down != story.down {
 					s.T.Errorf("got %d resets, %d locks and %d applications down, want at most %d, at most %d and %d",
 						resets, locks, down, story.resets, story.locks, story.down)
+				}
+				if p.firm.endedPasswords > 0 {
+					s.T.Errorf("the advice has ended %d valid passwords, want none", p.firm.endedPasswords)
 				}
 			})
 		})
@@ -94,7 +102,7 @@ func (p busyPod) tally() (resets, down int) {
 }
 
 func (p busyPod) outage() {
-	p.hadOutage = true
+	p.outageGuesses = math.MaxInt // Oracle has announced it
 	p.firm.rejectEverybody(70 * time.Minute)
 }
 
@@ -121,6 +129,22 @@ func outageAndMail(p busyPod) {
 	p.outage()
 	p.pass(80 * time.Minute)
 	p.attendAll()
+}
+
+// outageAndMails also follows the mails of the hour after the first ones.
+func outageAndMails(p busyPod) {
+	outageAndMail(p)
+	p.pass(70 * time.Minute)
+	p.attendAll()
+}
+
+// following returns a story that begins 20 minutes after another fault. By then, the proxies have reset Oracle's counts unseen.
+func following(earlierFault string, story func(busyPod)) func(busyPod) {
+	return func(p busyPod) {
+		p.firm.playEarlierFault(earlierFault)
+		p.pass(20 * time.Minute)
+		story(p)
+	}
 }
 
 func releaseTooEarly(p busyPod) {
@@ -153,7 +177,11 @@ func releaseByAgent(p busyPod) {
 		var report fleet.Report
 		f.readReport()
 		for _, status := range f.snapshot().All() {
-			report.Results = append(report.Results, fleet.Release(f.engine, false)(f.T.Context(), status, dryRun))
+			result := fleet.Release(f.engine, false)(f.T.Context(), status, dryRun)
+			if strings.Contains(result.Message+result.Action, "change-password") {
+				f.T.Errorf("got %q with the action %q, want no change of a valid password", result.Message, result.Action)
+			}
+			report.Results = append(report.Results, result)
 		}
 		return report.ExitCode()
 	}

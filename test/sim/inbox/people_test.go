@@ -42,10 +42,11 @@ func (s *site) unlock(m receiver.Message, n int) {
 func (s *site) runChangePassword(n int, password string, leaves bool) int {
 	o := newOperator(s, habits{step: 5 * time.Minute, triesStored: true, closesTerminal: leaves})
 	o.choosePassword = func() string { return password }
-	if password != "" {
+	o.noteOn(userOf(n)).storedWrong = password != ""
+	if s.pod.HasPassword(userOf(n), password) { // the story has set it, and tells the operator
 		o.learn(userOf(n), password)
 	}
-	return o.changePassword(nameOf(n), userOf(n), "")
+	return (&dialogue{operator: o, user: userOf(n)}).run(nameOf(n))
 }
 
 // paste runs the vault command of a mail.

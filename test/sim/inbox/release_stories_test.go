@@ -3,11 +3,17 @@
 package inbox_test
 
 import (
+	"math/rand/v2"
+	"net/http"
 	"slices"
 	"time"
 
+	"github.com/hashicorp/vault/sdk/logical"
+
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/oraclesim"
 )
 
 // podMail returns the first mail about several integrations.
@@ -59,5 +65,74 @@ func releaseRejected(s *site) {
 		if m := s.awaitMail(limit); commandOf(m) == commandOf(first) {
 			s.T.Errorf("a mail offers the rejected release again: %s", m.Text)
 		}
+	}
+}
+
+// loginsUnanswered lets the pod drop the checks of some users, and soon afterwards reject all logins of their proxies.
+func loginsUnanswered(s *site) {
+	p := newBusyPod(s, 3, false, false)
+	following("dropped connections", outageAndMails)(p)
+	p.pass(2 * time.Hour)
+}
+
+// newPairShift returns an operator who knows no password, at a firm whose only integration is a pair behind a busy proxy.
+func newPairShift(s *site) *shift {
+	f := newFirm(s, rand.New(rand.NewPCG(1, 1)))
+	users := []string{userOf(1), userOf(1) + "_B"}
+	s.Put("directories/d", s.FusionFields(nil))
+	s.must(s.pod.AddUser(oraclesim.User{Name: users[1], Password: mounttest.Password}))
+	s.add(1, 1, 0, fields{"directory": "d", "standby_username": users[1], "standby_password": mounttest.Password})
+
+	f.addApplication(nameOf(1), users, 3, 5*time.Minute)
+	f.work(20 * time.Minute)
+	return newShift(f, habits{step: 3 * time.Minute})
+}
+
+// followForHours follows the mails of some hours, after which the application must work with no valid password ended and no user locked.
+func (s *shift) followForHours() {
+	f := s.firm
+	for range 4 * 6 {
+		s.pass(10 * time.Minute)
+		busyPod{s}.attendAll()
+	}
+	if !f.allWork() || f.endedPasswords > 0 || len(f.locks) > 0 {
+		f.T.Errorf("got %d valid passwords ended and %d locks, want none, and a working application", f.endedPasswords, len(f.locks))
+	}
+	f.tellIfFailed()
+}
+
+func pairAfterOutage(s *site) {
+	o := newPairShift(s)
+	o.firm.rejectEverybody(20 * time.Minute)
+	o.pass(25 * time.Minute)
+	o.followForHours()
+}
+
+func pairAfterRefresh(s *site) {
+	o := newPairShift(s)
+	for _, user := range append(o.firm.apps[0].users, mounttest.AdminUser) {
+		s.must(s.pod.SetPassword(user, strangersPassword))
+	}
+	o.followForHours()
+}
+
+func rejectedBeforeSwap(s *site) {
+	o := newPairShift(s)
+	s.must(s.pod.SetPassword(userOf(1), strangersPassword))
+	o.followForHours()
+}
+
+// storedWithoutLogin returns a story in which two typing mistakes use up the operators' logins, so that a password is stored unverified.
+func storedWithoutLogin(password string) func(*site) {
+	return func(s *site) {
+		s.add(1, 1, 0, nil)
+		s.must(s.pod.SetPassword(userOf(1), newPassword))
+		s.awaitMail(2 * time.Hour)
+
+		for _, typo := range []string{"Typo-Horse-1", "Typo-Horse-2"} {
+			s.Refused(http.StatusBadRequest, logical.PatchOperation, "integrations/"+nameOf(1), fields{"password": typo})
+		}
+		s.Patch("integrations/"+nameOf(1), fields{"password": password, "verify_connection": false})
+		s.pass(4 * time.Hour)
 	}
 }
