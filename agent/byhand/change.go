@@ -94,7 +94,8 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 
 	// In two cases, the change may not be needed at all.
 	if s.PasswordRefused && s.State == account.StateRejected && !s.PasswordEnded(c.now()) {
-		c.sayf("If applications still work, answer no and change nothing: Oracle may be rejecting only Vault. When that has ended, run `%s`.",
+		c.sayf("If applications still work, answer no and change nothing: Oracle may be rejecting only Vault. When that has ended, run `%s`. "+
+			"But go on if they may have a newer password than Vault, as after a restore or a change in Fusion.",
 			shell.Mount(c.mount).Write("reconcile/"+c.name, "action=release"))
 	}
 	if s.RotatesInTime(c.now()) && !s.Critical() {

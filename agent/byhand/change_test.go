@@ -197,6 +197,10 @@ func TestAdviceToChangeNothingLeadsToLogin(t *testing.T) {
 			f.T.Fatalf("before the advice, the state is %v, want rejected", state)
 		}
 
+		if !f.shows("newer password than Vault") {
+			f.T.Error("the advice has no exception for applications that work with a newer password")
+		}
+
 		commands := mounttest.CommandsIn(strings.Join(f.screen, " "))
 		if len(commands) != 1 {
 			f.T.Fatalf("the output has the vault commands %v, want one", commands)
