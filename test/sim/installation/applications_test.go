@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 
@@ -27,6 +28,7 @@ type application struct {
 	call       func() error
 	copy       credential   // what an application sends if it does not read Vault
 	clientCopy *clientLogin // the same for a connector with a client secret
+	entered    time.Time    // when a person last entered a password in copy
 	stopped    func() bool  // reports whether a person keeps it stopped; nil while it runs
 }
 

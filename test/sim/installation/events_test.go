@@ -192,9 +192,13 @@ func (w *world) userTrouble() {
 
 	w.advance(pick(w, time.Hour, 30*time.Hour))
 	byHand, managed := w.byHand[name], w.managed(name)
+
+	// For a password that somebody else has set, the action is change-password, and only a warning offers the rotation.
+	s := w.readStatus("status/" + name)
+	unaware := w.hasAgent() && s.guided() && s.Reason == "password_set_elsewhere"
 	w.wantRepair()
 
-	if w.hasDirectory() && managed && w.byHand[name] > byHand {
+	if w.hasDirectory() && managed && !unaware && w.byHand[name] > byHand {
 		w.fail("guarantee 3: the advice was to set a password by hand, although a directory can")
 	}
 }

@@ -83,6 +83,12 @@ type story struct {
 	onlyEvents string // in the format of EVENT
 }
 
+// hasAgent reports whether the operator can run the agent's commands. A proxy is part of the agent; other setups have it with every
+// other seed. Without it, the mails stand for an alert that only names what to look at.
+func (s story) hasAgent() bool {
+	return s.application == "proxy" || (s.seed+s.checksum())%2 == 1
+}
+
 // command returns the shell command that plays the story again.
 func (s story) command() string {
 	return fmt.Sprintf("YEARS=%d SETUP=%s SEED=%d EVENT=%s go test -tags sim -count=1 -run '^TestInstallation$' ./test/sim/installation",
@@ -169,7 +175,8 @@ func (w *world) play() {
 	if w.hasSigner() {
 		w.outliveCertificate()
 	}
-	w.t.Logf("%d days, %d events, %d commands pasted, %d of them from action", time.Since(w.began)/day, played, w.commandsRun, w.actionsRun)
+	w.t.Logf("%d days, %d events, %d commands pasted, %d of them from action, agent: %t",
+		time.Since(w.began)/day, played, w.commandsRun, w.actionsRun, w.hasAgent())
 }
 
 // playEvent plays an event and some quiet days.

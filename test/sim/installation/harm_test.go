@@ -131,7 +131,7 @@ func (w *world) colleagueResets() {
 		password := w.setByHand(user)
 		for _, app := range w.apps {
 			if entered && app.copy.Username == user {
-				app.copy.Password = password
+				app.copy.Password, app.entered = password, time.Now()
 			}
 		}
 

@@ -21,6 +21,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // rights has a pattern for "capability path" for each rule of the shipped policies of operators and administrators.
@@ -92,9 +93,13 @@ func (s status) guided() bool {
 	return strings.HasPrefix(s.Action, "oracle-financials-agent change-password ")
 }
 
-// withoutAgent returns s as a person without the agent reads it, for whom the first warning has the steps and the command.
-func (s status) withoutAgent() status {
-	if s.guided() {
+// asRead returns what the operator reads of s. With the agent, that is what a mail has: the message and the action. Without it, the
+// first warning has the steps and the command that replace change-password.
+func (w *world) asRead(s status) status {
+	switch {
+	case w.hasAgent():
+		s.Warnings = nil
+	case s.guided():
 		s.Message += " " + s.Warnings[0]
 		s.Action = mounttest.CommandsIn(s.Warnings[0])[0].Line
 		s.Warnings = s.Warnings[1:]
@@ -105,7 +110,7 @@ func (s status) withoutAgent() status {
 // ifUnknown returns what the message and the warnings say about a password that nobody knows, or "".
 func (s status) ifUnknown() string {
 	for _, text := range append([]string{s.Message}, s.Warnings...) {
-		if _, advice, found := strings.Cut(text, "nobody knows it"); found {
+		if _, advice, found := strings.Cut(text, "nobody knows"); found {
 			return advice
 		}
 	}
@@ -123,36 +128,30 @@ func (w *world) attend(name string) {
 		return
 	}
 	w.takeMinutes(name)
-	s := w.readStatus("status/" + name)
-	guided := s.guided()
-
-	s = s.withoutAgent()
-	needsPassword := !w.pod.Switches().PasswordLoginsEnded && (asksForNewPassword.MatchString(s.Message) || w.failure(name) != nil)
-	switch {
-	case s.Severity == "ok":
-		return
-	case needsPassword && guided && !strings.Contains(s.ifUnknown(), "a rotation") && pick(w, true, false):
-		w.changePassword(name, s.Message)
-	default:
+	if s := w.readStatus("status/" + name); s.Severity != "ok" {
 		w.follow(name, s)
+		w.takeMinutes(name)
 	}
-
-	w.takeMinutes(name)
 }
 
 // follow takes the steps that the message names, and then runs the action. If the action has been run without success, it tries
-// the commands in the warnings too. It reports whether there was anything to do.
+// the other commands that the operator has read of. It reports whether there was anything to do.
 func (w *world) follow(name string, s status) bool {
-	s = s.withoutAgent()
+	s = w.asRead(s)
 	defer w.stopApplications(name, s.Message)()
 	stepped := w.takeSteps(name, s.Message)
 
 	var commands []mounttest.Command
 	if action, found := mounttest.ParseCommand(s.Action); found {
 		commands = append(commands, action)
+	} else if s.guided() {
+		commands = append(commands, changeCommand(name))
 	}
 
 	commands = append(commands, mounttest.CommandsIn(strings.Join(s.Warnings, " "))...)
+	if w.hasAgent() {
+		commands = append(commands, commandsInWords(name, s.Message)...)
+	}
 
 	// Only Oracle can tell an operator that it has ended password logins.
 	mayRemove := w.pod.Switches().PasswordLoginsEnded || strings.Contains(s.Message, "Retire the unused password")
@@ -190,8 +189,25 @@ func (w *world) follow(name string, s status) bool {
 	return true
 }
 
+// commandsInWords returns the commands for the repairs that a message names without one. The manual has them under the same words.
+func commandsInWords(name, message string) (all []mounttest.Command) {
+	mount := shell.Mount(mountPath)
+	add := func(pattern, line string) {
+		if c, _ := mounttest.ParseCommand(line); regexp.MustCompile(pattern).MatchString(message) {
+			all = append(all, c)
+		}
+	}
+
+	add(`certificate \S+ is (imported|among the trusted)`, mount.Read("signers/fin/certificate"))
+	if name != "" {
+		add("request a rotation", mount.Write("rotate/"+name))
+		add("retire the password", mount.Write("retire/"+name))
+	}
+	return all
+}
+
 // sensible returns the commands that a person would choose from. The person replaces a password only by the action, or if it fails for
-// applications too, and turns on no schedule. A rotation from the warnings is for a password that nobody knows, if the message says so.
+// applications too, and turns on no schedule. Any other rotation is for a password that nobody knows, if the message says so.
 func (w *world) sensible(name string, s status, commands []mounttest.Command) []mounttest.Command {
 	rotates := func(c mounttest.Command) bool { return strings.HasPrefix(c.Path, "rotate/") }
 	stores := func(c mounttest.Command) bool { return c.Secret != "" }
@@ -246,6 +262,9 @@ func (w *world) retire(name, path string) {
 func (w *world) paste(name, message string, c mounttest.Command) {
 	var secret string
 	switch {
+	case c.Line == changeCommand(name).Line:
+		w.changePassword(name, message)
+		return
 	case c.Path == "signers/fin/certificate":
 		if !w.ignoresSigner { // the status of an integration has this advice too
 			w.importCertificate()
@@ -265,7 +284,10 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 		c.Fields[c.Secret] = w.typed(secret)
 	}
 
-	_, err := w.asPerson(c.Operation, c.Path, c.Fields)
+	answer, err := w.asPerson(c.Operation, c.Path, c.Fields)
+	if err == nil && name != "" && c.Fields["action"] == "release" && c.Fields["count_reset"] == nil {
+		w.followDenial(name, answer.Warnings)
+	}
 	if err != nil && c.Secret != "" && w.mistyped {
 		w.takeMinutes(name)
 		c.Fields[c.Secret] = w.typed(secret)
@@ -290,6 +312,24 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 	}
 	if !strings.HasPrefix(c.Path, "directories/") { // otherwise the person has just followed that advice
 		w.repairDirectory(err)
+	}
+}
+
+// followDenial does what a release prints if it has sent no login, and the stored password is right. Working applications show that.
+func (w *world) followDenial(name string, printed []string) {
+	for _, text := range printed {
+		if strings.Contains(text, "count_reset") && w.failure(name) == nil {
+			w.followPrinted(name, text)
+		}
+	}
+}
+
+// followPrinted takes the steps in a command's output, and runs the first command that it names.
+func (w *world) followPrinted(name, text string) {
+	w.takeSteps(name, text)
+	if commands := append(mounttest.CommandsIn(text), commandsInWords(name, text)...); len(commands) > 0 {
+		w.commandsRun++
+		w.paste(name, text, commands[0])
 	}
 }
 
@@ -333,14 +373,14 @@ func (w *world) secretFor(name, message string, c mounttest.Command) string {
 	for _, app := range w.apps {
 		if app.copy.Username == user && updatesCopies.MatchString(message) {
 			w.note("the copy of %s is updated", name)
-			app.copy.Password = w.known[user]
+			app.copy.Password, app.entered = w.known[user], time.Now()
 		}
 	}
 	return w.known[user]
 }
 
 var (
-	asksForNewPassword = regexp.MustCompile(`[Ss]et a new password`)
+	asksForNewPassword = regexp.MustCompile(`[Ss]et a new password|Change it with`)
 	updatesCopies      = regexp.MustCompile(`keep a copy|any copies`)
 )
 

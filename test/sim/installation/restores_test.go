@@ -27,11 +27,17 @@ func (w *world) restore() {
 	}
 }
 
+// startFrom starts Vault from a snapshot. The operators know of that.
+func (w *world) startFrom(snapshot *mounttest.Storage) {
+	w.lastRestore = time.Now()
+	w.start(snapshot)
+}
+
 // restoreFrom restores a snapshot, and asserts that the status becomes correct. That must take only minutes if the domain shows
 // the dates of passwords.
 func (w *world) restoreFrom(snapshot *mounttest.Storage) {
 	w.note("a snapshot is restored")
-	w.start(snapshot)
+	w.startFrom(snapshot)
 	if w.directory == "domain" && len(w.expiries()) > 0 {
 		w.advance(5 * time.Minute)
 		for _, name := range names {
@@ -64,7 +70,7 @@ func (w *world) restoreAfterRotations() {
 	if w.directory == "fusion" {
 		w.configure(write, "directories/fusion/rotate", nil)
 		w.advance(time.Minute)
-		w.start(w.copyOf(snapshot))
+		w.startFrom(w.copyOf(snapshot))
 		if _, err := w.asPerson(write, "rotate/gl", nil); err == nil || !directoryInError.MatchString(err.Error()) {
 			w.fail("guarantee 3: Oracle refuses the directory's own password, and rotate/ answers: %v", err)
 		}
@@ -100,7 +106,7 @@ func (w *world) restoreAfterFailedLogins() {
 	}
 
 	w.note("%s signs in with a new password, and a snapshot is restored", user)
-	w.start(snapshot)
+	w.startFrom(snapshot)
 	insist()
 	w.wantTrueStatus(0)
 	w.wantRepair()

@@ -3,6 +3,7 @@
 package installation_test
 
 import (
+	"hash/crc32"
 	"maps"
 	"slices"
 	"strings"
@@ -33,6 +34,8 @@ func (s setup) values() []string {
 }
 
 func (s setup) String() string { return strings.Join(s.values(), "-") }
+
+func (s setup) checksum() uint64 { return uint64(crc32.ChecksumIEEE([]byte(s.String()))) }
 
 func parseSetup(name string) setup {
 	v := strings.Split(name, "-")

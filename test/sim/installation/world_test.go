@@ -5,7 +5,6 @@ package installation_test
 import (
 	"context"
 	"fmt"
-	"hash/crc32"
 	"io"
 	"math/rand/v2"
 	"net"
@@ -74,6 +73,7 @@ type world struct {
 	advised                 map[string]bool   // the users that a person is repairing as a message says
 	mistyped                bool              // the last password that a person entered was wrong
 	lastOutage              time.Time         // when the last outage or move of the pod ended
+	lastRestore             time.Time         // when a person last restored a snapshot
 	unattended              bool              // the schedule got no warning, so no operator is needed
 	retired                 string            // an integration whose users stay disabled
 
@@ -101,7 +101,7 @@ type world struct {
 func newWorld(t *testing.T, s story) *world {
 	time.Sleep(time.Until(time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)))
 	w := &world{
-		story: s, t: t, rand: rand.New(rand.NewPCG(s.seed, uint64(crc32.ChecksumIEEE([]byte(s.String()))))), began: time.Now(),
+		story: s, t: t, rand: rand.New(rand.NewPCG(s.seed, s.checksum())), began: time.Now(),
 		podURL: podURL, period: day, byHand: map[string]int{}, tried: map[string]int{}, otherLocks: map[string]int{},
 		known: map[string]string{}, unguardedFailure: map[string]bool{}, advised: map[string]bool{}, written: make(chan struct{}, 1),
 		firstWrites: map[string]fields{}, playbookRefusals: map[string]int{}, clients: map[string]*oauthClient{},
