@@ -86,7 +86,8 @@ func deadlineMessage(releases bool) string {
 func unansweredAdvice(first Symptom) account.Advice {
 	return account.Advice{
 		Message: "Applications probably cannot reach Oracle. Logins of several users of this pod got no response, so the engine waits for " +
-			"a person. Change no password yet. When the pod accepts logins, test each user once. After a refresh, follow the runbook instead.",
+			"a person. Change no password yet. When the pod accepts logins, test each user once. " +
+			"After a refresh, that can lock them, so follow the runbook instead.",
 		Action: releaseCommand(first),
 	}
 }

@@ -1,6 +1,7 @@
 package estate_test
 
 import (
+	"strings"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -29,6 +30,22 @@ func TestPodsAdviceSaysOnlyIfExplanationsDiffer(t *testing.T) {
 
 		if differs := got != alone; differs != test.differs {
 			t.Errorf("with %q the advice is %q, want a difference named: %t", test.words, got, test.differs)
+		}
+	}
+}
+
+func TestThreeUnansweredUsersGetThePodsRelease(t *testing.T) {
+	t.Parallel()
+	var all []estate.Status
+	for _, name := range []string{"ap", "ar", "gl"} {
+		all = append(all, estate.Status{
+			Mount: "m", Name: name, ServerURL: "https://pod.example", Action: "its own",
+			State: account.StateUnreachable, Severity: account.SeverityCritical, Reason: account.ReasonLoginUnanswered,
+		})
+
+		advice, _ := estate.GroupCauses(all)[0].Advice(estate.CausesIn(all))
+		if got := strings.Contains(advice.Action, "m/release"); got != (len(all) == estate.GatherFrom) {
+			t.Errorf("%d users: got the action %q", len(all), advice.Action)
 		}
 	}
 }

@@ -42,7 +42,7 @@ func Release(e *engine.Engine, countReset bool) Action {
 		}
 
 		if awaitsTest(s) { // the advice of the status may ask for a password, although the stored one is valid
-			return Resultf(Failed, "still held, and not tested").withWarnings(warnings...)
+			return Resultf(Failed, "still held, and not verified").withWarnings(warnings...)
 		}
 		if len(heldSides(s)) > 0 {
 			return Resultf(Failed, "still held: %s", s.Message).WithAction(s.Action).withWarnings(warnings...).
@@ -55,7 +55,7 @@ func Release(e *engine.Engine, countReset bool) Action {
 	}
 }
 
-// awaitsTest reports whether a release has sent no login for a held password whose failures nothing explains. Its warning has the next step.
+// awaitsTest reports whether a release had no result for a held password whose failures nothing explains. Its warning has the next step.
 func awaitsTest(s estate.Status) bool {
 	unexplained := []account.Reason{account.ReasonRefused, account.ReasonWrongPassword, account.ReasonLoginUnanswered}
 	return s.Held && s.NoResult && slices.Contains(unexplained, s.Reason)

@@ -200,6 +200,22 @@ func releaseByAgent(p busyPod) {
 	}
 }
 
+// A lock explains the rejection, so the result of the agent's release keeps that cause and its repair.
+func TestReleaseByAgentNamesALock(t *testing.T) {
+	t.Parallel()
+	play(t, func(s *site) {
+		s.keepLocks()
+		s.Put("directories/domain", s.DomainFields(nil))
+		s.add(1, 1, 0, fields{"directory": "domain"})
+		mail := s.lockVisibly(1)
+
+		got := fleet.Release(s.engine, false)(s.T.Context(), s.snapshot().All()[0], false)
+		if got.Action == "" || got.Action != mail.Action {
+			s.T.Errorf("got %q with the action %q, want %q", got.Message, got.Action, mail.Action)
+		}
+	})
+}
+
 func fiveWrongBefore(p busyPod) {
 	p.replacePasswords(1, 5)
 	p.pass(3 * time.Hour)
