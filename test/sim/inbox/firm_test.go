@@ -323,7 +323,7 @@ func (f *firm) countLogin(user string, login oraclesim.Login) {
 	}
 
 	if state, err := f.pod.State(user); err == nil && login.Accepted && (by == byEngine || by == byCommand) {
-		f.recovered = f.recovered || (len(f.failures[user]) > 0 && state.PasswordSet.Before(f.lastFault))
+		f.recovered = f.recovered || state.PasswordSet.Before(f.lastFault)
 	}
 
 	switch {

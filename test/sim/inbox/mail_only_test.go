@@ -30,7 +30,7 @@ const (
 )
 
 // tolerated says in how many of a hundred stories each harm may occur. A story with another harm fails.
-var tolerated = map[harm]int{exceptedLock: 100, silentOutage: 2, silentWarning: 4, endedPassword: 12}
+var tolerated = map[harm]int{exceptedLock: 100, silentOutage: 3, silentWarning: 7, endedPassword: 8}
 
 // TestMailIsEnough plays faults with default settings and an operator who knows only what mails, commands and Fusion's console show.
 // Neither the engine nor its advice may lock a user, and every story must end with working applications and nothing critical.

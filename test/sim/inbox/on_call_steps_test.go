@@ -89,6 +89,9 @@ func (s *shift) follow(t task) {
 	case got.failure != "":
 		s.waiting[t.app.name] = t.app.stopped
 		s.followError(t, got.failure)
+		if strings.HasPrefix(command.Path, "rotate/") && strings.Contains(got.failure, "to see the directory") {
+			s.paste(t, command) // the directory was only in the way
+		}
 	case got.data["no_result"] == true && strings.Contains(got.warnings, "count_reset=true"):
 		s.waiting[t.app.name] = t.app.stopped
 		s.followError(t, got.warnings)
@@ -200,8 +203,6 @@ func (s *shift) workInFusion(t task, needsPassword bool) {
 		s.resetCount(t.user)
 	case t.says("lock and unlock it,"):
 		s.lockAndUnlock(t.user)
-	case t.says("test the password in Fusion"):
-		s.signIn(byPerson, t.user)
 	}
 	if needsPassword && !mayStayEmpty && !s.knowsPassword(t.user) { // the sign-in has disproved it
 		s.setPassword(t.user)

@@ -366,10 +366,6 @@ func (w *world) secretFor(name, message string, c mounttest.Command) string {
 		w.takeMinutes(name)
 	}
 
-	if strings.Contains(message, "test the password in Fusion first") {
-		w.signIn(user)
-	}
-
 	for _, app := range w.apps {
 		if app.copy.Username == user && updatesCopies.MatchString(message) {
 			w.note("the copy of %s is updated", name)
