@@ -200,6 +200,30 @@ func releaseByAgent(p busyPod) {
 	}
 }
 
+// An activation leaves Oracle's count as it is, so the login after it could be the fifth.
+func TestActivationWithWrongPasswordLocksNobody(t *testing.T) {
+	t.Parallel()
+	for name, entry := range map[string]fields{"no directory": nil, "a fusion directory": {"directory": "d"}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			play(t, func(s *site) {
+				f := newFirm(s, rand.New(rand.NewPCG(1, 1)))
+				s.Put("directories/d", s.FusionFields(nil))
+				s.add(1, 1, 0, entry)
+				f.addApplication(nameOf(1), []string{userOf(1)}, 3, 5*time.Minute)
+				f.work(20 * time.Minute)
+
+				s.must(s.pod.SetPassword(userOf(1), strangersPassword))
+				f.work(10 * time.Minute)
+				s.must(s.pod.Disable(userOf(1)))
+				f.work(2 * time.Hour)
+
+				newShift(f, habits{step: 3 * time.Minute}).followForHours()
+			})
+		})
+	}
+}
+
 // A lock explains the rejection, so the result of the agent's release keeps that cause and its repair.
 func TestReleaseByAgentNamesALock(t *testing.T) {
 	t.Parallel()
