@@ -54,7 +54,11 @@ func TestClientLoginCountsAsCheck(t *testing.T) {
 			m.T.Errorf("the engine logged in %d times, and says: %s", logins()-before, message)
 		}
 
-		m.Put("reconcile/gl", map[string]any{"action": "release"})
+		// The repeated report has raised the engine's sum to five, but Oracle's count may be four.
+		if m.Put("reconcile/gl", map[string]any{"action": "release"}); logins() != before {
+			m.T.Error("a release without count_reset has logged in")
+		}
+		m.Put("reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 		m.Advance(time.Minute)
 		report = map[string]any{"watch": true, "refused_version": 1, "refused_logins": 4}
 		mounttest.AssertFields(m.T, "creds", m.ReadWith("creds/gl", report),
