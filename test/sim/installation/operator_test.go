@@ -201,7 +201,11 @@ func commandsInWords(name, message string) (all []mounttest.Command) {
 	add(`certificate \S+ is (imported|among the trusted)`, mount.Read("signers/fin/certificate"))
 	if name != "" {
 		add("request a rotation", mount.Write("rotate/"+name))
+		add("release the account", mount.Write("reconcile/"+name, "action=release"))
 		add("retire the password", mount.Write("retire/"+name))
+	}
+	if strings.Contains(message, "If other passwords still work, follow the runbook") {
+		all = append(all, changeCommand(name))
 	}
 	return all
 }
