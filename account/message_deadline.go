@@ -52,8 +52,8 @@ func (t messageInput) passwordsEnded() diagnosis {
 	d := t.changedElsewhere(because(cause + t.earlyGuess()).note(t.moveNote()))
 	if t.PastPasswordsEnd(t.now) || t.newPasswordRefused() {
 		d = because(cause+", so Oracle has probably ended password logins here.").
-			do(fmt.Sprintf("Let applications read %s, then retire the password. If other passwords still work, follow the runbook instead.", t.tokenPath()),
-				t.retireCommand())
+			do("Let applications read "+t.tokenPath()+", then retire the password. "+
+				"If other passwords still work, follow the runbook instead.", t.retireCommand())
 		if !triesAgain && inUse(t.Usage.Password, t.now) {
 			d = t.orReleased(d)
 		}

@@ -19,7 +19,7 @@ type step struct {
 
 var steps = []step{
 	{regexp.MustCompile(`data access`), (*world).grantDataAccess},
-	{regexp.MustCompile(`(unlock|[Aa]ctivate) the user|Look at the account|unlock or activate|active and not locked|the user is active`), (*world).repairAccounts},
+	{regexp.MustCompile(`(unlock|[Aa]ctivate) the user|Look at the account|unlock or activate|active and not locked|user is active`), (*world).repairAccounts},
 	{regexp.MustCompile(`[Uu]nlock (the account|it) or sign in once|lock and unlock it,`), (*world).clearFailedLogins},
 	{regexp.MustCompile(`remove this directory from its integrations`), (*world).removeDirectory},
 	{regexp.MustCompile(`the application is active`), (*world).repairApplication},
