@@ -78,6 +78,7 @@ func TestNewCertificateReachesTheReport(t *testing.T) {
 		pauseChecks(m)
 		m.Advance(account.Day)
 		m.Put("signers/fin/rotate", nil)
+		m.Advance(time.Second) // the sweep tests the next key at once, and must not find it trusted
 		m.TrustSigner("fin")
 		before := m.Read("status/gl")["token"].(map[string]any)["certificate_expiry_time"].(string)
 		revision := m.Read("report")["revision"]

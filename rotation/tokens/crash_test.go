@@ -81,6 +81,7 @@ func scenarios(t *testing.T) []scenario {
 
 	byHand := func(m *mounttest.Mount) {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Advance(time.Second) // the sweep tests the next key at once, and must not crash between the two reads of the certificate
 		answer, err := m.Do(logical.ReadOperation, "signers/fin/certificate", nil)
 		if err == nil && !answer.IsError() && !trusts(m.Sim.Pod(), answer.Data["alias"].(string)) {
 			m.TrustSigner("fin")

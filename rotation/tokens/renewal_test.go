@@ -178,6 +178,7 @@ func TestDiscardNextReplacesNextKey(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
 		m.Put("signers/fin/rotate", nil)
+		m.Advance(time.Second) // the sweep tests the next key at once, and must not find it trusted
 		leaked := m.Read("signers/fin/certificate")["alias"].(string)
 		m.TrustSigner("fin")
 
