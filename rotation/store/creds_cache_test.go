@@ -32,20 +32,23 @@ func newActiveMount(t *testing.T) (*mounttest.Mount, *mounttest.Storage, *opLog)
 
 func TestCredentialIsReadFromStorageOnce(t *testing.T) {
 	t.Parallel()
-	m, _, log := newActiveMount(t)
-	m.Read("creds/gl")
-	log.take()
+	synctest.Test(t, func(t *testing.T) { // in real time, a pause of the process would clear the cache
+		m, _, log := newActiveMount(t)
+		m.Read("creds/gl")
+		synctest.Wait()
+		log.take()
 
-	for range 5 {
-		if got := m.Read("creds/gl")["password"]; got != mounttest.Password {
-			t.Errorf("creds has the password %v", got)
+		for range 5 {
+			if got := m.Read("creds/gl")["password"]; got != mounttest.Password {
+				t.Errorf("creds has the password %v", got)
+			}
+			m.Read("connector/gl")
 		}
-		m.Read("connector/gl")
-	}
 
-	if n := len(log.takeReads("integration/")); n != 0 {
-		t.Errorf("ten more reads asked storage %d times", n)
-	}
+		if n := len(log.takeReads("integration/")); n != 0 {
+			t.Errorf("ten more reads asked storage %d times", n)
+		}
+	})
 }
 
 func TestCachedCredentialIsNeverStale(t *testing.T) {
@@ -129,33 +132,36 @@ func TestReadDuringWriteIsNotCached(t *testing.T) {
 func TestNothingIsCachedAfterFailedWrite(t *testing.T) {
 	t.Parallel()
 	for late, fail := range map[bool]mounttest.Hook{false: mounttest.Fail, true: mounttest.ApplyAndFail} {
-		m, storage, log := newActiveMount(t)
-		m.Read("creds/gl")
-		storage.SetHook(mounttest.On(mounttest.Put, "integration/", fail))
-		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", map[string]any{"timeout": 17}); err == nil {
-			t.Fatal("the write succeeded")
-		}
+		synctest.Test(t, func(t *testing.T) {
+			m, storage, log := newActiveMount(t)
+			m.Read("creds/gl")
+			synctest.Wait()
+			storage.SetHook(mounttest.On(mounttest.Put, "integration/", fail))
+			if _, err := m.Do(logical.UpdateOperation, "integrations/gl", map[string]any{"timeout": 17}); err == nil {
+				t.Fatal("the write succeeded")
+			}
 
-		storage.SetHook(nil)
-		m.Read("creds/gl")
-		log.take()
+			storage.SetHook(nil)
+			m.Read("creds/gl")
+			log.take()
 
-		got := m.Read("creds/gl")["timeout"]
-		if want := map[bool]int64{false: 30, true: 17}[late]; got != want {
-			t.Errorf("carried out %t: the timeout is %v, want %d", late, got, want)
-		}
-		if len(log.takeReads("integration/")) == 0 {
-			t.Error("after a write whose outcome is not known, storage was not asked")
-		}
+			got := m.Read("creds/gl")["timeout"]
+			if want := map[bool]int64{false: 30, true: 17}[late]; got != want {
+				t.Errorf("carried out %t: the timeout is %v, want %d", late, got, want)
+			}
+			if len(log.takeReads("integration/")) == 0 {
+				t.Error("after a write whose outcome is not known, storage was not asked")
+			}
 
-		m.Put("integrations/gl", map[string]any{"timeout": 18})
-		m.Read("creds/gl")
-		log.take()
+			m.Put("integrations/gl", map[string]any{"timeout": 18})
+			m.Read("creds/gl")
+			log.take()
 
-		got = m.Read("creds/gl")["timeout"]
-		if n := len(log.takeReads("integration/")); got != int64(18) || n != 0 {
-			t.Errorf("after a good write, the timeout is %v, and storage was asked %d times", got, n)
-		}
+			got = m.Read("creds/gl")["timeout"]
+			if n := len(log.takeReads("integration/")); got != int64(18) || n != 0 {
+				t.Errorf("after a good write, the timeout is %v, and storage was asked %d times", got, n)
+			}
+		})
 	}
 }
 
