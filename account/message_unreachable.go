@@ -2,6 +2,7 @@ package account
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -136,6 +137,26 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 	return ""
 }
 
+// ShortTokenTest returns a warning if the token ran out of time in a check that was requested at the given time, while the pod answered
+// for the password. Otherwise it returns "".
+func ShortTokenTest(s Snapshot, since time.Time) string {
+	password := s.Current()
+	token := s.TokenRecord()
+	if s.Access() != AccessBoth || token.LastCheck.Before(since) || password.LastCheck.Before(since) || password.Failures > 0 {
+		return ""
+	}
+
+	timedOut := token.Failures > 0 && token.Cause == ReasonTimeout && !token.AtDomain
+	cutOff := token.Failures == 0 && slices.ContainsFunc(token.Modules, func(f oracle.Finding) bool {
+		return f.Result == oracle.ModuleInError && f.HTTPStatus == 0
+	})
+	if !timedOut && !cutOff {
+		return ""
+	}
+	return "a requested check gives the token only 15 seconds, because it tests the password too: " +
+		"if the pod is just slow, change nothing, and wait for a scheduled check, which gives it 36"
+}
+
 // The next steps after a 403 from Oracle's firewall, and after one whose sender is unknown.
 const (
 	firewallAdvice = "have Vault's outgoing address allowed in the access control list of the Fusion environment"
@@ -171,7 +192,7 @@ func unreachableText(reason Reason, detail string) (cause, next string) {
 	case ReasonTimeout:
 		cause = "did not respond in time"
 		next = "check whether the pod is in maintenance; if only this resource is slow, " +
-			"set probes to a cheaper one, or raise timeout (a whole check ends after 36 seconds)"
+			"set probes to a cheaper one, or raise timeout (all modules together get at most 36 seconds)"
 	case ReasonThrottled:
 		cause = "returns 429 (too many requests)"
 		next = "lengthen check_period, or lower max_concurrent_checks_per_host"

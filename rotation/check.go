@@ -96,6 +96,9 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	byPassword := !byToken || e.checksPassword(name, options)
 	pair := entry.Standby != nil && wholeIntegration
 
+	tokenLimit := podLimitOf(ctx)
+	tokenLimit.sharesPassword = byPassword && !options.Scheduled
+
 	// A check of several parts holds one permit for all of them.
 	if options.Permit != nil && (byToken || pair) {
 		if err := options.Permit.Take(ctx); err != nil {
@@ -112,7 +115,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 				return lockout.Decision{}, err
 			}
 		}
-		if denial, err := e.tokenChecker.checkToken(ctx, name, options); err != nil || tokenOnly() {
+		if denial, err := e.tokenChecker.checkToken(ctx, name, options, tokenLimit); err != nil || tokenOnly() {
 			return denial, err
 		}
 	}
@@ -133,7 +136,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	outageEnded := before.TokenSharesOutage() && after.Current().LastSuccess.After(before.Current().LastSuccess)
 	released := options.Side == account.SideCurrent && !byToken && after.TokenRecord().Login == account.LoginRefused
 	if outageEnded || released {
-		_, err = e.tokenChecker.checkToken(ctx, name, options)
+		_, err = e.tokenChecker.checkToken(ctx, name, options, tokenLimit)
 	}
 	return decision, err
 }

@@ -20,8 +20,8 @@ type tokenChecker struct{ services }
 
 // checkToken checks token access, stores the result, and schedules the next check. It returns the lockout guard's denial if an operator
 // has asked for a token that was not sent.
-func (c *tokenChecker) checkToken(ctx context.Context, name string, options CheckOptions) (denial lockout.Decision, err error) {
-	limited, cancel := c.jobs.LoginContext(ctx)
+func (c *tokenChecker) checkToken(ctx context.Context, name string, options CheckOptions, limit podLimit) (denial lockout.Decision, err error) {
+	limited, cancel := c.jobs.Detach(ctx, domainTimeout+jobs.LoginTimeout)
 	defer cancel()
 
 	cached, found := c.cache.Cached(name)
@@ -39,7 +39,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	// Refused tokens and refused passwords share one limit, so the engine leaves the remaining attempts to the password.
 	verified := unasked(errTokenYields)
 	if options.By == lockout.ByPerson || !snapshot.TokenYields() {
-		verified = c.verifyByToken(limited, entry, name, tokenTest{by: options.By, plans: plans})
+		verified = c.verifyByToken(limited, entry, name, tokenTest{by: options.By, plans: plans, limit: limit})
 	}
 	if options.By == lockout.ByPerson && !verified.retried {
 		denial = verified.decision
@@ -159,14 +159,11 @@ type TokenSurveyor interface {
 
 var errTokenYields = errors.New("no token is tested before the password")
 
-// tokenCheckLimit is the timeout for getting a token and, separately, for probing the pod with it. It leaves time for the password
-// check if the identity domain hangs.
-const tokenCheckLimit = 15 * time.Second
-
-// A tokenTest says who sends a token to the pod, and for which probes.
+// A tokenTest says who sends a token to the pod, for which probes, and how long the pod may take.
 type tokenTest struct {
 	by        lockout.Initiator
 	plans     []oracle.Plan
+	limit     podLimit
 	uncounted bool // see Attempt.Uncounted
 }
 
@@ -198,11 +195,14 @@ func unasked(err error) tokenVerification {
 // verifyByToken probes the modules with the user's token. If the pod refuses a cached token, that token may have been revoked, so
 // verifyByToken retries with a new token.
 func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.IntegrationEntry, name string, test tokenTest) tokenVerification {
-	limited, cancel := context.WithTimeout(ctx, tokenCheckLimit)
-	defer cancel()
+	getToken := func() (oracle.UserToken, error) {
+		limited, cancel := context.WithTimeout(ctx, domainTimeout)
+		defer cancel()
+		return c.tokens.CheckedToken(limited, name, entry)
+	}
 
 	cached := c.tokens.CachedToken(entry)
-	token, err := c.tokens.CheckedToken(limited, name, entry)
+	token, err := getToken()
 	if err != nil {
 		return withoutToken(err)
 	}
@@ -218,7 +218,7 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 		return verified
 	}
 
-	if token, err = c.tokens.UserToken(limited, name, entry, 0); err != nil {
+	if token, err = getToken(); err != nil {
 		return withoutToken(err)
 	}
 	verified = c.surveyByToken(ctx, name, entry, token, test)
@@ -243,7 +243,7 @@ func withoutToken(err error) tokenVerification {
 func (c *tokenChecker) surveyByToken(
 	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, test tokenTest,
 ) tokenVerification {
-	ctx, cancel := context.WithTimeout(ctx, tokenCheckLimit)
+	ctx, cancel := context.WithTimeout(ctx, test.limit.at(time.Now()))
 	defer cancel()
 
 	snapshot := c.cache.SnapshotWith(name, entry)

@@ -31,6 +31,16 @@ type WritePlan struct {
 	AskDirectory bool
 }
 
+// logins returns how many passwords and tokens the write sends to the pod at most.
+func (p WritePlan) logins() (count int) {
+	for _, step := range []LoginStep{p.Current, p.Standby, p.Token, p.StandbyToken} {
+		if step == LoginRequired || step == LoginOptional {
+			count++
+		}
+	}
+	return count
+}
+
 // A LoginStep says what a write does about one password or token.
 type LoginStep int
 

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
@@ -45,14 +46,20 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 
 // verifyToken gets a token for the current account of entry, and probes the selected modules with it.
 func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.IntegrationEntry) (*tokenVerification, error) {
-	ctx, cancel := w.jobs.LoginContext(ctx)
+	test := tokenTest{by: lockout.ByEngine, plans: entry.ToAccount(p.Name).Plans(), limit: podLimitOf(ctx)}
+	available := timeBeforeCommit(ctx, domainTimeout+jobs.LoginTimeout)
+	if available < time.Second {
+		return nil, usererror.New(usererror.Unreachable, "nothing was stored, because no time was left to test the user's token. %s%s",
+			sharedTimeAdvice, p.skipHint())
+	}
+
+	ctx, cancel := w.jobs.Detach(ctx, available)
 	defer cancel()
 
-	test := tokenTest{by: lockout.ByEngine, plans: entry.ToAccount(p.Name).Plans()}
 	if entry.Client != nil {
 		test.by = lockout.ByPerson
 		test.uncounted = p.NewSecret
-	} else if err := w.tokens.EstablishTrust(ctx, entry); err != nil {
+	} else if err := w.establishTrust(ctx, entry); err != nil {
 		return nil, err
 	}
 
@@ -76,6 +83,16 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 	return &verified, nil
 }
 
+// establishTrust tests the key of the entry's signer, if the domain has not accepted it yet.
+func (w *Writer) establishTrust(ctx context.Context, entry store.IntegrationEntry) error {
+	ctx, cancel := context.WithTimeout(ctx, domainTimeout)
+	defer cancel()
+	return w.tokens.EstablishTrust(ctx, entry)
+}
+
+// sharedTimeAdvice is the next step if a token has run out of time in a write with several logins. Raising timeout would not help.
+const sharedTimeAdvice = "The logins of one write share about 40 seconds, so on a slow pod set probes to cheaper resources. "
+
 // tokenError returns the error for the current account of entry, if it got no token or the pod has not accepted that.
 func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVerification) error {
 	f := verified.findings
@@ -92,6 +109,9 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+
 			"but %s rejected it (%s): check that the signer %s has the domain and the scope of this pod",
 			entry.Username, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
+	case f.Probe != "" && f.Cause.Outcome == oracle.Timeout && p.plan.logins() > 1:
+		return usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s did not respond "+
+			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.CauseText(f), sharedTimeAdvice, p.skipHint())
 	case f.Probe != "":
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 			"nothing was stored, because the user's token could not be tested: %s %s", account.CouldNotAsk(f, entry.ServerURL), p.skipHint()))

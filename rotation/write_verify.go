@@ -144,7 +144,7 @@ func (w *Writer) probeStandby(ctx context.Context, p plannedWrite, logins *login
 // askDirectory looks up the accounts that a write has not logged in with in their new directory, which may know an earlier expiry or a
 // lock. If that fails, the next check asks again.
 func (w *Writer) askDirectory(ctx context.Context, p plannedWrite, logins loginResults) {
-	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeBeforeCommit(ctx, lookupTimeout))
 	defer cancel()
 
 	observe := func(s *account.Snapshot, verification *account.Verification) {

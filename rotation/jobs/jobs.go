@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// LoginTimeout limits the duration of one check. LoginTimeout plus SaveTimeout must fit within the timeout of a Vault request.
+	// LoginTimeout limits the test of one password or token at the pod. LoginTimeout plus SaveTimeout must fit within the timeout of a Vault request.
 	LoginTimeout = 36 * time.Second
 	// SaveTimeout limits the time to store the result of a request to Oracle.
 	SaveTimeout = 4 * time.Second
@@ -91,15 +91,16 @@ func (g *Group) Stop(teardown func()) {
 // LoginContext returns the context for a login. Canceling ctx does not cancel the login, because the lockout guard would have to count an
 // interrupted login as possibly failed.
 func (g *Group) LoginContext(ctx context.Context) (context.Context, context.CancelFunc) {
-	return g.detach(ctx, LoginTimeout)
+	return g.Detach(ctx, LoginTimeout)
 }
 
 // RotationContext returns the context for a rotation. It outlives the request, and Stop cancels it.
 func (g *Group) RotationContext(ctx context.Context) (context.Context, context.CancelFunc) {
-	return g.detach(ctx, rotationTimeout)
+	return g.Detach(ctx, rotationTimeout)
 }
 
-func (g *Group) detach(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+// Detach returns a context that outlives ctx, and ends after the timeout or when Stop cancels it.
+func (g *Group) Detach(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	stop := context.AfterFunc(g.work, cancel)
 	return ctx, func() {

@@ -1,0 +1,53 @@
+package rotation
+
+import (
+	"context"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+)
+
+// This file says how long the test of a token may take.
+
+const (
+	// domainTimeout limits the wait for a token. It leaves time for the pod and for a password if the identity domain hangs.
+	domainTimeout = 15 * time.Second
+	// minPodTime is the time that the pod gets for a token in a request whose other logins need the rest.
+	minPodTime = 15 * time.Second
+	// commitTime is the part of a request that a write keeps for storing the integration.
+	commitTime = time.Second / 2
+)
+
+// A podLimit says how long the pod may take for a token. The zero value gives it the time of a password.
+type podLimit struct {
+	requestEnd     time.Time // the deadline of the request that waits for the result, or zero
+	sharesPassword bool      // the request is a check that tests a password too
+}
+
+// podLimitOf returns the limit for a token whose result must be stored by the deadline of ctx, if that has one.
+func podLimitOf(ctx context.Context) podLimit {
+	deadline, _ := ctx.Deadline()
+	return podLimit{requestEnd: deadline}
+}
+
+// at returns the time that the pod gets for a token that is sent now.
+func (l podLimit) at(now time.Time) time.Duration {
+	switch {
+	case l.sharesPassword:
+		return minPodTime
+	case l.requestEnd.IsZero():
+		return jobs.LoginTimeout
+	}
+
+	left := l.requestEnd.Sub(now) - jobs.SaveTimeout
+	return min(max(left, minPodTime), jobs.LoginTimeout)
+}
+
+// timeBeforeCommit returns how long a write may still wait for Oracle, and at most limit. Nothing can be stored after the deadline of ctx.
+func timeBeforeCommit(ctx context.Context, limit time.Duration) time.Duration {
+	deadline, bounded := ctx.Deadline()
+	if !bounded {
+		return limit
+	}
+	return min(limit, time.Until(deadline)-commitTime)
+}
