@@ -106,6 +106,15 @@ func (t *userTokens) peek(cached *cachedToken) cachedToken {
 	return *cached
 }
 
+// peekFor is like peek, but leaves out a token that is too old for the caller.
+func (t *userTokens) peekFor(cached *cachedToken, need tokenNeed) cachedToken {
+	known := t.peek(cached)
+	if need.recent && time.Since(known.received) >= requestInterval {
+		known.token = oracle.UserToken{}
+	}
+	return known
+}
+
 func (t *userTokens) set(cached *cachedToken, change func(*cachedToken)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -13,6 +13,9 @@ import (
 
 // CheckedToken returns a new token for a check, because only a request for one shows that the user is locked. If the domain is busy or
 // does not answer in time, it returns the cached token, unless that has expired or the domain has refused the user since.
+//
+// For a client secret it returns no token older than requestInterval. Connectors request their own tokens, and an older one shows neither
+// that the domain still issues them nor that the secret is still valid.
 func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.IntegrationEntry) (oracle.UserToken, error) {
 	const longerThanAnyToken = account.MaxPeriod
 
@@ -21,8 +24,9 @@ func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.Int
 		return oracle.UserToken{}, err
 	}
 
+	need := tokenNeed{life: longerThanAnyToken, recent: entry.Client != nil}
 	cached := m.tokens.entryFor(from.owner)
-	known := m.tokens.peek(cached)
+	known := m.tokens.peekFor(cached, need)
 	hasFallback := known.valid() && !known.refused
 	pacer := m.tokens.pacerOf(from.domainURL)
 	if hasFallback && (known.serves(longerThanAnyToken) || pacer.lastMinute(time.Now()) >= busyMinute) {
@@ -36,7 +40,7 @@ func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.Int
 		return oracle.UserToken{}, err
 	}
 
-	token, err := m.UserToken(ctx, name, entry, longerThanAnyToken)
+	token, err := m.userToken(ctx, name, entry, need)
 	if latest := m.tokens.peek(cached); err == nil && latest.refused {
 		return oracle.UserToken{}, cmp.Or(latest.err, errLate())
 	}

@@ -223,7 +223,7 @@ func (m *Manager) tokenRequest(ctx context.Context, s store.SignerEntry, key sto
 // allows only wildcard user names needs this, because it knows no real user until an integration supplies a name.
 func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
-	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // if false, UserToken reports the error later
+	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // if false, CheckedToken reports the error later
 	if _, trusted := signer.Key(account.KeyCurrent); trusted || !permitted {
 		return nil
 	}

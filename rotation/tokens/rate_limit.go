@@ -27,7 +27,7 @@ const (
 const (
 	checksPerSecond = 12
 	checkBurst      = 2 * burstSize
-	// busyMinute is the number of requests in the last minute from which a check prefers the cached token.
+	// busyMinute is the number of requests in the last minute from which the check of a signer's user prefers the cached token.
 	busyMinute = 200
 )
 

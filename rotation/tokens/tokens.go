@@ -51,23 +51,22 @@ func (e NoTokenError) Error() string {
 	return fmt.Sprintf("the identity domain issued no token (%s)", detail)
 }
 
-// UserToken returns a token for an integration's user, from the cache or the domain; atLeast is the desired remaining lifetime.
-// Concurrent callers for the same user share one request, which continues even if they give up. If the request fails, UserToken
-// returns the cached token until that expires.
-func (m *Manager) UserToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
-	return m.userToken(ctx, name, entry, atLeast, nil)
+// A tokenNeed says which cached token a caller accepts, and how long it waits for a new one.
+type tokenNeed struct {
+	life      time.Duration // the desired remaining lifetime
+	recent    bool          // a token older than requestInterval is of no use, even if the domain issues no other
+	impatient bool          // the caller gives up when the domain has had answerWait
 }
 
-// ReadToken is like UserToken, but gives up when the domain has had answerWait. It is for applications, which read again.
+// ReadToken returns a token for an application, from the cache or the domain; atLeast is the desired remaining lifetime. If the request
+// fails, ReadToken returns the cached token until that expires. It gives up when the domain has had answerWait, because applications read again.
 func (m *Manager) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
-	return m.userToken(ctx, name, entry, atLeast, cachedToken.overdue)
+	return m.userToken(ctx, name, entry, tokenNeed{life: atLeast, impatient: true})
 }
 
-// userToken returns the user's cached token, or else requests one and waits for it. The optional givesUp is polled during
-// that wait, and ends it by returning true.
-func (m *Manager) userToken(
-	ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration, givesUp func(cachedToken) bool,
-) (oracle.UserToken, error) {
+// userToken returns the user's cached token, or else requests one and waits for it. Concurrent callers for the same user share one
+// request, which continues even if they give up.
+func (m *Manager) userToken(ctx context.Context, name string, entry store.IntegrationEntry, need tokenNeed) (oracle.UserToken, error) {
 	for {
 		from, err := m.permittedSource(ctx, name, entry)
 		if err != nil {
@@ -75,15 +74,15 @@ func (m *Manager) userToken(
 		}
 
 		cached := m.tokens.entryFor(from.owner)
-		if known := m.tokens.peek(cached); known.serves(atLeast) {
+		if known := m.tokens.peekFor(cached, need); known.serves(need.life) {
 			return known.token, nil
 		}
 		if from.untrusted {
 			return oracle.UserToken{}, errUntrusted(entry.Signer)
 		}
 
-		request := m.joinRequest(ctx, name, entry, cached, atLeast)
-		token, err := m.tokens.await(ctx, cached, request, givesUp)
+		request := m.joinRequest(ctx, name, entry, cached, need)
+		token, err := m.tokens.await(ctx, cached, request, need)
 		if err != nil {
 			return oracle.UserToken{}, err
 		}
@@ -111,14 +110,12 @@ func (m *Manager) CheckConfigured(ctx context.Context, name string, entry store.
 
 // await waits for a token request to finish, and returns the cached token if it is valid. It gives up shortly before the deadline
 // of ctx, so that there is still time to send the error to the client.
-func (t *userTokens) await(
-	ctx context.Context, cached *cachedToken, request <-chan singleflight.Result, givesUp func(cachedToken) bool,
-) (oracle.UserToken, error) {
+func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-chan singleflight.Result, need tokenNeed) (oracle.UserToken, error) {
 	const replyTime = 100 * time.Millisecond
 
 	// With an old token to fall back on, wait only briefly, and not at all if the rate limit delays the request for longer.
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
-	if old := t.peek(cached); old.token.Left(time.Now()) > refreshWait {
+	if old := t.peekFor(cached, need); old.token.Left(time.Now()) > refreshWait {
 		if time.Until(old.delayedUntil) > refreshWait {
 			return old.token, nil
 		}
@@ -130,9 +127,9 @@ func (t *userTokens) await(
 
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	err := resultOf(ctx, request, func() bool { return givesUp != nil && givesUp(t.peek(cached)) })
+	err := resultOf(ctx, request, func() bool { return need.impatient && t.peek(cached).overdue() })
 
-	switch latest := t.peek(cached); {
+	switch latest := t.peekFor(cached, need); {
 	case latest.valid(): // the new token, or else the old one
 		return latest.token, nil
 	case err != nil:
@@ -171,11 +168,11 @@ func resultOf(ctx context.Context, flight <-chan singleflight.Result, givesUp fu
 // joinRequest starts a token request for the user, unless a request is already running. The returned channel receives only the request's
 // error. The token is stored in cached.
 func (m *Manager) joinRequest(
-	ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken, atLeast time.Duration,
+	ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken, need tokenNeed,
 ) <-chan singleflight.Result {
 	own, _ := jobs.WithOwnIndex(ctx)
 	return m.tokens.requests.DoChan(fmt.Sprintf("%p", cached), func() (any, error) {
-		if m.tokens.peek(cached).serves(atLeast) { // another request has just finished
+		if m.tokens.peekFor(cached, need).serves(need.life) { // another request has just finished
 			return nil, nil
 		}
 		limited, cancel := m.jobs.LoginContext(own)

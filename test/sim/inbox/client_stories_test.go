@@ -37,11 +37,8 @@ func (s *site) installSecrets(count int) {
 }
 
 var secretsDomain = part{
-	fault: oraclesim.Fault{Domain: true},
-	install: func(s *site, count int) {
-		s.setSwitches(func(switches *oraclesim.Switches) { switches.DomainTokenLife = 10 * time.Minute }) // no check finds a cached token
-		s.addSecrets(count, nil)
-	},
+	fault:   oraclesim.Fault{Domain: true},
+	install: func(s *site, count int) { s.addSecrets(count, nil) },
 }
 
 func (s *site) endGrant(ended bool) {
