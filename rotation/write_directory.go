@@ -56,7 +56,7 @@ func (w *Writer) writeDirectory(
 	ctx context.Context, options patch.Options, old store.DirectoryEntry, change patch.DirectoryChange,
 ) (DirectoryResult, error) {
 	// Ask for a confirmation only if the write is otherwise valid.
-	if err := cmp.Or(store.CheckEntry(w.cache, change.Entry), change.ConfirmationErr); err != nil {
+	if err := cmp.Or(w.checkDirectory(old, change.Entry), change.ConfirmationErr); err != nil {
 		return DirectoryResult{}, err
 	}
 	if options.DryRun {
@@ -101,6 +101,11 @@ func (w *Writer) writeDirectory(
 	}
 
 	return w.commitDirectory(ctx, options.Name, old, change, look)
+}
+
+// checkDirectory returns an error if the other entries or the settings forbid changing a directory from old to next.
+func (w *Writer) checkDirectory(old, next store.DirectoryEntry) error {
+	return cmp.Or(store.CheckEntry(w.cache, next), store.CheckClientNotShared(w.cache, old, next))
 }
 
 // verifyDirectory tests the directory's login by looking up a user. It returns an error if the write must be rejected. Set restores
@@ -219,7 +224,7 @@ func (w *Writer) putDirectory(
 			"nothing was stored, because somebody else wrote this directory at the same time: "+
 				"run `vault read MOUNT/directories/%s`, then write again", name)
 	}
-	if err := store.CheckEntry(w.cache, change.Entry); err != nil {
+	if err := w.checkDirectory(old, change.Entry); err != nil {
 		return DirectoryResult{}, err
 	}
 

@@ -11,7 +11,7 @@ const (
 	UnknownField      Code = "unknown_field"       // the path has no such field
 	NotFound          Code = "not_found"           // no entry has this name
 	MissingReference  Code = "missing_reference"   // a named policy, directory or signer does not exist
-	InUse             Code = "in_use"              // another entry refers to this one
+	InUse             Code = "in_use"              // another entry refers to this one, or has its OAuth client
 	UserTaken         Code = "user_taken"          // another integration has this user
 	ReplacesUser      Code = "replaces_user"       // the write would delete a secret, and was not confirmed
 	SecretRequired    Code = "secret_required"     // a write that changes the URL, user or CA certificate must resend the secret

@@ -81,7 +81,7 @@ func keepsWorking(before, after account.Signer) bool {
 }
 
 // setDirectory returns an edit that caches a directory, or removes it if next is nil. The affected entries include an integration that logs
-// in as the same user as the directory.
+// in as the same user as the directory, or that has its client.
 func setDirectory(name string, next *CachedDirectory) cacheEdit {
 	return func(c *Cache) []Reference {
 		var before, after account.ID
@@ -99,9 +99,13 @@ func setDirectory(name string, next *CachedDirectory) cacheEdit {
 
 		affected := append([]Reference{DirectoryRef(name)}, c.findLocked(refersTo(DirectoryRef(name)))...)
 		for _, user := range []account.ID{before, after} {
-			if owner, owned := c.owners[user]; owned && before != after {
+			if before == after {
+				break
+			}
+			if owner, owned := c.owners[user]; owned {
 				affected = append(affected, IntegrationRef(owner))
 			}
+			affected = append(affected, c.integrationsWithClient(user)...)
 		}
 		return c.revise(affected)
 	}

@@ -19,6 +19,7 @@ const (
 	KindPolicy      Kind = policyPrefix
 	kindSettings    Kind = configKey
 	kindMove        Kind = movePrefix
+	kindClient      Kind = "client/" // an OAuth client, which is locked but not stored
 )
 
 // newEntry returns the value into which an entry of this kind is decoded.

@@ -17,7 +17,7 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	if next.Client != nil && next.Client.URL == next.ServerURL { // the pod would take the secret for a user's wrong password
 		return usererror.BadRequest("token_url must be the identity domain's address, and not the pod's: copy the domain URL from Oracle's console")
 	}
-	if err := CheckEntry(c, next); err != nil {
+	if err := cmp.Or(CheckEntry(c, next), CheckClientNotShared(c, old, next)); err != nil {
 		return err
 	}
 

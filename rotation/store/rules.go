@@ -176,7 +176,7 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 		_, found = c.directories[ref.Name]
 	case KindSigner:
 		_, found = c.signers[ref.Name]
-	case KindIntegration, kindSettings, kindMove: // no entry refers to these
+	case KindIntegration, kindSettings, kindMove, kindClient: // no entry refers to these
 	}
 	return found
 }
@@ -209,7 +209,7 @@ func violations(c *Cache, name string, entry IntegrationEntry) []string {
 	if entry.Signer != "" && !entry.StrictAddress { // with StrictAddress, SignerServes refuses the token instead
 		report(c.signers[entry.Signer].Signer.PermitsAddress(entry.ServerURL))
 	}
-	return messages
+	return append(messages, sharedClientViolations(c, entry)...)
 }
 
 func refersTo(ref Reference) func(Entry) bool {

@@ -48,15 +48,20 @@ func UpdateWithResult[R any](ctx context.Context, s *Store, ref Reference, chang
 }
 
 // UpdateEntry is like UpdateWithResult for a change that stores next. It also locks the entries that next refers to, so that what change
-// checks against them, such as their allowlists, stays true until next is stored. If change succeeds, afterUnlock completes its result
-// after the locks are released, and before the scheduler is told.
+// checks against them, such as their allowlists, stays true until next is stored. For the same reason it locks the OAuth client of next. If
+// change succeeds, afterUnlock completes its result after the locks are released, and before the scheduler is told.
 func UpdateEntry[R any](
 	ctx context.Context, s *Store, ref Reference, next Entry, change func(tx *Tx) (R, error), afterUnlock func(R) R,
 ) (R, error) {
 	tx := &Tx{store: s}
 	defer tx.reportChanges()
 
-	result, err := runLocked(ctx, tx, inLockOrder(append(next.References(), ref)), change)
+	refs := append(next.References(), ref)
+	if client := clientOf(next); client != "" {
+		refs = append(refs, Reference{kindClient, string(client)})
+	}
+
+	result, err := runLocked(ctx, tx, inLockOrder(refs), change)
 	if err != nil {
 		return result, err
 	}
@@ -65,7 +70,7 @@ func UpdateEntry[R any](
 
 // inLockOrder sorts references into the one order in which they are locked, which prevents deadlocks.
 func inLockOrder(refs []Reference) []Reference {
-	order := []Kind{KindIntegration, KindPolicy, KindDirectory, KindSigner}
+	order := []Kind{KindIntegration, KindPolicy, KindDirectory, KindSigner, kindClient}
 	slices.SortFunc(refs, func(a, b Reference) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
 	return refs
 }
@@ -208,7 +213,7 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 		edit = setPolicy(name, nil, false)
 	case kindSettings:
 		edit = setSettings(DefaultSettings())
-	case kindMove:
+	case kindMove, kindClient:
 		edit = noEdit
 	}
 

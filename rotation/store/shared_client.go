@@ -1,0 +1,84 @@
+package store
+
+import (
+	"fmt"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file keeps the OAuth clients of integrations and of directories apart. An integration serves its secret to readers, and a
+// directory's client may reset any user's password.
+
+// clientOf returns the ID of the client whose secret an entry holds, with its identity domain. It returns "" if there is none.
+func clientOf(entry Entry) account.ID {
+	switch e := entry.(type) {
+	case IntegrationEntry:
+		if e.Client != nil {
+			return account.IDOf(e.Username, e.Client.URL)
+		}
+	case DirectoryEntry:
+		if e.Kind == oracle.IdentityDomain {
+			return e.Account()
+		}
+	}
+	return ""
+}
+
+// CheckClientNotShared returns an error if a write newly gives an integration and a directory the same client. Entries that an earlier
+// release stored like that can still be changed.
+func CheckClientNotShared(c *Cache, old, next Entry) error {
+	client := clientOf(next)
+	if client == clientOf(old) {
+		return nil
+	}
+
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+
+	if _, isDirectory := next.(DirectoryEntry); !isDirectory {
+		if directory := c.directoryWithClient(client); directory != "" {
+			return usererror.New(usererror.InUse, "nothing was stored, because the directory %q has this client_id, and readers of the integration "+
+				"would get its administrative role: create an application without that role, and send its client_id and client_secret", directory)
+		}
+	} else if integrations := c.integrationsWithClient(client); len(integrations) > 0 {
+		return usererror.New(usererror.InUse, "nothing was stored, because the integration %q has this client_id, and its readers may hold "+
+			"the secret: remove every administrative role from this application, and give the directory an application of its own", integrations[0].Name)
+	}
+	return nil
+}
+
+// sharedClientViolations returns the messages for a stored integration that has a directory's client. The caller must hold c.mu.
+func sharedClientViolations(c *Cache, entry IntegrationEntry) []string {
+	directory := c.directoryWithClient(clientOf(entry))
+	if directory == "" {
+		return nil
+	}
+	return []string{
+		fmt.Sprintf("The directory %s has the same client, so readers of this integration get its administrative role. "+
+			"Give the directory an application of its own, and then remove that role from this one.", directory),
+		fmt.Sprintf("To store the directory's new application, run `vault patch MOUNT/directories/%s client_id=ID client_secret=@FILE`.", directory),
+	}
+}
+
+// directoryWithClient returns the name of the first directory that has the client, or "". The caller must hold c.mu.
+func (c *Cache) directoryWithClient(client account.ID) string {
+	if client == "" || c.directoriesByAccount[client] == 0 { // spares the search for each snapshot
+		return ""
+	}
+	for _, name := range sortedKeys(c.directories) {
+		if clientOf(c.directories[name].Entry) == client {
+			return name
+		}
+	}
+	return ""
+}
+
+// integrationsWithClient returns the integrations that have the client. The caller must hold c.mu.
+func (c *Cache) integrationsWithClient(client account.ID) []Reference {
+	return c.findLocked(func(entry Entry) bool {
+		_, isIntegration := entry.(IntegrationEntry)
+		return isIntegration && client != "" && clientOf(entry) == client
+	})
+}
