@@ -41,6 +41,37 @@ func TestClientTokenActsAsLikeNamedUser(t *testing.T) {
 	wantStatus(t, withToken(ledgers, applicationToken(t, sim, appSecret)).do(t, sim), http.StatusUnauthorized)
 }
 
+func TestClientRequestsShorterLifetime(t *testing.T) {
+	t.Parallel()
+	sim := startClientSecret(t, oraclesim.Switches{})
+	for requested, want := range map[string]any{
+		scope + " urn:opc:resource:expiry=900":   900.0,
+		"urn:opc:resource:expiry=900 " + scope:   900.0,
+		scope + " urn:opc:resource:expiry=86400": 3600.0,
+		scope + " urn:opc:resource:expiry=soon":  nil,
+		"urn:opc:resource:expiry=900":            nil,
+	} {
+		form := clientGrant()
+		form.Set("scope", requested)
+
+		if got := decodeJSON(t, requestToken(t, sim, app, appSecret, form).body)["expires_in"]; got != want {
+			t.Errorf("%s: got the lifetime %v, want %v", requested, got, want)
+		}
+	}
+}
+
+func TestClientSendsItsSecretInTheBody(t *testing.T) {
+	t.Parallel()
+	sim := startClientSecret(t, oraclesim.Switches{})
+	for secret, want := range map[string]int{appSecret: http.StatusOK, "wrong": http.StatusUnauthorized, "": http.StatusUnauthorized} {
+		form := clientGrant()
+		form.Set("client_id", app)
+		form.Set("client_secret", secret)
+
+		wantStatus(t, requestToken(t, sim, "", "", form), want)
+	}
+}
+
 // Each change by an administrator stops new tokens of both grants until it is undone, and leaves earlier tokens valid.
 func TestApplicationChangeStopsOnlyNewTokens(t *testing.T) {
 	t.Parallel()

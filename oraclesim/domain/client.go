@@ -203,11 +203,11 @@ func (d *Domain) authenticates(id, secret string) bool {
 	return ok && subtle.ConstantTimeCompare(given[:], a.secret[:]) == 1
 }
 
-// issueToken returns a new access token for a client, and stores only its digest. The caller must hold d.mu.
-func (d *Domain) issueToken(id string) (value string, lifetime time.Duration) {
+// issueToken returns a new access token for a client, which lives at most for longest, and stores only its digest. The caller must hold d.mu.
+func (d *Domain) issueToken(id string, longest time.Duration) (value string, lifetime time.Duration) {
 	d.deleteExpiredTokens()
 	value = rand.Text() + rand.Text()
-	lifetime = d.users.Switches().TokenLifetime
+	lifetime = min(d.users.Switches().TokenLifetime, longest)
 	d.tokens[users.DigestOf(value)] = token{client: id, expiry: d.users.Now().Add(lifetime)}
 	return value, lifetime
 }

@@ -2,8 +2,10 @@ package domain
 
 import (
 	"errors"
+	"math"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -32,8 +34,8 @@ const (
 type tokenRequest struct {
 	domain string // the domain's URL, from the Host header
 
-	id, secret string // from the Basic header
-	basic      bool
+	id, secret string // from the Basic header or the body
+	hasSecret  bool
 
 	clientAssertion, clientAssertionType, clientID string
 
@@ -51,7 +53,12 @@ func newTokenRequest(r *http.Request) tokenRequest {
 		assertion:           r.PostFormValue("assertion"),
 	}
 
-	q.id, q.secret, q.basic = ClientLogin(r)
+	q.id, q.secret, q.hasSecret = ClientLogin(r)
+	if secret := r.PostFormValue("client_secret"); !q.hasSecret && secret != "" { // many connectors send both in the body
+		q.id = q.clientID
+		q.secret = secret
+		q.hasSecret = true
+	}
 	return q
 }
 
@@ -127,9 +134,9 @@ func (d *Domain) authenticateClient(q tokenRequest) (string, error) {
 	fail := func(description string) (string, error) { return "", grantError{"invalid_client", description} }
 	id := q.id
 	switch {
-	case q.clientAssertion == "" && (!q.basic || !d.authenticates(q.id, q.secret)):
+	case q.clientAssertion == "" && (!q.hasSecret || !d.authenticates(q.id, q.secret)):
 		return fail("Client authentication failed.")
-	case q.clientAssertion != "" && q.basic:
+	case q.clientAssertion != "" && q.hasSecret:
 		return "", grantError{"invalid_request", "The client must prove itself in one way, and not in two."}
 	case q.clientAssertion != "" && q.clientAssertionType != clientAssertionProof:
 		return fail("The client assertion type must be " + clientAssertionProof + ".")
@@ -152,14 +159,15 @@ func (d *Domain) authenticateClient(q tokenRequest) (string, error) {
 
 // grantToClient issues a token for the client itself. It does not look for the user who is named like the client, because only the
 // pod does. The caller must hold d.mu.
-func (d *Domain) grantToClient(id, scope string) (value string, life time.Duration, err error) {
+func (d *Domain) grantToClient(id, requested string) (value string, life time.Duration, err error) {
 	c, administers := d.clients[id]
 	s := d.users.Switches()
+	scope, longest := cutExpiry(requested)
 	switch {
 	case scope == fusionScope && d.scopeRemoved(id):
 		return "", 0, errScopeRemoved
 	case scope == fusionScope:
-		return d.issueUserToken(UserToken{User: id, Application: id}, subjectClient, s.TokenLife(s.TokenLifetime))
+		return d.issueUserToken(UserToken{User: id, Application: id}, subjectClient, min(s.TokenLife(s.TokenLifetime), longest))
 	case scope != ownScopes:
 		return "", 0, grantError{"invalid_scope", "The scope must be " + ownScopes + " or " + fusionScope + "."}
 	case !administers:
@@ -168,7 +176,7 @@ func (d *Domain) grantToClient(id, scope string) (value string, life time.Durati
 		return "", 0, grantError{"invalid_scope", "The client has no app role."}
 	}
 
-	value, life = d.issueToken(id)
+	value, life = d.issueToken(id, longest)
 	return value, life, nil
 }
 
@@ -178,9 +186,8 @@ func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time
 		return "", 0, grantError{"unauthorized_client", "The client may not name users."}
 	}
 
-	scope, expiry, limited := strings.Cut(q.scope, " urn:opc:resource:expiry=")
-	seconds, _ := strconv.ParseInt(expiry, 10, 32) // 0 if malformed
-	if scope != fusionScope || (limited && seconds <= 0) {
+	scope, longest := cutExpiry(q.scope)
+	if scope != fusionScope {
 		return "", 0, grantError{"invalid_scope", "The scope must be " + fusionScope + "."}
 	}
 	if d.scopeRemoved(id) {
@@ -200,11 +207,21 @@ func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time
 	}
 
 	asked := min(max(claims.Expiry.Time().Sub(d.users.Now()), minTokenLife), maxTokenLife)
-	life = d.users.Switches().TokenLife(asked)
-	if limited { // the scope can request a shorter lifetime (OCI IAM, Token Expiry Table)
-		life = min(life, time.Duration(seconds)*time.Second)
-	}
+	life = min(d.users.Switches().TokenLife(asked), longest)
 	return d.issueUserToken(UserToken{User: claims.Subject, Application: id}, subjectUser, life)
+}
+
+// cutExpiry returns the scopes without the one that requests a shorter lifetime (OCI IAM, Token Expiry Table), and the longest lifetime that
+// the request permits. A malformed lifetime stays among the scopes, which makes them invalid.
+func cutExpiry(requested string) (scope string, longest time.Duration) {
+	scopes := strings.Split(requested, " ")
+	for i, word := range scopes {
+		number, isExpiry := strings.CutPrefix(word, "urn:opc:resource:expiry=")
+		if seconds, err := strconv.ParseInt(number, 10, 32); isExpiry && err == nil && seconds > 0 {
+			return strings.Join(slices.Delete(scopes, i, i+1), " "), time.Duration(seconds) * time.Second
+		}
+	}
+	return requested, math.MaxInt64
 }
 
 // checkSubject returns an error if the user named in the assertion may not get a token. The password's state does not matter. The
