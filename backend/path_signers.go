@@ -16,14 +16,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
+// scopeSpaces ends the description of each field that takes a scope.
+const scopeSpaces = "The engine removes white space from it, except one space between two scopes, such as offline_access or " +
+	patch.ExpiryScope + "SECONDS."
+
 // signerContent returns the schema of a signer read. A write accepts the same fields.
 func signerContent() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"url": textField("URL of the identity domain. Changing it replaces the keys, so a new certificate must be imported. Required."),
 		"client_id": textField("ID of the confidential application in that domain that requests the tokens. " +
 			"You can add it later, because the application needs the signer's certificate first."),
-		"scope": textField("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " +
-			"The engine removes white space from it, except one space before " + patch.ExpiryScope + "SECONDS."),
+		"scope":    textField("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " + scopeSpaces),
 		"audience": textField("Audience of the assertions (default " + patch.DefaultAudience + ")."),
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,

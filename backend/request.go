@@ -247,8 +247,8 @@ func handle(do operation) framework.OperationFunc {
 		}
 		answer, err := do(ctx, r)
 		if err != nil {
-			return nil, withEncodingHint(err, r.fields)
+			return nil, withQuotesHint(withEncodingHint(err, r.fields), r.fields)
 		}
-		return withEncodingWarning(answer, r.fields), nil
+		return withQuotesWarning(withEncodingWarning(answer, r.fields), r.fields), nil
 	}
 }

@@ -40,6 +40,8 @@ var noSuchField = map[string]string{
 	"name":            "the name is the last part of the path",
 	"insecure_tls":    alwaysVerified,
 	"tls_skip_verify": alwaysVerified,
+	"grant_type":      "omit it, because a client secret always uses client_credentials, and a signer the JWT assertion grant",
+	"rotation_policy": "omit it, because the engine repeats a failed rotation by its own rules",
 }
 
 const (

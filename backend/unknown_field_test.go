@@ -40,6 +40,8 @@ func TestUnknownFieldIsNamed(t *testing.T) {
 		{"integrations/gl", "check_period", "check_period /policies/"},
 		{"integrations/gl", "allowed_hosts", "allowed_hosts /config"},
 		{"integrations/gl", "api_token check_period user", "api_token check_period user:"},
+		{"integrations/gl", "grant_type", "grant_type client_credentials"},
+		{"policies/p", "rotation_policy", "rotation_policy omit"},
 		{"directories/d", "server_url", "server_url url?"},
 		{"policies/p", "modules", "modules /integrations/"},
 		{"signers/s/check", "name", "name: path"},

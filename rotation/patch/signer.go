@@ -3,7 +3,6 @@ package patch
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -111,18 +110,6 @@ func newKeyWarning(old store.SignerEntry) string {
 	}
 	return fmt.Sprintf("url changed, so the signer has a new key and gets no tokens until the domain trusts it: import its new certificate, "+
 		"unless its directory does, and remove %s from %s", strings.Join(aliases, ", "), oracle.Host(old.Signer.URL))
-}
-
-// ExpiryScope starts the OAuth scope that requests a token lifetime in seconds. A space must separate it from the Fusion scope.
-const ExpiryScope = "urn:opc:resource:expiry="
-
-var expiryScopes = regexp.MustCompile(ExpiryScope + `\d*`)
-
-// parseScope removes the white space that copying from Oracle's console adds to an OAuth scope. If the text also requests a token lifetime
-// (ExpiryScope), that part is set off by a space.
-func parseScope(text string) string {
-	joined := strings.Join(strings.Fields(text), "")
-	return strings.Join(strings.Fields(expiryScopes.ReplaceAllString(joined, " $0 ")), " ")
 }
 
 // applyApplication applies the fields that describe the signer's OAuth application in the identity domain. The fields are optional,

@@ -1,0 +1,49 @@
+package backend
+
+import (
+	"errors"
+	"regexp"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+// quoted matches a secret in quotation marks, as cmd.exe's echo writes it or a document shows it. The engine sends such a secret as it is,
+// because the marks may be part of it.
+var quoted = regexp.MustCompile(`^\s*["'“”„‘’].+["'“”‘’]\s*$`)
+
+// quotesHint returns the advice for a secret in quotation marks in the named field.
+func quotesHint(field string) string {
+	return field + " begins and ends with quotation marks, which the engine takes as part of it: " +
+		"if they come from a file or a shell, send it again without them"
+}
+
+// withQuotesWarning adds a warning for each secret in quotation marks that a write has not tested.
+func withQuotesWarning(answer *logical.Response, f fields) *logical.Response {
+	tested := get(f, "verify_connection", true) && !get(f, "dry_run", false)
+	for _, field := range secretFields {
+		if answer != nil && !tested && quoted.MatchString(get(f, field, "")) {
+			answer.AddWarning(quotesHint(field))
+		}
+	}
+	return answer
+}
+
+// withQuotesHint appends the advice about quotation marks to the error about a secret that Oracle has refused.
+func withQuotesHint(err error, f fields) error {
+	refusal, ok := errors.AsType[*usererror.Error](err)
+	if !ok {
+		return err
+	}
+
+	for _, field := range secretFields {
+		refused := refusal.Code == usererror.LoginRefused || (refusal.Code == usererror.TokenDenied && field == "client_secret")
+		if refused && quoted.MatchString(get(f, field, "")) {
+			hinted := *refusal
+			hinted.Text += "; " + quotesHint(field)
+			return &hinted
+		}
+	}
+	return err
+}

@@ -1,0 +1,45 @@
+package patch
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// ExpiryScope starts the OAuth scope that requests a token lifetime in seconds. A space must separate it from the Fusion scope.
+const ExpiryScope = "urn:opc:resource:expiry="
+
+var (
+	expiryScopes = regexp.MustCompile(ExpiryScope + `\d*`)
+	// fusionAudience matches the start of one of Fusion's scopes, which is the audience of its application.
+	fusionAudience = regexp.MustCompile(`^(urn:opc:resource:(fa|faaas|fusion):|https://)`)
+	// wordScopes lists the scopes that guides add to Fusion's.
+	wordScopes = []string{"offline_access", "openid"}
+)
+
+// parseScope removes the white space that copying from Oracle's console adds to an OAuth scope, and keeps one space between two scopes
+// (RFC 6749, 3.3). Every write parses the stored scope again, so parseScope must not change a result of this or an earlier release.
+func parseScope(text string) string {
+	var scopes []string
+	words := strings.Fields(text)
+	for i, word := range words {
+		if last := len(scopes) - 1; last >= 0 && !endsScope(scopes[last]) && !beginsScope(words[i:]) {
+			scopes[last] += word
+		} else {
+			scopes = append(scopes, word)
+		}
+	}
+
+	// The lifetime is set off even if no space was sent.
+	return strings.Join(strings.Fields(expiryScopes.ReplaceAllString(strings.Join(scopes, " "), " $0 ")), " ")
+}
+
+// endsScope reports whether text is a complete scope, so that no further word belongs to it.
+func endsScope(text string) bool {
+	return strings.HasSuffix(text, "consumer::all") || slices.Contains(wordScopes, text)
+}
+
+// beginsScope reports whether the first of the words begins another scope.
+func beginsScope(words []string) bool {
+	return slices.Contains(wordScopes, words[0]) || fusionAudience.MatchString(strings.Join(words, ""))
+}
