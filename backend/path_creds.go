@@ -221,6 +221,7 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		delete(data, "password")
 		addClient(data, entry)
 		data["client_secret"] = entry.Client.Secret.Reveal()
+		b.store.RecordSecretRead(req.name, req.EntityID)
 	}
 
 	if watch.State != "" { // the request has watch=true

@@ -62,7 +62,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"next_rotation_time":  timeField("Time of the next automatic rotation. Absent if there is none."),
 		"standby":             mapField("For a pair, the other account: its username and the same fields."),
 		"warnings":            {Type: framework.TypeStringSlice, Description: "Warnings about the settings, and advice that is not in message."},
-		"usage": mapField("Reads of this credential in the last 24 hours, counted by this process, and the last readers of " +
+		"usage": mapField("Reads of the password or client secret in the last 24 hours, counted by this process, and the last readers of " +
 			"the password: password_reads_since, password_last_read_time, and password_readers with display_name, entity_id and time."),
 		"username":     textField("Oracle user that applications get: for a pair, the current one."),
 		"server_url":   textField("URL of the pod."),

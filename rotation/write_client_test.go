@@ -77,6 +77,34 @@ func TestClientSecretServesConnectorsAndPrograms(t *testing.T) {
 	})
 }
 
+func TestReadsOfClientSecretAreCounted(t *testing.T) {
+	t.Parallel()
+	withOAuthClient(t, func(m *mounttest.Mount) {
+		m.Patch("integrations/gl", m.OAuthFields(fields{"password": nil, "replace_user": true}))
+		for _, entity := range []string{"erp", "erp", "tax"} {
+			m.As(logical.Request{EntityID: entity}, logical.ReadOperation, "creds/gl", nil)
+		}
+		lastRead := mounttest.FormatTime(time.Now())
+
+		// These return no secret.
+		m.Advance(time.Minute)
+		m.Read("token/gl")
+		m.Refused(http.StatusBadRequest, logical.ReadOperation, "creds/gl", fields{"watch": true})
+		m.Refused(http.StatusBadRequest, logical.ReadOperation, "connector/gl", nil)
+
+		mounttest.AssertFields(t, "usage", m.Read("status/gl")["usage"].(fields), fields{
+			"reads_24h": 3, "readers_24h": 2, "last_read_time": lastRead, "password_readers": nil, "password_last_read_time": nil,
+		})
+
+		// A later password counts as unread.
+		m.AddSigner(nil)
+		m.Patch("integrations/gl", fields{
+			"client_secret": nil, "username": mounttest.User, "password": mounttest.Password, "replace_user": true, "signer": "fin",
+		})
+		mounttest.AssertFields(t, "with a password", m.Read("status/gl"), fields{"password_unused": true})
+	})
+}
+
 func TestRefusedClientSecretStoresNothing(t *testing.T) {
 	t.Parallel()
 	const id = mounttest.OAuthID

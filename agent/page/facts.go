@@ -212,9 +212,9 @@ func tokenFacts(r row, now time.Time) panel {
 		fact{Term: "Last accepted", At: momentOf(r.Token.LastSuccess, now)}, ends)
 }
 
-// usageFacts returns the Use panel, which is empty for a client secret, because the engine does not count its reads.
+// usageFacts returns the Use panel. It is empty for a client secret without a read, because an older engine counts none.
 func usageFacts(r row, s details, now time.Time) panel {
-	if s.Usage == nil || r.HasClientSecret() {
+	if s.Usage == nil || (r.HasClientSecret() && s.Usage.LastRead == nil) {
 		return panel{}
 	}
 

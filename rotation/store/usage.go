@@ -110,12 +110,13 @@ type usage struct {
 }
 
 type reads struct {
-	last    time.Time
-	token   time.Time     // the last request for a token
-	watched time.Time     // the last read that asked for the password state
-	served  [2]servedTTL  // for the last two credential versions, by the version's parity
-	hours   []hourOfReads // unsorted; only hours with reads, at most usageHours
-	readers []Reader      // the most recent readers, unsorted
+	last     time.Time     // the last read of a password or a client secret
+	password time.Time     // the last read of a password
+	token    time.Time     // the last request for a token
+	watched  time.Time     // the last read that asked for the password state
+	served   [2]servedTTL  // for the last two credential versions, by the version's parity
+	hours    []hourOfReads // unsorted; only hours with reads, at most usageHours
+	readers  []Reader      // the most recent readers, unsorted
 }
 
 // servedTTL holds when the longest ttl ends that readers got with one version of a credential.
@@ -130,7 +131,7 @@ type hourOfReads struct {
 	readers map[string]bool
 }
 
-// A UsageReport summarizes the reads of an integration's password.
+// A UsageReport summarizes the reads of an integration's password or client secret.
 type UsageReport struct {
 	LastRead   time.Time
 	Reads24h   int64
@@ -144,16 +145,21 @@ func (u *usage) recordRead(name, entity, displayName string, now time.Time) (fir
 	defer u.mu.Unlock()
 
 	r := u.reads(name, now)
-	first = now.Sub(r.last) > account.Day
-	r.last = now
+	first = now.Sub(r.password) > account.Day
+	r.password = now
 	r.readers = withReader(r.readers, Reader{displayName, entity, now.UTC().Truncate(time.Second)})
+	r.count(entity, now)
+	return first
+}
+
+// count adds a read of a password or a client secret.
+func (r *reads) count(entity string, now time.Time) {
+	r.last = now
 	slot := r.counter(now.Unix() / 3600)
 	slot.count++
 	if len(slot.readers) < maxReaders {
 		slot.readers[entity] = true
 	}
-
-	return first
 }
 
 func (u *usage) reads(name string, now time.Time) *reads {
@@ -185,7 +191,7 @@ func (u *usage) lastReads(name string, stored checkResults) account.Usage {
 	defer u.mu.Unlock()
 
 	if r, found := u.byName[name]; found {
-		last.Password = clock.Later(last.Password, r.last)
+		last.Password = clock.Later(last.Password, r.password)
 		last.Token = clock.Later(last.Token, r.token)
 	}
 	return account.Usage{
@@ -201,6 +207,16 @@ func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, 
 	if s.cache.usage.recordRead(name, entity, displayName, time.Now()) && entry.Signer != "" {
 		s.onChange(IntegrationRef(name))
 	}
+}
+
+// RecordSecretRead counts a read of a client secret. That is no read of a password, so it does not make a removed one needed.
+func (s *Store) RecordSecretRead(name, entity string) {
+	u := &s.cache.usage
+	u.mu.Lock()
+	defer u.mu.Unlock()
+
+	now := clock.Now()
+	u.reads(name, now).count(entity, now)
 }
 
 // RecordTokenRead records that an application asked for a token, whether or not it got one.
@@ -288,7 +304,7 @@ func (u *usage) forget(name string) {
 	delete(u.byName, name)
 }
 
-// Usage returns the reads of an integration's password in the last 24 hours.
+// Usage returns the reads of an integration's password or client secret in the last 24 hours.
 func (c *Cache) Usage(name string, now time.Time) UsageReport { return c.usage.report(name, now) }
 
 // RecordWatch records that a client asked for a password's state. A rotation that follows shortly then gives clients advance notice.
