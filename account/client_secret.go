@@ -59,17 +59,24 @@ func SecretStillDenied(s Snapshot, now time.Time) Record {
 }
 
 // SecretResets says for the stored client secret, and for each that has left the integration, whether a copy from before the cutoff may
-// still work. A client has only one secret, so one that Vault first held later, and that has worked, proves the end of the earlier ones.
+// still work. A client has only one secret, so one that is later by both its date and its arrival in Vault, and that has worked, proves
+// the end of the earlier ones.
 func SecretResets(s Snapshot, former []FormerUser, cutoff time.Time) (resets []Reset) {
 	add := func(clientID string, result ResetResult, message string) {
 		resets = append(resets, Reset{Username: clientID, Result: result, Complete: result == ResetAlready, Message: message, ClientSecret: true})
 	}
 
+	regenerate := "regenerate it in the identity domain, run `" + s.target().storeFile().command + "`, and repeat the command"
 	switch i := s.Integration; {
 	case i.Client == nil:
 	case i.Client.HeldSince.Before(cutoff):
-		add(i.Username, ResetSkipped, fmt.Sprintf("the client secret of %s was not replaced, and the engine cannot do that: "+
-			"regenerate it in the identity domain, run `%s`, and repeat the command", i.Username, s.target().storeFile().command))
+		add(i.Username, ResetSkipped, fmt.Sprintf("the client secret of %s was already stored at %s, and the engine cannot replace it: %s; "+
+			"if it was generated after the leak was closed, repeat the command with the time of that closing instead",
+			i.Username, clock.Stamp(i.Client.HeldSince), regenerate))
+	case datedBefore(i.Client.SecretSet, cutoff):
+		add(i.Username, ResetSkipped, fmt.Sprintf("the client secret of %s is dated %s, so it may have leaked before it was stored: %s; "+
+			"if that date is wrong, run `%s` instead", i.Username, clock.Stamp(i.Client.SecretSet), regenerate,
+			s.target().patch("client_secret_set_time=TIME").command))
 	case !s.SecretWorked():
 		add(i.Username, ResetSkipped, fmt.Sprintf("the new client secret of %s has not worked yet, so the old one may still be valid: "+
 			"run `%s`, and repeat the command", i.Username, s.checkCommand().command))
@@ -83,6 +90,18 @@ func SecretResets(s Snapshot, former []FormerUser, cutoff time.Time) (resets []R
 		}
 	}
 	return resets
+}
+
+// datedBefore reports whether a secret with the date set was certainly generated before the cutoff. Midnight in UTC stands for that day in
+// any time zone, and another time for its minute.
+func datedBefore(set, cutoff time.Time) bool {
+	const longestDay = 36 * time.Hour // from midnight in UTC to the end of that day in UTC-12
+
+	end := set.Truncate(time.Minute).Add(time.Minute)
+	if set.Equal(set.Truncate(Day)) {
+		end = set.Add(longestDay)
+	}
+	return !end.After(cutoff)
 }
 
 // SecretLeft returns the warning for a client whose secret has left the named integration.

@@ -46,7 +46,8 @@ that has only tokens. The engine proves each password by one login, and discards
 passwords stay as they are. The agent's commands replace and recover use this path.
 
 The engine cannot end a client secret. The result is complete only if the stored one was first
-stored after the time in before and has worked, and no other has left the integration.
+stored after the time in before, is not dated earlier, and has worked, and if no other has left
+the integration.
 
     vault write -f oracle-financials/retire/gl-prod/invalidate
 `,

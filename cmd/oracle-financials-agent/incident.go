@@ -22,7 +22,8 @@ longer stores. The command replaces these with passwords that nobody knows. If a
 integration once served may still work, the command names the user and does not exit with 0.
 
 The command cannot regenerate a client secret. It names each one that may have leaked, and exits
-with 0 only after a new secret has been stored and has worked.
+with 0 only after a new secret has been stored and has worked. If you have stored the new secret
+already, set --before to a time before you generated it.
 
 Close the leak first. Then set --before to now, or to a time after you closed it. Secrets that were
 replaced after that time stay, so a second run with the same time does only the remaining work.

@@ -52,7 +52,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 	if existed && (!old.NoPassword || retiredMayWork) {
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
 	}
-	if old.Client != nil {
+	if was, is := old.ClientLogin(), next.ClientLogin(); old.Client != nil && !was.samePassword(&is.PasswordsEntry) {
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.Client.URL, Client: true})
 	}
 	if old.Standby != nil {

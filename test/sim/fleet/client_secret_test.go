@@ -99,6 +99,71 @@ func TestOnlyNewWorkingSecretCompletesInvalidation(t *testing.T) {
 	})
 }
 
+func TestSecretDatedBeforeLeakCompletesNoInvalidation(t *testing.T) {
+	t.Parallel()
+	at := func(day, hour, minute, second int) time.Time {
+		return time.Date(2026, time.November, day, hour, minute, second, 0, time.UTC)
+	}
+	const leaked, isNew = "skipped false", "already_invalidated true"
+
+	for name, tt := range map[string]struct {
+		stated string
+		leak   time.Time
+		want   string
+	}{
+		"200 days earlier":                {"2026-05-01", at(20, 14, 0, 30), leaked},
+		"ten hours earlier":               {"2026-11-20T04:00:00Z", at(20, 14, 0, 30), leaked},
+		"in the minute before":            {"2026-11-20T13:59:59Z", at(20, 14, 0, 0), leaked},
+		"in the same minute":              {"2026-11-20T14:00:00Z", at(20, 14, 0, 30), isNew},
+		"on the same day":                 {"2026-11-20", at(20, 14, 0, 30), isNew},
+		"on a day that lasts in the west": {"2026-11-19", at(20, 11, 59, 59), isNew},
+		"on a day that has ended":         {"2026-11-19", at(20, 12, 0, 0), leaked},
+		"at midnight in another zone":     {"2026-11-20T00:00:00+01:00", at(20, 9, 0, 0), leaked},
+		"without a date":                  {"", at(20, 14, 0, 30), isNew},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				m.AddOAuthClient(mounttest.OAuthID, mounttest.OAuthSecret)
+				m.Put("integrations/ap", m.OAuthFields(fields{"client_secret_set_time": tt.stated}))
+				leak := fields{"before": mounttest.FormatTime(tt.leak)}
+
+				answer := wantResets(m, "retire/ap/invalidate", leak, map[string]string{mounttest.OAuthID: tt.want})
+				if tt.want == isNew {
+					return
+				}
+
+				// The last command corrects a wrong date, also after the audit has stopped accepting corrections.
+				m.Advance(day)
+				commands := mounttest.CommandsIn(answer["users"].([]fields)[0]["message"].(string))
+				correction := commands[len(commands)-1]
+				m.Ok(correction.Operation, correction.Path, fields{"client_secret_set_time": "2026-11-25"})
+				wantResets(m, "retire/ap/invalidate", leak, map[string]string{mounttest.OAuthID: isNew})
+			})
+		})
+	}
+}
+
+func TestSecretAtCorrectedTokenURLHasNotLeftAndIsNotNew(t *testing.T) {
+	t.Parallel()
+	withAuditedSecret(t, func(m *mounttest.Mount) {
+		m.Advance(time.Hour)
+		leak := fields{"before": ago(0)}
+		m.Advance(time.Minute)
+
+		m.Patch("integrations/ap", fields{"token_url": mounttest.Alias(m.Sim.DomainURL()), "client_secret": mounttest.OAuthSecret})
+		mounttest.AssertFields(t, "corrected", m.Read("status/ap"), fields{"state": "ok", "former_usernames": nil, "credential_version": 1})
+		wantResets(m, "retire/ap/invalidate", leak, map[string]string{mounttest.OAuthID: "skipped false"})
+
+		regenerate(m, "idcscs-second", nil)
+		wantResets(m, "retire/ap/invalidate", leak, map[string]string{mounttest.OAuthID: "already_invalidated true"})
+
+		// Another secret at another address may be another domain's, so the earlier one has left.
+		regenerate(m, "idcscs-third", fields{"token_url": m.Sim.DomainURL()})
+		mounttest.AssertFields(t, "another domain", m.Read("status/ap"), fields{"former_usernames": []string{mounttest.OAuthID}})
+	})
+}
+
 func TestClientSecretFollowsPermittedMove(t *testing.T) {
 	t.Parallel()
 	withAuditedSecret(t, func(m *mounttest.Mount) {
