@@ -50,7 +50,7 @@ func (t messageInput) secretDenied() diagnosis {
 	return because(fmt.Sprintf("The identity domain issues no token for the client %s (%s).", t.Integration.Username, t.record.CauseDetail)).
 		do("If somebody has regenerated its secret, store the new one here and in each connector. "+
 			"Otherwise, check that the application is active and has the scope.", t.target().store()).
-		note(orRun("To test the stored secret after a repair", t.checkCommand()), "The engine tries again every hour.")
+		note(orRun("To test the stored secret after a repair", t.checkCommand()), "The engine tries again at each check, and at least every hour.")
 }
 
 // clientTokenRefused returns the diagnosis for a client's token that the pod has refused. Its action works after any number of refusals.

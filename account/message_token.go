@@ -52,7 +52,7 @@ func (t messageInput) tokenDenied() diagnosis {
 	}
 	return because(fmt.Sprintf("The identity domain issues no token for %s (%s).", t.Integration.Username, t.record.CauseDetail)).
 		do(step, t.checkCommand()).
-		note("The engine tries again an hour after each rejection.")
+		note("The engine tries again at each check, and at least every hour.")
 }
 
 // tokenNeverChecked returns the diagnosis for a token that no check has sent to the pod.

@@ -29,7 +29,7 @@ func withSecret(name string, reason account.Reason) fields {
 func TestClientSecretIsNotTakenForSignerOrPassword(t *testing.T) {
 	for reason, headline := range map[account.Reason]string{
 		account.ReasonLoggedIn:          "No problems",
-		account.ReasonTokenDenied:       "no token",
+		account.ReasonTokenDenied:       "no token for its client secret",
 		account.ReasonTokenRefused:      "pod rejects",
 		account.ReasonDomainUnreachable: "identity domain",
 		account.ReasonSecretOld:         "client secret",
@@ -47,6 +47,13 @@ func TestClientSecretIsNotTakenForSignerOrPassword(t *testing.T) {
 			wantAbsent(t, byClass(f.page(t, "/"), "steps")[0], "signer", "pod is unreachable")
 		})
 	}
+}
+
+func TestClientSecretShowsItsReads(t *testing.T) {
+	usage := fields{"reads_24h": 3, "readers_24h": 2, "since": pagetest.In(-9 * day24), "last_read_time": pagetest.In(-time.Hour)}
+	f := fixtureOf(pagetest.Mount(t, "m", nil, withSecret("ap", account.ReasonLoggedIn).With(fields{"usage": usage})))
+
+	wantText(t, f.page(t, "/integrations/m/ap"), "3 reads by 2 readers")
 }
 
 func TestClientSecretShowsItsMaximumAge(t *testing.T) {

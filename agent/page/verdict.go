@@ -4,6 +4,9 @@ import "vault-plugin-secrets-oracle-financials/account"
 
 // verdictWords describes the integration's state in one sentence.
 func verdictWords(r row) string {
+	if r.Reason == account.ReasonTokenDenied && r.HasClientSecret() {
+		return "The identity domain issues no token for its client secret."
+	}
 	if words := reasonWords(r.Reason); words != "" {
 		return words
 	}
