@@ -20,7 +20,7 @@ linters:
     - nilerr        # an error that is turned into nil by accident
     - exhaustive    # a switch covers every state, reason or outcome
     - depguard      # which packages may import which
-    - forbidigo     # no printing or sleeping in the product, and no storage outside the store
+    - forbidigo     # no printing, sleeping or time.Now in the product, and no storage outside the store
     - gosec         # common security mistakes
     - loggercheck   # log keys and values come in pairs
     - sloglint      # the same for slog, and one style of keys
@@ -71,6 +71,8 @@ linters:
           msg: the plugin's standard output belongs to Vault's handshake; log, or write to a writer that was passed in
         - pattern: ^time\.Sleep$
           msg: wait on a context, a timer or a condition, so that it can be cancelled and tested
+        - pattern: ^time\.Now$
+          msg: use clock.Now for a time that may be stored or decides what is due, and clock.Monotonic to measure a wait
         - pattern: ^logical\.Storage\.(Get|Put|Delete|List)$
           msg: only rotation/store uses storage
     revive:
@@ -195,6 +197,7 @@ linters:
           deny:
             - { pkg: vault-plugin-secrets-oracle-financials/, desc: "applications should get few dependencies" }
           allow:
+            - vault-plugin-secrets-oracle-financials/internal/clock
             - vault-plugin-secrets-oracle-financials/internal/evidence
             - vault-plugin-secrets-oracle-financials/internal/netproxy
         internal:
@@ -227,10 +230,17 @@ linters:
       - path: ^rotation/store/
         linters: [forbidigo]
         text: only rotation/store
+      # Only the plugin, the agent and the client run through steps of the wall clock.
+      - path-except: ^(account|agent|backend|client|oracle|plugin|rotation|cmd/(oracle-financials-agent|vault-plugin-[^/]*))/
+        linters: [forbidigo]
+        text: use clock\.Now
+      - path: ^agent/(receiver/receiverfake|engine/enginetest)/
+        linters: [forbidigo]
+        text: use clock\.Now
       # Tests sleep in fake time, and inspect storage.
       - path: &tests (_test\.go|^(agent/page/pagetest|backend/mounttest|test/e2e/e2etest|test/commandtest)/.*)$
         linters: [forbidigo]
-        text: time\.Sleep|only rotation/store
+        text: time\.Sleep|only rotation/store|use clock\.Now
       # Tests have long tables, requests that end with the test, and files, commands and random numbers of their own.
       - path: *tests
         linters: [funlen, noctx, gosec, unparam]

@@ -2,7 +2,6 @@ package account
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -192,11 +191,18 @@ func (s Snapshot) excludedByDirectory() string {
 
 // ClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot be
 // locked like a user, so daily failures are harmless. After a failure, the result is zero if the policy disables automatic retries.
-func ClientCheckAt(h Health, l lockout.Ledger, p Policy, modified time.Time) time.Time {
+func ClientCheckAt(h Health, l lockout.Ledger, p Policy, modified, now time.Time) time.Time {
 	if p.HoldPeriod == 0 && len(l.Charges) > 0 {
 		return time.Time{}
 	}
-	return slices.MaxFunc([]time.Time{h.LastSuccess, h.Checked, l.Modified(), modified}, time.Time.Compare).Add(Day)
+
+	var last time.Time
+	for _, used := range []time.Time{h.LastSuccess, h.Checked, l.Modified(), modified} {
+		if !used.After(now.Add(clock.MaxStep)) { // a later time comes from a clock that was ahead
+			last = clock.Later(last, used)
+		}
+	}
+	return last.Add(Day)
 }
 
 // DaysUntil returns the number of 24-hour days until expiry, rounded down. It is negative as soon as expiry has passed.

@@ -49,12 +49,13 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 func (s Snapshot) afterRefusedToken(r Record, slot, now time.Time) time.Time {
 	decision := lockout.AllowToken(s.Ledger, now)
 	switch {
+	case r.LastCheck.After(now.Add(clock.MaxStep)): // A clock that was ahead has written the time, so no delay can count from it.
 	case decision.Denial == lockout.Allowed, decision.Denial == lockout.DenyInFlight:
 		return clock.Later(s.freshTokenAt(r), decision.Until)
 	case s.Integration.Directory != "": // A lookup may show that it is safe to send another token.
 		return clock.Later(slot, s.freshTokenAt(r))
 	}
-	return slot // Checks stay on schedule, but send no token to the pod.
+	return slot // Checks stay on schedule, and the guard decides whether they send a token to the pod.
 }
 
 // freshTokenAt returns when to send another token to a pod that refused the last one: after 1, 5 and then 25 hours. The delay drops

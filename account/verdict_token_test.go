@@ -287,6 +287,34 @@ func TestRecoveredSignerAdvancesTokenCheck(t *testing.T) {
 	}
 }
 
+func TestRefusedTokenIsCheckedAfterClockIsSetBack(t *testing.T) {
+	t.Parallel()
+	s := accounttest.Snapshot()
+	ahead := s.Record.LastCheck
+	accounttest.TokenOnly(tokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = ahead })(&s)
+	s.Record.SlotBase = ahead
+	s.Ledger.Charges = []lockout.Charge{{Token: true, Other: true, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}
+	now := ahead.Add(-30 * account.Day)
+
+	if due := s.TokenDueAt(now); !due.Equal(now) {
+		t.Errorf("got a check at %v, want one at once, at %v", due, now)
+	}
+}
+
+func TestDirectorysClientIsCheckedAfterClockIsSetBack(t *testing.T) {
+	t.Parallel()
+	now := accounttest.Start
+	ahead := now.Add(30 * account.Day)
+	policy := account.DefaultPolicy()
+
+	if due := account.ClientCheckAt(account.Health{Checked: ahead}, lockout.Ledger{}, policy, ahead, now); due.IsZero() || due.After(now) {
+		t.Errorf("got a check at %v, want one at once", due)
+	}
+	if due := account.ClientCheckAt(account.Health{Checked: now}, lockout.Ledger{}, policy, ahead, now); !due.Equal(now.Add(account.Day)) {
+		t.Errorf("after that check: got the next at %v, want it a day later", due)
+	}
+}
+
 func tokensRead(s *account.Snapshot) { s.Usage.Token = accounttest.Start }
 
 // After password_end_date, a changed password looks like the end of password logins, and only a warning has its repair.

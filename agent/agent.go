@@ -13,6 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Engine is the part of the engine's API that the daemon uses.
@@ -67,7 +68,7 @@ func New(options Options) (*Agent, error) {
 		return nil, err
 	}
 
-	now := time.Now()
+	now := clock.Monotonic()
 	a.generation = loaded
 	a.mounts = statesFor(nil, loaded.config.Mounts)
 	a.updatedAt = now
@@ -92,7 +93,7 @@ func (a *Agent) History(ctx context.Context, mount, name string) ([]estate.Event
 func (a *Agent) Healthy() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return healthy(a.lastTick, a.generation.config.Interval, time.Now())
+	return healthy(a.lastTick, a.generation.config.Interval, clock.Monotonic())
 }
 
 // Ready reports whether every mount has been read once. Once true, it stays true.

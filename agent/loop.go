@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Run polls the mounts until ctx ends, then waits for its goroutines. A mount that hangs does not delay the others.
@@ -17,7 +19,7 @@ func (a *Agent) Run(ctx context.Context) error {
 		g := a.current()
 		if session != g.link {
 			stop()
-			g.link.began = time.Now()
+			g.link.began = clock.Monotonic()
 			session = g.link
 			stop = start(ctx, &work, g.link.Run)
 		}
@@ -40,8 +42,8 @@ func (a *Agent) serve(ctx context.Context, g *generation, work *sync.WaitGroup) 
 	defer end()
 
 	slots := make(chan struct{}, maxConcurrentPolls)
-	first := time.Now()
-	for now := first; ; now = time.Now() {
+	first := clock.Monotonic()
+	for now := first; ; now = clock.Monotonic() {
 		for _, mount := range a.tick(g, now) {
 			work.Go(func() { a.poll(ctx, g, slots, mount) })
 		}

@@ -8,6 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -51,7 +52,7 @@ func (a *Agent) poll(ctx context.Context, g *generation, slots chan struct{}, t 
 func fetchWithRetry(ctx context.Context, conn *link, t target) pollResult {
 	for pause := minRetryDelay; ; pause = min(2*pause, maxRetryDelay) {
 		result := fetch(ctx, conn.Engine, t)
-		result.at = time.Now()
+		result.at = clock.Monotonic()
 		if !tooEarly(result, conn.began) {
 			return result
 		}

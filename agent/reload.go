@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // generation is one loaded configuration with its connection to Vault. Each successful reload starts a new generation.
@@ -100,7 +101,7 @@ func (a *Agent) adopt(loaded *generation) {
 		previous = nil
 	}
 
-	now := time.Now()
+	now := clock.Monotonic()
 	a.generation = loaded
 	a.mounts = statesFor(previous, loaded.config.Mounts)
 	a.reloadOK = true

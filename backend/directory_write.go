@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -12,6 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Response, error) {
@@ -22,7 +23,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	}
 
 	cached, _ := b.cache.Directory(req.name)
-	status := b.cache.DirectoryStatus(req.MountPoint, req.name, cached, time.Now())
+	status := b.cache.DirectoryStatus(req.MountPoint, req.name, cached, clock.Now())
 	answer := &logical.Response{Data: map[string]any{"state": string(status.State)}}
 	postponed := postponedWarnings(before, accountsOfDirectory(b.cache, req.name))
 	return withWarnings(answer, slices.Concat(result.Warnings, directoryWarnings(b.cache, req.name, result), postponed)), nil

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -73,7 +73,7 @@ func notRotatedError(owner account.Owner, s account.Snapshot, outcome rotation.O
 		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
 	}
 
-	words := account.WithDetail(s.FailureText(outcome.Error, time.Now()), outcome.Detail)
+	words := account.WithDetail(s.FailureText(outcome.Error, clock.Now()), outcome.Detail)
 	if outcome.Denial != lockout.Allowed {
 		words += "; no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
 )
@@ -32,7 +33,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 		return nil, nil
 	}
 
-	now := time.Now().UTC()
+	now := clock.Now()
 	snapshot = snapshot.At(req.MountPoint) // so that commands in the advice name this mount
 	w := writtenIntegration{patch: p, result: result, before: before, snapshot: snapshot, now: now}
 	_, w.verdict = account.StateAt(w.snapshot, now)

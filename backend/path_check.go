@@ -3,13 +3,13 @@ package backend
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
@@ -67,7 +67,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 		return b.resumeNow(ctx, req, options)
 	}
 
-	began := time.Now()
+	began := clock.Now()
 	decision, err := b.engine.CheckBoth(ctx, req.name, options)
 	if err != nil {
 		return nil, err

@@ -245,7 +245,7 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry store.Inte
 		snapshot.Record = cached.Record
 	}
 
-	now := time.Now()
+	now := clock.Now()
 	ttl := snapshot.CredentialTTL(now)
 	if err != nil {
 		ttl = min(ttl, account.MinCredentialTTL)

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -157,7 +158,7 @@ func (b *backend) directoryRead(_ context.Context, req request) (*logical.Respon
 	if !found {
 		return nil, usererror.UnknownDirectory(req.name)
 	}
-	return &logical.Response{Data: b.readableDirectory(req.MountPoint, req.name, known, time.Now())}, nil
+	return &logical.Response{Data: b.readableDirectory(req.MountPoint, req.name, known, clock.Now())}, nil
 }
 
 // readableDirectory returns the response data for a directory, without its secret.

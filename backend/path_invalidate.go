@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -63,7 +64,7 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 
 	options := rotation.InvalidateOptions{Before: get(req.fields, "before", time.Time{})}
 	if options.Before.IsZero() {
-		options.Before = time.Now() // repeat earlier invalidations
+		options.Before = clock.Now() // repeat earlier invalidations
 	}
 
 	// A dry run answers with the plan. A real run first asks the identity domain about invalidations that it would not repeat.

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -64,7 +65,7 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 
 	results := []any{}
 	lastDone := get(req.fields, "after", "")
-	start := time.Now()
+	start := clock.Monotonic()
 	for _, ref := range entriesToMove(b.cache, move) {
 		// The entries are sorted by kind and name, so this skips those that earlier requests have handled.
 		position := string(ref.Kind) + ref.Name
@@ -119,7 +120,7 @@ func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move
 	switch {
 	case err != nil:
 		return move, err
-	case !time.Now().Before(move.Expires):
+	case !clock.Now().Before(move.Expires):
 		return move, usererror.New(usererror.NotPermitted,
 			"the permission has expired: ask an administrator to renew it with `%s`", renewCommand(req.name, move))
 	case get(req.fields, "id", move.ID) != move.ID:

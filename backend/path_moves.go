@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"slices"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -92,7 +91,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 		ID:      rand.Text(),
 		From:    from,
 		To:      to,
-		Expires: time.Now().UTC().Add(store.MoveLifetime),
+		Expires: clock.Now().Add(store.MoveLifetime),
 	}
 	if req.fields.has("new_ca_cert") { // without it, each entry keeps its own
 		move.CACert = &caCert

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -169,7 +169,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	sameVersion := after.Integration.CredentialVersion == snapshot.Integration.CredentialVersion
 	adoptedStoredPassword := options.Statement == account.Adopt && side == account.SideCurrent && sameVersion
 	if adoptedStoredPassword {
-		answer = withWarnings(answer, samePasswordWarnings(after, time.Now()))
+		answer = withWarnings(answer, samePasswordWarnings(after, clock.Now()))
 	}
 
 	// The remark on the date is about the account that was reconciled.

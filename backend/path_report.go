@@ -109,7 +109,7 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 	}
 
 	// Time alone can change a state, as when a password expires. Mark those changes before listing them.
-	now := time.Now()
+	now := clock.Now()
 	b.engine.MarkStateChanges(now)
 	changes, err := b.cache.Changed(get(req.fields, "since", ""))
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -75,7 +76,7 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 		return nil, usererror.UnknownIntegration(req.name)
 	}
 
-	now := time.Now().UTC()
+	now := clock.Now()
 	hasPassword := !cached.Entry.NoPassword
 	force := get(req.fields, "force", false)
 	invalidate := get(req.fields, "invalidate", false)

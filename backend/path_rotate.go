@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -123,7 +122,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	}
 
 	answer.Warnings = append(answer.Warnings, harmWarnings(snapshot)...)
-	if endedVersion > 0 && time.Now().Before(servedUntil) {
+	if endedVersion > 0 && clock.Now().Before(servedUntil) {
 		answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
 			"let applications get the new one now, as in `vault read MOUNT/creds/%s`, "+
 			"because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
@@ -158,7 +157,7 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 	case errors.Is(rotateErr, rotation.ErrRunning):
 		answer.AddWarning("a rotation is already running, so no second one was started")
 	case outcome.Error != account.NoFailure:
-		why := snapshot.FailureText(outcome.Error, time.Now())
+		why := snapshot.FailureText(outcome.Error, clock.Now())
 		setButUntested := phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0
 		if setButUntested {
 			why = "Oracle reported that it set the new password, but no login could test it"

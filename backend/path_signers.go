@@ -143,7 +143,7 @@ func (b *backend) signerRead(_ context.Context, req request) (*logical.Response,
 	if err != nil {
 		return nil, err
 	}
-	return &logical.Response{Data: withDurations(signerContent(), readableSigner(req.MountPoint, req.name, signer, time.Now()))}, nil
+	return &logical.Response{Data: withDurations(signerContent(), readableSigner(req.MountPoint, req.name, signer, clock.Now()))}, nil
 }
 
 // readableSigner returns the response data for a signer, without its private keys.

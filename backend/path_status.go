@@ -2,7 +2,6 @@ package backend
 
 import (
 	"context"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -59,11 +58,11 @@ func (b *backend) statusOf(req request) (*logical.Response, error) {
 	}
 	snapshot = snapshot.At(req.MountPoint)
 	entry, _ := b.cache.EntryOf(name)
-	return &logical.Response{Data: b.status(snapshot, entry, time.Now()), Warnings: snapshot.Violations}, nil
+	return &logical.Response{Data: b.status(snapshot, entry, clock.Now()), Warnings: snapshot.Violations}, nil
 }
 
 func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, error) {
-	now := time.Now()
+	now := clock.Now()
 	names := b.cache.Names()
 	rows := map[string]any{}
 	for _, name := range names {

@@ -68,7 +68,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 		return nil, usererror.BadRequest("wait must be from 0s to %s", clock.Span(maxSweepWait))
 	}
 
-	plan := b.engine.Plan(time.Now())
+	plan := b.engine.Plan(clock.Now())
 	if get(req.fields, "dry_run", false) {
 		return sweepAnswer(planned(plan, limit)), nil
 	}
@@ -84,7 +84,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	// The sweep does not know the due work that limit left out, so a new plan counts it.
 	progress := running.Progress()
 	if limit > 0 {
-		progress.Remaining = max(progress.Remaining, planned(b.engine.Plan(time.Now()), 0).Remaining)
+		progress.Remaining = max(progress.Remaining, planned(b.engine.Plan(clock.Now()), 0).Remaining)
 	}
 	return sweepAnswer(progress), nil
 }

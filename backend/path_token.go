@@ -103,7 +103,8 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 
-	remaining := token.Left(time.Now())
+	now := clock.Monotonic()
+	remaining := token.Left(now)
 	requestedLife := cmp.Or(b.tokens.TokenLife(entry), token.Life) // a client secret asks for none
 	lifetime, warnings := tokenLifetime(entry.Signer, requestedLife, token.Life)
 	if remaining < minTTL {
@@ -116,7 +117,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		Data: map[string]any{
 			"token":           token.Token.Reveal(),
 			"token_type":      "Bearer",
-			"expires_time":    clock.Stamp(token.Expires),
+			"expires_time":    clock.Stamp(token.ExpiresAt(now)),
 			"ttl":             max(1, seconds(remaining*2/3)),
 			"rotation_period": seconds(lifetime),
 			"username":        entry.Username,

@@ -3,9 +3,9 @@ package backend
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -57,7 +57,7 @@ func nameInCommand(names []string) string {
 
 // lifetimeWarnings returns one warning if an identity domain would cancel a limit of next, which replaces the named policy.
 func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []string {
-	now := time.Now()
+	now := clock.Now()
 	next.Modified = now
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy }) {
 		s, _ := cache.Snapshot(name)
@@ -70,7 +70,7 @@ func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []
 
 // scheduleWarnings returns one warning if the schedule of next, which replaces the named policy, would newly let a password expire.
 func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []string {
-	now := time.Now()
+	now := clock.Now()
 	first := ""
 	var names []string
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool {
@@ -95,7 +95,7 @@ func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []
 
 // rotationsMadeDue returns the integrations that would be rotated at once if next replaced the named policy, and otherwise not.
 func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []string {
-	now := time.Now()
+	now := clock.Now()
 	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })
 	return slices.DeleteFunc(names, func(name string) bool {
 		s, _ := cache.Snapshot(name)

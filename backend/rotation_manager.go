@@ -11,6 +11,7 @@ import (
 	manager "github.com/hashicorp/vault/sdk/rotation"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
@@ -122,7 +123,7 @@ func (b *backend) rotateForManager(ctx context.Context, req *logical.Request) er
 	}
 
 	policy := strings.TrimPrefix(req.Path, jobPath(""))
-	due := slices.DeleteFunc(b.engine.Plan(time.Now()), func(r sweep.Result) bool {
+	due := slices.DeleteFunc(b.engine.Plan(clock.Now()), func(r sweep.Result) bool {
 		entry, found := b.cache.EntryOf(r.Name)
 		return r.Action != account.ActionRotate || !found || entry.Policy != policy
 	})

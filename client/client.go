@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/vault/api"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
@@ -233,7 +234,7 @@ func (c *Client) Credential(ctx context.Context) (Credential, error) {
 // current waits for a credential that may be sent to the given URL path on the pod. The path is empty if it is not known.
 func (c *Client) current(ctx context.Context, path string) (*cachedCredential, error) {
 	for {
-		cached, wait, err := c.tryCurrent(ctx, path, time.Now())
+		cached, wait, err := c.tryCurrent(ctx, path, clock.Monotonic())
 		if err != nil || wait == nil {
 			return cached, err
 		}

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/evidence"
 )
 
@@ -208,7 +209,7 @@ func (c *Client) judge(x evidence.Exchange, response *http.Response, sender *evi
 func (c *Client) end(l *login, o outcome) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.record(l, o, time.Now())
+	c.record(l, o, clock.Monotonic())
 }
 
 // abandon handles a request whose caller has given up. Oracle refuses a login quickly, so refusalTime after the request was written, its
@@ -220,7 +221,7 @@ func (c *Client) abandon(l *login, written time.Time, cancel func()) {
 		if l.credential.byToken() {
 			cancel()
 		} else if slices.Contains(l.cached.charges.only(inFlight), l.charge) {
-			c.record(l, outcome{verdict: evidence.Unknown, err: errGaveUp}, time.Now())
+			c.record(l, outcome{verdict: evidence.Unknown, err: errGaveUp}, clock.Monotonic())
 			time.AfterFunc(lateAnswerWait, cancel)
 		}
 	})
@@ -243,7 +244,7 @@ func (w *wire) trace() *httptrace.ClientTrace {
 		},
 		WroteRequest: func(info httptrace.WroteRequestInfo) {
 			if info.Err == nil {
-				w.written.Store(new(time.Now()))
+				w.written.Store(new(clock.Monotonic()))
 			}
 		},
 	}

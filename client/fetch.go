@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 var errNotFound = errors.New("it holds no credential: check the path and the integration's name")
@@ -20,7 +22,7 @@ var errNotFound = errors.New("it holds no credential: check the path and the int
 //
 // If the cached credential is usable and the first path recently had none, a good password from Options.Fallback is enough.
 func (c *Client) fetch(ctx context.Context, arguments url.Values, usable bool) (got Credential, withdrawn bool, err error) {
-	began := time.Now()
+	began := clock.Monotonic()
 	if usable && began.Before(c.skipPathUntil) {
 		got, err = c.fetchPath(ctx, c.options.Fallback, arguments)
 		if err == nil && got.state.sendable() {
@@ -61,13 +63,13 @@ func lacksCredential(err error) bool {
 }
 
 func (c *Client) fetchPath(ctx context.Context, path string, arguments url.Values) (Credential, error) {
-	began := time.Now()
+	began := clock.Monotonic()
 	answer, err := c.readPath(ctx, path, arguments)
 	if err != nil {
 		return Credential{}, err
 	}
 	got, err := parse(answer)
-	if err == nil && got.byToken() && !time.Now().Before(got.end(began)) {
+	if err == nil && got.byToken() && !clock.Monotonic().Before(got.end(began)) {
 		return Credential{}, errors.New("its token ends at once, and there is no other yet: look at the integration's status")
 	}
 	return got, err

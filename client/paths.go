@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -38,7 +40,7 @@ func (c *Client) HeldPaths() map[string]time.Time {
 	defer c.mu.Unlock()
 	held := map[string]time.Time{}
 	for path, hold := range c.paths {
-		if time.Now().Before(hold.end) {
+		if clock.Monotonic().Before(hold.end) {
 			held[path] = hold.end
 		}
 	}

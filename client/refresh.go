@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/url"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // A waitFunc blocks until the Client's state may have changed.
@@ -132,7 +134,10 @@ func (c *Client) usable(now time.Time) bool {
 // served reports whether the cached credential is unexpired, and may be sent according to Vault's last response. It ignores whether Oracle
 // has refused the credential. The caller must hold c.mu.
 func (c *Client) served(now time.Time) bool {
-	return c.cached != nil && c.withdrawn.IsZero() && !c.cached.withheld() && (c.cached.end.IsZero() || now.Before(c.cached.end))
+	if c.cached == nil || !c.withdrawn.IsZero() || c.cached.withheld() {
+		return false
+	}
+	return c.cached.end.IsZero() || clock.Left(c.cached.end, now) > 0
 }
 
 // lifetime returns how long the result of the last read may be used. The caller must hold c.mu.
@@ -197,12 +202,12 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report, usabl
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	began := time.Now()
+	began := clock.Monotonic()
 	got, withdrawn, err := c.fetch(ctx, arguments, usable)
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now := time.Now()
+	now := clock.Monotonic()
 
 	// Remember since when reads have failed, and since when the credential is withdrawn.
 	c.readErr = err

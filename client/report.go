@@ -6,6 +6,8 @@ import (
 	"net/url"
 	"strconv"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Oracle counts the failed logins of all Clients and of the engine towards one lock, so a Client reports its own when it reads creds/:
@@ -162,7 +164,7 @@ func (c *Client) sendReport(now time.Time) {
 		time.AfterFunc(c.reportDelay(now), func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			c.refresh(context.Background(), time.Now())
+			c.refresh(context.Background(), clock.Monotonic())
 		})
 	}
 }

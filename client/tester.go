@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/evidence"
 )
 
@@ -132,7 +133,7 @@ func (c *Client) test(cc *cachedCredential, path string, address *url.URL, ping 
 	defer c.broadcast()
 
 	if err != nil {
-		c.endTest(cc, outcome{err: err}, time.Now())
+		c.endTest(cc, outcome{err: err}, clock.Monotonic())
 		return
 	}
 
@@ -140,21 +141,21 @@ func (c *Client) test(cc *cachedCredential, path string, address *url.URL, ping 
 	c.awaitVault()
 	newTokenRequested := cc.byToken() && !c.readBegan.Before(cc.refusedAt) // one request for a new token is enough
 	if cc == c.cached && !newTokenRequested {
-		c.startRead(context.Background(), time.Now())
+		c.startRead(context.Background(), clock.Monotonic())
 		c.awaitVault()
 	}
 
 	// The lock was released during the wait, so the test may have become unnecessary.
-	if cc != c.cached || !c.testDue(path, time.Now()) {
+	if cc != c.cached || !c.testDue(path, clock.Monotonic()) {
 		cc.testBegan = time.Time{}
 		return
 	}
-	go c.logIn(cc.begin("", time.Now()), cc.testURL()) // the empty path marks the login as a test
+	go c.logIn(cc.begin("", clock.Monotonic()), cc.testURL()) // the empty path marks the login as a test
 }
 
 // awaitVault waits until a running read of Vault has ended or hangs. The caller must hold c.mu, which is released meanwhile.
 func (c *Client) awaitVault() {
-	for c.reading && !c.vaultHangs(time.Now()) {
+	for c.reading && !c.vaultHangs(clock.Monotonic()) {
 		wait := c.wait(fastPoll)
 		c.mu.Unlock()
 		_ = wait(context.Background())

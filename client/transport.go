@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"net/url"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // drainLimit is how many bytes of an unwanted response body are read so that the connection can be reused.
@@ -73,7 +75,7 @@ func pathOf(address *url.URL) string { return cmp.Or(address.Path, "/") }
 
 // acquireSlot waits until one more request may be sent with this credential.
 func (c *Client) acquireSlot(ctx context.Context, address *url.URL, cached *cachedCredential) (*login, error) {
-	arrived := time.Now()
+	arrived := clock.Monotonic()
 	select {
 	case c.queue <- struct{}{}:
 		defer func() { <-c.queue }()
@@ -97,7 +99,7 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, cached *c
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	now := time.Now()
+	now := clock.Monotonic()
 	path := pathOf(address)
 	switch {
 	case ctx.Err() != nil:

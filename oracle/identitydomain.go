@@ -3,7 +3,8 @@ package oracle
 import (
 	"context"
 	"net/http"
-	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Resource paths of an identity domain (REST API for Identity Domains, OCI IAM).
@@ -87,7 +88,7 @@ func (c *Client) queryUsers(ctx context.Context, endpoint Endpoint, auth credent
 	})
 
 	if answer.Outcome == Throttled {
-		answer.RetryAfter = parseRetryAfter(header.Get("Retry-After"), time.Now())
+		answer.RetryAfter = parseRetryAfter(header.Get("Retry-After"), clock.Now())
 	}
 	return list.users, answer
 }

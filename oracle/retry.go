@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/go-retryablehttp"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
@@ -64,7 +65,7 @@ func (r *retries) jittered(wait time.Duration) time.Duration {
 
 func fits(ctx context.Context, wait time.Duration) bool {
 	deadline, bounded := ctx.Deadline()
-	return !bounded || time.Now().Add(wait).Before(deadline)
+	return !bounded || clock.Monotonic().Add(wait).Before(deadline)
 }
 
 // transportFailure converts a transport error to an Answer.

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -115,7 +116,7 @@ func parseToken(status int, body []byte) (issuedToken, Outcome) {
 	if kind != "" && !strings.EqualFold(kind, "Bearer") { // only bearer tokens are supported
 		return issuedToken{}, UnexpectedContent
 	}
-	return issuedToken{token: secret.New(token), life: grantedLife(value, token, time.Now())}, OK
+	return issuedToken{token: secret.New(token), life: grantedLife(value, token, clock.Now())}, OK
 }
 
 // grantedLife returns a token's lifetime from the response's expires_in, or else from the token's JWT claims. It returns 0 if unknown.
@@ -178,7 +179,7 @@ func (t *tokens) find(directory Directory) (secret.Value, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	slot := t.slot(directory)
-	if slot.token.IsZero() || !slot.secret.Equal(directory.Login.Password) || isOver(slot.usableUntil, time.Now()) {
+	if slot.token.IsZero() || !slot.secret.Equal(directory.Login.Password) || isOver(slot.usableUntil, clock.Monotonic()) {
 		return secret.Value{}, false
 	}
 	return slot.token, true
@@ -203,8 +204,8 @@ func (t *tokens) keep(directory Directory, grant issuedToken) {
 	slot := t.slot(directory)
 	slot.secret = directory.Login.Password
 	slot.token = grant.token
-	slot.issued = time.Now()
-	slot.usableUntil = time.Now().Add(grant.life - tokenMargin)
+	slot.issued = clock.Monotonic()
+	slot.usableUntil = clock.Monotonic().Add(grant.life - tokenMargin)
 }
 
 // drop removes a rejected token, unless another caller has already replaced it.

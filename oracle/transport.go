@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
@@ -116,17 +117,14 @@ type deadlineConn struct {
 
 // Write implements net.Conn.
 func (c *deadlineConn) Write(data []byte) (int, error) {
-	if !c.deadline.IsZero() && isOver(c.deadline, time.Now()) {
+	if !c.deadline.IsZero() && isOver(c.deadline, clock.Monotonic()) {
 		return 0, errTooLate
 	}
 	return c.Conn.Write(data)
 }
 
-// isOver reports whether the deadline has passed by the monotonic clock or by the wall clock. Both are needed: the monotonic clock stops
-// while a machine sleeps, and the wall clock can be set back.
-func isOver(deadline, now time.Time) bool {
-	return !now.Before(deadline) || !now.Round(0).Before(deadline.Round(0))
-}
+// isOver reports whether the deadline has passed by the monotonic clock or by the wall clock.
+func isOver(deadline, now time.Time) bool { return clock.Left(deadline, now) <= 0 }
 
 // A roundTrip is the http.RoundTripper for one request and its retries. It records how far the latest attempt got.
 type roundTrip struct {
@@ -146,7 +144,7 @@ func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 
 	ctx := request.Context()
 	deadline, bounded := ctx.Deadline()
-	if err := ctx.Err(); err != nil || (bounded && isOver(deadline, time.Now())) {
+	if err := ctx.Err(); err != nil || (bounded && isOver(deadline, clock.Monotonic())) {
 		if request.Body != nil {
 			_ = request.Body.Close() // required by http.RoundTripper
 		}

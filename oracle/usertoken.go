@@ -18,6 +18,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/go-jose/go-jose/v4/jwt"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -55,10 +56,14 @@ type UserToken struct {
 	Life    time.Duration // lifetime granted by the domain
 }
 
-// Left returns the token's remaining lifetime by the monotonic clock or the wall clock, whichever is less. The monotonic clock alone
-// is not enough, because it stops while a machine is suspended.
-func (t UserToken) Left(now time.Time) time.Duration {
-	return min(t.Expires.Sub(now), t.Expires.Round(0).Sub(now))
+// Left returns the token's remaining lifetime by whichever clock ends it first. The argument comes from clock.Monotonic.
+func (t UserToken) Left(now time.Time) time.Duration { return clock.Left(t.Expires, now) }
+
+// ExpiresAt returns the token's end by the wall clock, which may have been set back since the token was issued.
+func (t UserToken) ExpiresAt(now time.Time) time.Time {
+	expires := clock.Wall(t.Expires)
+	setBack := expires.Sub(now) - t.Left(now)
+	return expires.Add(-setBack.Round(time.Second)) // whole seconds, so that each read of a token shows the same time
 }
 
 // A Refusal is the reason why an identity domain refused a token request. It is always one of the constants below.
@@ -79,7 +84,7 @@ func (r Refusal) MayConcernUser() bool { return r == AssertionRefused || r == Ot
 // UserToken requests an access token for a user, without retries. If the identity domain refuses, the Refusal says why and the Answer has
 // Oracle's message. An empty token with NotRefused means that the request failed for another reason, such as an outage.
 func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refusal, Answer) {
-	began := time.Now()
+	began := clock.Monotonic()
 	signer, err := r.signer()
 	if err != nil {
 		return UserToken{}, NotRefused, unsent(err.Error())
@@ -118,7 +123,7 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 func (c *Client) issue(
 	ctx context.Context, domain Endpoint, grant request, life time.Duration,
 ) (_ UserToken, _ Refusal, _ Answer, ahead time.Duration) {
-	began := time.Now()
+	began := clock.Monotonic()
 	domain.RetryAttempts = 0 // the caller paces retries, and a domain accepts each assertion only once
 
 	var issued issuedToken
@@ -136,7 +141,7 @@ func (c *Client) issue(
 	}
 
 	// The domain's own time is the base for a date in Retry-After.
-	now := time.Now()
+	now := clock.Monotonic()
 	domainTime, err := http.ParseTime(lastReply.header.Get("Date"))
 	if err != nil {
 		domainTime = now

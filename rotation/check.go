@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -102,7 +102,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	// A check of several parts holds one permit for all of them.
 	if options.Permit != nil && (byToken || pair) {
 		if err := options.Permit.Take(ctx); err != nil {
-			return lockout.Decision{Denial: lockout.DenyInFlight, Until: time.Now()}, nil // nothing was asked
+			return lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}, nil // nothing was asked
 		}
 		options.Permit = nil // hide the permit from the checks below, so that none of them releases it early
 	}
@@ -161,7 +161,7 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 		return true
 	}
 
-	now := time.Now()
+	now := clock.Now()
 	due := snapshot.PasswordDueAt(now)
 	return !due.IsZero() && !due.After(now)
 }
@@ -242,7 +242,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 		return lockout.Decision{}, fmt.Errorf("check integration %q: %w", name, err)
 	}
 
-	now := time.Now()
+	now := clock.Now()
 	loginAllowed := verification.Decision.Denial == lockout.Allowed
 	if !loginAllowed && !verification.Asked {
 		return verification.Decision, nil // no request was sent

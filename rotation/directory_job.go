@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
@@ -43,7 +44,7 @@ func (e *Engine) directoryRoutine(name string, now time.Time) (account.Action, t
 	if !renews && len(s.Ledger.Charges) == 0 {
 		return account.ActionSkip, time.Time{}
 	}
-	return account.ActionCheck, account.ClientCheckAt(known.Health, s.Ledger, s.Policy, known.Entry.Modified)
+	return account.ActionCheck, account.ClientCheckAt(known.Health, s.Ledger, s.Policy, known.Entry.Modified, now)
 }
 
 func (e *Engine) directoryTimes(name string, now time.Time) (sweep.Times, bool) {
@@ -59,8 +60,8 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 		return result
 	}
 
-	action, due := e.directoryDue(name, time.Now())
-	if !isDue(due, time.Now()) {
+	action, due := e.directoryDue(name, clock.Now())
+	if !isDue(due, clock.Now()) {
 		return result
 	}
 
@@ -75,9 +76,9 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	options := RotateOptions{By: lockout.ByEngine, Actor: account.ActorEngine}
 
 	var err error
-	routine, routineDue := e.directoryRoutine(name, time.Now())
+	routine, routineDue := e.directoryRoutine(name, clock.Now())
 	switch s := snapshot(); {
-	case routine == account.ActionCheck && isDue(routineDue, time.Now()):
+	case routine == account.ActionCheck && isDue(routineDue, clock.Now()):
 		err = e.directories.checkClient(ctx, name)
 	case action == account.ActionCheck:
 		err = e.directories.retry(ctx, name)

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -30,7 +31,7 @@ func (c *DirectoryClient) retry(ctx context.Context, name string) error {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
 
-	if _, onlyPing := c.nextRetry(name, time.Now()); !onlyPing {
+	if _, onlyPing := c.nextRetry(name, clock.Now()); !onlyPing {
 		c.logInBy(ctx, name, lockout.ByRetry)
 		return nil
 	}
@@ -47,7 +48,7 @@ func (c *DirectoryClient) retry(ctx context.Context, name string) error {
 	}
 
 	// A check may have got a result meanwhile, and a canceled ping says nothing.
-	if at, _ := c.nextRetry(name, time.Now()); !at.IsZero() && !errors.Is(ctx.Err(), context.Canceled) {
+	if at, _ := c.nextRetry(name, clock.Now()); !at.IsZero() && !errors.Is(ctx.Err(), context.Canceled) {
 		c.saveHealth(ctx, d.Directory, look)
 	}
 	return nil
@@ -56,7 +57,7 @@ func (c *DirectoryClient) retry(ctx context.Context, name string) error {
 // scheduledLooker is like Looker for a scheduled check. Between an unanswered login and the retry, it leaves the directory alone,
 // because a second unanswered login in one short fault would hold it until somebody releases it.
 func (c *DirectoryClient) scheduledLooker(i account.Integration) Look {
-	at, onlyPing := c.nextRetry(i.Directory, time.Now())
+	at, onlyPing := c.nextRetry(i.Directory, clock.Now())
 	if wait := time.Until(at); onlyPing && wait > 0 && wait <= account.ShortFault {
 		return func(context.Context) (Seen, bool) { return Seen{}, false }
 	}

@@ -234,7 +234,7 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 		By:       verification.Decision.By,
 		Change:   a.Kind.rules().passwordChange,
 		Time:     clock.Now(),
-		Deadline: deadline.UTC().Round(0),
+		Deadline: clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
@@ -371,7 +371,7 @@ func (v *Verifier) VerifyToken(
 		Token:    true,
 		By:       by,
 		Time:     now,
-		Deadline: deadline.UTC().Round(0),
+		Deadline: clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, ledger.Charged(charge)); err != nil {
 		return oracle.Findings{}, lockout.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)

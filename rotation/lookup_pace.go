@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
@@ -35,7 +36,7 @@ func newPace() *pace { return &pace{limiter: rate.NewLimiter(lookupsPerSecond, 1
 // wait blocks until a request may be sent. It returns false if ctx ends first.
 func (p *pace) wait(ctx context.Context) bool {
 	for p.limiter.Wait(ctx) == nil {
-		pause := p.pause(time.Now())
+		pause := p.pause(clock.Monotonic())
 		if pause <= 0 {
 			return true
 		}
@@ -60,7 +61,7 @@ func (p *pace) slowDown(sent time.Time, retryAfter time.Duration) {
 	defer p.mu.Unlock()
 	if !sent.Before(p.changed) {
 		slowdown := min(2*p.slowdown, maxSlowdown)
-		p.set(slowdown, time.Now().Add(max(retryAfter, time.Duration(slowdown)*throttleWait)))
+		p.set(slowdown, clock.Monotonic().Add(max(retryAfter, time.Duration(slowdown)*throttleWait)))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
@@ -57,7 +58,7 @@ func (w *domainWatch) round(ctx context.Context, names []string, started time.Ti
 	r := &round{
 		domainWatch: w,
 		started:     started,
-		began:       time.Now(),
+		began:       clock.Monotonic(),
 		logins:      map[string]chan struct{}{},
 		unanswered:  map[string]bool{},
 		results:     map[string]pollResult{},
@@ -74,7 +75,7 @@ func (w *domainWatch) round(ctx context.Context, names []string, started time.Ti
 	}
 	_ = group.Wait() // always nil
 
-	r.ended = time.Now()
+	r.ended = clock.Monotonic()
 	return r
 }
 
@@ -86,7 +87,7 @@ func (r *round) batches(names []string) iter.Seq[batch] {
 		unsent := map[string]batch{}
 		for _, name := range names {
 			// Only the round after the engine's start skips an account that a check has looked up since. Other rounds skip none for that.
-			skipIfLookedUpSince := cmp.Or(r.started, time.Now())
+			skipIfLookedUpSince := cmp.Or(r.started, clock.Now())
 			for _, snapshot := range r.accountsOf(name, skipIfLookedUpSince) {
 				user := snapshot.Integration
 				b := unsent[user.Directory]
@@ -117,7 +118,7 @@ func (r *round) accountsOf(name string, since time.Time) []account.Snapshot {
 	if !found || turnedOff {
 		return nil
 	}
-	return s.AccountsToLookUp(since, time.Now())
+	return s.AccountsToLookUp(since, clock.Now())
 }
 
 // lookUpBatch looks up a batch with one search if that works, and otherwise with one request for each account.
@@ -217,7 +218,7 @@ func (r *round) checkIfChanged(ctx context.Context, s account.Snapshot, status o
 	defer r.mu.Unlock()
 	r.triggers[i.Account()] = change
 	if change.OnlyFailures() {
-		r.failureChecks[i.Name] = time.Now()
+		r.failureChecks[i.Name] = clock.Monotonic()
 	}
 	return true
 }

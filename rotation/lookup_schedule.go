@@ -119,7 +119,7 @@ func (w *domainWatch) integrations() []string {
 // run looks up the integrations in first, and then all of the domain's integrations in each period. It runs one round at a time, and
 // returns when ctx ends.
 func (w *domainWatch) run(ctx context.Context, first []string) {
-	started := time.Now()
+	started := clock.Now()
 	last := w.round(ctx, first, started)
 	silentSince := last.saveHealth(ctx, nil)
 

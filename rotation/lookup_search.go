@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -45,7 +46,7 @@ func (r *round) pacedSearch(ctx context.Context, b batch) (search sentSearch, ha
 			return search, true
 		}
 
-		search.sent = time.Now()
+		search.sent = clock.Monotonic()
 		search.Search, hasToken = r.engine.directories.pollByToken(ctx, b)
 		r.noteResult(b[0], search.sent, oracle.LookUp{Login: oracle.LoginUnproved, Answer: search.Answer})
 		if !search.Answer.Throttled() {
@@ -70,7 +71,7 @@ func (r *round) logInOnce(ctx context.Context, i account.Integration) {
 	}
 
 	defer close(ended)
-	sent := time.Now()
+	sent := clock.Monotonic()
 	r.noteResult(i, sent, r.engine.directories.pollByLogin(ctx, i))
 }
 
@@ -106,7 +107,7 @@ func (r *round) saveHealth(ctx context.Context, silentSince map[string]time.Time
 		case wasSilent && result.look.Answered():
 			r.engine.directories.saveHealth(ctx, result.directory, result.look)
 		case silence.Lasts():
-			r.engine.directories.saveHealthSince(ctx, result.directory, result.look, since.UTC())
+			r.engine.directories.saveHealthSince(ctx, result.directory, result.look, clock.Wall(since))
 		}
 	}
 	return stillSilent

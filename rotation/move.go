@@ -3,10 +3,10 @@ package rotation
 import (
 	"context"
 	"slices"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -112,7 +112,7 @@ func (w *Writer) UntestedUsers(move store.Move, ref store.Reference) (users []st
 	}
 
 	stored, _ := w.cache.Snapshot(ref.Name)
-	plan := planWrite(patch.Options{Verify: true}, change, old, stored, time.Now())
+	plan := planWrite(patch.Options{Verify: true}, change, old, stored, clock.Now())
 	if !old.NoPassword && plan.Current != LoginRequired {
 		users = append(users, old.Username)
 	}
@@ -197,7 +197,7 @@ func (w *Writer) writeMovedIntegration(ctx context.Context, move store.Move, opt
 // checkBudget asks the lockout guard about a login at the new URL. It counts the failed logins that a real run would copy there.
 func (w *Writer) checkBudget(move store.Move, ref store.Reference, user string, policy account.Policy) error {
 	ledger := w.cache.LedgerOf(account.IDOf(user, move.To)).WithChargesOf(w.cache.LedgerOf(account.IDOf(user, move.From)))
-	decision := lockout.Allow(ledger, policy.Limits, lockout.ByPerson, time.Now())
+	decision := lockout.Allow(ledger, policy.Limits, lockout.ByPerson, clock.Now())
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight { // a running login would be awaited
 		return nil
 	}

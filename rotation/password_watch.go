@@ -36,7 +36,7 @@ type Watch struct {
 // WatchPassword returns an integration and the state of its password. If the client sends a report, WatchPassword first checks the
 // password. Other clients then learn the result without risking failed logins of their own.
 func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) (store.IntegrationEntry, Watch, error) {
-	failedAt := time.Now().Add(-report.Age)
+	failedAt := clock.Now().Add(-report.Age)
 	if report.Version > 0 && !report.Unanswered {
 		e.recheck(ctx, name, report, failedAt)
 	}
@@ -59,7 +59,7 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) 
 		return entry, Watch{}, err
 	}
 
-	state := snapshot.PasswordState(time.Now())
+	state := snapshot.PasswordState(clock.Now())
 
 	// If a check has succeeded with the client's password since its login failed, the password was not at fault.
 	acceptedSince := report.Version == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(failedAt)
@@ -108,7 +108,7 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 		}
 		defer unlock()
 
-		if s, ok := stillRelevant(); ok && s.MayRecheck(time.Now()) {
+		if s, ok := stillRelevant(); ok && s.MayRecheck(clock.Now()) {
 			_, err = e.checkOne(detached, name, CheckOptions{
 				By:    lockout.ByEngine,
 				Kind:  account.EventCheck,

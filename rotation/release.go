@@ -5,12 +5,12 @@ import (
 	"errors"
 	"slices"
 	"sync"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -58,7 +58,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 	held := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return len(e.heldAccounts(name)) == 0 })
 	ended := slices.DeleteFunc(names, func(name string) bool {
 		s, _ := e.cache.Snapshot(name)
-		return !s.PasswordLoginsEnded() || s.NeedsRelease(time.Now())
+		return !s.PasswordLoginsEnded() || s.NeedsRelease(clock.Now())
 	})
 
 	atLastAttempt := map[account.ID]bool{}
@@ -159,7 +159,7 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 		}
 
 		result.Released = append(result.Released, name)
-		if s, found := e.cache.Snapshot(name); found && account.Judge(s, time.Now()).Severity == account.SeverityCritical {
+		if s, found := e.cache.Snapshot(name); found && account.Judge(s, clock.Now()).Severity == account.SeverityCritical {
 			result.Critical = append(result.Critical, account.Owner{Kind: account.OwnerIntegration, Name: name})
 		}
 	}
@@ -170,7 +170,7 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 			denied = append(denied, d.Owner.Name)
 		}
 	}
-	if first, helps := account.FirstToReset(e.withOneAttemptLeft(denied), time.Now()); helps {
+	if first, helps := account.FirstToReset(e.withOneAttemptLeft(denied), clock.Now()); helps {
 		result.ResetFirst = &first
 	}
 	return result
@@ -186,14 +186,14 @@ func (e *Engine) withOneAttemptLeft(names []string) (accounts []account.Snapshot
 
 // AllowRelease returns the guard's decision on a release of the account s, and sends no login.
 func (e *Engine) AllowRelease(s account.Snapshot, countReset bool) lockout.Decision {
-	return account.AllowRelease(s, countReset, e.verifier.recoveries.outageEnded(s), time.Now())
+	return account.AllowRelease(s, countReset, e.verifier.recoveries.outageEnded(s), clock.Now())
 }
 
 // heldAccounts returns the integration's accounts whose logins are on hold. It returns nil for a paused integration.
 func (e *Engine) heldAccounts(name string) (held []account.Snapshot) {
 	s, _ := e.cache.Snapshot(name)
 	for _, one := range []*account.Snapshot{&s, s.Standby} {
-		if now := time.Now(); one != nil && !now.Before(s.Integration.PausedUntil) && one.NeedsRelease(now) {
+		if now := clock.Now(); one != nil && !now.Before(s.Integration.PausedUntil) && one.NeedsRelease(now) {
 			held = append(held, *one)
 		}
 	}
@@ -205,7 +205,7 @@ func (e *Engine) heldDirectories(serverURL string) []string {
 	return slices.DeleteFunc(e.cache.DirectoryNames(), func(name string) bool {
 		cached, _ := e.cache.Directory(name)
 		onThisPod := cached.Entry.Kind == oracle.FusionDirectory && cached.Entry.URL == serverURL
-		return !onThisPod || !e.cache.DirectorySnapshot(name, cached).NeedsRelease(time.Now())
+		return !onThisPod || !e.cache.DirectorySnapshot(name, cached).NeedsRelease(clock.Now())
 	})
 }
 
@@ -304,7 +304,7 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(decision, account.SideCurrent))
 	}
 
-	if err := e.store.SaveHealth(ctx, directory, look, time.Now()); err != nil {
+	if err := e.store.SaveHealth(ctx, directory, look, clock.Now()); err != nil {
 		return err
 	}
 	if look.Login != oracle.LoginRefused {

@@ -93,7 +93,7 @@ func (r *Rotator) withCredential(
 	user := cred.Account(*cred.Side(side))
 	unlock, err := r.verifier.LockAccount(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return Outcome{Error: account.LoginHeldBack, Denial: lockout.DenyInFlight, Until: time.Now()}, nil
+		return Outcome{Error: account.LoginHeldBack, Denial: lockout.DenyInFlight, Until: clock.Now()}, nil
 	}
 	if err != nil {
 		return Outcome{}, err

@@ -49,7 +49,7 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 		return result
 	}
 
-	now := time.Now()
+	now := clock.Now()
 	var err error
 	switch action, due := snapshot.Due(now); {
 	case !isDue(due, now):
@@ -76,7 +76,7 @@ func (e *Engine) loadForSweep(ctx context.Context) bool {
 	for {
 		err := e.cache.Load(ctx)
 		if err == nil {
-			e.due(time.Now()) // called for its side effect of scheduling all entries
+			e.due(clock.Now()) // called for its side effect of scheduling all entries
 			return true
 		}
 		e.vault.Logger().Error("the sweep could not read the mount and tries again", "error", err)
@@ -168,7 +168,7 @@ func (e *Engine) withState(result sweep.Result) sweep.Result {
 		return result
 	}
 
-	_, verdict := account.StateAt(after, time.Now())
+	_, verdict := account.StateAt(after, clock.Now())
 	result.State = verdict.State
 	if result.Action != account.ActionCheck {
 		return result
@@ -246,7 +246,7 @@ var errNotDue = errors.New("the rotation is not due any more")
 // stillDue returns errNotDue if the rotation is no longer due, for example because an operator has just rotated.
 func (e *Engine) stillDue(cred account.Credential) error {
 	snapshot, found := e.cache.Snapshot(cred.Owner.Name)
-	now := time.Now()
+	now := clock.Now()
 	if !found {
 		return errNotDue
 	}

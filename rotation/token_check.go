@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -50,11 +51,11 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	defer c.tokens.TryPinPod(saveCtx, entry.Signer)
 
 	return denial, c.saveTokenRecord(saveCtx, name, snapshot.TokenSubject(), account.Change{
-		At:    time.Now(),
+		At:    clock.Now(),
 		Kind:  options.Kind,
 		Actor: options.Actor,
 		Decide: func(s account.Snapshot) account.Record {
-			return recordAfterTokenCheck(s, verified, options.LeastPrivilege, time.Now())
+			return recordAfterTokenCheck(s, verified, options.LeastPrivilege, clock.Now())
 		},
 	})
 }
@@ -70,7 +71,7 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 		var paced tokens.PacedError
 		errors.As(verified.err, &paced)
 		record := s.TokenRecord()
-		record.RetryAt = paced.RetryAt
+		record.RetryAt = clock.Wall(paced.RetryAt)
 		return record
 	}
 
@@ -130,7 +131,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	now := time.Now()
+	now := clock.Now()
 	saveErr := e.tokenChecker.saveTokenRecord(saveCtx, name, cached.Token.Of, account.Change{
 		At:    now,
 		Kind:  account.EventCheck,
@@ -243,7 +244,7 @@ func withoutToken(err error) tokenVerification {
 func (c *tokenChecker) surveyByToken(
 	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, test tokenTest,
 ) tokenVerification {
-	ctx, cancel := context.WithTimeout(ctx, test.limit.at(time.Now()))
+	ctx, cancel := context.WithTimeout(ctx, test.limit.at(clock.Monotonic()))
 	defer cancel()
 
 	snapshot := c.cache.SnapshotWith(name, entry)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -51,7 +52,7 @@ func (w *Writer) WriteIntegration(ctx context.Context, p patch.Integration) (Int
 	}
 
 	stored, _ := w.cache.Snapshot(p.Name)
-	change, err := p.Apply(old, stored, time.Now().UTC(), secret.NewStored(rand.Text()))
+	change, err := p.Apply(old, stored, clock.Now(), secret.NewStored(rand.Text()))
 	if err != nil {
 		return IntegrationResult{}, err
 	}
@@ -133,7 +134,7 @@ func (w *Writer) writeIntegration(
 		Options:           options,
 		IntegrationChange: change,
 		old:               old,
-		plan:              planWrite(options, change, old, stored, time.Now()),
+		plan:              planWrite(options, change, old, stored, clock.Now()),
 	})
 	if err != nil {
 		return IntegrationResult{}, err

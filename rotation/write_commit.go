@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -38,7 +39,7 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.Tx, p plannedWrit
 		}
 	}
 
-	now := time.Now().UTC()
+	now := clock.Now()
 	before, _ := w.cache.Snapshot(p.Name)
 	entry := p.verifiedEntry(logins)
 	entry.Modified = now
@@ -69,7 +70,7 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.Tx, p plannedWrit
 
 // preview is the dry run of commit.
 func (w *Writer) preview(p plannedWrite, logins loginResults) IntegrationResult {
-	now := time.Now().UTC()
+	now := clock.Now()
 	entry := p.verifiedEntry(logins)
 	before, _ := w.cache.Snapshot(p.Name)
 	return p.result(entry, before, w.snapshotAfter(p, entry, before, logins, now), logins, now)

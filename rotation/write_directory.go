@@ -29,7 +29,7 @@ func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (Directo
 		return DirectoryResult{}, err
 	}
 
-	change, err := p.Apply(old, time.Now().UTC())
+	change, err := p.Apply(old, clock.Now())
 	if err != nil {
 		return DirectoryResult{}, err
 	}
@@ -240,7 +240,7 @@ func (w *Writer) putDirectory(
 		result.OtherDomain = true
 	}
 
-	now := time.Now().UTC()
+	now := clock.Now()
 	entry.Modified = now
 	entry.Revision = old.Revision + 1
 	if err := tx.PutDirectory(ctx, name, *entry); err != nil {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -71,7 +70,7 @@ func loginError(verification account.Verification, s account.Snapshot) error {
 
 // errRejected returns the error for a login that Oracle has rejected. It guesses the cause only if nothing shows one.
 func errRejected(verification account.Verification, s account.Snapshot) error {
-	now := time.Now()
+	now := clock.Now()
 	policy := s.Policy
 	ledger := verification.Ledger
 	failures := lockout.HoldOf(ledger, policy.Limits, now).Refused + ledger.ReaderFailures // Oracle counts those of applications too

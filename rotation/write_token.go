@@ -144,7 +144,7 @@ func tokensProven(c *store.Cache, p plannedWrite, verified *tokenVerification) b
 
 	// Editing a signer resets Health.Since. A token that worked before that time may have used the signer's old settings.
 	outdated := p.plan.Token == LoginDeferred || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
-	snapshot.Token.Record = verified.after(snapshot, time.Now())
+	snapshot.Token.Record = verified.after(snapshot, clock.Now())
 	if outdated && verified == nil {
 		return false
 	}

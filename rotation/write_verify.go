@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -126,7 +127,7 @@ func (w *Writer) verifyStandby(ctx context.Context, p plannedWrite, subject lock
 // probeStandby verifies an unchanged standby account for new modules or probes, and turns a failure into a warning. It reads the standby's
 // state again, because a check may have found the password refused while the current account logged in.
 func (w *Writer) probeStandby(ctx context.Context, p plannedWrite, logins *loginResults) error {
-	if s, _ := w.cache.Snapshot(p.Name); s.Standby != nil && !s.Standby.PasswordUnusable(time.Now()) {
+	if s, _ := w.cache.Snapshot(p.Name); s.Standby != nil && !s.Standby.PasswordUnusable(clock.Now()) {
 		if err := w.verifyStandby(ctx, p, s.Standby.Integration.Subject(), logins); !usererror.Is(err) {
 			return err
 		}
@@ -272,7 +273,7 @@ func (w *Writer) checkSoon(ctx context.Context, name string, ledger lockout.Ledg
 		return
 	}
 
-	now := time.Now()
+	now := clock.Now()
 	err := w.store.SaveRecord(ctx, snapshot, ledger, account.Change{
 		At:     now,
 		Kind:   account.EventCheck,

@@ -59,7 +59,7 @@ type entry struct {
 	PauseReason string    `json:"pause_reason"`
 }
 
-func (i *integration) now() time.Time { return time.Now().Add(i.clockLead) }
+func (i *integration) now() time.Time { return clock.Monotonic().Add(i.clockLead) }
 
 // load reads the integration and its policy.
 func (i *integration) load(ctx context.Context) error {

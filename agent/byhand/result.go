@@ -68,7 +68,7 @@ func (c *change) concludeEnabled() int {
 		served = "an unverified password"
 	}
 	if s.Expiry != nil {
-		served += ", which expires on " + clock.Readable(*s.Expiry) + account.OrEarlier(s.ExpiryAssumed(time.Now()))
+		served += ", which expires on " + clock.Readable(*s.Expiry) + account.OrEarlier(s.ExpiryAssumed(clock.Now()))
 	}
 	c.person.Step("Applications get " + served + ".")
 

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -80,7 +81,7 @@ func (t *Terminal) AskSecret(ctx context.Context, question string) (secret.Value
 // Wait implements Person. It counts down, and returns early if the person enters skip or the input fails.
 func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 	const rewriteLineAbove = "\x1b7\x1b[A\r\x1b[K%s\x1b8" // keeps the cursor, and what the person has typed
-	end := time.Now().Add(length)
+	end := clock.Monotonic().Add(length)
 	timeUp := time.After(length)
 	tick := time.Tick(time.Second)
 	timeLeft := func() string { return indent + max(0, time.Until(end)).Round(time.Second).String() + " left" }

@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
@@ -133,8 +134,8 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	}
 
 	waited := s.RotationOpen()
-	deadline := time.Now().Add(settleTime)
-	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && time.Now().Before(deadline) }
+	deadline := clock.Monotonic().Add(settleTime)
+	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && clock.Monotonic().Before(deadline) }
 	s, err = once.AwaitRotation(ctx, r.Engine, once.Name{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
 
 	// The rotation must have ended without an error. One that this call started must also have stored the new password itself.

@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -38,7 +39,7 @@ func Run(ctx context.Context, source Source, client *http.Client, log hclog.Logg
 	h := &heartbeat{source: source, client: client, log: log, logged: map[string]bool{}}
 	for {
 		select {
-		case <-time.After(time.Until(h.step(ctx, time.Now()))):
+		case <-time.After(time.Until(h.step(ctx, clock.Monotonic()))):
 		case <-ctx.Done():
 			return
 		}

@@ -3,6 +3,8 @@ package login
 import (
 	"context"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Extend asks Vault to keep the token valid for at least d. If the token ends sooner, and Run can neither renew nor replace it, Extend
@@ -27,7 +29,7 @@ func (s *Session) Extend(ctx context.Context, d time.Duration) time.Time {
 		return current.expiry
 	}
 
-	current = current.withTTL(time.Now(), response.Auth.LeaseDuration)
+	current = current.withTTL(clock.Monotonic(), response.Auth.LeaseDuration)
 	s.setToken(current)
 
 	// A periodic token gets only its period, but can be renewed again. Vault warns if the maximum TTL has shortened the renewal.

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // A QuotaError means that a rate limit quota refused a request. Vault did not act on the request, so it can be sent again.
@@ -99,7 +101,7 @@ func (p *Pacer) Do(ctx context.Context, send func() error) error {
 	defer cancel()
 
 	for p.wait(waitCtx) {
-		sentAt := time.Now()
+		sentAt := clock.Monotonic()
 		err := send()
 		refusal, refused := errors.AsType[*QuotaError](err)
 		if !refused {
@@ -153,7 +155,7 @@ func (p *Pacer) reserve() time.Duration {
 	defer p.mu.Unlock()
 	delay := time.Until(p.next)
 	if delay <= 0 {
-		p.next = time.Now().Add(p.gap)
+		p.next = clock.Monotonic().Add(p.gap)
 	}
 	return delay
 }
@@ -176,7 +178,7 @@ func (p *Pacer) pause(sent time.Time, retryAfter time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	now := time.Now()
+	now := clock.Monotonic()
 	isNew := sent.After(p.refused)
 	if isNew {
 		if p.refusals == 0 {

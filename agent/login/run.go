@@ -6,6 +6,8 @@ import (
 	"errors"
 	"math/rand/v2"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // endReason says why the session stops using a token.
@@ -35,14 +37,14 @@ func (s *Session) Run(ctx context.Context) {
 			if err := s.Login(ctx); err != nil {
 				failures++
 				lastError = s.logFailure(ctx, err, lastError)
-				s.pause(ctx, retryDelay(time.Now(), err, failures, randomFraction()), filesHash)
+				s.pause(ctx, retryDelay(clock.Monotonic(), err, failures, randomFraction()), filesHash)
 				continue
 			}
 		}
 		lastError = ""
 		s.logLogin()
 
-		began := time.Now()
+		began := clock.Monotonic()
 		reason := s.watch(ctx)
 		if reason == endStopped {
 			return

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -97,7 +98,7 @@ func (s *Session) WaitForQuota(maxWait time.Duration, onPause func()) {
 func (s *Session) Client() (*api.Client, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.token == nil || (s.failure != nil && s.token.expired(time.Now())) {
+	if s.token == nil || (s.failure != nil && s.token.expired(clock.Monotonic())) {
 		return nil, s.failure
 	}
 	return s.client, nil
@@ -126,7 +127,7 @@ func (s *Session) Rejected() {
 // Login logs in once. Its error is a *Failure.
 func (s *Session) Login(ctx context.Context) error {
 	hash := shortHash(s.hashFiles())
-	if failure := s.checkLockout(time.Now(), hash); failure != nil {
+	if failure := s.checkLockout(clock.Now(), hash); failure != nil {
 		return s.fail(failure)
 	}
 
@@ -139,12 +140,12 @@ func (s *Session) Login(ctx context.Context) error {
 		return err
 	})
 
-	now := time.Now()
+	now := clock.Monotonic()
 	switch {
 	case err != nil:
 		failure := s.toFailure(err)
 		if s.method.lockableRole != "" && countsToLockout(failure) {
-			s.recordRefusal(failure, now, hash)
+			s.recordRefusal(failure, clock.Wall(now), hash)
 		}
 		return s.fail(failure)
 	case response == nil: // Vault never answers a login with an empty body, but a load balancer may

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -66,7 +68,7 @@ func (s *Session) forgetRejection() {
 
 // plan chooses the next step and sets the timer for it.
 func (w *watcher) plan() {
-	now := time.Now()
+	now := clock.Monotonic()
 	w.timer.Stop()
 	todo, at := w.currentToken().next(now, w.method, randomFraction())
 	w.step = todo
@@ -80,7 +82,7 @@ func (w *watcher) takeStep(ctx context.Context) endReason {
 	switch {
 	case w.step == stepLogIn:
 		return endRenewal
-	case w.step == stepEnd, w.step == stepRenew && current.expired(time.Now()):
+	case w.step == stepEnd, w.step == stepRenew && current.expired(clock.Monotonic()):
 		return endExpired
 	case w.step == stepLookup:
 		return w.refreshTTL(ctx)
@@ -99,7 +101,7 @@ func (w *watcher) renew(ctx context.Context) endReason {
 	defer cancel()
 
 	response, err := w.authClient.Auth().Token().RenewTokenAsSelfWithContext(ctx, current.value.Reveal(), 0)
-	now := time.Now()
+	now := clock.Monotonic()
 	outage := cmp.Or(Unavailable(err), serverFailure(err))
 
 	switch {
@@ -135,7 +137,7 @@ func (w *watcher) refreshTTL(ctx context.Context) endReason {
 		return endRevoked
 	}
 	if err == nil {
-		w.setToken(w.currentToken().withTTL(time.Now(), found.TTL))
+		w.setToken(w.currentToken().withTTL(clock.Monotonic(), found.TTL))
 	}
 	w.plan()
 	return ""
@@ -159,7 +161,7 @@ func (w *watcher) handleDenial(ctx context.Context) endReason {
 		return why
 	}
 
-	now := time.Now()
+	now := clock.Monotonic()
 	if !w.lastLookup.IsZero() && now.Sub(w.lastLookup) < minLookupInterval {
 		return ""
 	}

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Source provides the data for the metrics. Its strings must be valid UTF-8, as Prometheus requires of labels. Package config accepts
@@ -69,7 +70,7 @@ func (c *collector) Describe(into chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector. It computes all series from one snapshot.
 func (c *collector) Collect(into chan<- prometheus.Metric) {
-	now := time.Now()
+	now := clock.Monotonic()
 	s := scrape{collector: c, into: into, now: now, pairs: labelPairs{}, values: gaugeValues{}}
 
 	// A duplicate series would log an error at each scrape, so a repeated mount or receiver is skipped.

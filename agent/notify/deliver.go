@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // sendTimeout limits one delivery. Receivers have shorter timeouts of their own.
@@ -98,7 +99,7 @@ func (n *Notifier) watch(ctx context.Context, g *generation) {
 	defer ticker.Stop()
 
 	for {
-		n.Look(time.Now())
+		n.Look(clock.Monotonic())
 		select {
 		case <-ticker.C:
 		case <-g.replaced:
@@ -116,10 +117,10 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 	var q queue
 	var probes probe
 	probes.to, _ = to.Receiver.(receiver.Prober)
-	refreshes := newRefresh(to, time.Now())
+	refreshes := newRefresh(to, clock.Monotonic())
 
 	for ctx.Err() == nil {
-		now := time.Now()
+		now := clock.Monotonic()
 
 		// A due probe passes through the queue like a message, so that it is retried with the same delays.
 		pending := probes.orPending(n.pending(name), now)
@@ -194,10 +195,10 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 		return q
 	}
 
-	q, shouldLog := q.after(m.ID, err, time.Now(), randomFraction())
+	q, shouldLog := q.after(m.ID, err, clock.Monotonic(), randomFraction())
 	if err != nil {
 		n.count(name, Failed, 1)
-		n.failures[name] = n.failures[name].after(err, time.Now())
+		n.failures[name] = n.failures[name].after(err, clock.Monotonic())
 		if shouldLog {
 			log.Warn("notification not delivered, the agent tries again", "id", m.ID, "error", err)
 		}

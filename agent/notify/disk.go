@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Disk stores one file. Write replaces it atomically and durably.
@@ -46,7 +48,7 @@ func (d Dir) Read() ([]byte, error) {
 
 // Write implements Disk.
 func (d Dir) Write(data []byte) error {
-	d.clean(time.Now())
+	d.clean(clock.Now())
 	temp, err := d.createTemp()
 	if err != nil {
 		return err

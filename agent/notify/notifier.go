@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Result is the outcome of a message, as shown in metrics.
@@ -189,7 +190,8 @@ type update struct {
 	changed  bool               // the ledger has changed
 }
 
-// Look takes a snapshot and queues the new messages for every receiver.
+// Look takes a snapshot and queues the new messages for every receiver. The monotonic reading of now measures how long a mount or a
+// receiver has been failing. Reminders follow the wall clock.
 func (n *Notifier) Look(now time.Time) {
 	n.lookMu.Lock()
 	defer n.lookMu.Unlock()
@@ -207,7 +209,7 @@ func (n *Notifier) Look(now time.Time) {
 	for _, to := range g.receivers {
 		name := to.Settings.Name
 		own := findings.within(selections[name].scope, n.selections[name].scope)
-		updates = append(updates, n.updateFor(to, state, own, now))
+		updates = append(updates, n.updateFor(to, state, own, clock.Wall(now)))
 	}
 
 	// If the receivers have changed meanwhile, the updates are dropped, and Run computes them again.

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // A healthy installation sends nothing, so a broken receiver would show only with the first incident. Each receiver is therefore probed
@@ -46,7 +47,7 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue)
 		return q
 	}
 
-	now := time.Now()
+	now := clock.Monotonic()
 	q, shouldLog := q.after(probeID, err, now, randomFraction())
 	log := n.options.Log.With("receiver", name)
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // refreshBatchSize limits how many incidents are resent in one request. A new message waits for at most one such request.
@@ -86,7 +87,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	n.mu.Unlock()
 
 	if len(r.round) == 0 {
-		r.startRound(open, time.Now())
+		r.startRound(open, clock.Monotonic())
 	}
 	if len(r.round) == 0 { // nothing is open
 		n.setRefreshFailures(r.name, 0, nil)

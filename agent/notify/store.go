@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -79,7 +80,7 @@ func (n *Notifier) writeLoop(ctx context.Context) {
 		case <-ctx.Done():
 			continue
 		}
-		began := time.Now()
+		began := clock.Monotonic()
 		n.write()
 		took = time.Since(began)
 	}
@@ -106,7 +107,7 @@ func (n *Notifier) write() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.store.tried = version
-	n.store.last = time.Now()
+	n.store.last = clock.Monotonic()
 	if err == nil {
 		n.store.markStored(version)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Waiting describes the pending messages of one receiver.
@@ -142,5 +143,5 @@ func (n *Notifier) setRefreshFailures(name string, count int, err error) {
 		delete(n.refreshFailures, name)
 		return
 	}
-	n.refreshFailures[name] = refreshFailures{failure: n.refreshFailures[name].after(err, time.Now()), count: count}
+	n.refreshFailures[name] = refreshFailures{failure: n.refreshFailures[name].after(err, clock.Monotonic()), count: count}
 }

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -45,7 +46,7 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 	}
 
 	for {
-		begun := time.Now()
+		begun := clock.Monotonic()
 		progress, err := e.Sweep(ctx, mount, request)
 		if err != nil {
 			swept.Fault = whyUnfinished(ctx, swept.Started, err)

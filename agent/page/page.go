@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Source provides the state of all mounts.
@@ -40,7 +41,7 @@ type pages struct {
 
 // New returns the handler for /, /integrations/ and /assets/.
 func New(source Source, history History, log hclog.Logger) http.Handler {
-	return NewAt(source, history, log, time.Now)
+	return NewAt(source, history, log, clock.Monotonic)
 }
 
 // NewAt is like New, but calls now to get the current time. Tests and screenshots use a fixed time.

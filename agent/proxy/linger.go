@@ -5,7 +5,8 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
-	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // A lingeringListener accepts connections that close in stages (RFC 9112, section 9.6). Some errors are answered before the handler runs,
@@ -52,12 +53,12 @@ func (c *lingeringConn) Close() error {
 		return net.ErrClosed
 	}
 
-	_ = c.SetDeadline(time.Now()) // interrupts Read and Write
+	_ = c.SetDeadline(clock.Monotonic()) // interrupts Read and Write
 	go func() {
 		c.reading.Lock()
 		c.reading.Unlock() //nolint:staticcheck // SA2001: this only waits for a running Read
 		_, _ = io.Copy(io.Discard, readerFunc(func(p []byte) (int, error) {
-			_ = c.SetReadDeadline(time.Now().Add(stallLimit))
+			_ = c.SetReadDeadline(clock.Monotonic().Add(stallLimit))
 			return c.halfCloser.Read(p)
 		}))
 		_ = c.halfCloser.Close()

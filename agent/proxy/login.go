@@ -19,6 +19,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
 	"vault-plugin-secrets-oracle-financials/client"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -61,7 +62,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 		return cmp.Or(err, x.hideConnectorPassword(p.connector.recent(ctx)))
 	}
 
-	arrived := time.Now()
+	arrived := clock.Monotonic()
 	var cached *connectorLogin
 	if len(logins) > 0 {
 		cached = p.connector.recent(ctx)
@@ -203,7 +204,7 @@ func (l *connectorLogin) accepts(sent message.Login) bool {
 
 // recent returns a login that is at most connectorAge old.
 func (c *connector) recent(ctx context.Context) *connectorLogin {
-	return c.get(ctx, time.Now().Add(-connectorAge))
+	return c.get(ctx, clock.Monotonic().Add(-connectorAge))
 }
 
 // get returns the cached login, after refreshing it from Vault if it was read before since. If Vault was unreachable a moment ago, get
@@ -242,7 +243,7 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 
 	ctx, cancel := context.WithTimeout(ctx, connectorLimit)
 	defer cancel()
-	next := &connectorLogin{readAt: time.Now()}
+	next := &connectorLogin{readAt: clock.Monotonic()}
 	answer, err := c.vault.ReadWithContext(ctx, c.path)
 
 	// After a 403, the agent's Vault token may only have expired. Wait for its next login to Vault, and read once more.

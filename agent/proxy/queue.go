@@ -10,6 +10,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/sync/semaphore"
 	"golang.org/x/time/rate"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -76,7 +78,7 @@ func (q *queue) report() {
 }
 
 func (t *ticket) startTimers() {
-	t.since = time.Now()
+	t.since = clock.Monotonic()
 	t.slow = time.AfterFunc(slowWait-t.waited, t.queue.report)
 	t.expired = time.AfterFunc(maxWait-t.waited, t.expire)
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // expectPause is how long the proxy sends no Expect header after a 417.
@@ -35,7 +36,7 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 
 	// A gateway that refuses the header Expect gets the request again without it (RFC 9110, section 10.1.1).
 	if err == nil && refusesExpect(response) {
-		x.proxy.expectRefused.Store(new(time.Now()))
+		x.proxy.expectRefused.Store(new(clock.Monotonic()))
 		refusal := response
 		_ = refusal.Body.Close()
 

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"time"
 
 	"github.com/hashicorp/go-hclog"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/web"
 	"vault-plugin-secrets-oracle-financials/client"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // A Server is a Proxy with its listener.
@@ -60,7 +60,7 @@ func (s *Server) Ready(ctx context.Context) error {
 	}
 
 	if err == nil && s.connector != nil {
-		login := s.connector.get(ctx, time.Now())
+		login := s.connector.get(ctx, clock.Monotonic())
 		if err = login.err; login.serverURL != "" && login.serverURL == credential.ServerURL {
 			s.log.Warn("the login to the proxy is the Oracle password, which each rotation changes: set proxy_url for the integration")
 		}

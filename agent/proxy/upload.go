@@ -9,6 +9,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -76,7 +78,7 @@ func (u *upload) step(p []byte) []byte {
 }
 
 func (u *upload) readStep(p []byte) (int, error) {
-	if err := u.update(nil, time.Now().Add(stallLimit)); err != nil {
+	if err := u.update(nil, clock.Monotonic().Add(stallLimit)); err != nil {
 		return 0, err
 	}
 
@@ -133,7 +135,7 @@ func (u *upload) close() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if !u.closed && !errors.Is(u.err, io.EOF) {
-		_ = u.controller.SetReadDeadline(time.Now())
+		_ = u.controller.SetReadDeadline(clock.Monotonic())
 	}
 	u.closed = true
 }
@@ -165,7 +167,7 @@ func (u *upload) drain() {
 	limit := stallLimit
 	if u.http2 {
 		limit = streamStallLimit
-		_ = u.controller.SetReadDeadline(time.Now().Add(limit)) // for a running Read
+		_ = u.controller.SetReadDeadline(clock.Monotonic().Add(limit)) // for a running Read
 	}
 
 	u.turn <- struct{}{}
@@ -176,7 +178,7 @@ func (u *upload) drain() {
 	}
 
 	_, err := io.Copy(io.Discard, readerFunc(func(p []byte) (int, error) {
-		_ = u.controller.SetReadDeadline(time.Now().Add(limit))
+		_ = u.controller.SetReadDeadline(clock.Monotonic().Add(limit))
 		return u.body.Read(u.step(p))
 	}))
 	_ = u.update(cmp.Or(err, io.EOF), time.Time{})

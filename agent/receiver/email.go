@@ -15,6 +15,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -115,7 +116,7 @@ func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refu
 	if reply, is := errors.AsType[*replyError](err); is {
 		if reply.step == stepLogin && reply.permanent() {
 			e.refusedPassword = login.password
-			e.refusedAt = time.Now()
+			e.refusedAt = clock.Monotonic()
 			e.refusedAdvice = reply.advice()
 		}
 		return nil, nil, reply.refusal()
@@ -137,7 +138,7 @@ func (e *email) send(ctx context.Context, m Message) error {
 	}
 
 	if len(done.reached) == 0 {
-		done.since = time.Now()
+		done.since = clock.Monotonic()
 	}
 
 	done.reached = append(done.reached, reached...)

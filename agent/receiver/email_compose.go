@@ -6,10 +6,11 @@ import (
 	"encoding/base64"
 	"fmt"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/wneessen/go-mail"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // compose returns the e-mail for m, which must be sanitized.
@@ -17,7 +18,7 @@ func (e *email) compose(m Message) *mail.Msg {
 	out := mail.NewMsg(mail.WithNoDefaultUserAgent()) // quoted-printable, so that a long command arrives as one line
 	out.FromMailAddress(e.from)
 	out.ToMailAddress(e.to...)
-	out.SetDateWithValue(cmp.Or(m.Time, time.Now()).UTC())
+	out.SetDateWithValue(cmp.Or(m.Time, clock.Now()).UTC())
 
 	// The tag in the subject changes within a thread. Exchange still groups the messages if each subject ends with Thread-Topic.
 	topic := m.Title + " (Oracle Financials)"

@@ -9,12 +9,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -65,9 +65,9 @@ func tokenResponseError(answer *oauth2.RetrieveError) error {
 	header := answer.Response.Header
 	switch {
 	case isTransient(status), status/100 == 3, status == http.StatusProxyAuthRequired:
-		return responseError(status, header, "", "", time.Now())
+		return responseError(status, header, "", "", clock.Now())
 	case isWebPage(answer.Body):
-		return webPageError(status, header, time.Now())
+		return webPageError(status, header, clock.Now())
 	case answer.ErrorCode == "temporarily_unavailable", answer.ErrorCode == "server_error":
 		return &Refused{text: fmt.Sprintf("it returned %s: the agent tries again by itself", answer.ErrorCode)}
 	case answer.ErrorCode == "":

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -110,7 +111,7 @@ func (s *sender) send(ctx context.Context, m Message, encode func(Message, secre
 	if err != nil {
 		return err
 	}
-	p, err := encode(m.sanitized(), key, time.Now())
+	p, err := encode(m.sanitized(), key, clock.Now())
 	if err != nil {
 		return err
 	}
@@ -160,12 +161,12 @@ func (s *sender) post(ctx context.Context, address, key secret.Value, p payload)
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
 	// The other types never answer with a page, but a webhook can be any program.
 	if s.cfg.Type != config.ReceiverWebhook && isWebPage(answer) {
-		return webPageError(response.StatusCode, response.Header, time.Now())
+		return webPageError(response.StatusCode, response.Header, clock.Now())
 	}
 
 	message := ""
 	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // do not quote HTML, which is usually a proxy's error page
 		message = quotable(string(answer), s.secretParts(address, key))
 	}
-	return responseError(response.StatusCode, response.Header, message, s.format.advice, time.Now())
+	return responseError(response.StatusCode, response.Header, message, s.format.advice, clock.Now())
 }

@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // bulkTime is the default time limit of a bulk command, which acts on many integrations.
@@ -77,7 +78,7 @@ func (s *settings) bulk(cmd *cobra.Command, work func(context.Context, *connecti
 	report.DryRun = s.dryRun
 	return finish(s.proc.out, func(w io.Writer) error {
 		if c.format == output.JSON {
-			return report.WriteJSON(w, time.Now())
+			return report.WriteJSON(w, clock.Now())
 		}
 		return report.WriteText(w, len(c.config.Mounts) > 1)
 	}, report.ExitCode())

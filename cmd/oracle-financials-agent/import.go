@@ -9,12 +9,12 @@ import (
 	"io/fs"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/importer"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const importHelp = `Creates an integration for each row of a CSV file, or for each secret in a folder of Vault's KV
@@ -66,7 +66,7 @@ func importCommand(s *settings) *cobra.Command {
 				return errors.New("import needs either one file or --kv PATH: see oracle-financials-agent import --help")
 			}
 
-			options.Now = time.Now()
+			options.Now = clock.Now()
 			if options.Map, err = importPairs("--map", mapped); err != nil {
 				return err
 			}

@@ -16,6 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // testTime is the default time limit of the "notify test" command, which tries all receivers concurrently.
@@ -76,7 +77,7 @@ func (s *settings) notifyTest(ctx context.Context, names []string) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
-	deliveries := output.Deliveries{All: make([]output.Delivery, len(chosen)), Now: time.Now()}
+	deliveries := output.Deliveries{All: make([]output.Delivery, len(chosen)), Now: clock.Now()}
 	message := notify.TestMessage(deliveries.Now)
 	var senders sync.WaitGroup
 	for i, to := range chosen {

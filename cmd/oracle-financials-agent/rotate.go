@@ -17,6 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -128,7 +129,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	shown := output.Estate{
 		Mounts:    c.config.Mounts,
 		Namespace: c.engine.Namespace(),
-		Now:       time.Now(),
+		Now:       clock.Now(),
 		Statuses:  []estate.Status{result.Status},
 	}
 	return c.showWithCode(c.detailed(ctx, shown), rotateCode(result))

@@ -20,6 +20,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
@@ -143,7 +144,7 @@ func (s *settings) logger(c config.Config) hclog.Logger {
 		Level:      hclog.LevelFromString(c.LogLevel),
 		Output:     s.proc.err,
 		JSONFormat: c.LogFormat == "json",
-		TimeFn:     func() time.Time { return time.Now().UTC() },
+		TimeFn:     clock.Now,
 	})
 }
 

@@ -7,18 +7,18 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // estateOfMounts returns the statuses of all mounts, their directories and signers in trouble, and a fault for each mount that is down.
 func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
-	shown := output.Estate{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: time.Now()}
+	shown := output.Estate{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, mount := range mounts {
 		if !mount.Up {
 			shown.Faults = append(shown.Faults, output.Fault{Mount: mount.Path, Message: mount.Fault})
@@ -54,7 +54,7 @@ func usedBy(statuses []estate.Status, services []estate.Service) []estate.Servic
 
 // estateOfAnswers splits the answers into statuses and failed requests, for printing.
 func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
-	shown := output.Estate{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: time.Now()}
+	shown := output.Estate{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, answer := range answers {
 		if answer.Fault != "" {
 			shown.Faults = append(shown.Faults, output.Fault{

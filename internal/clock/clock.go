@@ -1,4 +1,11 @@
-// Package clock provides helpers for comparing, storing and formatting times.
+// Package clock reads the two clocks of a machine, and provides helpers for comparing and formatting times.
+//
+// The wall clock can step back or forward, and the monotonic clock stops while a machine is suspended. Go compares two results of time.Now
+// by the monotonic clock alone, which hides a step. So the product reads the time only here, and the linter forbids time.Now in it:
+//
+//   - A time that may be stored, or that decides when something is due, comes from Now.
+//   - Monotonic only measures waits.
+//   - A credential's life ends by whichever clock is first; see Left.
 package clock
 
 import (
@@ -10,8 +17,17 @@ import (
 // MaxStep is the largest backward jump of the clock that is tolerated. A stored time that lies further in the future is not trusted.
 const MaxStep = 5 * time.Minute
 
-// Now returns the current time in UTC without a monotonic reading, so that storing it does not change it.
-func Now() time.Time { return time.Now().UTC().Round(0) }
+// Now returns the current time in UTC without a monotonic reading, so that storing it does not change how it compares.
+func Now() time.Time { return Wall(time.Now()) }
+
+// Monotonic returns the current time with a monotonic reading, which no step of the wall clock affects. Store it only after Wall.
+func Monotonic() time.Time { return time.Now() }
+
+// Wall returns t in UTC without its monotonic reading.
+func Wall(t time.Time) time.Time { return t.UTC().Round(0) }
+
+// Left returns the time from now until end by the monotonic clock or the wall clock, whichever is less. Both come from Monotonic.
+func Left(end, now time.Time) time.Duration { return min(end.Sub(now), Wall(end).Sub(now)) }
 
 // Earlier returns the earlier of a and b.
 func Earlier(a, b time.Time) time.Time {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/clock/clocktest"
 )
 
 func TestSpanUsesTheLargestWholeUnit(t *testing.T) {
@@ -24,5 +25,16 @@ func TestReadableInLeavesCommandsAlone(t *testing.T) {
 	got := clock.ReadableIn("It expires on 2027-01-09T06:05:00Z, so run " + command + ".")
 	if want := "It expires on 9 Jan 2027, 06:05 UTC, so run " + command + "."; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestNowShowsStepOfWallClock(t *testing.T) {
+	t.Parallel()
+	stored := clock.Now()
+
+	later := clocktest.Stepped(t, clock.Monotonic(), -9*time.Hour)
+
+	if !stored.After(later.Add(clock.MaxStep)) {
+		t.Errorf("got %v after %v, want the stored time to lie in the future", later, stored)
 	}
 }

@@ -87,7 +87,7 @@ func (s *Store) carrySecretAge(ctx context.Context, name string, old, next *Inte
 			return nil, err
 		}
 	}
-	now := clock.Now().UTC()
+	now := clock.Now()
 	if age.HeldSince.IsZero() {
 		age.HeldSince = now
 	}

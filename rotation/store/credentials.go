@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -86,12 +87,12 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 
 	if cached, found := s.cache.Snapshot(owner.Name); found {
 		cred.Expiry = cached.Expiry()
-		cred.ReplacesExpired = cached.ReplacesExpired(time.Now())
+		cred.ReplacesExpired = cached.ReplacesExpired(clock.Now())
 	}
 
 	// Announce the password change in advance if a proxy may be using the password. Assume that whenever proxy_url is set,
 	// because this node does not learn of a proxy's reads from a Vault standby node.
-	cred.Announce = entry.ProxyURL != "" || s.cache.usage.watched(owner.Name, time.Now())
+	cred.Announce = entry.ProxyURL != "" || s.cache.usage.watched(owner.Name, clock.Monotonic())
 
 	// SetBy names the server that sets the password. A verified rotation proves only that this server's changes reach the pod.
 	cred.SetBy = entry.ServerURL

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // credsCache keeps the passwords that applications read in the active node's memory. Reading them from storage would cut throughput by a
@@ -84,7 +86,7 @@ func (s *credsCache) recordRead(now time.Time) {
 
 // Read returns a cached entry, or loads and caches it. The caller must not modify the entry.
 func (s *credsCache) Read(ctx context.Context, name string, load func(context.Context, string) (IntegrationEntry, error)) (IntegrationEntry, error) {
-	s.recordRead(time.Now())
+	s.recordRead(clock.Monotonic())
 	s.mu.RLock()
 	entry, found := s.entries[name]
 	before := s.changes
@@ -126,7 +128,7 @@ func (e IntegrationEntry) WithConfirmedPassword() IntegrationEntry {
 	if progress := e.Rotation.progress(); progress.Propagating() {
 		e.Password = e.Rotation.Progress.Password
 		e.CredentialVersion++
-		e.BecameCurrent = progress.CurrentSince(time.Now())
+		e.BecameCurrent = progress.CurrentSince(clock.Now())
 	}
 	return e
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // maxDailyReaders limits the number of names in DailyReaders. When the limit is reached, all names are dropped.
@@ -24,7 +25,7 @@ type DailyReaders struct {
 // calls lookUp to get the name.
 func (d *DailyReaders) Name(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
 	key := readerKey{integration, entity, displayName}
-	today := time.Now().Truncate(account.Day)
+	today := clock.Now().Truncate(account.Day)
 	d.mu.Lock()
 	if !d.day.Equal(today) || len(d.names) >= maxDailyReaders {
 		d.day = today

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // FormerUsers returns the users that have left the integration. Earlier releases remembered only the standby of a retired pair.
@@ -133,7 +134,7 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 	}
 
 	// Describe each target as if it were the integration's only user, so that the directory's permission is judged for it.
-	loginsEnded := c.podEndedPasswords(name, time.Now())
+	loginsEnded := c.podEndedPasswords(name, clock.Now())
 	for i, target := range targets {
 		asUser := entry
 		asUser.Username = target.Username

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -142,7 +143,7 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.Lo
 			return nil
 		}
 
-		now := time.Now()
+		now := clock.Now()
 		after := account.CheckDue(before, change, now)
 		after.Record.Reported = account.StateAfter(before, after, now)
 

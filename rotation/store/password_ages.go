@@ -49,7 +49,7 @@ func (s *Store) carryAges(ctx context.Context, name string, old, next *Integrati
 		return nil, err
 	}
 
-	now := clock.Now().UTC()
+	now := clock.Now()
 	for _, p := range next.passwords() {
 		if p.Password.IsZero() {
 			p.Age = ageWithoutPassword(p, oldPasswords, next.Retired())

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -115,7 +116,7 @@ func (s *Store) ChangeSettings(ctx context.Context, change func(Settings) (Setti
 		if err != nil {
 			return err
 		}
-		settings.Modified = time.Now().UTC()
+		settings.Modified = clock.Now()
 		return tx.put(ctx, ref, &settings, setSettings(settings))
 	})
 }
@@ -138,7 +139,7 @@ func (s *Store) ChangePolicy(
 			return nil, err
 		}
 
-		policy.Modified = time.Now().UTC()
+		policy.Modified = clock.Now()
 		return warnings, tx.put(ctx, PolicyRef(name), &policyEntry{Policy: policy}, setPolicy(name, &policy, false))
 	})
 }

@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -50,7 +51,7 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 		disk:         d,
 		creds:        creds,
 		onChange:     onChange,
-		started:      time.Now().UTC(),
+		started:      clock.Now(),
 		writeFailed:  make(chan struct{}, 1),
 		cache:        newCache(d, func(text string, args ...any) { vault.Logger().Error(text, args...) }),
 		fingerprints: fingerprinter{disk: d, reading: make(chan struct{}, 1)},

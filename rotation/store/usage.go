@@ -204,7 +204,7 @@ func (u *usage) lastReads(name string, stored checkResults) account.Usage {
 // RecordPasswordRead records that a client read the password. If the integration has a signer, the first read in 24 hours notifies
 // the scheduler, because the status's severity depends on whether clients use the password or tokens.
 func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, displayName string) {
-	if s.cache.usage.recordRead(name, entity, displayName, time.Now()) && entry.Signer != "" {
+	if s.cache.usage.recordRead(name, entity, displayName, clock.Now()) && entry.Signer != "" {
 		s.onChange(IntegrationRef(name))
 	}
 }
@@ -221,7 +221,7 @@ func (s *Store) RecordSecretRead(name, entity string) {
 
 // RecordTokenRead records that an application asked for a token, whether or not it got one.
 func (s *Store) RecordTokenRead(name string) {
-	if s.cache.usage.recordTokenRead(name, time.Now()) {
+	if s.cache.usage.recordTokenRead(name, clock.Now()) {
 		s.cache.MarkChanged([]string{name}) // the password may have become unused
 		s.onChange(IntegrationRef(name))
 	}
@@ -308,7 +308,7 @@ func (u *usage) forget(name string) {
 func (c *Cache) Usage(name string, now time.Time) UsageReport { return c.usage.report(name, now) }
 
 // RecordWatch records that a client asked for a password's state. A rotation that follows shortly then gives clients advance notice.
-func (s *Store) RecordWatch(name string) { s.cache.usage.recordWatch(name, time.Now()) }
+func (s *Store) RecordWatch(name string) { s.cache.usage.recordWatch(name, clock.Monotonic()) }
 
 // RecordTTL records that a reader was told to keep a version of the credential until the given time.
 func (s *Store) RecordTTL(name string, version int, until time.Time) {

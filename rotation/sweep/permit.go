@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // A Permit allows one job to send requests to Oracle. At most Limits.Total jobs hold one at a time.
@@ -126,7 +128,7 @@ func (s *Sweeper) tryAcquire(p *permit) (free bool, turn chan struct{}) {
 	}
 
 	if s.permits.sending < s.work.Limits().Total {
-		p.takenAt = time.Now()
+		p.takenAt = clock.Monotonic()
 		s.permits.preparing--
 		s.permits.sending++
 		s.wake() // another job may start preparing
@@ -152,7 +154,7 @@ func (s *Sweeper) cancelWait(turn chan struct{}) bool {
 func (s *Sweeper) noteTaken(p *permit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p.takenAt = time.Now()
+	p.takenAt = clock.Monotonic()
 }
 
 // leave releases a job's permit and stops counting the job towards its host's limit. The job may still be storing its result.
@@ -165,7 +167,7 @@ func (s *Sweeper) leave(p *permit) {
 	p.left = true
 
 	// Either way, the job counts as storing from here on.
-	now := time.Now()
+	now := clock.Monotonic()
 	if p.takenAt.IsZero() { // the job took no permit, and sent no request
 		s.permits.preparing--
 		s.permits.storing++

@@ -29,7 +29,7 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	now := time.Now()
+	now := clock.Now()
 	if s.current == nil {
 		s.open(now)
 	}

@@ -88,7 +88,7 @@ func NewSweeper(work Work) *Sweeper {
 func (s *Sweeper) Reschedule(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.reschedule(name, time.Now())
+	s.reschedule(name, clock.Now())
 	s.wake()
 }
 
@@ -96,7 +96,7 @@ func (s *Sweeper) Reschedule(name string) {
 func (s *Sweeper) RescheduleAll(names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := time.Now()
+	now := clock.Now()
 	for name := range s.entries {
 		s.reschedule(name, now)
 	}
@@ -110,7 +110,7 @@ func (s *Sweeper) RescheduleAll(names []string) {
 func (s *Sweeper) Run(ctx, work context.Context) {
 	s.ending = ctx.Done()
 	for {
-		timer := time.NewTimer(s.start(work, time.Now()))
+		timer := time.NewTimer(s.start(work, clock.Now()))
 		select {
 		case <-ctx.Done():
 			timer.Stop()
@@ -145,7 +145,7 @@ func (s *Sweeper) start(ctx context.Context, now time.Time) time.Duration {
 		s.admit(e, limits, now)
 	}
 
-	s.startQueues(ctx, limits, now)
+	s.startQueues(ctx, limits)
 	return s.nextRuns.untilNext(now)
 }
 
@@ -178,7 +178,8 @@ func (s *Sweeper) enqueue(e *entry) {
 }
 
 // startQueues starts one job for each host in turn until the limits are reached.
-func (s *Sweeper) startQueues(ctx context.Context, limits Limits, now time.Time) {
+func (s *Sweeper) startQueues(ctx context.Context, limits Limits) {
+	now := clock.Monotonic()
 	for skipped := 0; len(s.order) > 0 && s.permits.admits(limits.Total, now) && skipped < len(s.order); {
 		host := s.order[0]
 		s.order = s.order[1:]
@@ -233,7 +234,7 @@ func (s *Sweeper) ended(e *entry, result Result) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	now := time.Now()
+	now := clock.Now()
 	s.permits.storing--
 	e.running = false
 	if !result.Failed {
@@ -255,10 +256,8 @@ func (s *Sweeper) ended(e *entry, result Result) {
 	s.wake()
 }
 
-// handleClockStep reschedules all entries after the system clock was set back, because they would otherwise run late. It compares
-// wall-clock times, since the monotonic clock does not show the change.
+// handleClockStep reschedules all entries after the system clock was set back, because they would otherwise run late.
 func (s *Sweeper) handleClockStep(now time.Time) {
-	now = now.Round(0)
 	if s.latest.Sub(now) > clock.MaxStep {
 		for name := range s.entries {
 			s.reschedule(name, now)

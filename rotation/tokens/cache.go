@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -68,14 +69,16 @@ type cachedToken struct {
 	overdueAt time.Time
 }
 
-func (k cachedToken) overdue() bool { return !k.overdueAt.IsZero() && !time.Now().Before(k.overdueAt) }
+func (k cachedToken) overdue() bool {
+	return !k.overdueAt.IsZero() && !clock.Monotonic().Before(k.overdueAt)
+}
 
-func (k cachedToken) valid() bool { return k.token.Left(time.Now()) > 0 }
+func (k cachedToken) valid() bool { return k.token.Left(clock.Monotonic()) > 0 }
 
 // serves reports whether the cached token can be returned without requesting a new one. Normally the token must have enough
 // lifetime left. Within requestInterval of the last request, any unexpired token will do.
 func (k cachedToken) serves(atLeast time.Duration) bool {
-	left := k.token.Left(time.Now())
+	left := k.token.Left(clock.Monotonic())
 	enough := left >= atLeast && left > k.token.Expires.Sub(k.received)/refreshDivisor
 	justRequested := time.Since(k.failed) < requestInterval || time.Since(k.received) < requestInterval
 	return left > 0 && (enough || justRequested)
@@ -126,12 +129,12 @@ func (t *userTokens) noteResult(cached *cachedToken, token oracle.UserToken, err
 	t.set(cached, func(k *cachedToken) {
 		if err == nil {
 			k.token = token
-			k.received = time.Now()
+			k.received = clock.Monotonic()
 			k.failed = time.Time{}
 			k.err = nil
 			k.refused = false
 		} else if IsNoToken(err) {
-			k.failed = time.Now()
+			k.failed = clock.Monotonic()
 			k.err = err
 			k.refused = k.refused || isTokenRefusal(err)
 		}
@@ -166,7 +169,7 @@ func (t *userTokens) claimCrossCheck(signerID string) bool {
 	if time.Since(*last) < crossCheckPause {
 		return false
 	}
-	*last = time.Now()
+	*last = clock.Monotonic()
 	return true
 }
 

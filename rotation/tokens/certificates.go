@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -101,11 +102,11 @@ func (m *Manager) awaitDirectory(ctx context.Context, name string) bool {
 	}
 
 	client := directory.Entry.ToAccount(name).Account()
-	inFlightUntil := func() time.Time { return m.cache.LedgerOf(client).InFlightUntil(time.Now()) }
+	inFlightUntil := func() time.Time { return m.cache.LedgerOf(client).InFlightUntil(clock.Now()) }
 
 	// An answer ends the wait early, and a later login does not extend it.
 	limit := inFlightUntil()
-	for time.Now().Before(limit) && time.Now().Before(inFlightUntil()) {
+	for clock.Now().Before(limit) && clock.Now().Before(inFlightUntil()) {
 		if !jobs.Sleep(ctx, time.Second) {
 			return false
 		}

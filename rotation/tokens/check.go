@@ -3,9 +3,9 @@ package tokens
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -29,7 +29,7 @@ func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.Int
 	known := m.tokens.peekFor(cached, need)
 	hasFallback := known.valid() && !known.refused
 	pacer := m.tokens.pacerOf(from.domainURL)
-	if hasFallback && (known.serves(longerThanAnyToken) || pacer.lastMinute(time.Now()) >= busyMinute) {
+	if hasFallback && (known.serves(longerThanAnyToken) || pacer.lastMinute(clock.Monotonic()) >= busyMinute) {
 		return known.token, nil
 	}
 
@@ -51,7 +51,7 @@ func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.Int
 func (p *pacer) awaitCheck(ctx context.Context) error {
 	turn := p.checkLimiter().Reserve()
 	wait := turn.Delay()
-	paced := PacedError{RetryAt: time.Now().Add(wait)}
+	paced := PacedError{RetryAt: clock.Monotonic().Add(wait)}
 
 	deadline, _ := ctx.Deadline()
 	if wait > 0 && (paced.RetryAt.Add(minResponseTime).After(deadline) || !jobs.Sleep(ctx, wait)) {

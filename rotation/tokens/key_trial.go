@@ -6,10 +6,10 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -47,7 +47,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 		if err == nil {
 			t.issued = true
 			t.results[key.Alias] = account.KeyResult{User: username, Answer: oracle.Answer{Outcome: oracle.OK}}
-			t.cache.setResult(user, userResult{issued: time.Now()})
+			t.cache.setResult(user, userResult{issued: clock.Now()})
 			return token, nil
 		}
 
@@ -64,7 +64,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 			}
 			return token, err
 		case failure.Refusal.MayConcernUser(): // the key may still work for another user
-			t.cache.setResult(user, userResult{refused: time.Now()})
+			t.cache.setResult(user, userResult{refused: clock.Now()})
 		default: // the key would be refused for every user
 			t.keys = slices.DeleteFunc(t.keys, func(k store.SigningKey) bool { return k.Alias == key.Alias })
 		}
@@ -113,7 +113,7 @@ func (t *keyTrial) tokenFor(ctx context.Context, mount *store.Cache, entry store
 
 	users := t.candidates(mount, entry.Signer)
 	_ = t.tryUsers(ctx, users) // only fills t.results; the caller gets the original refusal either way
-	if len(t.users) == 1 && (len(users) == 0 || t.signer.Signer.Health.WorkedRecently(time.Now())) {
+	if len(t.users) == 1 && (len(users) == 0 || t.signer.Signer.Health.WorkedRecently(clock.Now())) {
 		t.dropUserRefusals()
 	}
 	t.excuseLockedUsers(true)

@@ -165,7 +165,7 @@ func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.Us
 		}
 
 		token, refusal, answer := c.send(request)
-		c.pacer.observe(answer, time.Now())
+		c.pacer.observe(answer, clock.Monotonic())
 		if answer.Outcome == oracle.OK {
 			return token, nil
 		}
@@ -196,7 +196,7 @@ func (c pacedClient) send(request tokenRequest) (oracle.UserToken, oracle.Refusa
 func (c pacedClient) wait(ctx context.Context) error {
 	deadline, _ := ctx.Deadline()
 	for {
-		now := time.Now()
+		now := clock.Monotonic()
 		at, err := c.pacer.reserve(now, deadline)
 		if err != nil || !at.After(now) {
 			return err
@@ -210,7 +210,7 @@ func (c pacedClient) wait(ctx context.Context) error {
 		if !jobs.Sleep(ctx, at.Sub(now)) {
 			return err
 		}
-		if !c.pacer.paused(time.Now()) { // a pause may have begun since the reservation
+		if !c.pacer.paused(clock.Monotonic()) { // a pause may have begun since the reservation
 			return nil
 		}
 	}

@@ -26,7 +26,7 @@ func (m *Manager) StepSigner(ctx context.Context, name string) error {
 			return nil
 		}
 
-		now := time.Now().UTC()
+		now := clock.Now()
 		step, at := signer.ToAccount().Next(now)
 		if step == account.SignerIdle || at.After(now) {
 			return nil
@@ -96,7 +96,7 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 		return "", err
 	}
 
-	now := time.Now().UTC()
+	now := clock.Now()
 	if !discard {
 		if err := m.makeNextKey(ctx, name, now); !errors.Is(err, ErrSignerChanged) {
 			return "", err
@@ -232,7 +232,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled 
 	switch err := trial.tryUsers(limited, users); {
 	case errors.As(err, &paced):
 		result.Warnings = []string{paced.Error()}
-		nextTrial = paced.RetryAt.UTC()
+		nextTrial = clock.Wall(paced.RetryAt)
 	case err != nil:
 		nextTrial = clock.Now().Add(time.Minute)
 	}

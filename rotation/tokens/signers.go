@@ -5,8 +5,8 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -48,12 +48,12 @@ func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []s
 			next.Keys = nil
 		}
 		if len(next.Keys) == 0 {
-			if next, err = withNewKey(next, p.Name, time.Now()); err != nil {
+			if next, err = withNewKey(next, p.Name, clock.Now()); err != nil {
 				return nil, err
 			}
 		}
 
-		next.Modified = time.Now().UTC()
+		next.Modified = clock.Now()
 		return warnings, tx.PutSigner(ctx, p.Name, next)
 	})
 }

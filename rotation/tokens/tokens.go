@@ -115,7 +115,7 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 
 	// With an old token to fall back on, wait only briefly, and not at all if the rate limit delays the request for longer.
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
-	if old := t.peekFor(cached, need); old.token.Left(time.Now()) > refreshWait {
+	if old := t.peekFor(cached, need); old.token.Left(clock.Monotonic()) > refreshWait {
 		if time.Until(old.delayedUntil) > refreshWait {
 			return old.token, nil
 		}
@@ -245,7 +245,7 @@ func (t *userTokens) showProgress(client *pacedClient, cached *cachedToken) {
 	// All requests of the client share one answerWait, which runs only while an answer is awaited.
 	left := answerWait
 	client.onSend = func() (onAnswer func()) {
-		overdueAt := time.Now().Add(left)
+		overdueAt := clock.Monotonic().Add(left)
 		t.set(cached, func(k *cachedToken) { k.overdueAt = overdueAt })
 		return func() {
 			left = time.Until(overdueAt)

@@ -1,4 +1,4 @@
-// Package clocktest provides timers for tests that use testing/synctest.
+// Package clocktest provides timers for tests that use testing/synctest, and steps of the wall clock.
 package clocktest
 
 import "time"
