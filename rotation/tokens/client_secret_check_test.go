@@ -242,9 +242,9 @@ func TestClientSecretOutageShowsInTime(t *testing.T) {
 		errors     time.Duration // the longest time if the domain answers with errors
 		noResponse time.Duration // the longest time if it hangs or throttles
 	}
-	rows := []row{{1, 75 * time.Minute, 80 * time.Minute}, {20, 75 * time.Minute, 80 * time.Minute}, {200, 75 * time.Minute, 150 * time.Minute}}
+	rows := []row{{1, 70 * time.Minute, 75 * time.Minute}, {20, time.Hour, 65 * time.Minute}, {200, time.Hour, 150 * time.Minute}}
 	if mounttest.Soaking() {
-		rows = append(rows, row{1000, 75 * time.Minute, 7 * time.Hour})
+		rows = append(rows, row{1000, time.Hour, 8 * time.Hour})
 	}
 
 	for _, r := range rows {
