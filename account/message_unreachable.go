@@ -2,7 +2,6 @@ package account
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -126,6 +125,8 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 
 	for _, p := range parts {
 		switch r := p.record; {
+		case r.LastCheck.Before(since) && r.RetryAt.After(since): // only the record of a token has a retry
+			return fmt.Sprintf("the check had no result for %s: %s", p.name, postponedTokenText(s))
 		case r.LastCheck.Before(since):
 			return fmt.Sprintf("the check had no result for %s, which could not be sent now: to see why, run `%s`",
 				p.name, shell.AnyMount.Read("status/"+s.Integration.Name))
@@ -137,24 +138,24 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 	return ""
 }
 
-// ShortTokenTest returns a warning if the token ran out of time in a check that was requested at the given time, while the pod answered
-// for the password. Otherwise it returns "".
-func ShortTokenTest(s Snapshot, since time.Time) string {
-	password := s.Current()
-	token := s.TokenRecord()
-	if s.Access() != AccessBoth || token.LastCheck.Before(since) || password.LastCheck.Before(since) || password.Failures > 0 {
-		return ""
-	}
+// shortTokenTime is the clause about the time that a token gets in a requested check beside a password.
+const shortTokenTime = "a requested check gives the token only 15 seconds, because it tests the password too"
 
-	timedOut := token.Failures > 0 && token.Cause == ReasonTimeout && !token.AtDomain
-	cutOff := token.Failures == 0 && slices.ContainsFunc(token.Modules, func(f oracle.Finding) bool {
-		return f.Result == oracle.ModuleInError && f.HTTPStatus == 0
-	})
-	if !timedOut && !cutOff {
+// postponedTokenText returns why a requested check has left the token to the engine's retry. The record does not say which cause it was.
+func postponedTokenText(s Snapshot) string {
+	if s.Access() == AccessBoth {
+		return "the pod is slow, or the identity domain throttles requests; " + shortTokenTime + ", so wait for the engine's retry, which gives it 36"
+	}
+	return "the identity domain throttles requests or does not respond, and the engine tries again by itself"
+}
+
+// ShortTokenTest returns a warning if a check that was requested at the given time had too little time to test every module with the
+// token. Otherwise it returns "".
+func ShortTokenTest(s Snapshot, since time.Time) string {
+	if r := s.TokenRecord(); r.Login != LoginAccepted || r.LastCheck.Before(since) || !r.RetryAt.After(r.LastCheck) {
 		return ""
 	}
-	return "a requested check gives the token only 15 seconds, because it tests the password too: " +
-		"if the pod is just slow, change nothing, and wait for a scheduled check, which gives it 36"
+	return shortTokenTime + ", and that was not enough for every module: the engine tests it again in a minute, and gives it 36"
 }
 
 // The next steps after a 403 from Oracle's firewall, and after one whose sender is unknown.

@@ -29,7 +29,7 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 		if swapped { // the accounts of the pair have swapped, so check the new user's token
 			due = now
 		}
-	case !r.RetryAt.IsZero(): // The last check hit the rate limit, or a reader's request or a lookup has made a check due.
+	case !r.RetryAt.IsZero(): // The last check hit the rate limit or ran out of time, or a reader's request or a lookup has made a check due.
 		due = clock.Earlier(due, r.RetryAt)
 	case s.signerRecovered():
 		due = clock.Earlier(due, s.Token.Signer.Health.Since)

@@ -66,6 +66,13 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 		return account.TokenHeld(s, now)
 	}
 
+	// A token that got less than its time shows no outage. The scheduler repeats the test, and gives it the whole time.
+	if verified.cutShort && verified.findings.Login != oracle.LoginAccepted {
+		record := s.TokenRecord()
+		record.RetryAt = now.Add(retestDelay)
+		return record
+	}
+
 	// If no request was sent, the old results stay. Only the rate limit gives a time for the retry.
 	if verified.err != nil {
 		var paced tokens.PacedError
@@ -81,6 +88,9 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 
 	record := account.TokenChecked(s, verified.findings, verified.refusal, leastPrivilege, now)
 	record.AtDomain = verified.atDomain
+	if verified.cutShort { // some modules have no result yet
+		record.RetryAt = now.Add(retestDelay)
+	}
 
 	// Without a password there is no other check that could report a silent directory.
 	_, directoryAnswered := s.Ledger.Evidence()
@@ -175,6 +185,7 @@ type tokenVerification struct {
 	err      error            // why no request was sent
 	atDomain bool             // the check failed at the identity domain, which issued no token
 	decision lockout.Decision // a denial if the lockout guard held the token back, so that it was not sent to the pod
+	cutShort bool             // the pod was still working when the time ended that the token had beside a password
 	retried  bool             // the pod has refused a cached token before
 }
 
@@ -244,7 +255,9 @@ func withoutToken(err error) tokenVerification {
 func (c *tokenChecker) surveyByToken(
 	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, test tokenTest,
 ) tokenVerification {
-	ctx, cancel := context.WithTimeout(ctx, test.limit.at(clock.Monotonic()))
+	now := clock.Monotonic()
+	end := now.Add(test.limit.at(now))
+	ctx, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
 
 	snapshot := c.cache.SnapshotWith(name, entry)
@@ -263,7 +276,8 @@ func (c *tokenChecker) surveyByToken(
 		return held
 	}
 
-	return tokenVerification{findings: findings}
+	outOfTime := findings.Cause.Outcome == oracle.Timeout && time.Until(end) <= 0
+	return tokenVerification{findings: findings, cutShort: outOfTime && test.limit.sharesPassword}
 }
 
 // saveTokenRecord stores the result of a token check, unless the user, the signer or the client secret has changed.

@@ -14,6 +14,8 @@ const (
 	domainTimeout = 15 * time.Second
 	// minPodTime is the time that the pod gets for a token in a request whose other logins need the rest.
 	minPodTime = 15 * time.Second
+	// retestDelay is the time until a token is tested again that has needed more than minPodTime. By then the request has ended.
+	retestDelay = time.Minute
 	// commitTime is the part of a request that a write keeps for storing the integration.
 	commitTime = time.Second / 2
 )

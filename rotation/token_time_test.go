@@ -142,7 +142,7 @@ func TestWriteWithTokensEndsInTime(t *testing.T) {
 	}
 }
 
-func TestRequestedCheckOfBothNamesTheTokensLimit(t *testing.T) {
+func TestRequestedCheckOfBothLeavesSlowTokenToRetry(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		modules string
@@ -161,19 +161,35 @@ func TestRequestedCheckOfBothNamesTheTokensLimit(t *testing.T) {
 				m.Patch("integrations/gl", map[string]any{"signer": "fin", "modules": tt.modules})
 				slowDown(m, tt.delay)
 
-				began := time.Now()
-				warnings := strings.Join(m.Put("check/gl", nil).Warnings, "\n")
+				m.Advance(time.Second)
 
-				if took := time.Since(began); took > 55*time.Second {
-					t.Errorf("the check took %v, want at most the 55 seconds that the agent waits", took)
+				for range 3 { // as many as failure_threshold
+					began := time.Now()
+					warnings := strings.Join(m.Put("check/gl", nil).Warnings, "\n")
+
+					if took := time.Since(began); took > 55*time.Second {
+						t.Errorf("the check took %v, want at most the 55 seconds that the agent waits", took)
+					}
+					if got := strings.Contains(warnings, "15 seconds"); got != tt.warns {
+						t.Errorf("names the limit: got %t, want %t: %s", got, tt.warns, warnings)
+					}
 				}
-				if got := strings.Contains(warnings, "15 seconds"); got != tt.warns {
-					t.Errorf("names the limit: got %t, want %t: %s", got, tt.warns, warnings)
+				if tt.delay == time.Hour {
+					return
 				}
-				if tt.warns { // the advice is to wait
-					m.Advance(time.Hour + time.Minute)
-					assertAllModulesWork(m, "a scheduled check", m.Read("status/gl")["token"].(map[string]any))
+
+				// The short tests show no outage, and the engine's retry verifies every module.
+				m.Read("token/gl")
+				if status := m.Read("status/gl"); status["severity"] == "critical" {
+					t.Errorf("got %v, want no critical problem: %v", status["state"], status["message"])
 				}
+				m.Advance(2 * time.Minute)
+				token := m.Read("status/gl")["token"].(map[string]any)
+				assertAllModulesWork(m, "after the retry", token)
+				if success, _ := time.Parse(time.RFC3339, fmt.Sprint(token["last_success_time"])); time.Since(success) > 3*time.Minute {
+					t.Errorf("the token last worked at %v, want a success in the last three minutes", success)
+				}
+				m.Put("retire/gl", nil)
 			})
 		})
 	}

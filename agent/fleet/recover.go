@@ -190,7 +190,11 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	engineAnswered := result.Outcome.Succeeded() || checked.NoResult
 	switch {
 	case engineAnswered && !r.tokenVerified(checked.Token, s.Disabled):
-		return Resultf(Failed, "no token was verified: %s", checked.Token.Message).
+		why := checked.Token.Message
+		if checked.NoResult && checked.Token.Severity == account.SeverityOK { // that message is from an earlier check
+			why = "the check had no result"
+		}
+		return Resultf(Failed, "no token was verified: %s", why).
 			withWarnings(result.Warnings...).
 			WithAction(checked.Token.Action).
 			throttledIf(checked.Token.Reason == account.ReasonThrottled)

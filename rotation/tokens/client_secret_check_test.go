@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -181,6 +182,7 @@ func TestCheckOfSecretHasNoResultWithoutNewToken(t *testing.T) {
 	}{
 		"down":              {domainDown, true},
 		"hangs":             {oraclesim.Fault{Kind: oraclesim.FaultHang, Domain: true}, true},
+		"throttles":         {oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 429, RetryAfter: "60", Domain: true}, true},
 		"a gateway's 403":   {gateway, true},
 		"needs 18 seconds":  {slow(18 * time.Second), true},
 		"needs ten seconds": {slow(10 * time.Second), nil}, // longer than a reader with a cached token waits
@@ -193,9 +195,12 @@ func TestCheckOfSecretHasNoResultWithoutNewToken(t *testing.T) {
 				m.Advance(time.Minute)
 				mounttest.Must(t, m.Sim.Pod().Inject(tt.fault))
 
-				status := m.Put("check/ap", nil).Data
+				check := m.Put("check/ap", nil)
 
-				mounttest.AssertFields(t, "the check", status, map[string]any{"state": "ok", "no_result": tt.noResult})
+				mounttest.AssertFields(t, "the check", check.Data, map[string]any{"state": "ok", "no_result": tt.noResult})
+				if tt.noResult != nil && !strings.Contains(fmt.Sprint(check.Warnings), "identity domain") {
+					t.Errorf("got the warnings %q, want one that names the identity domain", check.Warnings)
+				}
 				if !m.OracleAccepts(m.Read("token/ap")) {
 					t.Error("the pod refuses the reader's token, want the cached one")
 				}
