@@ -185,7 +185,7 @@ type tokenVerification struct {
 	err      error            // why no request was sent
 	atDomain bool             // the check failed at the identity domain, which issued no token
 	decision lockout.Decision // a denial if the lockout guard held the token back, so that it was not sent to the pod
-	cutShort bool             // the pod was still working when the time ended that the token had beside a password
+	cutShort bool             // the pod needed more than the short time of podLimit.sharesPassword
 	retried  bool             // the pod has refused a cached token before
 }
 

@@ -53,15 +53,15 @@ func (e NoTokenError) Error() string {
 
 // A tokenNeed says which cached token a caller accepts, and how long it waits for a new one.
 type tokenNeed struct {
-	life      time.Duration // the desired remaining lifetime
-	recent    bool          // a token older than requestInterval is of no use, even if the domain issues no other
-	impatient bool          // the caller gives up when the domain has had answerWait
+	life         time.Duration // the desired remaining lifetime
+	recent       bool          // a token older than requestInterval is of no use, even if the domain issues no other
+	givesUpEarly bool          // the caller gives up when the domain has had answerWait
 }
 
 // ReadToken returns a token for an application, from the cache or the domain; atLeast is the desired remaining lifetime. If the request
 // fails, ReadToken returns the cached token until that expires. It gives up when the domain has had answerWait, because applications read again.
 func (m *Manager) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
-	return m.userToken(ctx, name, entry, tokenNeed{life: atLeast, impatient: true})
+	return m.userToken(ctx, name, entry, tokenNeed{life: atLeast, givesUpEarly: true})
 }
 
 // userToken returns the user's cached token, or else requests one and waits for it. Concurrent callers for the same user share one
@@ -127,7 +127,7 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	err := resultOf(ctx, request, func() bool { return need.impatient && t.peek(cached).overdue() })
+	err := resultOf(ctx, request, func() bool { return need.givesUpEarly && t.peek(cached).overdue() })
 
 	switch latest := t.peekFor(cached, need); {
 	case latest.valid(): // the new token, or else the old one
