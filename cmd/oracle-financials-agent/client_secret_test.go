@@ -3,6 +3,7 @@
 package main
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -58,6 +59,17 @@ func TestCommandsWithClientSecret(t *testing.T) {
 		want("recover --pod "+site.URL+before, 0, "")
 		store("idcscs-second")
 		want("replace --all"+before, 0, "has worked")
+
+		// The engine still has a valid token, which shows nothing while the domain issues none.
+		for _, status := range []int{http.StatusServiceUnavailable, http.StatusTooManyRequests} {
+			site.Pass(time.Minute)
+			must(t, site.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: status, RetryAfter: "60", Domain: true}))
+			want("check ap", 3, "identity domain")
+			want("recover --pod "+site.URL+" --yes --before now", 2, "verified: the check had no result")
+			site.Pod.ClearFaults()
+			site.Pass(time.Minute)
+			want("check ap", 0, "")
+		}
 
 		// A refresh removes the user.
 		must(t, site.Pod.RemoveUser(client))
