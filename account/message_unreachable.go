@@ -149,9 +149,9 @@ func postponedTokenText(s Snapshot) string {
 	return "the identity domain throttles requests or does not respond, and the engine tries again by itself"
 }
 
-// ShortTokenTest returns a warning if a check that was requested at the given time had too little time to test every module with the
+// TokenTimeWarning returns a warning if a check that was requested at the given time had too little time to test every module with the
 // token. Otherwise it returns "".
-func ShortTokenTest(s Snapshot, since time.Time) string {
+func TokenTimeWarning(s Snapshot, since time.Time) string {
 	if r := s.TokenRecord(); r.Login != LoginAccepted || r.LastCheck.Before(since) || !r.RetryAt.After(r.LastCheck) {
 		return ""
 	}

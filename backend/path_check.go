@@ -94,7 +94,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
 	}
-	if warning := account.ShortTokenTest(snapshot, began); warning != "" {
+	if warning := account.TokenTimeWarning(snapshot, began); warning != "" {
 		answer.AddWarning(warning)
 	}
 

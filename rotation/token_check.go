@@ -256,7 +256,7 @@ func (c *tokenChecker) surveyByToken(
 	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, test tokenTest,
 ) tokenVerification {
 	now := clock.Monotonic()
-	end := now.Add(test.limit.at(now))
+	end := now.Add(test.limit.timeoutAt(now))
 	ctx, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
 

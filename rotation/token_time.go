@@ -32,8 +32,8 @@ func podLimitOf(ctx context.Context) podLimit {
 	return podLimit{requestEnd: deadline}
 }
 
-// at returns the time that the pod gets for a token that is sent now.
-func (l podLimit) at(now time.Time) time.Duration {
+// timeoutAt returns the time that the pod gets for a token that is sent now.
+func (l podLimit) timeoutAt(now time.Time) time.Duration {
 	switch {
 	case l.sharesPassword:
 		return minPodTime

@@ -31,8 +31,8 @@ type WritePlan struct {
 	AskDirectory bool
 }
 
-// logins returns how many passwords and tokens the write sends to the pod at most.
-func (p WritePlan) logins() (count int) {
+// loginCount returns how many passwords and tokens the write sends to the pod at most.
+func (p WritePlan) loginCount() (count int) {
 	for _, step := range []LoginStep{p.Current, p.Standby, p.Token, p.StandbyToken} {
 		if step == LoginRequired || step == LoginOptional {
 			count++

@@ -109,7 +109,7 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+
 			"but %s rejected it (%s): check that the signer %s has the domain and the scope of this pod",
 			entry.Username, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
-	case f.Probe != "" && f.Cause.Outcome == oracle.Timeout && p.plan.logins() > 1:
+	case f.Probe != "" && f.Cause.Outcome == oracle.Timeout && p.plan.loginCount() > 1:
 		return usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s did not respond "+
 			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.CauseText(f), sharedTimeAdvice, p.skipHint())
 	case f.Probe != "":

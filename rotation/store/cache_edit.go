@@ -98,10 +98,11 @@ func setDirectory(name string, next *CachedDirectory) cacheEdit {
 		}
 
 		affected := append([]Reference{DirectoryRef(name)}, c.findLocked(refersTo(DirectoryRef(name)))...)
+		if before == after {
+			return c.revise(affected)
+		}
+
 		for _, user := range []account.ID{before, after} {
-			if before == after {
-				break
-			}
 			if owner, owned := c.owners[user]; owned {
 				affected = append(affected, IntegrationRef(owner))
 			}

@@ -53,7 +53,8 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 	if existed && (!old.NoPassword || retiredMayWork) {
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
 	}
-	if was, is := old.ClientLogin(), next.ClientLogin(); old.Client != nil && !was.samePassword(&is.PasswordsEntry) {
+	nextClient := next.ClientLogin()
+	if old.Client != nil && !old.ClientLogin().samePassword(&nextClient.PasswordsEntry) { // the same secret at another address has not left
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.Client.URL, Client: true})
 	}
 	if old.Standby != nil {

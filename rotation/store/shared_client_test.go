@@ -97,8 +97,10 @@ func TestConcurrentWritesShareNoClient(t *testing.T) {
 		})
 		writes.Wait()
 
-		if integration, directory := m.Listed("integrations/"), m.Listed("directories/"); strings.Contains(integration, "ap") == (directory == "[idm]") {
-			t.Errorf("got the integrations %s and the directories %s, want exactly one of both writes", integration, directory)
+		hasIntegration := strings.Contains(m.Listed("integrations/"), "ap")
+		hasDirectory := strings.Contains(m.Listed("directories/"), "idm")
+		if hasIntegration == hasDirectory {
+			t.Errorf("stored the integration: %t, the directory: %t; want exactly one of them", hasIntegration, hasDirectory)
 		}
 	})
 }

@@ -153,8 +153,9 @@ func TestCheckPassesNoRegeneratedSecret(t *testing.T) {
 			if passed != 0 {
 				t.Errorf("the domain %s: %d checks passed, want none", round.mode, passed)
 			}
-			sent := domain.requests()
-			if perSecond, perMinute := peak(sent, time.Second), peak(sent, time.Minute); perSecond > 40 || perMinute > 1000 {
+			perSecond := peak(domain.requests(), time.Second)
+			perMinute := peak(domain.requests(), time.Minute)
+			if perSecond > 40 || perMinute > 1000 {
 				t.Errorf("the domain %s: got %d requests a second and %d a minute, want at most 40 and 1,000", round.mode, perSecond, perMinute)
 			}
 
