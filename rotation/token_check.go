@@ -63,7 +63,11 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 // recordAfterTokenCheck returns the token's record with the result of a check.
 func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, leastPrivilege bool, now time.Time) account.Record {
 	if verified.decision.Denial != lockout.Allowed {
-		return account.TokenHeld(s, now)
+		record := account.TokenHeld(s, now)
+		if retry := s.TokenRecord().RetryAt; !retry.IsZero() && verified.decision.Denial == lockout.DenyInFlight { // the retry only waits
+			record.RetryAt = clock.Later(retry, verified.decision.Until)
+		}
+		return record
 	}
 
 	// A token that got less than its time shows no outage. The scheduler repeats the test, and gives it the whole time.

@@ -194,3 +194,47 @@ func TestRequestedCheckOfBothLeavesSlowTokenToRetry(t *testing.T) {
 		})
 	}
 }
+
+// On a pod that hangs, a token is in flight for much of the time.
+func TestRunningTokenHidesNoHold(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultReset, User: mounttest.User}))
+		for range 2 { // the engine's budget of logins
+			m.Check()
+			m.Advance(time.Minute)
+		}
+		m.Sim.Pod().ClearFaults()
+		slowDown(m, time.Hour)
+		m.Check() // the scheduler tests the token again
+
+		tokens := m.Client.Count(mounttest.CallSurveyByToken)
+		for end := time.Now().Add(3 * time.Minute); time.Now().Before(end) && !t.Failed(); m.Advance(5 * time.Second) {
+			want := map[string]any{"severity": "critical", "reason": "login_unanswered", "held": true}
+			mounttest.AssertFields(t, "while the pod hangs", m.Read("status/gl"), want)
+		}
+		if m.Client.Count(mounttest.CallSurveyByToken) == tokens {
+			t.Error("got no test of the token in three minutes, want the retry")
+		}
+	})
+}
+
+func TestCheckThatSendsNothingKeepsRetryOfToken(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Patch("integrations/gl", map[string]any{"signer": "fin"})
+		slowDown(m, time.Hour)
+		m.Check()
+		tokens := m.Client.Count(mounttest.CallSurveyByToken)
+
+		m.Check() // the first check's login may still arrive, so the guard allows nothing
+		m.Advance(2 * time.Minute)
+
+		if got := m.Client.Count(mounttest.CallSurveyByToken) - tokens; got != 1 {
+			t.Errorf("got %d tests of the token after the first check, want its one retry", got)
+		}
+	})
+}

@@ -20,8 +20,9 @@ func (l Ledger) EngineBudgetSpent(limits Limits) bool {
 }
 
 // SpentUnanswered reports whether the engine has no login left, at least partly because logins got no answer. It returns false while a
-// login is still in flight.
+// login with a password is still in flight.
 func (l Ledger) SpentUnanswered(limits Limits, now time.Time) bool {
+	l = l.withoutRunningToken(now)
 	if l.inFlight(now) {
 		return false
 	}

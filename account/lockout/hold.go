@@ -15,11 +15,11 @@ type Hold struct {
 	Refused int       // logins in a row that Oracle refused
 }
 
-// HoldOf returns the account's current hold. Each denial of the engine's login counts as one, except a login in flight.
+// HoldOf returns the account's current hold. Each denial of the engine's login counts as one, except a password in flight.
 func HoldOf(l Ledger, limits Limits, now time.Time) Hold {
 	hold := Hold{Since: l.firstRefusal(), Refused: l.Refusals()}
 
-	decision := Allow(l, limits, ByEngine, now)
+	decision := Allow(l.withoutRunningToken(now), limits, ByEngine, now)
 	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
 		return hold
 	}

@@ -72,6 +72,18 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 	return l
 }
 
+// withoutRunningToken returns the ledger without the charge of a token that awaits its answer. A token does not test the
+// password, so a hold on that must still show meanwhile.
+func (l Ledger) withoutRunningToken(now time.Time) Ledger {
+	isRunning := func(c Charge) bool {
+		return c.Token && c.State == ChargePending && now.Before(c.Deadline.Add(loginMargin))
+	}
+	if slices.ContainsFunc(l.Charges, isRunning) {
+		l.Charges = without(l.Charges, isRunning)
+	}
+	return l
+}
+
 // RefusedTokens returns the number of tokens in the ledger that the pod refused.
 func (l Ledger) RefusedTokens() int {
 	return l.countCharges(func(c Charge) bool { return c.Token && c.State == ChargeRefused })
