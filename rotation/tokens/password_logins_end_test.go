@@ -97,6 +97,42 @@ func TestTokenFailureAfterPasswordLoginsEndNamesSigner(t *testing.T) {
 	})
 }
 
+// The check that tries the password once more tests the token first. If that is refused too, the account may be locked, so the same
+// check leaves out the password.
+func TestRefusedTokenStopsPasswordOfSameCheck(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		disable bool
+		logins  int
+	}{
+		"the token works":      {disable: false, logins: 2},
+		"the token is refused": {disable: true, logins: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				addSigner(m, nil)
+				endPasswordLogins(m)
+				for len(m.Sim.Pod().Logins(mounttest.User)) == 0 {
+					m.Advance(10 * time.Minute)
+				}
+
+				// The next day's check tests only the token. The password is due with the check after that.
+				m.Advance(day + 12*time.Hour)
+				mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"reason": "password_logins_ended"})
+				m.AssertLogins(1)
+
+				if tt.disable {
+					mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
+				}
+				m.Advance(day)
+
+				m.AssertLogins(tt.logins)
+			})
+		})
+	}
+}
+
 // Tokens that fail along with the password point to the account, unless the identity domain rejects the signer's application.
 func TestPasswordRefusedWhileSignerIsRefused(t *testing.T) {
 	t.Parallel()
