@@ -46,29 +46,27 @@ engine queries it first, and does not log in while one more failure would lock t
 }
 
 func (b *backend) check(ctx context.Context, req request) (*logical.Response, error) {
-	options := rotation.CheckOptions{
-		By:             lockout.ByEngine,
-		LeastPrivilege: get(req.fields, "least_privilege", false),
-		Kind:           account.EventCheck,
-	}
+	trigger := rotation.TriggerRequest
 	if get(req.fields, "force", false) {
-		options.By = lockout.ByPerson
+		trigger = rotation.TriggerForce
 	}
-	return b.checkNow(ctx, req, options)
+	return b.checkNow(ctx, req, rotation.CheckRequest{Trigger: trigger, LeastPrivilege: get(req.fields, "least_privilege", false)})
 }
 
 // checkNow runs a check that an operator requested and returns the status.
-func (b *backend) checkNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
-	options.Actor = req.actor
+func (b *backend) checkNow(ctx context.Context, req request, check rotation.CheckRequest) (*logical.Response, error) {
+	check.Name = req.name
+	check.Actor = req.actor
+	by := check.Trigger.Initiator()
 
 	// A pair rotates its standby, so its current account can be checked during a rotation. A single account cannot.
 	before, found := b.cache.Snapshot(req.name)
 	if found && before.Integration.Rotation.Open() && before.Standby == nil {
-		return b.resumeNow(ctx, req, options)
+		return b.resumeNow(ctx, req, by)
 	}
 
 	began := clock.Now()
-	decision, err := b.engine.CheckBoth(ctx, req.name, options)
+	decision, err := b.engine.Check(ctx, check)
 	if err != nil {
 		return nil, err
 	}
@@ -82,15 +80,15 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if decision.Denial != lockout.Allowed {
 		// An empty side does not say which account was denied. For a single account that is known, so the advice can name a command for it.
-		side := options.Side
+		side := check.Side
 		if snapshot.Standby == nil {
 			side = account.SideCurrent
 		}
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 		markNoResult(answer, "no login was sent: "+owner.Denied(decision, side))
-	} else if why := account.NoResult(snapshot, options.Side, began); why != "" {
+	} else if why := account.NoResult(snapshot, check.Side, began); why != "" {
 		markNoResult(answer, why)
-	} else if options.By == lockout.ByPerson && snapshot.LastLoginRefused(options.Side) {
+	} else if by == lockout.ByPerson && snapshot.LastLoginRefused(check.Side) {
 		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
 	}
@@ -109,9 +107,9 @@ func markNoResult(answer *logical.Response, why string) {
 
 // resumeNow continues an unfinished rotation and returns the status. It runs instead of a requested check, because the rotation verifies
 // the password anyway.
-func (b *backend) resumeNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
+func (b *backend) resumeNow(ctx context.Context, req request, by lockout.Initiator) (*logical.Response, error) {
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: options.By, Actor: options.Actor})
+	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: by, Actor: req.actor})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}

@@ -297,7 +297,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 		rotatingSide = account.SideStandby
 	}
 	if !snapshot.Integration.Rotation.Open() || side != rotatingSide {
-		return b.checkNow(ctx, req, rotation.CheckOptions{By: lockout.ByPerson, Kind: account.EventRelease, Side: side})
+		return b.checkNow(ctx, req, rotation.CheckRequest{Trigger: rotation.TriggerRelease, Side: side})
 	}
 
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}

@@ -4,8 +4,8 @@
 // NewMount builds the parts, and package backend calls those that Mount lists. Each layer calls the layers listed below it. Only the
 // scheduler (package sweep) calls back into the Engine:
 //
-//	Engine                      engine.go; schedule.go runs due work, and lookup_schedule.go the rounds of lookups
-//	Checker, Writer, Rotator    check.go, write*.go, rotate*.go; settle.go continues an interrupted rotation
+//	Engine                      engine.go; check.go runs a check, schedule.go due work, and lookup_schedule.go the rounds of lookups
+//	Writer, Rotator             write*.go, rotate*.go; settle.go continues an interrupted rotation
 //	tokens.Manager              signers, key renewal and the token cache
 //	package patch               makes the next entry from the stored one and an operator's write
 //	DirectoryClient, Verifier   directoryclient.go, login.go: every login, under the lockout guard

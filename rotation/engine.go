@@ -46,12 +46,14 @@ type Engine struct {
 	verifier     *Verifier
 	directories  *DirectoryClient
 	tokens       *tokens.Manager
-	checker      *Checker
+	surveyor     Surveyor
 	tokenChecker *tokenChecker
 	rotator      *Rotator
 	sweeper      *sweep.Sweeper
 	locks        keylock.Locks[string] // serializes calls to recheck and calls to Vault's rotation manager
 	close        func()
+
+	runningChecks runningChecks
 
 	directoriesChanged chan struct{} // signals a change of a directory or of the settings
 
@@ -96,10 +98,8 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 	logError := func(text string, args ...any) { vault.Logger().Error(text, args...) }
 	e.directories = NewDirectoryClient(e.store, client, e.verifier, e.jobs.LoginContext, logError)
 	e.tokens = tokens.NewManager(vault, e.store, e.jobs, client, e.directories)
-	e.checker = NewChecker(e.store, e.verifier, client, e.directories)
-	var surveyor Surveyor = client // tests a password with a login
-	var setter Setter = client     // sets a password
-	e.rotator = NewRotator(e.store, e.verifier, surveyor, e.directories, setter, &passwordSource{vault, e.cache, jitter})
+	e.surveyor = client
+	e.rotator = NewRotator(e.store, e.verifier, e.surveyor, e.directories, client, &passwordSource{vault, e.cache, jitter})
 
 	shared := services{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
 	e.tokenChecker = &tokenChecker{shared}

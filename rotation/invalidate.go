@@ -277,7 +277,7 @@ func (r *Rotator) prove(ctx context.Context, cred account.Credential, password s
 		return account.Verification{}, err
 	}
 
-	return r.verifier.attempt(limited, user, lockout.ByPerson, Attempt{
+	return r.verifier.verifyLocked(limited, user, lockout.ByPerson, Attempt{
 		IntegrationID:     cred.ID,
 		CredentialVersion: cred.Integration.CredentialVersion,
 		Endpoint:          cred.Endpoint,

@@ -77,7 +77,7 @@ func (v *Verifier) Verify(
 	if err != nil {
 		return account.Verification{}, err
 	}
-	return v.attempt(ctx, user, by, a)
+	return v.verifyLocked(ctx, user, by, a)
 }
 
 // outOfTime returns the result for an attempt that timed out before it could start.
@@ -85,8 +85,8 @@ func outOfTime() account.Verification {
 	return account.Verification{Decision: lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}}
 }
 
-// attempt logs in if the lockout guard allows it. The caller must hold the account's lock.
-func (v *Verifier) attempt(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
+// verifyLocked logs in if the lockout guard allows it. The caller must hold the account's lock.
+func (v *Verifier) verifyLocked(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
 	if a.DryRun {
 		return v.decide(ctx, user, by, a)
 	}
@@ -157,33 +157,6 @@ func (v *Verifier) lookUpAndLogIn(
 		})
 	}
 	return result, nil
-}
-
-// decide returns the lockout guard's decision on an attempt, from the directory's last answer. It sends and stores nothing.
-func (v *Verifier) decide(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
-	stored, err := v.store.LoadLedger(ctx, user)
-	if err != nil {
-		return account.Verification{}, fmt.Errorf("read the login ledger: %w", err)
-	}
-	ledger := a.applicable(stored.Rebased(clock.Now()))
-	return account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}, nil
-}
-
-// errAnotherLogin prevents a password change while another process is logging in.
-var errAnotherLogin = errors.New("another process is logging in as this user: try again in a minute")
-
-// change sends a request in which a user changes its own password. It skips the lockout guard, because the caller has just
-// verified the old password and still holds the account's lock.
-func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
-	stored, err := v.openLedger(ctx, user)
-	if err != nil {
-		return err
-	}
-	if now := clock.Now(); stored.InFlightUntil(now).After(now) {
-		return errAnotherLogin
-	}
-	a.Kind = ownPasswordChange
-	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: lockout.Decision{By: lockout.ByEngine}})
 }
 
 // allow returns the lockout guard's decision on the login. It also denies the login if the deadline of ctx is too near, or if
@@ -328,6 +301,33 @@ func (v *Verifier) storeOutcome(
 	}
 	v.recoveries.noteRejections(user, ledger)
 	return ledger, nil
+}
+
+// decide returns the lockout guard's decision on an attempt, from the directory's last answer. It sends and stores nothing.
+func (v *Verifier) decide(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
+	stored, err := v.store.LoadLedger(ctx, user)
+	if err != nil {
+		return account.Verification{}, fmt.Errorf("read the login ledger: %w", err)
+	}
+	ledger := a.applicable(stored.Rebased(clock.Now()))
+	return account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}, nil
+}
+
+// errAnotherLogin prevents a password change while another process is logging in.
+var errAnotherLogin = errors.New("another process is logging in as this user: try again in a minute")
+
+// change sends a request in which a user changes its own password. It skips the lockout guard, because the caller has just
+// verified the old password and still holds the account's lock.
+func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
+	stored, err := v.openLedger(ctx, user)
+	if err != nil {
+		return err
+	}
+	if now := clock.Now(); stored.InFlightUntil(now).After(now) {
+		return errAnotherLogin
+	}
+	a.Kind = ownPasswordChange
+	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: lockout.Decision{By: lockout.ByEngine}})
 }
 
 // VerifyToken probes a pod with a token, and counts a refusal as a failed login. If several tokens were already refused, it first

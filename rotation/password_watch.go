@@ -109,11 +109,7 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 		defer unlock()
 
 		if s, ok := stillRelevant(); ok && s.MayRecheck(clock.Now()) {
-			_, err = e.checkOne(detached, name, CheckOptions{
-				By:    lockout.ByEngine,
-				Kind:  account.EventCheck,
-				Actor: report.Actor,
-			})
+			_, err = e.checkPassword(detached, CheckRequest{Name: name, Trigger: TriggerRequest, Actor: report.Actor}, account.SideCurrent)
 		}
 		return Outcome{}, err
 	})

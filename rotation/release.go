@@ -263,7 +263,7 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.Owner, s acco
 		result, err := e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{Statement: account.UseCurrent, Side: side, Actor: o.Actor})
 		return result.Decision, err
 	}
-	return e.CheckBoth(ctx, owner.Name, CheckOptions{By: lockout.ByPerson, Kind: account.EventRelease, Actor: o.Actor, Side: side})
+	return e.Check(ctx, CheckRequest{Name: owner.Name, Trigger: TriggerRelease, Side: side, Actor: o.Actor})
 }
 
 // releaseRotation resumes the rotation of the account s. That sends no login while its request may still arrive, or if Oracle has already

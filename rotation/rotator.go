@@ -225,7 +225,7 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test pass
 		integration.Username = test.passwords.Username
 		a.Look = r.directories.Looker(integration)
 	}
-	return r.verifier.attempt(limited, user, test.by, a)
+	return r.verifier.verifyLocked(limited, user, test.by, a)
 }
 
 // checkNotOvertaken returns ErrOvertaken if another process has continued the rotation.

@@ -57,8 +57,9 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 	case action == account.ActionRotate:
 		result, err = e.sweepRotation(ctx, result, permit)
 	default:
-		result.Action = account.ActionCheck
-		result, err = e.sweepCheck(ctx, result, permit)
+		var decision lockout.Decision
+		decision, err = e.Check(ctx, CheckRequest{Name: name, Trigger: TriggerSchedule, Actor: account.ActorEngine, Permit: permit})
+		result = e.checkResult(name, decision)
 	}
 
 	if err != nil {
@@ -132,7 +133,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 // busy reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that temporary states stay
 // out of the event history.
 func (e *Engine) busy(name string) bool {
-	return e.checker.Running(name) || e.rotator.Running(account.Owner{Kind: account.OwnerIntegration, Name: name})
+	return e.runningChecks.has(name) || e.rotator.Running(account.Owner{Kind: account.OwnerIntegration, Name: name})
 }
 
 // Limits implements sweep.Work.
@@ -141,24 +142,18 @@ func (e *Engine) Limits() sweep.Limits {
 	return sweep.Limits{Total: config.MaxChecks, PerHost: config.MaxChecksPerHost, Automated: !config.DisableSweep}
 }
 
-// sweepCheck runs an integration's scheduled check.
-func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
-	decision, err := e.CheckBoth(ctx, result.Name, CheckOptions{
-		By:        lockout.ByEngine,
-		Kind:      account.EventCheck,
-		Actor:     account.ActorEngine,
-		Scheduled: true,
-		Permit:    permit,
-	})
+// checkResult returns how a sweep lists a check that has just ended with the lockout guard's decision.
+func (e *Engine) checkResult(name string, decision lockout.Decision) sweep.Result {
+	result := sweep.Result{Name: name, Action: account.ActionCheck}
 
 	// Without a login it still counts as a check if the directory was asked.
-	after, found := e.cache.Snapshot(result.Name)
+	after, found := e.cache.Snapshot(name)
 	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != lockout.DenyInFlight
 	if decision.Denial != lockout.Allowed && !askedDirectory {
 		result.Action = account.ActionSkip
 		result.Reason = string(decision.Denial)
 	}
-	return e.withState(result), err
+	return e.withState(result)
 }
 
 // withState adds the integration's state to a result and, after a check, its reason.

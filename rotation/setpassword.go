@@ -85,7 +85,7 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Seen
 	}
 
 	var look timedLookUp
-	verification, err := r.verifier.attempt(limited, user, lockout.ByEngine, Attempt{
+	verification, err := r.verifier.verifyLocked(limited, user, lockout.ByEngine, Attempt{
 		Subject:       cred.Subject(passwords),
 		IntegrationID: cred.ID,
 		Endpoint:      cred.Endpoint,

@@ -21,28 +21,29 @@ type tokenChecker struct{ services }
 
 // checkToken checks token access, stores the result, and schedules the next check. It returns the lockout guard's denial if an operator
 // has asked for a token that was not sent.
-func (c *tokenChecker) checkToken(ctx context.Context, name string, options CheckOptions, limit podLimit) (denial lockout.Decision, err error) {
+func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit podLimit) (denial lockout.Decision, err error) {
 	limited, cancel := c.jobs.Detach(ctx, domainTimeout+jobs.LoginTimeout)
 	defer cancel()
 
-	cached, found := c.cache.Cached(name)
+	cached, found := c.cache.Cached(req.Name)
 	if !found {
-		return denial, usererror.UnknownIntegration(name)
+		return denial, usererror.UnknownIntegration(req.Name)
 	}
 
 	entry := cached.Entry
-	snapshot := c.cache.SnapshotOfCached(name, cached)
+	snapshot := c.cache.SnapshotOfCached(req.Name, cached)
 	plans := snapshot.Integration.Plans()
-	if options.LeastPrivilege {
+	if req.LeastPrivilege {
 		plans = append(plans, snapshot.Integration.ExcessPlans()...)
 	}
 
 	// Refused tokens and refused passwords share one limit, so the engine leaves the remaining attempts to the password.
+	by := req.Trigger.Initiator()
 	verified := unasked(errTokenYields)
-	if options.By == lockout.ByPerson || !snapshot.TokenYields() {
-		verified = c.verifyByToken(limited, entry, name, tokenTest{by: options.By, plans: plans, limit: limit})
+	if by == lockout.ByPerson || !snapshot.TokenYields() {
+		verified = c.verifyByToken(limited, entry, req.Name, tokenTest{by: by, plans: plans, limit: limit})
 	}
-	if options.By == lockout.ByPerson && !verified.retried {
+	if by == lockout.ByPerson && !verified.retried {
 		denial = verified.decision
 	}
 
@@ -50,12 +51,12 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	defer cancelLate()
 	defer c.tokens.TryPinPod(saveCtx, entry.Signer)
 
-	return denial, c.saveTokenRecord(saveCtx, name, snapshot.TokenSubject(), account.Change{
+	return denial, c.saveTokenRecord(saveCtx, req.Name, snapshot.TokenSubject(), account.Change{
 		At:    clock.Now(),
-		Kind:  options.Kind,
-		Actor: options.Actor,
+		Kind:  req.Trigger.eventKind(),
+		Actor: req.Actor,
 		Decide: func(s account.Snapshot) account.Record {
-			return recordAfterTokenCheck(s, verified, options.LeastPrivilege, clock.Now())
+			return recordAfterTokenCheck(s, verified, req.LeastPrivilege, clock.Now())
 		},
 	})
 }

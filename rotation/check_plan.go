@@ -1,0 +1,102 @@
+package rotation
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/rotation/sweep"
+)
+
+// A CheckRequest says which integration to check, and why.
+type CheckRequest struct {
+	Name           string
+	Trigger        Trigger
+	Side           account.Side // the account whose hold is released; empty for any other trigger
+	LeastPrivilege bool         // also probe the modules that were not selected
+	Actor          string       // who the history names as the cause of the check
+	Permit         sweep.Permit // limits the scheduler's concurrent requests to Oracle; nil if not needed or already taken
+}
+
+// A Trigger is the cause of a check.
+type Trigger int
+
+const (
+	// TriggerRequest is a request to check/NAME, or an application's report of a failed login. It respects a hold.
+	TriggerRequest Trigger = iota
+	// TriggerSchedule is the scheduler.
+	TriggerSchedule
+	// TriggerForce is a request with force=true, which logs in despite a hold.
+	TriggerForce
+	// TriggerRelease is an operator's release of the hold on one account.
+	TriggerRelease
+)
+
+// Initiator returns on whose budget the lockout guard counts the check's failed logins.
+func (t Trigger) Initiator() lockout.Initiator {
+	if t == TriggerForce || t == TriggerRelease {
+		return lockout.ByPerson
+	}
+	return lockout.ByEngine
+}
+
+// eventKind returns how the integration's history lists the check.
+func (t Trigger) eventKind() account.EventKind {
+	if t == TriggerRelease {
+		return account.EventRelease
+	}
+	return account.EventCheck
+}
+
+// A checkPlan says which credentials a check tests. The token comes first.
+type checkPlan struct {
+	testsToken    bool
+	passwordSides []account.Side // the accounts whose passwords are tested
+}
+
+// planCheck returns the plan for a check of the integration s. The first case that matches decides.
+func planCheck(req CheckRequest, s account.Snapshot, now time.Time) checkPlan {
+	sides := []account.Side{account.SideCurrent}
+	if req.Trigger == TriggerRelease {
+		sides = []account.Side{req.Side}
+	} else if s.Standby != nil {
+		sides = append(sides, account.SideStandby)
+	}
+
+	switch {
+	case s.Token == nil:
+		return checkPlan{passwordSides: sides}
+
+	case s.Integration.NoPassword:
+		return checkPlan{testsToken: true}
+
+	case req.Trigger == TriggerRelease:
+		// A token without any result is tested first, because a rejected password could use up the last attempt that the guard allows.
+		untested := s.TokenRecord().LastCheck.IsZero()
+		return checkPlan{testsToken: untested && req.Side == account.SideCurrent, passwordSides: sides}
+
+	case req.Trigger == TriggerForce,
+		req.Trigger == TriggerRequest && !s.PasswordLoginsEnded(),
+		isDue(s.PasswordDueAt(now), now):
+		return checkPlan{testsToken: true, passwordSides: sides}
+	}
+	return checkPlan{testsToken: true}
+}
+
+// holdsPermitThroughout reports whether the check takes the scheduler's permit at its start, and keeps it to its end. The check of a
+// single password instead takes it just before its first request, so that other checks can send while it reads and writes storage.
+func (p checkPlan) holdsPermitThroughout() bool { return p.testsToken || len(p.passwordSides) > 1 }
+
+// endsWithToken reports whether the check tests no password after its token, given the integration's latest snapshot. If Oracle seems to
+// have ended password logins and rejects the token too, the account may be locked, so only an operator may send the password.
+func (p checkPlan) endsWithToken(req CheckRequest, s account.Snapshot) bool {
+	return len(p.passwordSides) == 0 || (req.Trigger.Initiator() == lockout.ByEngine && s.PasswordChecksSuspended())
+}
+
+// retestsToken reports whether the check ends with a test of the token, given the snapshots before and after it tested the passwords.
+// The pod may accept tokens again if its outage has just ended, or if an operator releases the hold on their user.
+func (p checkPlan) retestsToken(req CheckRequest, before, after account.Snapshot) bool {
+	outageEnded := before.TokenSharesOutage() && after.Current().LastSuccess.After(before.Current().LastSuccess)
+	released := req.Trigger == TriggerRelease && req.Side == account.SideCurrent
+	return outageEnded || (released && !p.testsToken && after.TokenRecord().Login == account.LoginRefused)
+}

@@ -1,0 +1,36 @@
+package rotation
+
+import "sync"
+
+// runningChecks counts the password checks that this process is running. Its zero value is ready for concurrent use.
+type runningChecks struct {
+	mu            sync.Mutex
+	byIntegration map[string]int // a pair of accounts can have two
+}
+
+// has reports whether a password of the integration is being checked.
+func (r *runningChecks) has(name string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.byIntegration[name] > 0
+}
+
+// begin marks a check as running until end is called.
+func (r *runningChecks) begin(name string) (end func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if r.byIntegration == nil {
+		r.byIntegration = map[string]int{}
+	}
+	r.byIntegration[name]++
+
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.byIntegration[name]--
+		if r.byIntegration[name] == 0 {
+			delete(r.byIntegration, name)
+		}
+	}
+}
