@@ -118,6 +118,7 @@ linters:
             - "${base-path}/rotation/**"
             - "${base-path}/account/*.go"
             - "${base-path}/account/lockout/*.go"
+            - "${base-path}/account/wording/*.go"
             - "${base-path}/oracle/*.go"
             - "!$test"
           deny:
@@ -132,6 +133,7 @@ linters:
             - "${base-path}/rotation/**"
             - "${base-path}/account/*.go"
             - "${base-path}/account/lockout/*.go"
+            - "${base-path}/account/wording/*.go"
             - "${base-path}/oracle/*.go"
             - "!$test"
           deny:
@@ -150,6 +152,7 @@ linters:
           files:
             - "${base-path}/account/*.go"
             - "${base-path}/account/lockout/*.go"
+            - "${base-path}/account/wording/*.go"
             - "${base-path}/oracle/*.go"
             - "${base-path}/rotation/sweep/*.go"
             - "${base-path}/internal/{clock,evidence,generator,secret}/*.go"
@@ -166,6 +169,7 @@ linters:
           files:
             - "${base-path}/account/*.go"
             - "${base-path}/account/lockout/*.go"
+            - "${base-path}/account/wording/*.go"
             - "${base-path}/rotation/**"
             - "!$test"
           deny:
@@ -174,6 +178,7 @@ linters:
           files:
             - "${base-path}/account/*.go"
             - "${base-path}/account/lockout/*.go"
+            - "${base-path}/account/wording/*.go"
             - "${base-path}/rotation/patch/*.go"
             - "${base-path}/backend/*.go"
             - "!$test"

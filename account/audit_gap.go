@@ -56,7 +56,7 @@ func (s Snapshot) GapAfterLookup(status oracle.UserStatus, started, now time.Tim
 // must be from before the refusal, and accepted is the time of the last accepted login.
 func (s Snapshot) GapAfterRefusal(accepted, started, now time.Time) Gap {
 	ended := !s.PasswordsEnd.IsZero() && accepted.Before(s.PasswordsEnd) && !now.Before(s.PasswordsEnd)
-	expected := s.Ledger.ShowsProblem() || s.expired(now) || ended
+	expected := s.Ledger.ShowsProblem() || s.PasswordExpired(now) || ended
 	if !s.onlyStoredValid() || s.Ledger.Refusals() > 0 || expected {
 		return Gap{}
 	}

@@ -131,7 +131,7 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 func causeOf(f oracle.Findings, selected []oracle.Finding) Reason {
 	switch {
 	case len(selected) == 0:
-		return reasonOf(f.Cause.Outcome)
+		return ReasonOf(f.Cause.Outcome)
 	case slices.ContainsFunc(selected, func(m oracle.Finding) bool { return m.Result != oracle.Missing }):
 		return ReasonUnexpected
 	}

@@ -29,21 +29,21 @@ func TestChecklistOf(t *testing.T) {
 		want    string
 	}{
 		"logs in, every module answers":      {nil, "++++++"},
-		"no module has rows":                 {[]accounttest.Change{withModules(oracle.Empty, oracle.Empty)}, "++++++"},
-		"a module is forbidden":              {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege)}, "+-++-+"},
-		"all modules are forbidden":          {[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.NoPrivilege)}, "+----+"},
-		"a module is missing":                {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, "+?++-+"},
-		"a module is in error":               {[]accounttest.Change{withModules(oracle.Accessible, oracle.ModuleInError)}, "+?++?+"},
+		"no module has rows":                 {[]accounttest.Change{accounttest.WithModules(oracle.Empty, oracle.Empty)}, "++++++"},
+		"a module is forbidden":              {[]accounttest.Change{accounttest.WithModules(oracle.Accessible, oracle.NoPrivilege)}, "+-++-+"},
+		"all modules are forbidden":          {[]accounttest.Change{accounttest.WithModules(oracle.NoPrivilege, oracle.NoPrivilege)}, "+----+"},
+		"a module is missing":                {[]accounttest.Change{accounttest.WithModules(oracle.Accessible, oracle.Missing)}, "+?++-+"},
+		"a module is in error":               {[]accounttest.Change{accounttest.WithModules(oracle.Accessible, oracle.ModuleInError)}, "+?++?+"},
 		"never verified":                     {[]accounttest.Change{never}, "??????"},
 		"refused":                            {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, "???-??"},
 		"the address has no Oracle API":      {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, "+++++-"},
 		"the pod is down":                    {[]accounttest.Change{accounttest.WithFailures(9, account.ReasonTimeout)}, "++++++"},
-		"refused, and locked":                {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView())}, "-??-??"},
-		"refused, and inactive":              {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.No))}, "-??-??"},
-		"refused, and expired":               {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.ExpiredView)}, "-??-??"},
-		"refused, and no such user":          {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.NoUserView)}, "-??-??"},
-		"refused, and nothing is wrong":      {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, "+??-??"},
-		"refused, whether locked: not known": {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, "???-??"},
+		"refused, and locked":                {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.LockedView())}, "-??-??"},
+		"refused, and inactive":              {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.No))}, "-??-??"},
+		"refused, and expired":               {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.ExpiredView)}, "-??-??"},
+		"refused, and no such user":          {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.NoUserView)}, "-??-??"},
+		"refused, and nothing is wrong":      {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Counted(1))}, "+??-??"},
+		"refused, whether locked: not known": {[]accounttest.Change{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, "???-??"},
 		"logs in, and expired":               {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, "-+++++"},
 		"never verified, and active":         {[]accounttest.Change{never, accounttest.WithView(accounttest.Counted(0))}, "+?????"},
 		"never verified, and the usual role": {
@@ -58,12 +58,12 @@ func TestChecklistOf(t *testing.T) {
 		"never verified, and roles not known": {[]accounttest.Change{never, accounttest.WithView(withRoles(false))}, "+?????"},
 		"a module is forbidden, usual role": {
 			[]accounttest.Change{
-				withModules(oracle.Accessible, oracle.NoPrivilege),
+				accounttest.WithModules(oracle.Accessible, oracle.NoPrivilege),
 				accounttest.WithView(withRoles(true, "Financial Integration Specialist")),
 			},
 			"++++-+",
 		},
-		"locked, and a login accepted since": {[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), withAcceptance}, "++++++"},
+		"locked, and a login accepted since": {[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithAcceptance}, "++++++"},
 		"never verified, reported by another directory": {
 			[]accounttest.Change{
 				never, accounttest.WithView(accounttest.LockedView()),

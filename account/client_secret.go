@@ -32,7 +32,7 @@ func (s Snapshot) SecretAge() PasswordAge {
 
 // secretOld returns a verdict if tokens work, but the client secret is near or past the policy's limit.
 func secretOld(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	return Verdict{Reason: ReasonSecretOld}, r.verified() && s.SecretAge().warns(now)
+	return Verdict{Reason: ReasonSecretOld}, r.verified() && s.SecretAge().InWarningPeriod(now)
 }
 
 // SecretDenied reports whether the identity domain has refused the stored client secret, and has issued no token for it since.
@@ -66,7 +66,8 @@ func SecretResets(s Snapshot, former []FormerUser, cutoff time.Time) (resets []R
 		resets = append(resets, Reset{Username: clientID, Result: result, Complete: result == ResetAlready, Message: message, ClientSecret: true})
 	}
 
-	regenerate := "regenerate it in the identity domain, run `" + s.target().storeFile().command + "`, and repeat the command"
+	entry := "integrations/" + s.Integration.Name
+	regenerate := "regenerate it in the identity domain, run `" + s.Mount.Patch(entry, "client_secret=@FILE") + "`, and repeat the command"
 	switch i := s.Integration; {
 	case i.Client == nil:
 	case i.Client.HeldSince.Before(cutoff):
@@ -76,10 +77,10 @@ func SecretResets(s Snapshot, former []FormerUser, cutoff time.Time) (resets []R
 	case datedBefore(i.Client.SecretSet, cutoff):
 		add(i.Username, ResetSkipped, fmt.Sprintf("the client secret of %s is dated %s, so it may have leaked before it was stored: %s; "+
 			"if that date is wrong, run `%s` instead", i.Username, clock.Stamp(i.Client.SecretSet), regenerate,
-			s.target().patch("client_secret_set_time=TIME").command))
+			s.Mount.Patch(entry, "client_secret_set_time=TIME")))
 	case !s.SecretWorked():
 		add(i.Username, ResetSkipped, fmt.Sprintf("the new client secret of %s has not worked yet, so the old one may still be valid: "+
-			"run `%s`, and repeat the command", i.Username, s.checkCommand().command))
+			"run `%s`, and repeat the command", i.Username, s.Mount.Write("check/"+s.Integration.Name)))
 	default:
 		add(i.Username, ResetAlready, "a new client secret was stored at "+clock.Stamp(i.Client.HeldSince)+", and has worked")
 	}

@@ -159,6 +159,18 @@ func (h Health) StateOf(d Directory) DirectoryState {
 	return h.State
 }
 
+// ShownState is like StateOf, but returns DirectoryHeld and its start while the directory does not log in. That is during a hold, and
+// while its own password is being rotated.
+func (h Health) ShownState(d Directory, hold lockout.Hold) (state DirectoryState, heldSince time.Time) {
+	switch {
+	case d.Rotating:
+		return DirectoryHeld, d.RotatingSince
+	case hold.Held:
+		return DirectoryHeld, hold.Since
+	}
+	return h.StateOf(d), time.Time{}
+}
+
 // directoryHealthInterval is how often Health.LastSuccess is stored. The field is informational and not worth a write per lookup.
 const directoryHealthInterval = 5 * time.Minute
 
@@ -201,40 +213,4 @@ func directoryState(l oracle.LookUp) DirectoryState {
 		return DirectoryForbidden
 	}
 	return DirectoryUnreachable
-}
-
-// DirectoryStatus is the status that a read of a directory returns.
-type DirectoryStatus struct {
-	State       DirectoryState
-	LastSuccess time.Time
-	HeldSince   time.Time
-	Advice
-}
-
-// DirectoryStatusOf returns the status of a directory.
-func DirectoryStatusOf(d Directory, h Health, l lockout.Ledger, p Policy, now time.Time) DirectoryStatus {
-	status := DirectoryStatus{State: h.StateOf(d)}
-	if status.State != DirectoryUnchecked {
-		status.LastSuccess = h.LastSuccess
-	}
-
-	// The directory does not log in during a hold, or while its own password is being rotated.
-	hold := lockout.HoldOf(l.HeldFor(d.ID), p.Limits, now)
-	if hold.Held {
-		status.State = DirectoryHeld
-		status.HeldSince = hold.Since
-	}
-	if d.Rotating {
-		status.State = DirectoryHeld
-		status.HeldSince = d.RotatingSince
-	}
-
-	diagnosed := diagnoseDirectory(d, h, status.State, hold, now)
-	if lockout.Allow(l, p.Limits, lockout.ByPerson, now).Denial == lockout.DenyInARow {
-		diagnosed = directoryInARow(diagnosed, d, h)
-	}
-	diagnosed = orDirectoryRemoved(diagnosed, d, status.State)
-	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(status.State))
-	status.Advice = diagnosed.withRole(d.Mount).advice()
-	return status
 }

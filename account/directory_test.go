@@ -2,13 +2,11 @@ package account_test
 
 import (
 	"errors"
-	"strings"
 	"testing"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
-	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -207,79 +205,6 @@ func TestHealthAfter(t *testing.T) {
 		tt.want.Checked = tt.at
 		if got != tt.want || worth != tt.worth {
 			t.Errorf("%s: %+v, worth storing: %v", name, got, worth)
-		}
-	}
-}
-
-func TestDirectoryStatusOf(t *testing.T) {
-	t.Parallel()
-	fusion := account.Directory{Name: "idm", LoginRevision: 1, Kind: oracle.FusionDirectory, URL: "https://pod.example", User: "ADMIN"}
-	domain := fusion
-	domain.Kind = oracle.IdentityDomain
-	of := func(s account.DirectoryState) account.Health {
-		return account.Health{LoginRevision: 1, State: s, LastSuccess: accounttest.Start, Detail: "HTTP 401"}
-	}
-	byDefault := account.DefaultPolicy()
-	noSecondTry := byDefault
-	noSecondTry.HoldPeriod = 0
-
-	tests := map[string]struct {
-		directory account.Directory
-		health    account.Health
-		ledger    lockout.Ledger
-		policy    account.Policy
-		state     account.DirectoryState
-		says      string
-	}{
-		"never asked": {fusion, account.Health{}, lockout.Ledger{}, byDefault, account.DirectoryUnchecked, "not been queried yet"},
-		"asked of another secret": {
-			fusion,
-			account.Health{LoginRevision: 0, State: account.DirectoryOK},
-			lockout.Ledger{},
-			byDefault,
-			account.DirectoryUnchecked, "not been queried yet",
-		},
-		"answers": {fusion, of(account.DirectoryOK), lockout.Ledger{}, byDefault, account.DirectoryOK, "The directory works."},
-		"refused, and held": {
-			fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), byDefault, account.DirectoryHeld,
-			"before 2026-03-03T06:00:00Z",
-		},
-		"held for a person": {
-			fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), noSecondTry,
-			account.DirectoryHeld, "by itself",
-		},
-		"held, and never asked": {
-			fusion,
-			account.Health{},
-			accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault,
-			account.DirectoryHeld, "by itself",
-		},
-		"refused, and not held": {
-			fusion, of(account.DirectoryRejected),
-			lockout.Ledger{},
-			byDefault, account.DirectoryRejected,
-			"Oracle rejected the login of ADMIN (HTTP 401)",
-		},
-		"forbidden by Fusion": {
-			fusion, of(account.DirectoryForbidden),
-			lockout.Ledger{},
-			byDefault, account.DirectoryForbidden,
-			"ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV",
-		},
-		"forbidden by the domain": {domain, of(account.DirectoryForbidden), lockout.Ledger{}, byDefault, account.DirectoryForbidden, "User Administrator"},
-		"not reached":             {domain, of(account.DirectoryUnreachable), lockout.Ledger{}, byDefault, account.DirectoryUnreachable, "pod.example"},
-	}
-
-	for name, tt := range tests {
-		got := account.DirectoryStatusOf(tt.directory, tt.health, tt.ledger, tt.policy, accounttest.Start.Add(time.Minute))
-		if got.State != tt.state || !strings.Contains(got.Message, tt.says) || !strings.HasSuffix(got.Message, ".") {
-			t.Errorf("%s: %+v", name, got)
-		}
-		if held := tt.state == account.DirectoryHeld; held == got.HeldSince.IsZero() {
-			t.Errorf("%s: held since %v", name, got.HeldSince)
-		}
-		if known := tt.health.LoginRevision == 1; known == got.LastSuccess.IsZero() {
-			t.Errorf("%s: last success %v", name, got.LastSuccess)
 		}
 	}
 }

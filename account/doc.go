@@ -1,6 +1,7 @@
 // Package account holds the engine's knowledge of Oracle accounts and the decisions that follow from it. Its functions are pure:
 // they take the current time as an argument and use no storage or network. The status, dry runs and the engine's actions all come
-// from the same functions. The lockout guard, which decides whether a login may be sent, is in package lockout.
+// from the same functions. The lockout guard, which decides whether a login may be sent, is in package lockout, and all
+// messages are in package wording.
 //
 // # Terms
 //
@@ -18,11 +19,11 @@
 //	ping             a request without a password, to see whether a pod answers           lockout.Decision.Ping
 //	verification     a login that tests a password, and its result                        Verification
 //	record           the results of an integration's checks                               Record
-//	verdict          the state of an integration, with its reason and advice              Judge
+//	verdict          the state of an integration, with its reason and severity            Judge
 //	reason           the machine-readable cause of a state                                Reason
 //	severity         how urgent a reason is: critical, warning, unknown or ok             Severity
 //	pause            a time without scheduled checks, set by an operator                  Integration.PausedUntil
-//	advice           a message, the command that repairs the state, and warnings          Advice
+//	advice           a message, the command that repairs the state, and warnings          wording.Advice
 //	reported state   the last stored verdict; each change of it is a history event        ReportedState
 //	snapshot         all inputs of a decision about an integration                        Snapshot
 //	access           whether applications use a password, tokens or both                  Access
@@ -32,7 +33,7 @@
 //	kind of login    by a password, a signer or a client secret                           LoginKind
 //	credential       an entry's possibly valid passwords and its rotation state           Credential
 //	candidate        a password that Oracle was asked to set and may have set             Candidate
-//	managed          an integration whose applications are known to follow rotations      Snapshot.managed
+//	managed          an integration whose applications are known to follow rotations      Snapshot.ApplicationsFollowRotations
 //	method           whether a directory or the user itself sets the password             Method
 //	progress         the state of a running rotation                                      Progress
 //	settle           to find out which password is valid after an unfinished rotation     Snapshot.ResumeAt
@@ -64,8 +65,7 @@
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
 //	                                  backend/problems_test.go, whose tests try it with the others
 //	a password's date                 DateRequest.Date in password_date.go; rotation/patch/password_date.go has the warnings
-//	a message or an action            the function that message_reason.go names; advice.go joins the parts, and action.go has the commands.
-//	                                  Read the mails in test/sim/inbox/testdata afterwards
+//	a message or an action            package wording
 //	when a login is allowed           package lockout; rotation/attempt.go adds the rules for each kind of attempt, and
 //	                                  hold.go decides on a release, and outage.go on one that spends the last attempt
 //	whether the password is refused   Snapshot.Refusal in refusal.go
@@ -81,11 +81,11 @@
 //	what a round of lookups notices   lookup.go; rotation/lookup_schedule.go runs the rounds
 //	the ttl of a password             ttl.go
 //	candidates, old passwords         passwords.go and credential.go
-//	token access                      token.go (records), token_due.go (when to check), message_token.go
-//	the end of password logins        passwords_ended.go decides, and message_deadline.go has the advice
-//	a password that nobody reads      Snapshot.PasswordUnused; retirement.go decides, and message_unused.go has the advice
+//	token access                      token.go (records), token_due.go (when to check), wording/token.go
+//	the end of password logins        passwords_ended.go decides, and wording/deadline.go has the advice
+//	a password that nobody reads      Snapshot.PasswordUnused; retirement.go decides, and wording/unused.go has the advice
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
-//	client secrets                    client_secret.go decides, and message_client.go has the advice; rotation/write_client.go writes them
+//	client secrets                    client_secret.go decides, and wording/client.go has the advice; rotation/write_client.go writes them
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them
 //	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes, and
 //	                                  former_passwords.go keeps it after the password has left

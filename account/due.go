@@ -115,7 +115,7 @@ func fromWrongClock(backoffEnd, now time.Time) bool {
 // wait until a check finds the account healthy.
 func (s Snapshot) rotationBeginsAt(now time.Time) time.Time {
 	next := s.NextRotation(now)
-	ledger := s.rotating().Ledger
+	ledger := s.AccountToRotate().Ledger
 
 	switch {
 	case next.IsZero():
@@ -130,8 +130,8 @@ func (s Snapshot) rotationBeginsAt(now time.Time) time.Time {
 	return clock.Later(next, s.Integration.Rotation.FullUntil)
 }
 
-// rotating returns the account that a rotation changes, which in a pair is the standby.
-func (s Snapshot) rotating() Snapshot {
+// AccountToRotate returns the account that a rotation changes, which in a pair is the standby.
+func (s Snapshot) AccountToRotate() Snapshot {
 	if s.Standby != nil {
 		return *s.Standby
 	}
@@ -168,7 +168,7 @@ func (s Snapshot) RotatesInPlace() bool {
 // scheduled only if the engine can set the password and has logged in as this user before.
 func (s Snapshot) NextRotation(now time.Time) time.Time {
 	r := s.Integration.Rotation
-	if !s.rotates() || !s.Integration.rotatable() || !s.HostAllowed || s.PasswordLoginsEnded() {
+	if !s.rotates() || !s.Integration.Rotatable() || !s.HostAllowed || s.PasswordLoginsEnded() {
 		return time.Time{}
 	}
 
@@ -209,7 +209,7 @@ func (s Snapshot) RotationBasis() RotationBasis {
 // because the engine must learn which password is valid.
 func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
-	ledger := s.rotating().Ledger
+	ledger := s.AccountToRotate().Ledger
 
 	switch {
 	case r.progress().hasFutureTimestamps(now): // Resume at once, to correct the times written by a clock that was ahead.
@@ -231,7 +231,7 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 		return at
 	case decision.Denial == lockout.DenyInFlight, decision.Denial == lockout.DenyUnlocked:
 		return clock.Later(at, decision.Until)
-	case r.Phase == PhaseSent, r.propagating(): // Resume anyway, to run the steps that need no login and record that none is allowed.
+	case r.Phase == PhaseSent, r.Propagating(): // Resume anyway, to run the steps that need no login and record that none is allowed.
 		return at
 	case s.Integration.Directory != "": // At the time of the next check, the directory may show that logins are safe again.
 		return clock.Later(at, s.NextSlot(now))
@@ -261,7 +261,7 @@ func (s Snapshot) rotationWaitEnds(now time.Time) time.Time {
 // retryFutile reports whether another try cannot find the valid password after a rotation: Oracle has refused both the old and the new
 // password, and there is no directory to ask.
 func (s Snapshot) retryFutile() bool {
-	ledger := s.rotating().Ledger
+	ledger := s.AccountToRotate().Ledger
 	refusedBoth := len(ledger.Rejections) >= 2 && ledger.Refusals() > 0
 	return refusedBoth && s.Integration.Directory == ""
 }
@@ -282,6 +282,12 @@ const rotationDuration = time.Minute
 // endsBefore reports whether a rotation that begins at next ends before the expiry. A zero time is none.
 func endsBefore(next, expiry time.Time) bool {
 	return !next.IsZero() && next.Add(rotationDuration).Before(expiry)
+}
+
+// TimelyRotation returns when the sweep starts the next rotation, and reports whether that ends before the password expires.
+func (s Snapshot) TimelyRotation(now time.Time) (begins time.Time, timely bool) {
+	begins = s.rotationBeginsAt(now)
+	return begins, endsBefore(begins, s.Expiry())
 }
 
 func (s Snapshot) rotatesInTime(now time.Time) bool {

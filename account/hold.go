@@ -21,8 +21,8 @@ func (s Snapshot) Hold(now time.Time) lockout.Hold {
 	return hold
 }
 
-// heldIndefinitely reports whether the engine's logins stay blocked until an operator acts or a directory shows that they are safe.
-func (s Snapshot) heldIndefinitely(now time.Time) bool {
+// HeldIndefinitely reports whether the engine's logins stay blocked until an operator acts or a directory shows that they are safe.
+func (s Snapshot) HeldIndefinitely(now time.Time) bool {
 	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).Denial.NeedsPerson()
 }
 
@@ -64,14 +64,14 @@ func (s Snapshot) releaser() lockout.Initiator {
 	return lockout.ByRelease
 }
 
-// releaseNeedsReset reports whether a release logs in only with count_reset.
-func (s Snapshot) releaseNeedsReset(now time.Time) bool {
+// ReleaseNeedsCountReset reports whether a release logs in only with count_reset.
+func (s Snapshot) ReleaseNeedsCountReset(now time.Time) bool {
 	return lockout.Allow(s.Ledger, s.Policy.Limits, s.releaser(), now).Denial == lockout.DenyInARow
 }
 
-// asOf returns the snapshot without a lock that has ended. The verdict, its advice, creds/ and the time of the next check start from it.
+// WithoutEndedLock returns the snapshot without a lock that has ended. The verdict, its advice, creds/ and the time of the next check start from it.
 // A rotation or a move does not, because it trusts an unlock only when the directory or a login has shown it.
-func (s Snapshot) asOf(now time.Time) Snapshot {
+func (s Snapshot) WithoutEndedLock(now time.Time) Snapshot {
 	s.Ledger = s.Ledger.AsOf(s.Policy.Limits, now)
 	return s
 }

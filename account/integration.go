@@ -51,8 +51,8 @@ func (i Integration) Account() ID { return IDOf(i.Username, i.ServerURL) }
 // DirectoryForbids returns why the directory's settings do not let it set this user's password, or nil.
 func (i Integration) DirectoryForbids() error { return cmp.Or(i.NotServed, i.NotOwnPod) }
 
-// rotatable reports whether the engine has a way to set the password, and may use it for this user.
-func (i Integration) rotatable() bool {
+// Rotatable reports whether the engine has a way to set the password, and may use it for this user.
+func (i Integration) Rotatable() bool {
 	r := i.Rotation
 	return r.Method != MethodNone && r.KnownUser && !r.Shared && !i.NoPassword && i.DirectoryForbids() == nil
 }

@@ -199,8 +199,8 @@ func (t ResetTarget) Untestable() Reset {
 		"but no login was sent, because password logins seem to have ended", t.Username))
 }
 
-// Proved returns the result of the login with the new password.
-func (t ResetTarget) Proved(v Verification) Reset {
+// Proved returns the result of the login with the new password. If the guard denied that login, denial says why.
+func (t ResetTarget) Proved(v Verification, denial string) Reset {
 	switch {
 	case v.Accepted():
 		return t.result(ResetInvalidated, true, "invalidated the password of "+t.Username)
@@ -208,7 +208,7 @@ func (t ResetTarget) Proved(v Verification) Reset {
 		return t.Unverified("the pod rejected the new password; the user may be locked, the pod may check logins in another directory, " +
 			"or it may have ended password logins (only if every pod of the mount has, run `vault write MOUNT/config password_end_date=YYYY-MM-DD`)")
 	case v.Decision.Denial != lockout.Allowed:
-		return t.Unverified("no login was sent: " + Denied(v.Decision))
+		return t.Unverified("no login was sent: " + denial)
 	}
 	return t.Unverified("the login with the new password had no result (" + CauseText(v.Findings) + ")")
 }

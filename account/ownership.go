@@ -22,13 +22,13 @@ func (r Record) interruptedAt(now time.Time) bool {
 // OwnsPassword reports whether a scheduled rotation may replace the password without first logging in with it. The status is the
 // directory's latest report about the account that is rotated, and stored identifies that account's stored password.
 func (s Snapshot) OwnsPassword(status oracle.UserStatus, stored lockout.Fingerprint, now time.Time) bool {
-	target := s.rotating()
+	target := s.AccountToRotate()
 	workedLast := stored != "" && target.Ledger.AcceptedPassword == stored
 	sameDate := !status.PasswordSet.IsZero() && status.PasswordSet.Equal(target.Ledger.AcceptedPasswordSet)
 	if workedLast && sameDate {
 		return true
 	}
-	return (status.Expired == oracle.Yes || target.expired(now)) && target.ownsExpired(status, now)
+	return (status.Expired == oracle.Yes || target.PasswordExpired(now)) && target.ownsExpired(status, now)
 }
 
 // ownsExpired reports whether an expired password, which no login can test, is still the stored one. A date decides if there is one to
@@ -46,20 +46,12 @@ func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
 	return status.Expired == oracle.Yes || !refusedEarly
 }
 
-// RotationBlocked returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
-// replace. Otherwise it returns "".
-func (s Snapshot) RotationBlocked(now time.Time) string {
+// RefusalBlocksRotation reports whether a scheduled rotation is due, but does not run because Oracle rejects the password that it would
+// replace.
+func (s Snapshot) RefusalBlocksRotation(now time.Time) bool {
 	r := s.Integration.Rotation
-	next := s.NextRotation(now)
-	due := r.Phase == PhaseIdle && reached(next, now)
-	blocked := r.Method == MethodDirectory && s.rotating().Refusal().Charged && !s.ReplacesExpired(now)
-	if !due || !blocked {
-		return ""
-	}
-	if s.rotationFutile(now) {
-		return "not rotated: " + s.FailureText(NotOwnPassword, now)
-	}
-	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword) + " with `" + s.rotateCommand().command + "`"
+	due := r.Phase == PhaseIdle && reached(s.NextRotation(now), now)
+	return due && r.Method == MethodDirectory && s.AccountToRotate().Refusal().Charged && !s.ReplacesExpired(now)
 }
 
 // ReplacedInOracle reports whether the directory shows a newer password than the stored one. A lock may have prevented the login that

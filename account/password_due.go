@@ -28,7 +28,7 @@ func (s Snapshot) guardedSlot(now time.Time) time.Time {
 		return now // check at once, to correct the times written by a clock that was ahead
 	}
 
-	s = s.asOf(now)
+	s = s.WithoutEndedLock(now)
 	due := s.NextSlot(now)
 	decision := lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now)
 

@@ -27,14 +27,14 @@ const RotationNotice = 2 * time.Second
 func (s Snapshot) PasswordState(now time.Time) PasswordState {
 	if r := s.Integration.Rotation; s.Barred() {
 		switch {
-		case r.Phase == PhaseSent, r.propagating():
+		case r.Phase == PhaseSent, r.Propagating():
 			return PasswordRotating
 		case !r.Served:
 			return PasswordReplaced
 		}
 	}
 
-	s = s.asOf(now)
+	s = s.WithoutEndedLock(now)
 	if _, unable := observedProblem(s, s.Current(), now); unable || s.Refusal().Refused {
 		return PasswordRefused
 	}

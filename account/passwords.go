@@ -40,8 +40,8 @@ type Candidate struct {
 const (
 	// candidateLife is how long Oracle might take to apply an unanswered request. It exceeds every known queue or batch window.
 	candidateLife = 24 * time.Hour
-	// maxCandidates limits the passwords per user that Oracle may still set. At the limit, no further rotation starts.
-	maxCandidates = 5
+	// MaxCandidates limits the passwords per user that Oracle may still set. At the limit, no further rotation starts.
+	MaxCandidates = 5
 )
 
 // replaced stores a new password. The old password becomes Previous if it ever worked, and joins Candidates otherwise. The verified
@@ -93,7 +93,7 @@ func (p Passwords) full(now time.Time) bool {
 			open++
 		}
 	}
-	return open >= maxCandidates
+	return open >= MaxCandidates
 }
 
 // Verified records a successful login with the stored password; now is the time just before that login. The login shows that no other
@@ -177,7 +177,7 @@ const forever = 100 * 365 * Day
 
 // FullUntil returns when a full list of candidates has room again, or zero if the list is not full.
 func FullUntil(candidates []Candidate) time.Time {
-	extra := len(candidates) - maxCandidates
+	extra := len(candidates) - MaxCandidates
 	if extra < 0 {
 		return time.Time{}
 	}

@@ -18,7 +18,7 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 
 	refusal := s.Refusal()
 	switch {
-	case !refusal.Charged, refusal.onlyReported(): // the engine must have seen the refusal
+	case !refusal.Charged, refusal.OnlyReported(): // the engine must have seen the refusal
 		return false
 	case !s.tokenWorkedAround(refusal.last):
 		return false
@@ -34,7 +34,7 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 		return false
 	}
 
-	return !s.expired(refusal.last)
+	return !s.PasswordExpired(refusal.last)
 }
 
 // PasswordLoginsMayHaveEnded reports whether the end of password logins may be why Oracle rejects a user who has no signer. Without a
@@ -43,18 +43,18 @@ func (s Snapshot) PasswordLoginsMayHaveEnded(now time.Time) bool {
 	return s.Token == nil && s.rejectedNearDeadline(now)
 }
 
-// suspectsEnd is like PasswordLoginsMayHaveEnded, for any user. If tokens fail as well, the user is the likelier cause.
-func (s Snapshot) suspectsEnd(now time.Time) bool {
+// SuspectsPasswordLoginsEnded is like PasswordLoginsMayHaveEnded, for any user. If tokens fail as well, the user is the likelier cause.
+func (s Snapshot) SuspectsPasswordLoginsEnded(now time.Time) bool {
 	if s.NearPasswordsEnd(now) && s.PasswordLoginsEnded() {
 		return true
 	}
 	return (s.Token == nil || s.TokenRecord().Login == LoginAccepted) && s.rejectedNearDeadline(now)
 }
 
-// rotationFutile reports whether Oracle would probably reject a new password too. Before password_end_date, that is too unlikely to
+// RotationFutile reports whether Oracle would probably reject a new password too. Before password_end_date, that is too unlikely to
 // withhold a rotation.
-func (s Snapshot) rotationFutile(now time.Time) bool {
-	return s.PastPasswordsEnd(now) && s.suspectsEnd(now)
+func (s Snapshot) RotationFutile(now time.Time) bool {
+	return s.PastPasswordsEnd(now) && s.SuspectsPasswordLoginsEnded(now)
 }
 
 // rejectedNearDeadline reports whether password_end_date is near or has passed, Oracle rejects the stored password or that of an unfinished
@@ -69,13 +69,13 @@ func (s Snapshot) rejectedNearDeadline(now time.Time) bool {
 	switch {
 	case s.Refusal().Refused:
 	case r.Refusals > 0:
-		rejected = s.rotating()
+		rejected = s.AccountToRotate()
 	default:
 		return false
 	}
 
 	// The logins of a rotation are not charged to the stored password.
-	l := rejected.asOf(now).Ledger
+	l := rejected.WithoutEndedLock(now).Ledger
 	since := cmp.Or(rejected.Refusal().first, lockout.HoldOf(l, s.Policy.Limits, now).Since)
 	setByRotation := rejected.Integration.Rotation.Standby == r.Pair && (r.Refusals > 0 || r.Error == NotProved)
 	switch {
@@ -115,7 +115,7 @@ func NearEnd(end time.Time, expired bool, at time.Time) bool {
 
 // NearPasswordsEnd is like NearEnd, for the mount's password_end_date and the stored password.
 func (s Snapshot) NearPasswordsEnd(at time.Time) bool {
-	return NearEnd(s.PasswordsEnd, s.expired(at), at)
+	return NearEnd(s.PasswordsEnd, s.PasswordExpired(at), at)
 }
 
 // othersLoggedIn reports whether another user has logged in to the pod by password since this password was first refused.

@@ -215,8 +215,8 @@ func (r Reason) ShownAs() (State, Severity) {
 	return row.state, row.severity
 }
 
-// reasonOf returns the reason for a request that got no usable answer.
-func reasonOf(o oracle.Outcome) Reason {
+// ReasonOf returns the reason for a request that got no usable answer.
+func ReasonOf(o oracle.Outcome) Reason {
 	switch o {
 	case oracle.NoConnection:
 		return ReasonNoConnection

@@ -121,13 +121,16 @@ func (s Snapshot) ReleaseRefused() bool {
 // Since returns the time of the first refusal that the ledger holds, or zero.
 func (r Refusal) Since() time.Time { return r.first }
 
-// onlyReported reports whether the password counts as refused on the word of applications alone.
-func (r Refusal) onlyReported() bool { return r.reporter != nil }
+// OnlyReported reports whether the password counts as refused on the word of applications alone.
+func (r Refusal) OnlyReported() bool { return r.reporter != nil }
 
 // LastLoginRefused reports whether Oracle refused an account's stored password or, if there is none, its token.
 func (s Snapshot) LastLoginRefused(side Side) bool {
 	if side == SideStandby {
-		s = s.rotating()
+		s = s.AccountToRotate()
 	}
 	return s.Current().Login == LoginRefused
 }
+
+// Explanation returns Oracle's words for the last rejection of the stored password, or "" if it gave none.
+func (s Snapshot) Explanation() string { return s.Ledger.Explanation(s.refusesStored) }

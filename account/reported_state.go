@@ -25,7 +25,7 @@ func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
 	verdict := judgeForHistory(s, now)
 	reported = reported.withVerdict(verdict, s.factsModified(now))
 	if s.StorageFailing {
-		verdict = judge(s, now)
+		verdict = Judge(s, now)
 	}
 	return reported, verdict
 }
@@ -33,7 +33,7 @@ func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
 // judgeForHistory is like judge, but ignores a failing storage, because the history cannot be written then either.
 func judgeForHistory(s Snapshot, now time.Time) Verdict {
 	s.StorageFailing = false
-	return judge(s, now)
+	return Judge(s, now)
 }
 
 // factsModified returns when the settings or ledgers last changed, capped at now.

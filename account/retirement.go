@@ -21,12 +21,12 @@ const (
 // Retirement decides whether to retire the stored password. It ignores that an integration is disabled, so that a leaked password can be
 // removed.
 func (s Snapshot) Retirement(now time.Time) Retirement {
-	s = s.asOf(now)
+	s = s.WithoutEndedLock(now)
 	s.Integration.Disabled = false
 	switch {
 	case !s.OpenedModule() || judgeToken(s, now).critical():
 		return RetirementNeedsTokens
-	case inUse(s.Usage.Password, now):
+	case InUse(s.Usage.Password, now):
 		return RetirementRead
 	case WatchedBriefly(s.Usage.Since, now):
 		return RetirementTooEarly
@@ -35,7 +35,7 @@ func (s Snapshot) Retirement(now time.Time) Retirement {
 	// If no token was read either, applications may keep a copy. A rotation repairs a managed password, and retire/ verifies a token first.
 	denial := lockout.AllowToken(s.Ledger, now).Denial
 	mayTest := denial == lockout.Allowed || denial == lockout.DenyInFlight
-	if s.PasswordUnused(now) && !s.managed() && s.changeApplies() && mayTest {
+	if s.PasswordUnused(now) && !s.ApplicationsFollowRotations() && s.SupportsChangePassword() && mayTest {
 		return RetirementAdvised
 	}
 	return RetirementPossible

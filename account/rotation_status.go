@@ -45,8 +45,8 @@ func (r RotationStatus) progress() Progress {
 	}
 }
 
-// propagating reports whether the engine gives the pod time to accept a new password; see Progress.Propagating.
-func (r RotationStatus) propagating() bool { return r.progress().Propagating() }
+// Propagating reports whether the engine gives the pod time to accept a new password; see Progress.Propagating.
+func (r RotationStatus) Propagating() bool { return r.progress().Propagating() }
 
 // Open reports whether a rotation may have replaced the stored password, in which case checks must not log in with it.
 func (r RotationStatus) Open() bool { return r.progress().open() }
@@ -58,7 +58,7 @@ const confirmTime = 8 * time.Second
 // unconfirmedFrom returns when the status starts to warn that applications may read a replaced password, or zero if it does not.
 func (r RotationStatus) unconfirmedFrom() time.Time {
 	switch {
-	case r.propagating():
+	case r.Propagating():
 		return r.Wait.NotBefore.Add(confirmTime)
 	case r.Phase != PhaseSent || r.Pair:
 		return time.Time{}

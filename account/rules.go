@@ -1,7 +1,6 @@
 package account
 
 import (
-	"fmt"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -51,71 +50,6 @@ func (s Snapshot) outlivesMaxAge() bool {
 	status, _, _ := s.UserStatus()
 	return status.Rules != oracle.Rules{} && status.Rules.MaxAge == nil && status.Expired != oracle.Yes
 }
-
-// PolicyWarning returns a warning if the identity domain knows the user but its password policy could not be read, or "".
-func (s Snapshot) PolicyWarning() string {
-	status, _, _ := s.UserStatus()
-	if s.Integration.DirectoryKind != oracle.IdentityDomain || s.Integration.NoPassword || status.Found != oracle.Yes {
-		return ""
-	}
-
-	const unread = "the identity domain's password policy could not be read, so the expiry is assumed from "
-	advice := fmt.Sprintf("let the client of the directory %s read PasswordPolicies, for example with the app role %s (untested)",
-		s.Integration.Directory, policyRole)
-	switch {
-	case status.Rules == oracle.Rules{}:
-		return unread + "password_max_age: " + advice + ", or set password_max_age in the integration's policy to Oracle's value, as in `" +
-			s.Mount.Patch("policies/POLICY", "password_max_age=90d") + "`"
-	case s.Ledger.Observation.PreviousRules:
-		return unread + "the rules that were last read: " + advice
-	}
-
-	return ""
-}
-
-// LifetimeWarning returns a warning if the identity domain's lifetime of the password cancels a limit of a written policy, or "".
-func (s Snapshot) LifetimeWarning(now time.Time) string {
-	if s.Integration.NoPassword || s.Policy.Modified.IsZero() {
-		return ""
-	}
-
-	warning := s.ownLifetimeWarning(now)
-	if warning == "" && s.Standby != nil {
-		return s.Standby.LifetimeWarning(now)
-	}
-	return warning
-}
-
-// ownLifetimeWarning is like LifetimeWarning, without the standby of a pair.
-func (s Snapshot) ownLifetimeWarning(now time.Time) string {
-	p := s.Policy
-	rules := s.Rules()
-
-	// The domain's lifetime does not matter if rotations replace the password within the policy's.
-	rotatedAfter := p.longestGap(now) // zero without a period or a cron schedule
-	if s.Integration.Rotation.Pair {
-		rotatedAfter *= 2 // each account gets every second rotation
-	}
-	rotatedInTime := rotatedAfter > 0 && (p.PasswordMaxAge == 0 || rotatedAfter <= p.PasswordMaxAge)
-	if !rules.FromDirectory || rotatedInTime {
-		return ""
-	}
-
-	const advice = ": to have it replaced sooner, give the policy a rotation_period that is short enough"
-	switch user := s.Integration.Username; {
-	case p.PasswordMaxAge > 0 && rules.MaxAge > p.PasswordMaxAge:
-		return fmt.Sprintf("the identity domain lets the password of %s live for %s, "+
-			"so the policy's password_max_age of %s has no effect%s",
-			user, formatDuration(rules.MaxAge), formatDuration(p.PasswordMaxAge), advice)
-	case rules.MaxAge == 0 && (p.PasswordMaxAge > 0 || p.RotateBeforeExpiry > 0):
-		return fmt.Sprintf("the identity domain never expires the password of %s, "+
-			"so the policy's password_max_age and rotate_before_expiry have no effect%s", user, advice)
-	}
-	return ""
-}
-
-// policyRole is a small app role that may read an identity domain's password policies (OCI IAM, AppRole Permissions).
-const policyRole = "Reset Password"
 
 // PasswordSet returns when the stored password was set in Oracle. It returns the directory's date if that date is known to refer to the
 // stored password, also while the directory does not answer, and the integration's date otherwise.

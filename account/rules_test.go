@@ -1,7 +1,6 @@
 package account_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -85,15 +84,15 @@ func TestPasswordSet(t *testing.T) {
 		"nothing was seen":              {func(s *account.Snapshot) { s.Ledger.Observation = nil }, false, accounttest.Start},
 		"reported by another directory": {func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }, false, accounttest.Start},
 		"set elsewhere, and refused": {func(s *account.Snapshot) {
-			withRefusals(1)(s)
+			accounttest.WithRefusals(1)(s)
 			accounttest.WithView(accounttest.PasswordSetAt(time.Hour))(s)
 		}, false, accounttest.Start},
 		"refused, and set before it was ours": {func(s *account.Snapshot) {
-			withRefusals(1)(s)
+			accounttest.WithRefusals(1)(s)
 			accounttest.WithView(accounttest.PasswordSetAt(-20 * account.Day))(s)
 		}, true, inDirectory},
 		"refused, and it logged in since": {func(s *account.Snapshot) {
-			withRefusals(1)(s)
+			accounttest.WithRefusals(1)(s)
 			s.Record.LastSuccess = accounttest.Start.Add(2 * time.Hour)
 			accounttest.WithView(accounttest.PasswordSetAt(time.Hour))(s)
 		}, true, accounttest.Start.Add(time.Hour)},
@@ -129,10 +128,10 @@ func TestDueAtWithDirectory(t *testing.T) {
 		want    time.Time
 	}{
 		"nothing wrong":              {nil, slot},
-		"held":                       {[]accounttest.Change{withRefusals(1)}, slot},
-		"held, no directory":         {[]accounttest.Change{withRefusals(1), noDirectory}, accounttest.Start.Add(25 * time.Hour)},
-		"for a person":               {[]accounttest.Change{withRefusals(2)}, slot},
-		"for a person, no directory": {[]accounttest.Change{withRefusals(2), noDirectory}, time.Time{}},
+		"held":                       {[]accounttest.Change{accounttest.WithRefusals(1)}, slot},
+		"held, no directory":         {[]accounttest.Change{accounttest.WithRefusals(1), noDirectory}, accounttest.Start.Add(25 * time.Hour)},
+		"for a person":               {[]accounttest.Change{accounttest.WithRefusals(2)}, slot},
+		"for a person, no directory": {[]accounttest.Change{accounttest.WithRefusals(2), noDirectory}, time.Time{}},
 		"locked":                     {[]accounttest.Change{accounttest.WithView(accounttest.LockedView())}, slot},
 		"one more would lock":        {[]accounttest.Change{accounttest.WithView(accounttest.Counted(4))}, slot},
 		"a login is under way": {[]accounttest.Change{func(s *account.Snapshot) {
@@ -144,7 +143,7 @@ func TestDueAtWithDirectory(t *testing.T) {
 		"unlocked: not before the delay ends":    {[]accounttest.Change{lifted(45 * time.Minute)}, accounttest.Start.Add(105 * time.Minute)},
 		"unlocked: the schedule comes first":     {[]accounttest.Change{lifted(85 * time.Minute)}, slot},
 		"unlocked, and asked since without news": {[]accounttest.Change{lifted(-time.Hour)}, slot},
-		"unlocked, and the budget is spent":      {[]accounttest.Change{withRefusals(2), lifted(30 * time.Minute)}, slot},
+		"unlocked, and the budget is spent":      {[]accounttest.Change{accounttest.WithRefusals(2), lifted(30 * time.Minute)}, slot},
 		"unlocked, and paused": {
 			[]accounttest.Change{lifted(30 * time.Minute), accounttest.WithPause(5 * time.Hour)},
 			accounttest.Start.Add(5 * time.Hour),
@@ -159,79 +158,6 @@ func TestDueAtWithDirectory(t *testing.T) {
 		}
 		if due := s.DueAt(now); !due.Equal(tt.want) {
 			t.Errorf("%s: due at %v, want %v", name, due, tt.want)
-		}
-	}
-}
-
-func TestPolicyWarning(t *testing.T) {
-	t.Parallel()
-	read := accounttest.WithView(accounttest.Counted(0))
-	tests := map[string]struct {
-		kind  oracle.DirectoryKind
-		views []accounttest.Change
-		want  bool
-	}{
-		"read":                 {oracle.IdentityDomain, []accounttest.Change{read}, false},
-		"never read":           {oracle.IdentityDomain, []accounttest.Change{withoutPolicy}, true},
-		"read only before":     {oracle.IdentityDomain, []accounttest.Change{read, withoutPolicy}, true},
-		"read again":           {oracle.IdentityDomain, []accounttest.Change{read, withoutPolicy, read}, false},
-		"not asked yet":        {oracle.IdentityDomain, nil, false},
-		"Fusion has no policy": {oracle.FusionDirectory, []accounttest.Change{withoutPolicy}, false},
-	}
-
-	for name, test := range tests {
-		s := accounttest.Snapshot()
-		s.Integration.DirectoryKind = test.kind
-		for _, see := range test.views {
-			see(&s)
-		}
-		if got := s.PolicyWarning(); strings.Contains(got, "password policy") != test.want {
-			t.Errorf("%s: PolicyWarning = %q, want a warning: %v", name, got, test.want)
-		}
-	}
-}
-
-func TestLifetimeWarning(t *testing.T) {
-	t.Parallel()
-	const day = account.Day
-	lives := func(age time.Duration) accounttest.Change {
-		return accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = &age }))
-	}
-	exempt := accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.CannotExpire = oracle.Yes }))
-
-	policy := func(maxAge, before, period time.Duration) accounttest.Change {
-		return func(s *account.Snapshot) {
-			s.Policy.PasswordMaxAge = maxAge
-			s.Policy.RotateBeforeExpiry = before
-			s.Policy.RotationPeriod = period
-			s.Policy.Modified = accounttest.Start
-		}
-	}
-
-	limit := policy(90*day, 0, 0)
-	for name, row := range map[string]struct {
-		changes []accounttest.Change
-		warns   bool
-	}{
-		"no policy was written":     {[]accounttest.Change{lives(120 * day)}, false},
-		"a longer lifetime":         {[]accounttest.Change{limit, lives(120 * day)}, true},
-		"the same lifetime":         {[]accounttest.Change{limit, lives(90 * day)}, false},
-		"a lifetime of 0":           {[]accounttest.Change{limit, lives(0)}, true},
-		"a domain without expiry":   {[]accounttest.Change{limit, accounttest.WithView(accounttest.Counted(0))}, false},
-		"an exempt user":            {[]accounttest.Change{policy(90*day, 21*day, 0), exempt}, true},
-		"an exempt standby":         {[]accounttest.Change{limit, lives(90 * day), accounttest.BesideStandby(limit, exempt)}, true},
-		"exempt, and no limit":      {[]accounttest.Change{policy(0, 0, 0), exempt}, false},
-		"a period that is short":    {[]accounttest.Change{policy(90*day, 0, 60*day), exempt}, false},
-		"a period that is too long": {[]accounttest.Change{policy(90*day, 0, 100*day), exempt}, true},
-		"too long for a pair":       {[]accounttest.Change{policy(90*day, 0, 60*day), exempt, accounttest.BesideStandby()}, true},
-		"only tokens":               {[]accounttest.Change{limit, exempt, accounttest.TokenOnly()}, false},
-	} {
-		s := accounttest.Snapshot()
-		for _, change := range row.changes {
-			change(&s)
-		}
-		if got := s.LifetimeWarning(accounttest.Start); strings.Contains(got, "rotation_period") != row.warns {
-			t.Errorf("%s: got %q", name, got)
 		}
 	}
 }

@@ -271,7 +271,7 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 	t.Parallel()
 	const day = account.Day
 	scheduled := func(s *account.Snapshot) {
-		rotatesMonthly(s)
+		accounttest.RotatesMonthly(s)
 		s.Integration.BecameCurrent = accounttest.Start.Add(-40 * day)
 	}
 
@@ -299,7 +299,7 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 		"no rotation by schedule":         {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.RotationPeriod = 0 }}, account.ActionCheck},
 		"rotations are switched off":      {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.DisableAutomatedRotation = true }}, account.ActionCheck},
 		"five are kept":                   {[]accounttest.Change{full}, account.ActionCheck},
-		"too many failed":                 {[]accounttest.Change{afterTenFailures}, account.ActionCheck},
+		"too many failed":                 {[]accounttest.Change{accounttest.AfterTenFailures}, account.ActionCheck},
 		"a check is due, too":             {[]accounttest.Change{func(s *account.Snapshot) { s.Record.Slot = accounttest.Start }}, account.ActionRotate},
 		"a pair":                          {[]accounttest.Change{accounttest.BesideStandby()}, account.ActionRotate},
 		"a pair whose standby is charged": {[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLedger(accounttest.HeldOnce))}, account.ActionCheck},
@@ -354,7 +354,7 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 		},
 	} {
 		s := accounttest.Snapshot()
-		rotatesMonthly(&s)
+		accounttest.RotatesMonthly(&s)
 		s.Integration.BecameCurrent, s.Record.Slot = accounttest.Start.Add(-40*account.Day), now.Add(5*account.Day)
 		for _, alter := range tt.changes {
 			alter(&s)

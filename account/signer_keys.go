@@ -79,8 +79,8 @@ const (
 	longestToken = time.Hour
 	// confirmDelay is the wait before retesting a current key that the domain has refused. If the test fails, the key is replaced.
 	confirmDelay = 5 * time.Second
-	// maxCertificates limits one signer's certificates in the identity domain, whose limit of 20 is shared with other systems.
-	maxCertificates = 3
+	// MaxCertificates limits one signer's certificates in the identity domain, whose limit of 20 is shared with other systems.
+	MaxCertificates = 3
 )
 
 // Key returns the oldest key in a phase.
@@ -210,13 +210,13 @@ func (s Signer) regainTrust(current SigningKey) plannedStep {
 	return plannedStep{MakeKey, current.Unplanned.Add(Day)}
 }
 
-// domainFull reports whether the import of the next certificate must wait for the removal of an old one.
-func (s Signer) domainFull() bool { return len(s.Keys) > maxCertificates }
+// DomainFull reports whether the import of the next certificate must wait for the removal of an old one.
+func (s Signer) DomainFull() bool { return len(s.Keys) > MaxCertificates }
 
 // DestroyAt returns when to destroy a retired key, which is normally when its last token expires. For the oldest retired key it
 // returns zero, meaning at once, if the domain has no room for the next certificate.
 func (s Signer) DestroyAt(k SigningKey) time.Time {
-	if oldest, _ := s.Key(KeyRetired); s.Directory != "" && s.domainFull() && oldest.Alias == k.Alias {
+	if oldest, _ := s.Key(KeyRetired); s.Directory != "" && s.DomainFull() && oldest.Alias == k.Alias {
 		return time.Time{}
 	}
 	return k.Over
@@ -241,7 +241,7 @@ const retiredShown = 30 * Day
 func (k SigningKey) Forgotten() time.Time { return clock.Earlier(k.NotAfter, k.Over.Add(retiredShown)) }
 
 // MayForget reports whether a destroyed key's metadata may be dropped, although its certificate may still be in the identity domain. If the
-// directory imported the certificate, the metadata stays until the certificate is removed, to count towards maxCertificates.
+// directory imported the certificate, the metadata stays until the certificate is removed, to count towards MaxCertificates.
 func (s Signer) MayForget(k SigningKey, now time.Time) bool {
 	return (!k.Imported || s.Directory == "") && !k.Forgotten().After(now)
 }
@@ -260,7 +260,7 @@ func afterTry(tried, now time.Time) time.Time {
 }
 
 // canImport reports whether the engine can add a certificate to the identity domain by itself.
-func (s Signer) canImport() bool { return s.Directory != "" && s.Configured() && !s.domainFull() }
+func (s Signer) canImport() bool { return s.Directory != "" && s.Configured() && !s.DomainFull() }
 
 // Promoted returns the signer with the given key as the current one. The old key is retired and kept until its last token expires.
 func (s Signer) Promoted(alias string, now time.Time) Signer {

@@ -1,7 +1,6 @@
 package account_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -129,23 +128,6 @@ func TestSignerPermits(t *testing.T) {
 	} {
 		if got := s.Permits(tt.user, tt.url); got != tt.want { //nolint:errorlint // Permits never wraps its errors
 			t.Errorf("%s on %s: %v", tt.user, tt.url, got)
-		}
-	}
-}
-
-func TestMessageOfRefusedSignerKeepsTheDomainsResponse(t *testing.T) {
-	t.Parallel()
-	const detail = "HTTP 400: invalid_grant: The assertion is invalid, has expired, or was not issued by a partner that this domain trusts"
-	for _, refusal := range []oracle.Refusal{oracle.ClientRefused, oracle.AssertionRefused, oracle.ScopeRefused, oracle.OtherRefusal} {
-		signer := account.Signer{
-			Keys:   []account.SigningKey{{Alias: "one", Phase: account.KeyCurrent, NotAfter: accounttest.Start.Add(365 * account.Day)}},
-			Health: account.SignerHealth{State: account.SignerRefused, Refusal: refusal, Detail: detail, Named: "API_GL"},
-		}
-
-		message := account.SignerAdvice("erp", "fin", signer, accounttest.Start).Message
-
-		if !strings.Contains(message, detail) || accounttest.Words(message) > accounttest.MaxWords {
-			t.Errorf("%s: got %q, want a short message with the response", refusal, message)
 		}
 	}
 }

@@ -42,15 +42,15 @@ type Usage struct {
 // UsageWindow is how long a credential counts as in use after a read. It covers monthly jobs.
 const UsageWindow = 35 * Day
 
-func inUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
+func InUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
 
 // TokensInUse reports whether an application has read a token within UsageWindow.
-func (s Snapshot) TokensInUse(now time.Time) bool { return inUse(s.Usage.Token, now) }
+func (s Snapshot) TokensInUse(now time.Time) bool { return InUse(s.Usage.Token, now) }
 
 // PasswordUnused reports whether applications have read tokens within UsageWindow, but not the stored password. Any other stored password
 // is needed, because an application may have a copy.
 func (s Snapshot) PasswordUnused(now time.Time) bool {
-	return s.Access() == AccessBoth && s.TokensInUse(now) && !inUse(s.Usage.Password, now)
+	return s.Access() == AccessBoth && s.TokensInUse(now) && !InUse(s.Usage.Password, now)
 }
 
 // Current returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
@@ -71,7 +71,7 @@ func (s Snapshot) Current() Record {
 	r.Modules = nil
 	r.Failures = 0
 	r.Cause = ""
-	if !refusal.onlyReported() {
+	if !refusal.OnlyReported() {
 		r.LastCheck = cmp.Or(refusal.last, s.Integration.BecameCurrent)
 	}
 	return r
@@ -130,4 +130,22 @@ func (s Snapshot) Accounts() []Snapshot {
 		return []Snapshot{s, *s.Standby}
 	}
 	return []Snapshot{s}
+}
+
+// At returns s with the mount that commands in its advice name.
+func (s Snapshot) At(mount string) Snapshot {
+	s.Mount = shell.Mount(mount)
+	if s.Standby != nil {
+		s.Standby = new(s.Standby.At(mount))
+	}
+	return s
+}
+
+// ExcludedAccount returns the first of the integration's accounts that the settings of its directory no longer allow.
+func (s Snapshot) ExcludedAccount() (i Integration, found bool) {
+	i = s.Integration
+	if i.NotServed == nil && s.Standby != nil {
+		i = s.Standby.Integration
+	}
+	return i, i.NotServed != nil
 }

@@ -12,8 +12,11 @@ const copyWarning = 2 * Day
 
 // standbyInTrouble reports whether a pair's standby needs a person.
 func (s Snapshot) standbyInTrouble(now time.Time) bool {
-	return s.standbyStopsRotation(now) || reached(s.copyWarnFrom(), now)
+	return s.StandbyStopsRotation(now) || s.CopyExpiresSoon(now)
 }
+
+// CopyExpiresSoon reports whether it is time to warn about the expiry of a standby's password that applications may have copied.
+func (s Snapshot) CopyExpiresSoon(now time.Time) bool { return reached(s.copyWarnFrom(), now) }
 
 // copyWarnFrom returns when the expiry of the standby's password becomes a warning. It is zero unless auto_rotate is off, as it is for a
 // pair with copies, and Oracle enforces that expiry.
@@ -24,15 +27,15 @@ func (s Snapshot) copyWarnFrom() time.Time {
 	return s.Standby.Expiry().Add(-copyWarning)
 }
 
-// standbyStopsRotation reports whether a pair's standby has a problem that stops the next rotation.
-func (s Snapshot) standbyStopsRotation(now time.Time) bool {
+// StandbyStopsRotation reports whether a pair's standby has a problem that stops the next rotation.
+func (s Snapshot) StandbyStopsRotation(now time.Time) bool {
 	if s.Standby == nil {
 		return false
 	}
-	if s.Standby.expired(now) && !s.Standby.Ledger.ShowsLockedOrInactive() && !s.rotationBeginsAt(now).IsZero() {
+	if s.Standby.PasswordExpired(now) && !s.Standby.Ledger.ShowsLockedOrInactive() && !s.rotationBeginsAt(now).IsZero() {
 		return false // a scheduled rotation will replace the standby's expired password
 	}
-	standby := judge(*s.Standby, now)
+	standby := Judge(*s.Standby, now)
 	return standby.critical() || standby.Reason == ReasonLoginsHeld || len(s.StandbyLacks()) > 0
 }
 

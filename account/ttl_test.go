@@ -13,8 +13,8 @@ import (
 func TestCredentialTTL(t *testing.T) {
 	t.Parallel()
 	scheduled := accounttest.Snapshot()
-	rotatesMonthly(&scheduled)
-	inPhase(account.PhaseIdle)(&scheduled)
+	accounttest.RotatesMonthly(&scheduled)
+	accounttest.InPhase(account.PhaseIdle)(&scheduled)
 
 	due := scheduled.NextRotation(accounttest.Start)
 	running := func(phase account.Phase, served bool) accounttest.Change {
@@ -66,8 +66,8 @@ func TestCredentialTTLEndsByNextRotation(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		s := accounttest.Snapshot()
-		rotatesMonthly(&s)
-		inPhase(account.PhaseIdle)(&s)
+		accounttest.RotatesMonthly(&s)
+		accounttest.InPhase(account.PhaseIdle)(&s)
 		s.Policy.RotationPeriod = time.Duration(rapid.Int64Range(int64(time.Minute), int64(account.MaxPeriod)).Draw(rt, "period"))
 
 		if rapid.Bool().Draw(rt, "by cron") {

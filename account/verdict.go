@@ -8,7 +8,7 @@ import (
 
 // This file decides which of several problems a status shows, in three steps:
 //
-//  1. judgePassword and tokenReason each find one reason for their credential, the first of the most severe.
+//  1. PasswordVerdict and tokenReason each find one reason for their credential, the first of the most severe.
 //  2. problem picks the first problem of the whole integration, from those two and the other warnings.
 //  3. visible looks further if there is no problem, or if a pause or a rotation hides it.
 //
@@ -20,26 +20,18 @@ type Verdict struct {
 	Severity   Severity
 	Reason     Reason
 	Confidence Confidence
-	Advice
-	Expiry time.Time // zero if there is none or it is unknown
+	Expiry     time.Time // zero if there is none or it is unknown
 	// Raised is set if the severity is critical instead of the reason's usual one, because applications read a password that does not
 	// work or has expired.
-	Raised bool
-	kind   LoginKind // the login that the verdict is about
+	Raised    bool
+	LoginKind LoginKind // the login that the verdict is about
 	// ChangesAt is when the passage of time may next change the verdict, as when a password expires; zero if never.
 	ChangesAt time.Time
 }
 
 // Judge returns the verdict for an integration. Status, reports, events and the sweep all rely on it.
 func Judge(s Snapshot, now time.Time) Verdict {
-	v := judge(s, now)
-	v.Advice = inputFor(s, v, now).diagnose().advice()
-	return v
-}
-
-// judge is like Judge but leaves out the advice, which most callers do not need.
-func judge(s Snapshot, now time.Time) Verdict {
-	s = s.asOf(now)
+	s = s.WithoutEndedLock(now)
 	a := assess(s, now)
 	v := a.visible(a.problem())
 	v.Expiry = s.Expiry()
@@ -89,8 +81,8 @@ func (a assessment) warnings() (l warningList) {
 
 	// The warnings about an imminent lock precede the password's own, which can last for weeks.
 	l.addIf(loginWorks && lastAttempt, ReasonForeignFailures, Inferred)
-	l.addIf(loginWorks && foreignFailures(a.Current()) > 0, ReasonForeignFailures, Confirmed)
-	l.addIf(loginWorks && !lastAttempt && a.heldIndefinitely(a.now), ReasonLoginsHeld, Inferred)
+	l.addIf(loginWorks && ForeignFailureCount(a.Current()) > 0, ReasonForeignFailures, Confirmed)
+	l.addIf(loginWorks && !lastAttempt && a.HeldIndefinitely(a.now), ReasonLoginsHeld, Inferred)
 	if a.password.warning() {
 		l = append(l, a.warningsWith(a.password, a.Current(), passwordRules())...)
 	}
@@ -112,7 +104,7 @@ func (a assessment) warningsWith(first Verdict, r Record, rules []rule) []Verdic
 	all := []Verdict{first}
 	for _, applies := range rules {
 		if v, found := applies(a.Snapshot, r, a.now); found && v.Reason != first.Reason {
-			v.kind = first.kind
+			v.LoginKind = first.LoginKind
 			all = append(all, v.classified())
 		}
 	}
@@ -149,8 +141,8 @@ func (a assessment) visible(problem Verdict) Verdict {
 	return problem // the login works, or was never checked
 }
 
-// judgePassword returns the verdict for the password that applications read.
-func judgePassword(s Snapshot, now time.Time) Verdict {
+// PasswordVerdict returns the verdict for the password that applications read.
+func PasswordVerdict(s Snapshot, now time.Time) Verdict {
 	r := s.Current()
 	if ended, found := passwordsEnded(s, now); found && s.Integration.Rotation.Phase != PhaseUnresolved {
 		return ended.classified() // it explains the refusal, which is critical only if the password is in use
@@ -265,7 +257,7 @@ type assessment struct {
 func assess(s Snapshot, now time.Time) assessment {
 	a := assessment{Snapshot: s, now: now, token: judgeToken(s, now)}
 	if !s.Integration.NoPassword {
-		a.password = judgePassword(s, now)
+		a.password = PasswordVerdict(s, now)
 	}
 	return a
 }
@@ -298,25 +290,21 @@ func (a assessment) tokensReplacePassword() bool {
 	return (onlyPassword || a.passwordTurnedAway()) && a.PasswordUnused(a.now) && tokensWork
 }
 
-// passwordTurnedAway reports whether the pod answers the password with an error such as 400, 403 or 410, while the last check with a token
+// PasswordTurnedAway reports whether the pod answers the password with an error such as 400, 403 or 410, while the last check with a token
 // has opened a module. Nobody knows with which status Oracle will end password logins.
+func (s Snapshot) PasswordTurnedAway(now time.Time) bool { return assess(s, now).passwordTurnedAway() }
+
 func (a assessment) passwordTurnedAway() bool {
 	turnedAway := []Reason{ReasonAllModulesForbidden, ReasonBlocked, ReasonFirewall, ReasonUnexpected, ReasonNoOracleAPI}
 	return slices.Contains(turnedAway, a.password.Reason) && a.TokenRecord().Failures == 0 && a.OpenedModule()
 }
 
 // TokenVerdict returns the verdict for token access, which uses the same states as password access.
-func TokenVerdict(s Snapshot, now time.Time) Verdict {
-	s = s.asOf(now)
-	v := judgeToken(s, now)
-	t := inputFor(s, v, now)
-	v.Advice = t.ofReason().affecting(cmp.Or(failedCheckText(s, t.record, v), t.effect())).advice()
-	return v
-}
+func TokenVerdict(s Snapshot, now time.Time) Verdict { return judgeToken(s.WithoutEndedLock(now), now) }
 
-// judgeToken is like TokenVerdict, but leaves out the advice.
+// judgeToken is like TokenVerdict, for a snapshot that WithoutEndedLock has returned.
 func judgeToken(s Snapshot, now time.Time) Verdict {
-	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, kind: cmp.Or(s.TokenKind(), LoginBySigner)}
+	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, LoginKind: cmp.Or(s.TokenKind(), LoginBySigner)}
 	if s.Token != nil {
 		v.Reason = tokenReason(s, now)
 		v.Expiry = s.Token.Signer.CertificateEnds()
@@ -327,7 +315,7 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 	return v.classified()
 }
 
-// verdictOf returns the verdict for a reason, without advice.
+// verdictOf returns the verdict for a reason.
 func verdictOf(reason Reason, confidence Confidence) Verdict {
 	return Verdict{Reason: reason, Confidence: confidence}.classified()
 }
@@ -341,8 +329,8 @@ func (v Verdict) classified() Verdict {
 	return v
 }
 
-// byToken reports whether the verdict is about access by tokens.
-func (v Verdict) byToken() bool { return v.kind.sendsToken() }
+// AboutTokens reports whether the verdict is about access by tokens.
+func (v Verdict) AboutTokens() bool { return v.LoginKind.sendsToken() }
 
 func (v Verdict) critical() bool { return v.Severity == SeverityCritical }
 func (v Verdict) warning() bool  { return v.Severity == SeverityWarning }

@@ -24,7 +24,7 @@ func passwordsEnded(s Snapshot, now time.Time) (Verdict, bool) {
 	if token := judgeToken(s, now); s.alerts(token, now) {
 		return token, true
 	}
-	return Verdict{Reason: ReasonPasswordsEnded, Confidence: Inferred, Raised: inUse(s.Usage.Password, now)}, true
+	return Verdict{Reason: ReasonPasswordsEnded, Confidence: Inferred, Raised: InUse(s.Usage.Password, now)}, true
 }
 
 // observedProblem returns a verdict if the directory's last report is up to date and shows a problem with the account.
@@ -70,7 +70,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	if !awaitsRetry {
 		v = s.causeOfRefusal(now)
 	}
-	if s.Refusal().onlyReported() { // the engine has not seen the refusal itself
+	if s.Refusal().OnlyReported() { // the engine has not seen the refusal itself
 		v.Confidence = Inferred
 	}
 	return v, true
@@ -89,7 +89,7 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 		return Verdict{Reason: ReasonNoSuchUser, Confidence: Confirmed}
 	case fresh && s.setElsewhere():
 		return Verdict{Reason: ReasonSetElsewhere, Confidence: Inferred}
-	case fresh && blamesPassword(status):
+	case fresh && BlamesPassword(status):
 		return Verdict{Reason: ReasonWrongPassword, Confidence: Inferred}
 	case pastMaxAge && !expiryRuledOut:
 		return Verdict{Reason: ReasonRefusedPastAge, Confidence: Inferred}
@@ -97,10 +97,21 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	return Verdict{Reason: ReasonRefused, Confidence: Confirmed}
 }
 
-// blamesPassword reports whether the directory counted a refusal and shows no other problem, which suggests a wrong password.
-func blamesPassword(v oracle.UserStatus) bool {
+// BlamesPassword reports whether the directory counted a refusal and shows no other problem, which suggests a wrong password.
+func BlamesPassword(v oracle.UserStatus) bool {
 	counted := v.LoginAttempts != nil && *v.LoginAttempts > 0
 	return counted && v.Found == oracle.Yes && knownHealthy(v)
+}
+
+// PointsToSignOnPolicy reports whether the directory shows a healthy account with no failed logins. The directory must be known to record
+// this user's logins, so that a wrong password would have raised its failure count.
+func (s Snapshot) PointsToSignOnPolicy() bool {
+	status, fresh := s.Ledger.Evidence()
+	if !fresh || !knownHealthy(status) || s.Refusal().OnlyReported() {
+		return false
+	}
+	noFailures := status.LoginAttempts != nil && *status.LoginAttempts <= 0
+	return noFailures && s.Ledger.DirectorySeesLogins && !s.Ledger.DirectoryCountedRefusal
 }
 
 // knownHealthy reports whether v rules out each problem of an existing account. A directory may leave some of them unknown.
@@ -117,7 +128,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 	case r.Pair: // Only the standby is rotated, so applications still read a valid password.
 		_, unreachable := podUnreachable(s, record, now)
 		return v, r.Phase == PhaseUnverified && !unreachable
-	case r.propagating(): // If that lasts, the reason is rotation_unconfirmed.
+	case r.Propagating(): // If that lasts, the reason is rotation_unconfirmed.
 		return Verdict{}, false
 	case r.Phase == PhaseSent && r.Wait.Failures > 0:
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
@@ -209,7 +220,7 @@ func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 // expiredUnchecked returns a critical verdict for a password that no login has verified, and that has expired by its age.
 func expiredUnchecked(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, Raised: true}
-	return v, !r.verified() && s.expired(now)
+	return v, !r.verified() && s.PasswordExpired(now)
 }
 
 // certificateExpiring returns a verdict if tokens work, but the signer's certificate expires soon.
@@ -241,8 +252,8 @@ func countResults(r Record, result oracle.ModuleResult) int {
 	return n
 }
 
-// foreignFailures returns the number of other clients' failed logins that the last check found.
-func foreignFailures(r Record) int {
+// ForeignFailureCount returns the number of other clients' failed logins that the last check found.
+func ForeignFailureCount(r Record) int {
 	if r.ForeignFailures == nil {
 		return 0
 	}
@@ -251,7 +262,8 @@ func foreignFailures(r Record) int {
 
 // misconfigured reports whether the configuration has a problem that applications do not notice yet.
 func (s Snapshot) misconfigured(now time.Time) bool {
-	directoryExpires := !s.Integration.NoPassword && s.DirectoryPassword.warns(now)
+	directoryExpires := !s.Integration.NoPassword && s.DirectoryPassword.InWarningPeriod(now)
 	standbyUnsigned := s.Token != nil && s.Token.StandbyNotServed != nil
-	return directoryExpires || standbyUnsigned || s.excludedByDirectory() != "" || len(s.Violations) > 0
+	_, excluded := s.ExcludedAccount()
+	return directoryExpires || standbyUnsigned || excluded || len(s.Violations) > 0
 }

@@ -1,8 +1,6 @@
 package account_test
 
 import (
-	"errors"
-	"strings"
 	"testing"
 	"time"
 
@@ -11,141 +9,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
-
-func tokenRefused(t *account.TokenAccess) {
-	t.Record.Login, t.Record.Modules = account.LoginRefused, nil
-}
-
-func tokenDenied(t *account.TokenAccess) {
-	t.Record.Login, t.Record.Modules, t.Record.Cause = account.LoginNever, nil, account.ReasonTokenDenied
-}
-
-func signerRefused(t *account.TokenAccess) { t.Signer.Health.State = account.SignerRefused }
-
-func domainSilent(t *account.TokenAccess) {
-	t.Record.Failures = 3
-	t.Record.Cause = account.ReasonTimeout
-	t.Record.AtDomain = true
-}
-
-func yearlySecrets(s *account.Snapshot) { s.Policy.ClientSecretMaxAge = 365 * account.Day }
-
-// passwordRefused charges a refused login with the stored password.
-func passwordRefused(s *account.Snapshot) {
-	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, For: s.Integration.Subject(), Time: accounttest.Start}
-	s.Ledger = accounttest.Spent()
-	s.Ledger.Charges = []lockout.Charge{refused}
-}
-
-var verdictsOnTokens = map[string]verdictRow{
-	"a token opens every module": {[]accounttest.Change{accounttest.TokenOnly()}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"a token and a password":     {[]accounttest.Change{accounttest.WithToken()}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"a token without a check": {
-		[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record = account.Record{} })},
-		account.Day,
-		"unchecked", "unknown", "never_checked", "none",
-	},
-	"a token of another signer": {
-		[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Signer.ID = "another" })},
-		account.Day,
-		"unchecked", "unknown", "never_checked", "none",
-	},
-	"a token whose user lacks a module": {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) {
-		t.Record.Modules = accounttest.Findings(oracle.NoPrivilege, oracle.Accessible)
-	})}, account.Day, "limited", "warning", "module_forbidden", "confirmed"},
-	"the pod refuses the token": {[]accounttest.Change{accounttest.TokenOnly(tokenRefused)}, account.Day, "rejected", "critical", "token_refused", "confirmed"},
-	"the domain gives none for this user": {
-		[]accounttest.Change{accounttest.TokenOnly(tokenDenied)},
-		account.Day, "rejected", "critical",
-		"token_denied", "confirmed",
-	},
-	"the signer is refused: one trouble": {
-		[]accounttest.Change{accounttest.TokenOnly(tokenDenied, signerRefused)},
-		account.Day, "unreachable", "critical",
-		"signer_trouble", "confirmed",
-	},
-	"the signer does not permit the user": {
-		[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.NotServed = errors.New("no") })},
-		account.Day,
-		"rejected", "critical", "not_signed", "confirmed",
-	},
-	"the signer is disabled": {
-		[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Signer.Disabled = true })},
-		account.Day,
-		"rejected", "critical", "signer_disabled", "confirmed",
-	},
-	"the integration is disabled": {
-		[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Disabled = true }},
-		account.Day, "disabled", "critical",
-		"disabled_in_vault", "confirmed",
-	},
-	"the pod is down for tokens, too": {
-		[]accounttest.Change{
-			accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record.Failures, t.Record.Cause = 3, account.ReasonTimeout }),
-		},
-		account.Day, "unreachable", "critical", "timeout", "confirmed",
-	},
-	"the domain of a client secret is silent": {
-		[]accounttest.Change{accounttest.ClientSecret(domainSilent)},
-		account.Day, "unreachable", "critical", "domain_unreachable", "confirmed",
-	},
-	"a client secret without a limit": {[]accounttest.Change{accounttest.ClientSecret()}, 900 * account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"a client secret before its warning": {
-		[]accounttest.Change{accounttest.ClientSecret(), yearlySecrets},
-		350 * account.Day, "ok", "ok", "logged_in", "confirmed",
-	},
-	"a client secret near its limit": {
-		[]accounttest.Change{accounttest.ClientSecret(), yearlySecrets},
-		351 * account.Day, "ok", "warning", "client_secret_old", "confirmed",
-	},
-	"a client secret past its limit": {
-		[]accounttest.Change{accounttest.ClientSecret(), yearlySecrets},
-		400 * account.Day, "ok", "warning", "client_secret_old", "confirmed",
-	},
-	"the next certificate is not trusted yet": {
-		[]accounttest.Change{accounttest.TokenOnly()},
-		340 * account.Day, "expiring", "warning",
-		"certificate_expiring", "confirmed",
-	},
-	"the certificate has ended": {[]accounttest.Change{accounttest.TokenOnly()}, 365 * account.Day, "expired", "critical", "certificate_expired", "confirmed"},
-	"the signer does not allow the standby": {
-		[]accounttest.Change{
-			accounttest.WithToken(func(t *account.TokenAccess) { t.StandbyNotServed = account.ErrUserNotSigned }),
-		},
-		account.Day, "ok", "warning", "configuration_trouble", "confirmed",
-	},
-	"tokens fail while they are read": {
-		[]accounttest.Change{accounttest.WithToken(tokenRefused), tokensRead},
-		34 * account.Day, "rejected", "critical",
-		"token_refused", "confirmed",
-	},
-	"tokens fail, and were last read long ago": {
-		[]accounttest.Change{accounttest.WithToken(tokenRefused), tokensRead},
-		35 * account.Day, "ok", "warning",
-		"token_trouble", "confirmed",
-	},
-	"only the unread password fails": {
-		[]accounttest.Change{accounttest.WithToken(), tokensRead, accounttest.WithLogin(account.LoginRefused)},
-		account.Day, "ok",
-		"warning", "password_trouble", "confirmed",
-	},
-	"logs in by password, and not by token": {
-		[]accounttest.Change{accounttest.WithToken(tokenRefused)}, account.Day, "ok", "warning", "token_trouble", "confirmed",
-	},
-	"by password, and the signer is refused": {
-		[]accounttest.Change{accounttest.WithToken(signerRefused)}, account.Day, "ok", "warning", "token_trouble", "confirmed",
-	},
-	"the password is refused, the token is not": {
-		[]accounttest.Change{accounttest.WithToken(), passwordRefused},
-		account.Day, "rejected", "warning",
-		"password_logins_ended", "inferred",
-	},
-	"both are refused": {
-		[]accounttest.Change{accounttest.WithToken(tokenRefused), passwordRefused},
-		account.Day, "rejected", "critical",
-		"login_refused", "confirmed",
-	},
-}
 
 // When Oracle has ended password logins, there are no more holds or rotations, and token access is still checked. The password is
 // tried once more after a lock would have expired, unless the user's tokens are refused by then.
@@ -162,13 +25,13 @@ func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 	}
 
 	accounttest.WithToken()(&s)
-	passwordRefused(&s)
+	accounttest.PasswordRefused(&s)
 	if at, over := s.PasswordDueAt(now), accounttest.Start.Add(25*time.Hour+5*time.Minute); !at.Equal(over) {
 		t.Errorf("the password is tried again at %v, and a lock would be over at %v", at, over)
 	}
 
 	locked := s
-	accounttest.WithToken(tokenDenied, func(t *account.TokenAccess) { t.Record.LastSuccess = accounttest.Start.Add(time.Hour) })(&locked)
+	accounttest.WithToken(accounttest.TokenDenied, func(t *account.TokenAccess) { t.Record.LastSuccess = accounttest.Start.Add(time.Hour) })(&locked)
 	if at := locked.PasswordDueAt(now); !locked.PasswordLoginsEnded() || !at.IsZero() {
 		t.Errorf("while a lock may go on, it is tried at %v", at)
 	}
@@ -196,7 +59,7 @@ func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 // After a token is refused, the next check with a new token waits an hour, so that there is no loop.
 func TestRefusedTokenIsRetriedAfterOneHour(t *testing.T) {
 	t.Parallel()
-	for name, trouble := range map[string]func(*account.TokenAccess){"refused": tokenRefused, "denied": tokenDenied} {
+	for name, trouble := range map[string]func(*account.TokenAccess){"refused": accounttest.TokenRefused, "denied": accounttest.TokenDenied} {
 		s := accounttest.Snapshot()
 		checked := s.Record.LastCheck
 		s.Record.Slot = checked.Add(account.Day)
@@ -274,7 +137,7 @@ func TestRecoveredSignerAdvancesTokenCheck(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
 	checked := s.Record.LastCheck
-	accounttest.TokenOnly(tokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = checked })(&s)
+	accounttest.TokenOnly(accounttest.TokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = checked })(&s)
 	refused := lockout.Charge{Token: true, Other: true, State: lockout.ChargeRefused, Time: checked, Deadline: checked}
 	s.Ledger.Charges = []lockout.Charge{refused, refused, refused}
 	if due := s.TokenDueAt(checked.Add(time.Minute)); !due.Equal(checked.Add(25 * time.Hour)) {
@@ -291,7 +154,7 @@ func TestRefusedTokenIsCheckedAfterClockIsSetBack(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
 	ahead := s.Record.LastCheck
-	accounttest.TokenOnly(tokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = ahead })(&s)
+	accounttest.TokenOnly(accounttest.TokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = ahead })(&s)
 	s.Record.SlotBase = ahead
 	s.Ledger.Charges = []lockout.Charge{{Token: true, Other: true, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}
 	now := ahead.Add(-30 * account.Day)
@@ -315,35 +178,12 @@ func TestDirectorysClientIsCheckedAfterClockIsSetBack(t *testing.T) {
 	}
 }
 
-func tokensRead(s *account.Snapshot) { s.Usage.Token = accounttest.Start }
-
-// After password_end_date, a changed password looks like the end of password logins, and only a warning has its repair.
-func TestStoringPasswordAfterDeadlineBeginsWithStoppingApplications(t *testing.T) {
-	t.Parallel()
-	s := snapshotWith(changes{accounttest.WithToken(), passwordRefused})
-	s.PasswordsEnd = accounttest.Start
-
-	v := account.Judge(s, accounttest.Start.Add(account.Day))
-	before, _, offered := strings.Cut(strings.Join(v.Warnings, " "), "password=@FILE")
-	if !offered || !strings.Contains(before, "Stop all applications") || !strings.Contains(before, "the engine has logged in") {
-		t.Errorf("got %s, want the applications stopped until the stored password works", adviceText(t, v))
-	}
-}
-
-func TestUnlockAfterDeniedTokenStopsApplicationsWithPassword(t *testing.T) {
-	t.Parallel()
-	for hasPassword, access := range map[bool]accounttest.Change{true: accounttest.WithToken(tokenDenied), false: accounttest.TokenOnly(tokenDenied)} {
-		v := account.Judge(snapshotWith(changes{access, tokensRead}), accounttest.Start.Add(account.Day))
-		if v.Reason != account.ReasonTokenDenied || strings.Contains(v.Message, "stop applications") != hasPassword {
-			t.Errorf("got %s: %s; want the applications stopped: %t", v.Reason, v.Message, hasPassword)
-		}
-	}
-}
-
 // Oracle rejects the right password for an hour after an unlock, while it accepts tokens.
 func TestRetryAfterReleaseIsNotPostponedByDeadline(t *testing.T) {
 	t.Parallel()
-	s := snapshotWith(changes{accounttest.WithToken(), passwordRefused})
+	s := accounttest.Snapshot()
+	accounttest.WithToken()(&s)
+	accounttest.PasswordRefused(&s)
 	s.PasswordsEnd = accounttest.Start.Add(-account.Day)
 	s.Usage.Password = accounttest.Start
 	s.Ledger.Lifted = accounttest.Start

@@ -17,6 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -67,10 +68,10 @@ func allAdvice() []byte {
 		for a := range statesOf(kind) {
 			fmt.Fprintf(&lines, "%s\t%s\t%q", a, a.Severity, a.Advice)
 			if a.Standby != nil {
-				fmt.Fprintf(&lines, "\tstandby: %q", account.Judge(*a.Standby, judged).Advice)
+				fmt.Fprintf(&lines, "\tstandby: %q", wording.Explain(*a.Standby, judged).Advice)
 			}
 			if a.Token != nil {
-				fmt.Fprintf(&lines, "\ttoken: %q", account.TokenVerdict(a.Snapshot, judged).Advice)
+				fmt.Fprintf(&lines, "\ttoken: %q", wording.ExplainToken(a.Snapshot, judged).Advice)
 			}
 			lines.WriteByte('\n')
 		}
@@ -81,7 +82,7 @@ func allAdvice() []byte {
 // An advised value is an integration with problems, and what its status advises.
 type advised struct {
 	account.Snapshot
-	account.Verdict
+	wording.ExplainedVerdict
 	kind     string
 	problems []problem
 }
@@ -160,8 +161,8 @@ func combinations(chosen, further []problem) iter.Seq[[]problem] {
 
 func advise(kind string, problems []problem, s account.Snapshot) advised {
 	s = s.At("erp")
-	a := advised{Snapshot: s, Verdict: account.Judge(s, judged), kind: kind, problems: problems}
-	if blocked := s.RotationBlocked(judged); blocked != "" {
+	a := advised{Snapshot: s, ExplainedVerdict: wording.Explain(s, judged), kind: kind, problems: problems}
+	if blocked := wording.RotationBlocked(s, judged); blocked != "" {
 		a.Warnings = append(a.Warnings, blocked)
 	}
 	return a

@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -25,7 +26,7 @@ var adviceRules = map[string]func(advised) bool{
 		if named == 0 {
 			return true
 		}
-		_, found := account.CutOtherWarnings(a.Message)
+		_, found := wording.CutOtherWarnings(a.Message)
 		return len(found) == named && !strings.Contains(a.Message, "The warning ")
 	},
 	"no repair of another problem hides that rotations have stopped": func(a advised) bool {
@@ -135,7 +136,7 @@ var adviceRules = map[string]func(advised) bool{
 		return !a.mayHaveEnded() || !aboutRejection || strings.Contains(a.Message, "ended password logins")
 	},
 	"near the deadline, a working token does not hide the end of password logins": func(a advised) bool {
-		tokenWorks := a.Token != nil && account.TokenVerdict(a.Snapshot, judged).Severity == account.SeverityOK
+		tokenWorks := a.Token != nil && wording.ExplainToken(a.Snapshot, judged).Severity == account.SeverityOK
 		return !a.rejectedUnexplained() || !tokenWorks || a.State != account.StateRejected || strings.Contains(a.all(), "ended password logins")
 	},
 	"a rejected application does not hide the end of password logins": func(a advised) bool {
@@ -146,7 +147,7 @@ var adviceRules = map[string]func(advised) bool{
 		return !ended || a.Integration.Rotation.Open() || !offersRotation.in(a.all())
 	},
 	"before the deadline, no action changes": func(a advised) bool {
-		return !a.PasswordsEnd.Equal(deadlineAhead) || a.Action == account.Judge(withDeadline(a.Snapshot, time.Time{}), judged).Action
+		return !a.PasswordsEnd.Equal(deadlineAhead) || a.Action == wording.Explain(withDeadline(a.Snapshot, time.Time{}), judged).Action
 	},
 	"before the deadline, an expiry by age does not name the end of password logins": func(a advised) bool {
 		return a.pastDeadline() || a.Token != nil || !a.has("past its expiry") || !strings.Contains(a.all(), "password logins")
@@ -242,7 +243,7 @@ func (a advised) unused() bool { return strings.HasPrefix(a.kind, "moved") }
 
 func (a advised) mayRetire() bool {
 	a.Integration.Disabled = false // retire/ ignores it
-	token := account.TokenVerdict(a.Snapshot, judged)
+	token := wording.ExplainToken(a.Snapshot, judged)
 	tokensWork := a.OpenedModule() && token.Severity != account.SeverityCritical && lockout.AllowToken(a.Ledger, judged).Denial == lockout.Allowed
 	single := a.Standby == nil && !a.scheduled() && !a.Integration.Rotation.Open()
 	return a.unused() && single && tokensWork && !a.Usage.Since.IsZero()

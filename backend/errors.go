@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -73,12 +74,12 @@ func notRotatedError(owner account.Owner, s account.Snapshot, outcome rotation.O
 		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
 	}
 
-	words := account.WithDetail(s.FailureText(outcome.Error, clock.Now()), outcome.Detail)
+	words := wording.WithDetail(wording.FailureText(s, outcome.Error, clock.Now()), outcome.Detail)
 	if outcome.Denial != lockout.Allowed {
-		words += "; no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
+		words += "; no login was sent: " + wording.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}
 
-	words += owner.FailureAdvice(outcome.Error, s.Integration.Directory)
+	words += wording.FailureAdvice(owner, outcome.Error, s.Integration.Directory)
 	return &usererror.Error{
 		Code:      usererror.RotationFailed,
 		Text:      "nothing was rotated: " + words,

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
@@ -87,14 +88,14 @@ func (w writtenIntegration) warnings() []string {
 	// With auto_rotate=false, a problem of the schedule matters only to a write that is about rotations.
 	p := w.patch
 	aboutRotation := p.AutoRotate.HasValue() || p.Policy.HasValue() || p.Directory.HasValue() || p.SelfManaged.HasValue()
-	if warning := s.ScheduleWarning(w.now); warning != "" && (aboutRotation || !w.result.Entry.NoAutoRotate) {
+	if warning := wording.ScheduleWarning(s, w.now); warning != "" && (aboutRotation || !w.result.Entry.NoAutoRotate) {
 		warnings = append(warnings, warning)
 	}
 	if err := s.Integration.NotOwnPod; err != nil {
 		warnings = append(warnings, err.Error())
 	}
 
-	for _, warning := range append([]string{s.PolicyWarning(), s.LifetimeWarning(w.now)}, s.ConfigurationWarnings(w.now)...) {
+	for _, warning := range append([]string{wording.PolicyWarning(s), wording.LifetimeWarning(s, w.now)}, wording.ConfigurationWarnings(s, w.now)...) {
 		if warning != "" && !slices.Contains(warnings, warning) {
 			warnings = append(warnings, warning)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
@@ -85,14 +86,14 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 			side = account.SideCurrent
 		}
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-		markNoResult(answer, "no login was sent: "+owner.Denied(decision, side))
-	} else if why := account.NoResult(snapshot, check.Side, began); why != "" {
+		markNoResult(answer, "no login was sent: "+wording.DeniedFor(owner, decision, side))
+	} else if why := wording.NoResult(snapshot, check.Side, began); why != "" {
 		markNoResult(answer, why)
 	} else if by == lockout.ByPerson && snapshot.LastLoginRefused(check.Side) {
 		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
 	}
-	if warning := account.TokenTimeWarning(snapshot, began); warning != "" {
+	if warning := wording.TokenTimeWarning(snapshot, began); warning != "" {
 		answer.AddWarning(warning)
 	}
 
@@ -115,7 +116,7 @@ func (b *backend) resumeNow(ctx context.Context, req request, by lockout.Initiat
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Error != account.NoFailure) {
-		markNoResult(answer, "no check was made: "+owner.Denied(lockout.Decision{Denial: lockout.DenyRotating, Until: outcome.Until}, ""))
+		markNoResult(answer, "no check was made: "+wording.DeniedFor(owner, lockout.Decision{Denial: lockout.DenyRotating, Until: outcome.Until}, ""))
 	}
 	return answer, statusErr
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -200,7 +201,7 @@ func (b *backend) readableDirectory(mount, name string, cached store.CachedDirec
 			Directory: name,
 			Rotation:  account.RotationStatus{Detail: entry.Rotation.LastErrorDetail},
 		}
-		data["last_rotation_error"] = string(failure) + ": " + account.RefusedToRotate(asIntegration, failure)
+		data["last_rotation_error"] = string(failure) + ": " + wording.RefusedToRotate(asIntegration, failure)
 	}
 
 	ownUser := b.cache.DirectorySnapshot(name, cached)

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -77,11 +78,11 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 	case err != nil:
 		answer.AddWarning("a rotation is already running, so no second one was started")
 	case outcome.Error != account.NoFailure:
-		words := account.RefusedToRotate(account.Integration{Directory: req.name}, outcome.Error)
+		words := wording.RefusedToRotate(account.Integration{Directory: req.name}, outcome.Error)
 		if outcome.Detail != "" {
 			words += " (" + outcome.Detail + ")"
 		}
-		answer.AddWarning("not rotated: " + words + account.Owner{Kind: account.OwnerDirectory, Name: req.name}.FailureAdvice(outcome.Error, ""))
+		answer.AddWarning("not rotated: " + words + wording.FailureAdvice(account.Owner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Error, ""))
 	}
 
 	return answer, nil

@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
@@ -190,7 +191,7 @@ func (b *backend) planRelease(f fields, snapshot account.Snapshot, side account.
 
 	if decision := b.engine.AllowRelease(snapshot, get(f, "count_reset", false)); decision.Denial != lockout.Allowed {
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
-		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", owner.Denied(decision, side))
+		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DeniedFor(owner, decision, side))
 	}
 	return nil
 }
@@ -226,7 +227,7 @@ func statementOf(f fields, owner account.Owner, side account.Side) (account.Reco
 		switch adopt := statement == account.Adopt; {
 		case adopt && sent == "":
 			return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password: to log in with the stored one instead, run `%s`; "+
-				"if that is wrong and nobody knows the valid one, set a new password in Fusion, and send that", owner.Release(side))
+				"if that is wrong and nobody knows the valid one, set a new password in Fusion, and send that", wording.ReleaseCommand(owner, side))
 		case !adopt && sent != "":
 			return account.ReconcileOptions{}, usererror.BadRequest("password is allowed only with action=adopt")
 		}
@@ -259,9 +260,9 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
 	case result.Decision.Denial != lockout.Allowed && result.Writable:
 		// A write could store this new password without a login, and DeniedAdoption can advise that.
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.DeniedAdoption(result.Decision, o.Side))
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DeniedAdoption(owner, result.Decision, o.Side))
 	case result.Decision.Denial != lockout.Allowed:
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(result.Decision, o.Side))
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DeniedFor(owner, result.Decision, o.Side))
 	}
 
 	// The guard allowed the login, so its result decides.
@@ -269,19 +270,19 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 	case oracle.LoginAccepted:
 		return nil
 	case oracle.LoginRefused:
-		return usererror.New(usererror.LoginRefused, "%s", account.Paragraph(
+		return usererror.New(usererror.LoginRefused, "%s", wording.Paragraph(
 			"nothing changed, because Oracle rejected this password (HTTP 401).",
-			account.Quote(result.Findings.Cause.Detail),
+			wording.Quote(result.Findings.Cause.Detail),
 			"About five failed logins lock the account, so look at it in Fusion before you try again.",
 			"After an unlock, wait an hour, then run `vault read MOUNT/"+owner.StatusPath()+"`"))
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
-			account.CouldNotAsk(result.Findings, serverURL))
+			wording.CouldNotAsk(result.Findings, serverURL))
 	case oracle.LoginUnproved: // reported below
 	}
 
 	return usererror.ThrottledIf(result.Findings.Cause.Throttled(),
-		usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings, serverURL)))
+		usererror.New(usererror.Unreachable, "nothing changed: %s", wording.CouldNotAsk(result.Findings, serverURL)))
 }
 
 // release handles action=release. If the account has an unfinished rotation, release continues the rotation. Otherwise it runs a check with

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -119,12 +120,12 @@ func denialWarnings(r rotation.PodRelease) (warnings []string) {
 
 		// count_reset applies to every held account of the pod, so it is advised only if the warning names them all.
 		namesAll := len(owners) == len(r.Denials)+len(r.Refused)+len(r.Untested)
-		why := first.Owner.Denied(first.Decision, "")
+		why := wording.DeniedFor(first.Owner, first.Decision, "")
 		switch {
 		case first.Decision.WithReaders && r.ResetFirst != nil:
-			why = account.ResetFirstAdvice(*r.ResetFirst, first.Decision)
+			why = wording.ResetFirstAdvice(*r.ResetFirst, first.Decision)
 		case first.Decision.Denial == lockout.DenyInARow && namesAll:
-			why = account.Denied(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"
+			why = wording.Denied(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"
 		case first.Decision.Denial == lockout.DenyInARow:
 			why += ", and send count_reset=true only for a single account"
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
@@ -199,7 +200,7 @@ func (r retirement) checkTokensWork(name string, now time.Time) error {
 
 	snapshot.Integration.Disabled = false // so that the message names the problem of the tokens
 	snapshot.Mount = shell.AnyMount
-	token := account.TokenVerdict(snapshot, now)
+	token := wording.ExplainToken(snapshot, now)
 	return usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work. %s Next, run `%s`.",
 		token.Message, cmp.Or(token.Action, snapshot.Mount.Write(nounCheck+"/"+name)))
 }

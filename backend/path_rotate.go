@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -133,7 +134,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 // harmWarnings returns a warning for each way in which a requested rotation is known to endanger applications.
 func harmWarnings(s account.Snapshot) (warnings []string) {
 	if lacking := s.StandbyLacks(); len(lacking) > 0 {
-		warnings = append(warnings, "the last check of the account that becomes current showed that it "+account.LackText(lacking))
+		warnings = append(warnings, "the last check of the account that becomes current showed that it "+wording.LackText(lacking))
 	}
 	if s.Integration.NoAutoRotate {
 		warnings = append(warnings, "auto_rotate is false, so applications may keep a copy of the password, and lock the account with it "+
@@ -157,20 +158,20 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 	case errors.Is(rotateErr, rotation.ErrRunning):
 		answer.AddWarning("a rotation is already running, so no second one was started")
 	case outcome.Error != account.NoFailure:
-		why := snapshot.FailureText(outcome.Error, clock.Now())
+		why := wording.FailureText(snapshot, outcome.Error, clock.Now())
 		setButUntested := phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0
 		if setButUntested {
 			why = "Oracle reported that it set the new password, but no login could test it"
 		}
-		why = account.WithDetail(why, outcome.Detail)
+		why = wording.WithDetail(why, outcome.Detail)
 
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-		answer.AddWarning("not rotated: " + why + owner.FailureAdvice(outcome.Error, snapshot.Integration.Directory))
+		answer.AddWarning("not rotated: " + why + wording.FailureAdvice(owner, outcome.Error, snapshot.Integration.Directory))
 		if outcome.Denial != lockout.Allowed {
-			answer.AddWarning("no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}))
+			answer.AddWarning("no login was sent: " + wording.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}
 	case phase == account.PhaseIdle && sameVersion && len(snapshot.StandbyLacks()) > 0:
-		answer.AddWarning("not rotated, because the standby account " + account.LackText(snapshot.StandbyLacks()) +
+		answer.AddWarning("not rotated, because the standby account " + wording.LackText(snapshot.StandbyLacks()) +
 			": it keeps its new password; to make it current all the same, rotate again")
 	case phase != account.PhaseIdle || sameVersion:
 		answer.AddWarning("the rotation continues: to see its progress, run `vault read -field=rotation_phase MOUNT/status/" + name + "`")

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -173,7 +173,7 @@ func readableSigner(mount, name string, entry store.SignerEntry, now time.Time) 
 		"disabled":             signer.Disabled,
 	}
 
-	addAdvice(data, account.SignerAdvice(shell.Mount(mount), name, signer, now))
+	addAdvice(data, wording.SignerAdvice(shell.Mount(mount), name, signer, now))
 	addTexts(data, map[string]string{
 		"client_id": signer.ClientID,
 		"scope":     signer.Scope,

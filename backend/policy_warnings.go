@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -61,7 +62,7 @@ func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []
 	next.Modified = now
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy }) {
 		s, _ := cache.Snapshot(name)
-		if warning := withPolicy(s, next).LifetimeWarning(now); warning != "" {
+		if warning := wording.LifetimeWarning(withPolicy(s, next), now); warning != "" {
 			return []string{warning}
 		}
 	}
@@ -78,7 +79,7 @@ func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []
 	}) {
 		s, _ := cache.Snapshot(name)
 		s = s.At(string(shell.AnyMount))
-		if warning := withPolicy(s, next).ScheduleWarning(now); warning != "" && warning != s.ScheduleWarning(now) {
+		if warning := wording.ScheduleWarning(withPolicy(s, next), now); warning != "" && warning != wording.ScheduleWarning(s, now) {
 			first = cmp.Or(first, "for "+name+", "+warning)
 			names = append(names, name)
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -58,7 +59,7 @@ func addLists(data map[string]any, lists map[string][]string) {
 func seconds(d time.Duration) int64 { return int64(d / time.Second) }
 
 // addAdvice adds the fields message, action and warnings to data.
-func addAdvice(data map[string]any, advice account.Advice) {
+func addAdvice(data map[string]any, advice wording.Advice) {
 	data["message"] = advice.Message
 	addTexts(data, map[string]string{"action": advice.Action})
 	addLists(data, map[string][]string{"warnings": advice.Warnings})

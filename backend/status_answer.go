@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
@@ -14,7 +15,7 @@ import (
 func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry, now time.Time) map[string]any {
 	// StateAt knows when the state began and the number of its event. Its verdict lacks the advice, so the verdict comes from Judge.
 	reported, _ := account.StateAt(snapshot, now)
-	data := accountStatus(snapshot, account.Judge(snapshot, now), entry.PasswordSetSource, now)
+	data := accountStatus(snapshot, wording.Explain(snapshot, now), entry.PasswordSetSource, now)
 	data["event_seq"] = reported.Seq
 	data["credential_version"] = snapshot.Integration.CredentialVersion
 	data["access"] = string(snapshot.Access())
@@ -73,14 +74,14 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 
 	if snapshot.Standby != nil && entry.Standby != nil {
 		standby := *snapshot.Standby
-		data["standby"] = accountStatus(standby, account.Judge(standby, now), entry.Standby.PasswordSetSource, now)
+		data["standby"] = accountStatus(standby, wording.Explain(standby, now), entry.Standby.PasswordSetSource, now)
 	}
 	return data
 }
 
 // tokenStatus returns the part of a status that describes access by tokens.
 func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
-	verdict := account.TokenVerdict(s, now)
+	verdict := wording.ExplainToken(s, now)
 	record := s.TokenRecord()
 	data := map[string]any{
 		"signer":   s.Token.Name,
@@ -99,7 +100,7 @@ func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
 }
 
 // accountStatus returns the status fields of one account.
-func accountStatus(snapshot account.Snapshot, verdict account.Verdict, setSource string, now time.Time) map[string]any {
+func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, setSource string, now time.Time) map[string]any {
 	checkResults := snapshot.Current()
 	hold := snapshot.Hold(now)
 	setTime, byDirectory := snapshot.PasswordSet()
@@ -172,7 +173,7 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	r := s.Integration.Rotation
 	data["rotation_phase"] = string(r.Phase)
 	if r.Error != account.NoFailure {
-		data["last_rotation_error"] = string(r.Error) + ": " + account.WithDetail(s.FailureText(r.Error, now), r.Detail)
+		data["last_rotation_error"] = string(r.Error) + ": " + wording.WithDetail(wording.FailureText(s, r.Error, now), r.Detail)
 	}
 
 	// The rotation's warnings follow those that addAdvice has added.
@@ -182,12 +183,12 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	}
 	canSetPassword := r.Method != account.MethodNone
 	if r.Shared && canSetPassword { // a directory logs in as this user, too
-		warnings = append(warnings, "not rotated: "+account.RefusedToRotate(s.Integration, account.SharedAccount))
+		warnings = append(warnings, "not rotated: "+wording.RefusedToRotate(s.Integration, account.SharedAccount))
 	}
 	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {
 		warnings = append(warnings, "not rotated: "+err.Error())
 	}
-	for _, warning := range []string{s.ScheduleWarning(now), s.RotationBlocked(now), s.PolicyWarning(), s.LifetimeWarning(now)} {
+	for _, warning := range []string{wording.ScheduleWarning(s, now), wording.RotationBlocked(s, now), wording.PolicyWarning(s), wording.LifetimeWarning(s, now)} {
 		if warning != "" {
 			warnings = append(warnings, warning)
 		}

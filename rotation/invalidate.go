@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -223,10 +224,11 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 		return target.Unverified("the engine stopped before the login"), account.NotProved, nil
 	}
 	verification, err := e.rotator.prove(ctx, cred, password)
+	reset := target.Proved(verification, wording.Denied(verification.Decision))
 	if err != nil || verification.Accepted() {
-		return target.Proved(verification), account.NoFailure, err
+		return reset, account.NoFailure, err
 	}
-	return target.Proved(verification), account.NotProved, nil
+	return reset, account.NotProved, nil
 }
 
 func failedReset(target account.ResetTarget, outcome Outcome) account.Reset {

@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -92,7 +93,7 @@ func (w *Writer) pingTarget(ctx context.Context, move store.Move, ref store.Refe
 	}
 
 	return usererror.New(usererror.Unreachable, "nothing was stored: %s Then repeat the move.",
-		account.CouldNotAsk(oracle.Findings{Login: oracle.LoginUnproved, Cause: answer}, target.URL))
+		wording.CouldNotAsk(oracle.Findings{Login: oracle.LoginUnproved, Cause: answer}, target.URL))
 }
 
 // UntestedUsers returns the users whose passwords Move would take to the new URL without a login.
@@ -205,7 +206,7 @@ func (w *Writer) checkBudget(move store.Move, ref store.Reference, user string, 
 	if ref.Kind == store.KindDirectory {
 		owner.Kind = account.OwnerDirectory
 	}
-	return usererror.New(usererror.LoginHeld, "no login would be sent: %s", owner.Denied(decision, ""))
+	return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DeniedFor(owner, decision, ""))
 }
 
 // entryOf returns the cached integration or directory.

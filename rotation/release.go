@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -301,7 +302,7 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	}
 	if decision.Denial != lockout.Allowed {
 		owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(decision, account.SideCurrent))
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DeniedFor(owner, decision, account.SideCurrent))
 	}
 
 	if err := e.store.SaveHealth(ctx, directory, look, clock.Now()); err != nil {

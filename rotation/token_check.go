@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -276,7 +277,7 @@ func (c *tokenChecker) surveyByToken(
 	case err != nil:
 		return unasked(err)
 	case decision.Denial != lockout.Allowed:
-		held := unasked(errors.New(account.Denied(decision)))
+		held := unasked(errors.New(wording.Denied(decision)))
 		held.decision = decision
 		return held
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
@@ -70,7 +71,7 @@ func (p plannedWrite) clientError(verified tokenVerification) error {
 	case verified.atDomain:
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 			"nothing was stored, because the identity domain %s could not be queried for a token (%s): %s. %s",
-			oracle.Host(p.Entry.Client.URL), answer, account.DomainAdvice, p.skipHint()))
+			oracle.Host(p.Entry.Client.URL), answer, wording.DomainAdvice, p.skipHint()))
 	default:
 		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token, but %s rejected it (%s): "+
 			"create an active Fusion user whose name is the client ID, %s. If it exists and the scope is this pod's, "+

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -164,9 +165,9 @@ func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, deci
 	}
 
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
-	text := owner.DeniedNew(decision, account.SideCurrent)
+	text := wording.DeniedNew(owner, decision, account.SideCurrent)
 	if stored, _ := w.cache.Directory(name); stored.Entry.User == next.User && stored.Entry.Secret.Equal(next.Secret) {
-		text = owner.Denied(decision, account.SideCurrent)
+		text = wording.DeniedFor(owner, decision, account.SideCurrent)
 	}
 	return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
 }
@@ -187,14 +188,14 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 			userField, secretField, account.AnswerText(look.Answer))
 	case look.Answer.Outcome.MayLackPrivilege() && entry.Kind == oracle.FusionDirectory:
 		return usererror.New(usererror.NoPrivilege, "nothing was stored: the user is not allowed to look users up (%s): %s",
-			account.AnswerText(look.Answer), account.RightsAdvice(entry.Kind))
+			account.AnswerText(look.Answer), wording.RightsAdvice(entry.Kind))
 	case look.Answer.Outcome.MayLackPrivilege():
 		return usererror.New(usererror.NoPrivilege, "nothing was stored: the client is not allowed to look users up (%s): %s; "+
-			"if it only renews the certificates of signers, send verify_connection=false", account.AnswerText(look.Answer), account.RightsAdvice(entry.Kind))
+			"if it only renews the certificates of signers, send verify_connection=false", account.AnswerText(look.Answer), wording.RightsAdvice(entry.Kind))
 	}
 
 	return usererror.New(usererror.Unreachable, "nothing was stored: %s "+usererror.SkipLoginHint,
-		account.DirectoryCouldNotAsk(look.Answer, entry.URL))
+		wording.DirectoryCouldNotAsk(look.Answer, entry.URL))
 }
 
 // commitDirectory locks the directory and stores it with look, the result of its login, which is nil if none was sent.

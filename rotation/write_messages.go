@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -43,9 +44,9 @@ func (w *Writer) denialText(name string, i account.Integration, d lockout.Decisi
 	}
 
 	if newPassword || !strings.EqualFold(user, i.Username) {
-		return owner.DeniedNew(d, side)
+		return wording.DeniedNew(owner, d, side)
 	}
-	return owner.Denied(d, side)
+	return wording.DeniedFor(owner, d, side)
 }
 
 // loginError returns an error unless Oracle accepted the login. The snapshot is that of the entry to store.
@@ -59,10 +60,10 @@ func loginError(verification account.Verification, s account.Snapshot) error {
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered,
 			"nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
-				usererror.SkipLoginHint, account.CouldNotAsk(f, serverURL))
+				usererror.SkipLoginHint, wording.CouldNotAsk(f, serverURL))
 	case oracle.LoginUnproved:
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored: "+
-			"%s "+usererror.SkipLoginHint, account.CouldNotAsk(f, serverURL)))
+			"%s "+usererror.SkipLoginHint, wording.CouldNotAsk(f, serverURL)))
 	}
 
 	return nil
@@ -75,20 +76,20 @@ func errRejected(verification account.Verification, s account.Snapshot) error {
 	ledger := verification.Ledger
 	failures := lockout.HoldOf(ledger, policy.Limits, now).Refused + ledger.ReaderFailures // Oracle counts those of applications too
 	risk := fmt.Sprintf("about five failed logins lock it (%d so far)", failures)
-	quote := account.Quote(verification.Findings.Cause.Detail)
+	quote := wording.Quote(verification.Findings.Cause.Detail)
 
-	cause := account.Paragraph(quote, account.DirectoryText(ledger))
+	cause := wording.Paragraph(quote, wording.DirectoryText(ledger))
 	step := "Check the account in Fusion before you try again, because " + risk
 	switch until, lags := ledger.LagsUntil(policy.Limits, now); {
 	case lags:
-		cause = account.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
+		cause = wording.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
 		step = "If the password is right, store it with verify_connection=false, which spares the account: " + risk
 	case s.NearPasswordsEnd(now) && !ledger.ShowsProblem():
-		ended := account.DeadlineAdvice
+		ended := wording.DeadlineAdvice
 		if s.Token != nil {
 			ended = "Oracle may also have ended password logins."
 		}
-		cause = account.Paragraph(quote, "The password may be wrong.", ended)
+		cause = wording.Paragraph(quote, "The password may be wrong.", ended)
 	case quote != "" || ledger.ShowsLockedOrInactive():
 		step += ". After an unlock, wait an hour"
 	case cause == "":
@@ -115,13 +116,13 @@ func withSignerHint(err error, entry store.IntegrationEntry, newPassword bool) e
 
 // errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.
 func errNoPrivilege(proof string, f oracle.Findings, modulesAssumed bool) error {
-	text := account.MissingPrivileges(f.Modules)
+	text := wording.MissingPrivileges(f.Modules)
 	switch {
 	case modulesAssumed:
-		text = account.Paragraph(account.ForbiddenModules(f.Modules)+".", account.QuoteForbidden(f.Modules),
-			"GL is only the default, so name the user's modules, as in modules=AP,AR.", account.FileTransferAdvice)
+		text = wording.Paragraph(wording.ForbiddenModules(f.Modules)+".", wording.QuoteForbidden(f.Modules),
+			"GL is only the default, so name the user's modules, as in modules=AP,AR.", wording.FileTransferAdvice)
 	case len(modulesWith(f, oracle.NoPrivilege)) == len(f.Modules):
-		text = account.Paragraph(text+".", account.LocationAdvice, account.FileTransferAdvice)
+		text = wording.Paragraph(text+".", wording.LocationAdvice, wording.FileTransferAdvice)
 	}
 	return usererror.New(usererror.NoPrivilege, "nothing was stored: the %s works, but Oracle returns 403 for %s", proof, text)
 }
@@ -139,16 +140,16 @@ func modulesWith(f oracle.Findings, result oracle.ModuleResult) []string {
 func moduleWarnings(f oracle.Findings) []string {
 	var warnings []string
 	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
-		warnings = append(warnings, "the login works, but Oracle returns 403 for "+account.MissingPrivileges(f.Modules))
+		warnings = append(warnings, "the login works, but Oracle returns 403 for "+wording.MissingPrivileges(f.Modules))
 	}
-	if missing := account.MissingModules(f.Modules); missing != "" {
+	if missing := wording.MissingModules(f.Modules); missing != "" {
 		warnings = append(warnings, "this pod has no REST resource for "+missing+": deselect the module, or set probes to a resource that the pod has")
 	}
 	if names := modulesWith(f, oracle.Empty); len(names) > 0 {
 		warnings = append(warnings, fmt.Sprintf("%s returned no row: "+
 			"if applications miss data, give the user data access in Fusion", strings.Join(names, ", ")))
 	}
-	if text := account.ModuleErrors(f.Modules); text != "" {
+	if text := wording.ModuleErrors(f.Modules); text != "" {
 		warnings = append(warnings, text)
 	}
 

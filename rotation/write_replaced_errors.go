@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
@@ -29,7 +30,7 @@ func (h passwordHistory) denialText(pair bool) string {
 
 	switch {
 	case !h.rotated.IsZero():
-		return account.Denied(lockout.Decision{Denial: lockout.DenyReplaced, Since: h.rotated})
+		return wording.Denied(lockout.Decision{Denial: lockout.DenyReplaced, Since: h.rotated})
 	case h.tried:
 		return earlier + ", and Oracle rejected it when it was written again"
 	}
@@ -97,17 +98,17 @@ func errNotRestored(d lockout.Decision, f oracle.Findings, url, otherwise string
 	switch {
 	case d.Denial == lockout.DenyRejected:
 		return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s; "+
-			"if Oracle should accept this one by now, repeat the write with retry_refused=true", account.Denied(d))
+			"if Oracle should accept this one by now, repeat the write with retry_refused=true", wording.Denied(d))
 	case d.Denial != lockout.Allowed:
-		return usererror.New(usererror.LoginHeld, needsLogin+"%s. %s", account.Denied(d), advice)
+		return usererror.New(usererror.LoginHeld, needsLogin+"%s. %s", wording.Denied(d), advice)
 	case f.Login == oracle.LoginRefused:
-		return usererror.New(usererror.LoginRefused, "%s", account.Paragraph(
-			"nothing was stored, because Oracle rejected the login (HTTP 401).", account.Quote(f.Cause.Detail),
+		return usererror.New(usererror.LoginRefused, "%s", wording.Paragraph(
+			"nothing was stored, because Oracle rejected the login (HTTP 401).", wording.Quote(f.Cause.Detail),
 			"This is an earlier password, so omit it. Only if somebody set it again in Oracle and the user is locked,", otherwise))
 	case f.Login == oracle.LoginUnanswered:
-		return usererror.New(usererror.LoginUnanswered, needsLogin+"%s %s", account.CouldNotAsk(f, url), advice)
+		return usererror.New(usererror.LoginUnanswered, needsLogin+"%s %s", wording.CouldNotAsk(f, url), advice)
 	}
-	return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, needsLogin+"%s %s", account.CouldNotAsk(f, url), advice))
+	return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, needsLogin+"%s %s", wording.CouldNotAsk(f, url), advice))
 }
 
 // whileDisabled returns a clause with the fields that make the write store an earlier password without a login.

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -114,7 +115,7 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.CauseText(f), sharedTimeAdvice, p.skipHint())
 	case f.Probe != "":
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
-			"nothing was stored, because the user's token could not be tested: %s %s", account.CouldNotAsk(f, entry.ServerURL), p.skipHint()))
+			"nothing was stored, because the user's token could not be tested: %s %s", wording.CouldNotAsk(f, entry.ServerURL), p.skipHint()))
 	}
 	return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 		"nothing was stored, because the user's token could not be tested (%s). %s", account.AnswerText(f.Cause), p.skipHint()))
@@ -196,7 +197,7 @@ func (w *Writer) errTokenHeld(code usererror.Code, name string, entry store.Inte
 
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 	return usererror.New(code, "nothing was stored, because the user's token could not be tested: %s",
-		owner.DeniedToken(d, side, slices.Contains(stored.Accounts(), entry.Account())))
+		wording.DeniedToken(owner, d, side, slices.Contains(stored.Accounts(), entry.Account())))
 }
 
 // after returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old results stay.

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -135,7 +136,7 @@ func (w *Writer) probeStandby(ctx context.Context, p plannedWrite, logins *login
 
 	problem := "it could not log in, so it is not verified for these modules"
 	if logins.standby != nil && logins.standby.Accepted() {
-		problem = "it has no privilege for " + account.MissingPrivileges(logins.standby.Findings.Modules)
+		problem = "it has no privilege for " + wording.MissingPrivileges(logins.standby.Findings.Modules)
 	}
 
 	logins.warnings = append(logins.warnings, standbyPrefix+problem+"; for the next step, run `vault read MOUNT/status/"+p.Name+"`")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -114,9 +115,9 @@ func (c *change) sayDeadline() {
 	const useless = "A new password would not help then, and would end a valid one."
 	switch {
 	case c.status.LoginsMayHaveEnded:
-		c.sayf("%s %s", account.DeadlineAdvice, useless)
+		c.sayf("%s %s", wording.DeadlineAdvice, useless)
 	case c.status.Reason == account.ReasonPasswordsEnded:
-		c.sayf("%s %s", account.SignerDeadlineAdvice, useless)
+		c.sayf("%s %s", wording.SignerDeadlineAdvice, useless)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
@@ -69,9 +70,9 @@ func (s Status) ExpiryMisleads(now time.Time) bool {
 }
 
 // Renewal returns what the advice about the password's expiry depends on.
-func (s Status) Renewal(now time.Time) account.Renewal {
+func (s Status) Renewal(now time.Time) wording.Renewal {
 	onlyTokensRead := s.Token != nil && len(s.Usage.RecentReaders(now)) == 0
-	r := account.Renewal{
+	r := wording.Renewal{
 		Mount:      shell.Mount(s.Mount),
 		Name:       s.Name,
 		Username:   s.Username,

@@ -4,19 +4,20 @@ import (
 	"slices"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // PodAdvice returns the advice for rejected integrations that are reported as one, and reports whether it replaces their own, which would
 // have people change passwords that may be right. It does if they are several, or if the first shares its cause with others. Two members
 // are enough, because the last two of a pod's refusals may only be waiting for the release.
-func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (account.Advice, bool) {
+func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Advice, bool) {
 	first := members[0]
 	cause := c.Of(first.Mount, first.Name)
 	if cause != nil {
 		first.ServerURL = cause[0].ServerURL // the answer to a check may have none
 	} else if len(members) == 1 {
-		return account.Advice{}, false
+		return wording.Advice{}, false
 	}
 
 	if reason == account.ReasonLoginUnanswered {
@@ -52,8 +53,8 @@ func quoteOf(members []Symptom) (text string) {
 		case s.OracleMessage == "":
 		case text == "":
 			quoted = s
-			text = " For " + s.Name + ", " + account.Quote(s.OracleMessage)
-		case !account.SameExplanation(s.OracleMessage, quoted.OracleMessage, s.Username, quoted.Username):
+			text = " For " + s.Name + ", " + wording.Quote(s.OracleMessage)
+		case !wording.SameExplanation(s.OracleMessage, quoted.OracleMessage, s.Username, quoted.Username):
 			return text + " Its words differ for others, so read their status first."
 		}
 	}
@@ -74,7 +75,7 @@ func releaseCommand(s Symptom) string {
 // deadlineMessage returns the message for a pod that rejects several users near or after password_end_date. Its command releases the
 // pod, or else shows the first integration.
 func deadlineMessage(releases bool) string {
-	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + account.DeadlineAdvice
+	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + wording.DeadlineAdvice
 	if releases {
 		return opening + stopFailing + " Change no password yet. If it was an outage, test each user once when the pod accepts logins. " +
 			"After a refresh, follow the runbook."
@@ -83,8 +84,8 @@ func deadlineMessage(releases bool) string {
 }
 
 // unansweredAdvice returns the advice for a pod on which several users wait after logins that got no answer.
-func unansweredAdvice(first Symptom) account.Advice {
-	return account.Advice{
+func unansweredAdvice(first Symptom) wording.Advice {
+	return wording.Advice{
 		Message: "Applications probably cannot reach Oracle. Logins of several users of this pod got no response, so the engine waits for " +
 			"a person. Change no password yet. When the pod accepts logins, test each user once. " +
 			"After a refresh, that can lock them, so follow the runbook instead.",
@@ -93,12 +94,12 @@ func unansweredAdvice(first Symptom) account.Advice {
 }
 
 // grantAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command works after any number of refusals.
-func grantAdvice(first Symptom, released bool) account.Advice {
+func grantAdvice(first Symptom, released bool) wording.Advice {
 	cause := "This pod rejects the tokens of several clients, which points to an outage, missing users after a refresh, or the end of this grant."
 	if released {
 		cause = "This pod still rejects several clients' tokens after another try. Check that Fusion has an active user named like each client ID."
 	}
-	return account.Advice{
+	return wording.Advice{
 		Message: "Applications cannot log in. " + cause + " When the pod accepts tokens, test each client once. " +
 			"If Oracle has ended the grant, move to a signer.",
 		Action: releaseCommand(first),
@@ -106,20 +107,20 @@ func grantAdvice(first Symptom, released bool) account.Advice {
 }
 
 // refusalAdvice returns the advice for a pod that rejects several users, and reports whether the reason is such a refusal.
-func refusalAdvice(reason account.Reason, first Symptom, released bool) (account.Advice, bool) {
+func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording.Advice, bool) {
 	show := Command("status", first.Mount, first.Name)
 	release := releaseCommand(first)
 
 	switch reason { //nolint:exhaustive // the others concern one user, or the signer
 	case account.ReasonRefused, account.ReasonWrongPassword:
 		if released {
-			return account.Advice{
+			return wording.Advice{
 				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after another try. Look in Fusion for " +
 					"locks, and for expired or changed passwords. If the whole pod was failing, release it again when it works." + shown,
 				Action: show,
 			}, true
 		}
-		return account.Advice{
+		return wording.Advice{
 			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
 				"a block of Vault's address, or a refresh." + stopFailing + " Change no password yet. " +
 				"When the pod accepts logins, test each user once. If that fails, or after a refresh, follow the runbook.",
@@ -127,35 +128,35 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (account
 		}, true
 	case account.ReasonTokenRefused:
 		if released {
-			return account.Advice{
+			return wording.Advice{
 				Message: "Applications that read tokens cannot log in. This pod still rejects several users' tokens after another try. Check the " +
 					"signer's scope, and look in Fusion for locks. If the whole pod was failing, release it again when it works." + shown,
 				Action: show,
 			}, true
 		}
-		return account.Advice{
+		return wording.Advice{
 			Message: "Applications that read tokens cannot log in. This pod rejects the tokens of several users, which points to an outage, " +
 				"a block of Vault's address, or a signer's wrong scope. When the pod accepts logins, test each user once.",
 			Action: release,
 		}, true
 	case account.ReasonSetElsewhere:
-		return account.Advice{
+		return wording.Advice{
 			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod." + stopFailing +
 				" After a refresh, follow the runbook, which replaces them all." + shown,
 			Action: show,
 		}, true
 	case account.ReasonUnlockedWaiting:
-		return account.Advice{
+		return wording.Advice{
 			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can reject " +
 				"them for a while longer." + stopFailing + shown,
 			Action: show,
 		}, true
 	case account.ReasonPasswordsEnded:
-		return account.Advice{
+		return wording.Advice{
 			Message: "Applications that read passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
 				"their tokens, so it may have ended password logins. Let applications read tokens." + shown,
 			Action: show,
 		}, true
 	}
-	return account.Advice{}, false
+	return wording.Advice{}, false
 }

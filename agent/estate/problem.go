@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -62,7 +63,7 @@ func (p Problem) Shared() bool {
 
 // Advice returns the advice of the first integration, or that for the refusals of a pod. It reports whether that applies to all of them.
 // If p is from a selection, the causes of the whole mount may show a fault of the pod that p does not.
-func (p Problem) Advice(whole Causes) (advice account.Advice, forAll bool) {
+func (p Problem) Advice(whole Causes) (advice wording.Advice, forAll bool) {
 	first := p[0]
 	shared := p.Shared()
 	members := []Symptom{first.Symptom()}
@@ -74,7 +75,7 @@ func (p Problem) Advice(whole Causes) (advice account.Advice, forAll bool) {
 		return advice, shared || !slices.ContainsFunc(p, func(s Status) bool { return whole.Of(s.Mount, s.Name) == nil })
 	}
 
-	advice = account.Advice{Message: first.Message, Action: first.Action, Warnings: first.Warnings}
+	advice = wording.Advice{Message: first.Message, Action: first.Action, Warnings: first.Warnings}
 	differs := func(s Status) bool { return s.Message != first.Message || s.Action != first.Action }
 	return advice, !slices.ContainsFunc(p, differs)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/once"
@@ -72,7 +73,7 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
 
-	byHand := account.Renewal{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
+	byHand := wording.Renewal{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
 	return Resultf(Skipped, "has no directory. %s", byHand.Message).WithAction(byHand.Action)
 }
 

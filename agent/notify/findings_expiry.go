@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
@@ -59,7 +60,7 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 		return
 	}
 
-	advice := account.DirectoryExpiryAdvice(shell.Mount(d.Mount), d.Name, *d.Expiry, now)
+	advice := wording.DirectoryExpiryAdvice(shell.Mount(d.Mount), d.Name, *d.Expiry, now)
 	due := Expiring{
 		Key:         key,
 		At:          *d.Expiry,

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
@@ -77,7 +78,7 @@ func (i Incident) quotation() string {
 	if i.isGroup() {
 		return ""
 	}
-	return account.QuotedIn(i.Text)
+	return wording.QuotedIn(i.Text)
 }
 
 // The fingerprints of a lock whose message asks for another password, of an integration that is both disabled and paused, and of another

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -88,7 +88,7 @@ func sharedText(advice string, members []Member) string {
 	shared := advice
 	affected := map[string][]string{}
 	for _, member := range members {
-		text, warnings := account.CutOtherWarnings(member.Text)
+		text, warnings := wording.CutOtherWarnings(member.Text)
 		shared = cmp.Or(shared, text)
 		for _, warning := range warnings {
 			affected[warning] = append(affected[warning], member.Name)

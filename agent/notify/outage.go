@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -162,7 +163,7 @@ func (h Host) withOtherTeams(outage Incident, members []Incident, e Entry) Incid
 	// No member has advice about the outage yet, and the other's text may be about its own user.
 	outage.Reason = h.other.Reason
 	outage.Severity = h.other.Severity
-	outage.Text = account.OutageMessage(account.Reason(h.other.Reason), h.other.URL)
+	outage.Text = wording.OutageMessage(account.Reason(h.other.Reason), h.other.URL)
 	outage.Since = earliest(began, h.other.Since)
 
 	// A message shows the first member's command.

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
@@ -13,7 +14,7 @@ const minutesOfADay = 24 * 60
 // explained returns the change for an integration whose problem Oracle has explained.
 func explained(words string) func(*estate.Status) {
 	return func(s *estate.Status) {
-		s.Message = account.Paragraph(s.Message, account.Quote(words))
+		s.Message = wording.Paragraph(s.Message, wording.Quote(words))
 		s.OracleMessage = words
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -73,7 +74,7 @@ func (e Estate) fields(s estate.Status) []field {
 	fields = append(fields, standbyFields(s)...)
 	fields = append(fields, tokenFields(s)...)
 	fields = append(fields, field{label: "Owner", text: s.Owner}, field{label: "Description", text: s.Description})
-	for _, warning := range account.WarningsForAgent(s.Warnings) {
+	for _, warning := range wording.WarningsForAgent(s.Warnings) {
 		fields = append(fields, field{label: "Warning", text: warning})
 	}
 
@@ -236,7 +237,7 @@ func furtherAdvice(s estate.Status, message, action string, warnings []string) [
 		fields = append(fields, field{text: action, command: true})
 	}
 
-	for _, warning := range account.WarningsForAgent(warnings) {
+	for _, warning := range wording.WarningsForAgent(warnings) {
 		if !slices.Contains(s.Warnings, warning) {
 			fields = append(fields, field{text: warning})
 		}

@@ -3,7 +3,7 @@ package page
 import (
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -15,7 +15,7 @@ type diagnosis struct {
 }
 
 func diagnosisOf(message, action string, warnings []string) diagnosis {
-	return diagnosis{Message: message, Action: command{Line: action}, Warnings: account.WarningsForAgent(warnings)}
+	return diagnosis{Message: message, Action: command{Line: action}, Warnings: wording.WarningsForAgent(warnings)}
 }
 
 // command is a shell line that the reader can copy.

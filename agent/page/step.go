@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -42,7 +43,7 @@ func adviceOf(r row, now time.Time, readers int) advice {
 	case n.Step == estate.StepSigner:
 		n.Secret = new(secretInstruction(r))
 	case n.aboutToken():
-		n.Warnings = account.WarningsForAgent(r.Token.Warnings)
+		n.Warnings = wording.WarningsForAgent(r.Token.Warnings)
 	case n.Step == estate.StepDone && len(recent) > 0:
 		n.Tone = toneQuiet
 		n.Message = "The clients that read the password in the last 35 days no longer get one, so make sure that each has moved. " + n.Message

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
@@ -279,7 +280,7 @@ func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, loaded account.D
 }
 
 // DirectoryStatus returns the status of a directory. Commands in its advice name the given mount.
-func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
+func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.Time) wording.DirectoryStatus {
 	d := k.Entry.ToAccount(name)
 	policy := c.DirectoryPolicy(k.Entry)
 	end := c.Settings().PasswordsEnd()
@@ -287,7 +288,7 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	d.Password = policy.Age(k.Entry.PasswordSet())
 	expired := !d.Password.Expiry.IsZero() && !now.Before(d.Password.Expiry)
 	d.PasswordsMayHaveEnded = account.NearEnd(end, expired, now) || len(c.endedAt(d.URL)) > 0
-	return account.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
+	return wording.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
 }
 
 func (c *Cache) usersOfDirectory(directory string) []string {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -37,7 +38,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 		if interrupted(ctx) {
 			return nil // store no attempt, so that the import is repeated without a delay
 		}
-		failure = account.DirectoryFailure(signer.Signer.Directory, answer)
+		failure = wording.DirectoryFailure(signer.Signer.Directory, answer)
 		m.vault.Logger().Warn("a certificate could not be imported into the identity domain",
 			"signer", name, "alias", key.Alias, "error", account.AnswerText(answer))
 	}

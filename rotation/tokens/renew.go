@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -173,7 +174,7 @@ func (m *Manager) removeDestroyed(
 			answer := m.removeCertificate(ctx, signer, k)
 			removed = answer.Outcome == oracle.OK
 			if !removed {
-				failures[k.Alias] = account.DirectoryFailure(signer.Signer.Directory, answer)
+				failures[k.Alias] = wording.DirectoryFailure(signer.Signer.Directory, answer)
 				m.vault.Logger().Warn("the certificate of a retired key could not be removed from the identity domain, "+
 					"and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerText(answer))
 			}
@@ -216,7 +217,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled 
 
 	// A key can only be tested by requesting somebody's token.
 	if len(users) == 0 {
-		advice := account.NoTrialUser(name) + "; to give an integration this signer, run `vault patch MOUNT/integrations/NAME signer=" + name + "`"
+		advice := wording.NoTrialUser(name) + "; to give an integration this signer, run `vault patch MOUNT/integrations/NAME signer=" + name + "`"
 		return SignerTrial{[]string{advice}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
 			return s.WithoutUser(clock.Now()), true
 		})
@@ -248,7 +249,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled 
 	trial.excuseLockedUsers(scheduled)
 	for _, key := range signer.Keys {
 		if r, tried := trial.results[key.Alias]; tried && r.Answer.Outcome != oracle.OK {
-			result.Warnings = slices.Compact(append(result.Warnings, r.Warning(key.Phase)))
+			result.Warnings = slices.Compact(append(result.Warnings, wording.KeyWarning(r, key.Phase)))
 		}
 	}
 

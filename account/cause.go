@@ -1,0 +1,74 @@
+package account
+
+import (
+	"fmt"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file describes Oracle's responses in the words that records store. Package wording builds its advice around them.
+
+// This package may not import net/http.
+const (
+	statusOK        = 200
+	statusForbidden = 403
+)
+
+// The record keeps only the text of a cause, and package wording chooses the next step by these parts of it.
+const (
+	PublicProbePrefix = "the probe "                             // begins the text about a probe that proves no login
+	LacksItemsSuffix  = ", instead of JSON with the array items" // ends the text about a 200 without a collection
+)
+
+// AnswerText formats the HTTP status and the detail of Oracle's answer. Either may be absent.
+func AnswerText(answer oracle.Answer) string {
+	if answer.HTTPStatus == 0 {
+		return answer.Detail
+	}
+	text := fmt.Sprintf("HTTP %d", answer.HTTPStatus)
+	if answer.Detail != "" {
+		text += ": " + answer.Detail
+	}
+	return text
+}
+
+// CauseText describes the answer that ended a survey. It names the resource if another one might have answered.
+func CauseText(f oracle.Findings) string {
+	answer := f.Cause
+	collection, described := oracle.CollectionFor(f.Probe)
+	switch text := AnswerText(answer); {
+	case f.Probe == "" || answer.Delivery == oracle.NotSent:
+		return text
+	case answer.HTTPStatus == statusOK && oracle.MayBePublic(f.Probe), answer.Outcome == oracle.NotFound && described:
+		return PublicProbePrefix + f.Probe + " may be public and proves no login, unlike the collection " + collection
+	case answer.HTTPStatus == statusOK && answer.Outcome != oracle.Timeout:
+		return text + ", for " + oracle.ProbePath(f.Probe) + LacksItemsSuffix
+	case answer.Outcome == oracle.NotFound:
+		return text + ", for " + requestedPaths(f)
+	case answer.HTTPStatus == statusForbidden && answer.Detail == "", answer.Outcome == oracle.Blocked:
+		return text + ", for " + ResourceText(f.Probe)
+	case answer.Outcome == oracle.Timeout || answer.Outcome == "":
+		return text + ", for the resource " + oracle.ResourceName(f.Probe)
+	default:
+		return text
+	}
+}
+
+// requestedPaths names the first and the last of the resources that a survey has not found.
+func requestedPaths(f oracle.Findings) string {
+	exists := func(module oracle.Finding) bool { return module.Result != oracle.Missing }
+	if len(f.Modules) == 0 || f.Modules[0].Probe == f.Probe || slices.ContainsFunc(f.Modules, exists) {
+		return oracle.ProbePath(f.Probe)
+	}
+	return oracle.ProbePath(f.Modules[0].Probe) + " and all others up to " + oracle.ProbePath(f.Probe)
+}
+
+// ResourceText names a probe's resource and, if it is known, the privilege that opens it.
+func ResourceText(probe string) string {
+	name := oracle.ResourceName(probe)
+	if privilege := oracle.Privilege(name); privilege != "" {
+		return "the resource " + name + ", which needs " + privilege
+	}
+	return "the resource " + name
+}

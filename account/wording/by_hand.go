@@ -1,0 +1,246 @@
+package wording
+
+import (
+	"cmp"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file words the repairs in which a person sets a password or unlocks a user. That takes minutes, in which running programs would
+// lock the account, so each repair is left to change-password or begins with stopping them. Its action sends no login that Oracle is
+// expected to refuse.
+
+const (
+	setAndStore = "set a new password in Fusion, and store it"
+	enterValid  = "enter the valid password, or nothing if it is unknown"               // the error for an empty one names the release
+	resetCount  = "lock and unlock the account or sign in once with the right password" // an unlock alone needs a locked user
+)
+
+// whileStopped returns d with steps between stopping and starting the programs. No program uses a standby account.
+func (t messageInput) whileStopped(d diagnosis, steps string, a action) diagnosis {
+	if t.Integration.Rotation.Standby {
+		return d.do(sentence(steps), a)
+	}
+	return d.do(sentence(t.stopPrograms()+", "+steps), a).then(t.startStep())
+}
+
+func (t messageInput) startStep() string {
+	return "Start them when the engine has logged in" + t.unlockLag() + "."
+}
+
+// byHand is like whileStopped, for steps that end in storing a password.
+func (t messageInput) byHand(d diagnosis, steps string, a action) diagnosis {
+	if t.Integration.Rotation.Standby {
+		return d.do(sentence(steps), a)
+	}
+
+	step := sentence(t.stopPrograms() + ", " + steps)
+	switch {
+	case a.kind == storeUnverifiedAction: // no login shows when Oracle accepts the password, so the wait belongs to the step
+		d = d.do(Paragraph(step, t.startStep()), a).then("Before that, update applications that keep a copy.")
+	case t.domainShowsNoCause():
+		d = d.do(step, a).then("Start them when the engine has logged in.")
+	default:
+		d = d.do(Paragraph(step, unlockWait(t.Snapshot)), a).
+			then("Update any copies, and start them when the engine has logged in.")
+	}
+
+	d.mayBeLock = t.record.Login == account.LoginRefused && !t.passwordEnded()
+	return t.orGuided(d)
+}
+
+// withChangeByHandInTime is like byHand, for a password that still works, so that nobody has to unlock the user.
+func (t messageInput) withChangeByHandInTime(d diagnosis) diagnosis {
+	if t.Integration.Rotation.Standby {
+		return d.do(sentence(setAndStore), t.target().store())
+	}
+	steps := t.stopPrograms() + ", set a new password in Fusion, store it, also in applications that keep a copy, and start them again"
+	return t.orGuided(d.do(sentence(steps), t.target().store()))
+}
+
+// orGuided returns d with change-password in place of its step, if that command helps.
+func (t messageInput) orGuided(d diagnosis) diagnosis {
+	if t.guides() {
+		d.guided = t.Mount.ChangePassword(t.Integration.Name)
+	}
+	return d
+}
+
+// guides reports whether change-password would neither decline, nor stop applications that may work.
+func (t messageInput) guides() bool {
+	return t.SupportsChangePassword() && !t.unused && !t.domainShowsNoCause()
+}
+
+// unlockLag returns the end of a sentence that says how long Oracle may refuse the right password, or "" if the policy expects no delay.
+func (t messageInput) unlockLag() string {
+	if t.Policy.UnlockDelay == 0 {
+		return ""
+	}
+	return ": Oracle can reject logins for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock"
+}
+
+// unlockWait is like unlockLag, but returns a sentence that has a person wait.
+func unlockWait(s account.Snapshot) string {
+	if s.Policy.UnlockDelay == 0 {
+		return ""
+	}
+	return "After an unlock, first wait " + formatDuration(s.Policy.UnlockDelay) + "."
+}
+
+// refusalUnexplained reports whether Oracle refuses the password for no known cause. It may then be refusing only Vault.
+func (t messageInput) refusalUnexplained() bool {
+	return t.record.Login == account.LoginRefused && !t.Ledger.ShowsProblem() && !t.passwordEnded() && !t.Barred()
+}
+
+// domainShowsNoCause is like refusalUnexplained, if an identity domain rules out a lock, an expiry and another password.
+func (t messageInput) domainShowsNoCause() bool {
+	status, fresh := t.Ledger.Evidence()
+	return t.refusalUnexplained() && fresh && status.Locked == oracle.No
+}
+
+// stopPrograms returns the clause with which a repair begins.
+func (t messageInput) stopPrograms() string {
+	if t.unused || t.refusalUnexplained() {
+		return t.stopFailing()
+	}
+	return "stop all applications that use " + t.Integration.Username
+}
+
+// stopFailing is like stopPrograms, if some applications may still work. Those that read tokens cause no lock.
+func (t messageInput) stopFailing() string {
+	if t.unused {
+		return "stop applications that still send the password"
+	}
+	return "stop all applications whose logins fail"
+}
+
+// unlockStep returns the step for an account that programs may have locked with a password that has ended.
+func (t messageInput) unlockStep() string {
+	if t.verdict.Reason == account.ReasonLocked {
+		return "unlock the user, "
+	}
+	if t.verdict.Reason == account.ReasonInactive {
+		return "activate the user, "
+	}
+	if t.domainShowsNoCause() {
+		return ""
+	}
+	return "unlock the user if necessary, "
+}
+
+// storeCommand returns the command that stores a password, without a login if even the right one would fail or be denied.
+func (t messageInput) storeCommand() action {
+	if t.Ledger.ShowsLockedOrInactive() || t.Ledger.AtLastAttempt(t.now) || t.Ledger.InARowSpent() || t.Ledger.WaitsAfterUnlock(t.Policy.Limits, t.now) {
+		return t.target().storeUnverified()
+	}
+	return t.target().store()
+}
+
+// howPasswordEnded returns a clause that says why no unlock or release can make the stored password work, or "" if one may.
+func (t messageInput) howPasswordEnded() string {
+	status, _ := t.Ledger.Evidence()
+	switch {
+	case t.verdict.AboutTokens() || t.Integration.NoPassword || t.Barred():
+		return ""
+	case status.MustChange == oracle.Yes:
+		return "the password must be changed"
+	case status.Expired == oracle.Yes:
+		return "the password has expired"
+	case t.ReplacedInOracle():
+		return "somebody has set another password"
+	case status.Expired != oracle.No && t.PasswordExpired(t.now) && t.record.Login != account.LoginAccepted:
+		return "by its age the password has expired"
+	}
+
+	return ""
+}
+
+func (t messageInput) passwordEnded() bool { return t.howPasswordEnded() != "" }
+
+// withEndedPasswordRepair returns d with the repair for a password that has ended.
+func (t messageInput) withEndedPasswordRepair(d diagnosis) diagnosis {
+	switch status, _ := t.Ledger.Evidence(); {
+	case status.MustChange == oracle.Yes:
+		return t.changedAtSignIn(d)
+	case status.Expired != oracle.Yes && t.ReplacedInOracle():
+		return t.changedElsewhere(d)
+	}
+	return t.renewedNow(d)
+}
+
+// withoutFutileLogin returns d, with another repair if Oracle is expected to refuse the login that its action sends.
+func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
+	if t.verdict.AboutTokens() || t.Barred() {
+		return d
+	}
+
+	// A release cannot help a password that has ended.
+	if ended := t.howPasswordEnded(); ended != "" && t.does(d, releaseAction) {
+		d = t.withEndedPasswordRepair(d).after(sentence(ended))
+	}
+
+	// Only a release, an adoption and a rotation are replaced. The rotation of a pair uses the other account.
+	rotates := d.action.kind == rotateAction && t.Standby == nil
+	if !rotates && !t.does(d, releaseAction, releaseFromZeroAction, adoptAction) {
+		return d
+	}
+
+	if rotates && t.Ledger.ShowsLockedOrInactive() {
+		return t.whileStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
+	}
+	if t.does(d, releaseFromZeroAction) && t.Ledger.ShowsLockedOrInactive() {
+		return t.whileStopped(d, t.unlockStep()+"and run a check, which shows the next step", t.checkCommand())
+	}
+	if until, lags := t.Ledger.LagsUntil(t.Policy.Limits, t.now); lags {
+		return t.whileStopped(d, t.unlockAfterRelease()+"wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
+	}
+	return d
+}
+
+// does reports whether the action of d has one of the kinds, and addresses this account and not the other one of a pair.
+func (t messageInput) does(d diagnosis, kinds ...actionKind) bool {
+	return slices.Contains(kinds, d.action.kind) && d.action.standby == t.Integration.Rotation.Standby
+}
+
+// changeBegun reports whether change-password has disabled the integration. The reason of its pause stays stored until the integration
+// is enabled.
+func (t messageInput) changeBegun() bool {
+	return t.SupportsChangePassword() && account.IsChangePause(t.Integration.PauseReason)
+}
+
+// disabled returns the diagnosis for an integration that an operator has disabled. Enabling it is the action only if applications
+// would get a password that worked at its last login, and nobody has begun to change it.
+func (t messageInput) disabled() diagnosis {
+	const cause = "The integration is disabled in Vault"
+	const storeFirst = cause + "; store any changed password before you enable it."
+	enable := t.target().patch("disabled=false")
+	change := run(t.Mount.ChangePassword(t.Integration.Name))
+
+	switch {
+	case t.Integration.NoPassword:
+		return because(cause+".").do("When that is safe, enable it again.", enable)
+	case t.changeBegun() && t.now.Before(t.Integration.PausedUntil):
+		return because(storeFirst+" "+t.pauseText()).do("If nobody is at work on it, run change-password to continue.", change)
+	case t.changeBegun():
+		return because("The integration is still disabled in Vault, because somebody began to change its password and did not finish.").
+			do("Run change-password to continue, which stores any changed password before it enables the integration.", change)
+	}
+
+	t.Integration.Disabled = false
+	password := inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now)
+	if password.record.Login != account.LoginAccepted || t.PasswordState(t.now) != account.PasswordUsable {
+		return t.whileDisabled(password.repair(), storeFirst).note(orRun("To enable it when the login works", enable))
+	}
+	return because(cause+".").do("If the password was changed in Fusion, store the new one first; when it is safe, enable the integration.", enable)
+}
+
+// whileDisabled returns the repair d of a disabled integration's password, after a cause that the message must keep.
+func (t messageInput) whileDisabled(d diagnosis, cause string) diagnosis {
+	d = d.after(cause).keeping(cause).note(d.ifEnded)
+	d.ifEnded = ""
+	d.action = cmp.Or(d.action, t.checkCommand())
+	return d
+}

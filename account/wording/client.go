@@ -1,0 +1,74 @@
+package wording
+
+import (
+	"fmt"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file words the advice for an integration with a client secret. No password repairs it, and it has no signer.
+
+// DomainAdvice is the next step after a client's identity domain gave no usable answer.
+const DomainAdvice = "check token_url, ca_cert and the network between Vault and the domain"
+
+// ofClientReason is like ofAccountReason, for the reasons of a client secret.
+func (t messageInput) ofClientReason() diagnosis {
+	switch t.verdict.Reason {
+	case account.ReasonTokenDenied:
+		return t.secretDenied()
+	case account.ReasonTokenRefused:
+		return t.clientTokenRefused()
+	case account.ReasonDomainUnreachable:
+		return t.domainUnreachable()
+	case account.ReasonSecretOld:
+		return because("By the policy's client_secret_max_age, the client secret is due for replacement on "+clock.Stamp(t.SecretAge().Expiry)+".").
+			do("Regenerating it stops every copy at once, so choose a quiet time, and then store the new one here and in each connector.",
+				t.target().store())
+	default:
+		return diagnosis{}
+	}
+}
+
+// domainUnreachable returns the diagnosis for a client whose identity domain gives no answer. No pause hides that.
+func (t messageInput) domainUnreachable() diagnosis {
+	retry := "The engine keeps trying."
+	if t.now.Before(t.Integration.PausedUntil) {
+		retry = "Checks are paused, so run one after the outage."
+	}
+	return because(sentence(silentDomainText(t.Snapshot, t.record))).do(retry+" If the domain is up, "+DomainAdvice+".", t.checkCommand())
+}
+
+// silentDomainText returns the clause that says that the check in r got no answer from the client's identity domain.
+func silentDomainText(s account.Snapshot, r account.Record) string {
+	return fmt.Sprintf("the identity domain %s could not be queried for a token (%s)", oracle.Host(s.Integration.Client.DomainURL), r.CauseDetail)
+}
+
+// secretDenied returns the diagnosis for a client that gets no token. Only Oracle's words tell its causes apart.
+func (t messageInput) secretDenied() diagnosis {
+	return because(fmt.Sprintf("The identity domain issues no token for the client %s (%s).", t.Integration.Username, t.record.CauseDetail)).
+		do("If somebody has regenerated its secret, store the new one here and in each connector. "+
+			"Otherwise, check that the application is active and has the scope.", t.target().store()).
+		note(orRun("To test the stored secret after a repair", t.checkCommand()), "The engine tries again at each check, and at least every hour.")
+}
+
+// clientTokenRefused returns the diagnosis for a client's token that the pod has refused. Its action works after any number of refusals.
+func (t messageInput) clientTokenRefused() diagnosis {
+	step := "Check that Fusion has an active user of that name, and then test a token. " +
+		"If the user exists and the pod is up, Oracle may have ended this grant, and only a signer helps."
+	next := "The engine tries again after an hour, then at longer intervals."
+	switch lockout.AllowToken(t.Ledger, t.now).Denial {
+	case lockout.DenyInARow:
+		next = tokensHeld + "."
+	case lockout.DenyLastAttempt:
+		step = "Stop the client whose logins fail, then lock and unlock the user. " + step
+		next = tokensHeld + "."
+	default:
+	}
+
+	return because("The pod rejects the tokens of the client "+t.Integration.Username+".").
+		do(step, t.target().release()).
+		note(next, orRun("To move to a signer", t.target().patch("signer=SIGNER", "client_secret=null")))
+}

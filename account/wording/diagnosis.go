@@ -1,0 +1,225 @@
+package wording
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+)
+
+// Advice tells a person what is wrong with an integration, a directory or a signer, and how to repair it.
+type Advice struct {
+	Message  string   // the effect on applications, the cause and the next step, without commands
+	Action   string   // the safest repair as a shell command, or "" if no command helps
+	Warnings []string // the sentences that did not fit into Message, and those that offer other commands
+}
+
+const (
+	// usualWords limits what is added to the effect, the first cause and the step of a message.
+	usualWords = 50
+	// longWords is the length above which even the first cause moves to the warnings. Steps and risks never do.
+	longWords = 60
+)
+
+// A diagnosis holds the parts of an Advice. Each text consists of whole sentences, or is empty.
+type diagnosis struct {
+	effect string   // what applications notice
+	causes []string // what is wrong, the most general first
+	kept   []string // the causes that stay in a message of any length, because they name a risk or a step
+	quote  string   // Oracle's own words
+	step   string   // what a person has to do
+	action action   // the command that carries out or completes step
+	guided string   // the change-password command, if it leads through step; step and action then become a warning
+	notes  []string // other repairs and other problems, the most important first
+	others []string // a sentence for each further warning; they end the message
+
+	guidedStep string // what a person has to do with guided, unless that is repairStep
+	mayBeLock  bool   // an unlock alone may be the repair
+	shortCause string // takes the place of the causes if none of them fits
+	afterStep  string // what remains to do when step is done
+	ifEnded    string // what to do in place of step if Oracle has ended password logins
+}
+
+// because returns a diagnosis with a cause, and nothing to do yet.
+func because(cause string) diagnosis { return diagnosis{causes: []string{cause}} }
+
+// do returns d with the given step and its command.
+func (d diagnosis) do(step string, a action) diagnosis {
+	d.step = step
+	d.action = a
+	d.guided = ""
+	d.guidedStep = ""
+	d.afterStep = ""
+	return d
+}
+
+// then returns d with what remains to do after its step.
+func (d diagnosis) then(afterStep string) diagnosis {
+	d.afterStep = afterStep
+	return d
+}
+
+// offer returns the step and the command of d as one warning. The purpose of the command is a condition for orRun.
+func (d diagnosis) offer(purpose string) string {
+	return Paragraph(d.step, d.afterStep, orRun(purpose, d.action))
+}
+
+// guidedBy returns d with the step that it has if change-password leads through it.
+func (d diagnosis) guidedBy(step string) diagnosis {
+	d.guidedStep = step
+	return d
+}
+
+// affecting returns d with the given effect on applications.
+func (d diagnosis) affecting(effect string) diagnosis {
+	d.effect = effect
+	return d
+}
+
+// quoting returns d with the given quotation, unless it has one.
+func (d diagnosis) quoting(quote string) diagnosis {
+	d.quote = cmp.Or(d.quote, quote)
+	return d
+}
+
+// after returns d with a more general cause in front.
+func (d diagnosis) after(cause string) diagnosis {
+	d.causes = slices.Concat([]string{cause}, slices.DeleteFunc(slices.Clone(d.causes), func(c string) bool { return c == cause }))
+	return d
+}
+
+// keeping returns d with a cause that stays in the message, however long that is.
+func (d diagnosis) keeping(cause string) diagnosis {
+	d.kept = append(slices.Clip(d.kept), cause)
+	return d
+}
+
+// caution returns d with a risk that a person has to know before the step. The step of change-password leaves room for a cause before it.
+func (d diagnosis) caution(risk string) diagnosis {
+	if d.guided == "" {
+		return d.after(risk).keeping(risk)
+	}
+	d.causes = slices.Insert(slices.Clone(d.causes), min(1, len(d.causes)), risk)
+	return d.keeping(risk)
+}
+
+// note returns d with more notes at the end.
+func (d diagnosis) note(notes ...string) diagnosis {
+	d.notes = slices.Concat(d.notes, notes)
+	return d
+}
+
+// withRole returns d with a step that names the administrator, if an operator may not run the action.
+func (d diagnosis) withRole(mount shell.Mount) diagnosis {
+	if mount.NeedsAdministrator(d.action.command) && d.step != "" && d.action.kind != enableSignerAction {
+		d.step += " The command needs a Vault administrator."
+	}
+	return d
+}
+
+// The steps of the repairs that change-password leads through.
+const (
+	repairStep   = "Run change-password before you change anything in Fusion."
+	expiryStep   = "Change it with change-password, before you do anything in Fusion."
+	reminderStep = "Change it with this command, before you do anything in Fusion."
+)
+
+// unlockToo follows the step of change-password if an unlock alone may be the repair.
+const unlockToo = "It also leads through an unlock."
+
+// withoutAgent begins the warning that has the repair for people who cannot run change-password.
+const withoutAgent = "Without the agent: "
+
+// WarningsForAgent returns the warnings of a status that concern people who have the agent.
+func WarningsForAgent(warnings []string) []string {
+	return slices.DeleteFunc(slices.Clone(warnings), func(warning string) bool { return strings.HasPrefix(warning, withoutAgent) })
+}
+
+// advice returns d as an Advice. The message has the effect, the risks, the quotation, the steps and the other warnings, and as many
+// causes and notes as fit. Notes that offer a command are always warnings.
+func (d diagnosis) advice() Advice {
+	// If change-password leads through the repair, it becomes the action, and the manual repair a warning.
+	var warnings []string
+	offersUnlock := d.guided != "" && d.guidedStep == "" && d.mayBeLock
+	if d.guided != "" {
+		if d.action.kind != noAction {
+			warnings = append(warnings, withoutAgent+d.offer("To store the password"))
+		}
+		d = d.do(cmp.Or(d.guidedStep, repairStep), run(d.guided))
+	}
+	if d.ifEnded != "" && d.step != "" {
+		d.step = "Otherwise, " + clause(d.step)
+	}
+
+	// Fill the message with causes and then notes. What does not fit becomes a warning.
+	var causes, notes, others []string
+	var quote string
+	message := func(more ...string) string {
+		return Paragraph(slices.Concat([]string{d.effect}, causes, []string{quote, d.ifEnded, d.step, d.afterStep}, notes, more, others)...)
+	}
+	fits := func(text string) bool { return words(message(text)) <= usualWords }
+
+	for i, cause := range sentences(d.causes) {
+		if i == 0 || slices.Contains(d.kept, cause) || fits(cause) {
+			causes = append(causes, cause)
+		} else {
+			warnings = append(warnings, cause)
+		}
+	}
+
+	// The unlock, the other warnings and the quotation are counted only from here, so that they displace no caution.
+	others = d.others
+	if offersUnlock {
+		notes = append(notes, unlockToo)
+	}
+
+	// A long message loses its causes, the least general first. The reason of the status still names one.
+	for i := len(causes) - 1; i >= 0 && ownWords(message()) > longWords; i-- {
+		if !slices.Contains(d.kept, causes[i]) {
+			warnings = append(warnings, causes[i])
+			causes = slices.Delete(causes, i, i+1)
+		}
+	}
+	if len(causes) == 0 {
+		causes = []string{d.shortCause}
+	}
+
+	quote = d.quote
+	for _, note := range sentences(d.notes) {
+		hasCommand := strings.Contains(note, runs)
+		if fits(note) && !hasCommand {
+			notes = append(notes, note)
+		} else {
+			warnings = append(warnings, note)
+		}
+	}
+	return Advice{Message: message(), Action: d.action.command, Warnings: sentences(warnings)}
+}
+
+func words(text string) int { return strings.Count(text, " ") + 1 }
+
+// ownWords is like words, but leaves out brackets. They quote a response of any length, which must not push its cause out of a message.
+func ownWords(text string) int { return words(brackets.ReplaceAllString(text, "")) }
+
+var brackets = regexp.MustCompile(` \([^)]*\)`)
+
+// sentences returns the texts that are not empty.
+func sentences(texts []string) []string {
+	return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return text == "" })
+}
+
+// sentence returns a clause as a sentence.
+func sentence(clause string) string {
+	first, size := utf8.DecodeRuneInString(clause)
+	return string(unicode.ToUpper(first)) + clause[size:] + "."
+}
+
+// clause returns sentences without the capital letter at their beginning.
+func clause(sentences string) string {
+	first, size := utf8.DecodeRuneInString(sentences)
+	return string(unicode.ToLower(first)) + sentences[size:]
+}

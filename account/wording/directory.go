@@ -1,0 +1,184 @@
+package wording
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// RightsAdvice returns the repair for a directory that Oracle denies its requests.
+func RightsAdvice(kind oracle.DirectoryKind) string {
+	if kind == oracle.FusionDirectory {
+		return "grant a role with the privilege Use REST Service - Identity Integration (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV); " +
+			"if the user has it, let Vault's outgoing address pass location-based access and any firewall"
+	}
+	return "grant the client the app role User Administrator, without which it gets no scope, and allow its application the grant Client credentials"
+}
+
+// directoryTarget returns the directory's own user or client.
+func directoryTarget(d account.Directory) target {
+	entry := "directories/" + d.Name
+	t := target{mount: d.Mount, entry: entry, reconcilePath: entry + "/reconcile", secretField: "password"}
+	if d.Kind == oracle.IdentityDomain {
+		t.secretField = "client_secret"
+	}
+	return t
+}
+
+// DirectoryStatus is the status that a read of a directory returns.
+type DirectoryStatus struct {
+	State       account.DirectoryState
+	LastSuccess time.Time
+	HeldSince   time.Time
+	Advice
+}
+
+// DirectoryStatusOf returns the status of a directory.
+func DirectoryStatusOf(d account.Directory, h account.Health, l lockout.Ledger, p account.Policy, now time.Time) DirectoryStatus {
+	var status DirectoryStatus
+	hold := lockout.HoldOf(l.HeldFor(d.ID), p.Limits, now)
+	status.State, status.HeldSince = h.ShownState(d, hold)
+	if h.StateOf(d) != account.DirectoryUnchecked {
+		status.LastSuccess = h.LastSuccess
+	}
+
+	diagnosed := diagnoseDirectory(d, h, status.State, hold, now)
+	if lockout.Allow(l, p.Limits, lockout.ByPerson, now).Denial == lockout.DenyInARow {
+		diagnosed = directoryInARow(diagnosed, d, h)
+	}
+	diagnosed = orDirectoryRemoved(diagnosed, d, status.State)
+	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(status.State))
+	status.Advice = diagnosed.withRole(d.Mount).advice()
+	return status
+}
+
+// diagnoseDirectory returns the diagnosis for a directory in the given state.
+func diagnoseDirectory(d account.Directory, h account.Health, state account.DirectoryState, hold lockout.Hold, now time.Time) diagnosis {
+	detail := ""
+	if h.Detail != "" && h.LoginRevision == d.LoginRevision { // an older detail is about other settings
+		detail = " (" + h.Detail + ")"
+	}
+
+	switch state {
+	case account.DirectoryOK:
+		if d.Password.InWarningPeriod(now) {
+			return directoryExpiring(d.Mount, d.Name, d.Password.Expiry, now)
+		}
+		return because("The directory works.")
+	case account.DirectoryUnchecked:
+		cause := "The directory has not been queried yet."
+		if h.State == account.DirectoryUnchecked {
+			cause = "The directory responds again after a fault, but has not been queried since."
+		}
+		return because(cause).do("The next check of an integration with this directory does it.", action{})
+	case account.DirectoryHeld, account.DirectoryRejected:
+		if d.Rotating {
+			return directoryRotating(d)
+		}
+		return directoryRefused(d, h, hold, detail, now)
+	case account.DirectoryForbidden:
+		return because(fmt.Sprintf("%s is not allowed to look users up or set their passwords%s.", d.User, detail)).
+			do(sentence(RightsAdvice(d.Kind)), action{})
+	case account.DirectoryUnreachable: // see below
+	}
+
+	if h.Firewall {
+		return because("A firewall blocks the directory"+detail+".").do(sentence(firewallAdvice), action{})
+	}
+	return because("The directory did not respond"+detail+".").
+		do(fmt.Sprintf("Check whether %s is in maintenance, and then url, ca_cert and the network.", oracle.Host(d.URL)), action{})
+}
+
+// directoryEffect returns the sentence with which the message of a directory begins, or "" if the directory has no problem.
+func directoryEffect(state account.DirectoryState) string {
+	if state == account.DirectoryOK || state == account.DirectoryUnchecked {
+		return ""
+	}
+	return "Applications do not notice, but their passwords cannot be rotated."
+}
+
+// DirectoryExpiryAdvice returns the advice for the own password of the named directory. The agent gives it before the status does.
+func DirectoryExpiryAdvice(mount shell.Mount, name string, expiry, now time.Time) Advice {
+	return directoryExpiring(mount, name, expiry, now).withRole(mount).advice()
+}
+
+// directoryExpiring returns the diagnosis for a directory whose own password expires soon, or is past its date.
+func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) diagnosis {
+	verb := "expires"
+	if !now.Before(expiry) {
+		verb = "expired"
+	}
+	return because(fmt.Sprintf("Rotations need the own password of the directory %s, which by its age %s on %s.", name, verb, clock.Stamp(expiry))).
+		affecting("Applications are not affected yet.").
+		do("Rotate it, or give the directory a policy that rotates it.", run(mount.Write("directories/"+name+"/rotate")))
+}
+
+// directoryRotating returns the diagnosis for a directory whose own password is being rotated.
+func directoryRotating(d account.Directory) diagnosis {
+	open := because(fmt.Sprintf("A rotation of the password of %s is not finished (rotation_phase %s), so the engine does not use this directory.",
+		d.User, d.Phase))
+	if d.Phase == account.PhaseUnresolved {
+		return directoryTarget(d).resolved(open, true)
+	}
+	return open.do("The engine finishes it by itself, or at once after a release.", directoryTarget(d).release())
+}
+
+// directoryRefused returns the diagnosis for a directory whose own logins failed.
+func directoryRefused(d account.Directory, h account.Health, hold lockout.Hold, detail string, now time.Time) diagnosis {
+	consequence := ""
+	switch {
+	case hold.Held && hold.Until.IsZero():
+		consequence = ", so the engine does not log in again by itself"
+	case hold.Held:
+		consequence = ", so the engine does not log in again before " + clock.Stamp(hold.Until)
+	}
+
+	release := directoryTarget(d).release()
+	another := orRun("To store another one", directoryTarget(d).storeFile())
+	if h.StateOf(d) != account.DirectoryRejected {
+		return because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.User, consequence)).
+			do("If the stored secret is right, release the hold.", release).
+			note(another)
+	}
+
+	// An outage of the pod rejects a fusion directory too, so nobody is asked for its password before a second login has failed.
+	rejected := because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.User, detail, consequence))
+	step := "Store the right secret."
+	switch {
+	case d.Kind != oracle.FusionDirectory, d.Password.Expired(now), d.PasswordsMayHaveEnded:
+	case hold.Refused <= 1:
+		return rejected.do("Unless somebody has changed that password, release the hold.", release).note(another)
+	default:
+		step = "If the whole pod was failing, release the hold when it works. Otherwise, store the right secret."
+	}
+	return rejected.do(step, directoryTarget(d).store()).note(orRun("If the stored one is right", release))
+}
+
+// orDirectoryRemoved returns diagnosed with the repair for a pod without password logins, if the directory's
+// own logins may fail for that reason.
+func orDirectoryRemoved(diagnosed diagnosis, d account.Directory, state account.DirectoryState) diagnosis {
+	loginsFail := (state == account.DirectoryHeld || state == account.DirectoryRejected) && !d.Rotating
+	if loginsFail && d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
+		diagnosed.ifEnded = "If Oracle has ended password logins, remove this directory from its integrations, and delete it."
+		return diagnosed.note("A directory of the type identity_domain needs no password.")
+	}
+	return diagnosed
+}
+
+// directoryInARow returns diagnosed with the repair for a directory whose last lockout.MaxInARow logins have failed.
+func directoryInARow(diagnosed diagnosis, d account.Directory, h account.Health) diagnosis {
+	release := directoryTarget(d).releaseFromZero()
+	passwordMayBeWrong := d.Kind == oracle.FusionDirectory && h.StateOf(d) == account.DirectoryRejected && !d.Rotating
+	if !passwordMayBeWrong {
+		return diagnosed.do(inARowStep, release)
+	}
+
+	return diagnosed.do(sentence(resetCount+", then enter that password"), directoryTarget(d).adopt(countReset)).
+		note(orRun("If the stored password is right after all", release))
+}

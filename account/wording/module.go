@@ -1,0 +1,125 @@
+package wording
+
+import (
+	"fmt"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// The other repairs for a user whom every module answers with 403.
+const (
+	LocationAdvice     = "If location-based access is on, add Vault's outgoing address in Fusion."
+	FileTransferAdvice = "If the user only imports and exports files, send modules=GL probes='GL=11.13.18.05/erpintegrations?limit=1'."
+)
+
+func modulesIn(findings []oracle.Finding, result oracle.ModuleResult) string {
+	var names []string
+	for _, f := range findings {
+		if f.Result == result {
+			names = append(names, moduleName(f.Module))
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func moduleName(m oracle.Module) string { return string(m) + " (" + m.Title() + ")" }
+
+// privilegeAdvice is the repair for a module that answers 403.
+const privilegeAdvice = "grant the privilege, set probes to a resource that the user may read, or deselect the module"
+
+// ForbiddenModules lists the modules that answer 403, each with its resource and privilege.
+func ForbiddenModules(findings []oracle.Finding) string {
+	var missing []string
+	for _, f := range findings {
+		if f.Result == oracle.NoPrivilege {
+			missing = append(missing, moduleName(f.Module)+", "+account.ResourceText(f.Probe))
+		}
+	}
+	return strings.Join(missing, "; ")
+}
+
+// MissingPrivileges lists the modules that answer 403, followed by Oracle's words and the repair. It returns "" if there are none.
+func MissingPrivileges(findings []oracle.Finding) string {
+	if missing := ForbiddenModules(findings); missing != "" {
+		return Paragraph(missing+".", QuoteForbidden(findings), strings.TrimSuffix(sentence(privilegeAdvice), "."))
+	}
+	return ""
+}
+
+// LackText describes what an account lacks, as in "gets no rows from GL (General Ledger)".
+func LackText(findings []oracle.Finding) string {
+	var parts []string
+	add := func(lack, modules string) {
+		if modules != "" {
+			parts = append(parts, lack+modules)
+		}
+	}
+
+	add("has no privilege for ", ForbiddenModules(findings))
+	add("gets no rows from ", modulesIn(findings, oracle.Empty))
+	add("finds no resource for ", modulesIn(findings, oracle.Missing))
+	add("gets no usable response from ", modulesIn(findings, oracle.ModuleInError))
+	return strings.Join(parts, ", and ")
+}
+
+func (t messageInput) moduleForbidden() diagnosis {
+	return because(fmt.Sprintf("%s has no privilege for %s.", t.Integration.Username, ForbiddenModules(t.record.Modules))).
+		quoting(QuoteForbidden(t.record.Modules)).
+		do(sentence(privilegeAdvice), t.checkCommand())
+}
+
+func (t messageInput) allModulesForbidden() diagnosis {
+	answers := "Every selected module returns 403"
+	if missing := modulesIn(t.record.Modules, oracle.Missing); missing != "" {
+		answers = "This pod has no REST resource for " + missing + ", and every other selected module returns 403"
+	}
+	return because(fmt.Sprintf("%s: %s has no privilege for %s.",
+		answers, t.Integration.Username, ForbiddenModules(t.record.Modules))).
+		quoting(QuoteForbidden(t.record.Modules)).
+		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
+}
+
+// MissingModules lists the modules whose resources do not exist, each with the first path that was requested for it.
+func MissingModules(findings []oracle.Finding) string {
+	var missing []string
+	for _, f := range findings {
+		if f.Result == oracle.Missing {
+			missing = append(missing, moduleName(f.Module)+" at "+oracle.ProbePath(f.Probe))
+		}
+	}
+	return strings.Join(missing, ", or ")
+}
+
+func (t messageInput) moduleMissing() diagnosis {
+	return because("This pod has no REST resource for "+MissingModules(t.record.Modules)+".").
+		do("Deselect the module, or set probes to a resource that the pod has.", action{})
+}
+
+func (t messageInput) moduleError() diagnosis {
+	return because(failedModules(t.record.Modules)+".").do(sentence(moduleErrorAdvice), t.checkCommand())
+}
+
+// moduleErrorAdvice is the next step for a module that gave no usable answer.
+const moduleErrorAdvice = "the next check tries again; if the resource keeps failing, set probes to another one"
+
+// failedModules describes the modules that gave no usable answer.
+func failedModules(findings []oracle.Finding) string {
+	var failed []string
+	for _, f := range findings {
+		if f.Result == oracle.ModuleInError {
+			cause := oracle.Findings{Cause: oracle.Answer{HTTPStatus: f.HTTPStatus, Detail: f.Detail}, Probe: f.Probe}
+			failed = append(failed, fmt.Sprintf("%s gave no usable response (%s)", moduleName(f.Module), account.CauseText(cause)))
+		}
+	}
+	return strings.Join(failed, ", and ")
+}
+
+// ModuleErrors describes the modules that gave no usable answer, followed by the next step. It returns "" if there are none.
+func ModuleErrors(findings []oracle.Finding) string {
+	if failed := failedModules(findings); failed != "" {
+		return failed + ": " + moduleErrorAdvice
+	}
+	return ""
+}

@@ -1,0 +1,231 @@
+package wording
+
+import (
+	"fmt"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// shown returns a sentence about the user from the directory's last report.
+func shown(clause string) string { return "The directory shows that " + clause + "." }
+
+func (t messageInput) locked() diagnosis {
+	status, _, _ := t.UserStatus()
+	lock := t.Integration.Username + " is locked" + lockText(t.Snapshot, status)
+	if !lockout.LockedByLogins(status) {
+		return t.reopened(lock, "find out why it was locked, unlock the user")
+	}
+	if ended := t.howPasswordEnded(); ended != "" {
+		return t.withEndedPasswordRepair(because(lock + ", probably because " + ended + "."))
+	}
+
+	var ending string
+	switch end := t.Ledger.LockEnds(); {
+	case end.IsZero(), status.Rules == oracle.Rules{}: // without the rules, the end is only assumed
+	case t.now.Before(end):
+		ending = "By the domain's rules, the lock ends on " + clock.Stamp(end) + "."
+	case !t.verdict.AboutTokens():
+		ending = "By the domain's rules, the lock ended on " + clock.Stamp(end) + ", but Oracle rejected a later login."
+	}
+	return t.reopened(lock, "correct the application with a wrong password, unlock the user").note(ending)
+}
+
+func (t messageInput) inactive() diagnosis {
+	steps := "activate or unlock the user in Fusion"
+	if t.Ledger.ReaderFailures > 0 { // the engine drops those after an activation, but Oracle's count stays
+		steps = "activate the user, lock and unlock it"
+	}
+	return t.reopened(t.Integration.Username+" is not active: suspended or, on some pods, locked", steps)
+}
+
+// reopened returns the diagnosis for a problem that the directory reports, with steps that open the account in Oracle. Its action is a
+// check, which asks the directory, and sends no login before unlock_delay is over.
+func (t messageInput) reopened(problem, steps string) diagnosis {
+	if ended := t.howPasswordEnded(); ended != "" {
+		return t.withEndedPasswordRepair(because(problem + ", and " + ended + "."))
+	}
+
+	d := because(problem + ".")
+	if t.verdict.AboutTokens() {
+		return d.do(sentence(steps+", and run a check"), t.checkCommand())
+	}
+
+	if t.now.Before(t.Integration.PausedUntil) {
+		steps += ", and run a check at once and later, because checks are paused"
+	} else {
+		steps += ", and run a check"
+	}
+	return t.whileStopped(d, steps, t.checkCommand()).note(t.earlyReleaseNote())
+}
+
+func (t messageInput) mustChange() diagnosis {
+	return t.changedAtSignIn(because(t.Integration.Username + " must change the password by signing in to Fusion."))
+}
+
+// changedAtSignIn returns d with the repair for a password that Oracle wants changed.
+func (t messageInput) changedAtSignIn(d diagnosis) diagnosis {
+	// Some domains demand a change of each password that a directory has set, which shows as a rotation that no login verifies.
+	if r := t.Integration.Rotation; t.prefersRotation() && r.Phase != account.PhaseUnverified && r.Error != account.NotProved {
+		return t.renewedNow(d)
+	}
+	return t.orRotated(t.byHand(d, t.unlockStep()+"sign in as that user, "+setAndStore, t.storeCommand()))
+}
+
+func (t messageInput) reportedExpired() diagnosis {
+	return t.renewedNow(because("The password of " + t.Integration.Username + " has expired."))
+}
+
+// usernameAdvice is the repair for a user that the directory does not know. A write of another user name needs the password.
+const usernameAdvice = "write username as Fusion spells it, with replace_user=true and the password; if nobody knows that, set one in Fusion first"
+
+// noSuchUser returns the diagnosis for a user that the directory does not know. A name that has logged in before is not misspelt.
+func (t messageInput) noSuchUser() diagnosis {
+	if i := t.Integration; i.Rotation.KnownUser && t.record.Login == account.LoginRefused {
+		d := because(fmt.Sprintf("The directory %s does not know the user %s, which was probably deleted, or else renamed.", i.Directory, i.Username))
+		return t.byHand(d, "create the user again in Fusion with its roles, and store its password", t.target().adopt()).
+			guidedBy(repairStep + " When it says to set the password, create the user again, with its roles.").
+			note("If the user was renamed, " + usernameAdvice + ".")
+	}
+
+	return because(fmt.Sprintf("The directory %s does not know the user %s.", t.Integration.Directory, t.Integration.Username)).
+		do(sentence(usernameAdvice), action{})
+}
+
+func (t messageInput) setBySomebodyElse() diagnosis {
+	status, _, _ := t.UserStatus()
+	d := because(fmt.Sprintf("%s set another password for %s on %s.", setBy(t.Snapshot), t.Integration.Username, clock.Stamp(status.PasswordSet)))
+	return t.changedElsewhere(d).note(t.otherPasswordsNote(true))
+}
+
+func (t messageInput) wrongPassword() diagnosis {
+	if t.PasswordLoginsMayHaveEnded(t.now) {
+		return t.refused()
+	}
+
+	d := because(t.rejects() + ", and the directory shows no other problem, so the password is probably wrong.")
+	return t.unexplained(d).note(t.otherPasswordsNote(false), lookAlikeNote)
+}
+
+func (t messageInput) foreignLogins() diagnosis {
+	if t.Ledger.AtLastAttempt(t.now) {
+		return because("The engine sends no login.") // unblocked adds the repair
+	}
+	return because(fmt.Sprintf("Oracle rejected %s of %s that the engine did not send.",
+		refusedLogins(account.ForeignFailureCount(t.record)), t.Integration.Username)).
+		do("Find the application that sends an old or wrong password before it locks the account.", action{})
+}
+
+// setBy returns the subject of a sentence that says who may have changed the password in Oracle.
+func setBy(s account.Snapshot) string {
+	switch r := s.Integration.Rotation; {
+	case r.Candidates > 0:
+		return "Somebody, or a rotation whose result was lost,"
+	case r.Phase == account.PhaseUnverified || r.Error == account.NotProved:
+		return "Somebody, or a rotation that no login has verified,"
+	}
+	return "Somebody"
+}
+
+// withDirectory returns d with a note if the integration's directory is of no use at present. If d has no action, it becomes reading the
+// directory's own advice.
+func (t messageInput) withDirectory(d diagnosis) diagnosis {
+	directory := t.Integration.Directory
+	if directory == "" || t.verdict.State == account.StatePaused {
+		return d
+	}
+
+	status, fresh := t.Ledger.Evidence()
+	switch {
+	case t.Integration.NotServed != nil && t.verdict.Reason == account.ReasonConfiguration: // d has that cause
+		return d
+	case t.Integration.NotServed != nil:
+		return d.note(excludedByDirectory(t.Snapshot))
+	case t.Integration.DirectoryState == account.DirectoryRejected:
+		d = d.note(fmt.Sprintf("Oracle rejects the login of the directory %s.", directory))
+	case t.record.DirectorySilent && t.Integration.DirectoryState == account.DirectoryForbidden:
+		d = d.note(fmt.Sprintf("The directory %s lacks the rights to look users up.", directory))
+	case t.record.DirectorySilent:
+		d = d.note(fmt.Sprintf("The directory %s did not respond at the last check.", directory))
+	case fresh && status.Found == oracle.No && t.record.Login == account.LoginAccepted:
+		return d.note(fmt.Sprintf("The directory %s does not know this user, so it does not help here: name the directory that does.", directory))
+	default:
+		return d
+	}
+
+	// The directory itself has a problem, and its own status has the repair.
+	read := t.readDirectoryCommand()
+	switch {
+	case d.action.kind == noAction && d.step == "":
+		d.action = read
+	case d.action.kind != readDirectoryAction:
+		d = d.note(orRun("To see what the directory needs", read))
+	}
+	return d
+}
+
+// DirectoryText returns the directory's explanation of a failed or denied login as a sentence, or "" if it has none.
+func DirectoryText(l lockout.Ledger) string {
+	status, fresh := l.Evidence()
+	if !fresh {
+		return ""
+	}
+
+	switch {
+	case status.Found == oracle.No:
+		return "The directory does not know this user."
+	case status.Locked == oracle.Yes:
+		return shown("the account is locked")
+	case status.Active == oracle.No:
+		return shown("the account is not active")
+	case status.MustChange == oracle.Yes:
+		return shown("the password must be changed first")
+	case status.Expired == oracle.Yes:
+		return shown("the password has expired")
+	case account.BlamesPassword(status):
+		return "The directory shows no other problem, so the password is probably wrong."
+	}
+
+	return ""
+}
+
+// lockText returns the words after "is locked" that name the cause of a lock, or "" if the directory names none.
+func lockText(s account.Snapshot, status oracle.UserStatus) string {
+	switch status.LockReason {
+	case oracle.LockedByPassword:
+		if own := s.Ledger.Refusals(); own > 0 {
+			return fmt.Sprintf(" after failed logins (%d by the engine)", own)
+		}
+		return " after failed logins"
+	case oracle.LockedByAdministrator:
+		return " by an administrator"
+	case oracle.LockedByReset, oracle.LockedByMFA, oracle.LockedByFederatedMFA, oracle.LockedByDatabaseLogin:
+		return fmt.Sprintf(" (%s)", status.LockReason)
+	case oracle.LockReasonNotKnown:
+	}
+
+	return ""
+}
+
+func refusedLogins(n int) string {
+	if n == 1 {
+		return "1 login"
+	}
+	return fmt.Sprintf("%d logins", n)
+}
+
+// formatDuration formats d as whole days, hours or minutes if possible.
+func formatDuration(d time.Duration) string {
+	switch {
+	case d%account.Day == 0 && d > account.Day:
+		return fmt.Sprintf("%d days", d/account.Day)
+	case d%time.Hour == 0:
+		return fmt.Sprintf("%dh", d/time.Hour)
+	case d%time.Minute == 0:
+		return fmt.Sprintf("%dm", d/time.Minute)
+	}
+	return d.String()
+}

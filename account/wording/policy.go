@@ -1,0 +1,183 @@
+package wording
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file words the warnings about a policy or a configuration that applications do not notice yet.
+
+// ScheduleWarning returns why the policy's schedule cannot keep the password valid, or "".
+func ScheduleWarning(s account.Snapshot, now time.Time) string {
+	p := s.Policy
+	hasMethod := s.Integration.Rotation.Method != account.MethodNone
+
+	switch {
+	case s.Integration.NoPassword:
+		return ""
+	case s.Integration.NoAutoRotate && hasMethod:
+		return "no schedule rotates this password: when all applications read it from Vault, run `" +
+			s.Mount.Patch(targetOf(s).entry, "auto_rotate=true") + "`"
+	case p.RotationKey() == "": // The policy has no schedule, or it is disabled.
+		return ""
+	case !hasMethod:
+		return "the policy has a rotation schedule, but " + RefusedToRotate(s.Integration, account.NoWay)
+	case s.PauseOutlastsPassword(now):
+		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: "+
+			"shorten the pause, or rotate before it with `%s`",
+			clock.Stamp(s.NextRotation(now)), s.ExpiryText(), rotateCommand(s).command)
+	case p.RotateBeforeExpiry > 0, s.Expiry().IsZero(): // The schedule follows the expiry, or there is none.
+		return ""
+	}
+	return rareRotationsWarning(s, now)
+}
+
+// rareRotationsWarning returns a warning if a password expires between two scheduled rotations, or "".
+func rareRotationsWarning(s account.Snapshot, now time.Time) string {
+	const advice = ": rotate more often, or add rotate_before_expiry to the policy"
+	next := s.NextRotation(now)
+	life := s.Rules().MaxAge
+	gap := s.Policy.LongestRotationGap(now)
+
+	switch {
+	case next.After(s.Expiry()):
+		return fmt.Sprintf("the password expires on %s, before the next rotation on %s%s",
+			s.ExpiryText(), clock.Stamp(next), advice)
+	case gap >= life:
+		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s",
+			formatDuration(life), formatDuration(gap), advice)
+	case s.Standby == nil:
+		return ""
+	}
+
+	standbyExpiresFirst := !s.Standby.Expiry().IsZero() && next.After(s.Standby.Expiry())
+	if 2*gap >= life || standbyExpiresFirst {
+		return "the standby password expires before a rotation replaces it, " +
+			"because each account of a pair gets every second rotation" + advice
+	}
+	return ""
+}
+
+// RotationBlocked returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
+// replace. Otherwise it returns "".
+func RotationBlocked(s account.Snapshot, now time.Time) string {
+	if !s.RefusalBlocksRotation(now) {
+		return ""
+	}
+	if s.RotationFutile(now) {
+		return "not rotated: " + FailureText(s, account.NotOwnPassword, now)
+	}
+	return "not rotated: " + RefusedToRotate(s.Integration, account.NotOwnPassword) + " with `" + rotateCommand(s).command + "`"
+}
+
+// PolicyWarning returns a warning if the identity domain knows the user but its password policy could not be read, or "".
+func PolicyWarning(s account.Snapshot) string {
+	status, _, _ := s.UserStatus()
+	if s.Integration.DirectoryKind != oracle.IdentityDomain || s.Integration.NoPassword || status.Found != oracle.Yes {
+		return ""
+	}
+
+	const unread = "the identity domain's password policy could not be read, so the expiry is assumed from "
+	advice := fmt.Sprintf("let the client of the directory %s read PasswordPolicies, for example with the app role %s (untested)",
+		s.Integration.Directory, policyRole)
+	switch {
+	case status.Rules == oracle.Rules{}:
+		return unread + "password_max_age: " + advice + ", or set password_max_age in the integration's policy to Oracle's value, as in `" +
+			s.Mount.Patch("policies/POLICY", "password_max_age=90d") + "`"
+	case s.Ledger.Observation.PreviousRules:
+		return unread + "the rules that were last read: " + advice
+	}
+
+	return ""
+}
+
+// policyRole is a small app role that may read an identity domain's password policies (OCI IAM, AppRole Permissions).
+const policyRole = "Reset Password"
+
+// LifetimeWarning returns a warning if the identity domain's lifetime of the password cancels a limit of a written policy, or "".
+func LifetimeWarning(s account.Snapshot, now time.Time) string {
+	if s.Integration.NoPassword || s.Policy.Modified.IsZero() {
+		return ""
+	}
+
+	warning := ownLifetimeWarning(s, now)
+	if warning == "" && s.Standby != nil {
+		return LifetimeWarning(*s.Standby, now)
+	}
+	return warning
+}
+
+// ownLifetimeWarning is like LifetimeWarning, without the standby of a pair.
+func ownLifetimeWarning(s account.Snapshot, now time.Time) string {
+	p := s.Policy
+	rules := s.Rules()
+
+	// The domain's lifetime does not matter if rotations replace the password within the policy's.
+	rotatedAfter := p.LongestRotationGap(now) // zero without a period or a cron schedule
+	if s.Integration.Rotation.Pair {
+		rotatedAfter *= 2 // each account gets every second rotation
+	}
+	rotatedInTime := rotatedAfter > 0 && (p.PasswordMaxAge == 0 || rotatedAfter <= p.PasswordMaxAge)
+	if !rules.FromDirectory || rotatedInTime {
+		return ""
+	}
+
+	const advice = ": to have it replaced sooner, give the policy a rotation_period that is short enough"
+	switch user := s.Integration.Username; {
+	case p.PasswordMaxAge > 0 && rules.MaxAge > p.PasswordMaxAge:
+		return fmt.Sprintf("the identity domain lets the password of %s live for %s, "+
+			"so the policy's password_max_age of %s has no effect%s",
+			user, formatDuration(rules.MaxAge), formatDuration(p.PasswordMaxAge), advice)
+	case rules.MaxAge == 0 && (p.PasswordMaxAge > 0 || p.RotateBeforeExpiry > 0):
+		return fmt.Sprintf("the identity domain never expires the password of %s, "+
+			"so the policy's password_max_age and rotate_before_expiry have no effect%s", user, advice)
+	}
+	return ""
+}
+
+// ConfigurationWarnings returns a sentence for each problem of the configuration that applications do not notice yet.
+func ConfigurationWarnings(s account.Snapshot, now time.Time) []string {
+	d := configurationTrouble(s, now)
+	if d.action.kind != noAction { // the step belongs to the first cause
+		d.causes[0] += " " + orRun("To rotate it", d.action)
+	}
+	return append(d.causes, d.notes...)
+}
+
+// configurationTrouble returns a diagnosis with a cause for each problem of the configuration that applications do not notice yet.
+func configurationTrouble(s account.Snapshot, now time.Time) diagnosis {
+	var d diagnosis
+	if !s.Integration.NoPassword && s.DirectoryPassword.InWarningPeriod(now) {
+		d = directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPassword.Expiry, now)
+	}
+
+	if cause := excludedByDirectory(s); cause != "" {
+		d.causes = append(d.causes, cause)
+	}
+	for _, violation := range s.Violations {
+		if strings.Contains(violation, runs) {
+			d = d.note(s.Mount.Fill(violation))
+		} else {
+			d.causes = append(d.causes, violation)
+		}
+	}
+
+	if s.Token != nil && s.Token.StandbyNotServed != nil {
+		d.causes = append(d.causes, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServed))
+	}
+	return d
+}
+
+// excludedByDirectory returns a sentence if the integration's directory no longer allows one of its accounts, and otherwise "".
+func excludedByDirectory(s account.Snapshot) string {
+	i, found := s.ExcludedAccount()
+	if !found {
+		return ""
+	}
+	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.", i.Directory, i.Username, i.NotServed)
+}

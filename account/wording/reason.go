@@ -1,0 +1,183 @@
+package wording
+
+import (
+	"fmt"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// This file holds the two tables of the wording: what each reason means for applications, and which function explains it. No decision
+// depends on them.
+
+// Effects on applications that several messages share.
+const (
+	stillWork = "Applications still work."
+	tokensEnd = "Applications that read tokens lose access when theirs expires."
+)
+
+// effect returns the sentence with which a message begins, or "" if nothing is wrong or no application uses the account.
+func (t messageInput) effect() string {
+	v := t.verdict
+	if v.Severity == account.SeverityOK || t.Integration.Rotation.Standby {
+		return ""
+	}
+
+	switch v.Reason { //nolint:exhaustive // the state describes the others
+	case account.ReasonDisabled:
+		return "Applications get no credential."
+	case account.ReasonRefused, account.ReasonWrongPassword:
+		return "Applications probably cannot log in."
+	case account.ReasonUnlockedWaiting, account.ReasonUnresolved, account.ReasonUnsettled:
+		return "Applications may be unable to log in."
+	case account.ReasonUnverified, account.ReasonUnconfirmed:
+		return t.unverifiedEffect()
+	case account.ReasonNeverChecked, account.ReasonStorageFailing, account.ReasonHostNotAllowed, account.ReasonFirewall, account.ReasonBlocked, account.ReasonNoOracleAPI, account.ReasonTLSFailure:
+		return "It is not known whether applications work."
+	case account.ReasonAllModulesForbidden:
+		return "Applications get no data."
+	case account.ReasonModuleForbidden, account.ReasonModuleMissing, account.ReasonModuleError:
+		return "Applications can log in, but may miss data."
+	case account.ReasonPasswordsEnded:
+		return "Applications that read the password cannot log in."
+	case account.ReasonPasswordTrouble:
+		return "Applications still work, because they read only tokens."
+	case account.ReasonTokenTrouble:
+		return "Applications still work by password, but tokens fail."
+	case account.ReasonSigner, account.ReasonSignerDisabled:
+		return tokensEnd
+	case account.ReasonDomainUnreachable:
+		return "Applications probably get no new tokens."
+	}
+
+	// For the other reasons, the state and the credential decide.
+	switch {
+	case v.Reason == account.ReasonStandby && t.CopyExpiresSoon(t.now):
+		return "Applications with an outdated copy lose access."
+	case v.State.LoginWorks():
+		return stillWork
+	case v.State == account.StateUnreachable:
+		return "Applications probably cannot reach Oracle."
+	}
+
+	switch v.LoginKind {
+	case account.LoginByPassword:
+		if t.Token != nil && v.Reason != account.ReasonLocked && v.Reason != account.ReasonInactive {
+			return "Applications that read the password cannot log in."
+		}
+	case account.LoginBySigner:
+		return "Applications that read tokens cannot log in."
+	case account.LoginByClientSecret:
+		if v.Reason == account.ReasonTokenDenied {
+			return "Applications lose access when their tokens expire."
+		}
+	}
+	return "Applications cannot log in."
+}
+
+// ofReason returns the diagnosis that follows from the verdict's reason alone, without its effect.
+func (t messageInput) ofReason() diagnosis { return t.ofAccountReason().quoting(t.quote()) }
+
+// ofAccountReason is like ofReason, without the quotation of a rejection.
+func (t messageInput) ofAccountReason() diagnosis {
+	switch t.verdict.Reason {
+	case account.ReasonLoggedIn:
+		return because("The login works, and every selected module responds.")
+	case account.ReasonNoRows:
+		return because("The login works, but no selected module returns a row.").
+			do("If applications miss data, give the user data access (data security) in Fusion.", action{})
+	case account.ReasonNeverChecked:
+		return t.neverChecked()
+	case account.ReasonExpiring:
+		return t.expiring()
+	case account.ReasonPastExpiry:
+		return t.pastExpiry()
+	case account.ReasonPastMaxAge:
+		return t.pastMaxAge()
+	case account.ReasonRefusedPastAge:
+		return t.refusedPastAge()
+	case account.ReasonRefused:
+		return t.refused()
+	case account.ReasonDisabled:
+		return t.disabled()
+	case account.ReasonLocked:
+		return t.locked()
+	case account.ReasonInactive:
+		return t.inactive()
+	case account.ReasonMustChange:
+		return t.mustChange()
+	case account.ReasonExpired:
+		return t.reportedExpired()
+	case account.ReasonUnlockedWaiting:
+		return t.unlocked()
+	case account.ReasonNoSuchUser:
+		return t.noSuchUser()
+	case account.ReasonSetElsewhere:
+		return t.setBySomebodyElse()
+	case account.ReasonWrongPassword:
+		return t.wrongPassword()
+	case account.ReasonForeignFailures:
+		return t.foreignLogins()
+	default:
+		return t.ofEngineReason()
+	}
+}
+
+// ofEngineReason is like ofAccountReason, for the reasons that concern the pod, Vault or a rotation.
+func (t messageInput) ofEngineReason() diagnosis {
+	switch t.verdict.Reason {
+	case account.ReasonModuleForbidden:
+		return t.moduleForbidden()
+	case account.ReasonAllModulesForbidden:
+		return t.allModulesForbidden()
+	case account.ReasonModuleMissing:
+		return t.moduleMissing()
+	case account.ReasonModuleError:
+		return t.moduleError()
+	case account.ReasonNoOracleAPI, account.ReasonNoConnection, account.ReasonTLSFailure, account.ReasonTimeout, account.ReasonThrottled, account.ReasonUnavailable, account.ReasonUnexpected,
+		account.ReasonFirewall, account.ReasonBlocked:
+		return t.noAnswer()
+	case account.ReasonHostNotAllowed:
+		return t.hostNotAllowed()
+	case account.ReasonLoginUnanswered:
+		return t.loginUnanswered()
+	case account.ReasonStorageFailing:
+		return because(storageCause).do("Look for the cause in Vault's log.", action{}).
+			note("If the storage has been read-only since a reload of the plugin, restart Vault, or let the active node step down.")
+	case account.ReasonPaused:
+		return because(t.pauseText()).do("Checks resume then, or when you end the pause.", t.target().patch("paused_until=null"))
+	case account.ReasonUnresolved:
+		return t.unresolved()
+	case account.ReasonUnverified:
+		return t.unverified()
+	case account.ReasonUnsettled:
+		return t.unsettled()
+	case account.ReasonUnconfirmed:
+		return t.unconfirmed()
+	case account.ReasonRotationStopped:
+		d := t.stoppedRotating()
+		d.shortCause = sentence(t.inBrief())
+		return d
+	case account.ReasonStandby:
+		return t.standbyTrouble()
+	case account.ReasonConfiguration:
+		return configurationTrouble(t.Snapshot, t.now)
+	case account.ReasonLoginsHeld:
+		return because(fmt.Sprintf("The engine neither checks nor rotates, because %d logins failed or got no response after the stored "+
+			"password had worked.", len(t.Ledger.Charges))).
+			do("Release the hold, which logs in with the stored password.", t.target().release())
+	default:
+		return t.ofKind()
+	}
+}
+
+// ofKind is like ofAccountReason, for the reasons that depend on how the integration gets tokens.
+func (t messageInput) ofKind() diagnosis {
+	switch t.TokenKind() {
+	case account.LoginByPassword:
+	case account.LoginBySigner:
+		return t.ofTokenReason()
+	case account.LoginByClientSecret:
+		return t.ofClientReason()
+	}
+	return diagnosis{}
+}

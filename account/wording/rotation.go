@@ -1,0 +1,167 @@
+package wording
+
+import (
+	"fmt"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+func (t messageInput) unresolved() diagnosis {
+	rotating := t.AccountToRotate()
+	d := because(settleText(t.Snapshot, t.now)).
+		after(fmt.Sprintf("It is unclear which password of %s is valid after a rotation.", rotating.Integration.Username))
+	d = targetOf(rotating).resolved(d, rotating.Integration.Rotation.Previous)
+	if t.Standby == nil {
+		return t.byHand(d, t.unlockStep()+setAndStore, d.action)
+	}
+	if lockout.Allow(t.Standby.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow {
+		return d.do(inARowStep, targetOf(*t.Standby).releaseFromZero()).caution(mayLockCause)
+	}
+
+	return d
+}
+
+// resolved returns d with the way to end an unresolved rotation. Naming a password is a guess that costs a failed login if it is wrong,
+// so the action stores a password that a person has set.
+func (t target) resolved(d diagnosis, hasPrevious bool) diagnosis {
+	named := "If you know that the new password is valid" + runs + t.use(account.UsePending).command + "`; " +
+		"use action=use_current for the one before"
+	if hasPrevious {
+		named += ", action=use_previous for the one before that"
+	}
+	named += ", or action=adopt with password=@FILE for one that was set by hand."
+	return d.do("Look at the account in Fusion, unlock it if necessary, set a new password, then enter that.", t.adopt()).note(named)
+}
+
+// unverifiedEffect returns the sentence that says which password applications read while a rotation is not verified.
+func (t messageInput) unverifiedEffect() string {
+	switch r := t.Integration.Rotation; {
+	case r.Served || r.Propagating():
+		return "Applications already read the new password."
+	case r.Pair:
+		return stillWork
+	}
+	return "Applications still read the previous password, which Oracle may reject by now."
+}
+
+func (t messageInput) unverified() diagnosis {
+	rotating := t.AccountToRotate()
+	d := because(fmt.Sprintf("Oracle reported a new password for %s, but no login has verified it.", rotating.Integration.Username))
+
+	step := tryText(t.Snapshot, t.now)
+	if r := t.Integration.Rotation; !r.Served && !r.Propagating() && !r.Pair {
+		step = Paragraph(sentence(t.stopFailing()+" until the engine has logged in"), step)
+		d = d.note(orRun("If applications still get in after some minutes, which shows that Oracle changed nothing",
+			t.target().use(account.UseCurrent)))
+	}
+	return t.standbyRepaired(d.do(step, targetOf(rotating).release()))
+}
+
+func (t messageInput) unsettled() diagnosis {
+	return because(fmt.Sprintf("The request to set a new password for %s was not confirmed, and no login could tell yet which one is valid.",
+		t.Integration.Username)).
+		do("Check whether the pod is up and the account is unlocked.", t.target().release()).
+		note(tryText(t.Snapshot, t.now))
+}
+
+func (t messageInput) unconfirmed() diagnosis {
+	if t.Integration.Rotation.Propagating() {
+		return t.unverified()
+	}
+	return because(fmt.Sprintf("A rotation of %s has begun, and it is not known yet whether Oracle has set the new password.",
+		t.AccountToRotate().Integration.Username)).
+		do(fmt.Sprintf("The engine finds out by itself, after %s at the latest.", clock.Stamp(t.ResumeAt(t.now))), action{})
+}
+
+// stoppedRotating returns the diagnosis for scheduled rotations that have failed, with the time of the next one if there is any.
+func (t messageInput) stoppedRotating() diagnosis {
+	next := t.NextRotation(t.now)
+	if next.IsZero() {
+		return t.retried(because(fmt.Sprintf("The engine stopped rotating after %d failures in a row.", t.Integration.Rotation.Retry.Failures)))
+	}
+
+	d := because("The scheduled rotation failed, because " + RotationErrorText(t.Integration) + ". The next try is on " + clock.Stamp(next) + ".")
+	return t.rotated(d, "Solve that, then rotate.")
+}
+
+// standbyExpiryText returns a sentence about a standby's password that a copy may still use, and that is about to expire. Otherwise it
+// returns "".
+func (t messageInput) standbyExpiryText() string {
+	if !t.CopyExpiresSoon(t.now) || t.Standby.PasswordExpired(t.now) {
+		return ""
+	}
+	return "The standby's password expires on " + t.Standby.ExpiryText() + "."
+}
+
+// standbyExpiryNote returns standbyExpiryText, unless the message is about that expiry alone.
+func (t messageInput) standbyExpiryNote() string {
+	if t.verdict.Reason == account.ReasonStandby && !t.StandbyStopsRotation(t.now) {
+		return ""
+	}
+	return t.standbyExpiryText()
+}
+
+// standbyTrouble returns the diagnosis for a pair whose current account works, with the cause and the repair of its standby account.
+func (t messageInput) standbyTrouble() diagnosis {
+	if !t.StandbyStopsRotation(t.now) {
+		return t.rotated(because(t.standbyExpiryText()), copiesStep(t.pairUsers()))
+	}
+
+	standby := *t.Standby
+	if lacking := t.StandbyLacks(); len(lacking) > 0 {
+		return t.standbyLacking(diagnosis{}, lacking)
+	}
+	other := inputFor(standby, account.Judge(standby, t.now), t.now)
+	other.current = t.Integration.Username
+	d := other.repair()
+	d.notes = nil // the standby's own status has them
+	return d.after(fmt.Sprintf("The standby account %s stops the next rotation.", standby.Integration.Username))
+}
+
+// standbyLacking returns d with the repair for a standby account that would give applications less than they have.
+func (t messageInput) standbyLacking(d diagnosis, lacking []oracle.Finding) diagnosis {
+	lack := fmt.Sprintf("Rotations wait, because the standby account %s %s.", t.Standby.Integration.Username, LackText(lacking))
+	return d.do(Paragraph(lack, QuoteForbidden(lacking))+" Give it the roles and the data access of "+t.Integration.Username+" in Fusion.", t.checkCommand())
+}
+
+// settleText returns a sentence that says why the engine cannot find the valid password by itself.
+func settleText(s account.Snapshot, now time.Time) string {
+	switch lockout.Allow(s.AccountToRotate().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial {
+	case lockout.DenyWaits, lockout.DenyUnanswered:
+		return "The policy's login_failure_budget is used up, so the engine does not log in again."
+	case lockout.DenyInARow:
+		return mayLockCause
+	case lockout.DenyLocked:
+		return "The directory shows that the account is locked."
+	case lockout.DenyLastAttempt:
+		return lastAttemptCause
+	case lockout.Allowed, lockout.DenyHeld, lockout.DenyPeopleBudget, lockout.DenyRejected, lockout.DenyRotating:
+		return "Neither the new password nor the one before works."
+	default:
+		return "No login is allowed now."
+	}
+}
+
+// lagWait is like unlockWait, if Oracle has rejected a rotation's new password. No retry follows a release that comes too early.
+func lagWait(s account.Snapshot) string {
+	if s.Integration.Rotation.Refusals == 0 {
+		return ""
+	}
+	return unlockWait(s)
+}
+
+// tryText returns a sentence that says when the engine logs in next to finish a rotation.
+func tryText(s account.Snapshot, now time.Time) string {
+	at := s.ResumeAt(now)
+	switch {
+	case at.IsZero(), lockout.Allow(s.AccountToRotate().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial.NeedsPerson():
+		return Paragraph("The engine does not log in by itself, so release the hold.", lagWait(s))
+	case at.After(now):
+		return "The engine logs in at " + clock.Stamp(at) + ", or at once if you release the hold."
+	}
+	return "The engine logs in shortly, or at once if you release the hold."
+}

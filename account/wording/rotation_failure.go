@@ -1,0 +1,149 @@
+package wording
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// RotationErrorText describes why the last rotation failed, or returns "" if it did not fail.
+func RotationErrorText(i account.Integration) string {
+	return WithDetail(errorText(i.Rotation.Error, i), i.Rotation.Detail)
+}
+
+// WithDetail returns a clause followed by the detail in brackets, unless either is empty.
+func WithDetail(clause, detail string) string {
+	if clause == "" || detail == "" {
+		return clause
+	}
+	return clause + " (" + strings.TrimRight(detail, ".") + ")"
+}
+
+// RefusedToRotate returns the message for a requested rotation that did not start.
+func RefusedToRotate(i account.Integration, why account.Failure) string { return errorText(why, i) }
+
+// FailureText is like RefusedToRotate. If the end of password logins may explain the failure, it says so. From password_end_date on,
+// it advises no other rotation.
+func FailureText(s account.Snapshot, why account.Failure, now time.Time) string {
+	text := errorText(why, s.Integration)
+	switch {
+	case (why == account.NotOwnPassword || why == account.LoginsCharged) && s.RotationFutile(now):
+		return "Oracle rejects the stored password, and may have ended password logins"
+	case (why == account.NotProved || why == account.CurrentRefused) && s.SuspectsPasswordLoginsEnded(now):
+		return text + ", so Oracle may have ended password logins"
+	}
+	return text
+}
+
+// FailureAdvice returns the end of an error or warning about a rotation that failed: the command for the next step, with shell.AnyMount for
+// the mount. It returns "" if no command helps. The directory is the one that sets the password, if any.
+func FailureAdvice(o account.Owner, why account.Failure, directory string) string {
+	switch why { //nolint:exhaustive // the text of the others names the repair
+	case account.NoWay:
+		if o.Kind == account.OwnerIntegration {
+			return ": when you have created one, run `" + shell.AnyMount.Patch("integrations/"+o.Name, "directory=DIRECTORY") + "`"
+		}
+	case account.NeverLoggedIn:
+		if o.Kind == account.OwnerIntegration {
+			return "; to check it, run `" + shell.AnyMount.Write("check/"+o.Name) + "`"
+		}
+		return statusAdvice(o)
+	case account.DirectorySilent, account.DirectoryRefused, account.DirectoryForbids:
+		if directory != "" {
+			return "; to see the directory, run `" + shell.AnyMount.Read("directories/"+directory) + "`"
+		}
+	case account.LoginsCharged, account.LoginHeldBack, account.NotOwnPassword, account.NotProved, account.CurrentRefused, account.OutcomeUnknown:
+		return statusAdvice(o)
+	}
+
+	return ""
+}
+
+var minimumAge = regexp.MustCompile(`(?i)min\w*[ _]?(password[ _]?)?age|too (soon|recent)|young|changed again`)
+
+// errorText returns a clause that says why a rotation failed or cannot start, and what to do about it.
+func errorText(why account.Failure, i account.Integration) string {
+	directory := i.Directory
+	switch why {
+	case account.NoWay:
+		return "nothing can set this password, because the integration has no directory"
+	case account.NeverLoggedIn:
+		return "no stored password of this user has worked on this server yet: " +
+			"check it first, because a rotation could otherwise take over somebody else's account"
+	case account.LoginsCharged:
+		return "a login of this account failed or got no response: solve that first (with a directory, a rotation by a person solves it too)"
+	case account.LoginHeldBack:
+		return "the lockout guard allows no login now"
+	case account.TooManyCandidates:
+		return fmt.Sprintf("%d requests to set a password were not confirmed within a day, and Oracle may still carry them out: "+
+			"wait until the oldest is a day old",
+			account.MaxCandidates)
+	case account.GeneratorFailed:
+		return "no password could be generated: check password_policy and password_length in the policy"
+	case account.DirectorySilent:
+		if directory == "" {
+			return "the pod did not respond to the query about the user: check the network and whether the pod is up"
+		}
+		return fmt.Sprintf("the directory %s did not respond", directory)
+	case account.NotOwnPassword:
+		return "Oracle rejects the stored password, so another Vault or a person may have set a newer one: " +
+			"unless this Vault is a copy, store that one, or request a rotation if nobody knows it"
+	case account.PodSilent:
+		return "the pod did not respond, so no login could verify a new password: check whether it is up, and whether Vault can reach it"
+	case account.DirectoryRefused:
+		return directoryRefusedText(i)
+	case account.DirectoryForbids:
+		if i.NotOwnPod != nil {
+			return i.NotOwnPod.Error()
+		}
+		return fmt.Sprintf("the directory %s does not allow this user or host: "+
+			"write the whole list allowed_usernames or allowed_server_hosts with it", directory)
+	case account.NoSuchUser:
+		return "the directory does not know the user: if it was deleted, create it again with its roles; otherwise " + usernameAdvice
+	case account.PolicyRefused:
+		if minimumAge.MatchString(i.Rotation.Detail) {
+			return "the password is younger than Oracle's minimum password age: rotate later, or lower that age in Oracle"
+		}
+		return "Oracle's password rules rejected the generated password: adjust password_policy or password_length in the policy"
+	case account.NotDone:
+		return "Oracle reported that it changed nothing, or the request could not be sent"
+	case account.AnswerLost:
+		return "the request that sets the password was not confirmed, and the engine finds out soon which one is valid"
+	case account.NotApplied:
+		return "the request that sets the password was not confirmed, and the password before is still valid"
+	case account.NotProved:
+		return "Oracle reported that it set the new password, but that password does not work"
+	case account.CurrentRefused:
+		return "Oracle rejected the stored password, which the user needs to set the new one"
+	case account.OutcomeUnknown:
+		return "it is unclear which password is valid"
+	case account.StoppedByPerson:
+		return "a person ended it with reconcile"
+	case account.RotationPaused:
+		return "a pause began before anything was sent"
+	case account.SharedAccount:
+		return "a directory logs in as this user too, and would lose its password: give the directory its own user"
+	case account.NoFailure:
+	}
+
+	return ""
+}
+
+// directoryRefusedText returns the errorText for a request to set the password that Oracle did not allow.
+func directoryRefusedText(i account.Integration) string {
+	switch {
+	case i.DirectoryState == account.DirectoryRejected:
+		return fmt.Sprintf("Oracle rejects the directory's own password or secret: repair the directory %s first", i.Directory)
+	case i.DirectoryKind == oracle.IdentityDomain:
+		return fmt.Sprintf("the identity domain rejected the client of the directory %s: "+
+			"check that it exists, is active and has the app role User Administrator", i.Directory)
+	}
+	return "the login that sets the password is not allowed to: " +
+		"check the login and the role (Use REST Service - Identity Integration) of the directory, " +
+		"or of the user if it sets its own"
+}

@@ -1,0 +1,249 @@
+package wording
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// signerInput holds the facts from which the advice for a signer is built.
+type signerInput struct {
+	account.Signer
+	mount shell.Mount
+	name  string
+	now   time.Time
+}
+
+// SignerAdvice returns the advice in the status of the named signer.
+func SignerAdvice(mount shell.Mount, name string, s account.Signer, now time.Time) Advice {
+	return signerInput{Signer: s, mount: mount, name: name, now: now}.diagnose().advice()
+}
+
+func (s signerInput) checkCommand() action { return run(s.mount.Write("signers/" + s.name + "/check")) }
+
+// certificateCommand returns the command that shows the certificate, and the steps to import it.
+func (s signerInput) certificateCommand() action {
+	return run(s.mount.Read("signers/" + s.name + "/certificate"))
+}
+
+// importStep goes with certificateCommand.
+const importStep = "Read the next certificate, and follow its steps to import it."
+
+func (s signerInput) diagnose() diagnosis {
+	if s.Disabled {
+		s.Disabled = false
+		other := s.diagnose()
+		return s.disabled().note("Apart from that: " + other.causes[0])
+	}
+
+	if _, trusted := s.Key(account.KeyCurrent); !trusted {
+		return s.untrusted()
+	}
+
+	d := s.ofState()
+	next := s.renewal()
+	switch {
+	case s.State() != account.SignerOK:
+		d = d.affecting(s.effect()).note(next.causes...).note(next.step)
+	case len(next.causes) > 0 && s.now.Before(s.CertificateEnds()):
+		d = next.affecting("Applications get tokens until " + clock.Stamp(s.CertificateEnds()) + ", when the signer's certificate expires.")
+	case len(next.causes) > 0:
+		d = next.affecting(tokensEnd)
+	}
+
+	return d.note(s.retiredNotes()...)
+}
+
+// effect returns the sentence with which the message of a signer with a trusted key begins, or "" if none of its requests has failed.
+func (s signerInput) effect() string {
+	if state := s.State(); state == account.SignerRefused || state == account.SignerUnreachable {
+		return tokensEnd
+	}
+	return ""
+}
+
+func (s signerInput) disabled() diagnosis {
+	enable := action{kind: enableSignerAction, command: s.mount.Patch("signers/"+s.name, "disabled=false")}
+	return because(fmt.Sprintf("The signer %s is disabled.", s.name)).affecting(tokensEnd).
+		do("When that is safe, an administrator can enable it again.", enable)
+}
+
+// untrusted returns the diagnosis for a signer that has no trusted key.
+func (s signerInput) untrusted() diagnosis {
+	next, _ := s.Key(account.KeyNext)
+	switch {
+	case !s.Configured():
+		return because("The identity domain must trust its certificate.").
+			do("Read the certificate and follow its steps, then write client_id and scope.", s.certificateCommand())
+	case s.Directory != "" && next.DirectoryError != "":
+		return s.renewal().after("The identity domain does not trust it yet.")
+	case s.Health.NeedsUser && s.State() != account.SignerOK:
+		return s.untestable()
+	case s.Health.State == account.SignerUnreachable:
+		return s.unreachable()
+	case next.Tried.IsZero():
+		return because("The identity domain has not been queried yet.").do("Check the signer.", s.checkCommand())
+	}
+
+	return s.refusal("The identity domain rejected it on " + clock.Stamp(next.Tried))
+}
+
+// ofState returns the diagnosis for the state of a signer that has a trusted key.
+func (s signerInput) ofState() diagnosis {
+	switch state := s.State(); {
+	case state == account.SignerOK:
+		return because(fmt.Sprintf("The signer works; its certificate expires on %s, and the engine creates the next one %s before.",
+			clock.Stamp(s.CertificateEnds()), formatDuration(s.RenewBefore)))
+	case s.Health.NeedsUser:
+		return s.untestable()
+	case state == account.SignerRefused:
+		return s.refusal("The identity domain issues none")
+	case state == account.SignerUnreachable:
+		return s.unreachable()
+	}
+
+	return because("The signer was changed, and the identity domain has not been queried since.").do("Check the signer.", s.checkCommand())
+}
+
+func (s signerInput) untestable() diagnosis {
+	return because("It cannot be tested, because " + NoTrialUser(s.name) + ".")
+}
+
+func (s signerInput) unreachable() diagnosis {
+	cause := "does not respond"
+	step := "Check url, ca_cert and the network between Vault and it."
+	if s.Health.Throttled {
+		cause = "throttles all token requests"
+		step = "Find the other clients that use up its rate limit."
+	}
+	return because(fmt.Sprintf("The identity domain %s (%s).", cause, s.Health.Detail)).
+		do(step, s.checkCommand())
+}
+
+// NoTrialUser returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
+func NoTrialUser(name string) string {
+	return fmt.Sprintf("the signer needs a user to request a token for: write an integration with signer=%s, "+
+		"which verifies the key, or write the whole list allowed_usernames with a full name",
+		name)
+}
+
+// KeyWarning describes a failed token request. The phase tells the reader which key signed the request.
+func KeyWarning(r account.KeyResult, phase account.KeyPhase) string {
+	if r.Refusal == oracle.NotRefused {
+		return "the identity domain could not be queried: " + account.AnswerText(r.Answer)
+	}
+	return fmt.Sprintf("the identity domain issued no token for the user %s with the %s key (%s)", r.User, phase, account.AnswerText(r.Answer))
+}
+
+// DirectoryFailure formats the domain's answer to a failed import or removal of a certificate, with advice on how to fix the cause.
+func DirectoryFailure(directory string, answer oracle.Answer) string {
+	advice := "look at the state of the directory " + directory
+	switch {
+	case answer.Outcome.MayLackPrivilege():
+		advice = "allow its client to manage certificates, with the app role Security Administrator"
+	case answer.Outcome == oracle.Refused:
+		advice = "the domain rejects its client's login, so store the current client_secret in the directory " + directory
+	case answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Timeout:
+		advice = "wait for the next hourly attempt"
+	case answer.Delivery == oracle.Answered:
+		advice = "correct what the domain's response names"
+	}
+
+	return fmt.Sprintf("(%s): %s", account.AnswerText(answer), advice)
+}
+
+// refusal returns the diagnosis for the domain's refusal, with the settings to check in Oracle's console. Its cause starts with opening.
+func (s signerInput) refusal(opening string) diagnosis {
+	key, found := s.Key(account.KeyNext) // pick the same key as signers/NAME/certificate
+	if !found {
+		key, _ = s.Key(account.KeyCurrent)
+	}
+
+	user := strings.TrimSpace("the user " + s.Health.Named) // Named is the user for whom a token was requested, or empty
+	cause := "it gives no reason"
+	step := ""
+	switch s.Health.Refusal {
+	case oracle.ClientRefused:
+		cause = "it rejects the application"
+		step = "Check that client_id is right, that the application is active, and that the certificate " + key.Alias +
+			" is imported under its alias both in the application and in the trusted partner certificates."
+	case oracle.AssertionRefused:
+		cause = "it does not trust the assertion"
+		step = "Check that the certificate " + key.Alias + " is among the trusted partner certificates under its alias, that " + user +
+			" exists in this domain and is active, and that audience and Vault's clock are right."
+	case oracle.ScopeRefused:
+		cause = "it does not know the scope"
+		step = "Copy the scope again from Oracle Applications Cloud (Fusion) in this domain."
+	case oracle.OtherRefusal:
+		step = "Check that the certificate " + key.Alias + " is imported under its alias in both places, that the application and " + user +
+			" are active, and that client_id, scope and Vault's clock are right."
+	case oracle.NotRefused:
+	}
+
+	if s.Health.Detail != "" {
+		cause += " (" + s.Health.Detail + ")"
+	}
+
+	d := because(opening+": "+cause+".").do(step, s.checkCommand())
+	if s.Health.Refusal == oracle.ScopeRefused { // the only refusal whose step does not name the certificate
+		return d
+	}
+	return d.note(orRun("To see the certificate", s.certificateCommand()))
+}
+
+// renewal returns the diagnosis for the signer's next key, or an empty one if it has none.
+func (s signerInput) renewal() diagnosis {
+	next, waits := s.Key(account.KeyNext)
+	is := func(rest string) diagnosis { return because("The next certificate, " + next.Alias + ", " + rest + ".") }
+	switch {
+	case !waits:
+		return diagnosis{}
+	case s.Directory != "" && s.DomainFull() && !next.Imported:
+		return is(fmt.Sprintf("is imported once an old one is removed, because a signer keeps at most %d in the domain", account.MaxCertificates))
+	case s.Directory != "" && next.DirectoryError != "":
+		return is("could not be imported by the directory "+s.Directory+" "+next.DirectoryError).
+			do("To import it by hand, read it and follow its steps.", s.certificateCommand())
+	case s.Directory != "" && next.Imported:
+		return is("was imported by the directory " + s.Directory).note(s.trialNote(next))
+	case s.Directory != "":
+		return is("is being imported by the directory " + s.Directory)
+	}
+
+	return because("The identity domain does not trust the new key yet.").
+		do("Read the next certificate, "+next.Alias+", and follow its steps to import it.", s.certificateCommand()).
+		note(s.trialNote(next))
+}
+
+// trialNote returns a sentence that explains why the signer's new key is not in use yet, or "".
+func (s signerInput) trialNote(next account.SigningKey) string {
+	switch {
+	case s.Health.NeedsUser:
+		return "To test it, " + NoTrialUser(s.name) + "."
+	case next.TrialError != "":
+		return fmt.Sprintf("Its last trial got no token (%s).", next.TrialError)
+	}
+	return ""
+}
+
+// retiredNotes ask the operator to remove the certificates of retired keys.
+func (s signerInput) retiredNotes() []string {
+	var notes []string
+	for _, k := range s.Keys {
+		switch {
+		case k.Phase != account.KeyRetired:
+		case s.Directory != "" && k.DirectoryError != "":
+			notes = append(notes, fmt.Sprintf("The old certificate %s could not be removed by the directory %s %s, "+
+				"or remove it in Oracle's console, in both places.", k.Alias, s.Directory, k.DirectoryError))
+		case s.Directory == "":
+			notes = append(notes, fmt.Sprintf("After %s, nothing needs the certificate %s: remove it in Oracle's console, in both places.",
+				clock.Stamp(k.Over), k.Alias))
+		}
+	}
+
+	return notes
+}
