@@ -113,7 +113,7 @@ func (p Policy) AuditFacts(name string) PasswordFacts {
 func RotationResult(before, after Credential, side Side, failed bool) (result AuditResult, username string) {
 	from := before.Progress.InPhase()
 	to := after.Progress.InPhase()
-	username = before.Rotating().Username
+	username = before.AccountToRotate().Username
 	noteworthy := failed || from != to // a step that merely stays in its phase is no event
 	switch ended := before.Progress.open() && to == PhaseIdle; {
 	case to == PhaseUnresolved && noteworthy:

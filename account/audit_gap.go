@@ -49,7 +49,7 @@ func (s Snapshot) GapAfterLookup(status oracle.UserStatus, started, now time.Tim
 	if !s.onlyStoredValid() || !newDate || sinceStart {
 		return Gap{}
 	}
-	return gapUntil(started, clock.Later(observed, s.Current().LastSuccess), GapPasswordChanged)
+	return gapUntil(started, clock.Later(observed, s.EffectiveRecord().LastSuccess), GapPasswordChanged)
 }
 
 // GapAfterRefusal returns the gap that a refusal of the stored password shows, if that was its first login after a start. The snapshot

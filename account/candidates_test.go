@@ -149,7 +149,7 @@ func TestRebasedCorrectsFutureTimestamps(t *testing.T) {
 		field func(*account.Credential) *time.Time
 		want  time.Time
 	}{
-		"deadline":          {func(c *account.Credential) *time.Time { return &c.Progress.Deadline }, now.Add(account.SetTime)},
+		"deadline":          {func(c *account.Credential) *time.Time { return &c.Progress.Deadline }, now.Add(account.SetTimeout)},
 		"start":             {func(c *account.Credential) *time.Time { return &c.Progress.Began }, now},
 		"refusal":           {func(c *account.Credential) *time.Time { return &c.Progress.RefusedAt }, now},
 		"candidate":         {func(c *account.Credential) *time.Time { return candidate(&c.Current) }, now},

@@ -26,7 +26,7 @@ type Change struct {
 
 // RecordAfterLookup returns the record after a check that only queried the directory. It does not update the verdict.
 func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Record {
-	r := s.Current()
+	r := s.EffectiveRecord()
 	r.ForeignFailures = foreignFailuresIn(verification)
 	r.DirectorySilent = directorySilent(s, verification)
 	r = r.withoutContradicted(verification.Ledger)
@@ -65,9 +65,9 @@ func CheckDue(s Snapshot, change LookupChange, now time.Time) Snapshot {
 // AcceptedElsewhere returns the record after Oracle accepted the stored password outside a check. This happens when the engine logs in to
 // verify a write, but then discards the write. A check of the modules becomes due at once. The verdict is not updated.
 func AcceptedElsewhere(s Snapshot, now time.Time) Record {
-	r := s.Current().withAnswer(LoginAccepted)
+	r := s.EffectiveRecord().withAnswer(LoginAccepted)
 	r.LastSuccess = now
-	r.Interrupted = false
+	r.HadCheckGap = false
 
 	r.Slot = now
 	r.SlotBase = now
@@ -82,7 +82,7 @@ func directorySilent(s Snapshot, verification Verification) bool {
 
 // withNextSlot returns the record of a check at the given time, with the time of the next one.
 func (r Record) withNextSlot(s Snapshot, now time.Time) Record {
-	r.Interrupted = r.interruptedAt(now)
+	r.HadCheckGap = r.interruptedAt(now)
 	r.SlotBase = now
 	r.SlotKey = s.Policy.ScheduleKey()
 	r.Slot = s.Policy.NextSlot(s.Integration.Name, now)
@@ -102,7 +102,7 @@ func foreignFailuresIn(verification Verification) *int {
 
 // Checked returns the integration's record, updated with the results of a check. It does not update the verdict.
 func Checked(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
-	r := s.Current().withNextSlot(s, now)
+	r := s.EffectiveRecord().withNextSlot(s, now)
 	r.LastCheck = now
 	r.AtDomain = false // the record may be from a time when the integration had only tokens
 	r.ForeignFailures = foreignFailuresIn(verification)
@@ -111,7 +111,7 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 	switch f := verification.Findings; f.Login {
 	case oracle.LoginAccepted:
 		r = r.withAccepted(s.Integration, f, leastPrivilege, now)
-		r.Interrupted = false
+		r.HadCheckGap = false
 
 	case oracle.LoginRefused:
 		r = r.withAnswer(LoginRefused)
@@ -163,7 +163,7 @@ func accessibleModules(findings []oracle.Finding) []oracle.Module {
 // neverVerified returns the record for a password stored without a login. The first check waits for the schedule, because the
 // operator may have wanted to avoid a login now.
 func neverVerified(s Snapshot, now time.Time) Record {
-	r := s.Current()
+	r := s.EffectiveRecord()
 	return Record{
 		Of:       s.Integration.Subject(),
 		Reported: r.Reported,
@@ -176,7 +176,7 @@ func neverVerified(s Snapshot, now time.Time) Record {
 // StoredUnverified returns the snapshot of an account after a write that needed a login but sent none. newPassword is empty if the
 // password is the same as before.
 func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, now time.Time) Snapshot {
-	old := before.Current()
+	old := before.EffectiveRecord()
 	sameAccount := before.Integration.ID == after.Integration.ID &&
 		before.Integration.Account() == after.Integration.Account()
 	after.Record = neverVerified(after, now)
@@ -186,7 +186,7 @@ func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, n
 		// The stored ledger is updated only after the write is committed. Update this copy, so that the record shows at once if Oracle
 		// has refused this password before.
 		after.Ledger = after.Ledger.PasswordWritten(newPassword, after.Policy.Limits, now)
-		after.Record = after.Current()
+		after.Record = after.EffectiveRecord()
 
 		// A new password ends no outage.
 		if sameAccount && old.Failures > 0 {
@@ -199,7 +199,7 @@ func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, n
 	case sameAccount && before.Refusal().Refused:
 		// The password is the same, so its refusal still holds, and so do the facts that explain it.
 		after.Record = after.Record.withLoginOf(old)
-		after.Record.Interrupted = old.interruptedAt(now)
+		after.Record.HadCheckGap = old.interruptedAt(now)
 	}
 	return after
 }

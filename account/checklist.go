@@ -25,7 +25,7 @@ type Checklist struct {
 
 // ChecklistOf returns an integration's checklist. An item stays Unknown until a login or a directory lookup shows its result.
 func ChecklistOf(s Snapshot) Checklist {
-	r := s.Current()
+	r := s.EffectiveRecord()
 	list := Checklist{Unknown, Unknown, Unknown, Unknown, Unknown, Unknown}
 	switch r.Login {
 	case LoginRefused:

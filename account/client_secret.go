@@ -19,8 +19,8 @@ type Client struct {
 	HeldSince time.Time // when Vault first stored the secret
 }
 
-// SecretAge returns when the client secret reaches the policy's client_secret_max_age. It is zero without a secret or without a limit.
-func (s Snapshot) SecretAge() PasswordAge {
+// ClientSecretExpiry returns when the client secret reaches the policy's client_secret_max_age. It is zero without a secret or without a limit.
+func (s Snapshot) ClientSecretExpiry() PasswordAge {
 	limit := s.Policy.ClientSecretMaxAge
 	if s.Integration.Client == nil || limit == 0 {
 		return PasswordAge{}
@@ -32,7 +32,7 @@ func (s Snapshot) SecretAge() PasswordAge {
 
 // secretOld returns a verdict if tokens work, but the client secret is near or past the policy's limit.
 func secretOld(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	return Verdict{Reason: ReasonSecretOld}, r.verified() && s.SecretAge().InWarningPeriod(now)
+	return Verdict{Reason: ReasonSecretOld}, r.verified() && s.ClientSecretExpiry().InWarningPeriod(now)
 }
 
 // SecretDenied reports whether the identity domain has refused the stored client secret, and has issued no token for it since.

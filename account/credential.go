@@ -96,8 +96,8 @@ type Credential struct {
 	PasswordRules *oracle.PasswordRules
 }
 
-// Rotating returns the account that a rotation changes, which in a pair is the standby.
-func (c *Credential) Rotating() *Passwords {
+// AccountToRotate returns the account that a rotation changes, which in a pair is the standby.
+func (c *Credential) AccountToRotate() *Passwords {
 	if c.Standby != nil {
 		return c.Standby
 	}
@@ -180,7 +180,7 @@ func (c Credential) Promoted(password secret.Value, verified, now time.Time) Cre
 // Renewed is like Promoted, but a pair's standby stays the standby.
 func (c Credential) Renewed(password secret.Value, verified, now time.Time) Credential {
 	c = c.Cloned()
-	passwords := c.Rotating()
+	passwords := c.AccountToRotate()
 	if c.Progress.Served {
 		*passwords = passwords.Verified(verified)
 	} else {
@@ -265,7 +265,7 @@ func (c Credential) Unverified(refused bool, now time.Time) Credential {
 // Oracle may still set it.
 func (c Credential) Abandoned() Credential {
 	c = c.Cloned()
-	if passwords := c.Rotating(); c.Progress.Sends > 0 {
+	if passwords := c.AccountToRotate(); c.Progress.Sends > 0 {
 		*passwords = passwords.withCandidate(Candidate{
 			Password:     c.Progress.Password,
 			Deadline:     c.Progress.Deadline,
@@ -316,7 +316,7 @@ func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credentia
 // be valid by an operator. The old password is retained as a fallback.
 func (c Credential) Stated(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
 	c = c.Cloned()
-	if c.Rotating() == c.Side(side) {
+	if c.AccountToRotate() == c.Side(side) {
 		c = c.Abandoned()
 	}
 
@@ -344,7 +344,7 @@ func (c Credential) Watcher() string {
 
 // OwnDirectoryLogin returns the settings for calling the pod's built-in directory as the user whose password is being rotated.
 func (c Credential) OwnDirectoryLogin() oracle.Directory {
-	passwords := *c.Rotating()
+	passwords := *c.AccountToRotate()
 	return oracle.Directory{
 		Kind:     oracle.FusionDirectory,
 		Endpoint: c.Endpoint,

@@ -64,7 +64,7 @@ func (s Snapshot) DueAt(now time.Time) time.Time {
 // NextSlot returns the time of the next scheduled check, recomputed if the policy's schedule has changed. If the stored time came
 // from a clock that was ahead, the check is due at once. A module's first error brings it forward.
 func (s Snapshot) NextSlot(now time.Time) time.Time {
-	r := s.Current()
+	r := s.EffectiveRecord()
 	base := r.SlotBase
 	if base.IsZero() {
 		base = s.Integration.Modified

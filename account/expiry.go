@@ -18,7 +18,7 @@ func (s Snapshot) PasswordExpired(at time.Time) bool {
 
 // PasswordUnusable reports whether a login with the stored password is expected to fail, whatever the pod's URL.
 func (s Snapshot) PasswordUnusable(now time.Time) bool {
-	expiredSinceLogin := s.PasswordExpired(now) && s.Current().LastSuccess.Before(s.Expiry())
+	expiredSinceLogin := s.PasswordExpired(now) && s.EffectiveRecord().LastSuccess.Before(s.Expiry())
 	return s.Refusal().Charged || s.Ledger.ShowsProblem() || expiredSinceLogin
 }
 
@@ -33,7 +33,7 @@ func (s Snapshot) ReplacesExpired(now time.Time) bool {
 	if s.Integration.Rotation.Method != MethodDirectory || !target.PasswordExpired(now) {
 		return false
 	}
-	verifiable := status.Active != oracle.No && lockout.Allow(target.Ledger.PasswordSet(), s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
+	verifiable := status.Active != oracle.No && lockout.Allow(target.Ledger.AfterPasswordSet(), s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
 	return verifiable && target.ownsExpired(status, now)
 }
 

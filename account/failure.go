@@ -58,7 +58,7 @@ func (f Failure) ChangedNothing() bool {
 
 // MayBegin returns the reason why a rotation cannot start, or NoFailure.
 func (c Credential) MayBegin(l lockout.Ledger, by lockout.Initiator, now time.Time) Failure {
-	passwords := *c.Rotating()
+	passwords := *c.AccountToRotate()
 	switch {
 	case c.Method == MethodNone:
 		return NoWay

@@ -137,7 +137,7 @@ func EventsOf(before, after Snapshot, reported ReportedState, change Change) []E
 
 // unrecordedEvents returns the events that have happened between the stored status and now.
 func unrecordedEvents(s Snapshot, now time.Time) eventList {
-	list := eventList{state: s.Current().Reported}
+	list := eventList{state: s.EffectiveRecord().Reported}
 	byEngine := func(next ReportedState, at time.Time) Event {
 		return Event{
 			Time:              at,

@@ -58,10 +58,10 @@ func (i Integration) Rotatable() bool {
 }
 
 // Plans returns the requests with which a check probes the selected modules.
-func (i Integration) Plans() []oracle.Plan { return i.plansOf(i.Modules) }
+func (i Integration) Plans() []oracle.ModuleProbes { return i.plansOf(i.Modules) }
 
 // ExcessPlans is like Plans for the modules that are not selected. A check uses them to find privileges that the user does not need.
-func (i Integration) ExcessPlans() []oracle.Plan {
+func (i Integration) ExcessPlans() []oracle.ModuleProbes {
 	selected := map[oracle.Module]bool{}
 	for _, m := range i.Modules {
 		selected[m] = true
@@ -76,8 +76,8 @@ func (i Integration) ExcessPlans() []oracle.Plan {
 	return i.plansOf(others)
 }
 
-func (i Integration) plansOf(modules []oracle.Module) []oracle.Plan {
-	var plans []oracle.Plan
+func (i Integration) plansOf(modules []oracle.Module) []oracle.ModuleProbes {
+	var plans []oracle.ModuleProbes
 	for _, m := range modules {
 		plans = append(plans, oracle.PlanFor(m, i.Probes[m]))
 	}

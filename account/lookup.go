@@ -72,16 +72,16 @@ func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (c
 		facts:    factsOf(status),
 		password: status.PasswordSet.UTC(),
 	}
-	if s.Current().DirectorySilent { // that check stored no report, so the same change needs another check
-		change.checked = s.Current().SlotBase.UTC()
+	if s.EffectiveRecord().DirectorySilent { // that check stored no report, so the same change needs another check
+		change.checked = s.EffectiveRecord().SlotBase.UTC()
 	}
 
 	// After a write without verification, which asked for no login, there is no date to compare.
 	otherDate := (known || afterStart) && !status.PasswordSet.Equal(last.PasswordSet)
 	// After a start, the last report may be from a write or rotation that was interrupted.
-	unverifiedDate := afterStart && s.Ledger.PasswordDateChanged(status) && s.Current().Login == LoginAccepted
+	unverifiedDate := afterStart && s.Ledger.PasswordDateChanged(status) && s.EffectiveRecord().Login == LoginAccepted
 	// A check without the directory's answer has made the status forget a problem that still holds.
-	forgotten := s.Current().DirectorySilent && change.facts != accountFacts{}
+	forgotten := s.EffectiveRecord().DirectorySilent && change.facts != accountFacts{}
 	switch {
 	case change.facts != factsOf(last), otherDate, unverifiedDate, forgotten:
 		return change, true

@@ -21,7 +21,7 @@ type Onset struct {
 // nothing else explains the rejection.
 func (s Snapshot) Onset(now time.Time) (Onset, bool) {
 	refusal := s.Refusal()
-	lastLogin := s.Current().LastSuccess
+	lastLogin := s.EffectiveRecord().LastSuccess
 	explained := s.Ledger.ShowsProblem() || s.ReplacedInOracle() || s.PasswordExpired(now) || s.Barred()
 	if !refusal.Charged || lastLogin.IsZero() || explained {
 		return Onset{}, false

@@ -16,7 +16,7 @@ const maxCheckGap = 7 * Day
 
 // interruptedAt reports whether checks have paused for longer than maxCheckGap between the last accepted login and now.
 func (r Record) interruptedAt(now time.Time) bool {
-	return r.Interrupted || (!r.SlotBase.IsZero() && now.Sub(r.SlotBase) > maxCheckGap)
+	return r.HadCheckGap || (!r.SlotBase.IsZero() && now.Sub(r.SlotBase) > maxCheckGap)
 }
 
 // OwnsPassword reports whether a scheduled rotation may replace the password without first logging in with it. The status is the
@@ -34,7 +34,7 @@ func (s Snapshot) OwnsPassword(status oracle.UserStatus, stored lockout.Fingerpr
 // ownsExpired reports whether an expired password, which no login can test, is still the stored one. A date decides if there is one to
 // compare. Otherwise the engine must have kept checking the account, and Oracle must not have refused the password before its expiry.
 func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
-	r := s.Current()
+	r := s.EffectiveRecord()
 	switch {
 	case !s.Ledger.AcceptedPasswordSet.IsZero() && !status.PasswordSet.IsZero():
 		return !s.Ledger.PasswordDateChanged(status)

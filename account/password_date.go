@@ -34,7 +34,7 @@ type DateRequest struct {
 	OtherAccount bool         // the password is for another user or pod than the stored one, or none is stored
 	Stored       PasswordDate // the date of the stored password; zero if there is none
 	Previous     time.Time    // the date of the password before the stored one, or zero
-	Known        time.Time    // the date of a password that the engine has held before and now returns to, or zero
+	RecalledDate time.Time    // the date of a password that the engine has held before and now returns to, or zero
 
 	Stated   time.Time // the password_set_time that was sent; zero if it is missing or empty
 	Reset    bool      // password_set_time is null
@@ -93,15 +93,15 @@ func (r DateRequest) unstated(now time.Time) (PasswordDate, DateRemark) {
 	switch {
 	case r.unchanged():
 		return r.Stored, NoRemark
-	case !r.Known.IsZero():
-		return PasswordDate{r.Known, SetAssumed}, NoRemark
+	case !r.RecalledDate.IsZero():
+		return PasswordDate{r.RecalledDate, SetAssumed}, NoRemark
 	}
 	return PasswordDate{now, SetAssumed}, AgeAssumed
 }
 
 // predatesPrevious reports whether the stated date is that of the previous password, or earlier. Another account's password may be older.
 func (r DateRequest) predatesPrevious() bool {
-	if r.Previous.IsZero() || !r.Known.IsZero() {
+	if r.Previous.IsZero() || !r.RecalledDate.IsZero() {
 		return false
 	}
 	return sameSecond(r.Stated, r.Previous) || (!r.OtherAccount && r.Stated.Before(r.Previous))
@@ -119,7 +119,7 @@ func (p Passwords) DateRequestFor(password secret.Value) DateRequest {
 	case !p.LoggedIn && !p.Own:
 		r.Change = CorrectedPassword
 		if password.Equal(p.Previous) { // nothing shows that Oracle ever had the stored one, so the previous one keeps its age
-			r.Known = p.PreviousSet
+			r.RecalledDate = p.PreviousSet
 		}
 	}
 

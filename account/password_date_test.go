@@ -53,8 +53,8 @@ func TestDateOfAPassword(t *testing.T) {
 			request{Change: next, OtherAccount: true, Stored: rotated, Previous: ago(40), Stated: ago(50)}, stated(50), account.NoRemark,
 		},
 		"another account, a read date":  {request{OtherAccount: true, Stored: rotated, Stated: ago(10)}, assumed(0), account.StaleIgnored},
-		"back from a typo":              {request{Change: corrected, Stored: assumed(0), Previous: ago(85), Known: ago(85)}, assumed(85), account.NoRemark},
-		"back from a typo, with a date": {request{Change: corrected, Previous: ago(85), Known: ago(85), Stated: ago(85)}, stated(85), account.NoRemark},
+		"back from a typo":              {request{Change: corrected, Stored: assumed(0), Previous: ago(85), RecalledDate: ago(85)}, assumed(85), account.NoRemark},
+		"back from a typo, with a date": {request{Change: corrected, Previous: ago(85), RecalledDate: ago(85), Stated: ago(85)}, stated(85), account.NoRemark},
 	} {
 		if got, remark := row.request.Date(now); got != row.want || remark != row.remark {
 			t.Errorf("%s: got %v with the remark %d, want %v with %d", name, got, remark, row.want, row.remark)

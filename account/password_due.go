@@ -76,7 +76,7 @@ func (s Snapshot) soonAfterFailures(slot, now time.Time) time.Time {
 // soonAfterOutage brings the next check forward if an outage may have caused a refusal, but not before the end of the hold.
 func (s Snapshot) soonAfterOutage(slot, holdEnds time.Time) time.Time {
 	retry := s.Ledger.OutageRetryAt()
-	if !s.Current().LastCheck.Before(retry) {
+	if !s.EffectiveRecord().LastCheck.Before(retry) {
 		return slot
 	}
 	return clock.Earlier(slot, clock.Later(retry, holdEnds))
@@ -85,7 +85,7 @@ func (s Snapshot) soonAfterOutage(slot, holdEnds time.Time) time.Time {
 // soonAfterHold brings the next check forward to the end of the hold, if a scheduled check could only ask the directory and the next one
 // is more than an hour later. Otherwise a directory would delay the retry by up to a whole check_period.
 func (s Snapshot) soonAfterHold(slot, now time.Time) time.Time {
-	r := s.Current()
+	r := s.EffectiveRecord()
 	end := s.Ledger.HoldPeriodEnds(s.Policy.Limits, now)
 	skipped := s.Integration.Directory != "" && r.SlotBase.After(r.LastCheck) && r.SlotBase.Before(end)
 	if skipped && slot.After(end.Add(time.Hour)) {
@@ -98,7 +98,7 @@ func (s Snapshot) soonAfterHold(slot, now time.Time) time.Time {
 // applies again.
 func (s Snapshot) soonAfterUnlock(slot time.Time) time.Time {
 	end := s.Ledger.UnlockDelayEnds(s.Policy.Limits)
-	if s.Ledger.Lifted.IsZero() || !s.Current().LastCheck.Before(end) {
+	if s.Ledger.Lifted.IsZero() || !s.EffectiveRecord().LastCheck.Before(end) {
 		return slot
 	}
 	return clock.Earlier(slot, end)
@@ -107,7 +107,7 @@ func (s Snapshot) soonAfterUnlock(slot time.Time) time.Time {
 // soonAfterLogin brings the next check forward if the password was verified but every check since has failed, because the status is
 // incomplete until one succeeds. The delay starts at a minute and doubles.
 func (s Snapshot) soonAfterLogin(slot time.Time) time.Time {
-	r := s.Current()
+	r := s.EffectiveRecord()
 	if !s.Integration.Rotation.LoggedIn || r.Login != LoginNever || r.Failures == 0 {
 		return slot
 	}
@@ -127,7 +127,7 @@ func (s Snapshot) soonAfterOtherPasswords(slot, now time.Time) time.Time {
 		}
 
 		lastFailure := charges[len(charges)-1].Time
-		if r := one.Current(); r.Login != LoginAccepted || !r.LastCheck.Before(lastFailure) {
+		if r := one.EffectiveRecord(); r.Login != LoginAccepted || !r.LastCheck.Before(lastFailure) {
 			continue // no working password, or already checked
 		}
 		if one.Barred() || lockout.Allow(one.Ledger, one.Policy.Limits, lockout.ByEngine, now).Denial != lockout.Allowed {

@@ -35,7 +35,7 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 	}
 
 	s = s.WithoutEndedLock(now)
-	if _, unable := observedProblem(s, s.Current(), now); unable || s.Refusal().Refused {
+	if _, unable := observedProblem(s, s.EffectiveRecord(), now); unable || s.Refusal().Refused {
 		return PasswordRefused
 	}
 	return PasswordUsable
@@ -58,7 +58,7 @@ func ReportedLogins(l lockout.Ledger, stored lockout.Subject) int {
 // MayRecheck reports whether to run a check when an application reports a refused login. Such reports cause at most one check per
 // second, or one per minute while the pod does not answer.
 func (s Snapshot) MayRecheck(now time.Time) bool {
-	record := s.Current()
+	record := s.EffectiveRecord()
 	gap := time.Second
 	if record.Failures > 0 {
 		gap = time.Minute

@@ -156,7 +156,7 @@ func (p Passwords) Resendable(now time.Time) []Candidate {
 func (p Passwords) rebased(now time.Time) Passwords {
 	p.Candidates = slices.Clone(p.Candidates)
 	for i, c := range p.Candidates {
-		if c.Deadline.After(now.Add(SetTime + clock.MaxStep)) {
+		if c.Deadline.After(now.Add(SetTimeout + clock.MaxStep)) {
 			p.Candidates[i].Deadline = now
 		}
 	}
@@ -164,7 +164,7 @@ func (p Passwords) rebased(now time.Time) Passwords {
 }
 
 func (p Passwords) hasFutureTimestamps(now time.Time) bool {
-	return slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.Deadline.After(now.Add(SetTime + clock.MaxStep)) })
+	return slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.Deadline.After(now.Add(SetTimeout + clock.MaxStep)) })
 }
 
 // over reports whether the candidate has expired. An expired candidate is dropped once Oracle accepts another password.

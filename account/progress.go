@@ -99,17 +99,17 @@ func (p Progress) SettlesAt() time.Time { return p.Deadline.Add(setMargin) }
 
 func (p Progress) hasFutureTimestamps(now time.Time) bool {
 	latest := now.Add(clock.MaxStep)
-	return p.Began.After(latest) || p.RefusedAt.After(latest) || p.Deadline.After(latest.Add(SetTime))
+	return p.Began.After(latest) || p.RefusedAt.After(latest) || p.Deadline.After(latest.Add(SetTimeout))
 }
 
 // rebased moves future times back to now. Deadline may stay up to SetTime ahead, in case a request has just been sent.
 func (p Progress) rebased(now time.Time) Progress {
 	p.Began = clock.Earlier(p.Began, now)
 	p.RefusedAt = clock.Earlier(p.RefusedAt, now)
-	p.Deadline = clock.Earlier(p.Deadline, now.Add(SetTime))
+	p.Deadline = clock.Earlier(p.Deadline, now.Add(SetTimeout))
 	return p
 }
 
-// SetTime is the time allowed between storing a password change and sending it. It covers a login, a request to see whether the pod
+// SetTimeout is the time allowed between storing a password change and sending it. It covers a login, a request to see whether the pod
 // answers, and waiting for the directory.
-const SetTime = 40 * time.Second
+const SetTimeout = 40 * time.Second

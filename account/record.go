@@ -38,8 +38,8 @@ type Record struct {
 	ForeignFailures *int `json:"foreign_failures,omitempty"`
 	// DirectorySilent is set if the integration's directory did not answer at the last check.
 	DirectorySilent bool `json:"directory_silent,omitempty"`
-	// Interrupted is set if checks have paused for longer than maxCheckGap since the last accepted login.
-	Interrupted bool `json:"interrupted,omitempty"`
+	// HadCheckGap is set if checks have paused for longer than maxCheckGap since the last accepted login.
+	HadCheckGap bool `json:"interrupted,omitempty"`
 
 	// Failures counts consecutive checks without a usable answer. Cause is the reason for the last one.
 	Failures    int       `json:"failures,omitempty"`
@@ -75,7 +75,7 @@ func (r Record) withLoginOf(old Record) Record {
 	r.LastCheck = old.LastCheck
 	r.LastSuccess = old.LastSuccess
 	r.UserRefused = old.UserRefused
-	r.Interrupted = old.Interrupted
+	r.HadCheckGap = old.HadCheckGap
 	return r
 }
 

@@ -129,7 +129,7 @@ func (s Snapshot) LastLoginRefused(side Side) bool {
 	if side == SideStandby {
 		s = s.AccountToRotate()
 	}
-	return s.Current().Login == LoginRefused
+	return s.EffectiveRecord().Login == LoginRefused
 }
 
 // Explanation returns Oracle's words for the last rejection of the stored password, or "" if it gave none.

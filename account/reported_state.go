@@ -51,7 +51,7 @@ func (s Snapshot) settingsModified() time.Time {
 
 // walk advances the stored state to now. It calls note for each change caused by the passage of time, such as a password's expiry.
 func walk(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)) ReportedState {
-	reported := s.Current().Reported
+	reported := s.EffectiveRecord().Reported
 	for !reported.ChangesAt.IsZero() && !reported.ChangesAt.After(now) {
 		at := reported.ChangesAt
 		reported = reported.withVerdict(judgeForHistory(s, at), at)
@@ -139,5 +139,5 @@ func (s Snapshot) tokenChangesAt() []time.Time {
 	if s.Token == nil {
 		return nil
 	}
-	return []time.Time{s.Token.Signer.WarnFrom(), s.Token.Signer.CertificateEnds(), s.SecretAge().WarnFrom}
+	return []time.Time{s.Token.Signer.WarnFrom(), s.Token.Signer.CertificateEnds(), s.ClientSecretExpiry().WarnFrom}
 }

@@ -65,7 +65,7 @@ func (r RotationStatus) unconfirmedFrom() time.Time {
 	case r.Sends > 1:
 		return r.Begun
 	}
-	sent := clock.Later(r.Begun, r.Deadline.Add(-SetTime))
+	sent := clock.Later(r.Begun, r.Deadline.Add(-SetTimeout))
 	return clock.Earlier(sent.Add(confirmTime), r.Deadline) // a lost answer moves the deadline to the time of the loss
 }
 

@@ -83,7 +83,7 @@ func (s Snapshot) showsVerifiedDate() bool {
 // a password change after the stored password was last valid.
 func (s Snapshot) setElsewhere() bool {
 	status, _, found := s.UserStatus()
-	r := s.Current()
+	r := s.EffectiveRecord()
 	if !found || r.Login != LoginRefused || status.PasswordSet.IsZero() {
 		return false
 	}

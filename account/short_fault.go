@@ -95,7 +95,7 @@ func DirectoryRetry(d Directory, h Health, l lockout.Ledger, p Policy, now time.
 	switch {
 	case d.Rotating:
 		return time.Time{}, false
-	case d.Kind == oracle.FusionDirectory && l.Ping && len(l.Charges) > 0:
+	case d.Kind == oracle.FusionDirectory && l.PingFirst && len(l.Charges) > 0:
 		return guardedRetry(at, l, p, lockout.ByEngine, now), true
 	}
 	return guardedRetry(at, l, p, lockout.ByRetry, now), false

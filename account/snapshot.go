@@ -53,9 +53,9 @@ func (s Snapshot) PasswordUnused(now time.Time) bool {
 	return s.Access() == AccessBoth && s.TokensInUse(now) && !InUse(s.Usage.Password, now)
 }
 
-// Current returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
+// EffectiveRecord returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
 // results that belong to the previous password. It adds a Refusal that the record lacks, unless a rotation still has to decide about it.
-func (s Snapshot) Current() Record {
+func (s Snapshot) EffectiveRecord() Record {
 	r := s.storedRecord()
 	if s.Integration.NoPassword {
 		return s.tokenRecordOver(r)

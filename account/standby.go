@@ -45,13 +45,13 @@ func (s Snapshot) StandbyLacks() []oracle.Finding {
 	if s.Standby == nil {
 		return nil
 	}
-	return s.LostBySwap(s.Standby.Current().Modules)
+	return s.LostBySwap(s.Standby.EffectiveRecord().Modules)
 }
 
 // LostBySwap returns those of the standby's findings that are worse than the current account's. An account that cannot log in has
 // nothing to lose.
 func (s Snapshot) LostBySwap(standby []oracle.Finding) []oracle.Finding {
-	record := s.Current()
+	record := s.EffectiveRecord()
 	if record.Login == LoginRefused || s.Ledger.ShowsProblem() {
 		return nil
 	}

@@ -34,12 +34,12 @@ func (c Credential) DateOf(o ReconcileOptions, password secret.Value, now time.T
 	passwords := c.Side(o.Side)
 	request := passwords.DateRequestFor(password)
 	if o.Statement == UsePrevious {
-		request.Known = passwords.PreviousSet
+		request.RecalledDate = passwords.PreviousSet
 	}
 
 	for _, candidate := range passwords.Candidates {
-		if candidate.Password.Equal(password) && request.Known.IsZero() {
-			request.Known = clock.Earlier(candidate.Deadline, now)
+		if candidate.Password.Equal(password) && request.RecalledDate.IsZero() {
+			request.RecalledDate = clock.Earlier(candidate.Deadline, now)
 		}
 	}
 
@@ -60,7 +60,7 @@ func (c Credential) PasswordFor(o ReconcileOptions) secret.Value {
 	case UsePending:
 	}
 
-	rotating := passwords == c.Rotating()
+	rotating := passwords == c.AccountToRotate()
 	switch {
 	case rotating && !c.Progress.Password.IsZero() && c.Progress.Phase != PhasePrepared: // a prepared password was never sent
 		return c.Progress.Password

@@ -88,7 +88,7 @@ func (s Snapshot) signerRecovered() bool {
 // TokenSharesOutage reports whether the pod has answered neither the last check of the token nor that of the password.
 func (s Snapshot) TokenSharesOutage() bool {
 	r := s.TokenRecord()
-	return r.Failures > 0 && !r.AtDomain && s.Current().Failures > 0
+	return r.Failures > 0 && !r.AtDomain && s.EffectiveRecord().Failures > 0
 }
 
 // tokenRecordOver returns the record of a token-only integration. The results come from the token checks. The schedule and the

@@ -81,10 +81,10 @@ func (a assessment) warnings() (l warningList) {
 
 	// The warnings about an imminent lock precede the password's own, which can last for weeks.
 	l.addIf(loginWorks && lastAttempt, ReasonForeignFailures, Inferred)
-	l.addIf(loginWorks && ForeignFailureCount(a.Current()) > 0, ReasonForeignFailures, Confirmed)
+	l.addIf(loginWorks && ForeignFailureCount(a.EffectiveRecord()) > 0, ReasonForeignFailures, Confirmed)
 	l.addIf(loginWorks && !lastAttempt && a.HeldIndefinitely(a.now), ReasonLoginsHeld, Inferred)
 	if a.password.warning() {
-		l = append(l, a.warningsWith(a.password, a.Current(), passwordRules())...)
+		l = append(l, a.warningsWith(a.password, a.EffectiveRecord(), passwordRules())...)
 	}
 	l.addIf(passwordChecked && a.rotationStopped(a.now), ReasonRotationStopped, Confirmed)
 	l.addIf(passwordChecked && a.standbyInTrouble(a.now), ReasonStandby, Confirmed)
@@ -143,7 +143,7 @@ func (a assessment) visible(problem Verdict) Verdict {
 
 // PasswordVerdict returns the verdict for the password that applications read.
 func PasswordVerdict(s Snapshot, now time.Time) Verdict {
-	r := s.Current()
+	r := s.EffectiveRecord()
 	if ended, found := passwordsEnded(s, now); found && s.Integration.Rotation.Phase != PhaseUnresolved {
 		return ended.classified() // it explains the refusal, which is critical only if the password is in use
 	}
@@ -277,7 +277,7 @@ func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || a.Tok
 // an outage. A check tries the token first, so its first failure waits for the password's result.
 func (a assessment) tokenLeftToOutage() bool {
 	r := a.TokenRecord()
-	awaitsPassword := r.Failures == 1 && !r.AtDomain && a.Current().LastCheck.Before(r.LastCheck)
+	awaitsPassword := r.Failures == 1 && !r.AtDomain && a.EffectiveRecord().LastCheck.Before(r.LastCheck)
 	return a.token.Reason == r.Cause && (a.TokenSharesOutage() || awaitsPassword)
 }
 

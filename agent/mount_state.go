@@ -31,7 +31,7 @@ func (m mountState) after(result pollResult) mountState {
 	m.busy = false
 	m.faultKind = kindOf(result.fault)
 	if result.fault != nil {
-		m.mount = m.mount.Down(faultText(result.fault))
+		m.mount = m.mount.WithReadFault(faultText(result.fault))
 		return m
 	}
 

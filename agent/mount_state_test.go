@@ -23,7 +23,7 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 	denied := &engine.Fault{Kind: engine.Denied, Text: "Vault denies it."}
 
 	unreachable := func(text string) error { return &engine.Fault{Kind: engine.Unreachable, Text: text} }
-	reset := agent.NewMountState(read.Down("read tcp 10.0.0.1:41002: connection reset"), engine.Unreachable, "")
+	reset := agent.NewMountState(read.WithReadFault("read tcp 10.0.0.1:41002: connection reset"), engine.Unreachable, "")
 	for name, row := range map[string]struct {
 		before agent.MountState
 		pages  []estate.Report
@@ -36,7 +36,7 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 		"one more report":                    {agent.NewMountState(read, "", ""), page, nil, nil, nil},
 		"the first trouble":                  {agent.NewMountState(never, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
 		"trouble after a report":             {agent.NewMountState(read, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
-		"the same trouble":                   {agent.NewMountState(read.Down(errSealed.Error()), engine.Sealed, ""), nil, errSealed, nil, nil},
+		"the same trouble":                   {agent.NewMountState(read.WithReadFault(errSealed.Error()), engine.Sealed, ""), nil, errSealed, nil, nil},
 		"the same trouble from another port": {reset, nil, unreachable("read tcp 10.0.0.1:50377: connection reset"), nil, nil},
 		"another cause of the same kind":     {reset, nil, unreachable("x509: unknown authority"), nil, []string{"error: mount cannot be read"}},
 		"other trouble":                      {agent.NewMountState(read, engine.Unreachable, ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
@@ -88,7 +88,7 @@ func TestFailedPollShowsItsError(t *testing.T) {
 				t.Errorf("got %+v", got)
 			}
 
-			if _, lines := agent.ApplyPoll(agent.NewMountState(read.Down(row.text), row.same, ""), nil, row.fault, nil, noon); len(lines) > 0 {
+			if _, lines := agent.ApplyPoll(agent.NewMountState(read.WithReadFault(row.text), row.same, ""), nil, row.fault, nil, noon); len(lines) > 0 {
 				t.Errorf("it is of another kind than %s: %q", row.same, lines)
 			}
 		})

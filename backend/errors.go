@@ -67,23 +67,23 @@ func checkEnabled(ref store.Reference, disabled bool) error {
 // notRotatedError returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
 // notRotatedError returns nil if the password changed or may have changed.
 func notRotatedError(owner account.Owner, s account.Snapshot, outcome rotation.Outcome) error {
-	if !outcome.Error.ChangedNothing() {
+	if !outcome.Failure.ChangedNothing() {
 		return nil
 	}
 	if store.StorageFailed(outcome.Err) {
 		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
 	}
 
-	words := wording.WithDetail(wording.FailureText(s, outcome.Error, clock.Now()), outcome.Detail)
+	words := wording.WithDetail(wording.FailureText(s, outcome.Failure, clock.Now()), outcome.Detail)
 	if outcome.Denial != lockout.Allowed {
 		words += "; no login was sent: " + wording.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}
 
-	words += wording.FailureAdvice(owner, outcome.Error, s.Integration.Directory)
+	words += wording.FailureAdvice(owner, outcome.Failure, s.Integration.Directory)
 	return &usererror.Error{
 		Code:      usererror.RotationFailed,
 		Text:      "nothing was rotated: " + words,
 		Throttled: outcome.Throttled,
-		Failure:   string(outcome.Error),
+		Failure:   string(outcome.Failure),
 	}
 }

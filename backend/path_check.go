@@ -115,7 +115,7 @@ func (b *backend) resumeNow(ctx context.Context, req request, by lockout.Initiat
 		return nil, err
 	}
 	answer, statusErr := b.statusOf(req)
-	if statusErr == nil && (err != nil || outcome.Error != account.NoFailure) {
+	if statusErr == nil && (err != nil || outcome.Failure != account.NoFailure) {
 		markNoResult(answer, "no check was made: "+wording.DeniedFor(owner, lockout.Decision{Denial: lockout.DenyRotating, Until: outcome.Until}, ""))
 	}
 	return answer, statusErr

@@ -77,12 +77,12 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 	switch {
 	case err != nil:
 		answer.AddWarning("a rotation is already running, so no second one was started")
-	case outcome.Error != account.NoFailure:
-		words := wording.RefusedToRotate(account.Integration{Directory: req.name}, outcome.Error)
+	case outcome.Failure != account.NoFailure:
+		words := wording.RefusedToRotate(account.Integration{Directory: req.name}, outcome.Failure)
 		if outcome.Detail != "" {
 			words += " (" + outcome.Detail + ")"
 		}
-		answer.AddWarning("not rotated: " + words + wording.FailureAdvice(account.Owner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Error, ""))
+		answer.AddWarning("not rotated: " + words + wording.FailureAdvice(account.Owner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Failure, ""))
 	}
 
 	return answer, nil

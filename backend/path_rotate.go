@@ -157,8 +157,8 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 	switch {
 	case errors.Is(rotateErr, rotation.ErrRunning):
 		answer.AddWarning("a rotation is already running, so no second one was started")
-	case outcome.Error != account.NoFailure:
-		why := wording.FailureText(snapshot, outcome.Error, clock.Now())
+	case outcome.Failure != account.NoFailure:
+		why := wording.FailureText(snapshot, outcome.Failure, clock.Now())
 		setButUntested := phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0
 		if setButUntested {
 			why = "Oracle reported that it set the new password, but no login could test it"
@@ -166,7 +166,7 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 		why = wording.WithDetail(why, outcome.Detail)
 
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-		answer.AddWarning("not rotated: " + why + wording.FailureAdvice(owner, outcome.Error, snapshot.Integration.Directory))
+		answer.AddWarning("not rotated: " + why + wording.FailureAdvice(owner, outcome.Failure, snapshot.Integration.Directory))
 		if outcome.Denial != lockout.Allowed {
 			answer.AddWarning("no login was sent: " + wording.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}

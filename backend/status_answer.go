@@ -43,7 +43,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 		addTexts(data, map[string]string{"client_id": entry.Username, "failing_url": snapshot.SilentDomain()})
 		addTimes(data, map[string]time.Time{
 			"client_secret_set_time":    entry.Client.SetTime,
-			"client_secret_expiry_time": snapshot.SecretAge().Expiry,
+			"client_secret_expiry_time": snapshot.ClientSecretExpiry().Expiry,
 		})
 	}
 	if entry.Disabled {
@@ -101,7 +101,7 @@ func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
 
 // accountStatus returns the status fields of one account.
 func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, setSource string, now time.Time) map[string]any {
-	checkResults := snapshot.Current()
+	checkResults := snapshot.EffectiveRecord()
 	hold := snapshot.Hold(now)
 	setTime, byDirectory := snapshot.PasswordSet()
 	if byDirectory {
@@ -253,7 +253,7 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 	if left, known := s.Ledger.AttemptsLeft(); known {
 		data["attempts_left"] = left
 	}
-	if foreign := s.Current().ForeignFailures; foreign != nil {
+	if foreign := s.EffectiveRecord().ForeignFailures; foreign != nil {
 		data["foreign_failed_logins"] = *foreign
 	}
 

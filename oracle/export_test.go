@@ -108,18 +108,18 @@ func IsOver(deadline, now time.Time) bool { return isOver(deadline, now) }
 
 // ReadFusionSetting and ReadDomainSetting parse the response to a password change.
 
-func ReadFusionSetting(value Response, login Login, userID, password string) Setting {
+func ReadFusionSetting(value Response, login Login, userID, password string) SetResponse {
 	setting := value.set(fusionSetting(login, userID, secret.New(password)), userID)
 	setting.Login = loginResultOf(setting.Answer, false)
 	return setting
 }
 
-func ReadDomainSetting(value Response, login Login, token, userID, password string) Setting {
+func ReadDomainSetting(value Response, login Login, token, userID, password string) SetResponse {
 	return value.set(domainSetting(login, secret.New(token), userID, secret.New(password)), userID)
 }
 
-func (s Response) set(ask request, userID string) Setting {
-	var setting Setting
+func (s Response) set(ask request, userID string) SetResponse {
+	var setting SetResponse
 	setting.Answer = s.readBy(ask.withSetResult(userID, &setting.Result))
 	return setting
 }

@@ -132,8 +132,8 @@ func login() oracle.Login { return oracle.Login{Username: user, Password: secret
 
 // ask sends one request with a password: a survey of one module with one candidate.
 func ask(ctx context.Context, client *oracle.Client, endpoint oracle.Endpoint, login oracle.Login) oracle.Answer {
-	plan := oracle.Plan{Module: oracle.GeneralLedger, Candidates: []string{ledgers}}
-	return client.Survey(ctx, endpoint, login, []oracle.Plan{plan}).Cause
+	plan := oracle.ModuleProbes{Module: oracle.GeneralLedger, Candidates: []string{ledgers}}
+	return client.Survey(ctx, endpoint, login, []oracle.ModuleProbes{plan}).Cause
 }
 
 // within returns a context that ends after d, like the contexts that the engine passes.

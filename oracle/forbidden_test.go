@@ -42,7 +42,7 @@ func TestOnlyFusions403ProvesLogin(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := startServer(t, body(http.StatusForbidden, test.media, test.body))
-			plans := []oracle.Plan{oracle.PlanFor(oracle.Payables, "")}
+			plans := []oracle.ModuleProbes{oracle.PlanFor(oracle.Payables, "")}
 			got := newClient(t).Survey(within(t, patience), p.endpoint, login(), plans)
 			login, requests := oracle.LoginUnproved, len(plans[0].Candidates)
 			if test.want == oracle.Forbidden {
@@ -117,7 +117,7 @@ func TestSurveyRepeatsOnlyA403ThatMayBeStray(t *testing.T) {
 					f.Body = form
 					must(t, p.sim.Pod().Inject(f))
 				}
-				var plans []oracle.Plan
+				var plans []oracle.ModuleProbes
 				for _, m := range test.modules {
 					plans = append(plans, oracle.PlanFor(m, ""))
 				}

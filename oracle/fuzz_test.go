@@ -265,7 +265,7 @@ func FuzzSetting(f *testing.F) {
 		wantResult(t, said, fusion)
 
 		echoed := strings.Contains(string(body), fresh) || strings.Contains(html.UnescapeString(string(body)), fresh)
-		for _, got := range []oracle.Setting{fusion, inDomain} {
+		for _, got := range []oracle.SetResponse{fusion, inDomain} {
 			wantPresentable(t, "detail", got.Answer.Detail)
 			for _, canary := range []string{fresh, "Canary-New-9Kx"} {
 				if echoed && strings.Contains(got.Answer.Detail, canary) {
@@ -282,7 +282,7 @@ func FuzzSetting(f *testing.F) {
 }
 
 // wantResult parses the response independently, and checks that it allows the result.
-func wantResult(t *testing.T, said oracle.Response, got oracle.Setting) {
+func wantResult(t *testing.T, said oracle.Response, got oracle.SetResponse) {
 	t.Helper()
 	var named struct{ ID any }
 	var object map[string]any
@@ -299,7 +299,7 @@ func wantResult(t *testing.T, said oracle.Response, got oracle.Setting) {
 	case confirmed:
 		allowed = []oracle.SetResult{oracle.SetAccepted}
 	case said.Status == 400:
-		allowed = []oracle.SetResult{oracle.SetPolicy, oracle.SetUnknown}
+		allowed = []oracle.SetResult{oracle.SetInvalid, oracle.SetUnknown}
 	case said.Status == 401:
 		allowed = []oracle.SetResult{oracle.SetDenied}
 	case said.Status == 403:

@@ -24,8 +24,8 @@ const maxProbeLength = 1024
 // occur behind proxies. More layers suggest an attempt to hide something.
 const maxProbeDecodings = 2
 
-// A Plan lists the REST resources that a check may read for a module. The check uses the first resource that exists on the pod.
-type Plan struct {
+// A ModuleProbes lists the REST resources that a check may read for a module. The check uses the first resource that exists on the pod.
+type ModuleProbes struct {
 	Module     Module
 	Candidates []string // path and query under /fscmRestApi/resources/
 }
@@ -33,11 +33,11 @@ type Plan struct {
 // PlanFor returns the plan for a module. If own is not empty, the plan has only that resource, which an operator configured. Otherwise the
 // plan lists the resources that Oracle documents, followed by names that integrators commonly use although most pods lack them, and
 // by the requests with which connectors' set-up guides test a login.
-func PlanFor(m Module, own string) Plan {
+func PlanFor(m Module, own string) ModuleProbes {
 	if own != "" {
-		return Plan{Module: m, Candidates: []string{own}}
+		return ModuleProbes{Module: m, Candidates: []string{own}}
 	}
-	return Plan{Module: m, Candidates: append(documentedProbes(m), guideProbes(m)...)}
+	return ModuleProbes{Module: m, Candidates: append(documentedProbes(m), guideProbes(m)...)}
 }
 
 // documentedProbes returns the built-in queries for a module. Each reads one complete row (up to maxAnswer bytes). The queries avoid the

@@ -145,7 +145,7 @@ func TestDocumentedProbes(t *testing.T) {
 		}
 	}
 
-	if diff := cmp.Diff(oracle.Plan{Module: "GL", Candidates: []string{"latest/x"}}, oracle.PlanFor("GL", "latest/x")); diff != "" {
+	if diff := cmp.Diff(oracle.ModuleProbes{Module: "GL", Candidates: []string{"latest/x"}}, oracle.PlanFor("GL", "latest/x")); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -165,7 +165,7 @@ func TestProbesWorkOnPodThatRejectsFields(t *testing.T) {
 	endpoint.RetryAttempts = 0
 
 	for _, m := range oracle.Modules() {
-		findings := newClient(t).Survey(within(t, patience), endpoint, login(), []oracle.Plan{oracle.PlanFor(m, "")})
+		findings := newClient(t).Survey(within(t, patience), endpoint, login(), []oracle.ModuleProbes{oracle.PlanFor(m, "")})
 		if findings.Login != oracle.LoginAccepted {
 			t.Errorf("%s: %+v", m, findings)
 		}

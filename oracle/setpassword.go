@@ -17,8 +17,8 @@ const (
 	// SetAccepted means that the directory answered 204, or returned the user's ID with 200 or 201. The new password must still be
 	// verified by a login, because the pod may authenticate against a different directory.
 	SetAccepted SetResult = "accepted"
-	// SetPolicy is 400: the password or the request is invalid (Reset User Password, Common Features REST guide). Nothing changed.
-	SetPolicy SetResult = "policy"
+	// SetInvalid is 400: the password or the request is invalid (Reset User Password, Common Features REST guide). Nothing changed.
+	SetInvalid SetResult = "policy"
 	// SetDenied is 401 or Oracle's own 403: the directory's login failed or lacks the privilege. Nothing changed.
 	SetDenied SetResult = "denied"
 	// SetNotDone means that the request was not sent, or was rejected with another 4xx such as 404, 409 or 429. Nothing changed.
@@ -28,8 +28,8 @@ const (
 	SetUnknown SetResult = "unknown"
 )
 
-// A Setting is the result of SetPassword.
-type Setting struct {
+// A SetResponse is the result of SetPassword.
+type SetResponse struct {
 	// Login is the result of logging in to the directory. It is LoginUnproved if a cached token was used.
 	Login LoginResult
 	// Answer is the response that determined Result. Its outcome is OK on success. Its Detail never contains a secret.
@@ -38,16 +38,16 @@ type Setting struct {
 }
 
 // ConcernsUser reports whether the directory declined this one change: for its password rules, a missing user or a conflict.
-func (s Setting) ConcernsUser() bool {
+func (s SetResponse) ConcernsUser() bool {
 	status := s.Answer.HTTPStatus
-	return s.Result == SetPolicy || status == http.StatusNotFound || status == http.StatusConflict
+	return s.Result == SetInvalid || status == http.StatusNotFound || status == http.StatusConflict
 }
 
 // SetPassword changes a user's password in a directory. The userID must be the Status.ID that LookUp returned for username.
 //
 // If an identity domain rejects the cached token, nothing was set, so SetPassword repeats the request with a new token. It never
 // retries otherwise, and logs in at most once.
-func (c *Client) SetPassword(ctx context.Context, directory Directory, userID, username string, password secret.Value) Setting {
+func (c *Client) SetPassword(ctx context.Context, directory Directory, userID, username string, password secret.Value) SetResponse {
 	if reason := settingProblem(directory, userID, username, password); reason != "" {
 		return notSet(LoginUnproved, unsent(reason))
 	}
@@ -64,7 +64,7 @@ func (c *Client) SetPassword(ctx context.Context, directory Directory, userID, u
 // nothing changed, if there is no token or the domain rejects it. A rejected token is discarded.
 func (c *Client) SetPasswordByToken(
 	ctx context.Context, directory Directory, userID, username string, password secret.Value,
-) (Setting, bool) {
+) (SetResponse, bool) {
 	none := notSet(LoginUnproved, Answer{})
 	if directory.Kind != IdentityDomain || settingProblem(directory, userID, username, password) != "" {
 		return none, false
@@ -97,9 +97,9 @@ func settingProblem(directory Directory, userID, username string, password secre
 	return ""
 }
 
-// notSet returns a Setting for a password that was certainly not changed.
-func notSet(login LoginResult, answer Answer) Setting {
-	return Setting{Login: login, Answer: answer, Result: SetNotDone}
+// notSet returns a SetResponse for a password that was certainly not changed.
+func notSet(login LoginResult, answer Answer) SetResponse {
+	return SetResponse{Login: login, Answer: answer, Result: SetNotDone}
 }
 
 const (
@@ -153,7 +153,7 @@ func domainSetting(login Login, token secret.Value, userID string, password secr
 }
 
 // setInFusion sets a password through Fusion SCIM. The request authenticates with directory.Login, and so counts as a login.
-func (c *Client) setInFusion(ctx context.Context, directory Directory, userID string, password secret.Value) Setting {
+func (c *Client) setInFusion(ctx context.Context, directory Directory, userID string, password secret.Value) SetResponse {
 	setting := c.set(ctx, directory.Endpoint, fusionSetting(directory.Login, userID, password), userID)
 	setting.Login = loginResultOf(setting.Answer, false)
 	return setting
@@ -162,7 +162,7 @@ func (c *Client) setInFusion(ctx context.Context, directory Directory, userID st
 // setInDomain sets a password in an identity domain. If the cached token is missing or rejected, it logs in once to get a new token.
 func (c *Client) setInDomain(
 	ctx context.Context, directory Directory, userID, username string, password secret.Value,
-) Setting {
+) SetResponse {
 	if setting, done := c.SetPasswordByToken(ctx, directory, userID, username, password); done {
 		return setting
 	}
@@ -185,7 +185,7 @@ func (c *Client) setInDomain(
 // setByToken sends the request once, and discards the token if the domain rejects it.
 func (c *Client) setByToken(
 	ctx context.Context, directory Directory, token secret.Value, userID string, password secret.Value,
-) Setting {
+) SetResponse {
 	setting := c.set(ctx, directory.Endpoint, domainSetting(directory.Login, token, userID, password), userID)
 	if setting.Answer.Outcome == Refused {
 		c.tokens.drop(directory, token)
@@ -196,9 +196,9 @@ func (c *Client) setByToken(
 
 // set sends a password change without retries. An attempt can change the password even if its response is lost. Oracle would then
 // reject the retry as password reuse, and the change would appear to have failed.
-func (c *Client) set(ctx context.Context, endpoint Endpoint, req request, userID string) Setting {
+func (c *Client) set(ctx context.Context, endpoint Endpoint, req request, userID string) SetResponse {
 	endpoint.RetryAttempts = 0
-	setting := Setting{Result: SetUnknown}
+	setting := SetResponse{Result: SetUnknown}
 	setting.Answer = c.do(ctx, endpoint, req.withSetResult(userID, &setting.Result))
 	if setting.Answer.Delivery == NotSent {
 		setting.Result = SetNotDone
@@ -248,7 +248,7 @@ func (r reply) setting(outcome Outcome) SetResult {
 	case outcome == Refused || outcome == Forbidden:
 		return SetDenied
 	case r.status == http.StatusBadRequest && r.whole && !looksLikeHTML(r.header, r.body):
-		return SetPolicy
+		return SetInvalid
 	case r.status == http.StatusBadRequest || r.status == http.StatusForbidden || r.status == http.StatusRequestTimeout:
 		return SetUnknown
 	case r.status >= http.StatusBadRequest && r.status < http.StatusInternalServerError:

@@ -54,7 +54,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 	t.Parallel()
 	const (
 		accepted, refused, unproved      = oracle.LoginAccepted, oracle.LoginRefused, oracle.LoginUnproved
-		set, policy, denied, not, unsure = oracle.SetAccepted, oracle.SetPolicy, oracle.SetDenied, oracle.SetNotDone, oracle.SetUnknown
+		set, policy, denied, not, unsure = oracle.SetAccepted, oracle.SetInvalid, oracle.SetDenied, oracle.SetNotDone, oracle.SetUnknown
 		rows, odd                        = oracle.OK, oracle.UnexpectedContent
 		whole                            = `{"id":"` + guid + `","userName":"` + someone + `","title":"Clerk","active":true}`
 		adf, problem                     = "application/vnd.oracle.adf.error+json", "application/scim+json"

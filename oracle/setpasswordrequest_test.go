@@ -220,7 +220,7 @@ func TestNoPasswordIsSetAfterDeadline(t *testing.T) {
 				p, directory := setterAt(t, kind, okJSON(`{"id":"`+guid+`"}`))
 				client := newClient(t)
 				client.KeepToken(directory, accessToken, time.Hour)
-				var got oracle.Setting
+				var got oracle.SetResponse
 				sendSuspended(t, hook, false, func(ctx context.Context) {
 					got = client.SetPassword(ctx, directory, guid, someone, secret.New(fresh))
 				})

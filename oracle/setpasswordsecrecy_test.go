@@ -54,7 +54,7 @@ func TestSetPasswordReportsOraclesReason(t *testing.T) {
 		"must not be of " + user:    "must not be of " + user,
 	} {
 		said := oracle.Response{Status: 400, ContentType: "application/json", Body: []byte(`{"Errors":[{"description":"` + text + `"}]}`)}
-		if got := oracle.ReadFusionSetting(said, login(), guid, fresh); got.Answer.Detail != want || got.Result != oracle.SetPolicy {
+		if got := oracle.ReadFusionSetting(said, login(), guid, fresh); got.Answer.Detail != want || got.Result != oracle.SetInvalid {
 			t.Errorf("%q: %+v", text, got)
 		}
 	}

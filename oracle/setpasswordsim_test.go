@@ -16,7 +16,7 @@ const (
 	changerPlace = "/admin/v1/UserPasswordChanger/"
 )
 
-// A setOutcome is the part of a Setting that the tests compare.
+// A setOutcome is the part of a SetResponse that the tests compare.
 type setOutcome struct {
 	result  oracle.SetResult
 	login   oracle.LoginResult
@@ -128,7 +128,7 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 
 	var (
 		set       = setOutcome{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
-		policy    = setOutcome{oracle.SetPolicy, oracle.LoginUnproved, oracle.UnexpectedContent, 400}
+		policy    = setOutcome{oracle.SetInvalid, oracle.LoginUnproved, oracle.UnexpectedContent, 400}
 		forbidden = setOutcome{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}
 		blocked   = setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.Blocked, 403}
 		refused   = setOutcome{oracle.SetDenied, oracle.LoginRefused, oracle.Refused, 401}
@@ -251,7 +251,7 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 
 	var (
 		set    = setOutcome{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
-		policy = setOutcome{oracle.SetPolicy, oracle.LoginAccepted, oracle.UnexpectedContent, 400}
+		policy = setOutcome{oracle.SetInvalid, oracle.LoginAccepted, oracle.UnexpectedContent, 400}
 		lost   = setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.NoConnection, 0}
 		page   = setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.UnexpectedContent, 200}
 		// Without a token no password is set, whatever happened to the token request.
@@ -339,13 +339,13 @@ func TestSetWithTokens(t *testing.T) {
 	t.Parallel()
 	p, directory, id := startSetting(t, oracle.IdentityDomain, oraclesim.Switches{})
 	client := newClient(t)
-	byToken := func() (oracle.Setting, bool) {
+	byToken := func() (oracle.SetResponse, bool) {
 		return client.SetPasswordByToken(within(t, patience), directory, id, user, secret.New(fresh))
 	}
-	whole := func() (oracle.Setting, bool) {
+	whole := func() (oracle.SetResponse, bool) {
 		return client.SetPassword(within(t, patience), directory, id, user, secret.New(fresh)), true
 	}
-	step := func(name string, set func() (oracle.Setting, bool), login oracle.LoginResult, result oracle.SetResult, done bool, asked string) {
+	step := func(name string, set func() (oracle.SetResponse, bool), login oracle.LoginResult, result oracle.SetResult, done bool, asked string) {
 		t.Helper()
 		p.sim.Pod().ResetLogs()
 		changes := changedBy(p)

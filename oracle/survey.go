@@ -60,16 +60,16 @@ type Findings struct {
 // Survey reads one row of each module, one request at a time. It stops at a 401, or if a request may have reached Oracle but got no
 // response. Until a response has shown that the login works, Survey also stops at any failure other than 400, 403 or 404. At the end, it
 // repeats the requests whose 403 may have been a stray one.
-func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []Plan) Findings {
+func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []ModuleProbes) Findings {
 	return c.survey(ctx, endpoint, credential{login: login}, plans)
 }
 
 // SurveyByToken is like Survey, but sends an access token instead of a password. Its requests do not count as logins.
-func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token secret.Value, plans []Plan) Findings {
+func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token secret.Value, plans []ModuleProbes) Findings {
 	return c.survey(ctx, endpoint, credential{token: token}, plans)
 }
 
-func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, plans []Plan) Findings {
+func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, plans []ModuleProbes) Findings {
 	s := survey{
 		findings: Findings{Login: LoginUnproved},
 		ask: func(resource string) Answer {
@@ -101,7 +101,7 @@ type attempt struct {
 }
 
 // tryResources requests the plan's resources in order until one exists on the pod.
-func (s *survey) tryResources(plan Plan) (attempts []attempt) {
+func (s *survey) tryResources(plan ModuleProbes) (attempts []attempt) {
 	for _, resource := range plan.Candidates {
 		if s.ended {
 			break
@@ -138,7 +138,7 @@ func (s *survey) blocked() []attempt {
 }
 
 // result returns the findings of a survey that has sent all its requests.
-func (s *survey) result(plans []Plan) Findings {
+func (s *survey) result(plans []ModuleProbes) Findings {
 	if blocked := s.blocked(); s.findings.Login == LoginUnproved && len(blocked) > 0 {
 		return Findings{Login: LoginUnproved, Cause: blocked[0].answer, Probe: blocked[0].resource}
 	}

@@ -159,7 +159,7 @@ func TestSurvey(t *testing.T) {
 			if test.setUp != nil {
 				must(t, test.setUp(p.sim.Pod()))
 			}
-			plans := make([]oracle.Plan, len(test.modules))
+			plans := make([]oracle.ModuleProbes, len(test.modules))
 			for i, m := range test.modules {
 				plans[i] = oracle.PlanFor(m, test.own[m])
 			}
@@ -192,7 +192,7 @@ func resultOf(f oracle.Findings, p pod) surveyResult {
 }
 
 // wantProbes checks that each finding names one of its module's probes, or names none and says that it was not queried.
-func wantProbes(t *testing.T, f oracle.Findings, plans []oracle.Plan) {
+func wantProbes(t *testing.T, f oracle.Findings, plans []oracle.ModuleProbes) {
 	t.Helper()
 	for i, m := range f.Modules {
 		asked := false
@@ -235,7 +235,7 @@ func TestSimulatorServesEveryModule(t *testing.T) {
 	for _, m := range oracle.Modules() {
 		p := startSim(t)
 
-		findings := newClient(t).Survey(within(t, patience), p.endpoint, login(), []oracle.Plan{oracle.PlanFor(m, "")})
+		findings := newClient(t).Survey(within(t, patience), p.endpoint, login(), []oracle.ModuleProbes{oracle.PlanFor(m, "")})
 
 		if got, want := resultOf(findings, p).Modules, string(m)+" accessible 200"; got != want {
 			t.Errorf("result = %q, want %q", got, want)

@@ -107,7 +107,7 @@ func TestStalledHandshakeIsRetried(t *testing.T) {
 // and the next check would spend another.
 func TestIncomplete401EndsSurvey(t *testing.T) {
 	t.Parallel()
-	plans := []oracle.Plan{oracle.PlanFor(oracle.GeneralLedger, ""), oracle.PlanFor(oracle.Payables, "")}
+	plans := []oracle.ModuleProbes{oracle.PlanFor(oracle.GeneralLedger, ""), oracle.PlanFor(oracle.Payables, "")}
 	for name, handler := range map[string]http.HandlerFunc{"stalls": hangInBody(401), "breaks off": breakInBody(401)} {
 		inFakeTime(t, name, func(t *testing.T) {
 			p, client := startInMemory(t, handler)

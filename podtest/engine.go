@@ -45,7 +45,7 @@ func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error
 
 // survey reads one row of every module with the engine's client.
 func (s *session) survey(ctx context.Context, by credential) oracle.Findings {
-	var plans []oracle.Plan
+	var plans []oracle.ModuleProbes
 	for _, module := range oracle.Modules() {
 		plans = append(plans, oracle.PlanFor(module, ""))
 	}

@@ -66,10 +66,10 @@ func judgeNewPassword(login oracle.LoginResult, after time.Duration, said string
 
 // logInWithNew sends one login with the last password that was set, and returns how long after the change it was sent.
 func (s *session) logInWithNew(ctx context.Context) (login oracle.LoginResult, after time.Duration, err error) {
-	var plans []oracle.Plan
+	var plans []oracle.ModuleProbes
 	for _, f := range s.surveyed.Modules {
 		if f.Result != oracle.Missing && f.Result != oracle.ModuleInError {
-			plans = []oracle.Plan{oracle.PlanFor(f.Module, f.Probe)}
+			plans = []oracle.ModuleProbes{oracle.PlanFor(f.Module, f.Probe)}
 			break
 		}
 	}

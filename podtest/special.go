@@ -135,7 +135,7 @@ func (s *session) tryPassword(ctx context.Context, directory oracle.Directory, i
 		return false, ErrEnded
 	}
 
-	setting := oracle.Setting{Result: oracle.SetNotDone} // the result if byEngine allows no login
+	setting := oracle.SetResponse{Result: oracle.SetNotDone} // the result if byEngine allows no login
 	err = s.byEngine(func() (oracle.LoginResult, oracle.Answer) {
 		setting = s.engine.SetPassword(ctx, directory, id, s.user.username, password)
 		return setting.Login, setting.Answer
@@ -149,7 +149,7 @@ func (s *session) tryPassword(ctx context.Context, directory oracle.Directory, i
 	case setting.Result == oracle.SetUnknown:
 		s.endReason = cmp.Or(s.endReason, "it is unknown whether a password was set")
 		return false, ErrEnded
-	case setting.Result != oracle.SetAccepted && setting.Result != oracle.SetPolicy:
+	case setting.Result != oracle.SetAccepted && setting.Result != oracle.SetInvalid:
 		return false, notAskedError{s.trials.directory + " set no password: " + string(setting.Answer.Outcome)}
 	}
 

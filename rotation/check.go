@@ -17,7 +17,7 @@ import (
 
 // A Surveyor logs in to a pod and probes its modules.
 type Surveyor interface {
-	Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.Plan) oracle.Findings
+	Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.Findings
 }
 
 // ErrOtherAccount is returned if the entry's user or pod changed while the caller waited for the account's lock.

@@ -203,7 +203,7 @@ func TestLookupMayRetryRefusedSecret(t *testing.T) {
 func TestFailedPingUpdatesDirectoryHealth(t *testing.T) {
 	t.Parallel()
 	runCheck(t, fusion, func(_ *testing.T, f *fixture) {
-		f.editLedger(mounttest.AdminUser, func(l *lockout.Ledger) { l.Ping = true })
+		f.editLedger(mounttest.AdminUser, func(l *lockout.Ledger) { l.PingFirst = true })
 		f.must(f.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
 		f.Check()
 		f.assertDirectory("unreachable")

@@ -96,7 +96,7 @@ func (p checkPlan) endsWithToken(req CheckRequest, s account.Snapshot) bool {
 // retestsToken reports whether the check ends with a test of the token, given the snapshots before and after it tested the passwords.
 // The pod may accept tokens again if its outage has just ended, or if an operator releases the hold on their user.
 func (p checkPlan) retestsToken(req CheckRequest, before, after account.Snapshot) bool {
-	outageEnded := before.TokenSharesOutage() && after.Current().LastSuccess.After(before.Current().LastSuccess)
+	outageEnded := before.TokenSharesOutage() && after.EffectiveRecord().LastSuccess.After(before.EffectiveRecord().LastSuccess)
 	released := req.Trigger == TriggerRelease && req.Side == account.SideCurrent
 	return outageEnded || (released && !p.testsToken && after.TokenRecord().Login == account.LoginRefused)
 }

@@ -45,7 +45,7 @@ func TestCheckSettlesItsCharge(t *testing.T) {
 			f.before(mounttest.CallLogin, func() { f.assertCharges(mounttest.User, lockout.ChargePending) })
 			f.CheckAndAssert("after the check", fields{"state": tt.state})
 			f.assertCharges(mounttest.User, tt.charges...)
-			if got := f.ledger(mounttest.User).Ping; got != tt.ping {
+			if got := f.ledger(mounttest.User).PingFirst; got != tt.ping {
 				t.Errorf("Ping is %t", got)
 			}
 		})

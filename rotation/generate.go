@@ -92,7 +92,7 @@ func randomJitter() float64 {
 // draw generates a password. If no password satisfies the directory's cached password rules, draw fetches the rules again, because
 // an administrator may have corrected them.
 func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) (secret.Value, error) {
-	username := cred.Rotating().Username
+	username := cred.AccountToRotate().Username
 	password, err := r.source.Draw(ctx, cred, username, wide)
 	if err == nil || cred.Method != account.MethodDirectory {
 		return password, err
@@ -104,7 +104,7 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) 
 	}
 
 	user, outcome, otherErr := r.lookUpUser(ctx, cred)
-	if otherErr != nil || outcome.Error != account.NoFailure || !account.ChangedRules(before, user.Status) {
+	if otherErr != nil || outcome.Failure != account.NoFailure || !account.ChangedRules(before, user.Status) {
 		return password, err
 	}
 
@@ -117,11 +117,11 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) 
 func (r *Rotator) regenerateIfRulesChanged(
 	ctx context.Context, cred account.Credential, before lockout.Ledger, status oracle.UserStatus,
 ) (account.Credential, error) {
-	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.Rotating().IsOwn(cred.Progress.Password) {
+	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.AccountToRotate().IsOwn(cred.Progress.Password) {
 		return cred, nil
 	}
 	cred.PasswordRules = account.PasswordRules(status)
-	password, err := r.source.Draw(ctx, cred, cred.Rotating().Username, cred.Progress.Drawn > 1)
+	password, err := r.source.Draw(ctx, cred, cred.AccountToRotate().Username, cred.Progress.Drawn > 1)
 	if err != nil {
 		return cred, err
 	}

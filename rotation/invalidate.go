@@ -199,20 +199,20 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 	cred.Integration = target.Integration
 
 	user, outcome, err := e.rotator.lookUpUser(ctx, cred)
-	if err != nil || outcome.Error != account.NoFailure {
-		return failedReset(target, outcome), outcome.Error, err
+	if err != nil || outcome.Failure != account.NoFailure {
+		return failedReset(target, outcome), outcome.Failure, err
 	}
 
 	// After a lost answer the password may be set, so continue: the login can still prove it.
 	password, outcome := e.rotator.setRandomPassword(ctx, cred, user.Status)
-	if outcome.Error != account.NoFailure && outcome.Error != account.AnswerLost {
-		return failedReset(target, outcome), outcome.Error, nil
+	if outcome.Failure != account.NoFailure && outcome.Failure != account.AnswerLost {
+		return failedReset(target, outcome), outcome.Failure, nil
 	}
 
 	// The reset stays unproved if no login can or may be sent.
 	switch blocked := account.ProofBlocked(target.Ledger, user.Status); {
-	case target.LoginsEnded && outcome.Error == account.AnswerLost:
-		return target.Unverified("the directory did not confirm the request (" + outcome.Detail + ")"), outcome.Error, nil
+	case target.LoginsEnded && outcome.Failure == account.AnswerLost:
+		return target.Unverified("the directory did not confirm the request (" + outcome.Detail + ")"), outcome.Failure, nil
 	case target.LoginsEnded:
 		return target.Untestable(), account.NoFailure, nil
 	case blocked != "":
@@ -232,7 +232,7 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 }
 
 func failedReset(target account.ResetTarget, outcome Outcome) account.Reset {
-	reset := target.Failed(outcome.Error, outcome.Detail)
+	reset := target.Failed(outcome.Failure, outcome.Detail)
 	reset.Throttled = outcome.Throttled
 	return reset
 }
@@ -243,26 +243,26 @@ func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential
 	const wideAlphabet = true // no application gets this password
 	password, err := r.source.Draw(ctx, cred, cred.Current.Username, wideAlphabet)
 	if err != nil {
-		return password, Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}
+		return password, Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)}
 	}
 
-	limited, cancel := context.WithTimeout(ctx, account.SetTime)
+	limited, cancel := context.WithTimeout(ctx, account.SetTimeout)
 	defer cancel()
 
 	setting, err := r.directories.setPassword(limited, r.setter, cred.Integration, status.ID, password)
 	if err != nil {
-		return password, Outcome{Error: account.NotDone, Detail: usererror.Cause(err)}
+		return password, Outcome{Failure: account.NotDone, Detail: usererror.Cause(err)}
 	}
 
 	failures := map[oracle.SetResult]account.Failure{ // SetAccepted has none
-		oracle.SetPolicy:  account.PolicyRefused,
+		oracle.SetInvalid: account.PolicyRefused,
 		oracle.SetDenied:  account.DirectoryRefused,
 		oracle.SetNotDone: account.NotDone,
 		oracle.SetUnknown: account.AnswerLost,
 	}
 
 	return password, Outcome{
-		Error:     failures[setting.Result],
+		Failure:   failures[setting.Result],
 		Detail:    account.AnswerText(setting.Answer),
 		Throttled: setting.Answer.Throttled(),
 	}

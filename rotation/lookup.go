@@ -121,7 +121,7 @@ func (v *Verifier) look(
 // may have changed since, or if the attempt uses a different directory.
 func (a Attempt) applicable(l lockout.Ledger) lockout.Ledger {
 	if a.Kind.rules().passwordSet {
-		l = l.PasswordSet()
+		l = l.AfterPasswordSet()
 	}
 	return l.ObservedBy(a.Directory)
 }

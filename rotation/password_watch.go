@@ -62,7 +62,7 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) 
 	state := snapshot.PasswordState(clock.Now())
 
 	// If a check has succeeded with the client's password since its login failed, the password was not at fault.
-	acceptedSince := report.Version == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(failedAt)
+	acceptedSince := report.Version == entry.CredentialVersion && !snapshot.EffectiveRecord().LastSuccess.Before(failedAt)
 	if state == account.PasswordUsable && acceptedSince {
 		state = account.PasswordVerified
 	}
@@ -91,7 +91,7 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 		stillRelevant := func() (account.Snapshot, bool) {
 			s, found := e.cache.Snapshot(name)
 			// After a restore, a client may report a later version. Oracle counts those logins too.
-			return s, found && s.Integration.CredentialVersion <= report.Version && !s.Current().LastSuccess.After(failedAt)
+			return s, found && s.Integration.CredentialVersion <= report.Version && !s.EffectiveRecord().LastSuccess.After(failedAt)
 		}
 
 		// Record before waiting for another client's check, because a client reports its test only once.

@@ -112,11 +112,11 @@ func (r *Rotator) saveReconciled(
 	}
 
 	phase := cred.Progress.InPhase()
-	isRotatingAccount := cred.Rotating() == cred.Side(o.Side)
+	isRotatingAccount := cred.AccountToRotate() == cred.Side(o.Side)
 	changeWasSent := isRotatingAccount && phase != account.PhaseIdle && phase != account.PhasePrepared
 
 	// Once the rotation's new password is served, it is the stored one.
-	isNewPassword := password.Equal(cred.Progress.Password) || (cred.Progress.Served && password.Equal(cred.Rotating().Stored))
+	isNewPassword := password.Equal(cred.Progress.Password) || (cred.Progress.Served && password.Equal(cred.AccountToRotate().Stored))
 	if changeWasSent && isNewPassword {
 		next, step := r.completed(cred, password, step)
 		step.Done = step.Done && passwordChanges

@@ -276,9 +276,9 @@ func (e *Engine) releaseRotation(ctx context.Context, owner account.Owner, s acc
 
 	switch {
 	case outcome.Denial != lockout.Allowed:
-	case outcome.Error == account.AnswerLost:
+	case outcome.Failure == account.AnswerLost:
 		outcome.Denial = lockout.DenyRotating
-	case outcome.Error == account.OutcomeUnknown && !loggedIn:
+	case outcome.Failure == account.OutcomeUnknown && !loggedIn:
 		return lockout.Decision{Denial: lockout.DenyRotating}, err
 	}
 	return lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}, err

@@ -48,7 +48,7 @@ func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptio
 		if cred.Progress.InPhase() != account.PhaseIdle {
 			return r.resume(ctx, cred, o)
 		}
-		if outcome, err := r.mayBegin(ctx, cred, o.By); err != nil || outcome.Error != account.NoFailure {
+		if outcome, err := r.mayBegin(ctx, cred, o.By); err != nil || outcome.Failure != account.NoFailure {
 			return outcome, err
 		}
 		return r.prepare(ctx, cred, o, 0)
@@ -61,12 +61,12 @@ func (r *Rotator) mayBegin(ctx context.Context, cred account.Credential, by lock
 	if err != nil {
 		return Outcome{}, err
 	}
-	return Outcome{Error: cred.MayBegin(ledger, by, clock.Now())}, nil
+	return Outcome{Failure: cred.MayBegin(ledger, by, clock.Now())}, nil
 }
 
 // loadLedger reads the ledger of the account that the rotation changes.
 func (r *Rotator) loadLedger(ctx context.Context, cred account.Credential) (lockout.Ledger, error) {
-	ledger, err := r.store.LoadLedger(ctx, cred.Account(*cred.Rotating()))
+	ledger, err := r.store.LoadLedger(ctx, cred.Account(*cred.AccountToRotate()))
 	if err != nil {
 		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
@@ -81,13 +81,13 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 
 	// If an earlier change request was never answered, reuse its password, to limit the number of passwords that may be valid.
 	var password secret.Value
-	if candidates := cred.Rotating().Resendable(now); !isRetry && len(candidates) > 0 {
+	if candidates := cred.AccountToRotate().Resendable(now); !isRetry && len(candidates) > 0 {
 		password = candidates[len(candidates)-1].Password
 	} else {
 		wideAlphabet := isRetry
 		generated, err := r.draw(ctx, cred, wideAlphabet)
 		if err != nil {
-			return r.abandon(ctx, cred, Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)})
+			return r.abandon(ctx, cred, Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)})
 		}
 		password = generated
 	}
@@ -121,7 +121,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if err != nil {
 		return Outcome{}, err
 	}
-	if outcome.Error != account.NoFailure {
+	if outcome.Failure != account.NoFailure {
 		return r.abandon(ctx, cred, outcome)
 	}
 
@@ -130,7 +130,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 		return Outcome{}, err
 	}
 	if blocksLogins(user.Status) && cred.Progress.By != lockout.ByPerson {
-		return r.abandon(ctx, cred, Outcome{Error: account.LoginHeldBack})
+		return r.abandon(ctx, cred, Outcome{Failure: account.LoginHeldBack})
 	}
 
 	// A directory can replace a password without knowing it, so the lookup has not tested the stored one.
@@ -139,7 +139,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 		if err != nil {
 			return Outcome{}, err
 		}
-		if outcome.Error != account.NoFailure {
+		if outcome.Failure != account.NoFailure {
 			return r.fail(ctx, cred, cred.Abandoned(), outcome, result)
 		}
 	}
@@ -147,13 +147,13 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	// The lookup may show other password rules than those for which the password was generated.
 	cred, err = r.regenerateIfRulesChanged(ctx, cred, ledgerBefore, user.Status)
 	if err != nil {
-		return r.abandon(ctx, cred, Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)})
+		return r.abandon(ctx, cred, Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)})
 	}
 
 	// A user that changes its own password has just logged in with the stored one for the lookup, which verifies it.
 	if cred.Method == account.MethodSelf {
 		cred = cred.Cloned()
-		*cred.Rotating() = cred.Rotating().Verified(cred.Progress.Began)
+		*cred.AccountToRotate() = cred.AccountToRotate().Verified(cred.Progress.Began)
 	}
 	return r.sendOnce(ctx, cred, user.Status)
 }
@@ -173,7 +173,7 @@ func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, 
 
 	if answer := r.verifier.pinger.Ping(ctx, cred.Endpoint); answer.Outcome != oracle.Refused { // a web filter's page is no answer
 		return Outcome{
-			Error:     account.PodSilent,
+			Failure:   account.PodSilent,
 			Detail:    account.AnswerText(answer),
 			Throttled: answer.Throttled(),
 		}, nil, nil
@@ -184,7 +184,7 @@ func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, 
 // checkOwnPassword returns a failure unless the password in Oracle is still the stored one. A restored copy of this Vault would otherwise
 // replace a password that the original has set since. If the directory's status does not show that, it logs in once and returns the result.
 func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
-	passwords := *cred.Rotating()
+	passwords := *cred.AccountToRotate()
 	fingerprint, err := r.store.Fingerprint(ctx, cred.Account(passwords), passwords.Stored)
 	if err != nil {
 		return Outcome{}, nil, err
@@ -210,16 +210,16 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 	case err != nil || result.Accepted():
 		return Outcome{}, nil, err
 	case result.Refused():
-		return Outcome{Error: account.NotOwnPassword, Detail: account.CauseText(result.Findings)}, &result, nil
+		return Outcome{Failure: account.NotOwnPassword, Detail: account.CauseText(result.Findings)}, &result, nil
 	case result.Decision.Denial != lockout.Allowed:
 		return heldBack(result.Decision), nil, nil
 	}
-	return Outcome{Error: account.PodSilent, Detail: account.CauseText(result.Findings)}, &result, nil
+	return Outcome{Failure: account.PodSilent, Detail: account.CauseText(result.Findings)}, &result, nil
 }
 
 // heldBack returns the outcome of a rotation that needs a login which the lockout guard has denied.
 func heldBack(decision lockout.Decision) Outcome {
-	return Outcome{Error: account.LoginHeldBack, Denial: decision.Denial, Until: decision.Until}
+	return Outcome{Failure: account.LoginHeldBack, Denial: decision.Denial, Until: decision.Until}
 }
 
 // blocksLogins reports whether the user is locked or inactive.
@@ -234,7 +234,7 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 		return nil
 	}
 
-	return r.verifier.amend(ctx, cred.Account(*cred.Rotating()), func(l lockout.Ledger) lockout.Ledger {
+	return r.verifier.amend(ctx, cred.Account(*cred.AccountToRotate()), func(l lockout.Ledger) lockout.Ledger {
 		return l.ObservedBy(cred.Watcher()).Observed(lockout.Observation{
 			Directory:         cred.Watcher(),
 			IntegrationID:     cred.ID,
@@ -249,7 +249,7 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 // sendOnce asks Oracle once to set the new password, and continues the rotation according to the answer.
 func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, error) {
 	// Store the phase first, so that after a crash the engine knows that the password may have changed.
-	sent, err := r.save(ctx, cred, cred.Sent(status, clock.Now().Add(account.SetTime)), store.Step{})
+	sent, err := r.save(ctx, cred, cred.Sent(status, clock.Now().Add(account.SetTimeout)), store.Step{})
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -258,15 +258,15 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	// Give proxies time to see the phase before their password ends.
 	isFirstRequest := sent.Progress.Sends == 1
 	if sent.Announce && isFirstRequest && !jobs.Sleep(ctx, account.RotationNotice) {
-		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: "the engine stopped before it sent the password"})
+		return r.notSet(ctx, sent, Outcome{Failure: account.NotDone, Detail: "the engine stopped before it sent the password"})
 	}
 
 	setting, err := r.set(ctx, sent)
 	if isNotPermitted(err) {
-		return r.notSet(ctx, sent, Outcome{Error: account.DirectoryForbids, Detail: usererror.Cause(err)})
+		return r.notSet(ctx, sent, Outcome{Failure: account.DirectoryForbids, Detail: usererror.Cause(err)})
 	}
 	if err != nil {
-		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: usererror.Cause(err), Err: err})
+		return r.notSet(ctx, sent, Outcome{Failure: account.NotDone, Detail: usererror.Cause(err), Err: err})
 	}
 
 	outcome := Outcome{Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
@@ -275,17 +275,17 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 		return r.verifyNew(ctx, sent, sentAt)
 	case oracle.SetUnknown:
 		return r.recordLostAnswer(ctx, sent, setting, outcome.Detail)
-	case oracle.SetPolicy:
-		outcome.Error = account.PolicyRefused
+	case oracle.SetInvalid:
+		outcome.Failure = account.PolicyRefused
 	case oracle.SetDenied:
-		outcome.Error = account.DirectoryRefused
+		outcome.Failure = account.DirectoryRefused
 		if cred.Method == account.MethodSelf && setting.Login == oracle.LoginRefused {
-			outcome.Error = account.CurrentRefused
+			outcome.Failure = account.CurrentRefused
 		}
 	case oracle.SetNotDone:
-		outcome.Error = account.NotDone
+		outcome.Failure = account.NotDone
 		if setting.Answer.Delivery == oracle.NotSent {
-			outcome.Error = account.DirectorySilent
+			outcome.Failure = account.DirectorySilent
 		}
 	}
 	return r.notSet(ctx, sent, outcome)
@@ -299,7 +299,7 @@ func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome O
 	}
 
 	cred.Progress.Sends = 0 // Oracle never set the new password, so do not keep it as possibly valid
-	if outcome.Error == account.PolicyRefused && cred.Progress.Drawn < maxDrawn {
+	if outcome.Failure == account.PolicyRefused && cred.Progress.Drawn < maxDrawn {
 		o := RotateOptions{By: cred.Progress.By, Actor: cred.Progress.Actor}
 		return r.prepare(ctx, cred, o, cred.Progress.Drawn)
 	}
@@ -308,14 +308,14 @@ func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome O
 
 // recordLostAnswer records that it is unknown whether a request set the password. The rotation resumes once Oracle has had time to
 // process the request.
-func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential, setting oracle.Setting, detail string) (Outcome, error) {
+func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential, setting oracle.SetResponse, detail string) (Outcome, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
 	// The directory's last report may be outdated. If the request got no answer at all, the next login begins with a ping.
-	ledgerErr := r.verifier.amend(saveCtx, cred.Account(*cred.Rotating()), func(l lockout.Ledger) lockout.Ledger {
-		l.Ping = l.Ping || setting.Answer.Delivery == oracle.Unanswered
-		return l.PasswordSet()
+	ledgerErr := r.verifier.amend(saveCtx, cred.Account(*cred.AccountToRotate()), func(l lockout.Ledger) lockout.Ledger {
+		l.PingFirst = l.PingFirst || setting.Answer.Delivery == oracle.Unanswered
+		return l.AfterPasswordSet()
 	})
 
 	// The request has ended, so the wait for Oracle counts from now. Store that even if the ledger could not be updated.
@@ -329,7 +329,7 @@ func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential,
 		return Outcome{}, err
 	}
 
-	return Outcome{Error: account.AnswerLost, Until: next.Progress.SettlesAt(), Detail: detail}, nil
+	return Outcome{Failure: account.AnswerLost, Until: next.Progress.SettlesAt(), Detail: detail}, nil
 }
 
 // rotationStep returns a step that the history records as an event of the rotation. The result is the login to store as
@@ -387,7 +387,7 @@ func (r *Rotator) abandon(ctx context.Context, cred account.Credential, outcome 
 // which showed the failure, or nil.
 func (r *Rotator) fail(ctx context.Context, cred, next account.Credential, outcome Outcome, result *account.Verification) (Outcome, error) {
 	now := clock.Now()
-	next = next.Failed(outcome.Error, outcome.Detail, r.source.Jitter(), now)
+	next = next.Failed(outcome.Failure, outcome.Detail, r.source.Jitter(), now)
 	step := r.rotationStep(cred, result, true)
 	step.At = now
 	_, err := r.save(ctx, cred, next, step)

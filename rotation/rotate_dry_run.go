@@ -18,17 +18,17 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome
 		return Outcome{}, err
 	}
 
-	unlock, err := r.verifier.LockAccount(ctx, cred.Account(*cred.Rotating())) // wait for a running login, as a rotation does
+	unlock, err := r.verifier.LockAccount(ctx, cred.Account(*cred.AccountToRotate())) // wait for a running login, as a rotation does
 	if err != nil {
 		return Outcome{}, err
 	}
 	defer unlock()
 
-	if outcome, err := r.mayBegin(ctx, cred, lockout.ByPerson); err != nil || outcome.Error != account.NoFailure {
+	if outcome, err := r.mayBegin(ctx, cred, lockout.ByPerson); err != nil || outcome.Failure != account.NoFailure {
 		return outcome, err
 	}
-	if _, err := r.source.Draw(ctx, cred, cred.Rotating().Username, false); err != nil {
-		return Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil
+	if _, err := r.source.Draw(ctx, cred, cred.AccountToRotate().Username, false); err != nil {
+		return Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil
 	}
 	return r.planLookUp(ctx, cred)
 }
@@ -38,7 +38,7 @@ func (r *Rotator) planLookUp(ctx context.Context, cred account.Credential) (Outc
 	integration := rotatingUser(cred)
 
 	// The login is the user's own, unless a directory sets the password.
-	user := cred.Account(*cred.Rotating())
+	user := cred.Account(*cred.AccountToRotate())
 	a := Attempt{Kind: storedLogin, Endpoint: cred.Endpoint, Policy: cred.Policy}
 	if cred.Method == account.MethodDirectory {
 		d, err := r.directories.loadPermitted(ctx, integration)
@@ -50,7 +50,7 @@ func (r *Rotator) planLookUp(ctx context.Context, cred account.Credential) (Outc
 	}
 
 	if !oracle.HostAllowed(a.Endpoint.AllowedHosts, a.Endpoint.ServerURL) {
-		return Outcome{Error: account.DirectorySilent, Detail: "allowed_hosts does not allow " + oracle.Host(a.Endpoint.ServerURL)}, nil
+		return Outcome{Failure: account.DirectorySilent, Detail: "allowed_hosts does not allow " + oracle.Host(a.Endpoint.ServerURL)}, nil
 	}
 
 	verification, err := r.verifier.decide(ctx, user, lockout.ByEngine, a)

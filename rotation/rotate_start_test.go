@@ -214,7 +214,7 @@ func TestRotationCorrectsFutureDeadline(t *testing.T) {
 		f.edit(func(entry fields) {
 			entry["rotation"].(fields)["turn"].(fields)["deadline"] = time.Now().AddDate(1, 0, 0)
 		})
-		f.run(account.SetTime) // the request may just have been sent, so not even an operator may settle it
+		f.run(account.SetTimeout) // the request may just have been sent, so not even an operator may settle it
 		f.rotate()
 		f.expect("", "sent new1 | old previous=older | answer_lost")
 

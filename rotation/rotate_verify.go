@@ -75,7 +75,7 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, test p
 
 // verifySet logs in with the new password, which Oracle has confirmed as set, and stores the result.
 func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test passwordTest) (Outcome, error) {
-	passwords := *cred.Rotating()
+	passwords := *cred.AccountToRotate()
 	test.kind = rotationProof
 	test.passwords = passwords
 	test.password = cred.Progress.Password
@@ -100,10 +100,10 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 
 	now := clock.Now()
 	outcome := Outcome{
-		Error:  account.NotProved,
-		Detail: account.CauseText(result.Findings),
-		Denial: result.Decision.Denial,
-		Until:  result.Decision.Until,
+		Failure: account.NotProved,
+		Detail:  account.CauseText(result.Findings),
+		Denial:  result.Decision.Denial,
+		Until:   result.Decision.Until,
 	}
 	switch {
 	case result.Accepted():
@@ -127,7 +127,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 
 // stillUnverified records that Oracle confirmed the change, but that no login has verified it yet.
 func (r *Rotator) stillUnverified(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
-	outcome.Error = account.NotProved
+	outcome.Failure = account.NotProved
 	now := clock.Now()
 	next := cred.Unverified(false, now).Waits(r.source.Jitter(), now)
 

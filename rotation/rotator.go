@@ -56,10 +56,10 @@ func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directori
 
 // Outcome is the result of a call to the Rotator.
 type Outcome struct {
-	Error  account.Failure // why the rotation failed or did not start
-	Denial lockout.Denial  // why the guard denied the login
-	Until  time.Time       // when to retry, if known
-	Detail string
+	Failure account.Failure // why the rotation failed or did not start
+	Denial  lockout.Denial  // why the guard denied the login
+	Until   time.Time       // when to retry, if known
+	Detail  string
 	// Rotated is set if a login has verified the new password, and it is stored as the current one.
 	Rotated bool
 	// Throttled is set if Oracle answered 429.
@@ -93,7 +93,7 @@ func (r *Rotator) withCredential(
 	user := cred.Account(*cred.Side(side))
 	unlock, err := r.verifier.LockAccount(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return Outcome{Error: account.LoginHeldBack, Denial: lockout.DenyInFlight, Until: clock.Now()}, nil
+		return Outcome{Failure: account.LoginHeldBack, Denial: lockout.DenyInFlight, Until: clock.Now()}, nil
 	}
 	if err != nil {
 		return Outcome{}, err
@@ -161,7 +161,7 @@ func (r *Rotator) repair(ctx context.Context, cred account.Credential) (_ accoun
 // rotatingUser returns the integration with the name of the user that a rotation changes, which in a pair is the standby.
 func rotatingUser(cred account.Credential) account.Integration {
 	integration := cred.Integration
-	integration.Username = cred.Rotating().Username
+	integration.Username = cred.AccountToRotate().Username
 	return integration
 }
 

@@ -118,7 +118,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	// Wake when time alone changes the state, or at once if a change or a read of the password is not stored yet.
 	reported, _ := account.StateAt(snapshot, now)
 	wake := reported.ChangesAt
-	stateChanged := reported.Seq != snapshot.Current().Reported.Seq
+	stateChanged := reported.Seq != snapshot.EffectiveRecord().Reported.Seq
 	if stateChanged || e.cache.HasUnsavedRead(name) {
 		wake = now
 		if e.busy(name) {
@@ -170,7 +170,7 @@ func (e *Engine) withState(result sweep.Result) sweep.Result {
 	}
 
 	result.Reason = string(verdict.Reason)
-	if r := after.Current(); r.Failures > 0 && r.Cause != "" && verdict.Severity == account.SeverityOK {
+	if r := after.EffectiveRecord(); r.Failures > 0 && r.Cause != "" && verdict.Severity == account.SeverityOK {
 		result.Reason = string(r.Cause) // the state is from an earlier check
 	}
 	return result
@@ -189,7 +189,7 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 
 		snapshot := e.cache.SnapshotOfCached(name, stored)
 		reported, _ := account.StateAt(snapshot, now)
-		record := snapshot.Current()
+		record := snapshot.EffectiveRecord()
 		if record.Reported == reported && !e.cache.HasUnsavedRead(name) {
 			return nil
 		}
@@ -225,8 +225,8 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 		result.Action = account.ActionSkip
 		result.Reason = "rotation_under_way"
 		err = nil
-	case outcome.Error != account.NoFailure:
-		result.Reason = string(outcome.Error)
+	case outcome.Failure != account.NoFailure:
+		result.Reason = string(outcome.Failure)
 		result.Failed = true
 	default:
 		result.Reason = "rotated"

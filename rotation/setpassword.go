@@ -16,8 +16,8 @@ import (
 
 // Setter asks directories to set passwords.
 type Setter interface {
-	SetPassword(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) oracle.Setting
-	SetPasswordByToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.Setting, bool)
+	SetPassword(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) oracle.SetResponse
+	SetPasswordByToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.SetResponse, bool)
 }
 
 // lookUpUser looks up the user's ID and the time at which the password was set. A user that changes its own password (MethodSelf) makes the
@@ -33,7 +33,7 @@ func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (Seen
 	case err != nil:
 		return Seen{}, lookUpFailed(integration, err), nil
 	case look.Login == oracle.LoginRefused, look.Answer.Outcome.MayLackPrivilege():
-		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
+		return Seen{}, Outcome{Failure: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	}
 
 	return userOrFailure(look)
@@ -42,9 +42,9 @@ func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (Seen
 // lookUpFailed returns the outcome of a rotation whose look-up could not be sent.
 func lookUpFailed(integration account.Integration, err error) Outcome {
 	if errors.Is(err, errDirectoryHeld) && integration.DirectoryState == account.DirectoryRejected {
-		return Outcome{Error: account.DirectoryRefused}
+		return Outcome{Failure: account.DirectoryRefused}
 	}
-	return Outcome{Error: directoryError(err), Detail: usererror.Cause(err), Err: err}
+	return Outcome{Failure: directoryError(err), Detail: usererror.Cause(err), Err: err}
 }
 
 // userOrFailure returns the user that a lookup has found, or else the outcome that ends the rotation.
@@ -52,12 +52,12 @@ func userOrFailure(look timedLookUp) (Seen, Outcome, error) {
 	switch {
 	case !look.Answered():
 		return Seen{}, Outcome{
-			Error:     account.DirectorySilent,
+			Failure:   account.DirectorySilent,
 			Detail:    account.AnswerText(look.Answer),
 			Throttled: look.Answer.Throttled(),
 		}, nil
 	case look.Status.Found != oracle.Yes || look.Status.ID == "":
-		return Seen{}, Outcome{Error: account.NoSuchUser}, nil
+		return Seen{}, Outcome{Failure: account.NoSuchUser}, nil
 	}
 
 	return look.seen(), Outcome{}, nil
@@ -77,7 +77,7 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Seen
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 
-	passwords := *cred.Rotating()
+	passwords := *cred.AccountToRotate()
 	user := cred.Account(passwords)
 	fingerprint, err := r.store.Fingerprint(limited, user, passwords.Stored)
 	if err != nil {
@@ -106,9 +106,9 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Seen
 	case verification.Decision.Denial != lockout.Allowed:
 		return Seen{}, heldBack(verification.Decision), nil
 	case look.Login == oracle.LoginRefused:
-		return Seen{}, Outcome{Error: account.CurrentRefused, Detail: account.AnswerText(look.Answer)}, nil
+		return Seen{}, Outcome{Failure: account.CurrentRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome.MayLackPrivilege():
-		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
+		return Seen{}, Outcome{Failure: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome == "": // the ping failed, so no login was sent
 		look.Answer = verification.Findings.Cause
 	}
@@ -117,7 +117,7 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Seen
 }
 
 // set sends the new password once. The result is oracle.SetUnknown if it is unclear whether Oracle applied the change.
-func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.Setting, error) {
+func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.SetResponse, error) {
 	limited, cancel := context.WithDeadline(ctx, cred.Progress.Deadline)
 	defer cancel()
 	if cred.Method == account.MethodSelf {
@@ -127,15 +127,15 @@ func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.Sett
 }
 
 // setSelf sends the request in which a user changes its own password. An error means that the password was not changed.
-func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.Setting, error) {
-	passwords := *cred.Rotating()
+func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.SetResponse, error) {
+	passwords := *cred.AccountToRotate()
 	user := cred.Account(passwords)
 	fingerprint, err := r.store.Fingerprint(ctx, user, passwords.Stored)
 	if err != nil {
-		return oracle.Setting{}, err
+		return oracle.SetResponse{}, err
 	}
 
-	setting := oracle.Setting{Result: oracle.SetNotDone}
+	setting := oracle.SetResponse{Result: oracle.SetNotDone}
 	err = r.verifier.change(ctx, user, Attempt{
 		Subject:       cred.Subject(passwords),
 		IntegrationID: cred.ID,
@@ -163,10 +163,10 @@ func (c *DirectoryClient) loadPermittedToSet(ctx context.Context, i account.Inte
 // setPassword sets a user's password through the directory, if that is still permitted. An error means that nothing was sent.
 func (c *DirectoryClient) setPassword(
 	ctx context.Context, setter Setter, i account.Integration, userID string, password secret.Value,
-) (oracle.Setting, error) {
+) (oracle.SetResponse, error) {
 	d, err := c.loadPermittedToSet(ctx, i)
 	if err != nil {
-		return oracle.Setting{Result: oracle.SetNotDone}, err
+		return oracle.SetResponse{Result: oracle.SetNotDone}, err
 	}
 
 	if setting, hasToken := setter.SetPasswordByToken(ctx, d.target, userID, i.Username, password); hasToken {
@@ -177,7 +177,7 @@ func (c *DirectoryClient) setPassword(
 	}
 
 	// Without a token the request is a login of the directory, so it needs the lockout guard's permission.
-	setting := oracle.Setting{Result: oracle.SetNotDone}
+	setting := oracle.SetResponse{Result: oracle.SetNotDone}
 	send := func(ctx context.Context) oracle.Findings {
 		setting = setter.SetPassword(ctx, d.target, userID, i.Username, password)
 		return oracle.Findings{Login: setting.Login, Cause: setting.Answer}

@@ -28,7 +28,7 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 		return r.resumePrepared(ctx, cred, now)
 	case account.PhaseSent, account.PhaseUnresolved:
 		if at := cred.Progress.SettlesAt(); now.Before(at) { // another process may still be sending the password change
-			return Outcome{Error: account.AnswerLost, Until: at}, nil
+			return Outcome{Failure: account.AnswerLost, Until: at}, nil
 		}
 		if phase == account.PhaseSent {
 			return r.settle(ctx, cred)
@@ -45,12 +45,12 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential, by lockout.Initiator, now time.Time) (Outcome, error) {
 	if by != lockout.ByPerson {
 		if cred.Progress.RetryMayLock(cred.Ledger) {
-			return Outcome{Error: account.NotProved, Denial: lockout.DenyWaits}, nil
+			return Outcome{Failure: account.NotProved, Denial: lockout.DenyWaits}, nil
 		}
 
 		retryAt := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay)
 		if cred.Progress.Refusals > 0 && now.Before(retryAt) {
-			return Outcome{Error: account.NotProved, Denial: lockout.DenyRotating, Until: retryAt}, nil
+			return Outcome{Failure: account.NotProved, Denial: lockout.DenyRotating, Until: retryAt}, nil
 		}
 	}
 
@@ -82,7 +82,7 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 		why = account.RotationPaused
 	}
 	if why != account.NoFailure {
-		return r.abandon(ctx, cred, Outcome{Error: why})
+		return r.abandon(ctx, cred, Outcome{Failure: why})
 	}
 	return r.send(ctx, cred)
 }
@@ -103,7 +103,7 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 	switch {
 	case err != nil:
 		return Outcome{}, err
-	case outcome.Error != account.NoFailure: // the lookup failed, so only a login can show which password is valid
+	case outcome.Failure != account.NoFailure: // the lookup failed, so only a login can show which password is valid
 		return r.settleByLogin(ctx, cred)
 	}
 	if err := r.recordLockState(ctx, cred, before, user); err != nil {
@@ -126,9 +126,9 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 // notApplied returns the outcome of a request that has not set the password, with what its response or its failure has shown.
 func notApplied(cred account.Credential) Outcome {
 	if cred.LastError != account.AnswerLost { // the detail is about a later login, or an earlier rotation
-		return Outcome{Error: account.NotApplied}
+		return Outcome{Failure: account.NotApplied}
 	}
-	return Outcome{Error: account.NotApplied, Detail: cred.LastErrorDetail}
+	return Outcome{Failure: account.NotApplied, Detail: cred.LastErrorDetail}
 }
 
 // settleByLogin finds out which password is valid, on the engine's login budget.
@@ -140,7 +140,7 @@ func (r *Rotator) settleByLogin(ctx context.Context, cred account.Credential) (O
 // password that Oracle has already refused during this rotation.
 func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
 	// A user's own change request that got no answer must not use up the budget for these logins.
-	passwords := *cred.Rotating()
+	passwords := *cred.AccountToRotate()
 	if err := r.verifier.amend(ctx, cred.Account(passwords), lockout.Ledger.ChangesRefunded); err != nil {
 		return Outcome{}, err
 	}
@@ -169,7 +169,7 @@ func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by 
 
 		sentLogin = true
 		if by == lockout.ByPerson { // an operator's request may send only one login
-			return r.postpone(ctx, cred, Outcome{Error: account.OutcomeUnknown})
+			return r.postpone(ctx, cred, Outcome{Failure: account.OutcomeUnknown})
 		}
 	}
 
@@ -179,7 +179,7 @@ func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by 
 			return Outcome{}, err
 		}
 	}
-	return r.markUnresolved(ctx, cred, Outcome{Error: account.OutcomeUnknown})
+	return r.markUnresolved(ctx, cred, Outcome{Failure: account.OutcomeUnknown})
 }
 
 // saveSettlingResult stores what an attempt of tryPasswords has shown, other than a refusal.
@@ -190,15 +190,15 @@ func (r *Rotator) saveSettlingResult(
 	switch {
 	case result.Accepted() && isOldPassword:
 		next := cred.Abandoned()
-		*next.Rotating() = next.Rotating().Verified(result.Began)
-		next.Rotating().LoginRevision = next.NextLoginRevision() // a new revision invalidates earlier check results
+		*next.AccountToRotate() = next.AccountToRotate().Verified(result.Began)
+		next.AccountToRotate().LoginRevision = next.NextLoginRevision() // a new revision invalidates earlier check results
 		return r.fail(ctx, cred, next, notApplied(cred), &result)
 	case result.Accepted():
 		return r.promote(ctx, cred, test.password, &result)
 	}
 
 	// The guard denied the login, or its answer proves nothing. Try again later, unless only an operator can allow another.
-	outcome := Outcome{Error: account.OutcomeUnknown}
+	outcome := Outcome{Failure: account.OutcomeUnknown}
 	nextLogin := result.Decision
 	if result.Decision.Denial != lockout.Allowed {
 		outcome.Denial = result.Decision.Denial
@@ -221,7 +221,7 @@ func (r *Rotator) observe(ctx context.Context, cred account.Credential) error {
 	}
 
 	integration := rotatingUser(cred)
-	return r.verifier.lookOnly(ctx, cred.Account(*cred.Rotating()), Attempt{
+	return r.verifier.lookOnly(ctx, cred.Account(*cred.AccountToRotate()), Attempt{
 		IntegrationID:     cred.ID,
 		CredentialVersion: integration.CredentialVersion,
 		Policy:            cred.Policy,
@@ -234,7 +234,7 @@ func (r *Rotator) observe(ctx context.Context, cred account.Credential) error {
 func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	now := clock.Now()
 	next := cred.Waits(r.source.Jitter(), now)
-	next.LastError = outcome.Error
+	next.LastError = outcome.Failure
 	next.LastErrorDetail = outcome.Detail
 	if outcome.Until.IsZero() {
 		outcome.Until = next.Progress.Wait.NotBefore
@@ -250,7 +250,7 @@ func (r *Rotator) markUnresolved(ctx context.Context, cred account.Credential, o
 	}
 	next := cred.Waits(r.source.Jitter(), clock.Now())
 	next.Progress.Phase = account.PhaseUnresolved
-	next.LastError = outcome.Error
+	next.LastError = outcome.Failure
 	next.LastErrorDetail = outcome.Detail
 	_, err := r.save(ctx, cred, next, r.rotationStep(cred, nil, true))
 	return outcome, err

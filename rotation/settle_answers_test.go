@@ -141,7 +141,7 @@ func TestRotationFailsBeforeChange(t *testing.T) {
 
 	hideID := editStatus(func(status *oracle.UserStatus) { status.ID = "" })
 	needPing := func(f *tracer) {
-		f.editLedger(f.user, func(ledger *lockout.Ledger) { ledger.Ping = true })
+		f.editLedger(f.user, func(ledger *lockout.Ledger) { ledger.PingFirst = true })
 	}
 	runScenarios(t, []scenario{
 		{

@@ -171,7 +171,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 
 // A TokenSurveyor probes a pod's modules with an access token.
 type TokenSurveyor interface {
-	SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.Plan) oracle.Findings
+	SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.ModuleProbes) oracle.Findings
 }
 
 var errTokenYields = errors.New("no token is tested before the password")
@@ -179,7 +179,7 @@ var errTokenYields = errors.New("no token is tested before the password")
 // A tokenTest says who sends a token to the pod, for which probes, and how long the pod may take.
 type tokenTest struct {
 	by        lockout.Initiator
-	plans     []oracle.Plan
+	plans     []oracle.ModuleProbes
 	limit     podLimit
 	uncounted bool // see Attempt.Uncounted
 }

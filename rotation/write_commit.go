@@ -132,7 +132,7 @@ func (w *Writer) snapshotAfter(
 	// Begin with the results of earlier checks, which stay valid unless the write needed a login.
 	cached, _ := w.cache.Cached(p.Name)
 	cached.Entry = entry
-	cached.Record = before.Current()
+	cached.Record = before.EffectiveRecord()
 	after := w.cache.SnapshotOfCached(p.Name, cached)
 	after.Record.Of = after.Integration.Subject()
 	if before.Integration.DirectoryID != after.Integration.DirectoryID { // discard the old directory's observations
@@ -175,7 +175,7 @@ func (p plannedWrite) updateStandby(before, after *account.Snapshot, logins logi
 		before = cmp.Or(before, &account.Snapshot{})
 		*after = account.StoredUnverified(*before, *after, logins.untriedStandby, now)
 	default:
-		after.Record = after.Current()
+		after.Record = after.EffectiveRecord()
 	}
 }
 

@@ -138,7 +138,7 @@ func InPhase(phase account.Phase) Change {
 // justSent adds a rotation that began an hour after Start and whose request has not been answered yet.
 func justSent(s *account.Snapshot) {
 	InPhase(account.PhaseSent)(s)
-	s.Integration.Rotation.Deadline = s.Integration.Rotation.Begun.Add(account.SetTime)
+	s.Integration.Rotation.Deadline = s.Integration.Rotation.Begun.Add(account.SetTimeout)
 }
 
 // RotatesMonthly gives the integration a rotation period of 30 days and a method to set its password.

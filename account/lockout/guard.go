@@ -97,7 +97,7 @@ func (l Ledger) allowNewPassword(limits Limits, engine Decision, now time.Time) 
 }
 
 // needsPing reports whether a login got no answer, so that the next one must start with a ping.
-func (l Ledger) needsPing() bool { return l.Ping || l.AnyPending() }
+func (l Ledger) needsPing() bool { return l.PingFirst || l.AnyPending() }
 
 const (
 	// loginMargin is the extra wait after an unanswered login's deadline, so that a request sent at the last moment can reach Oracle.

@@ -174,7 +174,7 @@ func TestOnlyAcceptedLoginClearsCharges(t *testing.T) {
 	if hold := lockout.HoldOf(l.Accepted(), defaultLimits, accounttest.Start); hold != (lockout.Hold{}) {
 		t.Errorf("after an accepted login the hold is %+v", hold)
 	}
-	if got := l.Accepted(); len(got.Charges) != 0 || got.Ping || got.NewPassword {
+	if got := l.Accepted(); len(got.Charges) != 0 || got.PingFirst || got.NewPassword {
 		t.Errorf("an accepted login leaves %+v", got)
 	}
 }

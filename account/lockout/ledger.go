@@ -12,8 +12,8 @@ import (
 // directory's last report about the user.
 type Ledger struct {
 	Charges []Charge `json:"charges,omitempty"`
-	// Ping is set after an unanswered request. The next attempt then starts with a request without the password.
-	Ping bool `json:"knock,omitempty"`
+	// PingFirst is set after an unanswered request. The next attempt then starts with a request without the password.
+	PingFirst bool `json:"knock,omitempty"`
 
 	// NewPassword is set if an operator wrote a password during a hold. One scheduled check may try that password, and the login counts
 	// against OperatorLoginBudget.
@@ -61,7 +61,7 @@ func (l Ledger) Charged(charge Charge) Ledger {
 	for i, c := range l.Charges {
 		if c.State == ChargePending {
 			l.Charges[i].State = ChargeUnanswered
-			l.Ping = true
+			l.PingFirst = true
 		}
 	}
 
@@ -74,7 +74,7 @@ func (l Ledger) Charged(charge Charge) Ledger {
 // Set pinged if the pod answered a ping before the login.
 func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.Time) Ledger {
 	if pinged {
-		l.Ping = false
+		l.PingFirst = false
 	}
 
 	switch f.Login {
@@ -91,7 +91,7 @@ func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now ti
 
 	case oracle.LoginUnanswered:
 		if charge.Change { // the password worked just before, so Oracle cannot have counted a failed login
-			l.Ping = true
+			l.PingFirst = true
 			return l.Refunded(charge.ID)
 		}
 		return l.Failed(charge, ChargeUnanswered, now)
@@ -106,7 +106,7 @@ func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now ti
 func (l Ledger) Failed(charge Charge, state ChargeState, now time.Time) Ledger {
 	l = l.withEnded(charge, state, now)
 	if state == ChargeUnanswered {
-		l.Ping = true
+		l.PingFirst = true
 	}
 
 	// A login with the stored password uses up the extra login that a new password or an unlock allows.
@@ -165,7 +165,7 @@ func (l Ledger) Refunded(id string) Ledger {
 // them as failed logins, because they were authenticated with a password that had just worked.
 func (l Ledger) ChangesRefunded() Ledger {
 	if slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Change && c.State == ChargePending }) {
-		l.Ping = true
+		l.PingFirst = true
 	}
 	l.Charges = without(l.Charges, func(c Charge) bool { return c.Change && c.State != ChargeRefused })
 	return l
@@ -197,7 +197,7 @@ func (l Ledger) WithChargesOf(other Ledger) Ledger {
 
 // Empty reports whether the ledger has no failure of the engine or of operators, no unlock to wait for, and no replaced password.
 func (l Ledger) Empty() bool {
-	hasFailures := len(l.Charges) > 0 || len(l.Rejections) > 0 || l.Ping
+	hasFailures := len(l.Charges) > 0 || len(l.Rejections) > 0 || l.PingFirst
 	needsUnlockDelay := l.SeenLocked || l.SeenInactive || !l.Lifted.IsZero()
 	return !hasFailures && !needsUnlockDelay && len(l.Replaced) == 0
 }

@@ -59,7 +59,7 @@ func TestEveryLoginInFlightBlocksOthers(t *testing.T) {
 	if got.Denial != lockout.DenyInFlight || !got.Until.Equal(accounttest.Start.Add(35*time.Second)) {
 		t.Errorf("got %+v", got)
 	}
-	if l.Charges[0].State != lockout.ChargeUnanswered || l.Charges[1].State != lockout.ChargePending || !l.Ping {
+	if l.Charges[0].State != lockout.ChargeUnanswered || l.Charges[1].State != lockout.ChargePending || !l.PingFirst {
 		t.Errorf("the one whose process died is %+v", l)
 	}
 }
@@ -240,7 +240,7 @@ func TestLedgerEmpty(t *testing.T) {
 		"nothing":                  {lockout.Ledger{}, true},
 		"a view":                   {accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start), true},
 		"a charge":                 {accounttest.Spent(accounttest.EngineRefused), false},
-		"a ping to be made":        {lockout.Ledger{Ping: true}, false},
+		"a ping to be made":        {lockout.Ledger{PingFirst: true}, false},
 		"a password that is known": {lockout.Ledger{}.Rejected("p", accounttest.Start), false},
 		"a lock that was seen":     {lockout.Ledger{SeenLocked: true}, false},
 		"a user seen inactive":     {lockout.Ledger{SeenInactive: true}, false},
@@ -271,8 +271,8 @@ func TestWithOutcome(t *testing.T) {
 		c.Change = tt.change
 		before := accounttest.Spent(accounttest.EngineUnanswered).Charged(c)
 		l := lockout.WithOutcome(before, c, tt.findings, true, accounttest.Start)
-		if ids := accounttest.ChargeIDs(l); ids != tt.charges || l.Ping != tt.ping {
-			t.Errorf("%s: got charges %q and ping %t, want %q and %t", name, ids, l.Ping, tt.charges, tt.ping)
+		if ids := accounttest.ChargeIDs(l); ids != tt.charges || l.PingFirst != tt.ping {
+			t.Errorf("%s: got charges %q and ping %t, want %q and %t", name, ids, l.PingFirst, tt.charges, tt.ping)
 		}
 	}
 }

@@ -33,7 +33,7 @@ func (l Ledger) Observed(report Observation, limits Limits, now time.Time) Ledge
 		return l
 	}
 
-	l.Ping = l.needsPing() // remember that a login got no answer, even if its charge is dropped below
+	l.PingFirst = l.needsPing() // remember that a login got no answer, even if its charge is dropped below
 	l = l.withLockStatus(report.Status, limits, now)
 	l = l.withActiveStatus(report.Status.Active, now)
 	if l.Refusals() == 0 {
@@ -125,8 +125,8 @@ func (l Ledger) LookupFailed() Ledger {
 	return l
 }
 
-// PasswordSet marks the directory's last report as outdated, because the engine may have changed the password since.
-func (l Ledger) PasswordSet() Ledger {
+// AfterPasswordSet marks the directory's last report as outdated, because the engine may have changed the password since.
+func (l Ledger) AfterPasswordSet() Ledger {
 	l.Revision++
 	return l
 }

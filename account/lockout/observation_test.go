@@ -338,7 +338,7 @@ func TestDroppedPendingChargeStillRequiresPing(t *testing.T) {
 		}
 	}
 
-	if got := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.Counted(0), later.Add(24*time.Hour)); got.Ping {
+	if got := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.Counted(0), later.Add(24*time.Hour)); got.PingFirst {
 		t.Error("an answered login leaves a ping")
 	}
 }

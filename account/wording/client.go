@@ -24,7 +24,7 @@ func (t messageInput) ofClientReason() diagnosis {
 	case account.ReasonDomainUnreachable:
 		return t.domainUnreachable()
 	case account.ReasonSecretOld:
-		return because("By the policy's client_secret_max_age, the client secret is due for replacement on "+clock.Stamp(t.SecretAge().Expiry)+".").
+		return because("By the policy's client_secret_max_age, the client secret is due for replacement on "+clock.Stamp(t.ClientSecretExpiry().Expiry)+".").
 			do("Regenerating it stops every copy at once, so choose a quiet time, and then store the new one here and in each connector.",
 				t.target().store())
 	default:

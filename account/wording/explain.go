@@ -46,7 +46,7 @@ type messageInput struct {
 // inputFor returns the facts for a verdict about the password or the token.
 func inputFor(s account.Snapshot, v account.Verdict, now time.Time) messageInput {
 	s = s.WithoutEndedLock(now)
-	t := messageInput{Snapshot: s, record: s.Current(), verdict: v, now: now, unused: s.PasswordUnused(now)}
+	t := messageInput{Snapshot: s, record: s.EffectiveRecord(), verdict: v, now: now, unused: s.PasswordUnused(now)}
 	if v.AboutTokens() {
 		t.record = s.TokenRecord()
 	}

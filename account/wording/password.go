@@ -29,7 +29,7 @@ func (t messageInput) canRotate() bool {
 	if t.RotationFutile(t.now) && r.Phase != account.PhaseUnverified { // a rotation that has begun must still be finished
 		return false
 	}
-	return t.Integration.Rotatable() && (r.Method == account.MethodDirectory || t.Current().Login == account.LoginAccepted)
+	return t.Integration.Rotatable() && (r.Method == account.MethodDirectory || t.EffectiveRecord().Login == account.LoginAccepted)
 }
 
 // prefersRotation reports whether a rotation is the repair for a password that has to be replaced.
@@ -44,7 +44,7 @@ func (t messageInput) prefersRotation() bool {
 // rotated returns d with a rotation as its action, or with the repair that must precede one.
 func (t messageInput) rotated(d diagnosis, step string) diagnosis {
 	i := t.Integration
-	record := t.Current()
+	record := t.EffectiveRecord()
 	switch lacking := t.StandbyLacks(); {
 	case t.directoryNeedsRepair():
 		return d.do(fmt.Sprintf("Repair the directory %s first, so that it can set a new password.", i.Directory), t.readDirectoryCommand())
@@ -219,7 +219,7 @@ func (t messageInput) swapMayHarm() bool {
 		useless := refusal.Charged && refusal.Since().Before(r.Last) && !t.PastPasswordsEnd(t.now)
 		return r.Phase == account.PhaseIdle && t.now.Before(r.Last.Add(account.MaxCredentialTTL)) && !useless
 	}
-	return slices.ContainsFunc(t.Standby.Current().Modules, func(f oracle.Finding) bool { return f.Result != oracle.Accessible })
+	return slices.ContainsFunc(t.Standby.EffectiveRecord().Modules, func(f oracle.Finding) bool { return f.Result != oracle.Accessible })
 }
 
 // orSetOne returns the end of a step that asks for a password which nobody may know. It returns "" if a warning offers a rotation.

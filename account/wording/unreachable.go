@@ -115,10 +115,10 @@ func NoResult(s account.Snapshot, side account.Side, since time.Time) string {
 	// Collect the credentials that the check should have verified.
 	var parts []part
 	if side != account.SideStandby && !s.Integration.NoPassword && !s.PasswordLoginsEnded() {
-		parts = append(parts, part{"the password", s.Current()})
+		parts = append(parts, part{"the password", s.EffectiveRecord()})
 	}
 	if side != account.SideCurrent && s.Standby != nil && !s.PasswordLoginsEnded() {
-		parts = append(parts, part{"the standby password", s.Standby.Current()})
+		parts = append(parts, part{"the standby password", s.Standby.EffectiveRecord()})
 	}
 	if s.Token != nil && (side == "" || s.Integration.NoPassword) {
 		parts = append(parts, part{"the token", s.TokenRecord()})

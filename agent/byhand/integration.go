@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Vault has the methods of engine.Engine that a change needs.
+// Vault has the methods of engine.Client that a change needs.
 type Vault interface {
 	Read(ctx context.Context, mount, path string, query url.Values, out any) error
 	Write(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
@@ -97,13 +97,13 @@ func (i *integration) refresh(ctx context.Context) error {
 // patch changes the integration, unless its password has changed since the status was read. An interruption does not cancel the
 // request, because its outcome would then be unknown.
 func (i *integration) patch(ctx context.Context, fields engine.Fields) error {
-	fields["cas"] = i.status.Version
+	fields["cas"] = i.status.CredentialVersion
 	var answer struct {
 		Version int64 `json:"credential_version"`
 	}
 	_, err := i.vault.Patch(context.WithoutCancel(ctx), i.mount, "integrations/"+i.name, fields, &answer)
 	if err == nil {
-		i.status.Version = answer.Version
+		i.status.CredentialVersion = answer.Version
 	}
 	return err
 }
@@ -171,9 +171,9 @@ func (i *integration) writePassword(ctx context.Context, password secret.Value, 
 	fields["verify_connection"] = verify
 	fields["retry_refused"] = verify
 
-	before := i.status.Version
+	before := i.status.CredentialVersion
 	err = i.patchDisabled(ctx, fields)
-	return i.status.Version != before, err
+	return i.status.CredentialVersion != before, err
 }
 
 // writeDate sends no other field, because only then does the engine accept a date before that of the previous password.

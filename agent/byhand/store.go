@@ -17,7 +17,7 @@ const stopBeforeUnlock = "An application with the old password may have locked t
 // enter asks for the password.
 func (c *change) enter(ctx context.Context) (next step, err error) {
 	c.person.Step("4. Store the password in Vault")
-	c.replaces = c.status.Version
+	c.replaces = c.status.CredentialVersion
 	c.verified = false
 	c.password, err = c.askPassword(ctx)
 	if err == nil && c.password.IsZero() {
@@ -85,7 +85,7 @@ func (c *change) store(ctx context.Context, verify bool) (differed bool, err err
 	}
 
 	setDate := shell.Mount(c.mount).Patch("integrations/"+c.name, "password_set_time="+clock.Stamp(c.setAt))
-	if c.status.Version == c.replaces {
+	if c.status.CredentialVersion == c.replaces {
 		c.sayf("Vault already has this password, so it keeps its date. If it was set again in Fusion, run `%s`.", setDate)
 	} else if err := c.writeDate(ctx, c.setAt); err != nil {
 		c.sayf("The password is stored, but not its date (%v). Run `%s`.", err, setDate)

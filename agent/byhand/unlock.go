@@ -17,7 +17,7 @@ import (
 // integration is always disabled_in_vault, and a directory shows a lock only until the unlock.
 func (c *change) noteRefusalOrLock() {
 	s := c.status
-	if s.PasswordRefused || s.Refused > 0 || s.Held || s.View.Locked {
+	if s.PasswordRefused || s.RefusedLogins > 0 || s.Held || s.View.Locked {
 		c.sawRefusalOrLock = true
 	}
 
@@ -79,7 +79,7 @@ func (c *change) awaitUnlock(ctx context.Context) (step, error) {
 	}
 
 	// These show afterwards whether somebody else has changed the integration.
-	version := c.status.Version
+	version := c.status.CredentialVersion
 	reason := c.entry.PauseReason
 
 	if c.mustWait() {
@@ -96,7 +96,7 @@ func (c *change) awaitUnlock(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
-	if !c.status.Disabled || c.status.Version != version || c.entry.PauseReason != reason {
+	if !c.status.Disabled || c.status.CredentialVersion != version || c.entry.PauseReason != reason {
 		return nil, errors.New("somebody else has changed the integration during the wait")
 	}
 

@@ -24,7 +24,7 @@ const (
 
 var namePattern = regexp.MustCompile(`^\w[\w.-]*$`)
 
-// Vault is the login session through which an Engine sends its requests.
+// Vault is the login session through which a Client sends its requests.
 type Vault interface {
 	// Client returns a client with the current token, or an error if the session is not logged in.
 	Client() (*api.Client, error)
@@ -32,8 +32,8 @@ type Vault interface {
 	Rejected()
 }
 
-// Engine sends requests to mounts of the secrets engine. It caches no responses.
-type Engine struct {
+// Client sends requests to mounts of the secrets engine. It caches no responses.
+type Client struct {
 	vault     Vault
 	pageSizes sync.Map // the report page size that last worked, by mount
 
@@ -42,12 +42,12 @@ type Engine struct {
 	pacers       sync.Map // a *login.Pacer for each mount, because a quota on one mount must not delay the others
 }
 
-// New returns an Engine that uses the session.
-func New(vault Vault) *Engine { return &Engine{vault: vault} }
+// New returns a Client that uses the session.
+func New(vault Vault) *Client { return &Client{vault: vault} }
 
 // WaitForQuota makes each request wait for up to maxWait if a rate limit quota of Vault refuses it. It must be called before the first
 // request. If onPause is not nil, it is called whenever requests begin to wait.
-func (e *Engine) WaitForQuota(maxWait time.Duration, onPause func()) *Engine {
+func (e *Client) WaitForQuota(maxWait time.Duration, onPause func()) *Client {
 	e.maxQuotaWait = maxWait
 	e.onPause = onPause
 	return e
@@ -61,7 +61,7 @@ type SweepRequest struct {
 }
 
 // Sweep starts the due checks and rotations, unless a sweep is already running. It returns the progress of the new or running sweep.
-func (e *Engine) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.Progress, error) {
+func (e *Client) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.Progress, error) {
 	var data json.RawMessage
 	_, err := e.Write(ctx, mount, "sweep", Fields{
 		"wait":    int(min(max(request.Wait, 0), maxWait) / time.Second),
@@ -80,7 +80,7 @@ func (e *Engine) Sweep(ctx context.Context, mount string, request SweepRequest) 
 }
 
 // Status returns the last known status of an integration.
-func (e *Engine) Status(ctx context.Context, mount, name string) (estate.Status, error) {
+func (e *Client) Status(ctx context.Context, mount, name string) (estate.Status, error) {
 	req, err := integrationRequest(mount, "status", "read", name)
 	if err != nil {
 		return estate.Status{}, err
@@ -99,7 +99,7 @@ type Account struct {
 }
 
 // Accounts returns the Oracle user of each integration of a mount, by the integration's name.
-func (e *Engine) Accounts(ctx context.Context, mount string) (map[string]Account, error) {
+func (e *Client) Accounts(ctx context.Context, mount string) (map[string]Account, error) {
 	var list struct {
 		Info map[string]Account `json:"key_info"`
 	}
@@ -113,7 +113,7 @@ func (e *Engine) Accounts(ctx context.Context, mount string) (map[string]Account
 }
 
 // History reads the last events of one integration.
-func (e *Engine) History(ctx context.Context, mount, name string) ([]estate.Event, error) {
+func (e *Client) History(ctx context.Context, mount, name string) ([]estate.Event, error) {
 	req, err := integrationRequest(mount, "history", "read", name)
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (e *Engine) History(ctx context.Context, mount, name string) ([]estate.Even
 }
 
 // Check checks an integration now, and returns its status and the warnings of the response.
-func (e *Engine) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
+func (e *Client) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
 	status, warnings, err := e.writeForStatus(ctx, mount, "check", name)
 	status.NoResult = status.NoResult || status.Unreachable() || saysNoResult(warnings)
 	return status, warnings, err
@@ -140,13 +140,13 @@ func (e *Engine) Check(ctx context.Context, mount, name string) (estate.Status, 
 
 // Rotate rotates an integration's password, and returns its status and the warnings of the response. The rotation may still be
 // running.
-func (e *Engine) Rotate(ctx context.Context, mount, name string) (estate.Status, []string, error) {
+func (e *Client) Rotate(ctx context.Context, mount, name string) (estate.Status, []string, error) {
 	return e.writeForStatus(ctx, mount, "rotate", name)
 }
 
 // writeForStatus writes to path/name and returns the status in the response. It sends an empty body, because the agent's Vault policy
 // rejects requests that contain the "force" parameter.
-func (e *Engine) writeForStatus(ctx context.Context, mount, path, name string) (estate.Status, []string, error) {
+func (e *Client) writeForStatus(ctx context.Context, mount, path, name string) (estate.Status, []string, error) {
 	req, err := integrationRequest(mount, path, "update", name)
 	if err != nil {
 		return estate.Status{}, nil, err

@@ -47,7 +47,7 @@ type request struct {
 }
 
 // serve starts a fake Vault with TLS. It returns an engine that uses it, the engine's session, and the requests received.
-func serve(t *testing.T, answer http.HandlerFunc) (*engine.Engine, *fakeSession, *[]request) {
+func serve(t *testing.T, answer http.HandlerFunc) (*engine.Client, *fakeSession, *[]request) {
 	t.Helper()
 	requests := &[]request{}
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -114,50 +114,50 @@ func TestRequestsAndResponses(t *testing.T) {
 	progress := respond(200, `{"data":{"due":7,"remaining":2,"results":[{"name":"gl-prod","action":"check"}]}}`)
 	cases := map[string]struct {
 		answer http.HandlerFunc
-		ask    func(*engine.Engine) error
+		ask    func(*engine.Client) error
 		want   request
 	}{
-		"first page of a report": {report, func(e *engine.Engine) error {
+		"first page of a report": {report, func(e *engine.Client) error {
 			got, err := e.Report(t.Context(), "oracle-financials", "", "")
 			if err == nil && (got.Revision != "A-1" || !got.Full || got.Statuses[0].Seq != 9007199254740993 || got.Statuses[0].Mount != "oracle-financials") {
 				err = fmt.Errorf("got %+v", got)
 			}
 			return err
 		}, request{method: "GET", path: "/v1/oracle-financials/report", query: "limit=500"}},
-		"later page of changes": {report, func(e *engine.Engine) error {
+		"later page of changes": {report, func(e *engine.Client) error {
 			_, err := e.Report(t.Context(), "team-a/oracle-financials", "A-1", "gl-prod")
 			return err
 		}, request{method: "GET", path: "/v1/team-a/oracle-financials/report", query: "after=gl-prod&since=A-1"}},
-		"a sweep": {progress, func(e *engine.Engine) error {
+		"a sweep": {progress, func(e *engine.Client) error {
 			got, err := e.Sweep(t.Context(), "oracle-financials", engine.SweepRequest{})
 			if err == nil && (got.Due != 7 || got.Remaining != 2 || got.Mount != "oracle-financials" || got.Results[0].Action != "check") {
 				err = fmt.Errorf("got %+v", got)
 			}
 			return err
 		}, request{method: "PUT", path: "/v1/oracle-financials/sweep", body: map[string]any{"wait": 0.0, "dry_run": false, "limit": 0.0}}},
-		"dry run with a limit": {progress, func(e *engine.Engine) error {
+		"dry run with a limit": {progress, func(e *engine.Client) error {
 			_, err := e.Sweep(t.Context(), "m", engine.SweepRequest{Wait: time.Minute, DryRun: true, Limit: 3})
 			return err
 		}, request{method: "PUT", path: "/v1/m/sweep", body: map[string]any{"wait": 10.0, "dry_run": true, "limit": 3.0}}},
-		"sweep with negative values": {progress, func(e *engine.Engine) error {
+		"sweep with negative values": {progress, func(e *engine.Client) error {
 			_, err := e.Sweep(t.Context(), "m", engine.SweepRequest{Wait: -time.Second, Limit: -1})
 			return err
 		}, request{method: "PUT", path: "/v1/m/sweep", body: map[string]any{"wait": 0.0, "dry_run": false, "limit": 0.0}}},
-		"a status": {respond(200, statusAnswer), func(e *engine.Engine) error {
+		"a status": {respond(200, statusAnswer), func(e *engine.Client) error {
 			got, err := e.Status(t.Context(), "m", "gl-prod")
 			if err == nil && (got.Name != "gl-prod" || got.Mount != "m" || got.Seq != 9007199254740993 || *got.ExpiryDays != 31) {
 				err = fmt.Errorf("got %+v", got)
 			}
 			return err
 		}, request{method: "GET", path: "/v1/m/status/gl-prod"}},
-		"a check": {respond(200, statusAnswer), func(e *engine.Engine) error {
+		"a check": {respond(200, statusAnswer), func(e *engine.Client) error {
 			got, warnings, err := e.Check(t.Context(), "m", "gl.prod-1_x")
 			if err == nil && (got.Name != "gl.prod-1_x" || got.Seq != 9007199254740993 || !slices.Equal(warnings, []string{"held: no login"})) {
 				err = fmt.Errorf("got %+v and %v", got, warnings)
 			}
 			return err
 		}, request{method: "PUT", path: "/v1/m/check/gl.prod-1_x", body: map[string]any{}}},
-		"a rotation": {respond(200, statusAnswer), func(e *engine.Engine) error {
+		"a rotation": {respond(200, statusAnswer), func(e *engine.Client) error {
 			got, warnings, err := e.Rotate(t.Context(), "m", "gl-prod")
 			if err == nil && (got.State != "ok" || len(warnings) != 1) {
 				err = fmt.Errorf("got %+v and %v", got, warnings)

@@ -16,36 +16,36 @@ import (
 func TestFaultKindAndAdvice(t *testing.T) {
 	noRoute := `{"errors":["no handler for route \"oracle-financials/report\". route entry not found."]}`
 	noPlugin := `{"errors":["no handler for route \"oracle-financials/report\". route entry found, but backend is nil."]}`
-	list := func(e *engine.Engine) error {
+	list := func(e *engine.Client) error {
 		_, err := e.List(t.Context(), "oracle-financials", "policies")
 		return err
 	}
-	report := func(e *engine.Engine) error {
+	report := func(e *engine.Client) error {
 		_, err := e.Report(t.Context(), "oracle-financials", "", "")
 		return err
 	}
 
-	sweep := func(e *engine.Engine) error {
+	sweep := func(e *engine.Client) error {
 		_, err := e.Sweep(t.Context(), "oracle-financials", engine.SweepRequest{})
 		return err
 	}
-	status := func(e *engine.Engine) error {
+	status := func(e *engine.Client) error {
 		_, err := e.Status(t.Context(), "oracle-financials", "gl-prod")
 		return err
 	}
 
-	check := func(e *engine.Engine) error {
+	check := func(e *engine.Client) error {
 		_, _, err := e.Check(t.Context(), "oracle-financials", "gl-prod")
 		return err
 	}
-	rotate := func(e *engine.Engine) error {
+	rotate := func(e *engine.Client) error {
 		_, _, err := e.Rotate(t.Context(), "oracle-financials", "gl-prod")
 		return err
 	}
 
 	cases := map[string]struct {
 		answer   http.HandlerFunc
-		ask      func(*engine.Engine) error
+		ask      func(*engine.Client) error
 		kind     engine.Kind
 		wantText string
 	}{

@@ -11,18 +11,18 @@ import (
 
 func TestOnlyQuotaRefusalsAreRetried(t *testing.T) {
 	const quota = `{"errors":["request path \"m/x\": rate limit quota exceeded"]}`
-	read := func(e *engine.Engine) error { return e.Read(t.Context(), "m", "x", nil, &struct{}{}) }
+	read := func(e *engine.Client) error { return e.Read(t.Context(), "m", "x", nil, &struct{}{}) }
 
-	list := func(e *engine.Engine) error {
+	list := func(e *engine.Client) error {
 		_, err := e.ListSecrets(t.Context(), "m/x")
 		return err
 	}
-	patch := func(e *engine.Engine) error {
+	patch := func(e *engine.Client) error {
 		_, err := e.Patch(t.Context(), "m", "x", engine.Fields{"a": "b"}, nil)
 		return err
 	}
 	for name, test := range map[string]struct {
-		send             func(*engine.Engine) error
+		send             func(*engine.Client) error
 		status           int
 		body, retryAfter string
 		repeated         bool

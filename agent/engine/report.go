@@ -24,7 +24,7 @@ func IsLast(page estate.Report) bool { return !page.More && len(page.Statuses) <
 //
 // Vault fails a request if no audit device can log the response, which happens when a page is too large for syslog. Report then
 // retries with a fifth of the page size, up to three times. It remembers the size that worked for the mount.
-func (e *Engine) Report(ctx context.Context, mount, since, after string) (estate.Report, error) {
+func (e *Client) Report(ctx context.Context, mount, since, after string) (estate.Report, error) {
 	for size := e.pageSize(mount); ; size /= 5 {
 		page, err := e.page(ctx, mount, since, after, size)
 		if err == nil {
@@ -36,14 +36,14 @@ func (e *Engine) Report(ctx context.Context, mount, since, after string) (estate
 	}
 }
 
-func (e *Engine) pageSize(mount string) int {
+func (e *Client) pageSize(mount string) int {
 	if size, known := e.pageSizes.Load(mount); known {
 		return size.(int)
 	}
 	return PageSize
 }
 
-func (e *Engine) page(ctx context.Context, mount, since, after string, size int) (estate.Report, error) {
+func (e *Client) page(ctx context.Context, mount, since, after string, size int) (estate.Report, error) {
 	// PageSize is the engine's default. A poll omits it, because Vault's audit log records a hash of each parameter twice.
 	query := url.Values{}
 	if since == "" || size != PageSize {

@@ -24,7 +24,7 @@ import (
 type Fields map[string]any
 
 // Read reads a path of a mount, and decodes the data of the response into out. A missing entry is a Fault of kind NotFound.
-func (e *Engine) Read(ctx context.Context, mount, path string, query url.Values, out any) error {
+func (e *Client) Read(ctx context.Context, mount, path string, query url.Values, out any) error {
 	req, err := newRequest(mount, path, "read")
 	if err != nil {
 		return err
@@ -37,7 +37,7 @@ func (e *Engine) Read(ctx context.Context, mount, path string, query url.Values,
 }
 
 // List returns the names below a path of a mount, such as "policies".
-func (e *Engine) List(ctx context.Context, mount, path string) ([]string, error) {
+func (e *Client) List(ctx context.Context, mount, path string) ([]string, error) {
 	req, err := newRequest(mount, path, "list")
 	if err != nil {
 		return nil, err
@@ -60,16 +60,16 @@ func (e *Engine) List(ctx context.Context, mount, path string) ([]string, error)
 }
 
 // Write writes fields to a path of a mount. Unless out is nil, it decodes the data of the response into out.
-func (e *Engine) Write(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
+func (e *Client) Write(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
 	return e.change(ctx, mount, path, "update", fields, out)
 }
 
 // Patch is like Write, but sends a JSON merge patch, which never creates an entry.
-func (e *Engine) Patch(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
+func (e *Client) Patch(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
 	return e.change(ctx, mount, path, "patch", fields, out)
 }
 
-func (e *Engine) change(ctx context.Context, mount, path, capability string, fields Fields, out any) ([]string, error) {
+func (e *Client) change(ctx context.Context, mount, path, capability string, fields Fields, out any) ([]string, error) {
 	req, err := newRequest(mount, path, capability)
 	if err != nil {
 		return nil, err
@@ -106,22 +106,22 @@ func (c call) decode(data []byte, out any) error {
 	return nil
 }
 
-func (e *Engine) read(ctx context.Context, req call, query url.Values) ([]byte, error) {
+func (e *Client) read(ctx context.Context, req call, query url.Values) ([]byte, error) {
 	response, err := e.send(ctx, req, query, nil)
 	return response.Data, err
 }
 
 // ReadSecret reads a path of any secrets engine, such as KV. It returns nil if the path does not exist.
-func (e *Engine) ReadSecret(ctx context.Context, path string) (*api.Secret, error) {
+func (e *Client) ReadSecret(ctx context.Context, path string) (*api.Secret, error) {
 	return e.secret(ctx, path, "read", (*api.Logical).ReadWithContext)
 }
 
 // ListSecrets lists a path of any secrets engine. It returns nil if there is nothing below the path.
-func (e *Engine) ListSecrets(ctx context.Context, path string) (*api.Secret, error) {
+func (e *Client) ListSecrets(ctx context.Context, path string) (*api.Secret, error) {
 	return e.secret(ctx, path, "list", (*api.Logical).ListWithContext)
 }
 
-func (e *Engine) secret(
+func (e *Client) secret(
 	ctx context.Context, path, capability string, get func(*api.Logical, context.Context, string) (*api.Secret, error),
 ) (found *api.Secret, err error) {
 	mount, rest, _ := strings.Cut(path, "/")
@@ -141,7 +141,7 @@ type reply struct {
 }
 
 // send sends a request to the engine. A nil body makes it a read.
-func (e *Engine) send(ctx context.Context, req call, query url.Values, body Fields) (reply, error) {
+func (e *Client) send(ctx context.Context, req call, query url.Values, body Fields) (reply, error) {
 	var response reply
 	fault := e.do(ctx, req, func(ctx context.Context, client *api.Client) (err error) {
 		response, err = req.exchange(ctx, client, query, body)
@@ -231,7 +231,7 @@ func redactBody(err error, body Fields) {
 func namespaceOf(client *api.Client) string { return strings.Trim(client.Namespace(), "/") }
 
 // Namespace returns the Vault namespace in which the mounts are read, or "" for the root.
-func (e *Engine) Namespace() string {
+func (e *Client) Namespace() string {
 	client, err := e.vault.Client()
 	if err != nil {
 		return ""
@@ -241,7 +241,7 @@ func (e *Engine) Namespace() string {
 
 // do makes every request to Vault. It calls send again while a quota refuses the request, and reports a 403 to the session. The wait for
 // a quota does not count towards requestTimeout.
-func (e *Engine) do(ctx context.Context, req call, send func(context.Context, *api.Client) error) *Fault {
+func (e *Client) do(ctx context.Context, req call, send func(context.Context, *api.Client) error) *Fault {
 	client, err := e.vault.Client()
 	if err != nil {
 		return noLogin(err)

@@ -89,8 +89,8 @@ func applyPages(known []Status, pages []Report) []Status {
 	return statuses
 }
 
-// Down returns a copy of m that records a failed read.
-func (m Mount) Down(fault string) Mount {
+// WithReadFault returns a copy of m that records a failed read.
+func (m Mount) WithReadFault(fault string) Mount {
 	m.Up = false
 	m.Fault = fault
 	return m

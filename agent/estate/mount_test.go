@@ -106,7 +106,7 @@ func TestLastPageSetsMountWideFields(t *testing.T) {
 func TestDownMountKeepsLastData(t *testing.T) {
 	t.Parallel()
 	before := estate.Mount{Path: "m"}.With(estate.Report{Full: true, Revision: "p-1", Statuses: statuses("a"), Sweep: estate.Sweep{Lag: 3}})
-	got := before.Down("Vault is sealed: unseal it.")
+	got := before.WithReadFault("Vault is sealed: unseal it.")
 	want := before
 	want.Up, want.Fault = false, "Vault is sealed: unseal it."
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -125,9 +125,9 @@ func TestSnapshotIsReadOnceEveryMountWasRead(t *testing.T) {
 		"one read":                  {[]estate.Mount{read}, true},
 		"one never read":            {[]estate.Mount{never}, false},
 		"one of two":                {[]estate.Mount{read, never}, false},
-		"one read, then down":       {[]estate.Mount{read.Down("gone")}, true},
-		"one that was always down":  {[]estate.Mount{never.Down("gone")}, false},
-		"two, and one of them down": {[]estate.Mount{read, read.Down("gone")}, true},
+		"one read, then down":       {[]estate.Mount{read.WithReadFault("gone")}, true},
+		"one that was always down":  {[]estate.Mount{never.WithReadFault("gone")}, false},
+		"two, and one of them down": {[]estate.Mount{read, read.WithReadFault("gone")}, true},
 	} {
 		if got := (estate.Snapshot{Mounts: row.mounts}).Read(); got != row.want {
 			t.Errorf("%s: got %t", name, got)

@@ -74,7 +74,7 @@ func outputsOf(t *testing.T, mount estate.Mount) outputs {
 		return w.Body.String()
 	}
 
-	all := output.Estate{Statuses: mount.Statuses, Services: mount.ServicesInTrouble(now), CountServices: true, Now: now}
+	all := output.Estate{Statuses: mount.Statuses, Services: mount.ServicesInTrouble(now), ServicesSetExitCode: true, Now: now}
 	messages, _ := notify.Next(notify.Ledger{}, notify.Look(agent.Snapshot(), nil, now), config.Receiver{MinSeverity: warning}, now)
 	return outputs{
 		table: write(all, output.Text), view: write(output.Estate{Statuses: mount.Statuses, Now: now, Detailed: true}, output.Text),

@@ -100,9 +100,9 @@ func TestReadReport(t *testing.T) {
 	want := estate.Status{
 		Mount: "team/oracle-financials", Name: "gl-prod", State: account.StateLocked, Severity: account.SeverityCritical,
 		Reason: account.ReasonLocked, Message: "Unlock it.", Confidence: account.Confirmed, Since: at("2026-11-22T08:00:00Z"),
-		Seq: 9, Version: 3, Username: "API_USER", ServerURL: "https://pod.example.com", Policy: "default",
+		Seq: 9, CredentialVersion: 3, Username: "API_USER", ServerURL: "https://pod.example.com", Policy: "default",
 		Selected: []string{"GL", "AP"}, Expiry: at("2027-01-01T00:00:00Z"), ExpiryDays: number(38),
-		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, Refused: 1, AttemptsLeft: number(4), Failures: 2, Phase: "idle",
+		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, RefusedLogins: 1, AttemptsLeft: number(4), Failures: 2, Phase: "idle",
 		Warnings: []string{"mind the gap"}, Raw: raw, Access: account.AccessBoth,
 		Token: &estate.Token{
 			Signer: "fin", State: account.StateOK, Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, Message: "Works.",

@@ -14,15 +14,15 @@ type Status struct {
 	Mount string `json:"-"` // no trailing slash
 	Name  string `json:"name"`
 
-	State      account.State      `json:"state"`
-	Severity   account.Severity   `json:"severity"`
-	Reason     account.Reason     `json:"reason"`
-	Message    string             `json:"message"`
-	Action     string             `json:"action"` // the repair as a shell command, or ""
-	Confidence account.Confidence `json:"confidence"`
-	Since      *time.Time         `json:"state_since"`
-	Seq        int64              `json:"event_seq"`
-	Version    int64              `json:"credential_version"`
+	State             account.State      `json:"state"`
+	Severity          account.Severity   `json:"severity"`
+	Reason            account.Reason     `json:"reason"`
+	Message           string             `json:"message"`
+	Action            string             `json:"action"` // the repair as a shell command, or ""
+	Confidence        account.Confidence `json:"confidence"`
+	Since             *time.Time         `json:"state_since"`
+	Seq               int64              `json:"event_seq"`
+	CredentialVersion int64              `json:"credential_version"`
 
 	Username  string   `json:"username"`
 	ServerURL string   `json:"server_url"`
@@ -50,7 +50,7 @@ type Status struct {
 
 	Held          bool              `json:"held"` // see HeldAt
 	HeldUntil     *time.Time        `json:"held_until"`
-	Refused       int               `json:"refused_logins"`
+	RefusedLogins int               `json:"refused_logins"`
 	AttemptsLeft  *int              `json:"attempts_left"`
 	Foreign       *int              `json:"foreign_failed_logins"`
 	Failures      int               `json:"consecutive_failures"`

@@ -25,7 +25,7 @@ import (
 // Schema identifies the JSON form of an export. Fields may be added, but existing ones do not change.
 const Schema = "oracle-financials.export/v1"
 
-// Engine is the part of *engine.Engine that an export uses.
+// Engine is the part of *engine.Client that an export uses.
 type Engine interface {
 	Read(ctx context.Context, mount, path string, query url.Values, out any) error
 	List(ctx context.Context, mount, path string) ([]string, error)

@@ -317,7 +317,7 @@ func (v *inventory) complete(t *timeline, r *row) bool {
 
 // addStatus judges the time since an integration's last event, and copies its status into the rows of its present users.
 func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) {
-	v.checkVersion(t, status.Version, 0, now)
+	v.checkVersion(t, status.CredentialVersion, 0, now)
 	v.advance(t, v.factsOf(status), "", now)
 	t.exists = true
 	t.deleted = time.Time{} // any delete event came from an interrupted deletion

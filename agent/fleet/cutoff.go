@@ -89,7 +89,7 @@ func heldAt(s estate.Status, username string, cutoff time.Time) bool {
 
 // passwordRefused reports whether the status suggests that the password in Oracle differs from the stored password.
 func passwordRefused(s estate.Status) bool {
-	return s.Refused > 0 && s.State == account.StateRejected && s.Reason != account.ReasonUnlockedWaiting
+	return s.RefusedLogins > 0 && s.State == account.StateRejected && s.Reason != account.ReasonUnlockedWaiting
 }
 
 // neverProved reports whether the last rotation stored a password that has not logged in. Oracle may then still have the old one.

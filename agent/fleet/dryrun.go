@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// A Send is the Write or Patch method of an engine.Engine.
+// A Send is the Write or Patch method of an engine.Client.
 type Send func(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
 
 const noDryRunWarning = "this version of the engine has no dry run, so the values, the mount's rules and the lockout guard were not checked"
@@ -29,8 +29,8 @@ func DryRun(send Send) Send {
 }
 
 // planRotation returns planned, unless the engine would refuse the integration's next rotation without asking Oracle.
-func planRotation(ctx context.Context, e *engine.Engine, s estate.Status, planned Result) Result {
-	warnings, err := DryRun(e.Write)(ctx, s.Mount, "rotate/"+s.Name, engine.Fields{"cas": s.Version}, nil)
+func planRotation(ctx context.Context, e *engine.Client, s estate.Status, planned Result) Result {
+	warnings, err := DryRun(e.Write)(ctx, s.Mount, "rotate/"+s.Name, engine.Fields{"cas": s.CredentialVersion}, nil)
 	if err != nil {
 		return Failure(err)
 	}

@@ -35,7 +35,7 @@ type entry struct {
 	ProxyURL    string `json:"proxy_url"`
 }
 
-func readEntry(ctx context.Context, e *engine.Engine, s estate.Status) (entry, error) {
+func readEntry(ctx context.Context, e *engine.Client, s estate.Status) (entry, error) {
 	var settings entry
 	err := e.Read(ctx, s.Mount, "integrations/"+s.Name, nil, &settings)
 	return settings, err
@@ -57,7 +57,7 @@ func rotatingAccount(s estate.Status) (account.Side, estate.Status) {
 }
 
 // writeForStatus writes fields to path/NAME for the integration s, and returns the status and warnings from the response.
-func writeForStatus(ctx context.Context, e *engine.Engine, s estate.Status, path string, fields engine.Fields) (estate.Status, []string, error) {
+func writeForStatus(ctx context.Context, e *engine.Client, s estate.Status, path string, fields engine.Fields) (estate.Status, []string, error) {
 	var data json.RawMessage
 	warnings, err := e.Write(ctx, s.Mount, path+"/"+s.Name, fields, &data)
 	if err != nil {

@@ -26,7 +26,7 @@ type Move struct {
 }
 
 // ReadMove reads the Move stored at moves/NAME.
-func ReadMove(ctx context.Context, e *engine.Engine, mount, name string) (Move, error) {
+func ReadMove(ctx context.Context, e *engine.Client, mount, name string) (Move, error) {
 	move := Move{Mount: mount, Name: name}
 	err := e.Read(ctx, mount, "moves/"+name, nil, &move)
 	return move, err
@@ -87,7 +87,7 @@ func (m Move) Size(mount estate.Mount) int {
 
 // Run switches the pod's integrations and directories to the new URL or CA, and calls progress for each. It does not use a Runner,
 // because the engine orders and paces the work itself.
-func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress func(name string)) Report {
+func (m Move) Run(ctx context.Context, e *engine.Client, dryRun bool, progress func(name string)) Report {
 	report := Report{Notes: []string{fmt.Sprintf("moves/%s leads from %s to %s.", m.Name, m.From, m.Target())}}
 	add := func(name string, result Result) {
 		result.Mount = m.Mount

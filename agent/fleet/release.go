@@ -13,7 +13,7 @@ import (
 
 // Release returns the action that tries to lift the hold on an account's logins by sending one test login. By setting countReset,
 // the operator states that Oracle's count of failed logins is zero again.
-func Release(e *engine.Engine, countReset bool) Action {
+func Release(e *engine.Client, countReset bool) Action {
 	return func(ctx context.Context, selected estate.Status, dryRun bool) Result {
 		if len(heldSides(selected)) == 0 {
 			return Resultf(Unchanged, "is not held")
@@ -29,7 +29,7 @@ func Release(e *engine.Engine, countReset bool) Action {
 
 		var warnings []string
 		for _, side := range heldSides(s) {
-			if accountOn(side, s).Refused > accountOn(side, selected).Refused {
+			if accountOn(side, s).RefusedLogins > accountOn(side, selected).RefusedLogins {
 				// Do not risk a lockout: Oracle already refused a login to this account during this command, perhaps in ReleaseDirectories.
 				continue
 			}
@@ -62,7 +62,7 @@ func awaitsTest(s estate.Status) bool {
 }
 
 // planRelease is the dry run of Release.
-func planRelease(ctx context.Context, e *engine.Engine, s estate.Status, countReset bool) Result {
+func planRelease(ctx context.Context, e *engine.Client, s estate.Status, countReset bool) Result {
 	result := Resultf(Planned, "would test each held account with one login")
 	for _, side := range heldSides(s) {
 		warnings, err := DryRun(e.Write)(ctx, s.Mount, "reconcile/"+s.Name, releaseFields(side, countReset), nil)
@@ -90,7 +90,7 @@ func unproved(before, after estate.Status, countReset bool) (message, command st
 		was := accountOn(side, before)
 		is := accountOn(side, after)
 		// With countReset, the number of refused logins is zero whatever Oracle answered.
-		if was.Held && !before.RotationOpen() && (is.Refused > 0 || (countReset && after.NoResult)) && !isLater(is.LastSuccess, was.LastSuccess) {
+		if was.Held && !before.RotationOpen() && (is.RefusedLogins > 0 || (countReset && after.NoResult)) && !isLater(is.LastSuccess, was.LastSuccess) {
 			return is.Message, is.Action
 		}
 	}
@@ -120,7 +120,7 @@ func accountOn(side account.Side, s estate.Status) estate.Status {
 
 // ReleaseDirectories returns a task to release each held directory of the selected integrations. A task is skipped unless the directory has
 // type fusion and every integration on its pod is selected, because operators can release directories only pod by pod.
-func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate.Status, countReset bool) []Task {
+func ReleaseDirectories(e *engine.Client, all estate.Snapshot, selected []estate.Status, countReset bool) []Task {
 	var tasks []Task
 	for _, d := range directoriesOf(all, selected) {
 		if d.State != account.DirectoryHeld {
@@ -158,7 +158,7 @@ func countOnPod(statuses []estate.Status, d estate.Directory) (count int) {
 }
 
 // releaseDirectory releases the directory's pod, and reads the directory again to see whether its hold has ended.
-func releaseDirectory(ctx context.Context, e *engine.Engine, d estate.Directory, countReset bool) Result {
+func releaseDirectory(ctx context.Context, e *engine.Client, d estate.Directory, countReset bool) Result {
 	warnings, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil)
 	if err != nil {
 		return Failure(err)

@@ -17,7 +17,7 @@ type RetireOptions struct {
 }
 
 // Retire returns the action that removes the passwords of an integration whose tokens work.
-func Retire(e *engine.Engine, o RetireOptions) Action {
+func Retire(e *engine.Client, o RetireOptions) Action {
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
 		var response struct {
 			Result string  `json:"result"`

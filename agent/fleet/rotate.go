@@ -23,7 +23,7 @@ const (
 
 // Rotator replaces the passwords that were set before a cutoff. A second run with the same cutoff does only the remaining work.
 type Rotator struct {
-	Engine *engine.Engine
+	Engine *engine.Client
 	Cutoff time.Time
 	// AfterRefresh means that a pod was overwritten with a copy of another. That leaks no client secret, so none needs to be replaced.
 	AfterRefresh bool
@@ -69,7 +69,7 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 	}
 
 	stored := len(newPasswords(history, r.Cutoff)) > 0 && !heldAt(s, s.Username, r.Cutoff)
-	if stored && s.Refused == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
+	if stored && s.RefusedLogins == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
 
@@ -115,14 +115,14 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 
 	for range missing {
 		// The cas (check-and-set) field prevents an extra rotation if another run or the scheduler has rotated in the meantime.
-		s, result = r.advance(ctx, s, "rotate", engine.Fields{"cas": s.Version})
+		s, result = r.advance(ctx, s, "rotate", engine.Fields{"cas": s.CredentialVersion})
 		if result.Outcome != Done {
 			return result
 		}
 	}
 
 	if wanted > 1 && result.Outcome == Done {
-		return Resultf(Done, "both passwords of the pair are new; the version is %d", s.Version).withWarnings(result.Warnings...)
+		return Resultf(Done, "both passwords of the pair are new; the version is %d", s.CredentialVersion).withWarnings(result.Warnings...)
 	}
 	return result
 }
@@ -153,9 +153,9 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		return s, Resultf(Failed, "%s", s.Message).WithAction(s.Action)
 	case s.RotationError != "":
 		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
-	case s.Version == before.Version && s.Reason == account.ReasonStandby:
+	case s.CredentialVersion == before.CredentialVersion && s.Reason == account.ReasonStandby:
 		return s, Resultf(Failed, "not rotated: %s", s.Message).WithAction(s.Action).withWarnings(warnings...)
-	case s.Version == before.Version && !resumed:
+	case s.CredentialVersion == before.CredentialVersion && !resumed:
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
 	case !resumed && once.OutcomeOf(before, s, waited) != once.Rotated:
 		return s, Resultf(Unfinished, "not rotated, because somebody stored another password in the meantime: to replace it, run the command again")
@@ -163,7 +163,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		warnings = nil
 	}
 
-	return s, Resultf(Done, "rotated; the version is %d", s.Version).withWarnings(warnings...)
+	return s, Resultf(Done, "rotated; the version is %d", s.CredentialVersion).withWarnings(warnings...)
 }
 
 // blocked reports whether the login that would verify a rotation's new password has to wait for long: the lockout guard prevents it, or
@@ -171,5 +171,5 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 func blocked(before, s estate.Status) bool {
 	_, was := rotatingAccount(before)
 	_, rotating := rotatingAccount(s)
-	return s.Phase == account.PhaseUnverified && (rotating.Held || rotating.Refused > was.Refused)
+	return s.Phase == account.PhaseUnverified && (rotating.Held || rotating.RefusedLogins > was.RefusedLogins)
 }

@@ -33,7 +33,7 @@ type Limits struct {
 
 // ReadLimits returns the lowest concurrency limits that any of the mounts has configured, capped at 8 tasks in total and 4 per pod.
 // It ignores a mount whose configuration the caller may not read. If the read fails for another reason, it assumes the lowest limits.
-func ReadLimits(ctx context.Context, e *engine.Engine, mounts []string) Limits {
+func ReadLimits(ctx context.Context, e *engine.Client, mounts []string) Limits {
 	limits := Limits{Total: 8, PerPod: 4}
 	for _, mount := range mounts {
 		configured := limits

@@ -62,7 +62,7 @@ func ParseAssignments(args []string) (names []string, fields engine.Fields, err 
 }
 
 // Set returns the action that patches fields, unless the integration has these values already.
-func Set(e *engine.Engine, fields engine.Fields) Action {
+func Set(e *engine.Client, fields engine.Fields) Action {
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
 		if signer := fields["signer"]; s.HasClientSecret() && signer != nil && signer != "" {
 			return Resultf(Unchanged, "has a client secret in place of a signer, so nothing was set")

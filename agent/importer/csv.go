@@ -164,7 +164,7 @@ func (s *sheet) checkHeader(o Options) error {
 
 	for _, f := range o.fields() {
 		columns := s.columns[f.name]
-		mayRepeat := f.name == fieldURL && s.format.isExport()
+		mayRepeat := f.name == fieldURL && s.format.isPasswordManager()
 
 		switch {
 		case len(columns) > 1 && !mayRepeat:
@@ -197,7 +197,7 @@ func (s *sheet) prepare() {
 		s.roles = append(s.roles, roleOf(label, fields[i]))
 	}
 
-	if s.format.isExport() {
+	if s.format.isPasswordManager() {
 		for _, i := range indexesOf(s.header, "url "+s.format.addresses) {
 			if fields[i] == "" || fields[i] == fieldURL {
 				s.roles[i] = roleExportAddress
@@ -261,7 +261,7 @@ func (s *sheet) readRows(o Options) (Source, error) {
 		return Source{}, errors.New("the file has a header but no users: check that the right sheet was saved")
 	}
 
-	if s.format.isExport() {
+	if s.format.isPasswordManager() {
 		o.skipOtherSites(source.Users)
 	}
 	markDuplicates(source.Users)

@@ -80,7 +80,7 @@ func exportFormats() []format {
 	}
 }
 
-func (f format) isExport() bool { return f.name != plainSheet }
+func (f format) isPasswordManager() bool { return f.name != plainSheet }
 
 // match is like Options.match, but also knows the labels of the format. In an export, several columns may hold the server_url.
 func (f format) match(header []string, o Options) map[string][]int {
@@ -107,7 +107,7 @@ func (f format) usesOwnLabels(field string, header []string, found []int, o Opti
 	switch {
 	case mapped:
 		return false
-	case field == fieldURL && f.isExport(): // every address column counts, unless one is named server_url
+	case field == fieldURL && f.isPasswordManager(): // every address column counts, unless one is named server_url
 		return len(found) == 0 || fold(header[found[0]]) != fold(fieldURL)
 	case field == fieldURL: // in a plain sheet, "Address" may mean something else
 		return len(found) == 0 && o.Set[fieldURL] == ""

@@ -18,7 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// Vault is the part of *engine.Engine that reads a KV engine.
+// Vault is the part of *engine.Client that reads a KV engine.
 type Vault interface {
 	ReadSecret(ctx context.Context, path string) (*api.Secret, error)
 	ListSecrets(ctx context.Context, path string) (*api.Secret, error)

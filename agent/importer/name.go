@@ -175,7 +175,7 @@ func (l *nameList) claim(u User) error {
 	case u.nameErr != nil:
 		return u.nameErr
 	case exists, l.others[u.oldName.Reveal()]: // an older agent may have stored this row, whose user or pod has been replaced since
-		return l.taken(u)
+		return l.errTaken(u)
 	case l.stored[key] != "":
 		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", l.stored[key], l.advice())
 	case l.claimed[key] != "":
@@ -192,8 +192,8 @@ func (l *nameList) isShared(u User) bool { return l.wanted[strings.ToLower(u.nam
 // release undoes a claim.
 func (l *nameList) release(u User) { delete(l.claimed, strings.ToLower(u.name())) }
 
-// taken returns the error for a user whose name belongs to a stored integration.
-func (l *nameList) taken(u User) error {
+// errTaken returns the error for a user whose name belongs to a stored integration.
+func (l *nameList) errTaken(u User) error {
 	return u.errorf(fieldName, "belongs to an integration with another user or pod: "+
 		"if the pod moved, correct server_url, or else %s", l.advice())
 }

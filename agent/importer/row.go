@@ -80,7 +80,7 @@ func (s *sheet) newRecord(where string, cells []string) record {
 	}
 
 	// A title in a password manager is free text, such as AP/AR. It is made a valid name, unless it may be a password or would lose letters.
-	if c := r.fields[fieldName]; s.format.isExport() && !input.ResemblesWeakPassword(c.text) && !losesLetters(c.text) {
+	if c := r.fields[fieldName]; s.format.isPasswordManager() && !input.ResemblesWeakPassword(c.text) && !losesLetters(c.text) {
 		if _, err := checkTitle(c.text); err != nil {
 			c.text = slug(transliterate(c.text))
 			r.fields[fieldName] = c
@@ -205,7 +205,7 @@ func (s *sheet) findLogin(cells []string) int {
 			label = s.header[i]
 		}
 		// A password manager puts identifiers into its other columns, and never shifts a row.
-		isShifted := i > 0 && !s.format.isExport() && input.ResemblesPassword(text) && !strings.ContainsAny(text, " /") && hasText(cells[i-1])
+		isShifted := i > 0 && !s.format.isPasswordManager() && input.ResemblesPassword(text) && !strings.ContainsAny(text, " /") && hasText(cells[i-1])
 		isLabelled := isPasswordLabel(label) && input.ResemblesWeakPassword(text) && fold(text) != fold(label)
 		if isShifted || isLabelled || mentionsLogin(text) {
 			return i

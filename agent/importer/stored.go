@@ -89,7 +89,7 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 // replacePassword offers the source's password for an account whose stored password Oracle refuses. The engine decides whether to try it.
 func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a storedAccount, dryRun bool) fleet.Result {
 	field := u.passwordField(a.id)
-	body := engine.Fields{a.field: u.values[field], "if_refused": true, "cas": s.Version}
+	body := engine.Fields{a.field: u.values[field], "if_refused": true, "cas": s.CredentialVersion}
 	if set := u.get(fieldDate); set != "" && field == fieldPassword && a.field == fieldPassword {
 		body[fieldDate] = set
 	}

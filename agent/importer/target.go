@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Engine is the part of *engine.Engine that an import uses.
+// Engine is the part of *engine.Client that an import uses.
 type Engine interface {
 	Read(ctx context.Context, mount, path string, query url.Values, out any) error
 	Write(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)

@@ -249,7 +249,7 @@ func TestDownMountKeepsLastSeries(t *testing.T) {
 	t.Parallel()
 	s := &fakeSource{mounts: []estate.Mount{up("m", fullStatus("a"))}}
 	before := scrape(t, s)
-	s.mounts[0] = s.mounts[0].Down("gone")
+	s.mounts[0] = s.mounts[0].WithReadFault("gone")
 	s.mounts[0].ReadAt = time.Now()
 
 	after := scrape(t, s)

@@ -39,8 +39,8 @@ func TestFailingMessageDoesNotDelayOthers(t *testing.T) {
 		fault error
 		slow  time.Duration
 	}{
-		"a temporary refusal":    {fault: &receiver.Refused{}},
-		"Retry-After of an hour": {fault: &receiver.Refused{RetryAfter: time.Hour}},
+		"a temporary refusal":    {fault: &receiver.RefusedError{}},
+		"Retry-After of an hour": {fault: &receiver.RefusedError{RetryAfter: time.Hour}},
 		"no answer in time":      {fault: errNoAnswer, slow: 30 * time.Second},
 		"a permanent refusal":    {fault: errPermanent},
 	} {

@@ -57,7 +57,7 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue)
 
 	if err != nil {
 		n.count(name, Failed, 1)
-		if refused, ok := errors.AsType[*receiver.Refused](err); ok && refused.Deferred {
+		if refused, ok := errors.AsType[*receiver.RefusedError](err); ok && refused.Deferred {
 			n.failures[name] = before.afterDeferral(err, now)
 		} else {
 			n.failures[name] = before.after(err, now)

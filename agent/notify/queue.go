@@ -108,7 +108,7 @@ func (q queue) after(id string, err error, now time.Time, random float64) (next 
 
 	var permanent bool
 	var retryAfter time.Duration
-	if refused, ok := errors.AsType[*receiver.Refused](err); ok {
+	if refused, ok := errors.AsType[*receiver.RefusedError](err); ok {
 		permanent = refused.Permanent
 		retryAfter = min(refused.RetryAfter, maxRetryAfter)
 	}

@@ -16,9 +16,9 @@ import (
 
 var (
 	errNoAnswer         = errors.New("no answer")
-	errPermanent        = fmt.Errorf("tell: %w", &receiver.Refused{Permanent: true})
-	errRetryIn20Minutes = fmt.Errorf("tell: %w", &receiver.Refused{RetryAfter: 20 * time.Minute})
-	errRetryIn20Hours   = fmt.Errorf("tell: %w", &receiver.Refused{RetryAfter: 20 * time.Hour})
+	errPermanent        = fmt.Errorf("tell: %w", &receiver.RefusedError{Permanent: true})
+	errRetryIn20Minutes = fmt.Errorf("tell: %w", &receiver.RefusedError{RetryAfter: 20 * time.Minute})
+	errRetryIn20Hours   = fmt.Errorf("tell: %w", &receiver.RefusedError{RetryAfter: 20 * time.Hour})
 )
 
 func msg(key, id string, kind receiver.Kind) receiver.Message {

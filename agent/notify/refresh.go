@@ -111,7 +111,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	r.misses++
 
 	// One bad message can fail a whole batch, so its keys return to the round, to be sent one by one.
-	refusal, refused := errors.AsType[*receiver.Refused](err)
+	refusal, refused := errors.AsType[*receiver.RefusedError](err)
 	if refused && len(keys) > 1 && len(batch) > 1 {
 		r.round = slices.Concat(keys, r.round)
 		r.oneByOne = len(keys)

@@ -77,7 +77,7 @@ func TestWaitingIncludesFailedRefreshes(t *testing.T) {
 			}
 		}
 
-		refuse(&receiver.Refused{}, "a")
+		refuse(&receiver.RefusedError{}, "a")
 		began := time.Now()
 		advance(time.Hour)
 		if stale := r.stale(3 * time.Minute); len(stale) != 1 || stale[0] != "a" {

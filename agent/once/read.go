@@ -14,7 +14,7 @@ func Read(ctx context.Context, e Engine, mounts []string) []estate.Mount {
 		mount := estate.Mount{Path: path}
 		pages, err := readPages(ctx, e, path)
 		if err != nil {
-			read = append(read, mount.Down(err.Error()))
+			read = append(read, mount.WithReadFault(err.Error()))
 			continue
 		}
 		read = append(read, mount.With(pages...))

@@ -64,7 +64,7 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 
 	// The wait outlasts an outage or a failover of Vault.
 	status, err = AwaitRotation(ctx, e, name, status, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.Standby)
-	return Rotation{Status: status, Outcome: OutcomeOf(before, status, hasToWait), Changed: status.Version != before.Version}, err
+	return Rotation{Status: status, Outcome: OutcomeOf(before, status, hasToWait), Changed: status.CredentialVersion != before.CredentialVersion}, err
 }
 
 // awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.
@@ -115,7 +115,7 @@ func OutcomeOf(before, now estate.Status, waited bool) Outcome {
 		return Running
 	case now.RotationError != "": // the version also rises if a rotation serves its password and then takes it back
 		return NotRotated
-	case promoted(before, now), verified(before, now), !waited && now.Version > before.Version:
+	case promoted(before, now), verified(before, now), !waited && now.CredentialVersion > before.CredentialVersion:
 		return Rotated
 	}
 
@@ -129,5 +129,5 @@ func promoted(before, now estate.Status) bool {
 // verified reports whether a login has verified the password that an earlier rotation was already serving.
 func verified(before, now estate.Status) bool {
 	served := before.Phase == account.PhaseUnverified && before.Standby == nil && before.LastRotation != nil
-	return served && now.Version == before.Version && now.LastSuccess != nil && !now.LastSuccess.Before(*before.LastRotation)
+	return served && now.CredentialVersion == before.CredentialVersion && now.LastSuccess != nil && !now.LastSuccess.Before(*before.LastRotation)
 }

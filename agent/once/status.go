@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Engine is the part of engine.Engine that this package uses.
+// Engine is the part of engine.Client that this package uses.
 type Engine interface {
 	Report(ctx context.Context, mount, since, after string) (estate.Report, error)
 	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.Progress, error)
@@ -19,7 +19,7 @@ type Engine interface {
 	Rotate(ctx context.Context, mount, name string) (estate.Status, []string, error)
 }
 
-var _ Engine = (*engine.Engine)(nil)
+var _ Engine = (*engine.Client)(nil)
 
 // Name identifies an integration.
 type Name struct{ Mount, Name string }

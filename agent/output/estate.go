@@ -31,8 +31,8 @@ type Estate struct {
 
 	Causes estate.Causes // those of the whole mounts, if Statuses is a selection
 
-	Services      []estate.Service // the directories and signers in trouble
-	CountServices bool             // Services affect the exit code; otherwise they are only shown
+	Services            []estate.Service // the directories and signers in trouble
+	ServicesSetExitCode bool             // Services affect the exit code; otherwise they are only shown
 
 	Deadlines []estate.Deadline // those of the whole mounts; only the table names them, and they do not affect the exit code
 
@@ -68,7 +68,7 @@ func (e Estate) severity() account.Severity {
 	}
 
 	worst := estate.Worst(e.Statuses)
-	if e.CountServices {
+	if e.ServicesSetExitCode {
 		worst = estate.Worst(e.Statuses, e.Services...)
 	}
 

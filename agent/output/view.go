@@ -139,7 +139,7 @@ func expires(subject string, at *time.Time, now time.Time) string {
 
 func lastCheckText(s estate.Status, now time.Time) string {
 	switch {
-	case s.LastCheck == nil && s.Version > 1:
+	case s.LastCheck == nil && s.CredentialVersion > 1:
 		return "none since the credential changed"
 	case s.LastCheck == nil:
 		return "none yet"

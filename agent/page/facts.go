@@ -39,8 +39,8 @@ func credentialFacts(r row, now time.Time) panel {
 	}
 
 	version := ""
-	if r.Version > 0 {
-		version = fmt.Sprint(r.Version)
+	if r.CredentialVersion > 0 {
+		version = fmt.Sprint(r.CredentialVersion)
 	}
 
 	return newPanel("Password",
@@ -63,7 +63,7 @@ func secretFacts(r row, now time.Time) panel {
 		fact{Term: "Client ID", Text: r.ClientID, Code: true},
 		fact{Term: "Set", At: momentOf(r.SecretSet, now)},
 		limit,
-		fact{Term: "Version", Text: fmt.Sprint(r.Version)},
+		fact{Term: "Version", Text: fmt.Sprint(r.CredentialVersion)},
 		fact{Term: "Policy", Text: r.Policy, Code: true},
 	)
 }
@@ -126,8 +126,8 @@ func guardFacts(r row, s details, now time.Time) panel {
 	}
 
 	// A count of 0 is left out unless the login works, because it would seem to contradict a state such as locked.
-	if r.Refused > 0 || loginWorks(r) {
-		facts = append(facts, fact{Term: "Failed in a row", Text: count(r.Refused, "login", "logins")})
+	if r.RefusedLogins > 0 || loginWorks(r) {
+		facts = append(facts, fact{Term: "Failed in a row", Text: count(r.RefusedLogins, "login", "logins")})
 	}
 
 	if r.Foreign != nil && (*r.Foreign > 0 || loginWorks(r)) {

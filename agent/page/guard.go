@@ -29,7 +29,7 @@ func guardRank(r row, now time.Time) int {
 		return guardWaits
 	case r.HeldAt(now):
 		return guardHolds
-	case r.Refused > 0 || (r.Foreign != nil && *r.Foreign > 0):
+	case r.RefusedLogins > 0 || (r.Foreign != nil && *r.Foreign > 0):
 		return guardCounts
 	}
 	return guardFree
@@ -56,8 +56,8 @@ func guardOf(r row, now time.Time) guard {
 
 func failureCounts(r row) []string {
 	var parts []string
-	if r.Refused > 0 {
-		parts = append(parts, count(r.Refused, "failed login", "failed logins"))
+	if r.RefusedLogins > 0 {
+		parts = append(parts, count(r.RefusedLogins, "failed login", "failed logins"))
 	}
 	if r.Foreign != nil && *r.Foreign > 0 {
 		parts = append(parts, fmt.Sprintf("%d failed from other clients", *r.Foreign))

@@ -27,7 +27,7 @@ func TestHeadline(t *testing.T) {
 	}{
 		"no mount":                {estate.Snapshot{}, "No mount is configured."},
 		"not read yet":            {snapshotOf(estate.Mount{Path: "m"}), "The agent is reading the integrations."},
-		"never readable":          {snapshotOf(estate.Mount{Path: "m"}.Down("sealed")), "No mount can be read."},
+		"never readable":          {snapshotOf(estate.Mount{Path: "m"}.WithReadFault("sealed")), "No mount can be read."},
 		"nothing stored":          {snapshotOf(pagetest.Mount(t, "m", nil)), "There are no integrations yet."},
 		"one ok":                  {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"))), "The only integration is OK."},
 		"all ok":                  {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), pagetest.OK("b"))), "All 2 integrations are OK."},
@@ -36,8 +36,8 @@ func TestHeadline(t *testing.T) {
 		"the only one in trouble": {snapshotOf(pagetest.Mount(t, "m", nil, trouble)), "1 of 1 integration has a problem."},
 		"all in trouble":          {snapshotOf(pagetest.Mount(t, "m", nil, trouble, locked("ap"))), "All 2 integrations have problems."},
 		"a directory":             {snapshotOf(pagetest.Mount(t, "m", []fields{rejected}, pagetest.OK("a"))), "1 directory has a problem."},
-		"a mount that is down":    {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a")).Down("sealed")), "1 mount cannot be read."},
-		"trouble before mounts":   {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble).Down("sealed")), "1 of 2 integrations has a problem."},
+		"a mount that is down":    {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a")).WithReadFault("sealed")), "1 mount cannot be read."},
+		"trouble before mounts":   {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble).WithReadFault("sealed")), "1 of 2 integrations has a problem."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := indexViewOf(tt.snapshot).Headline; got != tt.want {

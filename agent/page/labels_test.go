@@ -124,11 +124,11 @@ func TestGuardOf(t *testing.T) {
 	}{
 		"free": {estate.Status{AttemptsLeft: &five}, "", "", toneQuiet},
 		"waits for an operator": {
-			estate.Status{Held: true, Refused: 2, AttemptsLeft: &five},
+			estate.Status{Held: true, RefusedLogins: 2, AttemptsLeft: &five},
 			engineWaits, "2 failed logins, 5 left before lockout", toneQuiet,
 		},
-		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, Refused: 1}, engineWaits, "1 failed login", toneQuiet},
-		"a hold that is over":    {estate.Status{Held: true, HeldUntil: &past, Refused: 1}, "1 failed login", "", toneWarning},
+		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, RefusedLogins: 1}, engineWaits, "1 failed login", toneQuiet},
+		"a hold that is over":    {estate.Status{Held: true, HeldUntil: &past, RefusedLogins: 1}, "1 failed login", "", toneWarning},
 		"an end without a hold":  {estate.Status{HeldUntil: &later}, "", "", toneQuiet},
 		"other clients failed":   {estate.Status{Foreign: &two, AttemptsLeft: &two}, "2 failed from other clients", "2 left before lockout", toneWarning},
 		"hold over, no failures": {estate.Status{Held: true, HeldUntil: &past}, "", "", toneQuiet},

@@ -6,6 +6,6 @@
 //
 //	to, err := receiver.New(cfg, nil)
 //	err = to.Send(ctx, message)
-//	var refused *receiver.Refused
+//	var refused *receiver.RefusedError
 //	if errors.As(err, &refused) && refused.Permanent { … } // the configuration needs a correction
 package receiver

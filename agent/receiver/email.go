@@ -144,7 +144,7 @@ func (e *email) send(ctx context.Context, m Message) error {
 	done.reached = append(done.reached, reached...)
 	err = recipientsError(len(done.reached), refused, time.Since(done.since))
 	delete(e.unfinished, m.ID)
-	if _, retried := errors.AsType[*Refused](err); retried && len(done.reached) > 0 {
+	if _, retried := errors.AsType[*RefusedError](err); retried && len(done.reached) > 0 {
 		e.unfinished[m.ID] = done
 	}
 	return err
@@ -192,11 +192,11 @@ func recipientsError(reached int, refused []*replyError, waited time.Duration) e
 	text := fmt.Sprintf("the mail server accepted %d of %d recipients, but not %s: ", reached, reached+len(refused), strings.Join(names, ", "))
 
 	if deferred && (reached == 0 || waited < deferredFor) {
-		return &Refused{Deferred: true, text: text + cmp.Or(advice, "the agent tries again by itself; if this lasts, "+askAdministrator)}
+		return &RefusedError{Deferred: true, text: text + cmp.Or(advice, "the agent tries again by itself; if this lasts, "+askAdministrator)}
 	}
 	text += cmp.Or(advice, "correct the addresses in to, or have the server accept them")
 	if reached == 0 {
-		return &Refused{Permanent: true, text: text}
+		return &RefusedError{Permanent: true, text: text}
 	}
 	return &PartialError{text}
 }

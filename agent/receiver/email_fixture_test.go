@@ -158,7 +158,7 @@ const (
 )
 
 func outcomeOf(err error) outcome {
-	refusal, isRefusal := errors.AsType[*receiver.Refused](err)
+	refusal, isRefusal := errors.AsType[*receiver.RefusedError](err)
 	_, isPartial := errors.AsType[*receiver.PartialError](err)
 	switch {
 	case err == nil:

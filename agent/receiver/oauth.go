@@ -69,9 +69,9 @@ func tokenResponseError(answer *oauth2.RetrieveError) error {
 	case isWebPage(answer.Body):
 		return webPageError(status, header, clock.Now())
 	case answer.ErrorCode == "temporarily_unavailable", answer.ErrorCode == "server_error":
-		return &Refused{text: fmt.Sprintf("it returned %s: the agent tries again by itself", answer.ErrorCode)}
+		return &RefusedError{text: fmt.Sprintf("it returned %s: the agent tries again by itself", answer.ErrorCode)}
 	case answer.ErrorCode == "":
-		return &Refused{Permanent: true, text: fmt.Sprintf("it returned %d, but not as a token endpoint does: correct token_url", status)}
+		return &RefusedError{Permanent: true, text: fmt.Sprintf("it returned %d, but not as a token endpoint does: correct token_url", status)}
 	}
 
 	quote := fmt.Sprint(status)
@@ -95,5 +95,5 @@ func tokenResponseError(answer *oauth2.RetrieveError) error {
 	default:
 		text = "it refused the request (%s): check the tenant in token_url, client_id and scope"
 	}
-	return &Refused{Permanent: true, text: fmt.Sprintf(text, quote)}
+	return &RefusedError{Permanent: true, text: fmt.Sprintf(text, quote)}
 }

@@ -197,7 +197,7 @@ func TestTokenEndpointCanAskForADelay(t *testing.T) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		}
 
-		refusal, _ := errors.AsType[*receiver.Refused](m.receiver().Send(t.Context(), locked()))
+		refusal, _ := errors.AsType[*receiver.RefusedError](m.receiver().Send(t.Context(), locked()))
 		if refusal == nil || refusal.RetryAfter != 90*time.Second {
 			t.Errorf("got %+v", refusal)
 		}

@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
-// Refused is the error for an HTTP response other than 2xx, or an SMTP reply that does not accept a step.
-type Refused struct { //nolint:errname // the name already says that it is an error
+// RefusedError is the error for an HTTP response other than 2xx, or an SMTP reply that does not accept a step.
+type RefusedError struct { //nolint:errname // the name already says that it is an error
 	// Permanent means that retries fail until an operator corrects the configuration.
 	Permanent bool
 	// Deferred means that a mail server refused recipients temporarily. Greylisting does so for some minutes, but Postfix does so for
@@ -26,7 +26,7 @@ type Refused struct { //nolint:errname // the name already says that it is an er
 }
 
 // Error describes the refusal and the next step.
-func (r *Refused) Error() string { return r.text }
+func (r *RefusedError) Error() string { return r.text }
 
 // PartialError reports that a message reached some of its recipients, and that the others are given up. It must not be sent again.
 type PartialError struct{ text string }
@@ -48,17 +48,17 @@ func responseError(status int, header http.Header, message, advice string, now t
 	case status >= 200 && status < 300:
 		return nil
 	case status >= 300 && status < 400:
-		return &Refused{
+		return &RefusedError{
 			Permanent: true,
 			text:      fmt.Sprintf("it returned %s, but the agent does not follow redirects: configure the address to which it redirects", text),
 		}
 	case status == http.StatusProxyAuthRequired: // only proxies send this status
-		return &Refused{Permanent: true, text: (&netproxy.RefusedError{Status: status}).Error()}
+		return &RefusedError{Permanent: true, text: (&netproxy.RefusedError{Status: status}).Error()}
 	case isTransient(status):
-		return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("it returned %s: the agent tries again by itself", text)}
+		return &RefusedError{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("it returned %s: the agent tries again by itself", text)}
 	}
 
-	return &Refused{Permanent: true, text: fmt.Sprintf("it rejected the message (%s): %s", text, advice)}
+	return &RefusedError{Permanent: true, text: fmt.Sprintf("it rejected the message (%s): %s", text, advice)}
 }
 
 // markup matches a text that begins with a tag, or has one of those that nearly every HTML page has.
@@ -75,7 +75,7 @@ func webPageError(status int, header http.Header, now time.Time) error {
 	if status == http.StatusProxyAuthRequired {
 		return responseError(status, header, "", "", now)
 	}
-	return &Refused{
+	return &RefusedError{
 		RetryAfter: retryAfter(header, now),
 		text: fmt.Sprintf("a web page responded in its place (%d), and the agent tries again by itself: "+
 			"check its address, and that the network proxy in HTTPS_PROXY or a web filter lets the request pass", status),

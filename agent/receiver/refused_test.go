@@ -47,7 +47,7 @@ func TestResponseError(t *testing.T) {
 			header.Set("Retry-After", test.after)
 
 			err := receiver.ResponseError(test.status, header, test.words, "mend it", now)
-			var refused *receiver.Refused
+			var refused *receiver.RefusedError
 			if !errors.As(err, &refused) {
 				t.Fatalf("%v", err)
 			}

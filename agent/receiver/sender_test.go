@@ -37,7 +37,7 @@ func TestNoRedirectIsFollowed(t *testing.T) {
 		t.Cleanup(server.Close)
 		for _, client := range []*http.Client{nil, {}} {
 			err := newReceiver(t, settings(t, config.ReceiverWebhook, server.URL), client).Send(t.Context(), locked())
-			var refused *receiver.Refused
+			var refused *receiver.RefusedError
 			if !errors.As(err, &refused) || !refused.Permanent || followed {
 				t.Errorf("%d: %v", status, err)
 			}
@@ -55,7 +55,7 @@ func TestSecretsAreReadForEachMessage(t *testing.T) {
 	cfg := settings(t, config.ReceiverWebhook, server.URL)
 
 	to := newReceiver(t, cfg, nil)
-	var refused *receiver.Refused
+	var refused *receiver.RefusedError
 	if err := to.Send(t.Context(), locked()); !errors.As(err, &refused) || !refused.Permanent || !strings.Contains(err.Error(), "401") {
 		t.Errorf("a wrong secret: %v", err)
 	}
@@ -86,7 +86,7 @@ func TestInvalidSecretFileIsExplained(t *testing.T) {
 	} {
 		cfg.RoutingKeyFile = path
 		err := newReceiver(t, cfg, nil).Send(t.Context(), locked())
-		var refused *receiver.Refused
+		var refused *receiver.RefusedError
 		if err == nil || !strings.Contains(err.Error(), says) || errors.As(err, &refused) {
 			t.Errorf("%q: %v", says, err)
 		}
@@ -179,7 +179,7 @@ func TestFakeInjectsEachFault(t *testing.T) {
 		}
 
 		var wait time.Duration
-		if refused, ok := errors.AsType[*receiver.Refused](err); ok {
+		if refused, ok := errors.AsType[*receiver.RefusedError](err); ok {
 			wait = refused.RetryAfter
 			if refused.Permanent {
 				t.Errorf("fault %d: got the permanent refusal %v, want a temporary one", i, refused)

@@ -112,7 +112,7 @@ func (d *dialogue) open(ctx context.Context, conn net.Conn) (err error) {
 	if d.mode != config.TLSImplicit && d.mode != config.TLSNone {
 		d.step = stepTLS
 		if offered, _ := d.client.Extension("STARTTLS"); !offered {
-			return &Refused{
+			return &RefusedError{
 				Permanent: true,
 				text: "the mail server does not offer STARTTLS, so nothing was sent: " +
 					"check the port in smtp_server, or set tls to none if this is a relay that needs no login",

@@ -45,8 +45,8 @@ func (e *replyError) quote() string { return strings.TrimSpace(strconv.Itoa(e.co
 func (e *replyError) permanent() bool { return e.code/100 != 4 && !e.tokenExpired() }
 
 // refusal returns the reply as a *Refused with advice.
-func (e *replyError) refusal() *Refused {
-	return &Refused{Permanent: e.permanent(), text: e.Error() + ": " + e.advice()}
+func (e *replyError) refusal() *RefusedError {
+	return &RefusedError{Permanent: e.permanent(), text: e.Error() + ": " + e.advice()}
 }
 
 var enhancedStatus = regexp.MustCompile(`^[245]\.[0-9]{1,3}\.[0-9]{1,3}\b`)
@@ -70,7 +70,7 @@ func (d *dialogue) replyError(reply *textproto.Error) *replyError {
 // explain converts the error of the current step to one that is safe to show and says what to do.
 func (d *dialogue) explain(ctx context.Context, err error) error {
 	var (
-		refused *Refused
+		refused *RefusedError
 		reply   *textproto.Error
 		garbled textproto.ProtocolError
 		notTLS  tls.RecordHeaderError

@@ -25,7 +25,7 @@ func (d *dialogue) login() error {
 	d.step = stepLogin
 	// The library would send a password to localhost without TLS, and a token to any host.
 	if _, encrypted := d.client.TLSConnectionState(); !encrypted {
-		return &Refused{Permanent: true, text: "the agent never sends a password or a token without TLS: set tls to starttls or implicit"}
+		return &RefusedError{Permanent: true, text: "the agent never sends a password or a token without TLS: set tls to starttls or implicit"}
 	}
 
 	auth, err := d.mechanism()
@@ -45,7 +45,7 @@ func (d *dialogue) mechanism() (smtp.Auth, error) {
 	case !d.token.IsZero() && takesToken:
 		return &twoStepAuth{Auth: smtp.XOAuth2Auth(d.username, d.token.Reveal())}, nil
 	case !d.token.IsZero():
-		return nil, &Refused{
+		return nil, &RefusedError{
 			Permanent: true,
 			text: "the mail server offers no login with a token (AUTH XOAUTH2): " +
 				"check the host and port in smtp_server, or use password_file in place of " + oauthKeys,
@@ -55,9 +55,9 @@ func (d *dialogue) mechanism() (smtp.Auth, error) {
 	case slices.Contains(offered, "LOGIN"):
 		return smtp.LoginAuth(d.username, d.password.Reveal(), d.tls.ServerName, false), nil
 	case takesToken:
-		return nil, &Refused{Permanent: true, text: "the mail server offers a login with a token, but none with a password: " + useOAuth}
+		return nil, &RefusedError{Permanent: true, text: "the mail server offers a login with a token, but none with a password: " + useOAuth}
 	}
-	return nil, &Refused{
+	return nil, &RefusedError{
 		Permanent: true,
 		text: "the mail server offers no login with a password (AUTH PLAIN or LOGIN): " +
 			"check the port in smtp_server, or remove username and password_file if the server needs no login",

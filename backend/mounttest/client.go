@@ -43,7 +43,7 @@ type Call struct {
 	Findings oracle.Findings
 	LookUp   oracle.LookUp
 	Search   oracle.Search
-	Setting  oracle.Setting
+	Setting  oracle.SetResponse
 	Token    oracle.UserToken
 	Refusal  oracle.Refusal // of a request for a token
 	Done     bool           // the boolean result of a call by token, an import or a removal
@@ -130,7 +130,7 @@ func (c *Client) run(call *Call, send func()) {
 	call.Answer = unsent
 	call.Findings = oracle.Findings{Login: oracle.LoginUnproved, Cause: unsent}
 	call.LookUp = oracle.LookUp{Login: oracle.LoginUnproved, Answer: unsent}
-	call.Setting = oracle.Setting{Login: oracle.LoginUnproved, Answer: unsent, Result: oracle.SetNotDone}
+	call.Setting = oracle.SetResponse{Login: oracle.LoginUnproved, Answer: unsent, Result: oracle.SetNotDone}
 	call.Done = true
 
 	call.Do = func() {
@@ -158,7 +158,7 @@ func (c *Client) Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answ
 }
 
 // Survey implements rotation.Oracle.
-func (c *Client) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.Plan) oracle.Findings {
+func (c *Client) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.Findings {
 	call := &Call{Ctx: ctx, Kind: CallLogin, Username: login.Username, Password: login.Password}
 	c.run(call, func() { call.Findings = c.Client.Survey(ctx, endpoint, login, plans) })
 	return call.Findings
@@ -186,7 +186,7 @@ func (c *Client) SearchByToken(ctx context.Context, directory oracle.Directory, 
 }
 
 // SetPassword implements rotation.Oracle.
-func (c *Client) SetPassword(ctx context.Context, directory oracle.Directory, id, username string, password secret.Value) oracle.Setting {
+func (c *Client) SetPassword(ctx context.Context, directory oracle.Directory, id, username string, password secret.Value) oracle.SetResponse {
 	call := &Call{Ctx: ctx, Kind: CallSet, Directory: directory, Username: username, Password: password}
 	c.run(call, func() { call.Setting = c.Client.SetPassword(ctx, directory, id, username, password) })
 	return call.Setting
@@ -195,7 +195,7 @@ func (c *Client) SetPassword(ctx context.Context, directory oracle.Directory, id
 // SetPasswordByToken implements rotation.Oracle.
 func (c *Client) SetPasswordByToken(
 	ctx context.Context, directory oracle.Directory, id, username string, password secret.Value,
-) (oracle.Setting, bool) {
+) (oracle.SetResponse, bool) {
 	call := &Call{Ctx: ctx, Kind: CallSetByToken, Directory: directory, Username: username, Password: password}
 	c.run(call, func() { call.Setting, call.Done = c.Client.SetPasswordByToken(ctx, directory, id, username, password) })
 	return call.Setting, call.Done
@@ -218,7 +218,7 @@ func (c *Client) ClientToken(
 }
 
 // SurveyByToken implements rotation.Oracle.
-func (c *Client) SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.Plan) oracle.Findings {
+func (c *Client) SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.ModuleProbes) oracle.Findings {
 	call := &Call{Ctx: ctx, Kind: CallSurveyByToken, Password: token}
 	c.run(call, func() { call.Findings = c.Client.SurveyByToken(ctx, endpoint, token, plans) })
 	return call.Findings

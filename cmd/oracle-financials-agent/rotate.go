@@ -150,12 +150,12 @@ func describeOutcome(result once.Rotation) string {
 	s := result.Status
 	switch result.Outcome {
 	case once.Rotated:
-		return fmt.Sprintf("rotated; version %d is the current password", s.Version)
+		return fmt.Sprintf("rotated; version %d is the current password", s.CredentialVersion)
 	case once.NotRotated:
 		text := "not rotated, the old password stays current"
 		switch {
 		case result.Changed:
-			text = fmt.Sprintf("the rotation did not succeed, and version %d is the current password", s.Version)
+			text = fmt.Sprintf("the rotation did not succeed, and version %d is the current password", s.CredentialVersion)
 		case s.RotationError == "" && s.Reason != account.ReasonStandby: // the engine may still be preparing the rotation
 			text = "not rotated so far; to see whether the rotation starts later, run " + estate.Command("status", s.Mount, s.Name)
 		}

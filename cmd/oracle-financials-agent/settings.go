@@ -154,7 +154,7 @@ type connection struct {
 	config  config.Config
 	session *login.Session
 	log     hclog.Logger // the session's logger
-	engine  *engine.Engine
+	engine  *engine.Client
 	format  output.Format
 }
 

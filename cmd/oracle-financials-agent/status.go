@@ -62,7 +62,7 @@ The command stops after 1m, or after the time in --timeout.` + statusCodeHelp,
 				if err != nil {
 					return err
 				}
-				shown.CountServices = len(args) == 0
+				shown.ServicesSetExitCode = len(args) == 0
 				return c.show(shown)
 			}
 

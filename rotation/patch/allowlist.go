@@ -44,7 +44,7 @@ func (p Allowlist) apply(usernames, hosts, integrations *[]string) (warnings []s
 	}
 
 	p.Integrations.Apply(integrations, nil)
-	if len(*integrations) > maxPatterns || slices.ContainsFunc(*integrations, invalidIntegrationPattern) {
+	if len(*integrations) > maxPatterns || slices.ContainsFunc(*integrations, isInvalidIntegrationPattern) {
 		return nil, usererror.BadRequest(
 			"allowed_integrations must be at most %d names of integrations in which * matches any characters, such as gl-*", maxPatterns)
 	}
@@ -52,7 +52,7 @@ func (p Allowlist) apply(usernames, hosts, integrations *[]string) (warnings []s
 	return broadPatternWarnings(*usernames, *hosts), nil
 }
 
-func invalidIntegrationPattern(pattern string) bool {
+func isInvalidIntegrationPattern(pattern string) bool {
 	return len(pattern) > maxUsername || !integrationPattern.MatchString(pattern)
 }
 

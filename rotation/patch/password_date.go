@@ -26,7 +26,7 @@ func dateRequest(old store.PasswordsEntry, password secret.Stored, otherAccount 
 	r.Stored = account.PasswordDate{Set: old.PasswordSetTime, Source: old.PasswordSetSource}
 	if otherAccount || old.Password.IsZero() {
 		r.OtherAccount = true
-		r.Known = time.Time{}
+		r.RecalledDate = time.Time{}
 	}
 	return r
 }

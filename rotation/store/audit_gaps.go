@@ -42,7 +42,7 @@ func (s *Store) NoteLogin(ctx context.Context, user account.ID, password lockout
 	now := clock.Now()
 	for _, ref := range s.cache.Find(func(e Entry) bool { return logsInAs(e, user) }) {
 		snapshot, _ := accountSnapshot(s.cache, ref.Name, user)
-		accepted := snapshot.Current().LastSuccess
+		accepted := snapshot.EffectiveRecord().LastSuccess
 		if ref.Kind == KindDirectory {
 			directory, _ := s.cache.Directory(ref.Name)
 			if directory.Entry.Kind != oracle.FusionDirectory { // the engine never changes a client secret

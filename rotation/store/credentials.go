@@ -178,7 +178,7 @@ func (s *Store) recordStep(
 	}
 
 	after := s.cache.SnapshotOfCached(name, records)
-	after.Record = after.Current()
+	after.Record = after.EffectiveRecord()
 	after.Record.Reported = account.StateAfter(before, after, step.At)
 
 	// A new password or a new failure gets a history event, even if the state stays the same.

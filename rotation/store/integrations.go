@@ -111,7 +111,7 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 			standby := *snapshot.Standby
 			standby.Ledger = ledger
 			standby.Record = change.Decide(standby)
-			after.Record = after.Current()
+			after.Record = after.EffectiveRecord()
 			after.Standby = &standby
 		default:
 			return nil // the login changed during the check

@@ -316,7 +316,7 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 		return checkResults{}, err
 	}
 
-	s.announce(ctx, name, before.Current().Reported, after.Record.Reported)
+	s.announce(ctx, name, before.EffectiveRecord().Reported, after.Record.Reported)
 	results := entry.results()
 	results.Recent = recent
 	return results, nil

@@ -12,7 +12,7 @@ import (
 
 // Unread returns an agent that is reading one mount for the first time, and cannot read another.
 func Unread(testing.TB) Agent {
-	return Agent{Mounts: []estate.Mount{{Path: "oracle-financials"}, estate.Mount{Path: "team-b/oracle-financials"}.Down("Vault is sealed: unseal it.")}}
+	return Agent{Mounts: []estate.Mount{{Path: "oracle-financials"}, estate.Mount{Path: "team-b/oracle-financials"}.WithReadFault("Vault is sealed: unseal it.")}}
 }
 
 // Healthy returns an agent with 12 integrations and no problems.
@@ -118,7 +118,7 @@ func Mixed(t testing.TB) Agent {
 	prod.Sweep.Due, prod.Sweep.Lag = 3, 130
 	test := Mount(t, "team-b/oracle-financials", nil, OK("gl-test"), OK("ap-test"))
 	test.Generated = Now().Add(-17 * time.Minute)
-	test = test.Down("Vault at https://vault.example.com:8200 is sealed: unseal it.")
+	test = test.WithReadFault("Vault at https://vault.example.com:8200 is sealed: unseal it.")
 	return Agent{Mounts: []estate.Mount{prod, test}, Events: History()}
 }
 
@@ -285,7 +285,7 @@ func Hostile(t testing.TB, text string) Agent {
 	refused := signer.With(Fields{"name": text + "2", "state": "refused"})
 	m := MountWith(t, "team/"+text, Fields{"directories": []Fields{directory}, "signers": []Fields{signer, refused}}, one, two, three, four, stranger)
 	m.Version = text
-	m = m.Down(text)
+	m = m.WithReadFault(text)
 
 	events := History()
 	for i := range events {

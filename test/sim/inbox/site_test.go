@@ -48,7 +48,7 @@ type site struct {
 
 	pod      *oraclesim.Pod
 	vault    *enginetest.Vault
-	engine   *engine.Engine
+	engine   *engine.Client
 	notifier *notify.Notifier
 
 	stopAgent func()

@@ -134,10 +134,10 @@ func (w *world) startAgent() {
 }
 
 // readReport returns the mount with the changes since its last report.
-func readReport(ctx context.Context, source *engine.Engine, mount estate.Mount) estate.Mount {
+func readReport(ctx context.Context, source *engine.Client, mount estate.Mount) estate.Mount {
 	report, err := source.Report(ctx, mount.Path, mount.Revision, "")
 	if err != nil {
-		return mount.Down(err.Error())
+		return mount.WithReadFault(err.Error())
 	}
 	return mount.With(report)
 }

@@ -31,7 +31,7 @@ func (v *spy) setPassword(call *mounttest.Call) {
 		return
 	}
 
-	v.sendChange(request, func() oracle.Setting {
+	v.sendChange(request, func() oracle.SetResponse {
 		if call.Directory.Kind != oracle.FusionDirectory {
 			call.Do()
 			return call.Setting
@@ -124,7 +124,7 @@ func (v *spy) endChange(request *setRequest) {
 }
 
 // sendChange calls send, checks promise 12, and records the result.
-func (v *spy) sendChange(request *setRequest, send func() oracle.Setting) {
+func (v *spy) sendChange(request *setRequest, send func() oracle.SetResponse) {
 	w := v.w
 	late := request.expired || time.Now().After(request.deadline)
 	before, held := len(w.setRequests()), w.armedLate()

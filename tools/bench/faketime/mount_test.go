@@ -69,7 +69,7 @@ type mount struct {
 	pod     *oraclesim.Pod
 	backend logical.Backend
 	storage logical.Storage
-	engine  *engine.Engine // the agent's client of the mount
+	engine  *engine.Client // the agent's client of the mount
 
 	mu      sync.Mutex
 	traffic Traffic
