@@ -29,7 +29,7 @@ func TestCandidateLifetime(t *testing.T) {
 	for name, tt := range tests {
 		p := account.Passwords{Candidates: []account.Candidate{{Deadline: accounttest.Start, Acknowledged: tt.acknowledged}}}
 		for _, after := range tt.logins {
-			p = p.Verified(accounttest.Start.Add(after))
+			p = p.AfterAcceptedLogin(accounttest.Start.Add(after))
 		}
 		if kept := len(p.Candidates) == 1; kept != tt.kept {
 			t.Errorf("%s: kept %v, want %v", name, kept, tt.kept)
@@ -97,9 +97,9 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 			Rotations: account.Rotations{VerifiedBy: "idm"}, SetBy: "idm",
 		}
 
-		p := c.Unverified(false, now).Current
+		p := c.AfterUnverifiedChange(false, now).Current
 		if tt.verified {
-			p = c.Promoted(newPassword, now, now).Current
+			p = c.AfterRotation(newPassword, now, now).Current
 		}
 
 		if !p.Stored.Equal(newPassword) {

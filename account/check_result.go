@@ -100,8 +100,8 @@ func foreignFailuresIn(verification Verification) *int {
 	return &n
 }
 
-// Checked returns the integration's record, updated with the results of a check. It does not update the verdict.
-func Checked(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
+// RecordAfterCheck returns the integration's record, updated with the results of a check. It does not update the verdict.
+func RecordAfterCheck(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
 	r := s.EffectiveRecord().withNextSlot(s, now)
 	r.LastCheck = now
 	r.AtDomain = false // the record may be from a time when the integration had only tokens
@@ -185,7 +185,7 @@ func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, n
 	case newPassword != "":
 		// The stored ledger is updated only after the write is committed. Update this copy, so that the record shows at once if Oracle
 		// has refused this password before.
-		after.Ledger = after.Ledger.PasswordWritten(newPassword, after.Policy.Limits, now)
+		after.Ledger = after.Ledger.AfterPasswordWrite(newPassword, after.Policy.Limits, now)
 		after.Record = after.EffectiveRecord()
 
 		// A new password ends no outage.

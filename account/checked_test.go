@@ -14,7 +14,7 @@ func TestForeignFailuresAreUnknownWithoutDirectoryAnswer(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithForeign(2)(&s)
 	accounttest.WithView(accounttest.Counted(2))(&s)
-	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.LookupFailed(), Asked: true},
+	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.AfterFailedLookup(), Asked: true},
 		accounttest.Start.Add(accounttest.Shortly)); r.ForeignFailures != nil || !r.DirectorySilent {
 		t.Errorf("recorded as %+v", r)
 	}
@@ -61,12 +61,12 @@ func TestLookupDropsOnlyContradictedSuccess(t *testing.T) {
 	}
 
 	alone := accounttest.Snapshot()
-	if r := account.Checked(alone, account.Verification{Findings: oracle.Findings{Login: oracle.LoginAccepted}}, false, accounttest.Start); r.DirectorySilent {
+	if r := account.RecordAfterCheck(alone, account.Verification{Findings: oracle.Findings{Login: oracle.LoginAccepted}}, false, accounttest.Start); r.DirectorySilent {
 		t.Error("an integration without a directory waits for one's answer")
 	}
 
 	accounttest.WithDirectory(&alone)
-	if r := account.Checked(alone, account.Verification{Findings: oracle.Findings{Login: oracle.LoginAccepted}}, false, accounttest.Start); !r.DirectorySilent {
+	if r := account.RecordAfterCheck(alone, account.Verification{Findings: oracle.Findings{Login: oracle.LoginAccepted}}, false, accounttest.Start); !r.DirectorySilent {
 		t.Error("nobody is told that the directory does not answer")
 	}
 }

@@ -67,7 +67,7 @@ func TestChecklistOf(t *testing.T) {
 		"never verified, reported by another directory": {
 			[]accounttest.Change{
 				never, accounttest.WithView(accounttest.LockedView()),
-				func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("x") },
+				func(s *account.Snapshot) { s.Ledger = s.Ledger.OnlyFromDirectory("x") },
 			},
 			"??????",
 		},

@@ -14,7 +14,7 @@ func TestFutureTimestampInLedgerMakesCheckDue(t *testing.T) {
 	ahead := accounttest.Start.Add(8760 * time.Hour)
 	for name, l := range map[string]lockout.Ledger{
 		"a charge":   {Charges: []lockout.Charge{{By: lockout.ByEngine, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}},
-		"a password": lockout.Ledger{}.Rejected("p", ahead),
+		"a password": lockout.Ledger{}.WithRejectedPassword("p", ahead),
 		"an unlock":  {Lifted: ahead},
 	} {
 		s := accounttest.Snapshot()

@@ -138,8 +138,8 @@ func (c *Credential) NextLoginRevision() int64 {
 	return c.LastLoginRevision
 }
 
-// Cloned returns a copy of c with its own Standby, so that setting the copy's fields does not affect c.
-func (c Credential) Cloned() Credential {
+// Clone returns a copy of c with its own Standby, so that setting the copy's fields does not affect c.
+func (c Credential) Clone() Credential {
 	if c.Standby != nil {
 		other := *c.Standby
 		c.Standby = &other
@@ -165,8 +165,8 @@ func (c Credential) Sent(status oracle.UserStatus, deadline time.Time) Credentia
 	return c
 }
 
-// Promoted returns the credential after a successful rotation, with the new password stored. In a pair, the standby becomes current.
-func (c Credential) Promoted(password secret.Value, verified, now time.Time) Credential {
+// AfterRotation returns the credential after a successful rotation, with the new password stored. In a pair, the standby becomes current.
+func (c Credential) AfterRotation(password secret.Value, verified, now time.Time) Credential {
 	served := c.Progress.Served
 	since := c.Progress.CurrentSince(now)
 	c = c.Renewed(password, verified, since)
@@ -179,10 +179,10 @@ func (c Credential) Promoted(password secret.Value, verified, now time.Time) Cre
 
 // Renewed is like Promoted, but a pair's standby stays the standby.
 func (c Credential) Renewed(password secret.Value, verified, now time.Time) Credential {
-	c = c.Cloned()
+	c = c.Clone()
 	passwords := c.AccountToRotate()
 	if c.Progress.Served {
-		*passwords = passwords.Verified(verified)
+		*passwords = passwords.AfterAcceptedLogin(verified)
 	} else {
 		*passwords = passwords.replaced(password, verified, now, c.NextLoginRevision())
 		if c.Progress.Lost {
@@ -222,7 +222,7 @@ func (c Credential) HasFutureTimestamps(now time.Time) bool {
 
 // Rebased returns the credential with its future timestamps corrected.
 func (c Credential) Rebased(now time.Time) Credential {
-	c = c.Cloned()
+	c = c.Clone()
 	c.Progress = c.Progress.rebased(now)
 	c.Current = c.Current.rebased(now)
 	if c.Standby != nil {
@@ -237,11 +237,11 @@ func (c *Credential) swap() {
 	}
 }
 
-// Unverified returns the credential after Oracle confirmed a password change that no login has verified yet. Applications get the new
+// AfterUnverifiedChange returns the credential after Oracle confirmed a password change that no login has verified yet. Applications get the new
 // password right away only if an earlier rotation proved that passwords set this way work on the pod. If the integration has a pair of
 // accounts, applications keep using the account that is not being rotated.
-func (c Credential) Unverified(refused bool, now time.Time) Credential {
-	c = c.Cloned()
+func (c Credential) AfterUnverifiedChange(refused bool, now time.Time) Credential {
+	c = c.Clone()
 	if c.verifiedOnce() && c.Standby == nil && !c.Progress.Served {
 		since := c.Progress.CurrentSince(now)
 		c.Current = c.Current.replaced(c.Progress.Password, time.Time{}, since, c.NextLoginRevision())
@@ -261,10 +261,10 @@ func (c Credential) Unverified(refused bool, now time.Time) Credential {
 	return c
 }
 
-// Abandoned ends a rotation without changing the stored password. If the new password was sent, it is kept as a candidate, because
+// AfterAbandonedRotation ends a rotation without changing the stored password. If the new password was sent, it is kept as a candidate, because
 // Oracle may still set it.
-func (c Credential) Abandoned() Credential {
-	c = c.Cloned()
+func (c Credential) AfterAbandonedRotation() Credential {
+	c = c.Clone()
 	if passwords := c.AccountToRotate(); c.Progress.Sends > 0 {
 		*passwords = passwords.withCandidate(Candidate{
 			Password:     c.Progress.Password,
@@ -278,11 +278,11 @@ func (c Credential) Abandoned() Credential {
 	return c
 }
 
-// Failed records a failed rotation and schedules a retry.
-func (c Credential) Failed(why Failure, detail string, jitter float64, now time.Time) Credential {
+// AfterFailedRotation records a failed rotation and schedules a retry.
+func (c Credential) AfterFailedRotation(why Failure, detail string, jitter float64, now time.Time) Credential {
 	c.LastError = why
 	c.LastErrorDetail = detail
-	c.Retry = c.Retry.Failed(now, jitter)
+	c.Retry = c.Retry.AfterFailure(now, jitter)
 
 	// Outages are retried indefinitely. The backoff can outlast the password, or a rotation_window, whose successor may be months away.
 	if slices.Contains([]Failure{DirectorySilent, PodSilent, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
@@ -295,7 +295,7 @@ func (c Credential) Failed(why Failure, detail string, jitter float64, now time.
 
 // Waits schedules another attempt, with backoff, to find out which password is valid after an unfinished rotation.
 func (c Credential) Waits(jitter float64, now time.Time) Credential {
-	c.Progress.Wait = c.Progress.Wait.Failed(now, jitter)
+	c.Progress.Wait = c.Progress.Wait.AfterFailure(now, jitter)
 	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() { // no later than the next scheduled check
 		c.Progress.Wait.NotBefore = clock.Earlier(c.Progress.Wait.NotBefore, slot)
 	}
@@ -305,25 +305,25 @@ func (c Credential) Waits(jitter float64, now time.Time) Credential {
 // CandidatesPostponed delays the next login with a Candidate, a password that an earlier rotation may have set. The delay ends no later
 // than the next scheduled check.
 func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credential {
-	c.CandidateWait = c.CandidateWait.Failed(now, jitter)
+	c.CandidateWait = c.CandidateWait.AfterFailure(now, jitter)
 	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() {
 		c.CandidateWait.NotBefore = clock.Earlier(c.CandidateWait.NotBefore, slot)
 	}
 	return c
 }
 
-// Stated stores a password that Oracle has just accepted. The password is either a Candidate left by an earlier rotation, or was stated to
+// WithAcceptedPassword stores a password that Oracle has just accepted. The password is either a Candidate left by an earlier rotation, or was stated to
 // be valid by an operator. The old password is retained as a fallback.
-func (c Credential) Stated(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
-	c = c.Cloned()
+func (c Credential) WithAcceptedPassword(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
+	c = c.Clone()
 	if c.AccountToRotate() == c.Side(side) {
-		c = c.Abandoned()
+		c = c.AfterAbandonedRotation()
 	}
 
 	passwords := c.Side(side)
 	c.CandidateWait = Retry{}
 	if passwords.Stored.Equal(password) {
-		*passwords = passwords.Verified(verified)
+		*passwords = passwords.AfterAcceptedLogin(verified)
 		passwords.LoginRevision = c.NextLoginRevision() // invalidates earlier results for this password
 		return c
 	}

@@ -37,7 +37,7 @@
 //	method           whether a directory or the user itself sets the password             Method
 //	progress         the state of a running rotation                                      Progress
 //	settle           to find out which password is valid after an unfinished rotation     Snapshot.ResumeAt
-//	abandon          to end a rotation without changing the stored password               Credential.Abandoned
+//	abandon          to end a rotation without changing the stored password               Credential.AfterAbandonedRotation
 //	revision         a counter that detects concurrent changes and outdated results       Rotations.Revision, lockout.Subject
 //	audit record     the mount's log of changes, rotations, key renewals and roles        AuditEvent
 //	move             an administrator's approval of a pod's new URL or CA                 store.Move
@@ -54,7 +54,7 @@
 //	prepared   -> idle         the rotation failed before anything was sent
 //	sent       -> idle         Oracle refused the change, or a login showed which password is valid; without an answer, the
 //	                           logins wait for the request's deadline
-//	sent       -> unverified   Oracle confirmed the change, but no login has verified the new password; see Credential.Unverified
+//	sent       -> unverified   Oracle confirmed the change, but no login has verified the new password; see Credential.AfterUnverifiedChange
 //	sent       -> unresolved   no login can tell which password is valid, so an operator has to name it
 //	unverified -> idle         a later login verified the new password, or Oracle refused it again
 //

@@ -37,9 +37,9 @@ func (s Snapshot) ReplacesExpired(now time.Time) bool {
 	return verifiable && target.ownsExpired(status, now)
 }
 
-// ReservingLogin returns s with automatic login retries turned off if Oracle refused an expired password that a scheduled rotation will
+// WithLoginReserved returns s with automatic login retries turned off if Oracle refused an expired password that a scheduled rotation will
 // replace. Only a few failed logins are allowed, and the rotation needs one attempt to verify the new password.
-func (s Snapshot) ReservingLogin() Snapshot {
+func (s Snapshot) WithLoginReserved() Snapshot {
 	refusal := s.Refusal()
 	refusedAsExpired := refusal.Charged && s.PasswordExpired(refusal.last)
 	if refusedAsExpired && s.rotates() && s.Integration.Rotation.Method == MethodDirectory {

@@ -45,8 +45,8 @@ func TestMayBegin(t *testing.T) {
 		shared    = account.Credential{Method: account.MethodDirectory, Current: known, Shared: true}
 
 		clean     lockout.Ledger
-		inFlight  = clean.Charged(accounttest.Login("x", now))
-		abandoned = clean.Charged(accounttest.Login("x", accounttest.Start))
+		inFlight  = clean.WithCharge(accounttest.Login("x", now))
+		abandoned = clean.WithCharge(accounttest.Login("x", accounttest.Start))
 		locked    = accounttest.See(clean, accounttest.LockedView(), now)
 	)
 
@@ -102,7 +102,7 @@ func TestOutageDoesNotStopRotationRetries(t *testing.T) {
 	for failure, stops := range map[account.Failure]bool{account.DirectorySilent: false, account.NoSuchUser: true} {
 		var c account.Credential
 		for range 3 * account.MaxRotationRetries {
-			c = c.Failed(failure, "", 1, accounttest.Start)
+			c = c.AfterFailedRotation(failure, "", 1, accounttest.Start)
 		}
 		if c.Retry.Stopped != stops || c.LastError != failure {
 			t.Errorf("%s: stopped %v, want %v; last error %q", failure, c.Retry.Stopped, stops, c.LastError)
@@ -119,7 +119,7 @@ func TestWaitForValidPasswordBacksOff(t *testing.T) {
 	now := accounttest.Start
 	untilCheck := c.Policy.NextSlot("", now).Sub(now)
 	for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute, untilCheck} {
-		c = c.Unverified(false, now).Waits(1, now).CandidatesPostponed(1, now)
+		c = c.AfterUnverifiedChange(false, now).Waits(1, now).CandidatesPostponed(1, now)
 		if got := c.Progress.Wait.NotBefore.Sub(now); got != want {
 			t.Errorf("the rotation waits %v, want %v", got, want)
 		}
@@ -132,7 +132,7 @@ func TestWaitForValidPasswordBacksOff(t *testing.T) {
 func TestPromotionClearsLastError(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start
-	c := account.Credential{}.Failed(account.NotDone, "HTTP 404", 1, now).Promoted(secret.New("new"), now, now)
+	c := account.Credential{}.AfterFailedRotation(account.NotDone, "HTTP 404", 1, now).AfterRotation(secret.New("new"), now, now)
 	if c.LastError != account.NoFailure || c.LastErrorDetail != "" {
 		t.Errorf("the last error is %q, with the detail %q", c.LastError, c.LastErrorDetail)
 	}

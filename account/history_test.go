@@ -32,7 +32,7 @@ func refusedNow(day int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		at := accounttest.Start.Add(time.Duration(day) * account.Day)
 		c := lockout.Charge{ID: "x", By: lockout.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at}
-		s.Ledger = s.Ledger.Charged(c).Failed(c, lockout.ChargeRefused, at)
+		s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, at)
 		s.Record.Login, s.Record.LastCheck = account.LoginRefused, at
 	}
 }
@@ -60,7 +60,7 @@ var eventCases = map[string]eventCase{
 		[]string{"2 day 1 hold ok>rejected login_refused v1 someone"},
 	},
 	"a release": {[]accounttest.Change{refusedNow(1)}, []accounttest.Change{accounttest.WithLogin(account.LoginAccepted), func(s *account.Snapshot) {
-		s.Ledger, s.Record.LastCheck = s.Ledger.Accepted(), accounttest.Start.Add(2*account.Day)
+		s.Ledger, s.Record.LastCheck = s.Ledger.AfterAcceptedLogin(), accounttest.Start.Add(2*account.Day)
 	}}, 2, account.EventRelease, true, []string{"3 day 2 release rejected>ok logged_in v1 someone"}},
 	"a release that is refused": {
 		[]accounttest.Change{refusedNow(1)},

@@ -37,7 +37,7 @@ func (s Snapshot) NeedsRelease(now time.Time) bool {
 func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) lockout.Decision {
 	ledger := s.Ledger
 	if countReset {
-		ledger = ledger.CountReset(s.Policy.Limits, now)
+		ledger = ledger.AfterCountReset(s.Policy.Limits, now)
 	}
 
 	by := s.releaser()

@@ -58,7 +58,7 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 	p.LoginRevision = revision
 	p = p.served(password) // if it was a candidate, it stays one
 	if loggedIn {
-		p = p.Verified(verified)
+		p = p.AfterAcceptedLogin(verified)
 	}
 
 	if p.Previous.Equal(password) { // the previous password is the stored one again
@@ -96,10 +96,10 @@ func (p Passwords) full(now time.Time) bool {
 	return open >= MaxCandidates
 }
 
-// Verified records a successful login with the stored password; now is the time just before that login. The login shows that no other
+// AfterAcceptedLogin records a successful login with the stored password; now is the time just before that login. The login shows that no other
 // password is valid, so expired candidates can now be dropped safely. Candidates that Oracle had confirmed setting expire candidateLife
 // from now.
-func (p Passwords) Verified(now time.Time) Passwords {
+func (p Passwords) AfterAcceptedLogin(now time.Time) Passwords {
 	p.LoggedIn = true
 	p.KnownUser = true
 	p.Candidates = slices.DeleteFunc(slices.Clone(p.Candidates), func(c Candidate) bool { return c.over(now) })

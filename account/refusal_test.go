@@ -16,9 +16,9 @@ func TestRefusal(t *testing.T) {
 	current, earlier := lockout.Subject{IntegrationID: "gl", LoginRevision: 2}, lockout.Subject{IntegrationID: "gl", LoginRevision: 1}
 
 	refused := func(subject lockout.Subject, at time.Time) lockout.Ledger {
-		return lockout.Ledger{}.Failed(lockout.Charge{For: subject, Other: subject == lockout.Subject{}}, lockout.ChargeRefused, at)
+		return lockout.Ledger{}.AfterFailedLogin(lockout.Charge{For: subject, Other: subject == lockout.Subject{}}, lockout.ChargeRefused, at)
 	}
-	storedAnyway := refused(lockout.Subject{}, stored).Rejected("wrong", stored).PasswordWritten("wrong", account.DefaultPolicy().Limits, stored)
+	storedAnyway := refused(lockout.Subject{}, stored).WithRejectedPassword("wrong", stored).AfterPasswordWrite("wrong", account.DefaultPolicy().Limits, stored)
 	for name, tt := range map[string]struct {
 		recorded         account.LoginKnown
 		ledger           lockout.Ledger
@@ -81,7 +81,7 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 			Integration: account.Integration{ID: "gl", LoginRevision: 3, BecameCurrent: stored},
 			Policy:      account.DefaultPolicy(),
 			Record:      account.Record{Of: recorded, Login: account.LoginRefused},
-			Ledger:      lockout.Ledger{}.Failed(lockout.Charge{For: recorded}, lockout.ChargeRefused, now),
+			Ledger:      lockout.Ledger{}.AfterFailedLogin(lockout.Charge{For: recorded}, lockout.ChargeRefused, now),
 		}
 		tt.change(&s)
 

@@ -42,13 +42,13 @@ func TestResumeAt(t *testing.T) {
 
 		clean       lockout.Ledger
 		locked      = accounttest.See(clean, accounttest.LockedView(), at(2*time.Hour))
-		oneRefused  = accounttest.Spent(accounttest.PersonRefused).Rejected("a", accounttest.Start)
-		bothRefused = oneRefused.Rejected("b", accounttest.Start)
+		oneRefused  = accounttest.Spent(accounttest.PersonRefused).WithRejectedPassword("a", accounttest.Start)
+		bothRefused = oneRefused.WithRejectedPassword("b", accounttest.Start)
 	)
 
 	backedOff := sent
 	for range 50 {
-		backedOff.Wait = backedOff.Wait.Failed(at(day-time.Hour), 1)
+		backedOff.Wait = backedOff.Wait.AfterFailure(at(day-time.Hour), 1)
 	}
 
 	tests := map[string]struct {

@@ -28,8 +28,8 @@ type Retry struct {
 	Stopped   bool      `json:"stopped,omitempty"`   // automatic retries have ended
 }
 
-// Failed returns the state after one more failure. The delay is multiplied by jitter, unless that factor is out of bounds.
-func (r Retry) Failed(now time.Time, jitter float64) Retry {
+// AfterFailure returns the state after one more failure. The delay is multiplied by jitter, unless that factor is out of bounds.
+func (r Retry) AfterFailure(now time.Time, jitter float64) Retry {
 	if jitter < MinRetryJitter || jitter > MaxRetryJitter || math.IsNaN(jitter) {
 		jitter = 1
 	}

@@ -18,7 +18,7 @@ func TestRetryBacksOffAndStops(t *testing.T) {
 	var r account.Retry
 	now := accounttest.Start
 	for n, want := range []time.Duration{1, 2, 4, 8, 16, 32, 64, 128, 256} {
-		r = r.Failed(now, 1)
+		r = r.AfterFailure(now, 1)
 		at, ok := r.Due(now)
 
 		wantRetry := account.Retry{Failures: n + 1, NotBefore: now.Add(want * time.Minute)}
@@ -31,7 +31,7 @@ func TestRetryBacksOffAndStops(t *testing.T) {
 		now = at
 	}
 
-	r = r.Failed(now, 1)
+	r = r.AfterFailure(now, 1)
 	if at, ok := r.Due(now); ok || !at.IsZero() {
 		t.Errorf("after the last failure: Due = %v, %v, want the zero time, false", at, ok)
 	}
@@ -50,7 +50,7 @@ func TestRetryBacksOffAndStops(t *testing.T) {
 func TestRetryDelaysAreBounded(t *testing.T) {
 	t.Parallel()
 	for _, failures := range []int{account.MaxRotationRetries, 100, math.MaxInt32} {
-		r := account.Retry{Failures: failures}.Failed(accounttest.Start, 1)
+		r := account.Retry{Failures: failures}.AfterFailure(accounttest.Start, 1)
 		if delay := r.NotBefore.Sub(accounttest.Start); delay != 6*time.Hour || !r.Stopped || r.Failures != failures+1 {
 			t.Errorf("after %d failures: %v, %+v", failures, delay, r)
 		}
@@ -73,7 +73,7 @@ func TestRetryJitter(t *testing.T) {
 		"endless":      {math.Inf(1), time.Minute},
 		"not a number": {math.NaN(), time.Minute},
 	} {
-		if got := (account.Retry{}).Failed(accounttest.Start, test.jitter).NotBefore.Sub(accounttest.Start); got != test.want {
+		if got := (account.Retry{}).AfterFailure(accounttest.Start, test.jitter).NotBefore.Sub(accounttest.Start); got != test.want {
 			t.Errorf("%s: the delay is %v, want %v", name, got, test.want)
 		}
 	}
@@ -109,7 +109,7 @@ func TestRetryJSON(t *testing.T) {
 	if text, err := json.Marshal(account.Retry{}); err != nil || string(text) != "{}" {
 		t.Errorf("nothing is stored as %s, %v", text, err)
 	}
-	if in := (account.Retry{}).Failed(accounttest.Start.In(time.FixedZone("", 3600)), 1); in.NotBefore.Location() != time.UTC {
+	if in := (account.Retry{}).AfterFailure(accounttest.Start.In(time.FixedZone("", 3600)), 1); in.NotBefore.Location() != time.UTC {
 		t.Errorf("stored in %v", in.NotBefore.Location())
 	}
 }
@@ -122,7 +122,7 @@ func TestRetryProperties(t *testing.T) {
 		now, before := accounttest.Start, time.Duration(0)
 		for r.Failures < 20 {
 			failures := r.Failures
-			r = r.Failed(now, rapid.Float64Range(account.MinRetryJitter, account.MaxRetryJitter).Draw(rt, "jitter"))
+			r = r.AfterFailure(now, rapid.Float64Range(account.MinRetryJitter, account.MaxRetryJitter).Draw(rt, "jitter"))
 			delay := r.NotBefore.Sub(now)
 			if delay <= before && before < 4*time.Hour {
 				rt.Fatalf("failure %d waits %v after one of %v", r.Failures, delay, before)

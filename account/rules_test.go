@@ -44,7 +44,7 @@ func TestRules(t *testing.T) {
 
 		for _, stale := range []bool{false, true} { // the password policy still applies when the user's status is outdated
 			if stale {
-				s.Ledger = s.Ledger.PasswordWritten("new", s.Policy.Limits, accounttest.Start)
+				s.Ledger = s.Ledger.AfterPasswordWrite("new", s.Policy.Limits, accounttest.Start)
 			}
 
 			got := s.Rules()
@@ -79,10 +79,10 @@ func TestPasswordSet(t *testing.T) {
 		"of the password before": {func(s *account.Snapshot) { s.Integration.CredentialVersion++ }, false, accounttest.Start},
 		"of another integration": {func(s *account.Snapshot) { s.Integration.ID = "other" }, false, accounttest.Start},
 		"before a login was accepted": {func(s *account.Snapshot) {
-			s.Ledger = s.Ledger.PasswordWritten("p", s.Policy.Limits, accounttest.Start)
+			s.Ledger = s.Ledger.AfterPasswordWrite("p", s.Policy.Limits, accounttest.Start)
 		}, false, accounttest.Start},
 		"nothing was seen":              {func(s *account.Snapshot) { s.Ledger.Observation = nil }, false, accounttest.Start},
-		"reported by another directory": {func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }, false, accounttest.Start},
+		"reported by another directory": {func(s *account.Snapshot) { s.Ledger = s.Ledger.OnlyFromDirectory("other") }, false, accounttest.Start},
 		"set elsewhere, and refused": {func(s *account.Snapshot) {
 			accounttest.WithRefusals(1)(s)
 			accounttest.WithView(accounttest.PasswordSetAt(time.Hour))(s)
@@ -137,7 +137,7 @@ func TestDueAtWithDirectory(t *testing.T) {
 		"a login is under way": {[]accounttest.Change{func(s *account.Snapshot) {
 			c := accounttest.Login("x", now)
 			s.Record.Slot = now
-			s.Ledger = s.Ledger.Charged(c)
+			s.Ledger = s.Ledger.WithCharge(c)
 		}}, now.Add(35 * time.Second)},
 		"unlocked: as soon as the delay ends":    {[]accounttest.Change{lifted(30 * time.Minute)}, accounttest.Start.Add(90 * time.Minute)},
 		"unlocked: not before the delay ends":    {[]accounttest.Change{lifted(45 * time.Minute)}, accounttest.Start.Add(105 * time.Minute)},

@@ -335,7 +335,7 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(account.Day)
 	failed := func(s *account.Snapshot) {
-		s.Integration.Rotation.Retry = account.Retry{}.Failed(now.Add(-time.Second), 1)
+		s.Integration.Rotation.Retry = account.Retry{}.AfterFailure(now.Add(-time.Second), 1)
 	}
 
 	for name, tt := range map[string]struct {
@@ -383,25 +383,25 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 		budget int
 		due    bool
 	}{
-		"refused, and one is kept":       {1, accounttest.Spent(engines).Rejected("a", accounttest.Start), 2, true},
-		"refused by a person's login":    {1, accounttest.Spent(refused(lockout.ByPerson, stored)).Rejected("a", accounttest.Start), 2, true},
-		"refused, and none is kept":      {0, accounttest.Spent(engines).Rejected("a", accounttest.Start), 2, false},
+		"refused, and one is kept":       {1, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 2, true},
+		"refused by a person's login":    {1, accounttest.Spent(refused(lockout.ByPerson, stored)).WithRejectedPassword("a", accounttest.Start), 2, true},
+		"refused, and none is kept":      {0, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 2, false},
 		"not refused":                    {1, lockout.Ledger{}, 2, false},
 		"the last was not answered":      {1, accounttest.Spent(accounttest.EngineUnanswered), 2, false},
-		"another password was refused":   {1, accounttest.Spent(another).Rejected("a", accounttest.Start), 2, false},
-		"the kept one was refused since": {1, accounttest.Spent(engines, another).Rejected("a", accounttest.Start).Rejected("b", accounttest.Start), 2, false},
+		"another password was refused":   {1, accounttest.Spent(another).WithRejectedPassword("a", accounttest.Start), 2, false},
+		"the kept one was refused since": {1, accounttest.Spent(engines, another).WithRejectedPassword("a", accounttest.Start).WithRejectedPassword("b", accounttest.Start), 2, false},
 		"the kept one was refused before": {
 			1,
-			accounttest.Spent(refused(lockout.ByPerson, lockout.Subject{}), engines).Rejected("a",
-				accounttest.Start).Rejected("b",
+			accounttest.Spent(refused(lockout.ByPerson, lockout.Subject{}), engines).WithRejectedPassword("a",
+				accounttest.Start).WithRejectedPassword("b",
 				accounttest.Start),
 			2, false,
 		},
 		"the same was refused twice": {
-			1, accounttest.Spent(refused(lockout.ByPerson, lockout.Subject{}), engines).Rejected("a", accounttest.Start),
+			1, accounttest.Spent(refused(lockout.ByPerson, lockout.Subject{}), engines).WithRejectedPassword("a", accounttest.Start),
 			2, false,
 		},
-		"a budget of one":                     {1, accounttest.Spent(engines).Rejected("a", accounttest.Start), 1, false},
+		"a budget of one":                     {1, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 1, false},
 		"unlocked, so that no login is right": {1, lockout.Ledger{Charges: accounttest.Spent(engines).Charges, Lifted: now.Add(-time.Minute)}, 2, false},
 	}
 

@@ -31,7 +31,7 @@ func TestModuleErrorIsRetriedOnce(t *testing.T) {
 
 	pair := s
 	pair.Standby = new(accounttest.Snapshot())
-	pair.Standby.Ledger = s.Ledger.Failed(accounttest.Login("a", failed), lockout.ChargeUnanswered, failed)
+	pair.Standby.Ledger = s.Ledger.AfterFailedLogin(accounttest.Login("a", failed), lockout.ChargeUnanswered, failed)
 	if got := pair.NextSlot(retry); !got.Equal(scheduled) {
 		t.Errorf("with one login left for the standby, the next check is at %s, want %s", got, scheduled)
 	}

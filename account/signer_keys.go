@@ -262,8 +262,8 @@ func afterTry(tried, now time.Time) time.Time {
 // canImport reports whether the engine can add a certificate to the identity domain by itself.
 func (s Signer) canImport() bool { return s.Directory != "" && s.Configured() && !s.DomainFull() }
 
-// Promoted returns the signer with the given key as the current one. The old key is retired and kept until its last token expires.
-func (s Signer) Promoted(alias string, now time.Time) Signer {
+// AfterKeyPromotion returns the signer with the given key as the current one. The old key is retired and kept until its last token expires.
+func (s Signer) AfterKeyPromotion(alias string, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {
 		switch {

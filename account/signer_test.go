@@ -70,7 +70,7 @@ func TestPromotionRetiresPreviousKey(t *testing.T) {
 	s, now := accounttest.Signer(), accounttest.Start
 	s.Keys = append(s.Keys, account.SigningKey{Alias: "two", Phase: account.KeyNext, Tried: now})
 
-	after := s.Promoted("two", now)
+	after := s.AfterKeyPromotion("two", now)
 	if current, _ := after.Key(account.KeyCurrent); current.Alias != "two" || !current.Tried.IsZero() {
 		t.Errorf("current is %+v", current)
 	}

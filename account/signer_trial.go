@@ -22,7 +22,7 @@ func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Sign
 	next, waits := s.Key(KeyNext)
 	promoted := waits && results[next.Alias].Answer.Outcome == oracle.OK
 	if promoted {
-		s = s.Promoted(next.Alias, now)
+		s = s.AfterKeyPromotion(next.Alias, now)
 	}
 
 	key, trusted := s.Key(KeyCurrent)

@@ -132,11 +132,11 @@ func (s Snapshot) Accounts() []Snapshot {
 	return []Snapshot{s}
 }
 
-// At returns s with the mount that commands in its advice name.
-func (s Snapshot) At(mount string) Snapshot {
+// WithMount returns s with the mount that commands in its advice name.
+func (s Snapshot) WithMount(mount string) Snapshot {
 	s.Mount = shell.Mount(mount)
 	if s.Standby != nil {
-		s.Standby = new(s.Standby.At(mount))
+		s.Standby = new(s.Standby.WithMount(mount))
 	}
 	return s
 }

@@ -82,7 +82,7 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 			t.Fatalf("the %d. token: %s", n+1, got.Denial)
 		}
 		charge := lockout.Charge{ID: string(rune('t' + n)), Other: true, Token: true, By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Minute)}
-		ledger = ledger.Charged(charge).WithTokenOutcome(charge, oracle.LoginRefused, now)
+		ledger = ledger.WithCharge(charge).WithTokenOutcome(charge, oracle.LoginRefused, now)
 	}
 
 	now = now.Add(time.Hour)
@@ -91,7 +91,7 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 	}
 
 	last := lockout.Charge{ID: "last", Token: true, Time: now, Deadline: now}
-	if kept := accounttest.ChargeIDs(ledger.Charged(last).WithTokenOutcome(last, oracle.LoginAccepted, now)); kept != "a" {
+	if kept := accounttest.ChargeIDs(ledger.WithCharge(last).WithTokenOutcome(last, oracle.LoginAccepted, now)); kept != "a" {
 		t.Errorf("after an accepted token %q is charged", kept)
 	}
 

@@ -160,7 +160,7 @@ func combinations(chosen, further []problem) iter.Seq[[]problem] {
 }
 
 func advise(kind string, problems []problem, s account.Snapshot) advised {
-	s = s.At("erp")
+	s = s.WithMount("erp")
 	a := advised{Snapshot: s, ExplainedVerdict: wording.Explain(s, judged), kind: kind, problems: problems}
 	if blocked := wording.RotationBlocked(s, judged); blocked != "" {
 		a.Warnings = append(a.Warnings, blocked)
@@ -248,7 +248,7 @@ func refusalProblems() []problem {
 			then.Token.Signer.Health = account.SignerHealth{State: account.SignerRefused, Refusal: oracle.ClientRefused}
 			then.Token.Record.Cause = account.ReasonTokenDenied
 			check := account.Verification{Findings: oracle.Findings{Login: oracle.LoginRefused}}
-			s.Record.UserRefused = account.Checked(then, check, false, accounttest.Start).UserRefused
+			s.Record.UserRefused = account.RecordAfterCheck(then, check, false, accounttest.Start).UserRefused
 		}},
 		{"new password refused", "rotation", hasBoth, func(s *account.Snapshot) {
 			rotationIn(account.PhaseUnverified, 0)(s)

@@ -35,7 +35,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 	}
 
 	now := clock.Now()
-	snapshot = snapshot.At(req.MountPoint) // so that commands in the advice name this mount
+	snapshot = snapshot.WithMount(req.MountPoint) // so that commands in the advice name this mount
 	w := writtenIntegration{patch: p, result: result, before: before, snapshot: snapshot, now: now}
 	_, w.verdict = account.StateAt(w.snapshot, now)
 	if result.Change.RemovesPassword {

@@ -161,7 +161,7 @@ func reportSigners(mount string, cache *store.Cache, now time.Time) []any {
 }
 
 func (b *backend) reportRow(mount, name string, cached store.CachedIntegration, now time.Time) map[string]any {
-	snapshot := b.cache.SnapshotOfCached(name, cached).At(mount)
+	snapshot := b.cache.SnapshotOfCached(name, cached).WithMount(mount)
 	integration := snapshot.Integration
 	row := b.status(snapshot, cached.Entry, now)
 	row["name"] = name

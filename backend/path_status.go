@@ -56,7 +56,7 @@ func (b *backend) statusOf(req request) (*logical.Response, error) {
 	if !found {
 		return nil, usererror.UnknownIntegration(name)
 	}
-	snapshot = snapshot.At(req.MountPoint)
+	snapshot = snapshot.WithMount(req.MountPoint)
 	entry, _ := b.cache.EntryOf(name)
 	return &logical.Response{Data: b.status(snapshot, entry, clock.Now()), Warnings: snapshot.Violations}, nil
 }

@@ -78,7 +78,7 @@ func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []
 		return e.Policy == policy && !e.NoAutoRotate && e.Method() != account.MethodNone
 	}) {
 		s, _ := cache.Snapshot(name)
-		s = s.At(string(shell.AnyMount))
+		s = s.WithMount(string(shell.AnyMount))
 		if warning := wording.ScheduleWarning(withPolicy(s, next), now); warning != "" && warning != wording.ScheduleWarning(s, now) {
 			first = cmp.Or(first, "for "+name+", "+warning)
 			names = append(names, name)

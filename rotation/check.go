@@ -200,7 +200,7 @@ func (e *Engine) saveCheck(ctx context.Context, req CheckRequest, checked accoun
 			if !loginAllowed {
 				return account.RecordAfterLookup(s, verification, now)
 			}
-			return account.Checked(s, verification, req.LeastPrivilege, now)
+			return account.RecordAfterCheck(s, verification, req.LeastPrivilege, now)
 		},
 	})
 }

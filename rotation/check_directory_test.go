@@ -192,7 +192,7 @@ func TestDirectoryDoesNotLogInAsLockedUser(t *testing.T) {
 func TestLookupMayRetryRefusedSecret(t *testing.T) {
 	t.Parallel()
 	runCheck(t, fusion, func(t *testing.T, f *fixture) {
-		f.editLedger(mounttest.AdminUser, func(l *lockout.Ledger) { *l = l.Rejected(l.AcceptedPassword, time.Now()) })
+		f.editLedger(mounttest.AdminUser, func(l *lockout.Ledger) { *l = l.WithRejectedPassword(l.AcceptedPassword, time.Now()) })
 		f.Check()
 		if n := f.passwordsSent(mounttest.AdminUser); n != 1 {
 			t.Errorf("the secret was sent %d times, want 1", n)

@@ -95,7 +95,7 @@ func TestOutdatedLookupIsNotCompared(t *testing.T) {
 func TestNoLookupWhileLoginIsInFlight(t *testing.T) {
 	t.Parallel()
 	runCheck(t, domain, func(t *testing.T, f *fixture) {
-		f.editLedger(mounttest.User, func(l *lockout.Ledger) { *l = l.Charged(accounttest.Login("x", time.Now())) })
+		f.editLedger(mounttest.User, func(l *lockout.Ledger) { *l = l.WithCharge(accounttest.Login("x", time.Now())) })
 		f.forceCheck()
 		if requests := f.pod.Requests(); len(requests) != 0 {
 			t.Errorf("the check sent %v", requests)

@@ -74,7 +74,7 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 	if ledger.Empty() && ledger.Observation == nil { // the new password makes nothing in the ledger outdated
 		return true, nil
 	}
-	if err := v.store.StoreLedger(ctx, user, ledger.PasswordWritten(fingerprint, policy.Limits, now)); err != nil {
+	if err := v.store.StoreLedger(ctx, user, ledger.AfterPasswordWrite(fingerprint, policy.Limits, now)); err != nil {
 		return false, fmt.Errorf("note the new password on the login ledger: %w", err)
 	}
 	return !refusedRecently, nil
@@ -88,7 +88,7 @@ func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy accou
 		v.mu.Lock()
 		defer v.mu.Unlock()
 		v.resets[user] = clock.Now()
-		return l.CountReset(policy.Limits, v.resets[user])
+		return l.AfterCountReset(policy.Limits, v.resets[user])
 	})
 }
 

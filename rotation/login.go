@@ -209,7 +209,7 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 		Time:     clock.Now(),
 		Deadline: clock.Wall(deadline),
 	}
-	if err := v.store.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
+	if err := v.store.StoreLedger(ctx, user, verification.Ledger.WithCharge(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
 	}
 	if err := a.beforeSend(ctx); err != nil { // nothing was sent, so refund the charge
@@ -278,7 +278,7 @@ func (v *Verifier) storeOutcome(
 	}
 
 	now := clock.Now()
-	withoutOtherDirectories := stored.ObservedBy(a.Directory)
+	withoutOtherDirectories := stored.OnlyFromDirectory(a.Directory)
 	ledger := lockout.WithOutcome(withoutOtherDirectories, charge, f, pinged, now)
 
 	// If the charge is gone, another process has cleared it, and may since have verified a newer password.
@@ -286,12 +286,12 @@ func (v *Verifier) storeOutcome(
 	rules := a.Kind.rules()
 	switch {
 	case f.Login == oracle.LoginRefused:
-		ledger = ledger.Rejected(a.Fingerprint, now)
+		ledger = ledger.WithRejectedPassword(a.Fingerprint, now)
 
 		// Just after an unlock or an operator's release, a refusal earns one retry. The ledger from before it shows whether that applies.
 		ledger = ledger.WithUnlockDelay(stored, a.Policy.Limits, rules.released, now)
 	case f.Login == oracle.LoginAccepted && !overtaken:
-		ledger = ledger.VerifiedBy(a.Fingerprint, rules.rotated, now)
+		ledger = ledger.WithAcceptedPassword(a.Fingerprint, rules.rotated, now)
 		ledger = ledger.WithPasswordDate(withoutOtherDirectories)
 		v.recoveries.noteAccepted(user, stored, a.Subject, now)
 	}
@@ -373,7 +373,7 @@ func (v *Verifier) VerifyToken(
 		Time:     now,
 		Deadline: clock.Wall(deadline),
 	}
-	if err := v.store.StoreLedger(ctx, user, ledger.Charged(charge)); err != nil {
+	if err := v.store.StoreLedger(ctx, user, ledger.WithCharge(charge)); err != nil {
 		return oracle.Findings{}, lockout.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
 	}
 
@@ -383,7 +383,7 @@ func (v *Verifier) VerifyToken(
 
 	err = v.amend(saveCtx, user, func(l lockout.Ledger) lockout.Ledger {
 		if a.Uncounted && findings.Login == oracle.LoginRefused {
-			return l.Refunded(charge.ID)
+			return l.WithoutCharge(charge.ID)
 		}
 		return l.WithTokenOutcome(charge, findings.Login, clock.Now())
 	})

@@ -100,7 +100,7 @@ func (v *Verifier) look(
 	}
 	ledger = a.applicable(stored)
 	if !answered {
-		return ledger.LookupFailed(), false, nil
+		return ledger.AfterFailedLookup(), false, nil
 	}
 
 	if compare != nil {
@@ -114,7 +114,7 @@ func (v *Verifier) look(
 		LedgerRevision:    before.Revision, // if the ledger has changed since, the answer counts as outdated
 		Status:            answer.Status,
 	}
-	return ledger.Observed(observation, a.Policy.Limits, answer.At), true, nil
+	return ledger.WithObservation(observation, a.Policy.Limits, answer.At), true, nil
 }
 
 // applicable returns a copy of the ledger for this attempt. It invalidates the last directory answer in the ledger if the password
@@ -123,5 +123,5 @@ func (a Attempt) applicable(l lockout.Ledger) lockout.Ledger {
 	if a.Kind.rules().passwordSet {
 		l = l.AfterPasswordSet()
 	}
-	return l.ObservedBy(a.Directory)
+	return l.OnlyFromDirectory(a.Directory)
 }

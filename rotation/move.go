@@ -290,6 +290,6 @@ func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string,
 
 	return w.verifier.update(ctx, left, func(l lockout.Ledger) lockout.Ledger {
 		l.Charges = nil
-		return l.LookupFailed() // no check renews the directory's report in this ledger
+		return l.AfterFailedLookup() // no check renews the directory's report in this ledger
 	})
 }

@@ -128,7 +128,7 @@ func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Re
 		if !report.Cleared && (l.Outdates(failedAt) || e.verifier.resetSince(user, failedAt)) {
 			return l, false
 		}
-		return l.Reported(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())
+		return l.WithReaderReport(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())
 	}
 	if _, changed := add(s.Ledger); !changed {
 		return nil

@@ -127,7 +127,7 @@ func (r *Rotator) saveReconciled(
 	// Oracle has accepted another password. Store it, and end any rotation of this account.
 	setAt, remark := cred.DateOf(o, password, step.At)
 	generated := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password)
-	next := cred.Stated(o.Side, password, generated, setAt, result.Began, step.At)
+	next := cred.WithAcceptedPassword(o.Side, password, generated, setAt, result.Began, step.At)
 	if o.Statement == account.Adopt || o.Statement == account.UsePrevious {
 		next.Side(o.Side).SetByUs = false
 	}

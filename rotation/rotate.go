@@ -70,7 +70,7 @@ func (r *Rotator) loadLedger(ctx context.Context, cred account.Credential) (lock
 	if err != nil {
 		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
-	return ledger.ObservedBy(cred.Watcher()), nil
+	return ledger.OnlyFromDirectory(cred.Watcher()), nil
 }
 
 // prepare stores the new password and then sends it. The argument refusedPasswords counts the new passwords that Oracle's
@@ -140,7 +140,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 			return Outcome{}, err
 		}
 		if outcome.Failure != account.NoFailure {
-			return r.fail(ctx, cred, cred.Abandoned(), outcome, result)
+			return r.fail(ctx, cred, cred.AfterAbandonedRotation(), outcome, result)
 		}
 	}
 
@@ -152,8 +152,8 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 
 	// A user that changes its own password has just logged in with the stored one for the lookup, which verifies it.
 	if cred.Method == account.MethodSelf {
-		cred = cred.Cloned()
-		*cred.AccountToRotate() = cred.AccountToRotate().Verified(cred.Progress.Began)
+		cred = cred.Clone()
+		*cred.AccountToRotate() = cred.AccountToRotate().AfterAcceptedLogin(cred.Progress.Began)
 	}
 	return r.sendOnce(ctx, cred, user.Status)
 }
@@ -235,7 +235,7 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 	}
 
 	return r.verifier.amend(ctx, cred.Account(*cred.AccountToRotate()), func(l lockout.Ledger) lockout.Ledger {
-		return l.ObservedBy(cred.Watcher()).Observed(lockout.Observation{
+		return l.OnlyFromDirectory(cred.Watcher()).WithObservation(lockout.Observation{
 			Directory:         cred.Watcher(),
 			IntegrationID:     cred.ID,
 			CredentialVersion: cred.Integration.CredentialVersion,
@@ -375,19 +375,19 @@ func (r *Rotator) completed(cred account.Credential, password secret.Value, step
 
 	step.Side = account.SideCurrent
 	step.Done = true
-	return cred.Promoted(password, step.Verification.Began, step.At), step
+	return cred.AfterRotation(password, step.Verification.Began, step.At), step
 }
 
 // abandon ends a rotation as failed, without changing the stored password.
 func (r *Rotator) abandon(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
-	return r.fail(ctx, cred, cred.Abandoned(), outcome, nil)
+	return r.fail(ctx, cred, cred.AfterAbandonedRotation(), outcome, nil)
 }
 
 // fail stores next in place of cred, with a rotation's failure and the time of its retry. The result is that of the login
 // which showed the failure, or nil.
 func (r *Rotator) fail(ctx context.Context, cred, next account.Credential, outcome Outcome, result *account.Verification) (Outcome, error) {
 	now := clock.Now()
-	next = next.Failed(outcome.Failure, outcome.Detail, r.source.Jitter(), now)
+	next = next.AfterFailedRotation(outcome.Failure, outcome.Detail, r.source.Jitter(), now)
 	step := r.rotationStep(cred, result, true)
 	step.At = now
 	_, err := r.save(ctx, cred, next, step)

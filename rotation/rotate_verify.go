@@ -113,7 +113,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 	case tooEarlyToTell:
 		return r.stillUnverified(ctx, cred, outcome)
 	case refusedBefore: // the second refusal is final
-		return r.fail(ctx, cred, cred.Abandoned(), outcome, &result)
+		return r.fail(ctx, cred, cred.AfterAbandonedRotation(), outcome, &result)
 	}
 
 	// After the first refusal the rotation stays open, and tries once more after UnlockDelay.
@@ -121,7 +121,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 	const refused = true
 	step := r.rotationStep(cred, nil, failed)
 	step.At = now
-	_, err = r.save(ctx, cred, cred.Unverified(refused, now), step)
+	_, err = r.save(ctx, cred, cred.AfterUnverifiedChange(refused, now), step)
 	return outcome, err
 }
 
@@ -129,7 +129,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 func (r *Rotator) stillUnverified(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	outcome.Failure = account.NotProved
 	now := clock.Now()
-	next := cred.Unverified(false, now).Waits(r.source.Jitter(), now)
+	next := cred.AfterUnverifiedChange(false, now).Waits(r.source.Jitter(), now)
 
 	// Only a change of the phase or of the served password is an event. Another fruitless attempt is none.
 	step := store.Step{}

@@ -153,7 +153,7 @@ func (r *Rotator) repair(ctx context.Context, cred account.Credential) (_ accoun
 	}
 
 	// A rotation was interrupted while applications read its password, so make that the stored one.
-	next := cred.Unverified(false, clock.Now())
+	next := cred.AfterUnverifiedChange(false, clock.Now())
 	next.Progress.Wait = account.Retry{} // no login has failed, so the next one needs no backoff
 	return r.save(ctx, cred, next, r.rotationStep(cred, nil, false))
 }

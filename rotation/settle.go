@@ -189,8 +189,8 @@ func (r *Rotator) saveSettlingResult(
 	isOldPassword := test.password.Equal(test.passwords.Stored)
 	switch {
 	case result.Accepted() && isOldPassword:
-		next := cred.Abandoned()
-		*next.AccountToRotate() = next.AccountToRotate().Verified(result.Began)
+		next := cred.AfterAbandonedRotation()
+		*next.AccountToRotate() = next.AccountToRotate().AfterAcceptedLogin(result.Began)
 		next.AccountToRotate().LoginRevision = next.NextLoginRevision() // a new revision invalidates earlier check results
 		return r.fail(ctx, cred, next, notApplied(cred), &result)
 	case result.Accepted():
@@ -305,7 +305,7 @@ func (r *Rotator) tryCandidate(
 
 	// Oracle has applied the candidate's request after all. That completes its rotation, dated by the request's deadline.
 	setAt := clock.Earlier(candidate.Deadline, now)
-	next := cred.Stated(side, candidate.Password, candidate.Own, setAt, result.Began, now)
+	next := cred.WithAcceptedPassword(side, candidate.Password, candidate.Own, setAt, result.Began, now)
 	_, err = r.save(ctx, cred, next, store.Step{
 		Kind:         account.EventRotation,
 		Actor:        account.ActorEngine,

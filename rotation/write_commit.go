@@ -145,7 +145,7 @@ func (w *Writer) snapshotAfter(
 	case logins.current != nil:
 		after.Ledger = logins.current.Ledger
 		const leastPrivilege = false // a write probes only the selected modules
-		after.Record = account.Checked(after, *logins.current, leastPrivilege, now)
+		after.Record = account.RecordAfterCheck(after, *logins.current, leastPrivilege, now)
 	case p.plan.Current.NeedsVerification():
 		after = account.StoredUnverified(before, after, logins.untried, now)
 	}
@@ -170,7 +170,7 @@ func (p plannedWrite) updateStandby(before, after *account.Snapshot, logins logi
 	case after == nil:
 	case logins.standby != nil:
 		after.Ledger = logins.standby.Ledger
-		after.Record = account.Checked(*after, *logins.standby, false, now)
+		after.Record = account.RecordAfterCheck(*after, *logins.standby, false, now)
 	case p.plan.Standby.NeedsVerification():
 		before = cmp.Or(before, &account.Snapshot{})
 		*after = account.StoredUnverified(*before, *after, logins.untriedStandby, now)

@@ -210,7 +210,7 @@ func (w *Writer) verifyAccount(
 	// A dry run goes on as if Oracle had accepted the login.
 	allowed := verification.Decision.Denial == lockout.Allowed
 	if p.DryRun && allowed {
-		verification.Ledger = verification.Ledger.Accepted()
+		verification.Ledger = verification.Ledger.AfterAcceptedLogin()
 		verification.Findings.Login = oracle.LoginAccepted
 		return &verification, nil
 	}

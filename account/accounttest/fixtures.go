@@ -21,9 +21,9 @@ func Spent(logins ...lockout.Charge) lockout.Ledger {
 		at := Start.Add(time.Duration(i-len(logins)+1) * time.Hour)
 		state := c.State
 		c.ID, c.Time, c.Deadline = string(rune('a'+i)), at, at.Add(30*time.Second)
-		l = l.Charged(c)
+		l = l.WithCharge(c)
 		if state != lockout.ChargePending {
-			l = l.Failed(c, state, at)
+			l = l.AfterFailedLogin(c, state, at)
 		}
 	}
 	return l
@@ -172,7 +172,7 @@ func WithView(v oracle.UserStatus) Change {
 
 // Ledgers for which the guard restricts logins a day after Start.
 var (
-	InFlightNow = lockout.Ledger{}.Charged(lockout.Charge{
+	InFlightNow = lockout.Ledger{}.WithCharge(lockout.Charge{
 		ID: "x", By: lockout.ByEngine, Time: Start.Add(account.Day), Deadline: Start.Add(account.Day + 30*time.Second),
 	})
 	HeldOnce   = Spent(EngineRefused)
@@ -198,7 +198,7 @@ func LookUpOf(v oracle.UserStatus) oracle.LookUp {
 
 // SeeUnder is like See, but under the limits p.
 func SeeUnder(l lockout.Ledger, v oracle.UserStatus, p lockout.Limits, at time.Time) lockout.Ledger {
-	return l.Observed(lockout.Observation{
+	return l.WithObservation(lockout.Observation{
 		Directory: DirectoryID, IntegrationID: "id", CredentialVersion: 1,
 		Observed: at, LedgerRevision: l.Revision, Status: v,
 	}, p, at)

@@ -231,7 +231,7 @@ func WithFailingStorage(s *account.Snapshot) { s.StorageFailing = true }
 // UnderWay adds a login in flight that began at the given time after Start.
 func UnderWay(since time.Duration) Change {
 	return func(s *account.Snapshot) {
-		s.Ledger = s.Ledger.Charged(Login("x", Start.Add(since)))
+		s.Ledger = s.Ledger.WithCharge(Login("x", Start.Add(since)))
 	}
 }
 
@@ -243,7 +243,7 @@ func WithRefusals(n int) Change {
 		for i := range n {
 			at := Start.Add(time.Duration(i-n+2) * time.Hour)
 			c := lockout.Charge{ID: string(rune('a' + i)), By: lockout.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at.Add(30 * time.Second)}
-			s.Ledger = s.Ledger.Charged(c).Failed(c, lockout.ChargeRefused, at)
+			s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, at)
 		}
 	}
 }

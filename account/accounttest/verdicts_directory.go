@@ -126,7 +126,7 @@ var directoryVerdicts = map[string]VerdictCase{
 	"unlocked, and a login was refused since": {
 		[]Change{WithView(LockedView()), WithView(Counted(0)), func(s *account.Snapshot) {
 			c := lockout.Charge{ID: "x", By: lockout.ByEngine, For: s.Integration.Subject(), Time: Start.Add(150 * time.Minute)}
-			s.Ledger = s.Ledger.Charged(c).Failed(c, lockout.ChargeRefused, c.Time)
+			s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, c.Time)
 		}}, Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},
 	"unlocked, and a login was accepted since": {
@@ -289,21 +289,21 @@ var directoryVerdicts = map[string]VerdictCase{
 		[]Change{
 			WithView(LockedView()),
 			func(s *account.Snapshot) {
-				s.Ledger = s.Ledger.PasswordWritten("new", s.Policy.Limits, Start)
+				s.Ledger = s.Ledger.AfterPasswordWrite("new", s.Policy.Limits, Start)
 			},
 		},
 		Shortly, "locked", "critical", "account_locked", "confirmed",
 	},
 	"locked, reported by another directory": {
 		[]Change{
-			WithView(LockedView()), func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") },
+			WithView(LockedView()), func(s *account.Snapshot) { s.Ledger = s.Ledger.OnlyFromDirectory("other") },
 		},
 		Shortly, "ok", "ok", "logged_in", "confirmed",
 	},
 	"wrong password, reported by another directory": {
 		[]Change{
 			WithRefusals(1), WithView(Counted(1)),
-			func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") },
+			func(s *account.Snapshot) { s.Ledger = s.Ledger.OnlyFromDirectory("other") },
 		},
 		Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},
@@ -399,7 +399,7 @@ func WithoutPolicy(s *account.Snapshot) {
 }
 
 // WithAcceptance adds an accepted login after the last lookup.
-func WithAcceptance(s *account.Snapshot) { s.Ledger = s.Ledger.Accepted() }
+func WithAcceptance(s *account.Snapshot) { s.Ledger = s.Ledger.AfterAcceptedLogin() }
 
 // seenAt moves the last observation to the given time after Start.
 func seenAt(age time.Duration) Change {

@@ -150,7 +150,7 @@ func RotatesMonthly(s *account.Snapshot) {
 // AfterTenFailures records ten failed rotations, after which the engine stops retrying.
 func AfterTenFailures(s *account.Snapshot) {
 	for range account.MaxRotationRetries {
-		s.Integration.Rotation.Retry = s.Integration.Rotation.Retry.Failed(Start.Add(time.Hour), 1)
+		s.Integration.Rotation.Retry = s.Integration.Rotation.Retry.AfterFailure(Start.Add(time.Hour), 1)
 	}
 	s.Integration.Rotation.Error = account.DirectorySilent
 }

@@ -51,10 +51,10 @@ func TestLateAcceptedLoginClearsNoLaterFailure(t *testing.T) {
 	t.Parallel()
 	ours, later := accounttest.Login("ours", accounttest.Start), accounttest.Login("later", accounttest.Start)
 	for name, l := range map[string]lockout.Ledger{
-		"ours is still charged": lockout.Ledger{}.Charged(ours),
-		"ours was cleared":      lockout.Ledger{}.Charged(ours).Accepted(),
+		"ours is still charged": lockout.Ledger{}.WithCharge(ours),
+		"ours was cleared":      lockout.Ledger{}.WithCharge(ours).AfterAcceptedLogin(),
 	} {
-		l = l.Charged(later).Failed(later, lockout.ChargeRefused, accounttest.Start).Rejected("wrong", accounttest.Start)
+		l = l.WithCharge(later).AfterFailedLogin(later, lockout.ChargeRefused, accounttest.Start).WithRejectedPassword("wrong", accounttest.Start)
 		l = lockout.WithOutcome(l, ours, oracle.Findings{Login: oracle.LoginAccepted}, false, accounttest.Start)
 		if accounttest.ChargeIDs(l) != "later" || len(l.Rejections) != 1 {
 			t.Errorf("%s: got %+v", name, l)
@@ -75,7 +75,7 @@ func TestForeignFailuresExcludeEnginesOwn(t *testing.T) {
 func TestWrittenPasswordKeepsLockInDirectory(t *testing.T) {
 	t.Parallel()
 	p := defaultLimits
-	l := accounttest.See(lockout.Ledger{}, accounttest.LockedView(), accounttest.Start).PasswordWritten("p", p, accounttest.Start)
+	l := accounttest.See(lockout.Ledger{}, accounttest.LockedView(), accounttest.Start).AfterPasswordWrite("p", p, accounttest.Start)
 	if decision := lockout.Allow(l, p, lockout.ByEngine, accounttest.Start); decision.Denial != lockout.DenyLocked {
 		t.Errorf("got %+v", decision)
 	}

@@ -64,7 +64,7 @@ func TestRebased(t *testing.T) {
 		}
 	}
 
-	l := lockout.Ledger{}.Rejected("p", ahead).Rejected("q", accounttest.Start)
+	l := lockout.Ledger{}.WithRejectedPassword("p", ahead).WithRejectedPassword("q", accounttest.Start)
 	if until, known := l.Rebased(accounttest.Start).KnowsRejected("p", p, accounttest.Start); !known || !until.Equal(accounttest.Start.Add(time.Hour)) {
 		t.Errorf("a password that was refused in the future is known until %v", until)
 	}

@@ -81,10 +81,10 @@
 //     or of a password change that got no answer.
 //   - Oracle accepted a login: all earlier charges are removed. An accepted token removes only those of tokens.
 //   - A directory that is known to count this user's logins shows an unlock, or, outside a hold, a count of 0 after it has
-//     counted the refusals: the charges above its count are removed ([Ledger.Observed]).
+//     counted the refusals: the charges above its count are removed ([Ledger.WithObservation]).
 //   - More than MaxInARow tokens were refused: the oldest is removed.
 //   - An operator states that Oracle's count is 0 again: the charges of tokens, and all others from before OperatorLoginWindow, are
-//     removed ([Ledger.CountReset]).
+//     removed ([Ledger.AfterCountReset]).
 //
 // The failed logins of readers are dropped by that statement too, and by an accepted login, an unlock or a reactivation.
 //

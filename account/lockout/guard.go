@@ -16,7 +16,7 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 	byOperator := by == ByPerson || by == ByRelease
 	if spent := l.InARowSpent(); spent || (by == ByRelease && l.OneAttemptLeft()) {
 		denied := Decision{Denial: DenyInARow, WithReaders: !spent}
-		if byOperator { // CountReset keeps the charges of the operators' budget, so it helps no sooner
+		if byOperator { // AfterCountReset keeps the charges of the operators' budget, so it helps no sooner
 			denied.Until = l.allowPerson(limits, now).Until
 		}
 		return denied

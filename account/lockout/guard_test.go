@@ -103,13 +103,13 @@ func TestAllow(t *testing.T) {
 			want: lockout.Decision{Denial: lockout.DenyUnanswered},
 		},
 		"a new password may be tried once, on a person's budget": {
-			ledger: accounttest.Spent(engineRefused, engineRefused).PasswordWritten("", byDefault, accounttest.Start),
+			ledger: accounttest.Spent(engineRefused, engineRefused).AfterPasswordWrite("", byDefault, accounttest.Start),
 			policy: byDefault, by: lockout.ByEngine, after: time.Minute,
 			want: lockout.Decision{By: lockout.ByPerson},
 		},
 		"a new password is not tried beyond that budget": {
 			ledger: accounttest.Spent(engineRefused, personRefused, personRefused).
-				PasswordWritten("", longWindow, accounttest.Start),
+				AfterPasswordWrite("", longWindow, accounttest.Start),
 			policy: longWindow, by: lockout.ByEngine, after: time.Minute,
 			want: lockout.Decision{Denial: lockout.DenyPeopleBudget, Until: accounttest.Start.Add(-time.Hour).Add(3 * time.Hour)},
 		},
@@ -155,10 +155,10 @@ func TestAllow(t *testing.T) {
 func TestNewPasswordIsTriedOnlyOnce(t *testing.T) {
 	t.Parallel()
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
-	l := accounttest.Spent(refused, refused).PasswordWritten("", defaultLimits, accounttest.Start)
+	l := accounttest.Spent(refused, refused).AfterPasswordWrite("", defaultLimits, accounttest.Start)
 	now := accounttest.Start.Add(time.Minute)
 	c := lockout.Charge{ID: "x", By: lockout.ByPerson, Time: now, Deadline: now.Add(time.Second)}
-	l = l.Charged(c).Failed(c, lockout.ChargeRefused, now)
+	l = l.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, now)
 	if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, now.Add(time.Minute)); got.Denial != lockout.DenyWaits {
 		t.Errorf("after its refusal the guard says %+v", got)
 	}
@@ -171,10 +171,10 @@ func TestOnlyAcceptedLoginClearsCharges(t *testing.T) {
 	if hold := lockout.HoldOf(l, defaultLimits, accounttest.Start.Add(100000*time.Hour)); !hold.Held || hold.Refused != 2 || !hold.Until.IsZero() {
 		t.Errorf("years later the hold is %+v", hold)
 	}
-	if hold := lockout.HoldOf(l.Accepted(), defaultLimits, accounttest.Start); hold != (lockout.Hold{}) {
+	if hold := lockout.HoldOf(l.AfterAcceptedLogin(), defaultLimits, accounttest.Start); hold != (lockout.Hold{}) {
 		t.Errorf("after an accepted login the hold is %+v", hold)
 	}
-	if got := l.Accepted(); len(got.Charges) != 0 || got.PingFirst || got.NewPassword {
+	if got := l.AfterAcceptedLogin(); len(got.Charges) != 0 || got.PingFirst || got.NewPassword {
 		t.Errorf("an accepted login leaves %+v", got)
 	}
 }
@@ -183,7 +183,7 @@ func TestRefundKeepsOtherCharges(t *testing.T) {
 	t.Parallel()
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	before := accounttest.Spent(refused)
-	after := before.Charged(lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start.Add(time.Second)}).Refunded("x")
+	after := before.WithCharge(lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start.Add(time.Second)}).WithoutCharge("x")
 	if len(after.Charges) != 1 || after.Charges[0].ID != "a" || len(before.Charges) != 1 {
 		t.Errorf("refunded: %+v, before: %+v", after, before)
 	}
@@ -198,13 +198,13 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 
 	steps := []func(lockout.Ledger, lockout.Charge) lockout.Ledger{
 		func(l lockout.Ledger, c lockout.Charge) lockout.Ledger {
-			return l.Failed(c, lockout.ChargeRefused, c.Time)
+			return l.AfterFailedLogin(c, lockout.ChargeRefused, c.Time)
 		},
 		func(l lockout.Ledger, c lockout.Charge) lockout.Ledger {
-			return l.Failed(c, lockout.ChargeUnanswered, c.Time)
+			return l.AfterFailedLogin(c, lockout.ChargeUnanswered, c.Time)
 		},
 		func(l lockout.Ledger, _ lockout.Charge) lockout.Ledger { return l }, // the process died
-		func(l lockout.Ledger, c lockout.Charge) lockout.Ledger { return l.Refunded(c.ID) },
+		func(l lockout.Ledger, c lockout.Charge) lockout.Ledger { return l.WithoutCharge(c.ID) },
 	}
 
 	var walk func(l lockout.Ledger, now time.Time, depth, engine int, people []time.Time)
@@ -238,7 +238,7 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 
 				for i, outcome := range steps {
 					c := lockout.Charge{ID: at.String(), By: decision.By, Time: at, Deadline: at.Add(30 * time.Second)}
-					next := outcome(l.Charged(c), c)
+					next := outcome(l.WithCharge(c), c)
 					spentByEngine, spentByPeople := engine, people
 					if i < 3 && decision.By == lockout.ByEngine {
 						spentByEngine++
@@ -249,7 +249,7 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 
 					walk(next, at, depth-1, spentByEngine, spentByPeople)
 					if i < 3 {
-						walk(next.PasswordWritten("", p, at), at, depth-1, spentByEngine, spentByPeople)
+						walk(next.AfterPasswordWrite("", p, at), at, depth-1, spentByEngine, spentByPeople)
 					}
 				}
 			}
@@ -279,7 +279,9 @@ func TestAllowByEvidence(t *testing.T) {
 	active := func(charges ...lockout.Charge) lockout.Ledger {
 		return accounttest.See(after(accounttest.Uncounted(oracle.No), charges...), accounttest.Uncounted(oracle.Yes), accounttest.Start.Add(time.Hour))
 	}
-	written := func(l lockout.Ledger) lockout.Ledger { return l.PasswordWritten("new", byDefault, accounttest.Start) }
+	written := func(l lockout.Ledger) lockout.Ledger {
+		return l.AfterPasswordWrite("new", byDefault, accounttest.Start)
+	}
 	nobody := func(d lockout.Denial) [2]lockout.Decision { return [2]lockout.Decision{{Denial: d}, {Denial: d}} }
 	byPerson := lockout.Decision{By: lockout.ByPerson}
 	both := [2]lockout.Decision{{By: lockout.ByEngine}, byPerson}
@@ -307,7 +309,7 @@ func TestAllowByEvidence(t *testing.T) {
 			written(after(accounttest.LockedView(), accounttest.EngineRefused)), byDefault, time.Minute,
 			nobody(lockout.DenyLocked),
 		},
-		"locked, and a login was accepted":  {after(accounttest.LockedView()).Accepted(), byDefault, time.Minute, both},
+		"locked, and a login was accepted":  {after(accounttest.LockedView()).AfterAcceptedLogin(), byDefault, time.Minute, both},
 		"locked for years":                  {after(accounttest.LockedView()), byDefault, 50000 * time.Hour, nobody(lockout.DenyLocked)},
 		"whether it is locked is not known": {after(accounttest.Uncounted(oracle.Yes)), byDefault, time.Minute, both},
 		"one more refusal would lock":       {after(accounttest.Counted(4)), byDefault, time.Minute, nobody(lockout.DenyLastAttempt)},
@@ -386,7 +388,7 @@ func TestLastAttemptBeforeLockIsDenied(t *testing.T) {
 			for own := range 3 { // logins refused or unanswered since the lookup
 				l := accounttest.See(lockout.Ledger{}, withLockThreshold(attempts, lockAfter), accounttest.Start)
 				for i := range own {
-					l = l.Charged(lockout.Charge{ID: fmt.Sprint(i), By: lockout.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start})
+					l = l.WithCharge(lockout.Charge{ID: fmt.Sprint(i), By: lockout.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start})
 				}
 
 				bars := lockAfter > 0 && attempts+own+1 >= lockAfter
@@ -416,14 +418,14 @@ func TestAttemptsLeftCountsOwnChargesOnce(t *testing.T) {
 
 	now := accounttest.Start.Add(time.Minute)
 	c := lockout.Charge{ID: "x", By: lockout.ByPerson, Time: now, Deadline: now.Add(time.Second)}
-	l = l.Charged(c)
+	l = l.WithCharge(c)
 	if left, _ := l.AttemptsLeft(); left != 2 {
 		t.Errorf("with one under way: %d left", left)
 	}
-	if left, _ := l.Refunded("x").AttemptsLeft(); left != 3 {
+	if left, _ := l.WithoutCharge("x").AttemptsLeft(); left != 3 {
 		t.Errorf("with that refunded: %d left", left)
 	}
-	if left, _ := l.Failed(c, lockout.ChargeRefused, now).AttemptsLeft(); left != 2 {
+	if left, _ := l.AfterFailedLogin(c, lockout.ChargeRefused, now).AttemptsLeft(); left != 2 {
 		t.Errorf("with that refused: %d left", left)
 	}
 }
@@ -457,13 +459,13 @@ func TestUnlockAllowsOneLogin(t *testing.T) {
 	active := accounttest.See(inactive, accounttest.Uncounted(oracle.Yes), accounttest.Start.Add(time.Hour))
 	c := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Second)}
 	for _, state := range []lockout.ChargeState{lockout.ChargeRefused, lockout.ChargeUnanswered} {
-		l := active.Charged(c).Failed(c, state, now)
+		l := active.WithCharge(c).AfterFailedLogin(c, state, now)
 		if !l.Lifted.IsZero() || lockout.Allow(l, p, lockout.ByEngine, now.Add(time.Hour)).Denial == lockout.Allowed {
 			t.Errorf("%s: %+v", state, l)
 		}
 	}
 
-	if l := active.Charged(c).Refunded("x"); l.Lifted.IsZero() {
+	if l := active.WithCharge(c).WithoutCharge("x"); l.Lifted.IsZero() {
 		t.Error("a login that was never sent uses the unlock up")
 	}
 }

@@ -54,8 +54,8 @@ type Ledger struct {
 	ReaderFailures int `json:"reader_failures,omitempty"`
 }
 
-// Charged adds a login that is about to be sent, and marks overdue pending logins as unanswered.
-func (l Ledger) Charged(charge Charge) Ledger {
+// WithCharge adds a login that is about to be sent, and marks overdue pending logins as unanswered.
+func (l Ledger) WithCharge(charge Charge) Ledger {
 	// The guard allows no login while another is in flight, so one that is still pending has passed its deadline.
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {
@@ -70,7 +70,7 @@ func (l Ledger) Charged(charge Charge) Ledger {
 	return l
 }
 
-// WithOutcome returns the ledger updated with the outcome of a login that Ledger.Charged added before it was sent.
+// WithOutcome returns the ledger updated with the outcome of a login that Ledger.WithCharge added before it was sent.
 // Set pinged if the pod answered a ping before the login.
 func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.Time) Ledger {
 	if pinged {
@@ -81,29 +81,29 @@ func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now ti
 	case oracle.LoginAccepted:
 		l = l.acceptedAt(charge.ID)
 		if f.LastUnanswered { // a later request of the same check got no answer, and Oracle may have counted it
-			l = l.Failed(charge, ChargeUnanswered, now)
+			l = l.AfterFailedLogin(charge, ChargeUnanswered, now)
 		}
 		return l
 
 	case oracle.LoginRefused:
 		charge.Explanation = f.Cause.Detail
-		return l.Failed(charge, ChargeRefused, now)
+		return l.AfterFailedLogin(charge, ChargeRefused, now)
 
 	case oracle.LoginUnanswered:
 		if charge.Change { // the password worked just before, so Oracle cannot have counted a failed login
 			l.PingFirst = true
-			return l.Refunded(charge.ID)
+			return l.WithoutCharge(charge.ID)
 		}
-		return l.Failed(charge, ChargeUnanswered, now)
+		return l.AfterFailedLogin(charge, ChargeUnanswered, now)
 
 	case oracle.LoginUnproved: // nothing was sent, or the answer was not 401
 	}
-	return l.Refunded(charge.ID)
+	return l.WithoutCharge(charge.ID)
 }
 
-// Failed records that a login was refused or unanswered. The request must have ended. If an accepted login cleared the ledger
+// AfterFailedLogin records that a login was refused or unanswered. The request must have ended. If an accepted login cleared the ledger
 // meanwhile, the failed login is added again, because Oracle may have counted it after the accepted login.
-func (l Ledger) Failed(charge Charge, state ChargeState, now time.Time) Ledger {
+func (l Ledger) AfterFailedLogin(charge Charge, state ChargeState, now time.Time) Ledger {
 	l = l.withEnded(charge, state, now)
 	if state == ChargeUnanswered {
 		l.PingFirst = true
@@ -123,13 +123,13 @@ func (l Ledger) withEnded(charge Charge, state ChargeState, now time.Time) Ledge
 	charge.Time = now
 	charge.Deadline = clock.Earlier(charge.Deadline, now)
 
-	l = l.Refunded(charge.ID)
+	l = l.WithoutCharge(charge.ID)
 	l.Charges = append(l.Charges, charge)
 	return l
 }
 
-// Accepted clears the failed logins, because an accepted login resets Oracle's failure count.
-func (l Ledger) Accepted() Ledger {
+// AfterAcceptedLogin clears the failed logins, because an accepted login resets Oracle's failure count.
+func (l Ledger) AfterAcceptedLogin() Ledger {
 	return Ledger{
 		Revision:            l.Revision + 1,
 		Observation:         l.observationAfterAcceptance(),
@@ -140,7 +140,7 @@ func (l Ledger) Accepted() Ledger {
 	}
 }
 
-// acceptedAt is like Accepted, but keeps any logins that other processes recorded after the login with this ID. Logins never
+// acceptedAt is like AfterAcceptedLogin, but keeps any logins that other processes recorded after the login with this ID. Logins never
 // overlap, so Oracle counted the later logins after it had reset its failure count.
 func (l Ledger) acceptedAt(id string) Ledger {
 	i := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.ID == id })
@@ -152,11 +152,11 @@ func (l Ledger) acceptedAt(id string) Ledger {
 		l.Charges = slices.Clone(later)
 		return l
 	}
-	return l.Accepted()
+	return l.AfterAcceptedLogin()
 }
 
-// Refunded removes the login with this ID. Use it if the login cannot count towards a lock: it was not sent, or the answer was not 401.
-func (l Ledger) Refunded(id string) Ledger {
+// WithoutCharge removes the login with this ID. Use it if the login cannot count towards a lock: it was not sent, or the answer was not 401.
+func (l Ledger) WithoutCharge(id string) Ledger {
 	l.Charges = without(l.Charges, func(c Charge) bool { return c.ID == id })
 	return l
 }
@@ -171,10 +171,10 @@ func (l Ledger) ChangesRefunded() Ledger {
 	return l
 }
 
-// CountReset returns the ledger after an operator states that Oracle's failure count is 0 again. It keeps the charges within
+// AfterCountReset returns the ledger after an operator states that Oracle's failure count is 0 again. It keeps the charges within
 // OperatorLoginWindow, so that repeated resets do not allow extra attempts. It drops all failures of readers, and all refused tokens, because
 // a token-only user cannot clear them by logging in with a password.
-func (l Ledger) CountReset(limits Limits, now time.Time) Ledger {
+func (l Ledger) AfterCountReset(limits Limits, now time.Time) Ledger {
 	windowStart := now.Add(-limits.OperatorLoginWindow)
 	l.Charges = without(l.Charges, func(c Charge) bool {
 		return c.State != ChargePending && (c.Token || !c.Time.After(windowStart))
@@ -187,7 +187,7 @@ func (l Ledger) CountReset(limits Limits, now time.Time) Ledger {
 // WithChargesOf merges in the logins recorded for the same user under another URL of the pod. It is idempotent.
 func (l Ledger) WithChargesOf(other Ledger) Ledger {
 	for _, charge := range other.Charges {
-		l = l.Refunded(charge.ID)
+		l = l.WithoutCharge(charge.ID)
 	}
 
 	l.Charges = slices.Concat(other.Charges, l.Charges)

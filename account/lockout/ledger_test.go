@@ -27,7 +27,7 @@ func TestFailedLoginShortensDeadline(t *testing.T) {
 	}
 
 	for name, tt := range tests {
-		l := lockout.Ledger{}.Charged(c).Failed(c, lockout.ChargeUnanswered, accounttest.Start.Add(tt.settled))
+		l := lockout.Ledger{}.WithCharge(c).AfterFailedLogin(c, lockout.ChargeUnanswered, accounttest.Start.Add(tt.settled))
 		if got := l.Charges[0]; !got.Time.Equal(accounttest.Start.Add(tt.settled)) || got.ID != "x" || len(l.Charges) != 1 {
 			t.Errorf("%s: kept as %+v", name, got)
 		}
@@ -41,7 +41,7 @@ func TestFailedLoginShortensDeadline(t *testing.T) {
 		}
 	}
 
-	refused := lockout.Ledger{}.Charged(c).Failed(c, lockout.ChargeRefused, accounttest.Start)
+	refused := lockout.Ledger{}.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, accounttest.Start)
 	if lockout.Allow(refused, defaultLimits, lockout.ByPerson, accounttest.Start).Denial != lockout.Allowed {
 		t.Error("a refused login, which was answered, bars the next")
 	}
@@ -52,9 +52,9 @@ func TestEveryLoginInFlightBlocksOthers(t *testing.T) {
 	t.Parallel()
 	long, short := accounttest.Login("x", accounttest.Start), accounttest.Login("y", accounttest.Start)
 	short.Deadline = accounttest.Start.Add(time.Second)
-	l := lockout.Ledger{}.Charged(long)
+	l := lockout.Ledger{}.WithCharge(long)
 
-	l = l.Charged(short)
+	l = l.WithCharge(short)
 	got := lockout.Allow(l, defaultLimits, lockout.ByPerson, accounttest.Start.Add(10*time.Second))
 	if got.Denial != lockout.DenyInFlight || !got.Until.Equal(accounttest.Start.Add(35*time.Second)) {
 		t.Errorf("got %+v", got)
@@ -69,7 +69,7 @@ func TestKnowsRejected(t *testing.T) {
 	short, long := defaultLimits, defaultLimits
 	short.OperatorLoginWindow, long.OperatorLoginWindow = time.Minute, 3*time.Hour
 
-	l := lockout.Ledger{}.Rejected("p", accounttest.Start)
+	l := lockout.Ledger{}.WithRejectedPassword("p", accounttest.Start)
 	tests := map[string]struct {
 		ledger lockout.Ledger
 		print  lockout.Fingerprint
@@ -84,14 +84,14 @@ func TestKnowsRejected(t *testing.T) {
 		"no longer than that":          {l, "p", long, 3 * time.Hour, 0},
 		"another password":             {l, "q", long, time.Minute, 0},
 		"no password":                  {l, "", long, time.Minute, 0},
-		"no password, noted":           {lockout.Ledger{}.Rejected("", accounttest.Start), "", long, time.Minute, 0},
-		"cleared by an accepted login": {l.Accepted(), "p", long, time.Minute, 0},
-		"not by another password":      {l.PasswordWritten("q", long, accounttest.Start), "p", long, time.Minute, 3 * time.Hour},
-		"refused again":                {l.Rejected("p", accounttest.Start.Add(time.Hour)), "p", long, 3 * time.Hour, 4 * time.Hour},
-		"refused before another was":   {l.Rejected("q", accounttest.Start.Add(time.Hour)), "p", long, time.Minute, 3 * time.Hour},
-		"the one refused after it":     {l.Rejected("q", accounttest.Start.Add(time.Hour)), "q", long, time.Minute, 4 * time.Hour},
+		"no password, noted":           {lockout.Ledger{}.WithRejectedPassword("", accounttest.Start), "", long, time.Minute, 0},
+		"cleared by an accepted login": {l.AfterAcceptedLogin(), "p", long, time.Minute, 0},
+		"not by another password":      {l.AfterPasswordWrite("q", long, accounttest.Start), "p", long, time.Minute, 3 * time.Hour},
+		"refused again":                {l.WithRejectedPassword("p", accounttest.Start.Add(time.Hour)), "p", long, 3 * time.Hour, 4 * time.Hour},
+		"refused before another was":   {l.WithRejectedPassword("q", accounttest.Start.Add(time.Hour)), "p", long, time.Minute, 3 * time.Hour},
+		"the one refused after it":     {l.WithRejectedPassword("q", accounttest.Start.Add(time.Hour)), "q", long, time.Minute, 4 * time.Hour},
 		"refused before, and once again": {
-			l.Rejected("q", accounttest.Start).Rejected("p", accounttest.Start.Add(time.Hour)), "q", long, time.Minute,
+			l.WithRejectedPassword("q", accounttest.Start).WithRejectedPassword("p", accounttest.Start.Add(time.Hour)), "q", long, time.Minute,
 			3 * time.Hour,
 		},
 	}
@@ -106,7 +106,7 @@ func TestKnowsRejected(t *testing.T) {
 
 func TestEmptyFingerprintIsNeverRejected(t *testing.T) {
 	t.Parallel()
-	if l := (lockout.Ledger{}).Rejected("", accounttest.Start); len(l.Rejections) != 0 {
+	if l := (lockout.Ledger{}).WithRejectedPassword("", accounttest.Start); len(l.Rejections) != 0 {
 		t.Errorf("noted %+v", l.Rejections)
 	}
 	l := lockout.Ledger{Rejections: []lockout.Rejection{{Time: accounttest.Start}}}
@@ -119,9 +119,9 @@ func TestRejectionsAreBounded(t *testing.T) {
 	t.Parallel()
 	var l lockout.Ledger
 	for i := range 20 {
-		l = l.Rejected(lockout.Fingerprint(fmt.Sprint(i)), accounttest.Start)
+		l = l.WithRejectedPassword(lockout.Fingerprint(fmt.Sprint(i)), accounttest.Start)
 		if i%2 == 0 {
-			l = l.Rejected(lockout.Fingerprint(fmt.Sprint(i)), accounttest.Start)
+			l = l.WithRejectedPassword(lockout.Fingerprint(fmt.Sprint(i)), accounttest.Start)
 		}
 	}
 
@@ -130,7 +130,7 @@ func TestRejectionsAreBounded(t *testing.T) {
 	}
 
 	before := l
-	_ = l.Rejected("19", accounttest.Start.Add(time.Hour))
+	_ = l.WithRejectedPassword("19", accounttest.Start.Add(time.Hour))
 	if !before.Rejections[7].Time.Equal(accounttest.Start) {
 		t.Error("the ledger before was changed")
 	}
@@ -139,7 +139,7 @@ func TestRejectionsAreBounded(t *testing.T) {
 func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 	t.Parallel()
 	p, now := defaultLimits, accounttest.Start.Add(time.Minute)
-	held := accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused).Rejected("bad", accounttest.Start)
+	held := accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused).WithRejectedPassword("bad", accounttest.Start)
 	tests := map[string]struct {
 		ledger lockout.Ledger
 		print  lockout.Fingerprint
@@ -149,12 +149,12 @@ func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 		"another password":              {held, "new", now, lockout.Decision{By: lockout.ByPerson}},
 		"the refused one":               {held, "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
 		"the refused one, hours later":  {held, "bad", accounttest.Start.Add(2 * time.Hour), lockout.Decision{By: lockout.ByPerson}},
-		"the refused one after another": {held.PasswordWritten("new", p, now), "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
+		"the refused one after another": {held.AfterPasswordWrite("new", p, now), "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
 		"on a clean ledger":             {lockout.Ledger{}, "new", now, lockout.Decision{By: lockout.ByEngine}},
 	}
 
 	for name, tt := range tests {
-		l := tt.ledger.PasswordWritten(tt.print, p, tt.at)
+		l := tt.ledger.AfterPasswordWrite(tt.print, p, tt.at)
 		if got := lockout.Allow(l, p, lockout.ByEngine, tt.at); got != tt.want {
 			t.Errorf("%s: %+v", name, got)
 		}
@@ -173,7 +173,7 @@ func TestNewPasswordWaitsForHoldOrBudgetWindow(t *testing.T) {
 	p := defaultLimits
 	p.OperatorLoginWindow, p.HoldPeriod = 48*time.Hour, 24*time.Hour
 
-	l := accounttest.Spent(accounttest.PersonRefused, accounttest.PersonRefused).PasswordWritten("new", p, accounttest.Start)
+	l := accounttest.Spent(accounttest.PersonRefused, accounttest.PersonRefused).AfterPasswordWrite("new", p, accounttest.Start)
 	got := lockout.Allow(l, p, lockout.ByEngine, accounttest.Start.Add(time.Minute))
 	if got.Denial != lockout.DenyHeld || !got.Until.Equal(accounttest.Start.Add(24*time.Hour)) {
 		t.Errorf("the hold ends first: %+v", got)
@@ -188,17 +188,17 @@ func TestNewPasswordWaitsForHoldOrBudgetWindow(t *testing.T) {
 
 func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	t.Parallel()
-	full := accounttest.Spent(accounttest.EngineRefused).Rejected("p", accounttest.Start)
+	full := accounttest.Spent(accounttest.EngineRefused).WithRejectedPassword("p", accounttest.Start)
 	full = accounttest.See(full, accounttest.LockedView(), accounttest.Start)
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
 
 	// The unlock has cleared some evidence, so set it again.
-	full = full.Rejected("p", accounttest.Start)
+	full = full.WithRejectedPassword("p", accounttest.Start)
 	full.SeenLocked = true
 	full.DirectoryCountedRefusal = true
 
-	l := full.PasswordWritten("new", defaultLimits, accounttest.Start).Accepted()
+	l := full.AfterPasswordWrite("new", defaultLimits, accounttest.Start).AfterAcceptedLogin()
 
 	want := lockout.Ledger{Revision: 2, DirectorySeesLogins: true}
 	if diff := cmp.Diff(want, l, cmpopts.IgnoreFields(lockout.Ledger{}, "Observation")); diff != "" {
@@ -206,10 +206,10 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	}
 
 	clean := accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start)
-	if l := clean.Accepted().Accepted(); l.Observation == nil || l.Observation.LedgerRevision != 2 || clean.Observation.LedgerRevision != 0 {
+	if l := clean.AfterAcceptedLogin().AfterAcceptedLogin(); l.Observation == nil || l.Observation.LedgerRevision != 2 || clean.Observation.LedgerRevision != 0 {
 		t.Errorf("a view that an accepted login confirms: %+v", l.Observation)
 	}
-	if left, known := clean.Accepted().AttemptsLeft(); !known || left != 5 {
+	if left, known := clean.AfterAcceptedLogin().AttemptsLeft(); !known || left != 5 {
 		t.Errorf("%d left, known: %v", left, known)
 	}
 
@@ -221,11 +221,11 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 			return accounttest.See(lockout.Ledger{}, accounttest.ExpiredView, accounttest.Start)
 		},
 		"one from before": func() lockout.Ledger {
-			return accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start).PasswordWritten("new",
+			return accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start).AfterPasswordWrite("new",
 				defaultLimits, accounttest.Start)
 		},
 	} {
-		if _, known := view().Accepted().AttemptsLeft(); known {
+		if _, known := view().AfterAcceptedLogin().AttemptsLeft(); known {
 			t.Errorf("%s is evidence after an accepted login", name)
 		}
 	}
@@ -241,7 +241,7 @@ func TestLedgerEmpty(t *testing.T) {
 		"a view":                   {accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start), true},
 		"a charge":                 {accounttest.Spent(accounttest.EngineRefused), false},
 		"a ping to be made":        {lockout.Ledger{PingFirst: true}, false},
-		"a password that is known": {lockout.Ledger{}.Rejected("p", accounttest.Start), false},
+		"a password that is known": {lockout.Ledger{}.WithRejectedPassword("p", accounttest.Start), false},
 		"a lock that was seen":     {lockout.Ledger{SeenLocked: true}, false},
 		"a user seen inactive":     {lockout.Ledger{SeenInactive: true}, false},
 		"an unlock to wait after":  {lockout.Ledger{Lifted: accounttest.Start}, false},
@@ -269,7 +269,7 @@ func TestWithOutcome(t *testing.T) {
 	} {
 		c := accounttest.Login("x", accounttest.Start)
 		c.Change = tt.change
-		before := accounttest.Spent(accounttest.EngineUnanswered).Charged(c)
+		before := accounttest.Spent(accounttest.EngineUnanswered).WithCharge(c)
 		l := lockout.WithOutcome(before, c, tt.findings, true, accounttest.Start)
 		if ids := accounttest.ChargeIDs(l); ids != tt.charges || l.PingFirst != tt.ping {
 			t.Errorf("%s: got charges %q and ping %t, want %q and %t", name, ids, l.PingFirst, tt.charges, tt.ping)

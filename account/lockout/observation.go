@@ -25,9 +25,9 @@ type Observation struct {
 	lockCleared bool // the directory showed a lock, which Ledger.AsOf has cleared from Status; not stored
 }
 
-// Observed records a directory's report about the user. If the directory is known to count this user's failed logins, Observed may drop
+// WithObservation records a directory's report about the user. If the directory is known to count this user's failed logins, WithObservation may drop
 // the charges that exceed the directory's count. A report of a changed password is no reason to do so.
-func (l Ledger) Observed(report Observation, limits Limits, now time.Time) Ledger {
+func (l Ledger) WithObservation(report Observation, limits Limits, now time.Time) Ledger {
 	// The report may be outdated already if a login or write overlapped the lookup, or if a login may still arrive.
 	if report.LedgerRevision != l.Revision || l.inFlight(now) {
 		return l
@@ -116,9 +116,9 @@ func (l Ledger) withActiveStatus(active oracle.Fact, now time.Time) Ledger {
 	return l
 }
 
-// LookupFailed returns the ledger after a failed directory lookup, with the directory's last report marked as outdated. SeenLocked and
+// AfterFailedLookup returns the ledger after a failed directory lookup, with the directory's last report marked as outdated. SeenLocked and
 // SeenInactive are kept so that a later unlock is noticed.
-func (l Ledger) LookupFailed() Ledger {
+func (l Ledger) AfterFailedLookup() Ledger {
 	if _, fresh := l.Evidence(); fresh {
 		l.Revision++
 	}
@@ -131,8 +131,8 @@ func (l Ledger) AfterPasswordSet() Ledger {
 	return l
 }
 
-// ObservedBy returns the ledger without anything learned from a directory other than the one with the given ID.
-func (l Ledger) ObservedBy(directory string) Ledger {
+// OnlyFromDirectory returns the ledger without anything learned from a directory other than the one with the given ID.
+func (l Ledger) OnlyFromDirectory(directory string) Ledger {
 	if l.Observation == nil || l.Observation.Directory == directory {
 		return l
 	}

@@ -229,15 +229,15 @@ func TestObservedDiscardsStaleLookup(t *testing.T) {
 		"within the margin of an unanswered login":  {accounttest.Spent(accounttest.EngineUnanswered), 0, accounttest.Start.Add(5*time.Second - 1), true},
 		"past the margin of an unanswered login":    {accounttest.Spent(accounttest.EngineUnanswered), 0, accounttest.Start.Add(5 * time.Second), false},
 		"right after a refusal, which was answered": {accounttest.Spent(accounttest.EngineRefused), 0, accounttest.Start, false},
-		"a login was accepted meanwhile":            {accounttest.Spent(accounttest.EngineRefused).Accepted(), 1, accounttest.Start.Add(time.Hour), true},
+		"a login was accepted meanwhile":            {accounttest.Spent(accounttest.EngineRefused).AfterAcceptedLogin(), 1, accounttest.Start.Add(time.Hour), true},
 		"a password was written meanwhile": {
-			accounttest.Spent(accounttest.EngineRefused).PasswordWritten("new", byDefault, accounttest.Start), 1,
+			accounttest.Spent(accounttest.EngineRefused).AfterPasswordWrite("new", byDefault, accounttest.Start), 1,
 			accounttest.Start.Add(time.Hour), true,
 		},
 	}
 
 	for name, tt := range tests {
-		l := tt.before.Observed(lockout.Observation{
+		l := tt.before.WithObservation(lockout.Observation{
 			Directory: accounttest.DirectoryID, Observed: tt.at, LedgerRevision: tt.before.Revision - tt.behind, Status: accounttest.LockedView(),
 		}, byDefault, tt.at)
 		if dropped := l.Observation == nil && !l.SeenLocked; dropped != tt.drops {
@@ -248,7 +248,7 @@ func TestObservedDiscardsStaleLookup(t *testing.T) {
 
 func TestUnlockForgetsRefusedPasswords(t *testing.T) {
 	t.Parallel()
-	l := accounttest.Spent(accounttest.EngineRefused).Rejected("p", accounttest.Start)
+	l := accounttest.Spent(accounttest.EngineRefused).WithRejectedPassword("p", accounttest.Start)
 	if got := accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Second)); len(got.Rejections) != 1 {
 		t.Error("a view that shows no unlock forgets a refused password")
 	}
@@ -268,7 +268,7 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	l = accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Minute))
 	l.DirectoryCountedRefusal = true
 
-	same := l.ObservedBy(accounttest.DirectoryID)
+	same := l.OnlyFromDirectory(accounttest.DirectoryID)
 	if same.Observation == nil {
 		t.Error("same directory: Observation = nil, want the last report")
 	}
@@ -286,7 +286,7 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 		accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.Active = oracle.No }),
 		accounttest.Start.Add(time.Hour))
 	for _, other := range []string{"other", ""} {
-		got := l.ObservedBy(other)
+		got := l.OnlyFromDirectory(other)
 		want := lockout.Ledger{Charges: accounttest.Spent(accounttest.EngineRefused).Charges}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("ledger for the directory %q (-want +got):\n%s", other, diff)
@@ -294,10 +294,10 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	}
 
 	lifted := accounttest.See(accounttest.See(accounttest.Spent(), accounttest.LockedView(), accounttest.Start), accounttest.Counted(0), accounttest.Start)
-	if got := lifted.ObservedBy("other"); !got.Lifted.IsZero() {
+	if got := lifted.OnlyFromDirectory("other"); !got.Lifted.IsZero() {
 		t.Error("an unlock that another directory showed is waited for")
 	}
-	if got := accounttest.Spent(accounttest.EngineRefused).ObservedBy("other"); accounttest.ChargeIDs(got) != "a" {
+	if got := accounttest.Spent(accounttest.EngineRefused).OnlyFromDirectory("other"); accounttest.ChargeIDs(got) != "a" {
 		t.Error("a ledger that no directory saw changes")
 	}
 }
@@ -317,7 +317,7 @@ func TestCountedRefusalIsClearedWithCharges(t *testing.T) {
 	if got := accounttest.See(l, accounttest.Counted(0), accounttest.Start.Add(24*time.Hour)); got.DirectoryCountedRefusal || len(got.Charges) != 0 {
 		t.Errorf("it outlives the charge: %+v", got)
 	}
-	if l.Accepted().DirectoryCountedRefusal {
+	if l.AfterAcceptedLogin().DirectoryCountedRefusal {
 		t.Error("it outlives an accepted login")
 	}
 }
@@ -370,11 +370,11 @@ func TestRulesSurviveLookupWithoutPolicy(t *testing.T) {
 func TestUnansweredLookupSuspendsEvidence(t *testing.T) {
 	t.Parallel()
 	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start.Add(time.Minute))
-	gone := l.LookupFailed()
+	gone := l.AfterFailedLookup()
 	if got := lockout.Allow(gone, defaultLimits, lockout.ByPerson, accounttest.Start.Add(time.Hour)); got.Denial != lockout.Allowed {
 		t.Errorf("what it last said still bars: %+v", got)
 	}
-	if gone.Revision != l.Revision+1 || gone.LookupFailed().Revision != gone.Revision || (lockout.Ledger{}).LookupFailed().Revision != 0 {
+	if gone.Revision != l.Revision+1 || gone.AfterFailedLookup().Revision != gone.Revision || (lockout.Ledger{}).AfterFailedLookup().Revision != 0 {
 		t.Errorf("generation %d", gone.Revision)
 	}
 	if !gone.SeenLocked || gone.Observation == nil || accounttest.ChargeIDs(gone) != "a" {

@@ -29,8 +29,8 @@ type ReporterEntity struct {
 // logins of operators, and let a reader grow the ledger without limit.
 const maxChargesByReports = MaxLoginBudget
 
-// Reported records an application's report about a credential, and reports whether the ledger has changed.
-func (l Ledger) Reported(r Report, credential Subject, chargeID string, now time.Time) (next Ledger, changed bool) {
+// WithReaderReport records an application's report about a credential, and reports whether the ledger has changed.
+func (l Ledger) WithReaderReport(r Report, credential Subject, chargeID string, now time.Time) (next Ledger, changed bool) {
 	if r.Cleared {
 		changed = l.ReaderFailures > 0
 		l.ReaderFailures = 0
@@ -41,7 +41,7 @@ func (l Ledger) Reported(r Report, credential Subject, chargeID string, now time
 	failures := r.Logins
 	if r.TestRefused && len(l.Charges) < maxChargesByReports {
 		test := Charge{ID: chargeID, For: credential, By: ByEngine, Deadline: now, Reporter: &r.Reporter}
-		l = l.Failed(test, ChargeRefused, now)
+		l = l.AfterFailedLogin(test, ChargeRefused, now)
 		failures-- // the charge already counts the test
 		changed = true
 	}

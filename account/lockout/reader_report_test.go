@@ -27,7 +27,7 @@ func TestReported(t *testing.T) {
 		"a refused test":         {two, test, 2, "x", true},
 		"a test after two fails": {accounttest.HeldTwice, test, 3, "ab", true},
 	} {
-		l, changed := tt.before.Reported(tt.report, lockout.Subject{}, "x", accounttest.Start)
+		l, changed := tt.before.WithReaderReport(tt.report, lockout.Subject{}, "x", accounttest.Start)
 		if ids := accounttest.ChargeIDs(l); l.ReaderFailures != tt.failures || ids != tt.charges || changed != tt.changed {
 			t.Errorf("%s: got %d failures, charges %q and %t, want %d, %q and %t",
 				name, l.ReaderFailures, ids, changed, tt.failures, tt.charges, tt.changed)
@@ -87,7 +87,7 @@ func TestReleaseKeepsTheLastAttempt(t *testing.T) {
 		if got := lockout.Allow(tt.ledger, defaultLimits, lockout.ByRelease, now).Denial; got != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
-		if got := lockout.Allow(tt.ledger.CountReset(defaultLimits, now), defaultLimits, lockout.ByRelease, now).Denial; got != lockout.Allowed {
+		if got := lockout.Allow(tt.ledger.AfterCountReset(defaultLimits, now), defaultLimits, lockout.ByRelease, now).Denial; got != lockout.Allowed {
 			t.Errorf("%s, after a reset: got %q, want a login", name, got)
 		}
 	}

@@ -21,8 +21,8 @@ const (
 	minRejectionTime = time.Hour
 )
 
-// Rejected notes a password that Oracle refused.
-func (l Ledger) Rejected(fingerprint Fingerprint, now time.Time) Ledger {
+// WithRejectedPassword notes a password that Oracle refused.
+func (l Ledger) WithRejectedPassword(fingerprint Fingerprint, now time.Time) Ledger {
 	if fingerprint == "" {
 		return l
 	}
@@ -58,9 +58,9 @@ func (l Ledger) RejectedSince(fingerprint Fingerprint, since time.Time) bool {
 	})
 }
 
-// PasswordWritten records that an operator wrote another password. The engine may try that password once even during a hold, unless Oracle
+// AfterPasswordWrite records that an operator wrote another password. The engine may try that password once even during a hold, unless Oracle
 // has already refused it. The login counts against OperatorLoginBudget.
-func (l Ledger) PasswordWritten(fingerprint Fingerprint, limits Limits, now time.Time) Ledger {
+func (l Ledger) AfterPasswordWrite(fingerprint Fingerprint, limits Limits, now time.Time) Ledger {
 	_, rejected := l.KnowsRejected(fingerprint, limits, now)
 	l.NewPassword = len(l.Charges) > 0 && !rejected
 	l.StoredRejected = rejected

@@ -19,9 +19,9 @@ type Replacement struct {
 // oldest must stay, because a playbook that is run again usually sends the integration's original password.
 const maxReplaced = 16
 
-// VerifiedBy records the password of an accepted login. A user has only one password, so the previous password is marked as replaced.
+// WithAcceptedPassword records the password of an accepted login. A user has only one password, so the previous password is marked as replaced.
 // Set rotated if a rotation may have set the accepted password.
-func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time) Ledger {
+func (l Ledger) WithAcceptedPassword(fingerprint Fingerprint, rotated bool, now time.Time) Ledger {
 	l.Replaced = withoutReplaced(l.Replaced, fingerprint)
 	if fingerprint == "" || fingerprint == l.AcceptedPassword {
 		return l

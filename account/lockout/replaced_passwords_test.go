@@ -31,7 +31,7 @@ func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 	} {
 		var l lockout.Ledger
 		for _, password := range tt.loggedIn {
-			l = l.VerifiedBy(lockout.Fingerprint(password), strings.HasPrefix(password, "*"), accounttest.Start)
+			l = l.WithAcceptedPassword(lockout.Fingerprint(password), strings.HasPrefix(password, "*"), accounttest.Start)
 		}
 
 		for _, password := range tt.replaced {
@@ -50,20 +50,20 @@ func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 	}
 }
 
-// CountReset drops an operator's failed logins, except those that still count against operator_login_budget.
+// AfterCountReset drops an operator's failed logins, except those that still count against operator_login_budget.
 func TestCountReset(t *testing.T) {
 	t.Parallel()
 	p := defaultLimits
 	refused := lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused}
 	l := accounttest.Spent(refused, refused, refused, refused) // an hour apart, the last at start
 	for after, left := range map[time.Duration]int{0: 1, 59 * time.Minute: 1, time.Hour: 0} {
-		if got := l.CountReset(p, accounttest.Start.Add(after)); len(got.Charges) != left || len(l.Charges) != 4 {
+		if got := l.AfterCountReset(p, accounttest.Start.Add(after)); len(got.Charges) != left || len(l.Charges) != 4 {
 			t.Errorf("after %v %d are left", after, len(got.Charges))
 		}
 	}
 
 	pending := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start.Add(-5 * time.Hour), Deadline: accounttest.Start}
-	if got := (lockout.Ledger{}).Charged(pending).CountReset(p, accounttest.Start); len(got.Charges) != 1 {
+	if got := (lockout.Ledger{}).WithCharge(pending).AfterCountReset(p, accounttest.Start); len(got.Charges) != 1 {
 		t.Error("a login under way is forgotten")
 	}
 }

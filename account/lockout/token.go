@@ -49,7 +49,7 @@ func (l Ledger) farFromLock() bool {
 // Failed password logins stay in the ledger, because Oracle may still count them.
 func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now time.Time) Ledger {
 	isToken := func(c Charge) bool { return c.Token }
-	l = l.Refunded(charge.ID)
+	l = l.WithoutCharge(charge.ID)
 
 	switch login {
 	case oracle.LoginRefused:

@@ -17,7 +17,7 @@ func withTokenCheck(l lockout.Ledger, result oracle.LoginResult) lockout.Ledger 
 	c := accounttest.Login("x", accounttest.Start)
 	c.Other = true
 	c.Token = true
-	return l.Charged(c).WithTokenOutcome(c, result, accounttest.Start)
+	return l.WithCharge(c).WithTokenOutcome(c, result, accounttest.Start)
 }
 
 func TestAllowToken(t *testing.T) {

@@ -132,8 +132,8 @@ func TestAllowAfterLockExpires(t *testing.T) {
 	charge := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: at(2 * time.Hour), Deadline: at(2 * time.Hour)}
 	var (
 		shown      = observe(accounttest.Spent(), accounttest.LockEndingAfter(lasts))
-		refused    = shown.Charged(charge).Failed(charge, lockout.ChargeRefused, charge.Time)
-		unanswered = shown.Charged(charge).Failed(charge, lockout.ChargeUnanswered, charge.Time)
+		refused    = shown.WithCharge(charge).AfterFailedLogin(charge, lockout.ChargeRefused, charge.Time)
+		unanswered = shown.WithCharge(charge).AfterFailedLogin(charge, lockout.ChargeUnanswered, charge.Time)
 		unreadable = observe(accounttest.Spent(), noDuration)
 		undated    = observe(accounttest.Spent(), accounttest.LockedView())
 		spent      = observe(accounttest.HeldTwice, accounttest.LockEndingAfter(lasts))
@@ -180,7 +180,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 
 func TestNewPasswordWaitsForUnlockDelay(t *testing.T) {
 	t.Parallel()
-	l := accounttest.HeldTwice.PasswordWritten("new", defaultLimits, accounttest.Start)
+	l := accounttest.HeldTwice.AfterPasswordWrite("new", defaultLimits, accounttest.Start)
 	l.Lifted = accounttest.Start
 
 	end := accounttest.Start.Add(defaultLimits.UnlockDelay)

@@ -62,7 +62,7 @@ func TestDisabledIntegrationWithRefusedPasswordIsNotJustEnabled(t *testing.T) {
 		}
 
 		s.Integration.Disabled = true
-		v := wording.Explain(s.At("erp/"), accounttest.Start.Add(tt.Age))
+		v := wording.Explain(s.WithMount("erp/"), accounttest.Start.Add(tt.Age))
 		checkAdvice(t, v)
 		if s.Refusal().Refused && strings.Contains(v.Action, "integrations/gl disabled=false") {
 			t.Errorf("%s: the action is %s", name, v.Action)
@@ -78,7 +78,7 @@ func TestEveryProblemHasShortMessageAndAction(t *testing.T) {
 			alter(&s)
 		}
 
-		v := wording.Explain(s.At("erp/"), accounttest.Start.Add(tt.Age))
+		v := wording.Explain(s.WithMount("erp/"), accounttest.Start.Add(tt.Age))
 		checkAdvice(t, v)
 		if v.Severity != account.SeverityOK && !s.Integration.Rotation.Standby && !effect.MatchString(v.Message) {
 			t.Errorf("%s: the message does not begin with the effect on applications: %q", name, v.Message)

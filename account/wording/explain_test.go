@@ -35,7 +35,7 @@ func checkMessages(t *testing.T, tests map[string]messageCase) {
 			alter(&s)
 		}
 
-		got := adviceText(t, wording.Explain(s.At("erp"), accounttest.Start.Add(accounttest.Shortly)))
+		got := adviceText(t, wording.Explain(s.WithMount("erp"), accounttest.Start.Add(accounttest.Shortly)))
 		for _, says := range tt.says {
 			if !strings.Contains(got, says) {
 				t.Errorf("%s: %q does not say %q", name, got, says)
@@ -471,7 +471,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
-		v := wording.Explain(s.At("erp"), accounttest.Start.Add(80*account.Day))
+		v := wording.Explain(s.WithMount("erp"), accounttest.Start.Add(80*account.Day))
 		if got := adviceText(t, v); v.Reason != account.ReasonExpiring || !strings.Contains(got, tt.says) {
 			t.Errorf("%s: %s: %q", name, v.Reason, got)
 		}

@@ -28,7 +28,7 @@ func TestVerdictChangesWhenLockExpires(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithView(accounttest.LockEndingAfter(2 * time.Hour))(&s)
 
-	v := wording.Explain(s.At("erp"), end.Add(-time.Hour))
+	v := wording.Explain(s.WithMount("erp"), end.Add(-time.Hour))
 	if v.State != account.StateLocked || !v.ChangesAt.Equal(end) || !strings.Contains(adviceText(t, v), "the lock ends on 2026-03-02T08:00:00Z") {
 		t.Errorf("before the end: %+v", v)
 	}

@@ -31,7 +31,7 @@ func snapshotWith(all ...changes) account.Snapshot {
 			alter(&s)
 		}
 	}
-	return s.At("erp")
+	return s.WithMount("erp")
 }
 
 // The action ends a password only if applications follow rotations, and the password cannot go on working.

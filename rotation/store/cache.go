@@ -205,12 +205,12 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 		Integration:    integration,
 		Policy:         policy,
 		Record:         record,
-		Ledger:         c.ledgers[integration.Account()].ObservedBy(integration.DirectoryID),
+		Ledger:         c.ledgers[integration.Account()].OnlyFromDirectory(integration.DirectoryID),
 		HostAllowed:    oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL) && entry.domainAllowed(c.config.AllowedHosts),
 		ConfigModified: c.config.Modified,
 		PasswordsEnd:   c.config.PasswordsEnd(),
 		PodLogin:       c.pods.last[entry.ServerURL],
-	}.ReservingLogin()
+	}.WithLoginReserved()
 }
 
 // SnapshotWith is like Snapshot for an entry that is not stored yet. The snapshot has no check results.

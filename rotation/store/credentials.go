@@ -213,11 +213,11 @@ func (c *Cache) withVerification(name string, k CachedIntegration, step Step) Ca
 	if step.Side == account.SideStandby && snapshot.Standby != nil {
 		other := *snapshot.Standby
 		other.Ledger = step.Verification.Ledger
-		k.checkResults = k.withStandby(account.Checked(other, *step.Verification, false, step.At))
+		k.checkResults = k.withStandby(account.RecordAfterCheck(other, *step.Verification, false, step.At))
 		return k
 	}
 	snapshot.Ledger = step.Verification.Ledger
-	k.Record = account.Checked(snapshot, *step.Verification, false, step.At)
+	k.Record = account.RecordAfterCheck(snapshot, *step.Verification, false, step.At)
 	return k
 }
 

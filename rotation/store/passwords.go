@@ -120,14 +120,14 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 
 // verifiedAlready reports whether the password is already marked as verified, so that another successful login would change nothing.
 func (e PasswordsEntry) verifiedAlready(now time.Time) bool {
-	verified := e.ToAccount().Verified(now)
+	verified := e.ToAccount().AfterAcceptedLogin(now)
 	return e.LoggedIn && e.KnownUser && len(verified.Candidates) == len(e.Candidates) &&
 		!slices.ContainsFunc(e.Candidates, func(c candidateEntry) bool { return c.Acknowledged })
 }
 
 // loggedIn returns the entry after a successful login with the stored password.
 func (e PasswordsEntry) loggedIn(now time.Time) PasswordsEntry {
-	return e.with(e.ToAccount().Verified(now))
+	return e.with(e.ToAccount().AfterAcceptedLogin(now))
 }
 
 // rotationEntry is the stored rotation state of an integration or directory.
