@@ -129,7 +129,7 @@ func RotationResult(before, after Credential, side Side, failed bool) (result Au
 	// Oracle may apply a password change late, after the rotation has ended. That also counts as a rotation.
 	old := before.Side(side)
 	next := after.Side(side)
-	if next.Own && next.SetByUs && !next.Stored.Equal(old.Stored) {
+	if next.Generated && next.SetByUs && !next.Stored.Equal(old.Stored) {
 		return ResultRotated, next.Username
 	}
 	return "", ""

@@ -38,7 +38,7 @@ func gapUntil(started, agreed time.Time, reason GapReason) Gap {
 
 // onlyStoredValid reports whether the stored password has worked, and no rotation may have replaced it.
 func (s Snapshot) onlyStoredValid() bool {
-	return s.Integration.Rotation.LoggedIn && s.Integration.Rotation.Candidates == 0 && !s.Barred()
+	return s.Integration.Rotation.LoggedIn && s.Integration.Rotation.Candidates == 0 && !s.ChecksBarred()
 }
 
 // GapAfterLookup returns the gap that the first lookup of an account after a start shows.

@@ -86,13 +86,13 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		"confirmed, lost request":    {loggedIn: true, lost: true, want: account.Candidate{Password: newPassword}},
 		"verified, old was written":  {verified: true, want: account.Candidate{Password: oldPassword}},
 		"confirmed, old was written": {want: account.Candidate{Password: oldPassword}},
-		"verified, old was set":      {own: true, verified: true, want: account.Candidate{Password: oldPassword, Own: true}},
-		"confirmed, old was set":     {own: true, want: account.Candidate{Password: oldPassword, Own: true, Acknowledged: true}},
+		"verified, old was set":      {own: true, verified: true, want: account.Candidate{Password: oldPassword, GeneratedUnserved: true}},
+		"confirmed, old was set":     {own: true, want: account.Candidate{Password: oldPassword, GeneratedUnserved: true, Acknowledged: true}},
 	}
 
 	for name, tt := range tests {
 		c := account.Credential{
-			Current:   account.Passwords{Stored: oldPassword, Previous: secret.New("older"), LoggedIn: tt.loggedIn, Own: tt.own},
+			Current:   account.Passwords{Stored: oldPassword, Previous: secret.New("older"), LoggedIn: tt.loggedIn, Generated: tt.own},
 			Progress:  account.Progress{Phase: account.PhaseSent, Password: newPassword, Lost: tt.lost, Deadline: now},
 			Rotations: account.Rotations{VerifiedBy: "idm"}, SetBy: "idm",
 		}
@@ -128,8 +128,8 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		if !got.Password.Equal(tt.want.Password) {
 			t.Errorf("%s: candidate = %q, want %q", name, got.Password.Reveal(), tt.want.Password.Reveal())
 		}
-		if got.Own != tt.want.Own {
-			t.Errorf("%s: candidate's Own = %v, want %v", name, got.Own, tt.want.Own)
+		if got.GeneratedUnserved != tt.want.GeneratedUnserved {
+			t.Errorf("%s: candidate's Own = %v, want %v", name, got.GeneratedUnserved, tt.want.GeneratedUnserved)
 		}
 		if got.Acknowledged != tt.want.Acknowledged {
 			t.Errorf("%s: candidate's Acknowledged = %v, want %v", name, got.Acknowledged, tt.want.Acknowledged)

@@ -165,7 +165,7 @@ func accessibleModules(findings []oracle.Finding) []oracle.Module {
 func neverVerified(s Snapshot, now time.Time) Record {
 	r := s.EffectiveRecord()
 	return Record{
-		Of:       s.Integration.Subject(),
+		Subject:  s.Integration.Subject(),
 		Reported: r.Reported,
 		SlotBase: now,
 		SlotKey:  s.Policy.ScheduleKey(),

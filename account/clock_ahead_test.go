@@ -15,7 +15,7 @@ func TestFutureTimestampInLedgerMakesCheckDue(t *testing.T) {
 	for name, l := range map[string]lockout.Ledger{
 		"a charge":   {Charges: []lockout.Charge{{By: lockout.ByEngine, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}},
 		"a password": lockout.Ledger{}.WithRejectedPassword("p", ahead),
-		"an unlock":  {Lifted: ahead},
+		"an unlock":  {UnblockedAt: ahead},
 	} {
 		s := accounttest.Snapshot()
 		s.Ledger = l

@@ -201,10 +201,10 @@ func (c Credential) Renewed(password secret.Value, verified, now time.Time) Cred
 // verifiedOnce reports whether a login has ever verified a password set by the current method.
 func (c Credential) verifiedOnce() bool { return c.VerifiedBy != "" && c.VerifiedBy == c.SetBy }
 
-// Awaited reports whether verifying the new password is urgent, because someone has no working password until then. A directory is always
+// VerificationUrgent reports whether verifying the new password is urgent, because someone has no working password until then. A directory is always
 // unusable until then. For an integration it is urgent if there is no standby and no earlier rotation was verified, because applications
 // then still read the old password.
-func (c Credential) Awaited() bool {
+func (c Credential) VerificationUrgent() bool {
 	return c.Owner.Kind == OwnerDirectory || (c.Standby == nil && !c.verifiedOnce())
 }
 
@@ -267,10 +267,10 @@ func (c Credential) AfterAbandonedRotation() Credential {
 	c = c.Clone()
 	if passwords := c.AccountToRotate(); c.Progress.Sends > 0 {
 		*passwords = passwords.withCandidate(Candidate{
-			Password:     c.Progress.Password,
-			Deadline:     c.Progress.Deadline,
-			Own:          true,
-			Acknowledged: c.Progress.Phase == PhaseUnverified,
+			Password:          c.Progress.Password,
+			Deadline:          c.Progress.Deadline,
+			GeneratedUnserved: true,
+			Acknowledged:      c.Progress.Phase == PhaseUnverified,
 		})
 	}
 
@@ -330,7 +330,7 @@ func (c Credential) WithAcceptedPassword(side Side, password secret.Value, own b
 
 	*passwords = passwords.replaced(password, verified, now, c.NextLoginRevision())
 	passwords.Set = set
-	passwords.Own = own
+	passwords.Generated = own
 	return c
 }
 

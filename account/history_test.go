@@ -31,7 +31,7 @@ type eventCase struct {
 func refusedNow(day int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		at := accounttest.Start.Add(time.Duration(day) * account.Day)
-		c := lockout.Charge{ID: "x", By: lockout.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at}
+		c := lockout.Charge{ID: "x", By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: at, Deadline: at}
 		s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, at)
 		s.Record.Login, s.Record.LastCheck = account.LoginRefused, at
 	}
@@ -250,7 +250,7 @@ func TestCreationEmitsOneEvent(t *testing.T) {
 	change := account.Change{At: at, Kind: account.EventWrite, Actor: "someone"}
 	predecessor := accounttest.Snapshot()
 	predecessor.Integration.ID = "older"
-	predecessor.Record.Of.IntegrationID = "older"
+	predecessor.Record.Subject.IntegrationID = "older"
 	predecessor.Record.Reported.Seq = 40
 
 	for name, before := range map[string]account.Snapshot{"none before": {}, "one of the same name": predecessor} {

@@ -29,7 +29,7 @@ func (s Snapshot) HeldIndefinitely(now time.Time) bool {
 // NeedsRelease reports whether the engine has suspended password checks or token checks. An operator can then force a check by calling
 // reconcile with action=release.
 func (s Snapshot) NeedsRelease(now time.Time) bool {
-	return s.Hold(now).Held || s.Barred() || s.TokenRecord().Login == LoginRefused
+	return s.Hold(now).Held || s.ChecksBarred() || s.TokenRecord().Login == LoginRefused
 }
 
 // AllowRelease decides whether the login budgets allow the login of a release. It ignores denials that end by themselves or with the
@@ -58,7 +58,7 @@ func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) locko
 // releaser returns the initiator of a release's login. One that continues a rotation counts as a release only if Oracle has refused the
 // new password, because the engine itself would otherwise send it.
 func (s Snapshot) releaser() lockout.Initiator {
-	if r := s.Integration.Rotation; s.Barred() && (r.Phase != PhaseUnverified || r.Refusals == 0) {
+	if r := s.Integration.Rotation; s.ChecksBarred() && (r.Phase != PhaseUnverified || r.Refusals == 0) {
 		return lockout.ByPerson
 	}
 	return lockout.ByRelease
@@ -76,9 +76,9 @@ func (s Snapshot) WithoutEndedLock(now time.Time) Snapshot {
 	return s
 }
 
-// Barred reports whether checks must not log in to this account, because an unfinished rotation may have replaced its password. Only that
+// ChecksBarred reports whether checks must not log in to this account, because an unfinished rotation may have replaced its password. Only that
 // rotation may log in.
-func (s Snapshot) Barred() bool {
+func (s Snapshot) ChecksBarred() bool {
 	r := s.Integration.Rotation
 	return r.Open() && r.Pair == r.Standby
 }

@@ -22,7 +22,7 @@ func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 
 	return slices.DeleteFunc(s.Accounts(), func(one Snapshot) bool {
 		_, observed, _ := one.UserStatus()
-		return one.Barred() || (!observed.Before(since) && !observed.After(now)) // a later time comes from a clock that was ahead
+		return one.ChecksBarred() || (!observed.Before(since) && !observed.After(now)) // a later time comes from a clock that was ahead
 	})
 }
 

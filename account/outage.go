@@ -22,7 +22,7 @@ type Onset struct {
 func (s Snapshot) Onset(now time.Time) (Onset, bool) {
 	refusal := s.Refusal()
 	lastLogin := s.EffectiveRecord().LastSuccess
-	explained := s.Ledger.ShowsProblem() || s.ReplacedInOracle() || s.PasswordExpired(now) || s.Barred()
+	explained := s.Ledger.ShowsProblem() || s.ReplacedInOracle() || s.PasswordExpired(now) || s.ChecksBarred()
 	if !refusal.Charged || lastLogin.IsZero() || explained {
 		return Onset{}, false
 	}

@@ -16,7 +16,7 @@ func rejectedAt(lastLogin int, refusals ...int) account.Snapshot {
 	s.Record.LastSuccess = minute(lastLogin)
 	for _, at := range refusals {
 		charge := accounttest.EngineRefused
-		charge.For = s.Integration.Subject()
+		charge.Subject = s.Integration.Subject()
 		charge.Time = minute(at)
 		s.Ledger.Charges = append(s.Ledger.Charges, charge)
 	}

@@ -116,7 +116,7 @@ func (p Passwords) DateRequestFor(password secret.Value) DateRequest {
 	switch {
 	case password.Equal(p.Stored):
 		r.Change = SamePassword
-	case !p.LoggedIn && !p.Own:
+	case !p.LoggedIn && !p.Generated:
 		r.Change = CorrectedPassword
 		if password.Equal(p.Previous) { // nothing shows that Oracle ever had the stored one, so the previous one keeps its age
 			r.RecalledDate = p.PreviousSet

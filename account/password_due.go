@@ -98,7 +98,7 @@ func (s Snapshot) soonAfterHold(slot, now time.Time) time.Time {
 // applies again.
 func (s Snapshot) soonAfterUnlock(slot time.Time) time.Time {
 	end := s.Ledger.UnlockDelayEnds(s.Policy.Limits)
-	if s.Ledger.Lifted.IsZero() || !s.EffectiveRecord().LastCheck.Before(end) {
+	if s.Ledger.UnblockedAt.IsZero() || !s.EffectiveRecord().LastCheck.Before(end) {
 		return slot
 	}
 	return clock.Earlier(slot, end)
@@ -130,7 +130,7 @@ func (s Snapshot) soonAfterOtherPasswords(slot, now time.Time) time.Time {
 		if r := one.EffectiveRecord(); r.Login != LoginAccepted || !r.LastCheck.Before(lastFailure) {
 			continue // no working password, or already checked
 		}
-		if one.Barred() || lockout.Allow(one.Ledger, one.Policy.Limits, lockout.ByEngine, now).Denial != lockout.Allowed {
+		if one.ChecksBarred() || lockout.Allow(one.Ledger, one.Policy.Limits, lockout.ByEngine, now).Denial != lockout.Allowed {
 			continue // a check would not be allowed to log in
 		}
 

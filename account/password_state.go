@@ -25,7 +25,7 @@ const RotationNotice = 2 * time.Second
 
 // PasswordState returns the state of the password that creds/ serves.
 func (s Snapshot) PasswordState(now time.Time) PasswordState {
-	if r := s.Integration.Rotation; s.Barred() {
+	if r := s.Integration.Rotation; s.ChecksBarred() {
 		switch {
 		case r.Phase == PhaseSent, r.Propagating():
 			return PasswordRotating
@@ -45,10 +45,10 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 // was stored after the engine's last failure, because readers must be able to try that repair.
 func ReportedLogins(l lockout.Ledger, stored lockout.Subject) int {
 	for _, c := range slices.Backward(l.Charges) {
-		if c.For == stored {
+		if c.Subject == stored {
 			break
 		}
-		if c.For.IntegrationID == stored.IntegrationID {
+		if c.Subject.IntegrationID == stored.IntegrationID {
 			return 0
 		}
 	}

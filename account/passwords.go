@@ -21,7 +21,7 @@ type Passwords struct {
 	Previous    secret.Value
 	PreviousSet time.Time // when Previous was set, if known
 	Candidates  []Candidate
-	Own         bool      // the engine generated the stored password
+	Generated   bool      // the engine generated the stored password
 	Set         time.Time // when the stored password was set in Oracle, as stated by an operator or assumed
 	SetByUs     bool      // the engine set the password in Oracle
 }
@@ -30,9 +30,9 @@ type Passwords struct {
 type Candidate struct {
 	Password secret.Value
 	Deadline time.Time // the deadline of the password change request
-	// Own marks a password that the engine generated and applications never got. A later rotation may reuse only such candidates, so that
+	// GeneratedUnserved marks a password that the engine generated and applications never got. A later rotation may reuse only such candidates, so that
 	// an operator cannot choose the password that a rotation sets.
-	Own bool
+	GeneratedUnserved bool
 	// Acknowledged is set if Oracle confirmed the change. The candidate is then kept until a day after Oracle accepts another password.
 	Acknowledged bool
 }
@@ -54,7 +54,7 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 	p.LoggedIn = false
 	p.Set = now
 	p.SetByUs = true
-	p.Own = true
+	p.Generated = true
 	p.LoginRevision = revision
 	p = p.served(password) // if it was a candidate, it stays one
 	if loggedIn {
@@ -73,16 +73,16 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 		p.PreviousSet = old.Set
 	default:
 		// Until a login proves the new password, Oracle may still have the one that the engine generated before, so that must not expire.
-		keepUntilLogin := old.Own && !loggedIn
-		p = p.withCandidate(Candidate{Password: old.Stored, Deadline: now, Own: old.Own, Acknowledged: keepUntilLogin})
+		keepUntilLogin := old.Generated && !loggedIn
+		p = p.withCandidate(Candidate{Password: old.Stored, Deadline: now, GeneratedUnserved: old.Generated, Acknowledged: keepUntilLogin})
 	}
 	return p
 }
 
 // IsOwn reports whether the engine generated password. It looks only at Stored and Candidates.
 func (p Passwords) IsOwn(password secret.Value) bool {
-	return (p.Own && p.Stored.Equal(password)) ||
-		slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.Own && c.Password.Equal(password) })
+	return (p.Generated && p.Stored.Equal(password)) ||
+		slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.GeneratedUnserved && c.Password.Equal(password) })
 }
 
 // full reports whether there are too many unexpired candidates to send another password.
@@ -149,7 +149,7 @@ func (p Passwords) Others() []Candidate { return newestFirst(without(p.Candidate
 
 // Resendable returns the unexpired, generated candidates that a rotation may ask Oracle to set again, newest last.
 func (p Passwords) Resendable(now time.Time) []Candidate {
-	return slices.DeleteFunc(without(p.Candidates, p.Stored), func(c Candidate) bool { return !c.Own || c.over(now) })
+	return slices.DeleteFunc(without(p.Candidates, p.Stored), func(c Candidate) bool { return !c.GeneratedUnserved || c.over(now) })
 }
 
 // rebased corrects deadlines written by a clock that was ahead.

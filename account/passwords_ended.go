@@ -79,7 +79,7 @@ func (s Snapshot) rejectedNearDeadline(now time.Time) bool {
 	since := cmp.Or(rejected.Refusal().first, lockout.HoldOf(l, s.Policy.Limits, now).Since)
 	setByRotation := rejected.Integration.Rotation.Standby == r.Pair && (r.Refusals > 0 || r.Error == NotProved)
 	switch {
-	case !l.RefusedSince(l.Lifted): // an unlock has followed the rejection
+	case !l.RefusedSince(l.UnblockedAt): // an unlock has followed the rejection
 		return false
 	case l.ShowsProblem(), rejected.setElsewhere() && !setByRotation: // the directory explains it
 		return false

@@ -19,7 +19,7 @@ const (
 
 // A Record holds the results of an integration's checks. It holds no secret.
 type Record struct {
-	Of lockout.Subject `json:"of"` // the credential that the results apply to
+	Subject lockout.Subject `json:"of"` // the credential that the results apply to
 
 	Login       LoginKnown       `json:"login,omitempty"`
 	LastCheck   time.Time        `json:"last_check,omitzero"`   // the last check that ended, whatever it found

@@ -68,13 +68,13 @@ func (s Snapshot) refusesStored(c lockout.Charge) bool {
 	switch {
 	case !refusesPassword(c):
 		return false
-	case c.For == s.Integration.Subject():
+	case c.Subject == s.Integration.Subject():
 		return true
 	case s.refusedBeforeStored(): // a charge does not say which password it tried
 		return true
 	}
 	// A write of other fields, such as the modules, starts a new revision with the same password, and carries the record's refusal over.
-	return s.refusalRecorded() && c.For.IntegrationID == s.Integration.ID && !c.Time.Before(s.Integration.BecameCurrent)
+	return s.refusalRecorded() && c.Subject.IntegrationID == s.Integration.ID && !c.Time.Before(s.Integration.BecameCurrent)
 }
 
 func refusesPassword(c lockout.Charge) bool { return c.State == lockout.ChargeRefused && !c.Token }
@@ -87,12 +87,12 @@ func (s Snapshot) refusedBeforeEdit() bool {
 	// A refusal after BecameCurrent is of the stored password, unless that time precedes its storing. So it does for a standby, where it is
 	// the password's date, and during a rotation, where it is the time of Oracle's change. A write, too, takes the time before it stores.
 	i := s.Integration
-	if i.NoPassword || i.Rotation.Standby || s.Barred() || s.Ledger.NewPassword {
+	if i.NoPassword || i.Rotation.Standby || s.ChecksBarred() || s.Ledger.NewPassword {
 		return false
 	}
 
 	return slices.ContainsFunc(s.Ledger.Charges, func(c lockout.Charge) bool {
-		counted := c.For == s.Record.Of || (s.Record.Login == LoginRefused && c.For.IntegrationID == i.ID)
+		counted := c.Subject == s.Record.Subject || (s.Record.Login == LoginRefused && c.Subject.IntegrationID == i.ID)
 		return refusesPassword(c) && counted && c.Time.After(i.BecameCurrent)
 	})
 }
@@ -107,7 +107,7 @@ func (s Snapshot) refusedBeforeStored() bool {
 // refusedInRotation reports whether applications already read a rotation's new password, and Oracle refused the login that should verify it.
 func (s Snapshot) refusedInRotation() bool {
 	r := s.Integration.Rotation
-	return s.Barred() && r.Served && r.Refusals > 0
+	return s.ChecksBarred() && r.Served && r.Refusals > 0
 }
 
 // ReleaseRefused reports whether Oracle refuses the stored password or the token, and has done so after a release too.

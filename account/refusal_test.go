@@ -16,7 +16,7 @@ func TestRefusal(t *testing.T) {
 	current, earlier := lockout.Subject{IntegrationID: "gl", LoginRevision: 2}, lockout.Subject{IntegrationID: "gl", LoginRevision: 1}
 
 	refused := func(subject lockout.Subject, at time.Time) lockout.Ledger {
-		return lockout.Ledger{}.AfterFailedLogin(lockout.Charge{For: subject, Other: subject == lockout.Subject{}}, lockout.ChargeRefused, at)
+		return lockout.Ledger{}.AfterFailedLogin(lockout.Charge{Subject: subject, OtherPassword: subject == lockout.Subject{}}, lockout.ChargeRefused, at)
 	}
 	storedAnyway := refused(lockout.Subject{}, stored).WithRejectedPassword("wrong", stored).AfterPasswordWrite("wrong", account.DefaultPolicy().Limits, stored)
 	for name, tt := range map[string]struct {
@@ -38,7 +38,7 @@ func TestRefusal(t *testing.T) {
 	} {
 		s := account.Snapshot{
 			Integration: account.Integration{ID: "gl", LoginRevision: 2, BecameCurrent: stored, Rotation: tt.rotation},
-			Policy:      account.DefaultPolicy(), Record: account.Record{Of: current, Login: tt.recorded}, Ledger: tt.ledger, HostAllowed: true,
+			Policy:      account.DefaultPolicy(), Record: account.Record{Subject: current, Login: tt.recorded}, Ledger: tt.ledger, HostAllowed: true,
 		}
 		if got := s.Refusal(); got.Refused != tt.refused || got.Charged != tt.charged {
 			t.Errorf("%s: got %+v", name, got)
@@ -63,25 +63,25 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 		refused bool
 	}{
 		"an edit":                {func(*account.Snapshot) {}, true},
-		"a second edit":          {func(s *account.Snapshot) { s.Ledger.Charges[0].For.LoginRevision = 1 }, true},
+		"a second edit":          {func(s *account.Snapshot) { s.Ledger.Charges[0].Subject.LoginRevision = 1 }, true},
 		"only in the ledger":     {func(s *account.Snapshot) { s.Record.Login = account.LoginAccepted }, true},
 		"a verified edit":        {func(s *account.Snapshot) { s.Ledger = lockout.Ledger{} }, false},
 		"a new password":         {func(s *account.Snapshot) { s.Integration.BecameCurrent = now }, false},
 		"refused during a write": {func(s *account.Snapshot) { s.Ledger.NewPassword = true }, false},
 		"a standby":              {func(s *account.Snapshot) { s.Integration.Rotation.Standby = true }, false},
 		"a rotation":             {func(s *account.Snapshot) { s.Integration.Rotation.Phase = account.PhaseUnverified }, false},
-		"a mistyped password":    {func(s *account.Snapshot) { s.Ledger.Charges[0].For = lockout.Subject{} }, false},
+		"a mistyped password":    {func(s *account.Snapshot) { s.Ledger.Charges[0].Subject = lockout.Subject{} }, false},
 		"a deleted entry":        {func(s *account.Snapshot) { s.Integration.ID = "again" }, false},
 		"late for an older one": {func(s *account.Snapshot) {
 			s.Record.Login = account.LoginNever
-			s.Ledger.Charges[0].For.LoginRevision = 1
+			s.Ledger.Charges[0].Subject.LoginRevision = 1
 		}, false},
 	} {
 		s := account.Snapshot{
 			Integration: account.Integration{ID: "gl", LoginRevision: 3, BecameCurrent: stored},
 			Policy:      account.DefaultPolicy(),
-			Record:      account.Record{Of: recorded, Login: account.LoginRefused},
-			Ledger:      lockout.Ledger{}.AfterFailedLogin(lockout.Charge{For: recorded}, lockout.ChargeRefused, now),
+			Record:      account.Record{Subject: recorded, Login: account.LoginRefused},
+			Ledger:      lockout.Ledger{}.AfterFailedLogin(lockout.Charge{Subject: recorded}, lockout.ChargeRefused, now),
 		}
 		tt.change(&s)
 

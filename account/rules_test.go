@@ -120,7 +120,7 @@ func TestDueAtWithDirectory(t *testing.T) {
 	slot := accounttest.Snapshot().Record.Slot
 
 	lifted := func(at time.Duration) accounttest.Change {
-		return func(s *account.Snapshot) { s.Ledger.Lifted = accounttest.Start.Add(at) }
+		return func(s *account.Snapshot) { s.Ledger.UnblockedAt = accounttest.Start.Add(at) }
 	}
 	noDirectory := func(s *account.Snapshot) { s.Integration.Directory = "" }
 	tests := map[string]struct {

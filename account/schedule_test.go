@@ -374,7 +374,7 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 	stored := lockout.Subject{IntegrationID: "id", LoginRevision: 1}
 
 	refused := func(by lockout.Initiator, of lockout.Subject) lockout.Charge {
-		return lockout.Charge{By: by, State: lockout.ChargeRefused, For: of}
+		return lockout.Charge{By: by, State: lockout.ChargeRefused, Subject: of}
 	}
 	engines, another := refused(lockout.ByEngine, stored), refused(lockout.ByEngine, lockout.Subject{})
 	tests := map[string]struct {
@@ -402,7 +402,7 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 			2, false,
 		},
 		"a budget of one":                     {1, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 1, false},
-		"unlocked, so that no login is right": {1, lockout.Ledger{Charges: accounttest.Spent(engines).Charges, Lifted: now.Add(-time.Minute)}, 2, false},
+		"unlocked, so that no login is right": {1, lockout.Ledger{Charges: accounttest.Spent(engines).Charges, UnblockedAt: now.Add(-time.Minute)}, 2, false},
 	}
 
 	for name, tt := range tests {

@@ -60,10 +60,10 @@ type SigningKey struct {
 	Tried       time.Time `json:"tried,omitzero"`
 	Imported    bool      `json:"imported,omitempty"`
 	ImportTried time.Time `json:"import_tried,omitzero"`
-	// Over is when a retired key's last token expires. Destroyed is set once the private key is deleted and only the certificate
+	// LastTokenExpiry is when a retired key's last token expires. Destroyed is set once the private key is deleted and only the certificate
 	// remains to be removed.
-	Over      time.Time `json:"over,omitzero"`
-	Destroyed bool      `json:"destroyed,omitempty"`
+	LastTokenExpiry time.Time `json:"over,omitzero"`
+	Destroyed       bool      `json:"destroyed,omitempty"`
 	// TrialError is why the last test of the key failed. DirectoryError is why importing or removing its certificate last failed.
 	TrialError     string `json:"trial_error,omitempty"`
 	DirectoryError string `json:"directory_error,omitempty"`
@@ -219,7 +219,7 @@ func (s Signer) DestroyAt(k SigningKey) time.Time {
 	if oldest, _ := s.Key(KeyRetired); s.Directory != "" && s.DomainFull() && oldest.Alias == k.Alias {
 		return time.Time{}
 	}
-	return k.Over
+	return k.LastTokenExpiry
 }
 
 // retiredDue returns when the next cleanup step for a replaced key is due. First the private key is destroyed. Then the directory removes
@@ -238,7 +238,9 @@ func (s Signer) retiredDue(k SigningKey) time.Time {
 const retiredShown = 30 * Day
 
 // Forgotten returns when a retired key's metadata may be dropped.
-func (k SigningKey) Forgotten() time.Time { return clock.Earlier(k.NotAfter, k.Over.Add(retiredShown)) }
+func (k SigningKey) Forgotten() time.Time {
+	return clock.Earlier(k.NotAfter, k.LastTokenExpiry.Add(retiredShown))
+}
 
 // MayForget reports whether a destroyed key's metadata may be dropped, although its certificate may still be in the identity domain. If the
 // directory imported the certificate, the metadata stays until the certificate is removed, to count towards MaxCertificates.
@@ -274,7 +276,7 @@ func (s Signer) AfterKeyPromotion(alias string, now time.Time) Signer {
 			s.Keys[i].DirectoryError = ""
 		case k.Phase == KeyCurrent:
 			s.Keys[i].Phase = KeyRetired
-			s.Keys[i].Over = now.Add(longestToken)
+			s.Keys[i].LastTokenExpiry = now.Add(longestToken)
 		}
 	}
 
@@ -288,7 +290,7 @@ func (s Signer) Discarded(alias string, now time.Time) Signer {
 	for i, k := range s.Keys {
 		if k.Alias == alias && k.Phase == KeyNext {
 			s.Keys[i].Phase = KeyRetired
-			s.Keys[i].Over = now
+			s.Keys[i].LastTokenExpiry = now
 			s.Keys[i].Destroyed = true
 			s.Keys[i].ImportTried = time.Time{}
 		}

@@ -18,7 +18,7 @@ func TestSignerNext(t *testing.T) {
 	tried.Tried = now.Add(-time.Minute)
 	ahead := next
 	ahead.Tried = now.Add(account.Day)
-	retired := account.SigningKey{Alias: "zero", Phase: account.KeyRetired, Over: now.Add(time.Hour)}
+	retired := account.SigningKey{Alias: "zero", Phase: account.KeyRetired, LastTokenExpiry: now.Add(time.Hour)}
 
 	withDirectory := func(s *account.Signer) { s.Directory = "domain" }
 	bare := func(s *account.Signer) { s.ClientID = "" }
@@ -74,7 +74,7 @@ func TestPromotionRetiresPreviousKey(t *testing.T) {
 	if current, _ := after.Key(account.KeyCurrent); current.Alias != "two" || !current.Tried.IsZero() {
 		t.Errorf("current is %+v", current)
 	}
-	if retired, found := after.Key(account.KeyRetired); !found || retired.Alias != "one" || !retired.Over.Equal(now.Add(time.Hour)) {
+	if retired, found := after.Key(account.KeyRetired); !found || retired.Alias != "one" || !retired.LastTokenExpiry.Equal(now.Add(time.Hour)) {
 		t.Errorf("retired is %+v", retired)
 	}
 	if before, _ := s.Key(account.KeyCurrent); before.Alias != "one" {

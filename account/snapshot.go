@@ -89,13 +89,13 @@ func (s Snapshot) Scheduled(now time.Time) Record {
 // storedRecord returns the stored record, without its results if they belong to another revision. Only a refusal of the same password stays.
 func (s Snapshot) storedRecord() Record {
 	subject := s.Integration.Subject()
-	if s.Record.Of == subject {
+	if s.Record.Subject == subject {
 		return s.Record
 	}
 
 	// The schedule and the reported state belong to the integration, and outlast its credential.
-	r := Record{Of: subject}
-	if s.Record.Of.IntegrationID == s.Integration.ID {
+	r := Record{Subject: subject}
+	if s.Record.Subject.IntegrationID == s.Integration.ID {
 		r.Slot = s.Record.Slot
 		r.SlotBase = s.Record.SlotBase
 		r.SlotKey = s.Record.SlotKey

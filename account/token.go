@@ -57,8 +57,8 @@ func (s Snapshot) TokenSubject() lockout.Subject {
 
 // TokenRecord returns the results of token checks, or an empty record if their subject has changed since.
 func (s Snapshot) TokenRecord() Record {
-	if s.Token == nil || s.Token.Record.Of != s.TokenSubject() {
-		return Record{Of: s.TokenSubject()}
+	if s.Token == nil || s.Token.Record.Subject != s.TokenSubject() {
+		return Record{Subject: s.TokenSubject()}
 	}
 
 	r := s.Token.Record
@@ -95,7 +95,7 @@ func (s Snapshot) TokenSharesOutage() bool {
 // reported state are copied from the given record.
 func (s Snapshot) tokenRecordOver(own Record) Record {
 	r := s.TokenRecord()
-	r.Of = own.Of
+	r.Subject = own.Subject
 	r.Slot = own.Slot
 	r.SlotBase = own.SlotBase
 	r.SlotKey = own.SlotKey

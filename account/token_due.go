@@ -24,8 +24,8 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 
 	due := s.NextSlot(now)
 	switch r := s.TokenRecord(); {
-	case s.Token.Record.Of != s.TokenSubject(): // The last check was of another user or signer.
-		swapped := s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID
+	case s.Token.Record.Subject != s.TokenSubject(): // The last check was of another user or signer.
+		swapped := s.Standby != nil && s.Token.Record.Subject.IntegrationID == s.Integration.ID
 		if swapped { // the accounts of the pair have swapped, so check the new user's token
 			due = now
 		}

@@ -55,7 +55,7 @@ func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	lastAttempt := s.Ledger.AtLastAttempt(now)
 	loginLeft := !lastAttempt && (s.Ledger.NewPassword || !s.Ledger.EngineBudgetSpent(s.Policy.Limits))
-	awaitsRetry := !s.Ledger.Lifted.IsZero() && loginLeft
+	awaitsRetry := !s.Ledger.UnblockedAt.IsZero() && loginLeft
 
 	// No login was refused yet, but one so soon after an unlock may be.
 	if r.Login != LoginRefused {

@@ -81,7 +81,7 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 		if got := lockout.AllowToken(ledger, now); got.Denial != lockout.Allowed {
 			t.Fatalf("the %d. token: %s", n+1, got.Denial)
 		}
-		charge := lockout.Charge{ID: string(rune('t' + n)), Other: true, Token: true, By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Minute)}
+		charge := lockout.Charge{ID: string(rune('t' + n)), OtherPassword: true, Token: true, By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Minute)}
 		ledger = ledger.WithCharge(charge).WithTokenOutcome(charge, oracle.LoginRefused, now)
 	}
 
@@ -98,7 +98,7 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 	two := accounttest.Spent()
 	for range 2 {
 		two.Charges = append(two.Charges, lockout.Charge{
-			Token: true, Other: true, By: lockout.ByEngine, State: lockout.ChargeRefused, Time: accounttest.Start,
+			Token: true, OtherPassword: true, By: lockout.ByEngine, State: lockout.ChargeRefused, Time: accounttest.Start,
 			Deadline: accounttest.Start,
 		})
 	}
@@ -138,7 +138,7 @@ func TestRecoveredSignerAdvancesTokenCheck(t *testing.T) {
 	s := accounttest.Snapshot()
 	checked := s.Record.LastCheck
 	accounttest.TokenOnly(accounttest.TokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = checked })(&s)
-	refused := lockout.Charge{Token: true, Other: true, State: lockout.ChargeRefused, Time: checked, Deadline: checked}
+	refused := lockout.Charge{Token: true, OtherPassword: true, State: lockout.ChargeRefused, Time: checked, Deadline: checked}
 	s.Ledger.Charges = []lockout.Charge{refused, refused, refused}
 	if due := s.TokenDueAt(checked.Add(time.Minute)); !due.Equal(checked.Add(25 * time.Hour)) {
 		t.Errorf("after three refusals it is due at %v", due)
@@ -156,7 +156,7 @@ func TestRefusedTokenIsCheckedAfterClockIsSetBack(t *testing.T) {
 	ahead := s.Record.LastCheck
 	accounttest.TokenOnly(accounttest.TokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = ahead })(&s)
 	s.Record.SlotBase = ahead
-	s.Ledger.Charges = []lockout.Charge{{Token: true, Other: true, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}
+	s.Ledger.Charges = []lockout.Charge{{Token: true, OtherPassword: true, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}
 	now := ahead.Add(-30 * account.Day)
 
 	if due := s.TokenDueAt(now); !due.Equal(now) {
@@ -186,7 +186,7 @@ func TestRetryAfterReleaseIsNotPostponedByDeadline(t *testing.T) {
 	accounttest.PasswordRefused(&s)
 	s.PasswordsEnd = accounttest.Start.Add(-account.Day)
 	s.Usage.Password = accounttest.Start
-	s.Ledger.Lifted = accounttest.Start
+	s.Ledger.UnblockedAt = accounttest.Start
 	now := accounttest.Start.Add(accounttest.Shortly)
 
 	if v := account.Judge(s, now); v.Reason != account.ReasonUnlockedWaiting {

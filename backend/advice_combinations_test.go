@@ -222,7 +222,7 @@ func refusalProblems() []problem {
 		{"refused four times", "login", hasPassword, charged(refused, refused, byPerson, byPerson)},
 		{"release refused", "login", hasPassword, func(s *account.Snapshot) {
 			charged(refused, byPerson)(s)
-			s.Ledger.Lifted = judged
+			s.Ledger.UnblockedAt = judged
 			s.Ledger.Charges[len(s.Ledger.Charges)-1].Time = judged
 		}},
 		{"refused after a release", "login", hasPassword, func(s *account.Snapshot) {
@@ -258,7 +258,7 @@ func refusalProblems() []problem {
 			if s.Standby != nil {
 				rotated = s.Standby
 			}
-			charged(lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, Other: true})(rotated)
+			charged(lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, OtherPassword: true})(rotated)
 		}},
 		{"directory rejected", "directory", isPair, func(s *account.Snapshot) { s.Integration.DirectoryState = account.DirectoryRejected }},
 		{"standby refused", "standby's login", isPair, ofStandby(charged(refused))},

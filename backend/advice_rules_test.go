@@ -93,7 +93,7 @@ var adviceRules = map[string]func(advised) bool{
 		status, _ := a.Ledger.Evidence()
 		_, lags := a.Ledger.LagsUntil(a.Policy.Limits, judged)
 		ended := status.Expired == oracle.Yes || status.MustChange == oracle.Yes || a.ReplacedInOracle()
-		return !a.sendsPassword() || a.Barred() || (!lags && !ended && !a.Ledger.ShowsLockedOrInactive())
+		return !a.sendsPassword() || a.ChecksBarred() || (!lags && !ended && !a.Ledger.ShowsLockedOrInactive())
 	},
 	"no release locks the account without a warning": func(a advised) bool {
 		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.Action, "count_reset=true")
@@ -109,7 +109,7 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"no release is advised that the last attempt forbids": func(a advised) bool {
 		failures := len(a.Ledger.Charges) + a.Ledger.ReaderFailures
-		lastAttempt := a.has("refused after a proxy's failure", "refused after a busy proxy") && !a.Barred() && failures >= 4
+		lastAttempt := a.has("refused after a proxy's failure", "refused after a busy proxy") && !a.ChecksBarred() && failures >= 4
 		return !a.sendsPassword() || !lastAttempt || strings.Contains(a.Action, "count_reset=true")
 	},
 	"a rejected release without a retry leads to change-password, and names the rotation": func(a advised) bool {
@@ -167,7 +167,7 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"no advice removes a password except by retire/": func(a advised) bool { return !strings.Contains(a.all(), "password=null") },
 	"after a rejected release, the advice names another repair than a release": func(a advised) bool {
-		stuck := a.has("refused after a release") && a.sendsPassword() && !a.Barred()
+		stuck := a.has("refused after a release") && a.sendsPassword() && !a.ChecksBarred()
 		return !stuck || storesAnother.in(a.all()) || (a.Standby != nil && strings.Contains(a.Message, "request a rotation"))
 	},
 	"without a signer, nothing else names the end of password logins": func(a advised) bool {

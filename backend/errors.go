@@ -76,7 +76,7 @@ func notRotatedError(owner account.Owner, s account.Snapshot, outcome rotation.O
 
 	words := wording.WithDetail(wording.FailureText(s, outcome.Failure, clock.Now()), outcome.Detail)
 	if outcome.Denial != lockout.Allowed {
-		words += "; no login was sent: " + wording.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
+		words += "; no login was sent: " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}
 
 	words += wording.FailureAdvice(owner, outcome.Failure, s.Integration.Directory)

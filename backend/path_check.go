@@ -86,7 +86,7 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 			side = account.SideCurrent
 		}
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-		markNoResult(answer, "no login was sent: "+wording.DeniedFor(owner, decision, side))
+		markNoResult(answer, "no login was sent: "+wording.DenialTextFor(owner, decision, side))
 	} else if why := wording.NoResult(snapshot, check.Side, began); why != "" {
 		markNoResult(answer, why)
 	} else if by == lockout.ByPerson && snapshot.LastLoginRefused(check.Side) {
@@ -116,7 +116,7 @@ func (b *backend) resumeNow(ctx context.Context, req request, by lockout.Initiat
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Failure != account.NoFailure) {
-		markNoResult(answer, "no check was made: "+wording.DeniedFor(owner, lockout.Decision{Denial: lockout.DenyRotating, Until: outcome.Until}, ""))
+		markNoResult(answer, "no check was made: "+wording.DenialTextFor(owner, lockout.Decision{Denial: lockout.DenyRotating, Until: outcome.Until}, ""))
 	}
 	return answer, statusErr
 }

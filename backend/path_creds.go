@@ -241,7 +241,7 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 // cache to load. After a storage error it sets a short ttl, so that the read still succeeds.
 func (b *backend) addSchedule(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
 	snapshot, err := b.cache.PartialSnapshot(ctx, name, entry)
-	if cached, found := b.cache.Cached(name); found {
+	if cached, found := b.cache.Integration(name); found {
 		snapshot.Record = cached.Record
 	}
 

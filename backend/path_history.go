@@ -33,7 +33,7 @@ in status/. The agent prints the events as a table.
 
 func (b *backend) historyRead(ctx context.Context, req request) (*logical.Response, error) {
 	// The newest events are in the cache. Read it before the stored history, so that an event moving there is not missed.
-	cached, found := b.cache.Cached(req.name)
+	cached, found := b.cache.Integration(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}

@@ -191,7 +191,7 @@ func (b *backend) planRelease(f fields, snapshot account.Snapshot, side account.
 
 	if decision := b.engine.AllowRelease(snapshot, get(f, "count_reset", false)); decision.Denial != lockout.Allowed {
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
-		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DeniedFor(owner, decision, side))
+		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DenialTextFor(owner, decision, side))
 	}
 	return nil
 }
@@ -259,10 +259,10 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
 	case result.Decision.Denial != lockout.Allowed && result.Writable:
-		// A write could store this new password without a login, and DeniedAdoption can advise that.
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DeniedAdoption(owner, result.Decision, o.Side))
+		// A write could store this new password without a login, and AdoptionDenialText can advise that.
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.AdoptionDenialText(owner, result.Decision, o.Side))
 	case result.Decision.Denial != lockout.Allowed:
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DeniedFor(owner, result.Decision, o.Side))
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, result.Decision, o.Side))
 	}
 
 	// The guard allowed the login, so its result decides.

@@ -120,12 +120,12 @@ func denialWarnings(r rotation.PodRelease) (warnings []string) {
 
 		// count_reset applies to every held account of the pod, so it is advised only if the warning names them all.
 		namesAll := len(owners) == len(r.Denials)+len(r.Refused)+len(r.Untested)
-		why := wording.DeniedFor(first.Owner, first.Decision, "")
+		why := wording.DenialTextFor(first.Owner, first.Decision, "")
 		switch {
 		case first.Decision.WithReaders && r.ResetFirst != nil:
 			why = wording.ResetFirstAdvice(*r.ResetFirst, first.Decision)
 		case first.Decision.Denial == lockout.DenyInARow && namesAll:
-			why = wording.Denied(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"
+			why = wording.DenialText(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"
 		case first.Decision.Denial == lockout.DenyInARow:
 			why += ", and send count_reset=true only for a single account"
 		}

@@ -125,7 +125,7 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 		if len(page) == limit {
 			break
 		}
-		if cached, found := b.cache.Cached(name); found {
+		if cached, found := b.cache.Integration(name); found {
 			page = append(page, b.reportRow(req.MountPoint, name, cached, now))
 		}
 	}

@@ -72,7 +72,7 @@ accounts too. The request fails if an old password may still log in after it.
 // retire removes an integration's passwords from Vault. With invalidate, it then lets the directory end them in Oracle. It can be
 // repeated for an integration whose passwords are already removed, to finish the invalidation.
 func (r retirement) retire(ctx context.Context, req request) (*logical.Response, error) {
-	cached, found := r.cache.Cached(req.name)
+	cached, found := r.cache.Integration(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}

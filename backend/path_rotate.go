@@ -168,7 +168,7 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 		answer.AddWarning("not rotated: " + why + wording.FailureAdvice(owner, outcome.Failure, snapshot.Integration.Directory))
 		if outcome.Denial != lockout.Allowed {
-			answer.AddWarning("no login was sent: " + wording.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}))
+			answer.AddWarning("no login was sent: " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}
 	case phase == account.PhaseIdle && sameVersion && len(snapshot.StandbyLacks()) > 0:
 		answer.AddWarning("not rotated, because the standby account " + wording.LackText(snapshot.StandbyLacks()) +

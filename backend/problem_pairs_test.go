@@ -171,7 +171,7 @@ func notified(severity account.Severity, sights ...sight) inbox {
 	var ledger notify.Ledger
 	for i := range 2 * len(sights) {
 		var messages []receiver.Message
-		messages, ledger = notify.Next(ledger, sights[i/2].findings, to, judged.Add(time.Duration(i)*notify.Cooldown))
+		messages, ledger = notify.NextMessages(ledger, sights[i/2].findings, to, judged.Add(time.Duration(i)*notify.Cooldown))
 		for _, m := range messages {
 			got.open[m.Key] = true
 			if m.Kind == receiver.Resolved {
@@ -218,6 +218,6 @@ func (j judge) see(kind string, with []problem) sight {
 		}}
 	}
 
-	j.seen[key] = sight{status, notify.Look(estate.Snapshot{Mounts: []estate.Mount{mount}}, nil, judged)}
+	j.seen[key] = sight{status, notify.FindingsOf(estate.Snapshot{Mounts: []estate.Mount{mount}}, nil, judged)}
 	return j.seen[key]
 }

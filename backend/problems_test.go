@@ -102,8 +102,8 @@ func charged(charges ...lockout.Charge) accounttest.Change {
 	return func(s *account.Snapshot) {
 		for _, c := range charges {
 			c.Time = accounttest.Start
-			if !c.Other {
-				c.For = s.Integration.Subject()
+			if !c.OtherPassword {
+				c.Subject = s.Integration.Subject()
 			}
 			s.Ledger.Charges = append(s.Ledger.Charges, c)
 		}
@@ -117,7 +117,7 @@ func ofStandby(change accounttest.Change) accounttest.Change {
 func accountProblems() []problem {
 	lock := domainShows(func(v *oracle.UserStatus) { v.Locked = oracle.Yes })
 	deactivate := domainShows(func(v *oracle.UserStatus) { v.Active = oracle.No })
-	typo := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Other: true}
+	typo := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, OtherPassword: true}
 
 	return []problem{
 		{"expires in ten days", "age", hasPassword, expiresIn(10 * account.Day)},
@@ -132,7 +132,7 @@ func accountProblems() []problem {
 		{"inactive", "activity", hasDomain, deactivate},
 		{"must change", "change", hasBoth, domainShows(func(v *oracle.UserStatus) { v.MustChange = oracle.Yes })},
 		{"expired early", "expiry", hasBoth, domainShows(func(v *oracle.UserStatus) { v.Expired = oracle.Yes })},
-		{"just unlocked", "lock", hasPassword, func(s *account.Snapshot) { s.Ledger.Lifted = judged }},
+		{"just unlocked", "lock", hasPassword, func(s *account.Snapshot) { s.Ledger.UnblockedAt = judged }},
 		{"refused", "login", hasPassword, charged(accounttest.EngineRefused)},
 		{"not verified", "login", hasPassword, accounttest.WithLogin(account.LoginNever)},
 		{"logins held", "login", hasPassword, charged(typo, typo)},

@@ -22,7 +22,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	data["server_url"] = entry.ServerURL
 	addTimes(data, map[string]time.Time{"state_since": reported.Since})
 
-	cached, _ := b.cache.Cached(snapshot.Integration.Name)
+	cached, _ := b.cache.Integration(snapshot.Integration.Name)
 	usage := usageAnswer(b.cache, snapshot.Integration.Name, now)
 	addTimes(usage, map[string]time.Time{"password_reads_since": cached.ReadsSince})
 	data["usage"] = usage

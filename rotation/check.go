@@ -132,7 +132,7 @@ func (e *Engine) verifyStored(
 			return Attempt{}, err
 		case snapshot.Integration.Account() != user:
 			return Attempt{}, ErrOtherAccount
-		case snapshot.Barred():
+		case snapshot.ChecksBarred():
 			return Attempt{}, errRotating
 		}
 		return e.checkAttempt(req, snapshot, credential), nil

@@ -31,7 +31,7 @@ func TestPlanCheck(t *testing.T) {
 	notDue := func(s *account.Snapshot) { s.Record.Slot = accounttest.Start.Add(account.Day) }
 	loginsEnded := func(s *account.Snapshot) {
 		s.Record.LastSuccess = time.Time{}
-		s.Ledger = accounttest.Spent(lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, For: s.Integration.Subject()})
+		s.Ledger = accounttest.Spent(lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Subject: s.Integration.Subject()})
 	}
 
 	for name, tt := range map[string]struct {

@@ -224,7 +224,7 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 		return target.Unverified("the engine stopped before the login"), account.NotProved, nil
 	}
 	verification, err := e.rotator.prove(ctx, cred, password)
-	reset := target.Proved(verification, wording.Denied(verification.Decision))
+	reset := target.Proved(verification, wording.DenialText(verification.Decision))
 	if err != nil || verification.Accepted() {
 		return reset, account.NoFailure, err
 	}

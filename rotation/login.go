@@ -201,13 +201,13 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 	// Store the charge first, so that the login counts even if this process dies before the answer.
 	deadline, _ := ctx.Deadline()
 	charge := lockout.Charge{
-		ID:       rand.Text(),
-		For:      a.Subject,
-		Other:    a.Subject == lockout.Subject{},
-		By:       verification.Decision.By,
-		Change:   a.Kind.rules().passwordChange,
-		Time:     clock.Now(),
-		Deadline: clock.Wall(deadline),
+		ID:            rand.Text(),
+		Subject:       a.Subject,
+		OtherPassword: a.Subject == lockout.Subject{},
+		By:            verification.Decision.By,
+		Change:        a.Kind.rules().passwordChange,
+		Time:          clock.Now(),
+		Deadline:      clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, verification.Ledger.WithCharge(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
@@ -366,12 +366,12 @@ func (v *Verifier) VerifyToken(
 	// As for a password, store the charge before the request, and its outcome afterwards.
 	deadline, _ := ctx.Deadline()
 	charge := lockout.Charge{
-		ID:       rand.Text(),
-		Other:    true,
-		Token:    true,
-		By:       by,
-		Time:     now,
-		Deadline: clock.Wall(deadline),
+		ID:            rand.Text(),
+		OtherPassword: true,
+		Token:         true,
+		By:            by,
+		Time:          now,
+		Deadline:      clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, ledger.WithCharge(charge)); err != nil {
 		return oracle.Findings{}, lockout.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)

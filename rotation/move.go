@@ -206,7 +206,7 @@ func (w *Writer) checkBudget(move store.Move, ref store.Reference, user string, 
 	if ref.Kind == store.KindDirectory {
 		owner.Kind = account.OwnerDirectory
 	}
-	return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DeniedFor(owner, decision, ""))
+	return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DenialTextFor(owner, decision, ""))
 }
 
 // entryOf returns the cached integration or directory.

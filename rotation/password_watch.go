@@ -117,7 +117,7 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 
 // recordReport adds a client's failed logins to the ledger. Oracle counts them too, so a login by the engine could lock the account.
 func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Report, failedAt time.Time) error {
-	mayBeReplaced := s.Barred() && !s.Integration.Rotation.Served
+	mayBeReplaced := s.ChecksBarred() && !s.Integration.Rotation.Served
 	if mayBeReplaced || report.Version != s.Integration.CredentialVersion {
 		report.TestRefused = false // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
 	}

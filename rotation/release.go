@@ -258,7 +258,7 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.Owner, s acco
 	}
 
 	switch {
-	case s.Barred(): // While a rotation of the account is unfinished, only that rotation may log in.
+	case s.ChecksBarred(): // While a rotation of the account is unfinished, only that rotation may log in.
 		return e.releaseRotation(ctx, owner, s, o)
 	case owner.Kind == account.OwnerDirectory: // Choosing the stored password logs in with it, and counts as a release.
 		result, err := e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{Statement: account.UseCurrent, Side: side, Actor: o.Actor})
@@ -302,7 +302,7 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	}
 	if decision.Denial != lockout.Allowed {
 		owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DeniedFor(owner, decision, account.SideCurrent))
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, decision, account.SideCurrent))
 	}
 
 	if err := e.store.SaveHealth(ctx, directory, look, clock.Now()); err != nil {

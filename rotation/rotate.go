@@ -164,7 +164,7 @@ func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, 
 	if cred.Progress.By != lockout.ByPerson {
 		return r.checkOwnPassword(ctx, cred, status)
 	}
-	if !cred.Awaited() || cred.Integration.Disabled {
+	if !cred.VerificationUrgent() || cred.Integration.Disabled {
 		return Outcome{}, nil, nil
 	}
 
@@ -193,7 +193,7 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 	// Until a login verifies a first rotation, applications keep reading the replaced password. So that rotation tests first
 	// that a login is possible, whatever the directory shows.
 	s, found := r.store.Cache().Snapshot(cred.Owner.Name)
-	mustLogIn := cred.Awaited() && !s.PasswordUnusable(clock.Now())
+	mustLogIn := cred.VerificationUrgent() && !s.PasswordUnusable(clock.Now())
 	if found && !mustLogIn && s.OwnsPassword(status, fingerprint, clock.Now()) {
 		return Outcome{}, nil, nil
 	}

@@ -22,7 +22,7 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, sentAt
 	}
 
 	// A refusal now would stop the proxies of a single account for UnlockDelay, so give the pod time to accept the password.
-	if !cred.Awaited() { // store Oracle's confirmation first, so that applications read the new password meanwhile
+	if !cred.VerificationUrgent() { // store Oracle's confirmation first, so that applications read the new password meanwhile
 		var err error
 		if cred, err = r.save(ctx, cred, cred.Propagating(clock.Now()), store.Step{}); err != nil {
 			return Outcome{}, err
@@ -49,7 +49,7 @@ func firstTest(cred account.Credential, now time.Time) passwordTest {
 	// If somebody is waiting for the password, try it at once and retry a refusal. But after failed logins, a login that comes
 	// too early could lock the account, or leave no budget for a second one.
 	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
-	return passwordTest{by: lockout.ByPerson, retryRefusal: cred.Awaited() && noFailures}
+	return passwordTest{by: lockout.ByPerson, retryRefusal: cred.VerificationUrgent() && noFailures}
 }
 
 // verifyNow tests a password that was just set. If test.retryRefusal is set and the guard allows it, a refusal is retried after

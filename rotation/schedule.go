@@ -182,7 +182,7 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 	defer cancel()
 
 	return e.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
-		stored, found := e.cache.Cached(name)
+		stored, found := e.cache.Integration(name)
 		if !found || e.busy(name) {
 			return nil
 		}
@@ -282,7 +282,7 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 func (e *Engine) MarkStateChanges(now time.Time) {
 	var changed []string
 	for _, name := range e.due(now) {
-		k, found := e.cache.Cached(name)
+		k, found := e.cache.Integration(name)
 		if !found {
 			continue // not an integration, or just deleted
 		}

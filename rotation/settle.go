@@ -305,7 +305,7 @@ func (r *Rotator) tryCandidate(
 
 	// Oracle has applied the candidate's request after all. That completes its rotation, dated by the request's deadline.
 	setAt := clock.Earlier(candidate.Deadline, now)
-	next := cred.WithAcceptedPassword(side, candidate.Password, candidate.Own, setAt, result.Began, now)
+	next := cred.WithAcceptedPassword(side, candidate.Password, candidate.GeneratedUnserved, setAt, result.Began, now)
 	_, err = r.save(ctx, cred, next, store.Step{
 		Kind:         account.EventRotation,
 		Actor:        account.ActorEngine,

@@ -26,7 +26,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit p
 	limited, cancel := c.jobs.Detach(ctx, domainTimeout+jobs.LoginTimeout)
 	defer cancel()
 
-	cached, found := c.cache.Cached(req.Name)
+	cached, found := c.cache.Integration(req.Name)
 	if !found {
 		return denial, usererror.UnknownIntegration(req.Name)
 	}
@@ -129,7 +129,7 @@ func (c *tokenChecker) attempt(s account.Snapshot) Attempt {
 // stores that and makes a check of the token due.
 func (e *Engine) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
 	token, err := e.tokens.ReadToken(ctx, name, entry, atLeast)
-	cached, _ := e.cache.Cached(name)
+	cached, _ := e.cache.Integration(name)
 	if cached.Token == nil || cached.Entry.ClientRevision() != entry.ClientRevision() {
 		return token, err
 	}
@@ -148,7 +148,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 	defer cancel()
 
 	now := clock.Now()
-	saveErr := e.tokenChecker.saveTokenRecord(saveCtx, name, cached.Token.Of, account.Change{
+	saveErr := e.tokenChecker.saveTokenRecord(saveCtx, name, cached.Token.Subject, account.Change{
 		At:    now,
 		Kind:  account.EventCheck,
 		Actor: account.ActorEngine,
@@ -277,7 +277,7 @@ func (c *tokenChecker) surveyByToken(
 	case err != nil:
 		return unasked(err)
 	case decision.Denial != lockout.Allowed:
-		held := unasked(errors.New(wording.Denied(decision)))
+		held := unasked(errors.New(wording.DenialText(decision)))
 		held.decision = decision
 		return held
 	}
@@ -289,7 +289,7 @@ func (c *tokenChecker) surveyByToken(
 // saveTokenRecord stores the result of a token check, unless the user, the signer or the client secret has changed.
 func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lockout.Subject, change account.Change) error {
 	return c.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
-		stored, found := c.cache.Cached(name)
+		stored, found := c.cache.Integration(name)
 		if !found {
 			return nil
 		}

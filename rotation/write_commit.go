@@ -130,11 +130,11 @@ func (w *Writer) snapshotAfter(
 	p plannedWrite, entry store.IntegrationEntry, before account.Snapshot, logins loginResults, now time.Time,
 ) account.Snapshot {
 	// Begin with the results of earlier checks, which stay valid unless the write needed a login.
-	cached, _ := w.cache.Cached(p.Name)
+	cached, _ := w.cache.Integration(p.Name)
 	cached.Entry = entry
 	cached.Record = before.EffectiveRecord()
 	after := w.cache.SnapshotOfCached(p.Name, cached)
-	after.Record.Of = after.Integration.Subject()
+	after.Record.Subject = after.Integration.Subject()
 	if before.Integration.DirectoryID != after.Integration.DirectoryID { // discard the old directory's observations
 		after.Record.ForeignFailures = nil
 		after.Record.DirectorySilent = false

@@ -165,9 +165,9 @@ func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, deci
 	}
 
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
-	text := wording.DeniedNew(owner, decision, account.SideCurrent)
+	text := wording.NewPasswordDenialText(owner, decision, account.SideCurrent)
 	if stored, _ := w.cache.Directory(name); stored.Entry.User == next.User && stored.Entry.Secret.Equal(next.Secret) {
-		text = wording.DeniedFor(owner, decision, account.SideCurrent)
+		text = wording.DenialTextFor(owner, decision, account.SideCurrent)
 	}
 	return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
 }

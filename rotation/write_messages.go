@@ -44,9 +44,9 @@ func (w *Writer) denialText(name string, i account.Integration, d lockout.Decisi
 	}
 
 	if newPassword || !strings.EqualFold(user, i.Username) {
-		return wording.DeniedNew(owner, d, side)
+		return wording.NewPasswordDenialText(owner, d, side)
 	}
-	return wording.DeniedFor(owner, d, side)
+	return wording.DenialTextFor(owner, d, side)
 }
 
 // loginError returns an error unless Oracle accepted the login. The snapshot is that of the entry to store.

@@ -30,7 +30,7 @@ func (h passwordHistory) denialText(pair bool) string {
 
 	switch {
 	case !h.rotated.IsZero():
-		return wording.Denied(lockout.Decision{Denial: lockout.DenyReplaced, Since: h.rotated})
+		return wording.DenialText(lockout.Decision{Denial: lockout.DenyReplaced, Since: h.rotated})
 	case h.tried:
 		return earlier + ", and Oracle rejected it when it was written again"
 	}
@@ -98,9 +98,9 @@ func errNotRestored(d lockout.Decision, f oracle.Findings, url, otherwise string
 	switch {
 	case d.Denial == lockout.DenyRejected:
 		return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s; "+
-			"if Oracle should accept this one by now, repeat the write with retry_refused=true", wording.Denied(d))
+			"if Oracle should accept this one by now, repeat the write with retry_refused=true", wording.DenialText(d))
 	case d.Denial != lockout.Allowed:
-		return usererror.New(usererror.LoginHeld, needsLogin+"%s. %s", wording.Denied(d), advice)
+		return usererror.New(usererror.LoginHeld, needsLogin+"%s. %s", wording.DenialText(d), advice)
 	case f.Login == oracle.LoginRefused:
 		return usererror.New(usererror.LoginRefused, "%s", wording.Paragraph(
 			"nothing was stored, because Oracle rejected the login (HTTP 401).", wording.Quote(f.Cause.Detail),

@@ -138,7 +138,7 @@ func (w *Writer) checkPasswordNotNeeded(p plannedWrite, verified *tokenVerificat
 
 // tokensProven reports whether a token has successfully accessed a module with the settings that are about to be stored.
 func tokensProven(c *store.Cache, p plannedWrite, verified *tokenVerification) bool {
-	cached, _ := c.Cached(p.Name)
+	cached, _ := c.Integration(p.Name)
 	cached.Entry = p.Entry
 	snapshot := c.SnapshotOfCached(p.Name, cached)
 	signer := snapshot.Token.Signer
@@ -197,7 +197,7 @@ func (w *Writer) errTokenHeld(code usererror.Code, name string, entry store.Inte
 
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 	return usererror.New(code, "nothing was stored, because the user's token could not be tested: %s",
-		wording.DeniedToken(owner, d, side, slices.Contains(stored.Accounts(), entry.Account())))
+		wording.TokenDenialText(owner, d, side, slices.Contains(stored.Accounts(), entry.Account())))
 }
 
 // after returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old results stay.

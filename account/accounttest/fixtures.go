@@ -91,7 +91,7 @@ func Snapshot() account.Snapshot {
 		},
 		Policy: p, HostAllowed: true,
 		Record: account.Record{
-			Of: lockout.Subject{IntegrationID: "id", LoginRevision: 1}, Login: account.LoginAccepted, LastCheck: checked, LastSuccess: checked,
+			Subject: lockout.Subject{IntegrationID: "id", LoginRevision: 1}, Login: account.LoginAccepted, LastCheck: checked, LastSuccess: checked,
 			Modules: Findings(oracle.Accessible, oracle.Accessible), SlotBase: checked, SlotKey: p.ScheduleKey(), Slot: checked.Add(time.Hour),
 		},
 	}
@@ -178,7 +178,7 @@ var (
 	HeldOnce   = Spent(EngineRefused)
 	HeldTwice  = Spent(EngineRefused, EngineRefused)
 	LostTwice  = Spent(EngineUnanswered, EngineUnanswered)
-	LiftedLate = lockout.Ledger{Lifted: Start.Add(account.Day - 20*time.Minute)}
+	LiftedLate = lockout.Ledger{UnblockedAt: Start.Add(account.Day - 20*time.Minute)}
 )
 
 // WithLedger sets the integration's ledger.

@@ -22,7 +22,7 @@ func WithToken(changes ...func(*account.TokenAccess)) Change {
 	return func(s *account.Snapshot) {
 		s.Token = &account.TokenAccess{Name: "fin", Signer: Signer()}
 		s.Token.Record = account.Record{
-			Of: s.TokenSubject(), Login: account.LoginAccepted, LastCheck: Start, LastSuccess: Start, Modules: s.Record.Modules,
+			Subject: s.TokenSubject(), Login: account.LoginAccepted, LastCheck: Start, LastSuccess: Start, Modules: s.Record.Modules,
 		}
 		for _, change := range changes {
 			change(s.Token)

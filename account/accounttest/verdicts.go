@@ -40,10 +40,10 @@ var verdicts = map[string]VerdictCase{
 		[]Change{WithLogin(account.LoginNever)}, 90 * account.Day, "unchecked", "critical", "never_checked", "none",
 	},
 	"a record of the password before says nothing": {
-		[]Change{func(s *account.Snapshot) { s.Record.Of.LoginRevision = 0 }}, account.Day, "unchecked", "unknown", "never_checked", "none",
+		[]Change{func(s *account.Snapshot) { s.Record.Subject.LoginRevision = 0 }}, account.Day, "unchecked", "unknown", "never_checked", "none",
 	},
 	"a record of a deleted integration of the same name says nothing": {
-		[]Change{func(s *account.Snapshot) { s.Record.Of.IntegrationID = "other" }}, account.Day, "unchecked", "unknown", "never_checked", "none",
+		[]Change{func(s *account.Snapshot) { s.Record.Subject.IntegrationID = "other" }}, account.Day, "unchecked", "unknown", "never_checked", "none",
 	},
 	"the last instant before the warning": {nil, 76*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
 	"the first instant of the warning":    {nil, 76 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
@@ -158,7 +158,7 @@ var verdicts = map[string]VerdictCase{
 	},
 	"a refusal that the guard counted and the record does not know": {
 		[]Change{func(s *account.Snapshot) {
-			refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, For: s.Integration.Subject()}
+			refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Subject: s.Integration.Subject()}
 			s.Record.LastCheck, s.Ledger = Start.Add(-time.Hour), Spent(refused)
 		}}, account.Day, "rejected", "critical", "login_refused", "confirmed",
 	},
@@ -221,7 +221,7 @@ func WithModules(gl, ap oracle.ModuleResult) Change {
 // WithOthersRefused adds n refused logins since the last accepted one, all with passwords other than the stored one.
 func WithOthersRefused(by lockout.Initiator, n int) Change {
 	return func(s *account.Snapshot) {
-		s.Ledger = Spent(slices.Repeat([]lockout.Charge{{By: by, State: lockout.ChargeRefused, Other: true}}, n)...)
+		s.Ledger = Spent(slices.Repeat([]lockout.Charge{{By: by, State: lockout.ChargeRefused, OtherPassword: true}}, n)...)
 	}
 }
 
@@ -242,7 +242,7 @@ func WithRefusals(n int) Change {
 		s.Integration.BecameCurrent, s.Ledger.DirectorySeesLogins = Start, true
 		for i := range n {
 			at := Start.Add(time.Duration(i-n+2) * time.Hour)
-			c := lockout.Charge{ID: string(rune('a' + i)), By: lockout.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at.Add(30 * time.Second)}
+			c := lockout.Charge{ID: string(rune('a' + i)), By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: at, Deadline: at.Add(30 * time.Second)}
 			s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, at)
 		}
 	}

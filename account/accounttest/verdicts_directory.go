@@ -125,7 +125,7 @@ var directoryVerdicts = map[string]VerdictCase{
 	},
 	"unlocked, and a login was refused since": {
 		[]Change{WithView(LockedView()), WithView(Counted(0)), func(s *account.Snapshot) {
-			c := lockout.Charge{ID: "x", By: lockout.ByEngine, For: s.Integration.Subject(), Time: Start.Add(150 * time.Minute)}
+			c := lockout.Charge{ID: "x", By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: Start.Add(150 * time.Minute)}
 			s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, c.Time)
 		}}, Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},

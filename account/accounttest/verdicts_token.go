@@ -140,7 +140,7 @@ func yearlySecrets(s *account.Snapshot) { s.Policy.ClientSecretMaxAge = 365 * ac
 
 // PasswordRefused charges a refused login with the stored password.
 func PasswordRefused(s *account.Snapshot) {
-	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, For: s.Integration.Subject(), Time: Start}
+	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Subject: s.Integration.Subject(), Time: Start}
 	s.Ledger = Spent()
 	s.Ledger.Charges = []lockout.Charge{refused}
 }

@@ -7,14 +7,14 @@ import (
 
 // A Charge is a login that Oracle may count towards a lock.
 type Charge struct {
-	ID  string  `json:"id"`
-	For Subject `json:"for,omitzero"` // the credential that was tried; zero for a password that is not stored
-	// Other marks a login that did not use the stored password. Its refusal does not start a hold. Older versions omit the field.
-	Other    bool        `json:"other,omitempty"`
-	By       Initiator   `json:"by"`
-	State    ChargeState `json:"state"`
-	Time     time.Time   `json:"time"`
-	Deadline time.Time   `json:"deadline"` // the login's requests are never sent after this time
+	ID      string  `json:"id"`
+	Subject Subject `json:"for,omitzero"` // the credential that was tried; zero for a password that is not stored
+	// OtherPassword marks a login that did not use the stored password. Its refusal does not start a hold. Older versions omit the field.
+	OtherPassword bool        `json:"other,omitempty"`
+	By            Initiator   `json:"by"`
+	State         ChargeState `json:"state"`
+	Time          time.Time   `json:"time"`
+	Deadline      time.Time   `json:"deadline"` // the login's requests are never sent after this time
 	// Token marks a request with a fresh access token. Oracle may count its refusal towards a lock, but the refusal does not use up the
 	// policy's login budgets.
 	Token bool `json:"token,omitempty"`
@@ -91,7 +91,7 @@ func (l Ledger) RefusedSince(at time.Time) bool {
 // Explanation returns Oracle's words for the last matching refusal that the engine has seen. An unlock makes them outdated.
 func (l Ledger) Explanation(match func(Charge) bool) string {
 	for _, c := range slices.Backward(l.Charges) {
-		if c.State == ChargeRefused && c.Reporter == nil && !c.Time.Before(l.Lifted) && match(c) {
+		if c.State == ChargeRefused && c.Reporter == nil && !c.Time.Before(l.UnblockedAt) && match(c) {
 			return c.Explanation
 		}
 	}
@@ -100,7 +100,7 @@ func (l Ledger) Explanation(match func(Charge) bool) string {
 
 // TriedStored reports whether any failed or pending login used the stored password.
 func (l Ledger) TriedStored() bool {
-	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return !c.Other })
+	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return !c.OtherPassword })
 }
 
 // AnyPending reports whether any login has no outcome stored yet.

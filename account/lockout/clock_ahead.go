@@ -10,7 +10,7 @@ import (
 // HasFutureTimestamps reports whether the ledger holds times written by a clock that was ahead.
 func (l Ledger) HasFutureTimestamps(now time.Time) bool {
 	latest := now.Add(clock.MaxStep)
-	return l.Lifted.After(latest) ||
+	return l.UnblockedAt.After(latest) ||
 		slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Time.After(latest) }) ||
 		slices.ContainsFunc(l.Rejections, func(r Rejection) bool { return r.Time.After(latest) })
 }
@@ -38,8 +38,8 @@ func (l Ledger) Rebased(now time.Time) Ledger {
 		}
 	}
 
-	if l.Lifted.After(latest) {
-		l.Lifted = now
+	if l.UnblockedAt.After(latest) {
+		l.UnblockedAt = now
 	}
 	return l
 }

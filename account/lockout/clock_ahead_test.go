@@ -42,7 +42,7 @@ func TestRebased(t *testing.T) {
 			lockout.Decision{By: lockout.ByEngine, Ping: true},
 		},
 		"an unlock: the wait starts again": {
-			lockout.Ledger{Lifted: ahead}, lockout.ByEngine, lockout.Decision{Denial: lockout.DenyUnlocked, Until: accounttest.Start.Add(time.Hour)},
+			lockout.Ledger{UnblockedAt: ahead}, lockout.ByEngine, lockout.Decision{Denial: lockout.DenyUnlocked, Until: accounttest.Start.Add(time.Hour)},
 		},
 		"a difference of five minutes is trusted": {
 			at(lockout.ChargeRefused, lockout.ByEngine, accounttest.Start.Add(5*time.Minute)), lockout.ByEngine,

@@ -21,7 +21,7 @@ func TestAllow(t *testing.T) {
 		engineRefused    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 		engineUnanswered = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeUnanswered}
 		enginePending    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargePending}
-		otherRefused     = lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, Other: true}
+		otherRefused     = lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, OtherPassword: true}
 		personRefused    = lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused}
 	)
 	oneTry := defaultLimits
@@ -460,12 +460,12 @@ func TestUnlockAllowsOneLogin(t *testing.T) {
 	c := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Second)}
 	for _, state := range []lockout.ChargeState{lockout.ChargeRefused, lockout.ChargeUnanswered} {
 		l := active.WithCharge(c).AfterFailedLogin(c, state, now)
-		if !l.Lifted.IsZero() || lockout.Allow(l, p, lockout.ByEngine, now.Add(time.Hour)).Denial == lockout.Allowed {
+		if !l.UnblockedAt.IsZero() || lockout.Allow(l, p, lockout.ByEngine, now.Add(time.Hour)).Denial == lockout.Allowed {
 			t.Errorf("%s: %+v", state, l)
 		}
 	}
 
-	if l := active.WithCharge(c).WithoutCharge("x"); l.Lifted.IsZero() {
+	if l := active.WithCharge(c).WithoutCharge("x"); l.UnblockedAt.IsZero() {
 		t.Error("a login that was never sent uses the unlock up")
 	}
 }

@@ -89,7 +89,7 @@ func (l Ledger) HoldPeriodEnds(limits Limits, now time.Time) time.Time {
 func (l Ledger) holdStart() time.Time {
 	var last time.Time
 	for _, c := range l.Charges {
-		wasStored := !c.Other || l.StoredRejected
+		wasStored := !c.OtherPassword || l.StoredRejected
 		if c.State == ChargeRefused && wasStored && c.Time.After(last) {
 			last = c.Time
 		}
@@ -121,8 +121,8 @@ func (l Ledger) OutageRetryAt() time.Time {
 func (l Ledger) HeldFor(id string) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {
-		if c.For != (Subject{}) && c.For.IntegrationID != id {
-			l.Charges[i].Other = true
+		if c.Subject != (Subject{}) && c.Subject.IntegrationID != id {
+			l.Charges[i].OtherPassword = true
 		}
 	}
 	return l

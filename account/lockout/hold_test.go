@@ -56,7 +56,7 @@ func TestHoldIsShortenedIfRetryIsSafe(t *testing.T) {
 func TestRefusalHoldsOnlyItsOwnEntry(t *testing.T) {
 	t.Parallel()
 	refused := accounttest.EngineRefused
-	refused.For = lockout.Subject{IntegrationID: "gl"}
+	refused.Subject = lockout.Subject{IntegrationID: "gl"}
 	l := accounttest.Spent(refused)
 	for id, want := range map[string]bool{"gl": true, "ap": false} {
 		if got := lockout.HoldOf(l.HeldFor(id), defaultLimits, accounttest.Start).Held; got != want {

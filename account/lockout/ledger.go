@@ -44,9 +44,9 @@ type Ledger struct {
 	// SeenLocked and SeenInactive are set when a directory shows that condition, and cleared when it shows the opposite.
 	SeenLocked   bool `json:"seen_locked,omitempty"`
 	SeenInactive bool `json:"seen_inactive,omitempty"`
-	// Lifted is when a block on logins last ended: the user was unlocked or reactivated, or an operator released the hold. The next
-	// login with the stored password resets Lifted to zero.
-	Lifted time.Time `json:"lifted,omitzero"`
+	// UnblockedAt is when a block on logins last ended: the user was unlocked or reactivated, or an operator released the hold. The next
+	// login with the stored password resets UnblockedAt to zero.
+	UnblockedAt time.Time `json:"lifted,omitzero"`
 	// LagsOn is set if Oracle still refused a login UnlockDelay after an unlock, which suggests that its API needs longer to catch up.
 	LagsOn bool `json:"lags_on,omitempty"`
 
@@ -110,9 +110,9 @@ func (l Ledger) AfterFailedLogin(charge Charge, state ChargeState, now time.Time
 	}
 
 	// A login with the stored password uses up the extra login that a new password or an unlock allows.
-	if !charge.Other {
+	if !charge.OtherPassword {
 		l.NewPassword = false
-		l.Lifted = time.Time{}
+		l.UnblockedAt = time.Time{}
 	}
 	return l
 }
@@ -198,7 +198,7 @@ func (l Ledger) WithChargesOf(other Ledger) Ledger {
 // Empty reports whether the ledger has no failure of the engine or of operators, no unlock to wait for, and no replaced password.
 func (l Ledger) Empty() bool {
 	hasFailures := len(l.Charges) > 0 || len(l.Rejections) > 0 || l.PingFirst
-	needsUnlockDelay := l.SeenLocked || l.SeenInactive || !l.Lifted.IsZero()
+	needsUnlockDelay := l.SeenLocked || l.SeenInactive || !l.UnblockedAt.IsZero()
 	return !hasFailures && !needsUnlockDelay && len(l.Replaced) == 0
 }
 

@@ -244,7 +244,7 @@ func TestLedgerEmpty(t *testing.T) {
 		"a password that is known": {lockout.Ledger{}.WithRejectedPassword("p", accounttest.Start), false},
 		"a lock that was seen":     {lockout.Ledger{SeenLocked: true}, false},
 		"a user seen inactive":     {lockout.Ledger{SeenInactive: true}, false},
-		"an unlock to wait after":  {lockout.Ledger{Lifted: accounttest.Start}, false},
+		"an unlock to wait after":  {lockout.Ledger{UnblockedAt: accounttest.Start}, false},
 	} {
 		if got := tt.ledger.Empty(); got != tt.want {
 			t.Errorf("%s: %v", name, got)

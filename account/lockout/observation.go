@@ -58,7 +58,7 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 	switch {
 	case status.Locked == oracle.Yes:
 		l.SeenLocked = true
-		l.Lifted = time.Time{}
+		l.UnblockedAt = time.Time{}
 
 	case status.Locked != oracle.No: // The directory does not say.
 
@@ -74,7 +74,7 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 
 	case l.SeenLocked: // The account was unlocked, so one login follows after UnlockDelay.
 		l.SeenLocked = false
-		l.Lifted = now
+		l.UnblockedAt = now
 		l.Rejections = nil
 		l.ReaderFailures = 0
 		if hasCount {
@@ -104,13 +104,13 @@ func (l Ledger) withActiveStatus(active oracle.Fact, now time.Time) Ledger {
 	switch {
 	case active == oracle.No:
 		l.SeenInactive = true
-		l.Lifted = time.Time{}
+		l.UnblockedAt = time.Time{}
 
 	case active == oracle.Yes && l.SeenInactive: // The user was reactivated, so the engine may log in again within its budget.
 		l.SeenInactive = false
 		l.ReaderFailures = 0 // some pods show a lock in this way
-		if l.Lifted.IsZero() && !l.SeenLocked {
-			l.Lifted = now
+		if l.UnblockedAt.IsZero() && !l.SeenLocked {
+			l.UnblockedAt = now
 		}
 	}
 	return l
@@ -140,7 +140,7 @@ func (l Ledger) OnlyFromDirectory(directory string) Ledger {
 	l.Observation = nil
 	l.SeenLocked = false
 	l.SeenInactive = false
-	l.Lifted = time.Time{}
+	l.UnblockedAt = time.Time{}
 	l.DirectorySeesLogins = false
 	l.DirectoryCountedRefusal = false
 	l.AcceptedPasswordSet = time.Time{}

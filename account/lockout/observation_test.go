@@ -47,7 +47,7 @@ func TestObserved(t *testing.T) {
 		at           time.Time
 		kept         string
 		locked, idle bool // seen locked, seen inactive
-		lifted       bool // Ledger.Lifted is the time of this observation
+		lifted       bool // Ledger.UnblockedAt is the time of this observation
 	}{
 		"unlocked, unproven directory": {
 			withUnprovenDirectory(wasLocked(accounttest.EngineRefused, accounttest.EngineRefused)), accounttest.Counted(0),
@@ -197,8 +197,8 @@ func TestObserved(t *testing.T) {
 			if tt.lifted {
 				wantLifted = tt.at
 			}
-			if !l.Lifted.Equal(wantLifted) {
-				t.Errorf("Lifted = %v, want %v", l.Lifted, wantLifted)
+			if !l.UnblockedAt.Equal(wantLifted) {
+				t.Errorf("Lifted = %v, want %v", l.UnblockedAt, wantLifted)
 			}
 
 			if l.Observation == nil || !l.Observation.Observed.Equal(tt.at) || l.Observation.ChargesBefore != len(tt.kept) {
@@ -272,8 +272,8 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	if same.Observation == nil {
 		t.Error("same directory: Observation = nil, want the last report")
 	}
-	if want := accounttest.Start.Add(time.Minute); !same.Lifted.Equal(want) {
-		t.Errorf("same directory: Lifted = %v, want %v", same.Lifted, want)
+	if want := accounttest.Start.Add(time.Minute); !same.UnblockedAt.Equal(want) {
+		t.Errorf("same directory: Lifted = %v, want %v", same.UnblockedAt, want)
 	}
 	if !same.DirectorySeesLogins {
 		t.Error("same directory: DirectorySeesLogins = false, want true")
@@ -294,7 +294,7 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	}
 
 	lifted := accounttest.See(accounttest.See(accounttest.Spent(), accounttest.LockedView(), accounttest.Start), accounttest.Counted(0), accounttest.Start)
-	if got := lifted.OnlyFromDirectory("other"); !got.Lifted.IsZero() {
+	if got := lifted.OnlyFromDirectory("other"); !got.UnblockedAt.IsZero() {
 		t.Error("an unlock that another directory showed is waited for")
 	}
 	if got := accounttest.Spent(accounttest.EngineRefused).OnlyFromDirectory("other"); accounttest.ChargeIDs(got) != "a" {
@@ -380,7 +380,7 @@ func TestUnansweredLookupSuspendsEvidence(t *testing.T) {
 	if !gone.SeenLocked || gone.Observation == nil || accounttest.ChargeIDs(gone) != "a" {
 		t.Errorf("left %+v", gone)
 	}
-	if back := accounttest.See(gone, accounttest.Counted(0), accounttest.Start.Add(2*time.Hour)); back.Lifted.IsZero() {
+	if back := accounttest.See(gone, accounttest.Counted(0), accounttest.Start.Add(2*time.Hour)); back.UnblockedAt.IsZero() {
 		t.Error("an unlock while it was away is not noticed")
 	}
 }

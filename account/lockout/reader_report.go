@@ -40,7 +40,7 @@ func (l Ledger) WithReaderReport(r Report, credential Subject, chargeID string, 
 	// A refused test uses the engine's budget, because the engine's own check could then be the login that locks the account.
 	failures := r.Logins
 	if r.TestRefused && len(l.Charges) < maxChargesByReports {
-		test := Charge{ID: chargeID, For: credential, By: ByEngine, Deadline: now, Reporter: &r.Reporter}
+		test := Charge{ID: chargeID, Subject: credential, By: ByEngine, Deadline: now, Reporter: &r.Reporter}
 		l = l.AfterFailedLogin(test, ChargeRefused, now)
 		failures-- // the charge already counts the test
 		changed = true
@@ -72,11 +72,11 @@ func (l Ledger) OneAttemptLeft() bool {
 // Outdates reports whether an unlock has dropped the failed logins that an application had at the given time. Applications repeat their
 // report until the password works.
 func (l Ledger) Outdates(failedAt time.Time) bool {
-	return l.ReaderFailures == 0 && failedAt.Before(l.Lifted)
+	return l.ReaderFailures == 0 && failedAt.Before(l.UnblockedAt)
 }
 
 // overspentWithReaders reports whether not even a rotation may log in before an unlock or a release. A rotation may verify a new
 // password after MaxInARow failures, but only once.
 func (l Ledger) overspentWithReaders() bool {
-	return l.SpentWithReaders() && l.Lifted.IsZero() && l.ReaderFailures+len(l.Charges) > MaxInARow
+	return l.SpentWithReaders() && l.UnblockedAt.IsZero() && l.ReaderFailures+len(l.Charges) > MaxInARow
 }

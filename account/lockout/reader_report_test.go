@@ -42,7 +42,7 @@ func TestAllowAfterReadersFailed(t *testing.T) {
 	counted := accounttest.HeldOnce
 	counted.DirectoryCountedRefusal = true
 	released := five
-	released.Lifted = accounttest.Start.Add(time.Hour)
+	released.UnblockedAt = accounttest.Start.Add(time.Hour)
 
 	for name, tt := range map[string]struct {
 		ledger           lockout.Ledger // readers add three failures

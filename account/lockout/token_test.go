@@ -10,12 +10,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-var tokenRefused = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Other: true, Token: true}
+var tokenRefused = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, OtherPassword: true, Token: true}
 
 // withTokenCheck returns l after a token with the ID x has had the given result at accounttest.Start.
 func withTokenCheck(l lockout.Ledger, result oracle.LoginResult) lockout.Ledger {
 	c := accounttest.Login("x", accounttest.Start)
-	c.Other = true
+	c.OtherPassword = true
 	c.Token = true
 	return l.WithCharge(c).WithTokenOutcome(c, result, accounttest.Start)
 }

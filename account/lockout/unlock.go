@@ -74,7 +74,7 @@ func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	unlocked.Status.LoginAttempts = nil
 	unlocked.lockCleared = true
 
-	l.Lifted = l.LockEnds()
+	l.UnblockedAt = l.LockEnds()
 	l.Observation = &unlocked
 	l.SeenLocked = false
 	l.ReaderFailures = 0
@@ -84,17 +84,19 @@ func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 // withoutLastRetry returns the ledger without a retry that would spend the last attempt. A login in flight may be that retry itself.
 func (l Ledger) withoutLastRetry(now time.Time) Ledger {
 	if l.OneAttemptLeft() && !l.inFlight(now) {
-		l.Lifted = time.Time{}
+		l.UnblockedAt = time.Time{}
 	}
 	return l
 }
 
 // UnlockDelayEnds returns the time UnlockDelay after the last unlock, reactivation or release. Without one, that is long ago.
-func (l Ledger) UnlockDelayEnds(limits Limits) time.Time { return l.Lifted.Add(limits.UnlockDelay) }
+func (l Ledger) UnlockDelayEnds(limits Limits) time.Time {
+	return l.UnblockedAt.Add(limits.UnlockDelay)
+}
 
 // WaitsAfterUnlock reports whether Oracle's API may still refuse logins because of a recently lifted lock.
 func (l Ledger) WaitsAfterUnlock(limits Limits, now time.Time) bool {
-	return !l.Lifted.IsZero() && now.Before(l.UnlockDelayEnds(limits))
+	return !l.UnblockedAt.IsZero() && now.Before(l.UnlockDelayEnds(limits))
 }
 
 // LagsUntil returns the time until which Oracle's API may refuse logins after an unlock, and reports whether that time is still ahead.
@@ -112,21 +114,21 @@ func (l Ledger) WithUnlockDelay(before Ledger, limits Limits, released bool, now
 	before = before.AsOf(limits, now)
 	switch {
 	case before.WaitsAfterUnlock(limits, now): // the login came too early, so it does not use up the retry
-		l.Lifted = before.Lifted
-	case !before.Lifted.IsZero(): // the login was the retry
+		l.UnblockedAt = before.UnblockedAt
+	case !before.UnblockedAt.IsZero(): // the login was the retry
 		l.LagsOn = true
 	}
 
 	// The delay starts again each time an operator releases the hold.
 	if released && limits.UnlockDelay > 0 {
-		l.Lifted = now
+		l.UnblockedAt = now
 	}
 	return l.withoutLastRetry(now)
 }
 
 // AwaitsRetry reports whether the account was unlocked or released, and the engine has a login left to try it again.
 func (l Ledger) AwaitsRetry(limits Limits) bool {
-	return !l.Lifted.IsZero() && !l.EngineBudgetSpent(limits) && !l.InARowSpent() && !l.OneAttemptLeft()
+	return !l.UnblockedAt.IsZero() && !l.EngineBudgetSpent(limits) && !l.InARowSpent() && !l.OneAttemptLeft()
 }
 
 // RefusedAfterRelease reports whether Oracle still refused the stored password UnlockDelay after an unlock or an operator's login.
@@ -144,5 +146,5 @@ func (l Ledger) ReleaseRefused() bool {
 
 // refusedRelease reports whether c is an operator's login with the stored password, and Oracle refused it.
 func (c Charge) refusedRelease() bool {
-	return c.By == ByPerson && c.State == ChargeRefused && !c.Other
+	return c.By == ByPerson && c.State == ChargeRefused && !c.OtherPassword
 }

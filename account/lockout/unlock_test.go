@@ -173,15 +173,15 @@ func TestAllowAfterLockExpires(t *testing.T) {
 
 	// The refused login cleared the lock in the domain. That must not count as a new unlock, which would allow another login.
 	after := accounttest.See(refused, accounttest.Counted(1), charge.Time.Add(time.Minute))
-	if !after.Lifted.IsZero() || after.SeenLocked {
-		t.Errorf("lifted at %v, seen locked %v, want neither", after.Lifted, after.SeenLocked)
+	if !after.UnblockedAt.IsZero() || after.SeenLocked {
+		t.Errorf("lifted at %v, seen locked %v, want neither", after.UnblockedAt, after.SeenLocked)
 	}
 }
 
 func TestNewPasswordWaitsForUnlockDelay(t *testing.T) {
 	t.Parallel()
 	l := accounttest.HeldTwice.AfterPasswordWrite("new", defaultLimits, accounttest.Start)
-	l.Lifted = accounttest.Start
+	l.UnblockedAt = accounttest.Start
 
 	end := accounttest.Start.Add(defaultLimits.UnlockDelay)
 	for at, want := range map[time.Time]lockout.Decision{

@@ -92,7 +92,7 @@ func unlockWait(s account.Snapshot) string {
 
 // refusalUnexplained reports whether Oracle refuses the password for no known cause. It may then be refusing only Vault.
 func (t messageInput) refusalUnexplained() bool {
-	return t.record.Login == account.LoginRefused && !t.Ledger.ShowsProblem() && !t.passwordEnded() && !t.Barred()
+	return t.record.Login == account.LoginRefused && !t.Ledger.ShowsProblem() && !t.passwordEnded() && !t.ChecksBarred()
 }
 
 // domainShowsNoCause is like refusalUnexplained, if an identity domain rules out a lock, an expiry and another password.
@@ -143,7 +143,7 @@ func (t messageInput) storeCommand() action {
 func (t messageInput) howPasswordEnded() string {
 	status, _ := t.Ledger.Evidence()
 	switch {
-	case t.verdict.AboutTokens() || t.Integration.NoPassword || t.Barred():
+	case t.verdict.AboutTokens() || t.Integration.NoPassword || t.ChecksBarred():
 		return ""
 	case status.MustChange == oracle.Yes:
 		return "the password must be changed"
@@ -173,7 +173,7 @@ func (t messageInput) withEndedPasswordRepair(d diagnosis) diagnosis {
 
 // withoutFutileLogin returns d, with another repair if Oracle is expected to refuse the login that its action sends.
 func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
-	if t.verdict.AboutTokens() || t.Barred() {
+	if t.verdict.AboutTokens() || t.ChecksBarred() {
 		return d
 	}
 

@@ -12,8 +12,8 @@ import (
 // stopSenders precedes an unlock. Applications that read tokens cause no lock, and can keep running.
 const stopSenders = "stop all applications that send its password"
 
-// Denied says why the guard does not allow a login, and what to do in Oracle. It contains no command, so it can be stored.
-func Denied(d lockout.Decision) string {
+// DenialText says why the guard does not allow a login, and what to do in Oracle. It contains no command, so it can be stored.
+func DenialText(d lockout.Decision) string {
 	switch d.Denial {
 	case lockout.DenyInFlight:
 		return fmt.Sprintf("another login of this user may be running until %s, and only one may run at a time", clock.Stamp(d.Until))
@@ -64,9 +64,9 @@ func budgetWait(d lockout.Decision) string {
 	return ", and wait until " + clock.Stamp(d.Until) + ", because operator_login_budget is used up too"
 }
 
-// DeniedFor is like Denied, and adds the command for the next step, with shell.AnyMount for the mount. If side is empty, it is
+// DenialTextFor is like DenialText, and adds the command for the next step, with shell.AnyMount for the mount. If side is empty, it is
 // not known which account of a pair was denied, and the command reads the status.
-func DeniedFor(o account.Owner, d lockout.Decision, side account.Side) string {
+func DenialTextFor(o account.Owner, d lockout.Decision, side account.Side) string {
 	t := ownerTarget(o, side)
 	remedy := ""
 	switch d.Denial { //nolint:exhaustive // the others end by themselves, or by another password
@@ -79,7 +79,7 @@ func DeniedFor(o account.Owner, d lockout.Decision, side account.Side) string {
 		}
 	case lockout.DenyLastAttempt:
 		if o.Kind == account.OwnerIntegration {
-			return Denied(d) + "; if the directory is wrong, remove it with `" + t.patch("directory=null").command + "`"
+			return DenialText(d) + "; if the directory is wrong, remove it with `" + t.patch("directory=null").command + "`"
 		}
 		remedy = statusAdvice(o)
 	case lockout.DenyLocked, lockout.DenyUnable, lockout.DenyRotating, lockout.DenyRejected, lockout.DenyHeld:
@@ -89,32 +89,32 @@ func DeniedFor(o account.Owner, d lockout.Decision, side account.Side) string {
 	if remedy != "" && side == "" {
 		remedy = statusAdvice(o)
 	}
-	return Denied(d) + remedy
+	return DenialText(d) + remedy
 }
 
-// DeniedNew is like DeniedFor, for a write with a password that is not stored yet. It names a way to store that password.
-func DeniedNew(o account.Owner, d lockout.Decision, side account.Side) string {
+// NewPasswordDenialText is like DenialTextFor, for a write with a password that is not stored yet. It names a way to store that password.
+func NewPasswordDenialText(o account.Owner, d lockout.Decision, side account.Side) string {
 	return deniedPassword(o, d, side, func(field string) string { return "repeat the write with " + field })
 }
 
-// DeniedAdoption is like DeniedNew, for action=adopt, which cannot store a password without a login.
-func DeniedAdoption(o account.Owner, d lockout.Decision, side account.Side) string {
+// AdoptionDenialText is like NewPasswordDenialText, for action=adopt, which cannot store a password without a login.
+func AdoptionDenialText(o account.Owner, d lockout.Decision, side account.Side) string {
 	return deniedPassword(o, d, side, func(field string) string {
 		return "run `" + ownerTarget(o, side).storeFile().command + " " + field + "`"
 	})
 }
 
-// DeniedToken is like DeniedFor, for a write whose token was not tested. If the integration does not have that user yet, no release
+// TokenDenialText is like DenialTextFor, for a write whose token was not tested. If the integration does not have that user yet, no release
 // can reach it before the write has stored it.
-func DeniedToken(o account.Owner, d lockout.Decision, side account.Side, stored bool) string {
+func TokenDenialText(o account.Owner, d lockout.Decision, side account.Side, stored bool) string {
 	release := "run `" + ownerTarget(o, side).releaseFromZero().command + "`"
 	switch {
 	case d.Denial != lockout.DenyInARow:
-		return Denied(d) + "; then repeat the write"
+		return DenialText(d) + "; then repeat the write"
 	case stored:
-		return Denied(d) + "; then " + release + ", and repeat the write"
+		return DenialText(d) + "; then " + release + ", and repeat the write"
 	}
-	return Denied(d) + "; then repeat the write with " + withoutLogin + ", and " + release
+	return DenialText(d) + "; then repeat the write with " + withoutLogin + ", and " + release
 }
 
 // deniedPassword explains the denial of a new password. writeWith returns a clause that says how to write it with a further field.
@@ -123,17 +123,17 @@ func deniedPassword(o account.Owner, d lockout.Decision, side account.Side, writ
 	store := "; if you are sure of this password, " + writeWith(withoutLogin) + ", which stores it without a login"
 	switch d.Denial { //nolint:exhaustive // after the others, the engine verifies the password by itself
 	case lockout.DenyRotating, lockout.DenyReplaced:
-		return DeniedFor(o, d, side)
+		return DenialTextFor(o, d, side)
 	case lockout.DenyRejected:
 		if o.Kind == account.OwnerIntegration {
-			return Denied(d) + "; if Oracle should accept this one by now, " + writeWith("retry_refused=true")
+			return DenialText(d) + "; if Oracle should accept this one by now, " + writeWith("retry_refused=true")
 		}
 		store += ", then run `" + t.release().command + "`"
 	case lockout.DenyInARow:
 		store += ", then run `" + t.releaseFromZero().command + "`"
 	}
 
-	return Denied(d) + store
+	return DenialText(d) + store
 }
 
 // ResetFirstAdvice returns the steps with which the reset of one account's count lets a pod's release test the others. Its commands have

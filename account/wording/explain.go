@@ -261,7 +261,7 @@ func (t messageInput) unlocked() diagnosis {
 	}
 
 	d = t.afterRelease(d)
-	if lags && !t.Ledger.RefusedSince(t.Ledger.Lifted) {
+	if lags && !t.Ledger.RefusedSince(t.Ledger.UnblockedAt) {
 		d = d.note(t.earlyReleaseNote())
 	}
 	return t.orRotated(d.note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.otherPasswordsNote(false)))
@@ -306,7 +306,7 @@ func (t messageInput) unlockText() string {
 	status, _, _ := t.UserStatus()
 	byTime := t.Ledger.LockEnded(t.Policy.Limits, t.now) || status.Locked == oracle.Yes // an outdated report keeps its lock
 	switch {
-	case t.Ledger.RefusedSince(t.Ledger.Lifted) && t.record.Login == account.LoginRefused:
+	case t.Ledger.RefusedSince(t.Ledger.UnblockedAt) && t.record.Login == account.LoginRefused:
 		return t.rejects() + "."
 	case byTime && status.Rules == (oracle.Rules{}):
 		return fmt.Sprintf("The lock of %s may have ended; the directory still shows it, and its rules cannot be read.", user)

@@ -230,7 +230,7 @@ func asStandby(s *account.Snapshot) { s.Integration.Rotation.Standby = true }
 // refusalsOfOtherPassword attributes all charges to a password that was never stored.
 func refusalsOfOtherPassword(s *account.Snapshot) {
 	for i := range s.Ledger.Charges {
-		s.Ledger.Charges[i].For = lockout.Subject{}
+		s.Ledger.Charges[i].Subject = lockout.Subject{}
 	}
 }
 
@@ -239,10 +239,10 @@ func TestDeniedAddressesTheAccount(t *testing.T) {
 	d := lockout.Decision{Denial: lockout.DenyInARow}
 	gl, scim := account.Owner{Kind: account.OwnerIntegration, Name: "gl"}, account.Owner{Kind: account.OwnerDirectory, Name: "scim"}
 	for want, got := range map[string]string{
-		"MOUNT/reconcile/gl account=standby action=release": wording.DeniedFor(gl, d, account.SideStandby),
-		"MOUNT/directories/scim/reconcile action=release":   wording.DeniedFor(scim, d, account.SideCurrent),
-		"`vault read MOUNT/status/gl`":                      wording.DeniedFor(gl, d, ""),
-		"verify_connection=false":                           wording.DeniedNew(gl, d, account.SideCurrent),
+		"MOUNT/reconcile/gl account=standby action=release": wording.DenialTextFor(gl, d, account.SideStandby),
+		"MOUNT/directories/scim/reconcile action=release":   wording.DenialTextFor(scim, d, account.SideCurrent),
+		"`vault read MOUNT/status/gl`":                      wording.DenialTextFor(gl, d, ""),
+		"verify_connection=false":                           wording.NewPasswordDenialText(gl, d, account.SideCurrent),
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q lacks %q", got, want)
@@ -269,15 +269,15 @@ func TestDenied(t *testing.T) {
 		lockout.DenyReplaced:     "a rotation replaced this password on 2026-03-02T07:00:00Z",
 	} {
 		decision := lockout.Decision{Denial: denial, Until: until, Since: until}
-		if got := wording.DeniedFor((account.Owner{Kind: account.OwnerIntegration, Name: "gl"}), decision, account.SideCurrent); !strings.Contains(got, says) {
+		if got := wording.DenialTextFor((account.Owner{Kind: account.OwnerIntegration, Name: "gl"}), decision, account.SideCurrent); !strings.Contains(got, says) {
 			t.Errorf("%s: %q", denial, got)
 		}
-		if got := wording.Denied(decision); strings.Contains(got, "MOUNT") {
+		if got := wording.DenialText(decision); strings.Contains(got, "MOUNT") {
 			t.Errorf("%s: the text for storage has a command: %q", denial, got)
 		}
 	}
 
-	if got := wording.Denied(lockout.Decision{}); got != "" {
+	if got := wording.DenialText(lockout.Decision{}); got != "" {
 		t.Errorf("allowed: %q", got)
 	}
 }
@@ -306,7 +306,7 @@ func TestRotationMessages(t *testing.T) {
 	refusedOnce := withRotation(func(r *account.RotationStatus) { r.Refusals, r.RefusedAt = 1, accounttest.Start.Add(150*time.Minute) })
 
 	refused := accounttest.WithLogin(account.LoginRefused)
-	unlockedNow := accounttest.WithLedger(lockout.Ledger{Lifted: accounttest.Start.Add(170 * time.Minute)})
+	unlockedNow := accounttest.WithLedger(lockout.Ledger{UnblockedAt: accounttest.Start.Add(170 * time.Minute)})
 	standbyLocked := accounttest.BesideStandby(accounttest.WithView(accounttest.LockedView()))
 	missedItsWindow := func(s *account.Snapshot) {
 		s.Integration.Rotation.Retry.Stopped = false
@@ -531,11 +531,11 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 // The message for a login that a rotation blocks says when the block ends, if that is known.
 func TestDeniedDuringRotation(t *testing.T) {
 	t.Parallel()
-	until := wording.Denied(lockout.Decision{Denial: lockout.DenyRotating, Until: accounttest.Start})
+	until := wording.DenialText(lockout.Decision{Denial: lockout.DenyRotating, Until: accounttest.Start})
 	if !strings.Contains(until, "2026-03-02T06:00:00Z") {
 		t.Error(until)
 	}
-	if words := wording.Denied(lockout.Decision{Denial: lockout.DenyRotating}); words == "" || strings.Contains(words, "0001") {
+	if words := wording.DenialText(lockout.Decision{Denial: lockout.DenyRotating}); words == "" || strings.Contains(words, "0001") {
 		t.Error(words)
 	}
 }

@@ -241,7 +241,7 @@ func (s signerInput) retiredNotes() []string {
 				"or remove it in Oracle's console, in both places.", k.Alias, s.Directory, k.DirectoryError))
 		case s.Directory == "":
 			notes = append(notes, fmt.Sprintf("After %s, nothing needs the certificate %s: remove it in Oracle's console, in both places.",
-				clock.Stamp(k.Over), k.Alias))
+				clock.Stamp(k.LastTokenExpiry), k.Alias))
 		}
 	}
 

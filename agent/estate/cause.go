@@ -14,16 +14,16 @@ const (
 	// CauseWindow is the time within which two problems with the same reason have one cause. It is the default period of checks.
 	CauseWindow = time.Hour
 
-	// GatherFrom is the fewest problems of a state that Gathers which have one cause. Two may be a coincidence.
+	// GatherFrom is the fewest problems of a state that MayShareCause which have one cause. Two may be a coincidence.
 	GatherFrom = 3
 
 	// GroupAbove is the most problems with separate causes that are reported one by one. More are reported as one.
 	GroupAbove = 10
 )
 
-// Gathers reports whether a fault of the pod can give one integration after another this problem, although the pod may be reachable.
+// MayShareCause reports whether a fault of the pod can give one integration after another this problem, although the pod may be reachable.
 // The same holds for client secrets that were generated together, and grow old together.
-func Gathers(state account.State, reason account.Reason) bool {
+func MayShareCause(state account.State, reason account.Reason) bool {
 	gatheringState := state == account.StateRejected || state == account.StateLimited
 	return gatheringState || reason == account.ReasonLoginUnanswered || reason == account.ReasonRotationStopped || reason == account.ReasonSecretOld
 }
@@ -124,14 +124,14 @@ func (c Causes) Of(mount, name string) Cause { return c[[2]string{mount, name}] 
 func CausesIn(statuses []Status) Causes {
 	var symptoms []Symptom
 	for _, s := range statuses {
-		if Gathers(s.State, s.Reason) && s.ServerURL != "" {
+		if MayShareCause(s.State, s.Reason) && s.ServerURL != "" {
 			symptoms = append(symptoms, s.Symptom())
 		}
 	}
 	return Gather(symptoms)
 }
 
-// Gather returns the causes among problems for which Gathers is true. Each is a series of one kind, in which a problem follows the last.
+// Gather returns the causes among problems for which MayShareCause is true. Each is a series of one kind, in which a problem follows the last.
 func Gather(symptoms []Symptom) Causes {
 	symptoms = slices.Clone(symptoms)
 	slices.SortStableFunc(symptoms, func(a, z Symptom) int { return a.Began.Compare(z.Began) })

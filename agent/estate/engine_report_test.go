@@ -45,7 +45,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	}
 
 	ends := signer.CertificateEnds()
-	if signer.Standing(time.Now()) != account.SignerOK || ends == nil || signer.Standing(*ends) != estate.SignerCertificateExpired {
+	if signer.DisplayState(time.Now()) != account.SignerOK || ends == nil || signer.DisplayState(*ends) != estate.SignerCertificateExpired {
 		t.Errorf("the signer is %+v", signer)
 	}
 

@@ -128,7 +128,7 @@ func TestSignerStanding(t *testing.T) {
 		"expired outranks refused":           {signer(account.SignerRefused, 0), estate.SignerCertificateExpired, account.SeverityCritical},
 		"of a newer engine":                  {estate.Signer{State: "asleep"}, "asleep", account.SeverityUnknown},
 	} {
-		if got := row.signer.Standing(now); got != row.want || estate.SignerSeverity(got) != row.severity {
+		if got := row.signer.DisplayState(now); got != row.want || estate.SignerSeverity(got) != row.severity {
 			t.Errorf("%s: got %s, %s", name, got, estate.SignerSeverity(got))
 		}
 	}

@@ -75,7 +75,7 @@ func outputsOf(t *testing.T, mount estate.Mount) outputs {
 	}
 
 	all := output.Estate{Statuses: mount.Statuses, Services: mount.ServicesInTrouble(now), ServicesSetExitCode: true, Now: now}
-	messages, _ := notify.Next(notify.Ledger{}, notify.Look(agent.Snapshot(), nil, now), config.Receiver{MinSeverity: warning}, now)
+	messages, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(agent.Snapshot(), nil, now), config.Receiver{MinSeverity: warning}, now)
 	return outputs{
 		table: write(all, output.Text), view: write(output.Estate{Statuses: mount.Statuses, Now: now, Detailed: true}, output.Text),
 		json: strings.Join(strings.Fields(write(all, output.JSON)), ""), nagios: write(all, output.Nagios), exitCode: all.ExitCode(),

@@ -47,12 +47,12 @@ func (m Mount) ServicesInTrouble(now time.Time) []Service {
 	var services []Service
 	severities := m.SignerSeverities(now)
 	for _, s := range m.Signers {
-		if severity := severities[s.Name]; Trouble(severity) {
+		if severity := severities[s.Name]; NeedsAttention(severity) {
 			services = append(services, Service{
 				Mount:    m.Path,
 				Kind:     KindSigner,
 				Name:     s.Name,
-				State:    string(s.Standing(now)),
+				State:    string(s.DisplayState(now)),
 				Severity: severity,
 				Message:  s.Message,
 				Action:   s.Action,
@@ -61,7 +61,7 @@ func (m Mount) ServicesInTrouble(now time.Time) []Service {
 	}
 
 	for _, d := range m.Directories {
-		if severity := d.Severity(); Trouble(severity) {
+		if severity := d.Severity(); NeedsAttention(severity) {
 			message, action := d.Advice()
 			services = append(services, Service{
 				Mount:    m.Path,

@@ -40,7 +40,7 @@ func Worst(statuses []Status, services ...Service) account.Severity {
 	return Severities()[worst]
 }
 
-// Trouble reports whether a directory or signer with this severity needs attention. One that has not been used yet is unknown, and needs none.
-func Trouble(severity account.Severity) bool {
+// NeedsAttention reports whether a directory or signer with this severity needs attention. One that has not been used yet is unknown, and needs none.
+func NeedsAttention(severity account.Severity) bool {
 	return CompareSeverities(severity, account.SeverityWarning) >= 0
 }

@@ -21,7 +21,7 @@ func (d Directory) InShortFault(now time.Time) bool { return mayBeShort(d.Failur
 
 // InShortFault reports whether the signer is unreachable, and that is not known to last.
 func (s Signer) InShortFault(now time.Time) bool {
-	return s.Standing(now) == account.SignerUnreachable && mayBeShort(s.Failures, now)
+	return s.DisplayState(now) == account.SignerUnreachable && mayBeShort(s.Failures, now)
 }
 
 // ShortModuleFaults returns the names of the integrations whose problem is a module's error that is not known to last, either from

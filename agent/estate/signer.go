@@ -103,11 +103,11 @@ const (
 	SignerCertificateExpired  = account.SignerState(account.ReasonCertificateExpired)
 )
 
-// SignerDisabled is the result of Signer.Standing for a signer that is disabled in Vault.
+// SignerDisabled is the result of Signer.DisplayState for a signer that is disabled in Vault.
 const SignerDisabled account.SignerState = "disabled"
 
-// Standing returns the state to display: s.State, unless the signer is disabled or its certificate is overdue for renewal.
-func (s Signer) Standing(now time.Time) account.SignerState {
+// DisplayState returns the state to display: s.State, unless the signer is disabled or its certificate is overdue for renewal.
+func (s Signer) DisplayState(now time.Time) account.SignerState {
 	ends := s.CertificateEnds()
 	due := s.CertificateDue()
 	switch {
@@ -125,7 +125,7 @@ func (s Signer) Standing(now time.Time) account.SignerState {
 // Since returns the time at which the signer entered the state that Standing reports, or zero if that is unknown.
 func (s Signer) Since(now time.Time) time.Time {
 	since := s.StateSince
-	switch s.Standing(now) { //nolint:exhaustive // the others are the engine's own states
+	switch s.DisplayState(now) { //nolint:exhaustive // the others are the engine's own states
 	case SignerDisabled:
 		since = nil
 	case SignerCertificateExpired:
@@ -140,7 +140,7 @@ func (s Signer) Since(now time.Time) time.Time {
 	return *since
 }
 
-// SignerSeverity returns the severity of a signer's state, as returned by Signer.Standing.
+// SignerSeverity returns the severity of a signer's state, as returned by Signer.DisplayState.
 func SignerSeverity(standing account.SignerState) account.Severity {
 	switch standing {
 	case account.SignerOK:
@@ -159,7 +159,7 @@ func SignerSeverity(standing account.SignerState) account.Severity {
 func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 	all := make(map[string]account.Severity, len(m.Signers))
 	for _, signer := range m.Signers {
-		all[signer.Name] = SignerSeverity(signer.Standing(now))
+		all[signer.Name] = SignerSeverity(signer.DisplayState(now))
 	}
 
 	for _, status := range m.Statuses {

@@ -103,7 +103,7 @@ func TestIncidentsOfSignersDirectoriesAndMountsHaveActions(t *testing.T) {
 	}
 
 	var got []string
-	for _, incident := range notify.Look(snapshot, nil, start).Incidents {
+	for _, incident := range notify.FindingsOf(snapshot, nil, start).Incidents {
 		got = append(got, incident.Action)
 	}
 

@@ -53,10 +53,10 @@ func alertsAfter(t *testing.T, steps []step) alertsByLabels {
 	for _, s := range steps {
 		now := start.Add(s.at)
 		down = down.After(s.now, now)
-		findings := notify.Look(s.now, down, now)
+		findings := notify.FindingsOf(s.now, down, now)
 
 		var messages []receiver.Message
-		messages, ledger = notify.Next(ledger, findings, to.Settings, now)
+		messages, ledger = notify.NextMessages(ledger, findings, to.Settings, now)
 		for _, m := range messages {
 			if err := am.Send(t.Context(), m); err != nil {
 				t.Fatal(err)

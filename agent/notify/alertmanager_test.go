@@ -83,7 +83,7 @@ func (a *alertmanager) isOver(key string) bool {
 	return a.told[key] && a.over[key]
 }
 
-func newAlertmanager(t *testing.T) (*alertmanager, notify.To) {
+func newAlertmanager(t *testing.T) (*alertmanager, notify.Destination) {
 	t.Helper()
 	am := &alertmanager{ends: map[string]time.Time{}, told: map[string]bool{}, over: map[string]bool{}, said: map[string]time.Time{}}
 	settings := defaultReceiver()
@@ -94,7 +94,7 @@ func newAlertmanager(t *testing.T) (*alertmanager, notify.To) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return am, notify.To{Settings: settings, Receiver: made}
+	return am, notify.Destination{Settings: settings, Receiver: made}
 }
 
 func TestAlertmanagerResolvesDespiteRestartsAndClockSkew(t *testing.T) {

@@ -18,8 +18,8 @@ func queuedAfterSteps(t *testing.T, snapshot estate.Snapshot, steps ...time.Dura
 	t.Helper()
 	mail := to("mail", &fakeReceiver{})
 	mail.Settings.RepeatInterval = time.Hour
-	options := notify.Options{Source: func() estate.Snapshot { return snapshot }, Disk: notify.Nowhere{}, Log: hclog.NewNullLogger()}
-	n, err := notify.New(options, []notify.To{mail})
+	options := notify.Options{Source: func() estate.Snapshot { return snapshot }, Disk: notify.NopDisk{}, Log: hclog.NewNullLogger()}
+	n, err := notify.New(options, []notify.Destination{mail})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -42,10 +42,10 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 			members = append(members, Member{
 				Key: keyOf("integration", s.Mount, s.Name),
 				Member: receiver.Member{
-					Name:   s.Name,
-					State:  string(s.State),
-					Reason: string(s.Reason),
-					About:  aboutOf(s),
+					Name:            s.Name,
+					State:           string(s.State),
+					Reason:          string(s.Reason),
+					IntegrationInfo: aboutOf(s),
 				},
 			})
 		}
@@ -72,7 +72,7 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 // naming returns the incident of a deadline with these members. It shows only their owner, so that its messages have one subject.
 func (i Incident) naming(members []Member) Incident {
 	i.Members = members
-	i.About = receiver.About{Owner: sharedAbout(members).Owner}
+	i.About = receiver.IntegrationInfo{Owner: sharedAbout(members).Owner}
 	return i
 }
 

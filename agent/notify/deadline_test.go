@@ -184,7 +184,7 @@ func TestReminderAdvisesNoNewPasswordIfLoginsMayHaveEnded(t *testing.T) {
 		s.AutoRotate = new(false)
 	})
 
-	reminders := notify.Look(snapshotOf(gl), nil, start).Expiries
+	reminders := notify.FindingsOf(snapshotOf(gl), nil, start).Expiries
 
 	if len(reminders) != 1 || reminders[0].Action != action {
 		t.Errorf("got the reminders %+v, want one with the action of the status", reminders)

@@ -82,7 +82,7 @@ func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]deli
 }
 
 // startDelivery starts the goroutine of one receiver.
-func (n *Notifier) startDelivery(ctx context.Context, to To, wake <-chan struct{}) delivery {
+func (n *Notifier) startDelivery(ctx context.Context, to Destination, wake <-chan struct{}) delivery {
 	ctx, stop := context.WithCancel(ctx)
 	d := delivery{settings: to.Settings, stop: stop, ended: make(chan struct{})}
 	go func() {
@@ -112,7 +112,7 @@ func (n *Notifier) watch(ctx context.Context, g *generation) {
 
 // deliver sends the pending messages of one receiver, one at a time, until ctx ends. When none is due, it probes the receiver or resends
 // its open incidents, if the receiver needs that.
-func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
+func (n *Notifier) deliver(ctx context.Context, to Destination, wake <-chan struct{}) {
 	name := to.Settings.Name
 	var q queue
 	var probes probe
@@ -143,7 +143,7 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 }
 
 // deliverMessage makes one attempt to send m, after waiting for it to be stored. It returns the updated queue.
-func (n *Notifier) deliverMessage(ctx context.Context, to To, m receiver.Message, q queue) queue {
+func (n *Notifier) deliverMessage(ctx context.Context, to Destination, m receiver.Message, q queue) queue {
 	name := to.Settings.Name
 	n.awaitStored(ctx, name, m.ID)
 	if ctx.Err() != nil {
@@ -173,7 +173,7 @@ func pause(ctx context.Context, wake <-chan struct{}, wait time.Duration) {
 	}
 }
 
-func (n *Notifier) send(ctx context.Context, to To, m receiver.Message) error {
+func (n *Notifier) send(ctx context.Context, to Destination, m receiver.Message) error {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	return to.Receiver.Send(ctx, m)

@@ -130,19 +130,19 @@ func writeSynced(file *os.File, data []byte) error {
 	return errors.Join(err, file.Close())
 }
 
-// Nowhere is a Disk that stores nothing, for an agent without a state_dir.
-type Nowhere struct{}
+// NopDisk is a Disk that stores nothing, for an agent without a state_dir.
+type NopDisk struct{}
 
-var _ Disk = Nowhere{}
+var _ Disk = NopDisk{}
 
 // Read implements Disk.
-func (Nowhere) Read() ([]byte, error) { return nil, fs.ErrNotExist }
+func (NopDisk) Read() ([]byte, error) { return nil, fs.ErrNotExist }
 
 // Write implements Disk.
-func (Nowhere) Write([]byte) error { return nil }
+func (NopDisk) Write([]byte) error { return nil }
 
 // SetAside implements Disk.
-func (Nowhere) SetAside() (string, error) { return "", nil }
+func (NopDisk) SetAside() (string, error) { return "", nil }
 
 // load reads the stored state. If the file is unusable, load renames it and returns an empty state with a warning for the log. If
 // the rename fails too, mustRename is true.

@@ -251,10 +251,10 @@ func TestStateDirIsCreatedOrReported(t *testing.T) {
 
 func TestNowhereStoresNothing(t *testing.T) {
 	t.Parallel()
-	if err := (notify.Nowhere{}).Write([]byte("x")); err != nil {
+	if err := (notify.NopDisk{}).Write([]byte("x")); err != nil {
 		t.Error(err)
 	}
-	if state, warning := notify.Load(notify.Nowhere{}); warning != "" || len(state.Receivers) != 0 {
+	if state, warning := notify.Load(notify.NopDisk{}); warning != "" || len(state.Receivers) != 0 {
 		t.Errorf("got %v, %q", state, warning)
 	}
 	if m := notify.TestMessage(start); m.Kind != receiver.Test || m.ID == "" || m.ID == notify.TestMessage(start.Add(1)).ID {

@@ -25,7 +25,7 @@ func TestEmptiedMountIsToldOnce(t *testing.T) {
 	}
 
 	_, ledger := runSteps(t, onlyCritical(), emptied)
-	if open := notify.Open(ledger, notify.Look(empty, nil, start), start); len(open) != 1 || open[0].Text == "" {
+	if open := notify.Open(ledger, notify.FindingsOf(empty, nil, start), start); len(open) != 1 || open[0].Text == "" {
 		t.Errorf("Alertmanager is sent %+v", open)
 	}
 

@@ -12,10 +12,10 @@ import (
 )
 
 // expiring returns the upcoming expiry of the integration with this key, and reports whether there is one.
-func (f *Findings) expiring(key string) (Expiring, bool) {
-	at, found := slices.BinarySearchFunc(f.Expiries, key, func(e Expiring, key string) int { return strings.Compare(e.Key, key) })
+func (f *Findings) expiring(key string) (ExpiringPassword, bool) {
+	at, found := slices.BinarySearchFunc(f.Expiries, key, func(e ExpiringPassword, key string) int { return strings.Compare(e.Key, key) })
 	if !found {
-		return Expiring{}, false
+		return ExpiringPassword{}, false
 	}
 	return f.Expiries[at], true
 }
@@ -29,7 +29,7 @@ func (p *planner) stillDue(key, day string) bool {
 // remindOfExpiries adds a reminder for each password that has reached a new threshold, such as 14 or 7 days before its expiry. A password
 // that has passed several thresholds at once gets only one reminder.
 func (p *planner) remindOfExpiries() {
-	var due []Expiring
+	var due []ExpiringPassword
 	alerted := p.criticalAlerts()
 	for _, password := range p.findings.Expiries {
 		password.repeated = p.reminded(password, password.Threshold)
@@ -48,23 +48,23 @@ func (p *planner) remindOfExpiries() {
 		p.remindByDate(due)
 		return
 	}
-	for _, batch := range batches(due, Expiring.groupKey) {
+	for _, batch := range batches(due, ExpiringPassword.groupKey) {
 		p.remindOfBatch(batch)
 	}
 }
 
 // reminded reports whether the receiver has had the password's reminder for this threshold, or a later one.
-func (p *planner) reminded(password Expiring, threshold int) bool {
+func (p *planner) reminded(password ExpiringPassword, threshold int) bool {
 	last := p.ledger.Expiries[password.Key]
 	return last.Day == password.day() && last.Threshold <= threshold
 }
 
-func (p *planner) recordReminder(password Expiring, threshold int) {
+func (p *planner) recordReminder(password ExpiringPassword, threshold int) {
 	p.ledger.Expiries[password.Key] = Reminded{Day: password.day(), Threshold: threshold, Mount: password.Mount}
 }
 
 // remindOfBatch adds one reminder for one or more passwords.
-func (p *planner) remindOfBatch(passwords []Expiring) {
+func (p *planner) remindOfBatch(passwords []ExpiringPassword) {
 	if len(passwords) > 1 {
 		p.remindOfGroup(passwords)
 	} else {
@@ -73,12 +73,12 @@ func (p *planner) remindOfBatch(passwords []Expiring) {
 }
 
 // groupKey returns the key of the passwords that can share a reminder with e.
-func (e Expiring) groupKey() string {
+func (e ExpiringPassword) groupKey() string {
 	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.day(), e.Threshold, e.OnlyMaxAge)
 }
 
 // needsReminder reports whether a reminder of the password's expiry is due for this receiver.
-func (p *planner) needsReminder(password Expiring, hasCriticalAlert bool) bool {
+func (p *planner) needsReminder(password ExpiringPassword, hasCriticalAlert bool) bool {
 	switch {
 	case password.Silent, password.Threshold == 0, !p.wants(password.Severity):
 		return false
@@ -107,7 +107,7 @@ func (p *planner) criticalAlerts() map[string]bool {
 }
 
 // postponed reports whether a reminder that is only a warning should wait for a worse problem to end.
-func (p *planner) postponed(due Expiring) bool {
+func (p *planner) postponed(due ExpiringPassword) bool {
 	// It waits during another critical problem, until the receiver has been told of the end.
 	const expiring = string(account.ReasonExpiring)
 	if i := p.current[due.Key]; i.Severity == account.SeverityCritical && i.Reason != expiring {
@@ -129,7 +129,7 @@ func (p *planner) announcedToday(key string) bool {
 }
 
 // remindOfPassword adds the expiry reminder for one password.
-func (p *planner) remindOfPassword(due Expiring) {
+func (p *planner) remindOfPassword(due ExpiringPassword) {
 	e, known := p.ledger.Entries[due.Key]
 	m := p.reminderOf(due)
 	m.Thread = e.openThread()
@@ -154,30 +154,30 @@ func (p *planner) remindOfPassword(due Expiring) {
 }
 
 // reminderOf returns the reminder for one password.
-func (p *planner) reminderOf(due Expiring) receiver.Message {
+func (p *planner) reminderOf(due ExpiringPassword) receiver.Message {
 	verb := "expires"
 	if due.OnlyMaxAge {
 		verb = "reaches its maximum age"
 	}
 
 	m := receiver.Message{
-		ID:             fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold),
-		Key:            due.Key,
-		Kind:           receiver.Expiry,
-		Severity:       due.Severity,
-		State:          StateExpiry,
-		Title:          fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.Threshold)),
-		Text:           due.Text,
-		Action:         due.Action,
-		Time:           p.now,
-		Since:          p.now,
-		Mount:          due.Mount,
-		Name:           due.Name,
-		ServerURL:      due.URL,
-		Expiry:         &due.At,
-		ExpiryMisleads: due.OnlyMaxAge,
-		ExpiryAssumed:  due.Assumed,
-		About:          due.About,
+		ID:              fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold),
+		Key:             due.Key,
+		Kind:            receiver.Expiry,
+		Severity:        due.Severity,
+		State:           StateExpiry,
+		Title:           fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.Threshold)),
+		Text:            due.Text,
+		Action:          due.Action,
+		Time:            p.now,
+		Since:           p.now,
+		Mount:           due.Mount,
+		Name:            due.Name,
+		ServerURL:       due.URL,
+		Expiry:          &due.At,
+		ExpiryMisleads:  due.OnlyMaxAge,
+		ExpiryAssumed:   due.Assumed,
+		IntegrationInfo: due.About,
 	}
 
 	// StateExpiry means that nothing else is wrong, so a current incident's state takes its place.
@@ -193,7 +193,7 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 }
 
 // remindOfGroup adds one reminder for many passwords of a pod that expire on the same day.
-func (p *planner) remindOfGroup(passwords []Expiring) {
+func (p *planner) remindOfGroup(passwords []ExpiringPassword) {
 	first := passwords[0]
 	m := p.groupReminderOf(passwords)
 	keys := keysOfPasswords(passwords)
@@ -207,7 +207,7 @@ func (p *planner) remindOfGroup(passwords []Expiring) {
 	p.announceGroupReminder(m, first, keys)
 }
 
-func keysOfPasswords(passwords []Expiring) (keys []string) {
+func keysOfPasswords(passwords []ExpiringPassword) (keys []string) {
 	for _, password := range passwords {
 		keys = append(keys, password.Key)
 	}
@@ -215,14 +215,14 @@ func keysOfPasswords(passwords []Expiring) (keys []string) {
 }
 
 // announceGroupReminder gives m an ID and the thread of its key, and announces it for the passwords with the given keys.
-func (p *planner) announceGroupReminder(m receiver.Message, first Expiring, keys []string) {
+func (p *planner) announceGroupReminder(m receiver.Message, first ExpiringPassword, keys []string) {
 	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.Threshold, p.now.Unix())
 	m.Thread = p.ledger.Entries[m.Key].openThread()
 	p.announceReminder(m, first.day(), keys)
 }
 
 // groupReminderOf returns the reminder for a group of passwords, without an ID.
-func (p *planner) groupReminderOf(passwords []Expiring) receiver.Message {
+func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message {
 	first := passwords[0]
 	key := keyOf("expiry", first.Mount, estate.PodOf(first.URL), first.day())
 	verb := "expire"
@@ -237,32 +237,32 @@ func (p *planner) groupReminderOf(passwords []Expiring) receiver.Message {
 			Key:  password.Key,
 			Text: password.Text,
 			Member: receiver.Member{
-				Name:   password.Name,
-				State:  p.findings.States[password.Key],
-				Action: password.Action,
-				About:  password.About,
+				Name:            password.Name,
+				State:           p.findings.States[password.Key],
+				Action:          password.Action,
+				IntegrationInfo: password.About,
 			},
 		})
 	}
 
 	return receiver.Message{
-		Key:            key,
-		Kind:           receiver.Expiry,
-		Severity:       first.Severity,
-		State:          StateExpiry,
-		Title:          fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.URL), len(passwords), verb, inDays(first.Threshold)),
-		Text:           sharedText("", members),
-		Action:         sharedAction(members),
-		Time:           p.now,
-		Since:          p.now,
-		Mount:          first.Mount,
-		ServerURL:      first.URL,
-		About:          sharedAbout(members),
-		Expiry:         &first.At,
-		ExpiryMisleads: first.OnlyMaxAge,
-		ExpiryAssumed:  slices.ContainsFunc(passwords, func(e Expiring) bool { return e.Assumed }),
-		Members:        listedMembers(members),
-		MemberCount:    len(members),
+		Key:             key,
+		Kind:            receiver.Expiry,
+		Severity:        first.Severity,
+		State:           StateExpiry,
+		Title:           fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.URL), len(passwords), verb, inDays(first.Threshold)),
+		Text:            sharedText("", members),
+		Action:          sharedAction(members),
+		Time:            p.now,
+		Since:           p.now,
+		Mount:           first.Mount,
+		ServerURL:       first.URL,
+		IntegrationInfo: sharedAbout(members),
+		Expiry:          &first.At,
+		ExpiryMisleads:  first.OnlyMaxAge,
+		ExpiryAssumed:   slices.ContainsFunc(passwords, func(e ExpiringPassword) bool { return e.Assumed }),
+		Members:         listedMembers(members),
+		MemberCount:     len(members),
 	}
 }
 
@@ -281,7 +281,7 @@ func (p *planner) announceReminder(m receiver.Message, day string, members []str
 	e.Mount = m.Mount
 	e.Name = m.Name
 	e.URL = m.ServerURL
-	e.About = m.About
+	e.About = m.IntegrationInfo
 	e.Since = p.now
 	e.Members = members
 	e.Day = day

@@ -32,7 +32,7 @@ func (p *planner) leftToReminders(i Incident) bool {
 }
 
 // dateKey returns the key of the pod's integrations that expire on the same date as e. A directory needs other advice, so it has its own.
-func (e Expiring) dateKey() string {
+func (e ExpiringPassword) dateKey() string {
 	if e.OfDirectory {
 		return e.Key
 	}
@@ -40,7 +40,7 @@ func (e Expiring) dateKey() string {
 }
 
 // remindByDate adds one reminder for each pod and date of the due passwords. It includes the others that have yet to get that reminder.
-func (p *planner) remindByDate(due []Expiring) {
+func (p *planner) remindByDate(due []ExpiringPassword) {
 	if len(due) == 0 {
 		return
 	}
@@ -49,7 +49,7 @@ func (p *planner) remindByDate(due []Expiring) {
 	for _, password := range due {
 		isDue[password.Key] = true
 	}
-	others := map[string][]Expiring{}
+	others := map[string][]ExpiringPassword{}
 	for _, password := range p.findings.Expiries {
 		if key := password.dateKey(); !password.Silent && !isDue[password.Key] {
 			others[key] = append(others[key], password)
@@ -57,8 +57,8 @@ func (p *planner) remindByDate(due []Expiring) {
 	}
 
 	// The due password that expires first gives the message its threshold, its severity and its advice.
-	for _, passwords := range partition(due, Expiring.dateKey) {
-		slices.SortStableFunc(passwords, func(a, z Expiring) int { return a.At.Compare(z.At) })
+	for _, passwords := range partition(due, ExpiringPassword.dateKey) {
+		slices.SortStableFunc(passwords, func(a, z ExpiringPassword) int { return a.At.Compare(z.At) })
 		first := passwords[0]
 		for _, other := range others[first.dateKey()] {
 			if !p.reminded(other, first.Threshold) {
@@ -74,7 +74,7 @@ func (p *planner) remindByDate(due []Expiring) {
 }
 
 // remindTogether adds one reminder for passwords of one date. It continues the thread of that date, also for the last password.
-func (p *planner) remindTogether(passwords []Expiring) {
+func (p *planner) remindTogether(passwords []ExpiringPassword) {
 	first := passwords[0]
 	m := p.groupReminderOf(passwords)
 	group := p.ledger.Entries[m.Key]

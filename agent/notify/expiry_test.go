@@ -33,7 +33,7 @@ func countDown(to config.Receiver, n int, change func(s *estate.Status, left tim
 		}
 		statuses := many(n, state, seq, expires(expiry), func(s *estate.Status) { change(s, expiry.Sub(now)) })
 		var messages []receiver.Message
-		messages, ledger = notify.Next(ledger, notify.Look(snapshotOf(statuses...), nil, now), to, now)
+		messages, ledger = notify.NextMessages(ledger, notify.FindingsOf(snapshotOf(statuses...), nil, now), to, now)
 		all = append(all, messages...)
 	}
 
@@ -200,7 +200,7 @@ func TestGroupsThatExpireOnOneDayKeepTheirOwnAlerts(t *testing.T) {
 func TestCertificateIsCriticalInItsLastDays(t *testing.T) {
 	t.Parallel()
 	for left, want := range map[time.Duration]int{3*day + time.Minute: 0, 3 * day: 1} {
-		if got, _ := notify.Next(notify.Ledger{}, notify.Look(withSigner(account.SignerOK, left), nil, start), onlyCritical(), start); len(got) != want {
+		if got, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(withSigner(account.SignerOK, left), nil, start), onlyCritical(), start); len(got) != want {
 			t.Errorf("with %s left, the pager got %+v", left, got)
 		}
 	}
@@ -209,8 +209,8 @@ func TestCertificateIsCriticalInItsLastDays(t *testing.T) {
 func TestAlertmanagerKeepsCriticalReminderFiring(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{1, 12} {
-		seen := notify.Look(snapshotOf(many(n, expiring, 2, expires(start.Add(2*day)))...), nil, start)
-		sent, ledger := notify.Next(notify.Ledger{}, seen, defaultReceiver(), start)
+		seen := notify.FindingsOf(snapshotOf(many(n, expiring, 2, expires(start.Add(2*day)))...), nil, start)
+		sent, ledger := notify.NextMessages(notify.Ledger{}, seen, defaultReceiver(), start)
 		if diff := cmp.Diff(sent, notify.Open(ledger, seen, start.Add(5*time.Hour)), cmp.FilterPath(isSince, cmp.Ignore())); diff != "" || len(sent) != 1 {
 			t.Errorf("%d passwords (-sent +resent):\n%s", n, diff)
 		}

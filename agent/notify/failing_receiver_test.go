@@ -41,7 +41,7 @@ func TestFailingReceiverShowsAtOnceAndIsToldAfterFiveMinutes(t *testing.T) {
 		broken.Store(true)
 		from, disk, mail, pager := &source{}, &fakeDisk{}, breakable(&broken), &fakeReceiver{}
 		from.set(integration("gl", limited, 2))
-		receivers := []notify.To{to("mail", mail), to("pager", pager)}
+		receivers := []notify.Destination{to("mail", mail), to("pager", pager)}
 		receivers[1].Settings.MinSeverity = account.SeverityCritical
 
 		s := run(t, disk, from, receivers...)
@@ -95,7 +95,7 @@ func TestRemovedReceiverIsNotCalledRepaired(t *testing.T) {
 		s := run(t, &fakeDisk{}, from, to("gone", hanging{}), to("other", other))
 		defer s.stop()
 		advance(10 * time.Minute)
-		s.Use([]notify.To{to("other", other)})
+		s.SetReceivers([]notify.Destination{to("other", other)})
 		advance(time.Minute)
 
 		if told := aboutReceivers(other); told != "trouble, resolved "+string(receiver.Closed) {

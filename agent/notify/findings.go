@@ -33,8 +33,8 @@ func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 	return next
 }
 
-// Look returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
-func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
+// FindingsOf returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
+func FindingsOf(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 	f := Findings{
 		Covered:    map[string]bool{},
 		Explained:  map[string]bool{},
@@ -60,7 +60,7 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 	}
 
 	slices.SortFunc(f.Incidents, byKey)
-	slices.SortFunc(f.Expiries, func(a, z Expiring) int { return strings.Compare(a.Key, z.Key) })
+	slices.SortFunc(f.Expiries, func(a, z ExpiringPassword) int { return strings.Compare(a.Key, z.Key) })
 	f.gathering = filter(f.Incidents, (*Incident).canShareCause)
 	return f
 }

@@ -19,7 +19,7 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 	}
 
 	f.addDirectoryExpiry(key, name, directory, now)
-	if !estate.Trouble(directory.Severity()) {
+	if !estate.NeedsAttention(directory.Severity()) {
 		return
 	}
 

@@ -25,7 +25,7 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 		return false
 	}
 
-	due := Expiring{
+	due := ExpiringPassword{
 		Key:         key,
 		At:          *s.Expiry,
 		Threshold:   threshold,
@@ -61,7 +61,7 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 	}
 
 	advice := wording.DirectoryExpiryAdvice(shell.Mount(d.Mount), d.Name, *d.Expiry, now)
-	due := Expiring{
+	due := ExpiringPassword{
 		Key:         key,
 		At:          *d.Expiry,
 		Threshold:   threshold,

@@ -115,8 +115,8 @@ func hostIncidentOf(key string, status estate.Status, now time.Time) Incident {
 	return incident
 }
 
-func aboutOf(status estate.Status) receiver.About {
-	return receiver.About{Username: status.Username, Owner: status.Owner, Description: status.Description}
+func aboutOf(status estate.Status) receiver.IntegrationInfo {
+	return receiver.IntegrationInfo{Username: status.Username, Owner: status.Owner, Description: status.Description}
 }
 
 // mayBeUnreachable reports whether the last check of an integration has failed, and further checks will show whether it is unreachable.

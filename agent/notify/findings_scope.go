@@ -16,7 +16,7 @@ func (f *Findings) within(s, last scope) Findings {
 	own.scope = s
 	own.lastScope = last
 	own.Incidents = filter(f.Incidents, func(i *Incident) bool { return !own.excludes(i.Key) })
-	own.Expiries = filter(f.Expiries, func(e *Expiring) bool { return s[e.Key] })
+	own.Expiries = filter(f.Expiries, func(e *ExpiringPassword) bool { return s[e.Key] })
 	own.RoleChanges = filter(f.RoleChanges, func(i *Incident) bool { return s.Includes(i.Mount, i.Name) })
 
 	own.Incidents = narrowDeadlines(own.Incidents, s)

@@ -105,8 +105,8 @@ func TestWhoHearsOfFailingReceiver(t *testing.T) {
 
 			s := run(t, &fakeDisk{}, from,
 				to("admins", inboxes["admins"]),
-				notify.To{Settings: team("tax"), Receiver: inboxes["tax"]},
-				notify.To{Settings: team("idle"), Receiver: inboxes["idle"]},
+				notify.Destination{Settings: team("tax"), Receiver: inboxes["tax"]},
+				notify.Destination{Settings: team("idle"), Receiver: inboxes["idle"]},
 			)
 			advance(10 * time.Minute)
 			s.stop()

@@ -20,12 +20,12 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 	integrations := mount.IntegrationsBySigner()
 	for _, signer := range mount.Signers {
 		key := keyOf("signer", signer.Mount, signer.Name)
-		standing := signer.Standing(now)
+		standing := signer.DisplayState(now)
 		f.States[key] = string(standing)
 		f.noteVerified(key, signer.StateSince, signer.LastSuccess)
 
 		severity := severities[signer.Name]
-		if !estate.Trouble(severity) && !signer.CertificateUrgent(now) {
+		if !estate.NeedsAttention(severity) && !signer.CertificateUrgent(now) {
 			continue
 		}
 		troubled[signer.Name] = true
@@ -45,7 +45,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 // signerIncident returns the incident of a signer in trouble, which the given number of integrations use.
 func signerIncident(key string, signer estate.Signer, severity account.Severity, integrations int, now time.Time) Incident {
 	name := "signers/" + signer.Name
-	standing := signer.Standing(now)
+	standing := signer.DisplayState(now)
 	if signer.InShortFault(now) && signer.CertificateUrgent(now) { // the alert about the certificate continues
 		standing = estate.SignerCertificateExpiring
 	}
@@ -69,7 +69,7 @@ func signerIncident(key string, signer estate.Signer, severity account.Severity,
 		if standing != estate.SignerCertificateExpiring {
 			incident.Reason = string(account.ReasonCertificateExpiring)
 		}
-		if signer.Standing(now) != estate.SignerCertificateExpiring {
+		if signer.DisplayState(now) != estate.SignerCertificateExpiring {
 			incident.Text += " Its certificate expires on " + stamp(*signer.CertificateEnds()) + "."
 		}
 	}

@@ -86,7 +86,7 @@ func TestLookFindsIncidents(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			seen := notify.Look(row.snapshot, notify.Outages{"m": start.Add(-row.down)}, start)
+			seen := notify.FindingsOf(row.snapshot, notify.Outages{"m": start.Add(-row.down)}, start)
 			if row.title == "" {
 				if len(seen.AllIncidents()) > 0 {
 					t.Errorf("got %+v", seen.AllIncidents())
@@ -120,7 +120,7 @@ func TestOutageIsOneIncidentPerMountAndHost(t *testing.T) {
 		Statuses: []estate.Status{integration("a", unreachable, 1, func(s *estate.Status) { s.Mount = "n" })},
 	})
 	got := map[string]int{}
-	for _, i := range notify.Look(snapshot, nil, start).AllIncidents() {
+	for _, i := range notify.FindingsOf(snapshot, nil, start).AllIncidents() {
 		got[i.Key] = len(i.Members)
 	}
 
@@ -140,7 +140,7 @@ func TestExpiryThresholds(t *testing.T) {
 		day: 1, 1: 1, 0: 0, -day: 0,
 	} {
 		got := 0
-		for _, e := range notify.Look(snapshotOf(integration("gl", ok, 1, expires(start.Add(left)))), nil, start).Expiries {
+		for _, e := range notify.FindingsOf(snapshotOf(integration("gl", ok, 1, expires(start.Add(left)))), nil, start).Expiries {
 			got = e.Threshold
 		}
 		if got != want {

@@ -47,7 +47,7 @@ func (i Incident) groupKey() string {
 func (i Incident) canShareCause() bool { return i.Groupable && i.gathers() }
 
 func (i Incident) gathers() bool {
-	return estate.Gathers(account.State(i.State), account.Reason(i.Reason))
+	return estate.MayShareCause(account.State(i.State), account.Reason(i.Reason))
 }
 
 // joinOpenGroups adds similar incidents to the open groups that have their cause, without a message. It returns the others.
@@ -206,7 +206,7 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 
 	i.About = sharedAbout(i.Members)
 	if p.causeOf(members[0]) != nil { // the subject must not name a sole member's user, because others can join
-		i.About = receiver.About{Owner: i.About.Owner}
+		i.About = receiver.IntegrationInfo{Owner: i.About.Owner}
 	}
 	i.Action = sharedAction(i.Members)
 	return i

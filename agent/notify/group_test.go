@@ -90,7 +90,7 @@ func TestSharedReminderNamesWarningsOfEveryMember(t *testing.T) {
 	settings := defaultReceiver()
 	settings.Type = config.ReceiverEmail
 
-	sent, _ := notify.Next(notify.Ledger{}, notify.Look(snapshotOf(statuses...), nil, start), settings, start)
+	sent, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(snapshotOf(statuses...), nil, start), settings, start)
 
 	want := "Change it. " + rotation + " For i002, the standby account has a problem too."
 	if len(sent) != 1 || sent[0].Text != want {
@@ -192,8 +192,8 @@ func TestAlertsBeforeAGroupStayOpen(t *testing.T) {
 	var open []receiver.Message
 	for i := range 4 {
 		now := start.Add(time.Duration(i) * time.Minute)
-		seen := notify.Look(snapshotOf(s.at(i).set(i, i+1, rejected).statuses...), nil, now)
-		_, ledger = notify.Next(ledger, seen, defaultReceiver(), now)
+		seen := notify.FindingsOf(snapshotOf(s.at(i).set(i, i+1, rejected).statuses...), nil, now)
+		_, ledger = notify.NextMessages(ledger, seen, defaultReceiver(), now)
 		open = notify.Open(ledger, seen, now)
 	}
 
@@ -209,9 +209,9 @@ func TestGroupWhoseEndIsHeldBackIsResent(t *testing.T) {
 	var announced, resent []receiver.Message
 	for i, state := range []account.State{account.StateLocked, account.StateOK, account.StateLocked, account.StateOK} {
 		now := start.Add(time.Duration(i) * time.Minute)
-		findings := notify.Look(snapshotOf(many(12, state, int64(i+1))...), nil, now)
+		findings := notify.FindingsOf(snapshotOf(many(12, state, int64(i+1))...), nil, now)
 		var messages []receiver.Message
-		messages, ledger = notify.Next(ledger, findings, defaultReceiver(), now)
+		messages, ledger = notify.NextMessages(ledger, findings, defaultReceiver(), now)
 		announced = append(announced, messages...)
 		resent = notify.Open(ledger, findings, now)
 	}

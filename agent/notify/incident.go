@@ -36,7 +36,7 @@ type Incident struct {
 	Mount    string
 	Name     string // empty for a group or a mount
 	URL      string // URL of the pod or identity domain
-	About    receiver.About
+	About    receiver.IntegrationInfo
 	Expiry   *time.Time
 	Members  []Member // set for a group, an outage or the deadline
 	// Symptom is set for the problem of an integration.
@@ -111,8 +111,8 @@ func (i Incident) hasExpiryReminders() bool {
 	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && dateAhead
 }
 
-// Expiring is a password that expires soon.
-type Expiring struct {
+// ExpiringPassword is a password that expires soon.
+type ExpiringPassword struct {
 	Key         string
 	At          time.Time
 	Threshold   int // days until the expiry, rounded up to one of Thresholds; 0 if the first is reached later today
@@ -127,13 +127,13 @@ type Expiring struct {
 	Mount       string
 	Name        string
 	URL         string
-	About       receiver.About
+	About       receiver.IntegrationInfo
 
 	repeated bool // the receiver has had the reminder for this day and threshold; set by planner.remindOfExpiries
 }
 
 // day returns the expiry date without the time, so that a small correction of the time causes no new reminder.
-func (e Expiring) day() string { return dayOf(e.At) }
+func (e ExpiringPassword) day() string { return dayOf(e.At) }
 
 // dayOf returns the date in UTC, in a form that sorts by time.
 func dayOf(at time.Time) string { return at.UTC().Format(time.DateOnly) }
@@ -147,8 +147,8 @@ type Password struct {
 
 // Findings holds the problems that the Look function found in a snapshot.
 type Findings struct {
-	Incidents []Incident // sorted by key
-	Expiries  []Expiring // sorted by key
+	Incidents []Incident         // sorted by key
+	Expiries  []ExpiringPassword // sorted by key
 	Hosts     []Host
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident

@@ -27,16 +27,16 @@ type Ledger struct {
 type Entry struct {
 	// The problem, as it was last announced.
 
-	Fingerprint string           `json:"facts"` // the announced state, reason and severity; see Incident.fingerprint
-	State       string           `json:"state"`
-	Reason      string           `json:"reason,omitempty"`
-	Severity    account.Severity `json:"severity"`
-	Mount       string           `json:"mount"`
-	Name        string           `json:"name,omitempty"`
-	URL         string           `json:"url,omitempty"`
-	About       receiver.About   `json:"about,omitzero"` // for the end of the incident, when the integration may be deleted
-	Since       time.Time        `json:"since,omitzero"`
-	Day         string           `json:"day,omitempty"` // the date of the expiry, only if the entry was created for its reminder
+	Fingerprint string                   `json:"facts"` // the announced state, reason and severity; see Incident.fingerprint
+	State       string                   `json:"state"`
+	Reason      string                   `json:"reason,omitempty"`
+	Severity    account.Severity         `json:"severity"`
+	Mount       string                   `json:"mount"`
+	Name        string                   `json:"name,omitempty"`
+	URL         string                   `json:"url,omitempty"`
+	About       receiver.IntegrationInfo `json:"about,omitzero"` // for the end of the incident, when the integration may be deleted
+	Since       time.Time                `json:"since,omitzero"`
+	Day         string                   `json:"day,omitempty"` // the date of the expiry, only if the entry was created for its reminder
 
 	// The alert and its thread.
 

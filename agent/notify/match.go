@@ -28,7 +28,7 @@ type selection struct {
 
 // A matcher applies the matches of one configuration to snapshots. It is safe for concurrent use.
 type matcher struct {
-	receivers []To
+	receivers []Destination
 	log       hclog.Logger
 
 	mu         sync.Mutex
@@ -39,7 +39,7 @@ type matcher struct {
 // apply returns the selection of each receiver that has a match, and logs new faults. Patterns are slow with thousands of integrations,
 // so they are tried again only after a change that can affect the result.
 func (m *matcher) apply(snapshot estate.Snapshot) map[string]selection {
-	if !slices.ContainsFunc(m.receivers, To.hasMatch) {
+	if !slices.ContainsFunc(m.receivers, Destination.hasMatch) {
 		return nil
 	}
 
@@ -66,7 +66,7 @@ func (m *matcher) apply(snapshot estate.Snapshot) map[string]selection {
 	return m.selections
 }
 
-func (to To) hasMatch() bool { return !to.Settings.Match.IsZero() }
+func (to Destination) hasMatch() bool { return !to.Settings.Match.IsZero() }
 
 // selectAlike reports whether two states of a mount agree in all that selectFor reads.
 func selectAlike(a, z estate.Mount) bool {
@@ -81,7 +81,7 @@ func selectAlike(a, z estate.Mount) bool {
 }
 
 // selectFor returns the selection of each receiver that has a match, by name.
-func selectFor(receivers []To, snapshot estate.Snapshot) map[string]selection {
+func selectFor(receivers []Destination, snapshot estate.Snapshot) map[string]selection {
 	all := snapshot.All()
 	names := estate.NameFinder(all)
 	pods := estate.PodFinder(all)
@@ -109,7 +109,7 @@ func selectFor(receivers []To, snapshot estate.Snapshot) map[string]selection {
 	return selections
 }
 
-func scopeOf(selected []estate.Status, receivers []To) scope {
+func scopeOf(selected []estate.Status, receivers []Destination) scope {
 	keys := scope{}
 	for _, s := range selected {
 		keys[keyOf("integration", s.Mount, s.Name)] = true

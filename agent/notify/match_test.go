@@ -25,7 +25,7 @@ type office struct {
 
 func newOffice(t *testing.T, others ...config.Receiver) *office {
 	t.Helper()
-	return newOfficeOn(t, notify.Nowhere{}, others...)
+	return newOfficeOn(t, notify.NopDisk{}, others...)
 }
 
 func newOfficeOn(t *testing.T, disk notify.Disk, others ...config.Receiver) *office {
@@ -46,11 +46,11 @@ func newOfficeOn(t *testing.T, disk notify.Disk, others ...config.Receiver) *off
 }
 
 func (o *office) reload(others ...config.Receiver) {
-	all := []notify.To{{Settings: matching("admins", config.Match{}), Receiver: &fakeRefresher{}}}
+	all := []notify.Destination{{Settings: matching("admins", config.Match{}), Receiver: &fakeRefresher{}}}
 	for _, settings := range others {
-		all = append(all, notify.To{Settings: settings, Receiver: &fakeRefresher{}})
+		all = append(all, notify.Destination{Settings: settings, Receiver: &fakeRefresher{}})
 	}
-	o.Use(all)
+	o.SetReceivers(all)
 }
 
 // see looks at a mount with the statuses, at the given time after start.

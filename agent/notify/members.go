@@ -23,11 +23,11 @@ func memberOf(i Incident) Member {
 		Key:  i.Key,
 		Text: i.Text,
 		Member: receiver.Member{
-			Name:   i.Name,
-			State:  i.State,
-			Reason: i.Reason,
-			Action: i.Action,
-			About:  i.About,
+			Name:            i.Name,
+			State:           i.State,
+			Reason:          i.Reason,
+			Action:          i.Action,
+			IntegrationInfo: i.About,
 		},
 	}
 }
@@ -64,14 +64,14 @@ func listedMembers(members []Member) (listed []receiver.Member) {
 }
 
 // sharedAbout returns the About of a group. Owner is set if all members have the same owner, the others only for a single member.
-func sharedAbout(members []Member) receiver.About {
+func sharedAbout(members []Member) receiver.IntegrationInfo {
 	switch {
 	case len(members) == 1:
-		return members[0].About
+		return members[0].IntegrationInfo
 	case len(members) == 0, slices.ContainsFunc(members, func(m Member) bool { return m.Owner != members[0].Owner }):
-		return receiver.About{}
+		return receiver.IntegrationInfo{}
 	}
-	return receiver.About{Owner: members[0].Owner}
+	return receiver.IntegrationInfo{Owner: members[0].Owner}
 }
 
 // sharedAction returns the command that all members of a group have in common, or "" if they differ.

@@ -41,8 +41,8 @@ type Count struct {
 // LookEvery is the default interval between checks for new notifications.
 const LookEvery = 10 * time.Second
 
-// To is a receiver with its configuration.
-type To struct {
+// Destination is a receiver with its configuration.
+type Destination struct {
 	Settings config.Receiver
 	Receiver receiver.Receiver
 }
@@ -78,14 +78,14 @@ type Notifier struct {
 
 // generation is the list of receivers from one configuration.
 type generation struct {
-	receivers []To
+	receivers []Destination
 	matcher   *matcher
 	wake      map[string]chan struct{} // signals new messages, by receiver
 	replaced  chan struct{}            // closed when a reload replaces the list
 }
 
 // newGeneration returns a generation for the receivers. It reuses the wake channels in before, because goroutines may be waiting on them.
-func newGeneration(receivers []To, before map[string]chan struct{}, log hclog.Logger) *generation {
+func newGeneration(receivers []Destination, before map[string]chan struct{}, log hclog.Logger) *generation {
 	g := &generation{
 		receivers: slices.Clone(receivers),
 		wake:      map[string]chan struct{}{},
@@ -104,7 +104,7 @@ func newGeneration(receivers []To, before map[string]chan struct{}, log hclog.Lo
 }
 
 // New returns a Notifier with the stored state. If the state is unreadable, New logs that and starts with an empty one.
-func New(options Options, receivers []To) (*Notifier, error) {
+func New(options Options, receivers []Destination) (*Notifier, error) {
 	if options.Source == nil || options.Disk == nil || options.Log == nil {
 		return nil, errors.New("a notifier needs a Source, a Disk and a Log")
 	}
@@ -139,9 +139,9 @@ func New(options Options, receivers []To) (*Notifier, error) {
 	return n, nil
 }
 
-// Use replaces the list of receivers. Pending messages are kept for each receiver whose name is still in the list. If the receiver's
+// SetReceivers replaces the list of receivers. Pending messages are kept for each receiver whose name is still in the list. If the receiver's
 // settings are unchanged too, a delivery in progress continues.
-func (n *Notifier) Use(receivers []To) {
+func (n *Notifier) SetReceivers(receivers []Destination) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
@@ -204,7 +204,7 @@ func (n *Notifier) Look(now time.Time) {
 	// Plan without n.mu, so that deliveries continue.
 	snapshot, selections := n.snapshotFor(g)
 	n.down = n.down.After(snapshot, now)
-	findings := Look(snapshot, n.down, now)
+	findings := FindingsOf(snapshot, n.down, now)
 	var updates []update
 	for _, to := range g.receivers {
 		name := to.Settings.Name
@@ -223,10 +223,10 @@ func (n *Notifier) Look(now time.Time) {
 
 // updateFor plans the messages for one receiver. It can run without n.mu: only Notifier.Look changes ledgers, and calls of Look
 // never overlap.
-func (n *Notifier) updateFor(to To, state State, findings Findings, now time.Time) update {
+func (n *Notifier) updateFor(to Destination, state State, findings Findings, now time.Time) update {
 	box, known := state.Receivers[to.Settings.Name]
 	u := update{name: to.Settings.Name}
-	u.messages, u.ledger = Next(box.Ledger, findings, to.Settings, now)
+	u.messages, u.ledger = NextMessages(box.Ledger, findings, to.Settings, now)
 	u.changed = !known || !reflect.DeepEqual(box.Ledger, u.ledger)
 	n.addLocations(u.messages, findings)
 

@@ -211,13 +211,13 @@ func (b *lockedBuffer) String() string {
 	return b.Buffer.String()
 }
 
-func to(name string, r receiver.Receiver) notify.To {
+func to(name string, r receiver.Receiver) notify.Destination {
 	settings := defaultReceiver()
 	settings.Name = name
-	return notify.To{Settings: settings, Receiver: r}
+	return notify.Destination{Settings: settings, Receiver: r}
 }
 
-func run(t *testing.T, disk *fakeDisk, from *source, everyone ...notify.To) *fixture {
+func run(t *testing.T, disk *fakeDisk, from *source, everyone ...notify.Destination) *fixture {
 	t.Helper()
 	log := &lockedBuffer{}
 	n, err := notify.New(notify.Options{
@@ -521,7 +521,7 @@ func TestUseReplacesReceivers(t *testing.T) {
 		from.set(integration("a", locked, 2))
 		s := run(t, &fakeDisk{}, from, to("one", first), to("gone", hanging{}))
 		advance(time.Minute)
-		s.Use([]notify.To{to("one", first), to("two", second)})
+		s.SetReceivers([]notify.Destination{to("one", first), to("two", second)})
 		advance(time.Minute)
 		if len(first.messages()) != 1 || len(second.messages()) != 1 {
 			t.Errorf("the one that stays got %v, the new one %v", ids(first.messages()), ids(second.messages()))
@@ -550,11 +550,11 @@ func TestReloadDoesNotDisturbUnchangedReceivers(t *testing.T) {
 		slow := &fakeReceiver{began: time.Now()}
 		stands := &fakeRefresher{heard: map[string]time.Time{}}
 		from.set(integration("a", locked, 2))
-		before := []notify.To{to("asks", asks), to("slow", slowReceiver{slow}), to("stands", stands)}
+		before := []notify.Destination{to("asks", asks), to("slow", slowReceiver{slow}), to("stands", stands)}
 		s := run(t, &fakeDisk{}, from, before...)
 		for range 60 {
 			advance(10 * time.Second)
-			s.Use(append(before[:3:3], to("other", other)))
+			s.SetReceivers(append(before[:3:3], to("other", other)))
 		}
 		if len(asks.asked) != 1 {
 			t.Errorf("one that asks to be left alone for 20 minutes was asked at %v", asks.asked)
@@ -575,7 +575,7 @@ func TestReloadDoesNotDisturbUnchangedReceivers(t *testing.T) {
 
 		changed := to("asks", other)
 		changed.Settings.RepeatInterval++
-		s.Use([]notify.To{changed})
+		s.SetReceivers([]notify.Destination{changed})
 		advance(time.Minute)
 		if len(other.messages()) != 5 {
 			t.Errorf("one that is changed was told %v", ids(other.messages()[3:]))
@@ -586,7 +586,7 @@ func TestReloadDoesNotDisturbUnchangedReceivers(t *testing.T) {
 
 func TestNewRequiresSource(t *testing.T) {
 	t.Parallel()
-	if _, err := notify.New(notify.Options{Disk: notify.Nowhere{}, Log: hclog.NewNullLogger()}, nil); err == nil {
+	if _, err := notify.New(notify.Options{Disk: notify.NopDisk{}, Log: hclog.NewNullLogger()}, nil); err == nil {
 		t.Error("made without a source")
 	}
 }

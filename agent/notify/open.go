@@ -89,7 +89,7 @@ func (p *planner) openIncident(key string, e Entry) Incident {
 
 // rebuildReminder returns the reminder that e records, for the passwords that still expire on its day. It reports false if there are none.
 func (p *planner) rebuildReminder(key string, e Entry) (receiver.Message, bool) {
-	var remaining []Expiring
+	var remaining []ExpiringPassword
 	for _, subject := range e.subjects(key) {
 		if due, _ := p.findings.expiring(subject); due.day() == e.Day {
 			remaining = append(remaining, due)

@@ -151,7 +151,7 @@ func (h Host) withOtherTeams(outage Incident, members []Incident, e Entry) Incid
 	// The other integration extends the time in which the next member can join, as a member does.
 	if !e.isOpen() || e.admits(h.other.Symptom) {
 		outage.Title = titleOf(h.Name, outage.State)
-		outage.About = receiver.About{Owner: outage.About.Owner}
+		outage.About = receiver.IntegrationInfo{Owner: outage.About.Owner}
 		outage.Onset = clock.Later(outage.Onset, h.other.Since)
 	}
 

@@ -134,13 +134,13 @@ func TestRecoveredMemberBeginsAnotherOutage(t *testing.T) {
 
 func TestOutageThatAnEarlierAgentAnnouncedIsNotRepeated(t *testing.T) {
 	t.Parallel()
-	seen := notify.Look(snapshotOf(newSite(t).set(0, 3, unreachable).statuses...), nil, start)
-	_, ledger := notify.Next(notify.Ledger{}, seen, onlyCritical(), start)
+	seen := notify.FindingsOf(snapshotOf(newSite(t).set(0, 3, unreachable).statuses...), nil, start)
+	_, ledger := notify.NextMessages(notify.Ledger{}, seen, onlyCritical(), start)
 	for key, e := range ledger.Entries {
 		e.Named = nil
 		ledger.Entries[key] = e
 	}
-	if sent, _ := notify.Next(ledger, seen, onlyCritical(), start.Add(time.Hour)); len(sent) > 0 {
+	if sent, _ := notify.NextMessages(ledger, seen, onlyCritical(), start.Add(time.Hour)); len(sent) > 0 {
 		t.Errorf("got %+v", sent)
 	}
 }

@@ -31,7 +31,7 @@ func TestEveryMessageNamesTheOwner(t *testing.T) {
 			expect := newRestartingPlanner(t, defaultReceiver())
 			for _, m := range slices.Concat(expect(1, 0, c.statuses...), expect(c.reminders, day, c.statuses...), expect(c.ends, 2*day)) {
 				if m.Owner != "Ann" || (m.Description == "Journals") != (n == 1) {
-					t.Errorf("%s %q has %+v", m.Kind, m.Title, m.About)
+					t.Errorf("%s %q has %+v", m.Kind, m.Title, m.IntegrationInfo)
 				}
 			}
 		}
@@ -42,7 +42,7 @@ func TestEveryMessageNamesTheOwner(t *testing.T) {
 func TestMessageHasEveryFieldOfAbout(t *testing.T) {
 	t.Parallel()
 	status := integration("gl", account.StateLocked, 1)
-	for field := range reflect.TypeFor[receiver.About]().Fields() {
+	for field := range reflect.TypeFor[receiver.IntegrationInfo]().Fields() {
 		source := reflect.ValueOf(&status).Elem().FieldByName(field.Name)
 		if !source.IsValid() {
 			t.Fatalf("estate.Status has no field %s, which About.%[1]s comes from", field.Name)
@@ -51,7 +51,7 @@ func TestMessageHasEveryFieldOfAbout(t *testing.T) {
 	}
 
 	m := newRestartingPlanner(t, defaultReceiver())(1, 0, status)[0]
-	for field, value := range reflect.ValueOf(m.About).Fields() {
+	for field, value := range reflect.ValueOf(m.IntegrationInfo).Fields() {
 		if want := "value of " + field.Name; value.String() != want {
 			t.Errorf("About.%s is %q, want %q: copy it in aboutOf", field.Name, value, want)
 		}
@@ -62,7 +62,7 @@ func TestGroupWithSeveralOwnersNamesThemByMember(t *testing.T) {
 	t.Parallel()
 	statuses := append(many(60, account.StateLocked, 1, ownedBy("Ann")), integration("z", account.StateLocked, 1, ownedBy("Bob")))
 	if m := newRestartingPlanner(t, defaultReceiver())(1, 0, statuses...)[0]; m.Owner != "" || m.Members[0].Owner != "Ann" {
-		t.Errorf("the group has %+v, its first member %+v", m.About, m.Members[0])
+		t.Errorf("the group has %+v, its first member %+v", m.IntegrationInfo, m.Members[0])
 	}
 }
 

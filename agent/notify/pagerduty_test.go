@@ -49,7 +49,7 @@ func TestEachCriticalProblemOpensAPagerDutyAlert(t *testing.T) {
 	} {
 		now := start.Add(time.Duration(i) * 5 * time.Hour)
 		var messages []receiver.Message
-		messages, ledger = notify.Next(ledger, notify.Look(snapshotOf(step.status), nil, now), to, now)
+		messages, ledger = notify.NextMessages(ledger, notify.FindingsOf(snapshotOf(step.status), nil, now), to, now)
 		for _, m := range messages {
 			if err := pagerDuty.Send(t.Context(), m); err != nil {
 				t.Fatal(err)

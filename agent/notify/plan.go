@@ -33,8 +33,8 @@ type planner struct {
 	messages    []receiver.Message
 }
 
-// Next returns the new messages for a receiver, in sending order, and its updated ledger.
-func Next(ledger Ledger, findings Findings, settings config.Receiver, now time.Time) ([]receiver.Message, Ledger) {
+// NextMessages returns the new messages for a receiver, in sending order, and its updated ledger.
+func NextMessages(ledger Ledger, findings Findings, settings config.Receiver, now time.Time) ([]receiver.Message, Ledger) {
 	p := &planner{
 		findings: findings,
 		settings: settings,

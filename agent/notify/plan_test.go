@@ -318,7 +318,7 @@ func TestSimilarIncidentsOfOneServerAreGrouped(t *testing.T) {
 func TestUpToTenIncidentsAreNotGrouped(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct{ alike, want int }{{10, 10}, {11, 1}} {
-		messages, _ := notify.Next(notify.Ledger{}, notify.Look(snapshotOf(many(row.alike, locked, 1)...), nil, start), defaultReceiver(), start)
+		messages, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(snapshotOf(many(row.alike, locked, 1)...), nil, start), defaultReceiver(), start)
 		if len(messages) != row.want {
 			t.Errorf("%d alike: %d messages, want %d", row.alike, len(messages), row.want)
 		}
@@ -329,7 +329,7 @@ func TestUpToTenIncidentsAreNotGrouped(t *testing.T) {
 		apart[i].Name = fmt.Sprintf("n%d", i)
 	}
 
-	if messages, _ := notify.Next(notify.Ledger{}, notify.Look(snapshotOf(apart...), nil, start), defaultReceiver(), start); len(messages) != 12 {
+	if messages, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(snapshotOf(apart...), nil, start), defaultReceiver(), start); len(messages) != 12 {
 		t.Errorf("six of one kind and six of another: %d messages", len(messages))
 	}
 }
@@ -358,9 +358,9 @@ func TestExpiriesOnSameDateAreGrouped(t *testing.T) {
 func TestNextDoesNotModifyLedger(t *testing.T) {
 	t.Parallel()
 	_, told := runSteps(t, defaultReceiver(), []step{{0, snapshotOf(integration("gl", locked, 2)), []string{"trouble m/gl/2"}}})
-	seen := notify.Look(snapshotOf(), nil, start.Add(time.Hour))
+	seen := notify.FindingsOf(snapshotOf(), nil, start.Add(time.Hour))
 	for range 2 { // the second result would differ if the first call had changed the ledger
-		messages, _ := notify.Next(told, seen, defaultReceiver(), start.Add(time.Hour))
+		messages, _ := notify.NextMessages(told, seen, defaultReceiver(), start.Add(time.Hour))
 		if len(messages) != 1 || short(messages[0].ID) != "m/gl/2/resolved" {
 			t.Errorf("got %v", messages)
 		}

@@ -57,7 +57,7 @@ func TestFailedProbeIsToldUntilOnePasses(t *testing.T) {
 		from, disk, mail, pager := &source{}, &fakeDisk{}, &probed{}, &fakeReceiver{}
 		from.set()
 		mail.broken.Store(true)
-		receivers := []notify.To{to("mail", mail), to("pager", pager)}
+		receivers := []notify.Destination{to("mail", mail), to("pager", pager)}
 		s := run(t, disk, from, receivers...)
 		advance(6 * time.Minute)
 		s.stop()

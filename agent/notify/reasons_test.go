@@ -32,7 +32,7 @@ func TestBriefUnconfirmedRotationIsNoIncident(t *testing.T) {
 	status := integration("gl", account.StateUnverified, 1, warnsOf(account.ReasonUnconfirmed))
 	status.Since = &began
 	for age, want := range map[time.Duration]int{time.Minute: 0, 2 * time.Minute: 1} {
-		if got := notify.Look(snapshotOf(status), nil, began.Add(age)).Incidents; len(got) != want {
+		if got := notify.FindingsOf(snapshotOf(status), nil, began.Add(age)).Incidents; len(got) != want {
 			t.Errorf("after %s: %d incidents, want %d", age, len(got), want)
 		}
 	}

@@ -31,7 +31,7 @@ type refresh struct {
 	logged   bool      // a failure has been logged since the last successful round
 }
 
-func newRefresh(to To, now time.Time) refresh {
+func newRefresh(to Destination, now time.Time) refresh {
 	refresher, wants := to.Receiver.(receiver.Refresher)
 	if !wants {
 		return refresh{}

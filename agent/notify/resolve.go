@@ -134,22 +134,22 @@ func (p *planner) resetCooldownIfUnwatched(key string, e Entry) Entry {
 // resolvedMessage returns the message for the end of an incident.
 func (p *planner) resolvedMessage(key string, e Entry) receiver.Message {
 	m := receiver.Message{
-		ID:          e.ID + "/resolved",
-		Thread:      e.thread(),
-		Key:         key,
-		Kind:        receiver.Resolved,
-		Severity:    account.SeverityOK,
-		State:       p.findings.States[key],
-		Title:       e.Title,
-		Quotation:   e.Quotation,
-		Time:        p.now,
-		Since:       e.Since,
-		Mount:       e.Mount,
-		Name:        e.Name,
-		ServerURL:   e.URL,
-		MemberCount: len(e.Members),
-		Was:         e.alert(),
-		About:       e.About,
+		ID:              e.ID + "/resolved",
+		Thread:          e.thread(),
+		Key:             key,
+		Kind:            receiver.Resolved,
+		Severity:        account.SeverityOK,
+		State:           p.findings.States[key],
+		Title:           e.Title,
+		Quotation:       e.Quotation,
+		Time:            p.now,
+		Since:           e.Since,
+		Mount:           e.Mount,
+		Name:            e.Name,
+		ServerURL:       e.URL,
+		MemberCount:     len(e.Members),
+		Was:             e.alert(),
+		IntegrationInfo: e.About,
 	}
 	m.Outcome, m.Text = p.outcome(key, e)
 

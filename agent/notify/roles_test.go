@@ -19,7 +19,7 @@ func newRestartingPlanner(t *testing.T, to config.Receiver) func(n int, after ti
 	return func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message {
 		t.Helper()
 		now := start.Add(after)
-		messages, ledger := notify.Next(state.Receivers["a"].Ledger, notify.Look(snapshotOf(statuses...), nil, now), to, now)
+		messages, ledger := notify.NextMessages(state.Receivers["a"].Ledger, notify.FindingsOf(snapshotOf(statuses...), nil, now), to, now)
 		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: ledger}}}.Encode()
 		if err == nil {
 			state, err = notify.Decode(data)

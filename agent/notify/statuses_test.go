@@ -101,7 +101,7 @@ func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Me
 		now := start.Add(s.at)
 		down = down.After(s.now, now)
 		var messages []receiver.Message
-		messages, told = notify.Next(told, notify.Look(s.now, down, now), to, now)
+		messages, told = notify.NextMessages(told, notify.FindingsOf(s.now, down, now), to, now)
 		says := []string{}
 		for _, m := range messages {
 			says = append(says, string(m.Kind)+" "+short(m.ID))

@@ -68,7 +68,7 @@ func TestStateOf26a7c401SendsNothingTwice(t *testing.T) {
 	ledger := state.Receivers["a"].Ledger
 	next := func(snapshot estate.Snapshot, after time.Duration) (sent []receiver.Message) {
 		now := start.Add(after)
-		sent, ledger = notify.Next(ledger, notify.Look(snapshot, nil, now), defaultReceiver(), now)
+		sent, ledger = notify.NextMessages(ledger, notify.FindingsOf(snapshot, nil, now), defaultReceiver(), now)
 		return sent
 	}
 

@@ -190,8 +190,8 @@ func TestYearWithThousandIntegrations(t *testing.T) {
 		chatting.Settings.QuietHours = []config.QuietHours{{From: 20 * 60, To: 7 * 60, TimeZone: "Europe/Berlin"}}
 		paging.Settings.MinSeverity = account.SeverityCritical
 		n, err := notify.New(notify.Options{
-			Source: y.snapshot, Disk: notify.Nowhere{}, Log: hclog.NewNullLogger(), Every: 2 * time.Hour,
-		}, []notify.To{chatting, paging})
+			Source: y.snapshot, Disk: notify.NopDisk{}, Log: hclog.NewNullLogger(), Every: 2 * time.Hour,
+		}, []notify.Destination{chatting, paging})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -206,7 +206,7 @@ func TestYearWithThousandIntegrations(t *testing.T) {
 		t.Logf("a year, %d integrations, %d changes of state, %d of them critical", integrations, changes, len(y.criticals))
 		for _, person := range []struct {
 			name string
-			to   notify.To
+			to   notify.Destination
 			got  []receiver.Message
 		}{{"chat (from warnings on, quiet at night)", chatting, chat.messages()}, {"pager (critical only)", paging, pager.messages()}} {
 			kinds := map[receiver.Kind]int{}

@@ -18,8 +18,8 @@ const (
 	sweepPause = time.Second
 )
 
-// Swept is the result of one mount's sweep.
-type Swept struct {
+// SweepResult is the result of one mount's sweep.
+type SweepResult struct {
 	Mount    string
 	Progress estate.Progress // valid only if Started is set
 	Started  bool
@@ -27,8 +27,8 @@ type Swept struct {
 }
 
 // Sweep sweeps all mounts concurrently, and waits until they finish. It calls report with each mount's progress.
-func Sweep(ctx context.Context, e Engine, mounts []string, dryRun bool, report func(estate.Progress)) []Swept {
-	swept := make([]Swept, len(mounts))
+func Sweep(ctx context.Context, e Engine, mounts []string, dryRun bool, report func(estate.Progress)) []SweepResult {
+	swept := make([]SweepResult, len(mounts))
 	var running sync.WaitGroup
 	for i, mount := range mounts {
 		running.Go(func() { swept[i] = sweep(ctx, e, mount, dryRun, report) })
@@ -38,8 +38,8 @@ func Sweep(ctx context.Context, e Engine, mounts []string, dryRun bool, report f
 }
 
 // sweep starts a sweep of one mount, and repeats its request until that sweep has ended. It calls report with each answer.
-func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func(estate.Progress)) Swept {
-	swept := Swept{Mount: mount}
+func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func(estate.Progress)) SweepResult {
+	swept := SweepResult{Mount: mount}
 	request := engine.SweepRequest{Wait: sweepWait}
 	if dryRun {
 		request = engine.SweepRequest{DryRun: true}

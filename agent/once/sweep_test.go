@@ -32,44 +32,44 @@ func TestSweep(t *testing.T) {
 		answers   []estate.Progress
 		fails     error // returned after the answers
 		latency   time.Duration
-		want      once.Swept
+		want      once.SweepResult
 		wantCalls int
 		duration  time.Duration
 	}{
 		"nothing is due": {
-			answers: []estate.Progress{progress(0, 0)}, want: once.Swept{Started: true, Progress: progress(0, 0)}, wantCalls: 1,
+			answers: []estate.Progress{progress(0, 0)}, want: once.SweepResult{Started: true, Progress: progress(0, 0)}, wantCalls: 1,
 		},
 		"polls until nothing remains": {
 			answers: []estate.Progress{progress(3, 3), progress(3, 1, "a", "b"), progress(3, 0, "a", "b", "c")}, latency: 10 * time.Second,
-			want: once.Swept{Started: true, Progress: progress(3, 0, "a", "b", "c")}, wantCalls: 3, duration: 30 * time.Second,
+			want: once.SweepResult{Started: true, Progress: progress(3, 0, "a", "b", "c")}, wantCalls: 3, duration: 30 * time.Second,
 		},
 		"pauses between immediate responses": {
 			answers: []estate.Progress{progress(3, 3), progress(3, 1, "a", "b"), progress(3, 0, "a", "b", "c")},
-			want:    once.Swept{Started: true, Progress: progress(3, 0, "a", "b", "c")}, wantCalls: 3, duration: 2 * time.Second,
+			want:    once.SweepResult{Started: true, Progress: progress(3, 0, "a", "b", "c")}, wantCalls: 3, duration: 2 * time.Second,
 		},
 		"does not follow the next sweep": {
 			answers: []estate.Progress{progress(3, 1, "a", "b"), progress(2, 2)}, latency: 10 * time.Second,
-			want: once.Swept{Started: true, Progress: progress(3, 0, "a", "b")}, wantCalls: 2, duration: 20 * time.Second,
+			want: once.SweepResult{Started: true, Progress: progress(3, 0, "a", "b")}, wantCalls: 2, duration: 20 * time.Second,
 		},
 		"a dry run is one request": {
-			dryRun: true, answers: []estate.Progress{progress(3, 3)}, want: once.Swept{Started: true, Progress: progress(3, 3)}, wantCalls: 1,
+			dryRun: true, answers: []estate.Progress{progress(3, 3)}, want: once.SweepResult{Started: true, Progress: progress(3, 3)}, wantCalls: 1,
 		},
-		"first request fails": {fails: fault(engine.Denied), want: once.Swept{Fault: "denied it is"}, wantCalls: 1},
+		"first request fails": {fails: fault(engine.Denied), want: once.SweepResult{Fault: "denied it is"}, wantCalls: 1},
 		"later request fails": {
 			answers: []estate.Progress{progress(3, 1, "a", "b")}, fails: fault(engine.Sealed), latency: 10 * time.Second,
-			want: once.Swept{Started: true, Progress: progress(3, 1, "a", "b"), Fault: "sealed it is"}, wantCalls: 2, duration: 20 * time.Second,
+			want: once.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), Fault: "sealed it is"}, wantCalls: 2, duration: 20 * time.Second,
 		},
 		"timeout before the first response": {
 			answers: []estate.Progress{progress(3, 3)}, latency: 2 * time.Minute,
-			want: once.Swept{Fault: "unreachable it is"}, wantCalls: 1, duration: time.Minute,
+			want: once.SweepResult{Fault: "unreachable it is"}, wantCalls: 1, duration: time.Minute,
 		},
 		"timeout during the second request": {
 			answers: []estate.Progress{progress(3, 1, "a", "b")}, latency: 40 * time.Second,
-			want: once.Swept{Started: true, Progress: progress(3, 1, "a", "b"), Fault: stillRunning}, wantCalls: 2, duration: time.Minute,
+			want: once.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), Fault: stillRunning}, wantCalls: 2, duration: time.Minute,
 		},
 		"timeout just after a response": {
 			answers: []estate.Progress{progress(3, 1, "a", "b")}, latency: 59900 * time.Millisecond,
-			want: once.Swept{Started: true, Progress: progress(3, 1, "a", "b"), Fault: stillRunning}, wantCalls: 2, duration: time.Minute,
+			want: once.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), Fault: stillRunning}, wantCalls: 2, duration: time.Minute,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -90,7 +90,7 @@ func TestSweep(t *testing.T) {
 				start, reported := time.Now(), 0
 				swept := once.Sweep(ctx, e, []string{"of"}, test.dryRun, func(estate.Progress) { reported++ })
 				test.want.Mount = "of"
-				if diff := cmp.Diff([]once.Swept{test.want}, swept); diff != "" {
+				if diff := cmp.Diff([]once.SweepResult{test.want}, swept); diff != "" {
 					t.Error(diff)
 				}
 				if len(e.calls) != test.wantCalls || time.Since(start) != test.duration {
@@ -128,7 +128,7 @@ func TestMountsAreSweptConcurrently(t *testing.T) {
 		start := time.Now()
 		swept := once.Sweep(t.Context(), e, []string{"of", "og", "oh"}, false, func(estate.Progress) {})
 
-		want := []once.Swept{
+		want := []once.SweepResult{
 			{Mount: "of", Started: true, Progress: progress(1, 0, "of")},
 			{Mount: "og", Fault: "not_found it is"},
 			{Mount: "oh", Started: true, Progress: progress(1, 0, "oh")},

@@ -30,7 +30,7 @@ func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, in
 				LastSuccess: momentOf(d.LastSuccess, now),
 				HeldSince:   momentOf(d.HeldSince, now),
 				Stale:       m.Stale,
-				Trouble:     estate.Trouble(severity),
+				Trouble:     estate.NeedsAttention(severity),
 			}
 			if d.Standing() != estate.DirectoryRotationFailed { // otherwise the message has the error
 				_, failure := estate.ParseRotationError(d.RotationError)

@@ -138,7 +138,7 @@ func (q query) matchesService(mount string, severity tone, texts ...string) bool
 	switch {
 	case q.State != "", q.Step != "", q.Mount != "" && mount != q.Mount:
 		return false
-	case q.Severity == severityAttention && !estate.Trouble(account.Severity(severity)):
+	case q.Severity == severityAttention && !estate.NeedsAttention(account.Severity(severity)):
 		return false
 	case q.Severity != "" && q.Severity != severityAttention && string(severity) != q.Severity:
 		return false

@@ -30,7 +30,7 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 		users := m.mount.IntegrationsBySigner()
 		severities := m.mount.SignerSeverities(now)
 		for _, s := range m.mount.Signers {
-			standing := s.Standing(now)
+			standing := s.DisplayState(now)
 			severity := severities[s.Name]
 			view := signerLine{
 				Mark:        mark{Tone: toneOf("", severity), Word: signerWord(standing), Says: string(severity)},
@@ -43,7 +43,7 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 				Users:       users[s.Name],
 				Stale:       m.Stale,
 				diagnosis:   diagnosisOf(s.Message, s.Action, s.Warnings),
-				Trouble:     estate.Trouble(severity),
+				Trouble:     estate.NeedsAttention(severity),
 				Disabled:    s.Disabled,
 			}
 			if standing == estate.SignerCertificateExpiring || standing == estate.SignerCertificateExpired {

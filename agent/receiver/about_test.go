@@ -11,13 +11,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// These tests take the fields of About from its type, so they cover a new field as soon as it is declared.
+// These tests take the fields of IntegrationInfo from its type, so they cover a new field as soon as it is declared.
 
-// markedWith returns a message with every fact, in which each field of About holds its own name between two marks.
+// markedWith returns a message with every fact, in which each field of IntegrationInfo holds its own name between two marks.
 func markedWith(mark string) receiver.Message {
 	m := locked()
 	m.Namespace = "finance"
-	m.About = filledAbout(func(field string) string { return mark + "value-of-" + field + mark })
+	m.IntegrationInfo = filledAbout(func(field string) string { return mark + "value-of-" + field + mark })
 	return m
 }
 
@@ -51,11 +51,11 @@ func TestEveryFieldOfAboutReachesEveryReceiver(t *testing.T) {
 func TestEveryFieldOfAboutIsSanitized(t *testing.T) {
 	t.Parallel()
 	m := markedWith("\u202e")
-	m.Members = []receiver.Member{{Name: "gl", State: "locked", Reason: "account_locked", About: m.About}}
+	m.Members = []receiver.Member{{Name: "gl", State: "locked", Reason: "account_locked", IntegrationInfo: m.IntegrationInfo}}
 	sent := m.Members[0]
 
 	clean := receiver.Sanitized(m)
-	for where, about := range map[string]receiver.About{"the message": clean.About, "a member": clean.Members[0].About} {
+	for where, about := range map[string]receiver.IntegrationInfo{"the message": clean.IntegrationInfo, "a member": clean.Members[0].IntegrationInfo} {
 		for _, field := range aboutFields() {
 			got := reflect.ValueOf(about).FieldByName(field).String()
 			if want := "\uFFFDvalue-of-" + field + "\uFFFD"; got != want {
@@ -90,7 +90,7 @@ func TestNoFieldOfAboutArrivesAsMarkup(t *testing.T) {
 	t.Parallel()
 	m := markedWith("*")
 	m.MemberCount = 1
-	m.Members = []receiver.Member{{Name: "gl", About: filledAbout(func(field string) string { return "_value-of-" + field + "_" })}}
+	m.Members = []receiver.Member{{Name: "gl", IntegrationInfo: filledAbout(func(field string) string { return "_value-of-" + field + "_" })}}
 	bodies := deliveredBodies(t, m)
 
 	for _, kind := range chatTypes() {

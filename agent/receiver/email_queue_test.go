@@ -54,7 +54,7 @@ func TestEmailIsGroupedDelayedAndRetriedByTheNotifier(t *testing.T) {
 		snapshot.Store(twelve(account.StateLimited, account.SeverityWarning))
 		notifier, err := notify.New(notify.Options{
 			Source: func() estate.Snapshot { return *snapshot.Load() }, Disk: notify.Dir(t.TempDir()), Log: hclog.NewNullLogger(), Every: time.Minute,
-		}, []notify.To{{Receiver: s.receiver(config.TLSStart), Settings: config.Receiver{
+		}, []notify.Destination{{Receiver: s.receiver(config.TLSStart), Settings: config.Receiver{
 			Name: "ops", MinSeverity: account.SeverityWarning, RepeatInterval: 3 * time.Hour, SendResolved: true,
 			QuietHours: []config.QuietHours{{From: 0, To: 7 * 60, TimeZone: "UTC"}},
 		}}})

@@ -90,22 +90,22 @@ func locked() receiver.Message {
 	return receiver.Message{
 		ID: "oracle-financials/gl-prod/17/1795156200", Key: "integration/oracle-financials/gl-prod", Kind: receiver.Trouble, Severity: account.SeverityCritical,
 		Title: "gl-prod: locked", Text: "Oracle locked the account. Unlock API_USER in Fusion.",
-		Action: "vault write oracle-financials/reconcile/gl-prod action=release", About: receiver.About{Username: "API_USER"},
+		Action: "vault write oracle-financials/reconcile/gl-prod action=release", IntegrationInfo: receiver.IntegrationInfo{Username: "API_USER"},
 		Time: began.Add(time.Minute), Since: began, Mount: "oracle-financials", Name: "gl-prod", State: "locked", Reason: "account_locked",
 		ServerURL: "https://abcd.fa.us2.oraclecloud.com", Expiry: &expiry, Link: "https://agent.example.com/integrations/oracle-financials/gl-prod",
 	}
 }
 
-// aboutFields returns the names of the fields of About.
+// aboutFields returns the names of the fields of IntegrationInfo.
 func aboutFields() (names []string) {
-	for field := range reflect.TypeFor[receiver.About]().Fields() {
+	for field := range reflect.TypeFor[receiver.IntegrationInfo]().Fields() {
 		names = append(names, field.Name)
 	}
 	return names
 }
 
-// filledAbout returns an About in which every field holds the text for its name. It panics for a field that is not text.
-func filledAbout(textFor func(field string) string) (about receiver.About) {
+// filledAbout returns an IntegrationInfo in which every field holds the text for its name. It panics for a field that is not text.
+func filledAbout(textFor func(field string) string) (about receiver.IntegrationInfo) {
 	for _, field := range aboutFields() {
 		reflect.ValueOf(&about).Elem().FieldByName(field).SetString(textFor(field))
 	}
@@ -135,9 +135,9 @@ const hostile = "<!channel> <b>x</b> &amp; [click](https://evil.example) {{DATE(
 func hostileMessage(times int) receiver.Message {
 	text := strings.Repeat(hostile+" ", times)
 	m := group(60)
-	m.About = filledAbout(func(string) string { return text })
+	m.IntegrationInfo = filledAbout(func(string) string { return text })
 	for i := range m.Members {
-		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text, Action: text, About: m.About}
+		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text, Action: text, IntegrationInfo: m.IntegrationInfo}
 	}
 
 	m.Title = text

@@ -59,7 +59,7 @@ func (c *onCall) start() {
 		Source: func() estate.Snapshot { return estate.Snapshot{} },
 		Disk:   c.disk,
 		Log:    hclog.NewNullLogger(),
-	}, []notify.To{
+	}, []notify.Destination{
 		{Receiver: c.server.receiver(config.TLSNone), Settings: config.Receiver{Name: "mail", MinSeverity: account.SeverityWarning}},
 		{Receiver: c, Settings: config.Receiver{Name: "pager", MinSeverity: account.SeverityWarning, SendResolved: true}},
 	})

@@ -64,7 +64,7 @@ type Message struct {
 	State     string `json:"state,omitempty"`
 	Reason    string `json:"reason,omitempty"`
 	ServerURL string `json:"server_url,omitempty"`
-	About
+	IntegrationInfo
 
 	Members     []Member `json:"members,omitempty"`      // the first MaxMembers members of a group
 	MemberCount int      `json:"member_count,omitempty"` // the full size of the group
@@ -92,12 +92,12 @@ type Member struct {
 	State  string `json:"state"`
 	Reason string `json:"reason"`
 	Action string `json:"action,omitempty"`
-	About
+	IntegrationInfo
 }
 
-// About holds an integration's Oracle user, and its free-text owner and description.
+// IntegrationInfo holds an integration's Oracle user, and its free-text owner and description.
 // For a group, Owner is set only if all members have the same owner. docs/contributors/recipes.md lists the steps for a new field.
-type About struct {
+type IntegrationInfo struct {
 	Username    string `json:"username,omitempty"`
 	Owner       string `json:"owner,omitempty"`
 	Description string `json:"description,omitempty"`

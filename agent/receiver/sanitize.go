@@ -98,7 +98,7 @@ func (m Message) sanitized() Message {
 	for _, field := range []*string{&m.Namespace, &m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
 	}
-	m.About = m.About.sanitized()
+	m.IntegrationInfo = m.IntegrationInfo.sanitized()
 
 	// The members are copied first, because the caller still has the slice.
 	m.Members = slices.Clone(m.Members[:min(len(m.Members), MaxMembers)])
@@ -114,11 +114,11 @@ func (m Member) sanitized() Member {
 	m.State = oneLine(m.State, maxName)
 	m.Reason = oneLine(m.Reason, maxName)
 	m.Action = pasteable(m.Action)
-	m.About = m.About.sanitized()
+	m.IntegrationInfo = m.IntegrationInfo.sanitized()
 	return m
 }
 
-func (a About) sanitized() About {
+func (a IntegrationInfo) sanitized() IntegrationInfo {
 	a.Username = oneLine(a.Username, maxName)
 	a.Owner = oneLine(a.Owner, maxName)
 	a.Description = oneLine(a.Description, maxDescription)

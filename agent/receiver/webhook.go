@@ -59,7 +59,7 @@ type eventData struct {
 	Members     []Member `json:"members,omitempty"`
 	MemberCount int      `json:"member_count,omitempty"`
 	Link        string   `json:"link,omitempty"`
-	About
+	IntegrationInfo
 	Namespace string `json:"namespace,omitempty"`
 }
 
@@ -98,23 +98,23 @@ func newEvent(m Message) event {
 		Time:            rfc3339(m.Time),
 		DataContentType: "application/json",
 		Data: eventData{
-			Kind:        m.Kind,
-			Key:         quotedID(m.Key),
-			Severity:    string(m.Severity),
-			Title:       m.Title,
-			Message:     m.Text,
-			Action:      m.Action,
-			Mount:       m.Mount,
-			Name:        m.Name,
-			State:       m.State,
-			Reason:      m.Reason,
-			Since:       rfc3339(m.Since),
-			ServerURL:   m.ServerURL,
-			Members:     m.Members,
-			MemberCount: m.MemberCount,
-			Link:        m.Link,
-			About:       m.About,
-			Namespace:   m.Namespace,
+			Kind:            m.Kind,
+			Key:             quotedID(m.Key),
+			Severity:        string(m.Severity),
+			Title:           m.Title,
+			Message:         m.Text,
+			Action:          m.Action,
+			Mount:           m.Mount,
+			Name:            m.Name,
+			State:           m.State,
+			Reason:          m.Reason,
+			Since:           rfc3339(m.Since),
+			ServerURL:       m.ServerURL,
+			Members:         m.Members,
+			MemberCount:     m.MemberCount,
+			Link:            m.Link,
+			IntegrationInfo: m.IntegrationInfo,
+			Namespace:       m.Namespace,
 		},
 	}
 	if m.Mount != "" {

@@ -25,7 +25,7 @@ type notifyingAgent struct {
 	log      hclog.Logger
 
 	mu      sync.Mutex
-	targets []notify.To // the current receivers; a reload keeps each unchanged receiver, with its state
+	targets []notify.Destination // the current receivers; a reload keeps each unchanged receiver, with its state
 }
 
 func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, error) {
@@ -48,7 +48,7 @@ func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, 
 
 func diskOf(dir string) notify.Disk {
 	if dir == "" {
-		return notify.Nowhere{}
+		return notify.NopDisk{}
 	}
 	return notify.Dir(dir)
 }
@@ -60,14 +60,14 @@ func (a *notifyingAgent) reconfigure(c config.Config) {
 		a.log.Error("the receivers were not changed", "error", err)
 		return
 	}
-	a.notifier.Use(to)
+	a.notifier.SetReceivers(to)
 }
 
-func (a *notifyingAgent) receivers(c config.Config) ([]notify.To, error) {
+func (a *notifyingAgent) receivers(c config.Config) ([]notify.Destination, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	var all []notify.To
+	var all []notify.Destination
 	for _, settings := range c.Receivers {
 		to, known := a.known(settings)
 		if !known {
@@ -75,7 +75,7 @@ func (a *notifyingAgent) receivers(c config.Config) ([]notify.To, error) {
 			if err != nil {
 				return nil, err
 			}
-			to = notify.To{Settings: settings, Receiver: made}
+			to = notify.Destination{Settings: settings, Receiver: made}
 		}
 		all = append(all, to)
 	}
@@ -84,13 +84,13 @@ func (a *notifyingAgent) receivers(c config.Config) ([]notify.To, error) {
 	return all, nil
 }
 
-func (a *notifyingAgent) known(settings config.Receiver) (notify.To, bool) {
+func (a *notifyingAgent) known(settings config.Receiver) (notify.Destination, bool) {
 	for _, to := range a.targets {
 		if reflect.DeepEqual(to.Settings, settings) {
 			return to, true
 		}
 	}
-	return notify.To{}, false
+	return notify.Destination{}, false
 }
 
 // link returns the URL of an integration's status page, or of the index for any other name. It returns "" if external_url is unset.

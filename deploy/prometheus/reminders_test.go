@@ -75,7 +75,7 @@ func TestAlertsAgreeWithReminders(t *testing.T) {
 		fmt.Fprintf(&want, `{labels: '{mount=%q,severity=%q}', value: 1},`, mount.Path, severity)
 	}
 	for _, mount := range all {
-		for _, due := range notify.Look(estate.Snapshot{Mounts: []estate.Mount{mount}}, nil, remindedAt).Expiries {
+		for _, due := range notify.FindingsOf(estate.Snapshot{Mounts: []estate.Mount{mount}}, nil, remindedAt).Expiries {
 			if !due.Silent {
 				expect(mount, due.Severity)
 			}

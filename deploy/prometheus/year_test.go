@@ -47,8 +47,8 @@ func TestHealthyYearSendsNothingAndFiresNoAlert(t *testing.T) {
 
 		var ledger notify.Ledger
 		for range yearSteps {
-			seen := notify.Look(year.add(m).Snapshot(), nil, time.Now())
-			sent, next := notify.Next(ledger, seen, config.Receiver{MinSeverity: account.SeverityWarning}, time.Now())
+			seen := notify.FindingsOf(year.add(m).Snapshot(), nil, time.Now())
+			sent, next := notify.NextMessages(ledger, seen, config.Receiver{MinSeverity: account.SeverityWarning}, time.Now())
 			if len(sent) > 0 {
 				m.T.Fatalf("after %s: %s: %s", time.Since(year.began), sent[0].Title, sent[0].Text)
 			}

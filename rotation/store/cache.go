@@ -139,8 +139,8 @@ func (c *Cache) SnapshotOfAccount(user account.ID) (account.Snapshot, bool) {
 	return account.Snapshot{}, false
 }
 
-// Cached returns an integration with its check results, and reports whether the integration exists.
-func (c *Cache) Cached(name string) (CachedIntegration, bool) {
+// Integration returns an integration with its check results, and reports whether the integration exists.
+func (c *Cache) Integration(name string) (CachedIntegration, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	k, found := c.integrations[name]

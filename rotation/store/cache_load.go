@@ -103,7 +103,7 @@ func (c *Cache) PartialSnapshot(ctx context.Context, name string, entry Integrat
 // RecordOf returns the record of an integration's current account. If the cache is outdated, RecordOf reads only that record.
 func (c *Cache) RecordOf(ctx context.Context, name string) (account.Record, error) {
 	if c.isLoaded() {
-		cached, _ := c.Cached(name)
+		cached, _ := c.Integration(name)
 		return cached.Record, nil
 	}
 

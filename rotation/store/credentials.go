@@ -311,7 +311,7 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, loaded, n
 	}
 
 	entry := stored.withPasswords(next, step.At)
-	before, _ := s.cache.Cached(name)
+	before, _ := s.cache.Integration(name)
 	if err := tx.writeAudited(ctx, ref, &stored, &entry, step.auditEvents(&stored, &entry)...); err != nil {
 		return loaded, err
 	}

@@ -50,7 +50,7 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 	}
 
 	// The results of earlier checks come from the cache, unless that is behind storage.
-	cached, found := s.cache.Cached(name)
+	cached, found := s.cache.Integration(name)
 	results := cached.checkResults
 	if !found || cached.Entry.ID != entry.ID || cached.Entry.Revision != entry.Revision {
 		s.reload(ctx, IntegrationRef(name)) // with a stale cache, SaveRecord would discard the check's result
@@ -81,7 +81,7 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 	}
 
 	return s.Update(ctx, IntegrationRef(name), func(tx *Tx) error {
-		stored, found := s.cache.Cached(name)
+		stored, found := s.cache.Integration(name)
 		if !found {
 			return nil
 		}

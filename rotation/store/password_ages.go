@@ -77,7 +77,7 @@ func (s *Store) carryAges(ctx context.Context, name string, old, next *Integrati
 func (s *Store) agedPasswords(name string, entry *IntegrationEntry) []agedPassword {
 	// The cache has the directory's last answers, which apply only if it holds this revision of the entry.
 	var snapshot *account.Snapshot
-	cached, found := s.cache.Cached(name)
+	cached, found := s.cache.Integration(name)
 	if found && cached.Entry.ID == entry.ID && cached.Entry.Revision == entry.Revision {
 		snapshot = new(s.cache.SnapshotOfCached(name, cached))
 	}

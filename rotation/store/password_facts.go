@@ -39,7 +39,7 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.User
 
 // passwordFacts returns the policy, the users and the password age of a cached integration.
 func passwordFacts(c *Cache, name string) account.PasswordFacts {
-	cached, found := c.Cached(name)
+	cached, found := c.Integration(name)
 	if !found {
 		return account.PasswordFacts{}
 	}

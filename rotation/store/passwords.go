@@ -73,7 +73,7 @@ func (e PasswordsEntry) ToAccount() account.Passwords {
 		Stored:        e.Password.Value,
 		LoggedIn:      e.LoggedIn,
 		KnownUser:     e.KnownUser,
-		Own:           e.Own,
+		Generated:     e.Own,
 		Previous:      e.Previous.Value,
 		PreviousSet:   e.PreviousSet,
 		Set:           e.PasswordSetTime,
@@ -82,10 +82,10 @@ func (e PasswordsEntry) ToAccount() account.Passwords {
 
 	for _, c := range e.Candidates {
 		passwords.Candidates = append(passwords.Candidates, account.Candidate{
-			Password:     c.Password.Value,
-			Deadline:     c.Deadline,
-			Own:          c.Own,
-			Acknowledged: c.Acknowledged,
+			Password:          c.Password.Value,
+			Deadline:          c.Deadline,
+			GeneratedUnserved: c.Own,
+			Acknowledged:      c.Acknowledged,
 		})
 	}
 	return passwords
@@ -97,7 +97,7 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 		e.PasswordSetTime = passwords.Set
 		e.PasswordSetSource = SetAssumed
 		e.LoggedIn = false
-		e.Own = passwords.Own
+		e.Own = passwords.Generated
 		if passwords.SetByUs {
 			e.PasswordSetSource = setByEngine
 		}
@@ -112,7 +112,7 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	e.PreviousSet = passwords.PreviousSet
 	e.Candidates = nil
 	for _, c := range passwords.Candidates {
-		e.Candidates = append(e.Candidates, candidateEntry{secret.Stored{Value: c.Password}, c.Deadline, c.Own, c.Acknowledged})
+		e.Candidates = append(e.Candidates, candidateEntry{secret.Stored{Value: c.Password}, c.Deadline, c.GeneratedUnserved, c.Acknowledged})
 	}
 
 	return e

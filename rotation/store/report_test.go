@@ -69,7 +69,7 @@ func follow(t *testing.T, v *Cache, written *atomic.Bool, names int, rounds int6
 		}
 
 		for _, name := range now.Names {
-			k, _ := v.Cached(name)
+			k, _ := v.Integration(name)
 			heard[name] = k.Entry.Revision
 		}
 		since = now.Token

@@ -159,7 +159,7 @@ type recordEntry struct {
 }
 
 func (e recordEntry) results() checkResults {
-	recent := account.History{IntegrationID: e.Record.Of.IntegrationID, Events: e.Events}
+	recent := account.History{IntegrationID: e.Record.Subject.IntegrationID, Events: e.Events}
 	return checkResults{
 		Record:     e.Record,
 		other:      e.Standby,

@@ -274,7 +274,7 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 	s := tx.store
 	name := after.Integration.Name
 	id := after.Integration.ID
-	cached, _ := s.cache.Cached(name)
+	cached, _ := s.cache.Integration(name)
 	if cached.Recent.IntegrationID != id { // left behind by a deleted integration
 		cached.checkResults = checkResults{}
 	}

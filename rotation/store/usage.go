@@ -47,7 +47,7 @@ func withReader(readers []Reader, one Reader) []Reader {
 
 // PasswordReaders returns the recent readers of a password, the latest first.
 func (c *Cache) PasswordReaders(name string) []Reader {
-	stored, _ := c.Cached(name)
+	stored, _ := c.Integration(name)
 	return c.usage.withReaders(name, stored.readers)
 }
 
@@ -65,7 +65,7 @@ func (c *Cache) RecentReaders(name string, now time.Time) (names []string) {
 // Otherwise the password could look unused after a restart, and an operator could retire it while a monthly job still needs it. The result
 // is always false for an integration without a signer, whose password cannot be retired.
 func (c *Cache) HasUnsavedRead(name string) bool {
-	cached, _ := c.Cached(name)
+	cached, _ := c.Integration(name)
 	var stored time.Time
 	if len(cached.readers) > 0 {
 		stored = cached.readers[0].Time
@@ -325,7 +325,7 @@ func (s *Store) RecordTTL(name string, version int, until time.Time) {
 // ServedUntil returns the time until which a reader may keep a version of the credential. For reads from before this process
 // started it assumes the longest ttl.
 func (s *Store) ServedUntil(name string, version int) (until time.Time) {
-	cached, _ := s.cache.Cached(name)
+	cached, _ := s.cache.Integration(name)
 	for _, reader := range cached.readers {
 		if reader.Time.Before(s.started.Truncate(time.Second)) && (version < cached.Entry.CredentialVersion || cached.Entry.BecameCurrent.Before(s.started)) {
 			until = clock.Later(until, reader.Time.Add(account.MaxCredentialTTL))

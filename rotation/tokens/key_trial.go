@@ -158,7 +158,7 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 	// Take the users of the signer's own integrations, and then those of other integrations that it may serve.
 	others := mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Signer != signerName })
 	for _, name := range append(mount.UsersOfSigner(signerName), others...) {
-		cached, found := mount.Cached(name)
+		cached, found := mount.Integration(name)
 		if !found || store.SignerServes(t.signer.Signer, name, cached.Entry, cached.Entry.Username) != nil {
 			continue
 		}

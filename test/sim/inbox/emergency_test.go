@@ -216,7 +216,9 @@ func (e *emergency) installTokens(entry fields) {
 func (e *emergency) restartDuringSteps() {
 	f := e.firm
 	disk := &memoryDisk{}
-	startAgent := func() { f.startAgent(disk, []notify.To{{Settings: defaultReceiver("team"), Receiver: f.site}}) }
+	startAgent := func() {
+		f.startAgent(disk, []notify.Destination{{Settings: defaultReceiver("team"), Receiver: f.site}})
+	}
 	startAgent()
 
 	e.pass = func(length time.Duration) {

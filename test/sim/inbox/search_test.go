@@ -266,7 +266,7 @@ func (p *plot) restartAgent() {
 
 // A memoryDisk keeps the notifier's state across its restarts.
 type memoryDisk struct {
-	notify.Nowhere
+	notify.NopDisk
 
 	data []byte
 }

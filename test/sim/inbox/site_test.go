@@ -79,12 +79,12 @@ func newSite(t *testing.T) *site {
 		return enginetest.Serve(ctx, s.Backend, s.Storage, request)
 	})
 	s.engine = engine.New(s.vault)
-	s.startAgent(notify.Nowhere{}, []notify.To{{Settings: defaultReceiver("team"), Receiver: s}})
+	s.startAgent(notify.NopDisk{}, []notify.Destination{{Settings: defaultReceiver("team"), Receiver: s}})
 	return s
 }
 
 // startAgent starts a notifier with the state on disk, after it has stopped the one before.
-func (s *site) startAgent(disk notify.Disk, receivers []notify.To) {
+func (s *site) startAgent(disk notify.Disk, receivers []notify.Destination) {
 	if s.stopAgent != nil {
 		s.stopAgent()
 		synctest.Wait()

@@ -45,11 +45,11 @@ const (
 
 func newCompany(s *site) *company {
 	c := &company{site: s, owners: map[string]string{}}
-	s.notifier.Use(c.receivers())
+	s.notifier.SetReceivers(c.receivers())
 	return c
 }
 
-func (c *company) receivers() []notify.To {
+func (c *company) receivers() []notify.Destination {
 	pager := defaultReceiver("on-call")
 	pager.Type = config.ReceiverPagerDuty
 	pager.MinSeverity = account.SeverityCritical
@@ -62,7 +62,7 @@ func (c *company) receivers() []notify.To {
 	list := defaultReceiver("payables")
 	list.Match.Owners = []string{payables}
 
-	return []notify.To{
+	return []notify.Destination{
 		{Settings: defaultReceiver("admins"), Receiver: c.site},
 		{Settings: pager, Receiver: &c.onCall},
 		{Settings: channel, Receiver: &c.treasury},

@@ -104,12 +104,12 @@ func (w *world) startAgent() {
 		return estate.Snapshot{Mounts: []estate.Mount{mount}}
 	}
 
-	to := func(name string, b *inbox, severity account.Severity) notify.To {
+	to := func(name string, b *inbox, severity account.Severity) notify.Destination {
 		b.open = map[string]receiver.Message{}
-		return notify.To{Receiver: b, Settings: config.Receiver{Name: name, MinSeverity: severity, RepeatInterval: day, SendResolved: true}}
+		return notify.Destination{Receiver: b, Settings: config.Receiver{Name: name, MinSeverity: severity, RepeatInterval: day, SendResolved: true}}
 	}
-	notifier, err := notify.New(notify.Options{Source: source, Disk: notify.Nowhere{}, Log: hclog.NewNullLogger(), Every: time.Hour},
-		[]notify.To{to("mail", &w.mail, account.SeverityWarning), to("pager", &w.pager, account.SeverityCritical)})
+	notifier, err := notify.New(notify.Options{Source: source, Disk: notify.NopDisk{}, Log: hclog.NewNullLogger(), Every: time.Hour},
+		[]notify.Destination{to("mail", &w.mail, account.SeverityWarning), to("pager", &w.pager, account.SeverityCritical)})
 	w.must(err)
 	ctx := w.t.Context()
 	go notifier.Run(ctx)

@@ -71,7 +71,7 @@ func startAgent(m *mount, smtpServer, stateDir string) (stop func()) {
 	must(t, err)
 	notifier, err := notify.New(
 		notify.Options{Source: daemon.Snapshot, Disk: notify.Dir(settings.StateDir), Log: log},
-		[]notify.To{{Settings: settings.Receivers[0], Receiver: email}},
+		[]notify.Destination{{Settings: settings.Receivers[0], Receiver: email}},
 	)
 	must(t, err)
 
