@@ -169,7 +169,7 @@ func (c Credential) Sent(status oracle.UserStatus, deadline time.Time) Credentia
 func (c Credential) AfterRotation(password secret.Value, verified, now time.Time) Credential {
 	served := c.Progress.Served
 	since := c.Progress.CurrentSince(now)
-	c = c.Renewed(password, verified, since)
+	c = c.AfterRotationWithoutSwap(password, verified, since)
 	if !served {
 		c.LastRotation = since
 		c.swap()
@@ -177,8 +177,8 @@ func (c Credential) AfterRotation(password secret.Value, verified, now time.Time
 	return c
 }
 
-// Renewed is like Promoted, but a pair's standby stays the standby.
-func (c Credential) Renewed(password secret.Value, verified, now time.Time) Credential {
+// AfterRotationWithoutSwap is like Promoted, but a pair's standby stays the standby.
+func (c Credential) AfterRotationWithoutSwap(password secret.Value, verified, now time.Time) Credential {
 	c = c.Clone()
 	passwords := c.AccountToRotate()
 	if c.Progress.Served {

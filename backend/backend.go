@@ -124,7 +124,7 @@ func newBackend(options Options, storage logical.Storage) *backend {
 
 	b.InitializeFunc = b.engine.Start
 	b.Clean = b.engine.Stop
-	b.Invalidate = b.engine.Forget
+	b.Invalidate = b.engine.InvalidateKey
 
 	// Vault calls this every minute. It starts an engine whose Initialize was skipped, as after an interrupted reload. Start also asks
 	// Vault for its replication state, which keeps gRPC from closing the idle connection, whose socket file may be gone by then.

@@ -37,7 +37,7 @@ func readPath(noun, suffix, synopsis string, content map[string]*framework.Field
 		Pattern: noun + "/" + namePattern + "$",
 		Fields:  map[string]*framework.FieldSchema{"name": nameField("integration")},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ReadOperation: newOperation(do, anyNode, "read", suffix, synopsis, answers("OK", content)),
+			logical.ReadOperation: newOperation(do, anyNode, "read", suffix, synopsis, responses("OK", content)),
 		},
 		HelpSynopsis:    synopsis,
 		HelpDescription: help,
@@ -98,8 +98,8 @@ func replaceUserField() *framework.FieldSchema {
 	}
 }
 
-// answers describes a 200 response for OpenAPI. Durations become integers, because responses always use whole seconds.
-func answers(description string, content map[string]*framework.FieldSchema) map[int][]framework.Response {
+// responses describes a 200 response for OpenAPI. Durations become integers, because responses always use whole seconds.
+func responses(description string, content map[string]*framework.FieldSchema) map[int][]framework.Response {
 	fields := maps.Clone(content)
 	for name, field := range fields {
 		if field.Type == framework.TypeDurationSecond {
@@ -134,7 +134,7 @@ func nameField(noun string) *framework.FieldSchema {
 }
 
 func listAnswer() map[int][]framework.Response {
-	return answers("The names.", map[string]*framework.FieldSchema{
+	return responses("The names.", map[string]*framework.FieldSchema{
 		"keys": {Type: framework.TypeStringSlice, Description: "The names."},
 	})
 }
@@ -172,7 +172,7 @@ func signerPath(verb string, do operation, synopsis, help string) *framework.Pat
 		Fields:  map[string]*framework.FieldSchema{"name": nameField("signer")},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(do, primaryNode, verb, "signer",
-				synopsis, answers("The signer after the change.", signerContent())),
+				synopsis, responses("The signer after the change.", signerContent())),
 		},
 		HelpSynopsis:    synopsis,
 		HelpDescription: help,
@@ -185,7 +185,7 @@ func directoryPath(verb, name string, fields map[string]*framework.FieldSchema, 
 		Fields:  fields,
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(do, primaryNode, name, "directory",
-				synopsis, answers("The directory after the change.", directoryContent())),
+				synopsis, responses("The directory after the change.", directoryContent())),
 		},
 		HelpSynopsis:    synopsis,
 		HelpDescription: help,

@@ -27,7 +27,7 @@ func pathAudit(b *backend) *framework.Path {
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.auditRead, primaryNode, "read", "audit-record",
-				synopsis, answers("OK", map[string]*framework.FieldSchema{
+				synopsis, responses("OK", map[string]*framework.FieldSchema{
 					"events": {
 						Type:     framework.TypeSlice,
 						Required: true,

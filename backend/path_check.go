@@ -30,7 +30,7 @@ func pathCheck(b *backend) *framework.Path {
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.check, primaryNode, "check", "integration",
-				"Check one integration now and return its status.", answers("The status after the check.", statusContent())),
+				"Check one integration now and return its status.", responses("The status after the check.", statusSchema())),
 		},
 		HelpSynopsis: "Check one integration now: one login, then one row from each module.",
 		HelpDescription: `

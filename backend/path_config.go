@@ -74,7 +74,7 @@ func pathConfig(b *backend) *framework.Path {
 		Fields:  configFields(),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.configRead, anyNode, "read", "configuration",
-				"Read the settings of the mount.", answers("The current settings.", configFields())),
+				"Read the settings of the mount.", responses("The current settings.", configFields())),
 			logical.UpdateOperation: newOperation(b.configWrite, activeNode, "configure", "",
 				"Change the settings of the mount. Omitted fields keep their values.", noAnswerOrWarnings()),
 			logical.DeleteOperation: newOperation(b.configDelete, activeNode, "reset", "configuration",
@@ -106,7 +106,7 @@ func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, e
 }
 
 func (b *backend) configWrite(ctx context.Context, req request) (*logical.Response, error) {
-	err := b.store.ChangeSettings(ctx, func(config store.Settings) (store.Settings, error) { return mergeConfig(config, req.fields) })
+	err := b.store.ChangeSettings(ctx, func(config store.Config) (store.Config, error) { return mergeConfig(config, req.fields) })
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +117,7 @@ func (b *backend) configWrite(ctx context.Context, req request) (*logical.Respon
 }
 
 // endDate returns password_end_date as YYYY-MM-DD, or "" if there is none.
-func endDate(config store.Settings) string {
+func endDate(config store.Config) string {
 	if at := config.PasswordsEnd(); !at.IsZero() {
 		return at.Format(time.DateOnly)
 	}
@@ -125,7 +125,7 @@ func endDate(config store.Settings) string {
 }
 
 // mergeEndDate applies password_end_date. An empty value means that password logins never end.
-func mergeEndDate(config *store.Settings, f fields) error {
+func mergeEndDate(config *store.Config, f fields) error {
 	text := endDate(*config)
 	set(f, "password_end_date", &text, store.DefaultPasswordEnd)
 	if text == "" {
@@ -141,7 +141,7 @@ func mergeEndDate(config *store.Settings, f fields) error {
 }
 
 // mergeLookupPeriod applies lookup_period.
-func mergeLookupPeriod(config *store.Settings, f fields) error {
+func mergeLookupPeriod(config *store.Config, f fields) error {
 	period := get(f, "lookup_period", config.LookupEvery())
 	if period != 0 && period < minLookupPeriod {
 		return usererror.BadRequest("lookup_period must be at least %s, or 0 for never: a number without a unit means seconds", clock.Span(minLookupPeriod))
@@ -153,7 +153,7 @@ func mergeLookupPeriod(config *store.Settings, f fields) error {
 }
 
 // mergeConfig applies the request's fields to the mount's settings, and validates the result.
-func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
+func mergeConfig(config store.Config, f fields) (store.Config, error) {
 	byDefault := store.DefaultSettings()
 	set(f, "allowed_hosts", &config.AllowedHosts, byDefault.AllowedHosts)
 	set(f, "max_concurrent_checks", &config.MaxChecks, byDefault.MaxChecks)

@@ -103,7 +103,7 @@ func directoryFields() map[string]*framework.FieldSchema {
 func pathDirectories(b *backend) *framework.Path {
 	write := func(verb, summary string) *framework.PathOperation {
 		return newOperation(b.directoryWrite, primaryNode, verb, "directory",
-			summary, answers("The directory after the write.", map[string]*framework.FieldSchema{
+			summary, responses("The directory after the write.", map[string]*framework.FieldSchema{
 				"state": {Type: framework.TypeString, Description: "State of the directory after the write."},
 			}))
 	}
@@ -119,7 +119,7 @@ func pathDirectories(b *backend) *framework.Path {
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change a directory. null restores a field's default."),
 			logical.ReadOperation: newOperation(b.directoryRead, activeNode, "read", "directory",
-				"Read a directory and its state, without its secret.", answers("The directory.", directoryContent())),
+				"Read a directory and its state, without its secret.", responses("The directory.", directoryContent())),
 			logical.DeleteOperation: newOperation(b.directoryDelete, primaryNode, "delete", "directory",
 				"Delete a directory that no integration uses.", noAnswer()),
 		},

@@ -12,7 +12,7 @@ func pathInfo(b *backend) *framework.Path {
 		Pattern: "info$",
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.info, anyNode, "read", "info",
-				"Read the version of the plugin.", answers("The version.", map[string]*framework.FieldSchema{
+				"Read the version of the plugin.", responses("The version.", map[string]*framework.FieldSchema{
 					"name":        textField("The plugin's name."),
 					"version":     textField("Its version."),
 					"commit":      textField("Commit from which it was built."),

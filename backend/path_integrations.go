@@ -14,8 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// integrationContent returns the schema of an integration read. A write accepts the same fields.
-func integrationContent() map[string]*framework.FieldSchema {
+// integrationSchema returns the schema of an integration read. A write accepts the same fields.
+func integrationSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"server_url": textField("URL of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. " +
 			"The engine adds a missing https://, and removes the path from the URL of a REST resource or a Fusion page. Required."),
@@ -110,7 +110,7 @@ func addSecretFields(all map[string]*framework.FieldSchema) {
 
 // integrationFields returns the schema of an integration write.
 func integrationFields() map[string]*framework.FieldSchema {
-	all := integrationContent()
+	all := integrationSchema()
 	all["name"] = nameField("integration")
 	addSecretFields(all)
 
@@ -187,7 +187,7 @@ func pathIntegrations(b *backend) *framework.Path {
 
 	write := func(verb, summary string) *framework.PathOperation {
 		return newOperation(b.integrationWrite, primaryNode, verb, "integration",
-			summary, answers("The integration after the write.", written))
+			summary, responses("The integration after the write.", written))
 	}
 
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
@@ -201,7 +201,7 @@ func pathIntegrations(b *backend) *framework.Path {
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change an integration. null restores a field's default."),
 			logical.ReadOperation: newOperation(b.integrationRead, anyNode, "read", "integration",
-				"Read an integration, without its password.", answers("The integration.", integrationContent())),
+				"Read an integration, without its password.", responses("The integration.", integrationSchema())),
 			logical.DeleteOperation: newOperation(b.integrationDelete, primaryNode, "delete", "integration",
 				"Delete an integration.", noAnswer()),
 		},

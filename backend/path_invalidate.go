@@ -26,7 +26,7 @@ func pathInvalidate(r retirement) *framework.Path {
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(r.invalidate, primaryNode, "invalidate", "passwords",
-				synopsis, answers("OK", map[string]*framework.FieldSchema{
+				synopsis, responses("OK", map[string]*framework.FieldSchema{
 					"complete": {
 						Type:        framework.TypeBool,
 						Required:    true,
@@ -62,7 +62,7 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 		return nil, usererror.UnknownIntegration(req.name)
 	}
 
-	options := rotation.InvalidateOptions{Before: get(req.fields, "before", time.Time{})}
+	options := rotation.ResetOptions{Before: get(req.fields, "before", time.Time{})}
 	if options.Before.IsZero() {
 		options.Before = clock.Now() // repeat earlier invalidations
 	}
@@ -74,7 +74,7 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 		if err != nil {
 			return nil, err
 		}
-		if resets, err = r.engine.Invalidate(ctx, req.name, options); err != nil {
+		if resets, err = r.engine.ResetUnheldPasswords(ctx, req.name, options); err != nil {
 			return nil, err
 		}
 	}

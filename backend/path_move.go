@@ -31,7 +31,7 @@ func pathMove(b *backend) *framework.Path {
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.movePod, primaryNode, "move", "pod",
-				synopsis, answers("OK", map[string]*framework.FieldSchema{
+				synopsis, responses("OK", map[string]*framework.FieldSchema{
 					"results": {
 						Type:     framework.TypeSlice,
 						Required: true,

@@ -52,8 +52,8 @@ func pathMoves(b *backend) *framework.Path {
 		Pattern: nounMoves + "/" + namePattern + "$",
 		Fields:  fields,
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: op("permit", "Permit a move. A write replaces all fields.", b.moveWrite, answers("The move.", content)),
-			logical.ReadOperation:   op("read", "Read a move.", b.moveRead, answers("The move.", content)),
+			logical.UpdateOperation: op("permit", "Permit a move. A write replaces all fields.", b.moveWrite, responses("The move.", content)),
+			logical.ReadOperation:   op("read", "Read a move.", b.moveRead, responses("The move.", content)),
 			logical.DeleteOperation: op("delete", "Withdraw the permission.", b.moveDelete, noAnswer()),
 		},
 		HelpSynopsis: "An administrator's permission to move a pod to a new URL or certificate authority (CA).",

@@ -187,7 +187,7 @@ func pathPolicies(b *backend) *framework.Path {
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change a policy. null restores a field's default."),
 			logical.ReadOperation: newOperation(b.policyRead, anyNode, "read", "policy",
-				"Read a policy.", answers("The policy.", content)),
+				"Read a policy.", responses("The policy.", content)),
 			logical.DeleteOperation: newOperation(b.policyDelete, activeNode, "delete", "policy",
 				"Delete a policy that no integration or directory uses.", noAnswerOrWarnings()),
 		},

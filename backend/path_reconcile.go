@@ -79,7 +79,7 @@ func pathReconcile(b *backend) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.reconcile, primaryNode, "reconcile", "integration",
 				"Release a hold or name the valid password, and return the status.",
-				answers("The status after the change.", statusContent())),
+				responses("The status after the change.", statusSchema())),
 		},
 		HelpSynopsis: "Release a hold, name the valid password, or store one that was set by hand.",
 		HelpDescription: `

@@ -29,7 +29,7 @@ func pathRelease(b *backend) *framework.Path {
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.releasePod, primaryNode, "release", "pod",
-				synopsis, answers("OK", map[string]*framework.FieldSchema{
+				synopsis, responses("OK", map[string]*framework.FieldSchema{
 					"released": {Type: framework.TypeStringSlice, Required: true, Description: "Integrations that are no longer held."},
 					"held": {
 						Type:        framework.TypeStringSlice,

@@ -35,7 +35,7 @@ func pathReport(b *backend) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.report, activeNode, "read", "report",
 				"Read the state of the whole mount: integrations by page or by change, and counts by state.",
-				answers("The report.", map[string]*framework.FieldSchema{
+				responses("The report.", map[string]*framework.FieldSchema{
 					"generated_time": {Type: framework.TypeTime, Required: true, Description: "Time of the report."},
 					"revision": {
 						Type:        framework.TypeString,

@@ -48,7 +48,7 @@ func pathRetire(r retirement) *framework.Path {
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(r.retire, primaryNode, "retire", "password",
-				synopsis, answers("OK", map[string]*framework.FieldSchema{
+				synopsis, responses("OK", map[string]*framework.FieldSchema{
 					"result": {
 						Type:        framework.TypeString,
 						Required:    true,
@@ -93,7 +93,7 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 		retired = change.Entry
 	}
 
-	options := rotation.InvalidateOptions{Force: force}
+	options := rotation.ResetOptions{Force: force}
 	if force {
 		options.Before = now // repeat earlier invalidations
 	}
@@ -171,8 +171,8 @@ func (r retirement) removePasswords(ctx context.Context, req request) error {
 }
 
 // invalidateRetired invalidates the passwords of an integration that has none stored, and fails if one may still log in.
-func (r retirement) invalidateRetired(ctx context.Context, name string, options rotation.InvalidateOptions) ([]account.Reset, error) {
-	resets, err := r.engine.Invalidate(ctx, name, options)
+func (r retirement) invalidateRetired(ctx context.Context, name string, options rotation.ResetOptions) ([]account.Reset, error) {
+	resets, err := r.engine.ResetUnheldPasswords(ctx, name, options)
 	if open := account.OpenResets(resets); err == nil && len(open) > 0 {
 		err = usererror.New(usererror.RotationFailed, "the password is removed from Vault, but %s", strings.Join(open, "; and "))
 		return nil, usererror.ThrottledIf(account.OnlyThrottled(resets), err)

@@ -27,7 +27,7 @@ func pathRotate(b *backend) *framework.Path {
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.rotate, primaryNode, "rotate", "integration",
-				"Rotate the password now and return the status.", answers("The status after the rotation.", statusContent())),
+				"Rotate the password now and return the status.", responses("The status after the rotation.", statusSchema())),
 		},
 		HelpSynopsis: "Rotate the password now: generate it, set it in Oracle, verify it, and serve it.",
 		HelpDescription: `

@@ -24,7 +24,7 @@ func pathSignerCertificate(b *backend) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.signerCertificate, activeNode, "read", "signer-certificate",
 				"Read the certificate to import into Oracle, with the steps.",
-				answers("The next certificate if there is one, otherwise the current one.", map[string]*framework.FieldSchema{
+				responses("The next certificate if there is one, otherwise the current one.", map[string]*framework.FieldSchema{
 					"certificate": text("The certificate in PEM format."),
 					"alias":       text("Alias under which to import it in both places."),
 					"phase":       text("next or current."),

@@ -71,7 +71,7 @@ func pathSigners(b *backend) *framework.Path {
 	fields := signerContent()
 	fields["name"] = nameField("signer")
 	write := func(verb, summary string) *framework.PathOperation {
-		return newOperation(b.signerWrite, primaryNode, verb, "signer", summary, answers("The signer.", signerContent()))
+		return newOperation(b.signerWrite, primaryNode, verb, "signer", summary, responses("The signer.", signerContent()))
 	}
 
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
@@ -85,7 +85,7 @@ func pathSigners(b *backend) *framework.Path {
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change a signer. null restores a field's default."),
 			logical.ReadOperation: newOperation(b.signerRead, activeNode, "read", "signer",
-				"Read a signer, its state and the next step, without its key.", answers("The signer.", signerContent())),
+				"Read a signer, its state and the next step, without its key.", responses("The signer.", signerContent())),
 			logical.DeleteOperation: newOperation(b.signerDelete, primaryNode, "delete", "signer",
 				"Delete a signer that no integration uses, and destroy its keys. "+
 					"Its directory removes its certificates from the identity domain; a warning names those that you have to remove.",

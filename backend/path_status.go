@@ -12,7 +12,7 @@ import (
 )
 
 func pathStatus(b *backend) *framework.Path {
-	path := readPath(nounStatus, "status", "Read the state of an integration, without any secret.", statusContent(), b.statusRead, `
+	path := readPath(nounStatus, "status", "Read the state of an integration, without any secret.", statusSchema(), b.statusRead, `
 Returns the last known state and its reason. The field message says what is wrong and what to
 do, and action holds the command for it. Reading the status sends nothing to Oracle.
 
@@ -36,7 +36,7 @@ func pathStatusList(b *backend) *framework.Path {
 	list, _ := path.Operations[logical.ListOperation].(*framework.PathOperation)
 	list.ForwardPerformanceStandby = true
 
-	list.Responses = answers("The names, with the most important fields of each.", map[string]*framework.FieldSchema{
+	list.Responses = responses("The names, with the most important fields of each.", map[string]*framework.FieldSchema{
 		"keys": {Type: framework.TypeStringSlice, Description: "The names."},
 		"key_info": {
 			Type:        framework.TypeMap,

@@ -33,7 +33,7 @@ func pathSweep(b *backend) *framework.Path {
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.sweep, primaryNode, "sweep", "",
-				"Run every due check and rotation.", answers("Progress of the sweep.", map[string]*framework.FieldSchema{
+				"Run every due check and rotation.", responses("Progress of the sweep.", map[string]*framework.FieldSchema{
 					"due":     number("Number of due checks and rotations."),
 					"checked": number("Checks made."),
 					"rotated": number("Rotations made."),

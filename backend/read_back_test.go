@@ -284,7 +284,7 @@ func assertFieldReadBack(m *mounttest.Mount, kind entryKind, name string, sample
 		return
 	}
 
-	// The read itself fails if the status shows a field that its schema, statusContent, lacks.
+	// The read itself fails if the status shows a field that its schema, statusSchema, lacks.
 	shownInStatus := shows(kind.statusPath)
 	if statusHasText(m, kind.statusPath, name) && !shownInStatus {
 		t.Errorf("%s has %s in its schema, but does not show %v: add it to addLabels", kind.statusPath, name, sample.read)

@@ -6,8 +6,8 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 )
 
-// statusContent returns the schema of a status response. The response omits times that are unknown.
-func statusContent() map[string]*framework.FieldSchema {
+// statusSchema returns the schema of a status response. The response omits times that are unknown.
+func statusSchema() map[string]*framework.FieldSchema {
 	content := map[string]*framework.FieldSchema{
 		"state": textField("State of the integration: unresolved, locked, disabled, must_change, " +
 			"expired, rejected, unverified, unreachable, limited, expiring, ok, unchecked or paused."),
@@ -85,12 +85,12 @@ func statusContent() map[string]*framework.FieldSchema {
 		"no_result": boolField("Only in the response to a requested check: true if it left a password or the token unverified. A warning says why."),
 		"rotated":   boolField("Only in the response to a rotate or reconcile that has finished a rotation: true. A login has verified the new password."),
 	}
-	maps.Copy(content, accessContent())
+	maps.Copy(content, accessSchema())
 	return content
 }
 
-// accessContent returns the fields of a status that describe tokens and client secrets.
-func accessContent() map[string]*framework.FieldSchema {
+// accessSchema returns the fields of a status that describe tokens and client secrets.
+func accessSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"access": textField("How applications log in: password, token or both."),
 		"token": mapField("Access by tokens, if there is a signer or a client secret: " +

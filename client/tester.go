@@ -44,9 +44,9 @@ func (p testPause) after(o outcome, began, now time.Time) testPause {
 		return testPause{}
 	case o.verdict == evidence.Unknown:
 		gap := min(max(2*p.gap, firstGap), longestGap)
-		return testPause{err: errSilent(o.err), end: now.Add(gap), gap: gap}
+		return testPause{err: noResponseError(o.err), end: now.Add(gap), gap: gap}
 	case o.status == 0: // no login was spent, so the gap need not grow
-		return testPause{err: errSilent(o.err), end: now.Add(firstGap), gap: p.gap, failArrivedBy: began}
+		return testPause{err: noResponseError(o.err), end: now.Add(firstGap), gap: p.gap, failArrivedBy: began}
 	}
 
 	err := fmt.Errorf("it may have counted the last logins as failed, and its status %d for a test of the password proves nothing: "+
@@ -54,7 +54,7 @@ func (p testPause) after(o outcome, began, now time.Time) testPause {
 	return testPause{err: err, end: now.Add(slowPoll), failArrivedBy: began}
 }
 
-func errSilent(cause error) error {
+func noResponseError(cause error) error {
 	return fmt.Errorf("it has not responded since an earlier request was lost (%w): check the firewall, and check whether Oracle is in maintenance", cause)
 }
 

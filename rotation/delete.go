@@ -16,7 +16,7 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 		return err
 	}
 
-	return w.store.Update(ctx, store.DirectoryRef(name), func(tx *store.Tx) error {
+	return w.store.Update(ctx, store.DirectoryRef(name), func(tx *store.EntryWriter) error {
 		if err := store.CheckUnused(w.cache, store.DirectoryRef(name)); err != nil {
 			return err
 		}
@@ -47,7 +47,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 		return err
 	}
 
-	return w.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
+	return w.store.Update(ctx, store.IntegrationRef(name), func(tx *store.EntryWriter) error {
 		entry, found := w.cache.EntryOf(name)
 		if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): "+
@@ -78,7 +78,7 @@ func (w *Writer) forgetAccount(ctx context.Context, user account.ID, name string
 	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 
-	err := w.verifier.Forget(brief, user)
+	err := w.verifier.DeleteUnusedLedger(brief, user)
 	if errors.Is(err, store.ErrDamaged) {
 		err = w.store.DeleteLedger(brief, user)
 	}

@@ -29,8 +29,8 @@ type Oracle interface {
 	tokens.CertificateKeeper
 }
 
-// Host is the part of Vault that the engine uses, apart from storage.
-type Host interface {
+// Vault is the part of Vault that the engine uses, apart from storage.
+type Vault interface {
 	logical.EventSender
 	Logger() hclog.Logger
 	System() logical.SystemView
@@ -39,7 +39,7 @@ type Host interface {
 
 // Engine checks and rotates the credentials of one mount, on request and on schedule.
 type Engine struct {
-	vault        Host
+	vault        Vault
 	store        *store.Store
 	cache        *store.Cache
 	jobs         *jobs.Group
@@ -71,7 +71,7 @@ type Mount struct {
 }
 
 // NewMount returns a Mount that is idle until its Engine is started. If client or jitter is nil, it uses a real client or random jitter.
-func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() float64) Mount {
+func NewMount(vault Vault, storage logical.Storage, client Oracle, jitter func() float64) Mount {
 	e := &Engine{vault: vault, jobs: jobs.NewGroup(), close: func() {}, directoriesChanged: make(chan struct{}, 1)}
 	if jitter == nil {
 		jitter = randomJitter
@@ -109,7 +109,7 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 
 // services holds the lower layers that Writer and tokenChecker call.
 type services struct {
-	vault       Host
+	vault       Vault
 	store       *store.Store
 	cache       *store.Cache
 	jobs        *jobs.Group
@@ -165,8 +165,8 @@ func (e *Engine) Stop(context.Context) {
 	e.close()
 }
 
-// Forget invalidates the cached copy of a storage key that another Vault node wrote.
-func (e *Engine) Forget(_ context.Context, key string) { e.store.Forget(key) }
+// InvalidateKey invalidates the cached copy of a storage key that another Vault node wrote.
+func (e *Engine) InvalidateKey(_ context.Context, key string) { e.store.InvalidateKey(key) }
 
 // CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (e *Engine) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {

@@ -15,7 +15,7 @@ import (
 
 // passwordSource implements PasswordSource with Vault's password policies and the built-in generator.
 type passwordSource struct {
-	vault  Host
+	vault  Vault
 	cache  *store.Cache
 	jitter func() float64
 }

@@ -19,8 +19,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// InvalidateOptions configure Invalidate.
-type InvalidateOptions struct {
+// ResetOptions configure ResetUnheldPasswords.
+type ResetOptions struct {
 	Before time.Time // an invalidation that was proved since this time is not repeated
 	Force  bool      // reset the integration's own user even if an operator has released it
 }
@@ -45,8 +45,8 @@ func (e *Engine) CheckInvalidate(name string) error {
 	return nil
 }
 
-// PlanInvalidation returns what Invalidate would do with each user if entry were stored. It changes nothing.
-func (e *Engine) PlanInvalidation(name string, entry store.IntegrationEntry, o InvalidateOptions) []account.Reset {
+// PlanInvalidation returns what ResetUnheldPasswords would do with each user if entry were stored. It changes nothing.
+func (e *Engine) PlanInvalidation(name string, entry store.IntegrationEntry, o ResetOptions) []account.Reset {
 	var resets []account.Reset
 	for _, target := range e.resetTargets(name, entry, o) {
 		resets = append(resets, target.Plan(o.Before))
@@ -54,14 +54,14 @@ func (e *Engine) PlanInvalidation(name string, entry store.IntegrationEntry, o I
 	return resets
 }
 
-func (e *Engine) resetTargets(name string, entry store.IntegrationEntry, o InvalidateOptions) []account.ResetTarget {
+func (e *Engine) resetTargets(name string, entry store.IntegrationEntry, o ResetOptions) []account.ResetTarget {
 	entry.Forgotten = entry.Forgotten && !o.Force
 	return e.cache.ResetTargets(name, entry)
 }
 
 // ReviewInvalidations asks the identity domain about each user whose invalidation would not be repeated. If the domain shows a later
 // password change, the next plan resets that user again.
-func (e *Engine) ReviewInvalidations(ctx context.Context, name string, o InvalidateOptions) error {
+func (e *Engine) ReviewInvalidations(ctx context.Context, name string, o ResetOptions) error {
 	entry, _ := e.cache.EntryOf(name)
 	policy, _ := e.cache.Policy(entry.Policy)
 	for _, target := range e.resetTargets(name, entry, o) {
@@ -88,10 +88,10 @@ func (e *Engine) ReviewInvalidations(ctx context.Context, name string, o Invalid
 var errStillInvalidating = usererror.New(usererror.RotationOpen,
 	"the invalidation has not finished, so old passwords may still log in: repeat the command in a few minutes")
 
-// Invalidate ends the passwords that Vault does not hold: that of an integration with only tokens, and those of its former users. For each
+// ResetUnheldPasswords ends the passwords that Vault does not hold: that of an integration with only tokens, and those of its former users. For each
 // user it sets a random password, proves it by one login, and discards it. No application needs these passwords, so it is safe to call
-// Invalidate again after a crash or a lost answer.
-func (e *Engine) Invalidate(ctx context.Context, name string, o InvalidateOptions) ([]account.Reset, error) {
+// ResetUnheldPasswords again after a crash or a lost answer.
+func (e *Engine) ResetUnheldPasswords(ctx context.Context, name string, o ResetOptions) ([]account.Reset, error) {
 	done := make(chan []account.Reset, 1) // stays empty after an error, which may come just after runDetached has stopped waiting
 	_, err := e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
 		resets, err := e.invalidateAll(ctx, name, o)
@@ -110,7 +110,7 @@ func (e *Engine) Invalidate(ctx context.Context, name string, o InvalidateOption
 }
 
 // invalidateAll resets the users at the same time, so that a request waits only once for Oracle to apply the new passwords.
-func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOptions) ([]account.Reset, error) {
+func (e *Engine) invalidateAll(ctx context.Context, name string, o ResetOptions) ([]account.Reset, error) {
 	before, err := e.store.Integration(ctx, name)
 	if err != nil {
 		return nil, err
@@ -142,7 +142,7 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOpt
 
 // invalidateUser resets one user. It holds the account's lock, so no write can verify a password for that user in the meantime. A write that
 // has verified one already is safe too: another entry has claimed the account by then, and a write of this entry fails with a conflict.
-func (e *Engine) invalidateUser(ctx context.Context, name, username string, o InvalidateOptions) (account.Reset, error) {
+func (e *Engine) invalidateUser(ctx context.Context, name, username string, o ResetOptions) (account.Reset, error) {
 	cached, _ := e.cache.EntryOf(name)
 	unlock, err := e.verifier.LockAccount(ctx, account.IDOf(username, cached.ServerURL))
 	if err != nil {

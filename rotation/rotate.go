@@ -369,7 +369,7 @@ func (r *Rotator) completed(cred account.Credential, password secret.Value, step
 		if !overruled && len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
 			step.Side = account.SideStandby
 			step.Done = false
-			return cred.Renewed(password, step.Verification.Began, step.At), step
+			return cred.AfterRotationWithoutSwap(password, step.Verification.Began, step.At), step
 		}
 	}
 

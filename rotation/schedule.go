@@ -181,7 +181,7 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 	ctx, cancel := context.WithTimeout(ctx, stateSaveTimeout)
 	defer cancel()
 
-	return e.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
+	return e.store.Update(ctx, store.IntegrationRef(name), func(tx *store.EntryWriter) error {
 		stored, found := e.cache.Integration(name)
 		if !found || e.busy(name) {
 			return nil

@@ -288,7 +288,7 @@ func (c *tokenChecker) surveyByToken(
 
 // saveTokenRecord stores the result of a token check, unless the user, the signer or the client secret has changed.
 func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lockout.Subject, change account.Change) error {
-	return c.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
+	return c.store.Update(ctx, store.IntegrationRef(name), func(tx *store.EntryWriter) error {
 		stored, found := c.cache.Integration(name)
 		if !found {
 			return nil

@@ -15,7 +15,7 @@ import (
 
 // commit locks the integration and stores it with the results of its logins.
 func (w *Writer) commit(ctx context.Context, p plannedWrite, logins loginResults) (IntegrationResult, error) {
-	put := func(tx *store.Tx) (IntegrationResult, error) { return w.putIntegration(ctx, tx, p, logins) }
+	put := func(tx *store.EntryWriter) (IntegrationResult, error) { return w.putIntegration(ctx, tx, p, logins) }
 	afterUnlock := func(result IntegrationResult) IntegrationResult {
 		w.tokens.TryPinPod(ctx, p.Entry.Signer)
 		w.store.TryPinPods(ctx, p.Entry.Directory)
@@ -28,7 +28,7 @@ func (w *Writer) commit(ctx context.Context, p plannedWrite, logins loginResults
 }
 
 // putIntegration stores the entry and then its check results. A crash in between leaves the integration unchecked until its next check.
-func (w *Writer) putIntegration(ctx context.Context, tx *store.Tx, p plannedWrite, logins loginResults) (IntegrationResult, error) {
+func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p plannedWrite, logins loginResults) (IntegrationResult, error) {
 	if err := w.checkUnchanged(ctx, p); err != nil {
 		return IntegrationResult{}, err
 	}

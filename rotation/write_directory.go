@@ -202,7 +202,9 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 func (w *Writer) commitDirectory(
 	ctx context.Context, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookUp,
 ) (DirectoryResult, error) {
-	put := func(tx *store.Tx) (DirectoryResult, error) { return w.putDirectory(ctx, tx, name, old, change, look) }
+	put := func(tx *store.EntryWriter) (DirectoryResult, error) {
+		return w.putDirectory(ctx, tx, name, old, change, look)
+	}
 	afterUnlock := func(result DirectoryResult) DirectoryResult {
 		if look == nil && change.NewLogin {
 			result.Warnings = append(result.Warnings, w.permitDirectory(ctx, name, result.Entry)...)
@@ -214,7 +216,7 @@ func (w *Writer) commitDirectory(
 
 // putDirectory stores the entry and then its health, unless the directory was written concurrently or is no longer valid.
 func (w *Writer) putDirectory(
-	ctx context.Context, tx *store.Tx, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookUp,
+	ctx context.Context, tx *store.EntryWriter, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookUp,
 ) (DirectoryResult, error) {
 	stored, _, err := store.Optional(w.store.Directory(ctx, name))
 	if err != nil {

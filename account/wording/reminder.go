@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// A Renewal holds what the agent knows about a password that has to be replaced, although its status does not say so yet.
-type Renewal struct {
+// A ReminderFacts holds what the agent knows about a password that has to be replaced, although its status does not say so yet.
+type ReminderFacts struct {
 	Mount           shell.Mount
 	Name            string
 	Username        string
@@ -30,7 +30,7 @@ type Renewal struct {
 }
 
 // Cause returns the sentence about the expiry, or "" if there is none.
-func (r Renewal) Cause() string {
+func (r ReminderFacts) Cause() string {
 	if r.Expiry.IsZero() {
 		return ""
 	}
@@ -38,7 +38,7 @@ func (r Renewal) Cause() string {
 }
 
 // Advice returns the advice that the status will give for the expiry.
-func (r Renewal) Advice() Advice {
+func (r ReminderFacts) Advice() Advice {
 	pair := r.StandbyUsername != ""
 
 	// The steps and commands below need only these fields of a snapshot.

@@ -25,8 +25,8 @@ const (
 	Unreachable Kind = "unreachable"
 	// Sealed means that Vault is sealed.
 	Sealed Kind = "sealed"
-	// Standby means that the request went to a standby node of Vault that cannot reach the active node.
-	Standby Kind = "standby"
+	// StandbyNode means that the request went to a standby node of Vault that cannot reach the active node.
+	StandbyNode Kind = "standby"
 	// Denied means that the Vault token is missing or invalid, or lacks the permission for the request.
 	Denied Kind = "denied"
 	// NotFound means that the mount or the entry does not exist.
@@ -101,7 +101,7 @@ func kindOf(reason login.Reason) Kind {
 	case login.Sealed:
 		return Sealed
 	case login.Standby:
-		return Standby
+		return StandbyNode
 	case login.Refused, login.Unready:
 		return Denied
 	}

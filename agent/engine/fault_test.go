@@ -54,7 +54,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 			"Vault is sealed: unseal it, and run the command again if it has ended",
 		},
 		"standby without an active node": {
-			respond(500, `{"errors":["local node not active but active cluster node not found"]}`), sweep, engine.Standby,
+			respond(500, `{"errors":["local node not active but active cluster node not found"]}`), sweep, engine.StandbyNode,
 			"check the cluster",
 		},
 		"denied report": {
@@ -181,7 +181,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		})
 	}
 
-	for _, kind := range []engine.Kind{engine.Unreachable, engine.Sealed, engine.Standby, engine.Denied, engine.NotFound, engine.Refused, engine.Broken} {
+	for _, kind := range []engine.Kind{engine.Unreachable, engine.Sealed, engine.StandbyNode, engine.Denied, engine.NotFound, engine.Refused, engine.Broken} {
 		if !reached[kind] {
 			t.Errorf("no case is of the kind %s", kind)
 		}
@@ -196,7 +196,7 @@ func TestLoginFailureBecomesFault(t *testing.T) {
 	}{
 		"Vault is unreachable": {&login.Failure{Reason: login.Unreachable, Text: "away"}, engine.Unreachable, "away"},
 		"Vault is sealed":      {&login.Failure{Reason: login.Sealed, Text: "sealed"}, engine.Sealed, "sealed"},
-		"a standby":            {&login.Failure{Reason: login.Standby, Text: "standby"}, engine.Standby, "standby"},
+		"a standby":            {&login.Failure{Reason: login.Standby, Text: "standby"}, engine.StandbyNode, "standby"},
 		"refused login":        {&login.Failure{Reason: login.Refused, Text: "refused"}, engine.Denied, "refused"},
 		"no file":              {&login.Failure{Reason: login.Unready, Text: "unready"}, engine.Denied, "unready"},
 		"other error":          {errors.New("else"), engine.Denied, "the agent is not logged in to Vault: else"},

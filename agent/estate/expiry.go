@@ -70,9 +70,9 @@ func (s Status) ExpiryMisleads(now time.Time) bool {
 }
 
 // Renewal returns what the advice about the password's expiry depends on.
-func (s Status) Renewal(now time.Time) wording.Renewal {
+func (s Status) Renewal(now time.Time) wording.ReminderFacts {
 	onlyTokensRead := s.Token != nil && len(s.Usage.RecentReaders(now)) == 0
-	r := wording.Renewal{
+	r := wording.ReminderFacts{
 		Mount:      shell.Mount(s.Mount),
 		Name:       s.Name,
 		Username:   s.Username,

@@ -91,7 +91,7 @@ func (r Result) and(next Result) Result {
 // Failure returns the result for an error. If Vault was unavailable, the outcome is Unfinished rather than Failed, because the
 // request may have taken effect.
 func Failure(err error) Result {
-	if engine.IsKind(err, engine.Unreachable, engine.Sealed, engine.Standby) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
+	if engine.IsKind(err, engine.Unreachable, engine.Sealed, engine.StandbyNode) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 		return Resultf(Unfinished, "%v", err)
 	}
 	return Resultf(Failed, "%v", err).throttledIf(engine.FaultOf(err).Throttled)

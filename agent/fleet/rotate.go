@@ -73,7 +73,7 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
 
-	byHand := wording.Renewal{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
+	byHand := wording.ReminderFacts{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
 	return Resultf(Skipped, "has no directory. %s", byHand.Message).WithAction(byHand.Action)
 }
 

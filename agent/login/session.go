@@ -89,7 +89,7 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 	}, nil
 }
 
-// WaitForQuota makes Login and Leave wait for up to maxWait if a rate limit quota refuses them. Run needs no such wait, because it retries.
+// WaitForQuota makes Login and RevokeToken wait for up to maxWait if a rate limit quota refuses them. Run needs no such wait, because it retries.
 func (s *Session) WaitForQuota(maxWait time.Duration, onPause func()) {
 	s.pacer = NewPacer(maxWait, onPause)
 }
@@ -189,9 +189,9 @@ func (s *Session) fail(failure *Failure) error {
 	return failure
 }
 
-// Leave revokes the token that Login obtained, so that frequent commands do not pile up tokens in Vault. It never revokes a token that was
+// RevokeToken revokes the token that Login obtained, so that frequent commands do not pile up tokens in Vault. It never revokes a token that was
 // supplied to the agent. Errors are only logged, because Vault's batch tokens cannot be revoked and expire by themselves.
-func (s *Session) Leave(ctx context.Context) {
+func (s *Session) RevokeToken(ctx context.Context) {
 	current := s.currentToken()
 	if current == nil || s.method.external {
 		return

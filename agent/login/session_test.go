@@ -296,13 +296,13 @@ func TestLeaveRevokesOnlyOwnToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := newFakeVault()
 		session, _ := newSession(t, v, approle(t, "secret-id-1"))
-		session.Leave(t.Context()) // there is no token yet
+		session.RevokeToken(t.Context()) // there is no token yet
 		if err := session.Login(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		over, end := context.WithCancel(t.Context())
 		end() // the command has timed out
-		session.Leave(over)
+		session.RevokeToken(over)
 		if len(v.tokens) != 0 || v.count("/revoke-self") != 1 {
 			t.Errorf("left behind: %d tokens, after %d requests", len(v.tokens), v.count("/revoke-self"))
 		}
@@ -312,13 +312,13 @@ func TestLeaveRevokesOnlyOwnToken(t *testing.T) {
 		if err := given.Login(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		given.Leave(t.Context())
+		given.RevokeToken(t.Context())
 		if len(v.tokens) != 1 {
 			t.Error("a token that somebody else made was taken from him")
 		}
 
 		v.set(func(v *fakeVault) { v.down = true })
-		session.Leave(t.Context())
+		session.RevokeToken(t.Context())
 	})
 }
 

@@ -63,7 +63,7 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 	}
 
 	// The wait outlasts an outage or a failover of Vault.
-	status, err = AwaitRotation(ctx, e, name, status, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.Standby)
+	status, err = AwaitRotation(ctx, e, name, status, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.StandbyNode)
 	return Rotation{Status: status, Outcome: OutcomeOf(before, status, hasToWait), Changed: status.CredentialVersion != before.CredentialVersion}, err
 }
 

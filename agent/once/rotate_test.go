@@ -111,7 +111,7 @@ func TestRotate(t *testing.T) {
 		"status without a phase":             {answers{statusIn("", 3), statusIn("", 3)}, once.NotRotated, "", "!", 0},
 		"Vault is briefly unavailable": {
 			answers{
-				statusIn(idle, 3), statusIn(sent, 3), fault(engine.Unreachable), fault(engine.Sealed), fault(engine.Standby),
+				statusIn(idle, 3), statusIn(sent, 3), fault(engine.Unreachable), fault(engine.Sealed), fault(engine.StandbyNode),
 				statusIn(idle, 4, promotedAt(2)),
 			},
 			once.Rotated, "", "sent! idle", 8 * time.Second,

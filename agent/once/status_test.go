@@ -193,7 +193,7 @@ func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 		case mount == "oi":
 			return estate.Report{Revision: "r", Full: true}, nil
 		case mount == "oj" && after == "b":
-			return estate.Report{}, fault(engine.Standby)
+			return estate.Report{}, fault(engine.StandbyNode)
 		case after == "":
 			return page("a", "b"), nil
 		}

@@ -100,7 +100,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	if err := session.Login(ctx); err != nil {
 		return err
 	}
-	defer session.Leave(context.WithoutCancel(ctx))
+	defer session.RevokeToken(context.WithoutCancel(ctx))
 
 	// Unlike a proxy of the daemon, this one does not start without a credential.
 	firstRead, cancel := context.WithTimeout(ctx, firstReadTime)

@@ -196,7 +196,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 
 	leave := func() {
 		cancel()
-		session.Leave(ctx)
+		session.RevokeToken(ctx)
 	}
 
 	return &connection{

@@ -236,7 +236,7 @@ func (d *integrationDraft) checkSecretsSent() error {
 func (d *integrationDraft) applyFormerUsers() error {
 	d.Entry = store.WithFormerUsers(d.old, d.Entry, d.now)
 	for _, username := range d.patch.ForgetFormerUsers {
-		if !d.Entry.Forget(username) {
+		if !d.Entry.RemoveFormerUser(username) {
 			return usererror.BadRequest("forget_former_users takes names from former_usernames, or the user name of an integration without a password: "+
 				"to see them, run `vault read MOUNT/integrations/%s`", d.patch.Name)
 		}

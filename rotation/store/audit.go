@@ -98,7 +98,7 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 }
 
 // writeAudited stores next in place of old, together with the audit events. It fails only if the entry cannot be stored.
-func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next versioned, events ...account.AuditEvent) error {
+func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, next versioned, events ...account.AuditEvent) error {
 	s := tx.store
 	pending := old.storedHeader().Audit
 	hasEvents := len(events) > 0

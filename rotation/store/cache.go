@@ -54,7 +54,7 @@ type change struct {
 
 // mountData holds the cached entries and their indexes.
 type mountData struct {
-	config               Settings
+	config               Config
 	policies             map[string]account.Policy
 	integrations         map[string]CachedIntegration
 	directories          map[string]CachedDirectory
@@ -234,7 +234,7 @@ func (c *Cache) EntryOf(name string) (IntegrationEntry, bool) {
 }
 
 // Settings returns the settings of the mount.
-func (c *Cache) Settings() Settings {
+func (c *Cache) Settings() Config {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.config

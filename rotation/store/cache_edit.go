@@ -30,7 +30,7 @@ func (c *Cache) revise(refs []Reference) []Reference {
 	return refs
 }
 
-func setSettings(settings Settings) cacheEdit {
+func setSettings(settings Config) cacheEdit {
 	return func(c *Cache) []Reference {
 		c.config = settings
 		return c.revise(c.findLocked(func(Entry) bool { return true }))

@@ -307,7 +307,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 		}
 
 		var health healthEntry
-		if _, err := c.disk.get(ctx, healthPrefix+name, &health); err != nil && !errors.Is(err, ErrDamaged) {
+		if _, err := c.disk.get(ctx, directoryHealthPrefix+name, &health); err != nil && !errors.Is(err, ErrDamaged) {
 			return nil, err
 		}
 		if health.DirectoryID != entry.ID { // left behind by a deleted directory of this name

@@ -10,9 +10,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
-// Forget invalidates a storage key that another node wrote. It avoids reloading the whole mount where possible, because it runs
-// often: a Vault performance standby calls Forget whenever the active node stores a check result.
-func (s *Store) Forget(key string) {
+// InvalidateKey invalidates a storage key that another node wrote. It avoids reloading the whole mount where possible, because it runs
+// often: a Vault performance standby calls InvalidateKey whenever the active node stores a check result.
+func (s *Store) InvalidateKey(key string) {
 	kind, name, _ := strings.Cut(key, "/")
 	switch kind + "/" {
 	case integrationPrefix:
@@ -20,7 +20,7 @@ func (s *Store) Forget(key string) {
 		s.cache.markStale(key)
 	case recordPrefix: // a record is loaded together with its integration
 		s.cache.markStale(integrationPrefix + name)
-	case healthPrefix: // health is loaded together with its directory
+	case directoryHealthPrefix: // health is loaded together with its directory
 		s.cache.markStale(directoryPrefix + name)
 	case directoryPrefix, policyPrefix, ledgerPrefix, signerPrefix, configKey + "/":
 		s.cache.markStale(key)

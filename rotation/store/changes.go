@@ -96,7 +96,7 @@ func shownValues(entry versioned) map[string]string {
 			"rotate_before_expiry":       seconds(p.RotateBeforeExpiry),
 			"password_length":            strconv.Itoa(p.PasswordLength),
 		}
-	case *Settings:
+	case *Config:
 		return map[string]string{
 			"audit_retention":         seconds(e.Retention()),
 			"disable_automated_sweep": flag(e.DisableSweep),
@@ -174,7 +174,7 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 	case *policyEntry:
 		add(json.Marshal(e.Policy))
 		delete(values, "policy")
-	case *Settings:
+	case *Config:
 		add(json.Marshal(map[string]string{"password_end_date": cmp.Or(e.PasswordEndDate, DefaultPasswordEnd)}))
 	}
 

@@ -151,7 +151,7 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 // recordStep stores the check record and history event of a rotation step, which has replaced oldEntry with entry. The argument
 // oldCached is the cached integration from before the step, and oldLedger is the ledger from before the rotation.
 func (s *Store) recordStep(
-	ctx context.Context, tx *Tx, name string, oldCached CachedIntegration, oldEntry, entry IntegrationEntry, oldLedger lockout.Ledger, step Step,
+	ctx context.Context, tx *EntryWriter, name string, oldCached CachedIntegration, oldEntry, entry IntegrationEntry, oldLedger lockout.Ledger, step Step,
 ) error {
 	// If the pair swapped accounts, swap their records too. Reported stays in place, because it describes the whole integration.
 	records := oldCached
@@ -288,7 +288,7 @@ func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credent
 	}
 
 	saved := loaded
-	err := s.Update(ctx, ref, func(tx *Tx) (err error) {
+	err := s.Update(ctx, ref, func(tx *EntryWriter) (err error) {
 		saved, err = save(ctx, tx, loaded, next, step)
 		if errors.Is(err, ErrOvertaken) { // the cache may lack the other writer's change too
 			tx.refresh(ctx, ref)
@@ -299,7 +299,7 @@ func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credent
 }
 
 // saveIntegrationCredential implements SaveCredential for an integration.
-func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, loaded, next account.Credential, step Step) (account.Credential, error) {
+func (s *Store) saveIntegrationCredential(ctx context.Context, tx *EntryWriter, loaded, next account.Credential, step Step) (account.Credential, error) {
 	name := loaded.Owner.Name
 	ref := IntegrationRef(name)
 	stored, err := s.Integration(ctx, name)
@@ -335,7 +335,7 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, loaded, n
 }
 
 // saveDirectoryCredential implements SaveCredential for a directory's own password.
-func (s *Store) saveDirectoryCredential(ctx context.Context, tx *Tx, loaded, next account.Credential, step Step) (account.Credential, error) {
+func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, loaded, next account.Credential, step Step) (account.Credential, error) {
 	name := loaded.Owner.Name
 	stored, found, err := Optional(s.Directory(ctx, name))
 	if err != nil {

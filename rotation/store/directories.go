@@ -233,7 +233,7 @@ func (s *Store) SaveHealth(ctx context.Context, loaded account.Directory, look o
 // SaveHealthSince is like SaveHealth, for a result that lookups have had since the given time.
 func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, look oracle.LookUp, since, now time.Time) error {
 	name := loaded.Name
-	return s.Update(ctx, DirectoryRef(name), func(tx *Tx) error {
+	return s.Update(ctx, DirectoryRef(name), func(tx *EntryWriter) error {
 		cached, found := s.cache.Directory(name)
 		if !found || cached.Entry.ID != loaded.ID || cached.Entry.LoginRevision != loaded.LoginRevision {
 			return nil
@@ -256,7 +256,7 @@ func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, l
 			return nil
 		}
 
-		if err := tx.write(ctx, DirectoryRef(name), healthPrefix+name, &healthEntry{DirectoryID: loaded.ID, Health: next}); err != nil {
+		if err := tx.write(ctx, DirectoryRef(name), directoryHealthPrefix+name, &healthEntry{DirectoryID: loaded.ID, Health: next}); err != nil {
 			return err
 		}
 		if next.State != cached.Health.State {
@@ -268,7 +268,7 @@ func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, l
 }
 
 // noteDirectoryLogin marks a directory's stored password as verified.
-func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, loaded account.Directory) error {
+func (s *Store) noteDirectoryLogin(ctx context.Context, tx *EntryWriter, loaded account.Directory) error {
 	entry, found, err := Optional(s.Directory(ctx, loaded.Name))
 	if err != nil || !found || entry.ID != loaded.ID || entry.LoginRevision != loaded.LoginRevision {
 		return err

@@ -38,7 +38,7 @@ func (s *Store) PinPods(ctx context.Context, name string) error {
 	if _, found := s.cache.firstPods(name); !found {
 		return nil
 	}
-	return s.Update(ctx, DirectoryRef(name), func(tx *Tx) error {
+	return s.Update(ctx, DirectoryRef(name), func(tx *EntryWriter) error {
 		pods, found := s.cache.firstPods(name)
 		if !found {
 			return nil
@@ -81,7 +81,7 @@ func (c *Cache) firstPods(name string) (pods []string, found bool) {
 
 // AddPod adds the target of a move to the pods of an identity domain, if the move began at one of them. It does nothing for another
 // directory, or for none. The caller must hold the directory's lock.
-func (tx *Tx) AddPod(ctx context.Context, name, fromURL, toURL string) error {
+func (tx *EntryWriter) AddPod(ctx context.Context, name, fromURL, toURL string) error {
 	directory, _ := tx.store.cache.Directory(name)
 	pods := directory.Entry.Pods
 	address := oracle.Host(toURL)
@@ -93,7 +93,7 @@ func (tx *Tx) AddPod(ctx context.Context, name, fromURL, toURL string) error {
 }
 
 // putPods stores a directory's pods. It leaves Revision alone, so that it fails no concurrent write of the directory.
-func (tx *Tx) putPods(ctx context.Context, name string, pods []string) error {
+func (tx *EntryWriter) putPods(ctx context.Context, name string, pods []string) error {
 	entry, err := tx.store.Directory(ctx, name)
 	if err != nil {
 		return err

@@ -101,8 +101,8 @@ func (e IntegrationEntry) ResetsOwnUser() bool {
 	return e.NoPassword && (e.Client == nil || e.Retired())
 }
 
-// Forget releases a former user, or the integration's own user if that has no password. It reports whether there is such a user.
-func (e *IntegrationEntry) Forget(username string) bool {
+// RemoveFormerUser releases a former user, or the integration's own user if that has no password. It reports whether there is such a user.
+func (e *IntegrationEntry) RemoveFormerUser(username string) bool {
 	named := func(user account.FormerUser) bool {
 		return account.IDOf(user.Username, "") == account.IDOf(username, "")
 	}
@@ -216,7 +216,7 @@ func (s *Store) editIntegration(
 	ctx context.Context, name string, loaded IntegrationEntry, edit func(*IntegrationEntry) error, events ...account.AuditEvent,
 ) error {
 	ref := IntegrationRef(name)
-	return s.Update(ctx, ref, func(tx *Tx) error {
+	return s.Update(ctx, ref, func(tx *EntryWriter) error {
 		stored, err := s.Integration(ctx, name)
 		if err != nil {
 			return err

@@ -80,7 +80,7 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 		return err
 	}
 
-	return s.Update(ctx, IntegrationRef(name), func(tx *Tx) error {
+	return s.Update(ctx, IntegrationRef(name), func(tx *EntryWriter) error {
 		stored, found := s.cache.Integration(name)
 		if !found {
 			return nil
@@ -137,7 +137,7 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 
 // MakeCheckDue brings the next check of an integration forward to now.
 func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.LookupChange) error {
-	return s.Update(ctx, IntegrationRef(name), func(tx *Tx) error {
+	return s.Update(ctx, IntegrationRef(name), func(tx *EntryWriter) error {
 		before, found := s.cache.Snapshot(name)
 		if !found {
 			return nil
@@ -158,7 +158,7 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.Lo
 // noteLogin marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is kept in
 // PasswordsEntry.Previous only if it was verified.
 func (s *Store) noteLogin(
-	ctx context.Context, tx *Tx, name string, checked account.Snapshot, stored CachedIntegration, at time.Time,
+	ctx context.Context, tx *EntryWriter, name string, checked account.Snapshot, stored CachedIntegration, at time.Time,
 ) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(checked.Integration)
 	if passwords == nil || (passwords.verifiedAlready(at) && !s.lacksDirectoryDate(&stored.Entry, passwords)) {
@@ -216,7 +216,7 @@ func (s *Store) DeleteLedger(ctx context.Context, user account.ID) error {
 }
 
 func (s *Store) writeLedger(ctx context.Context, user account.ID, ledger lockout.Ledger, value versioned) error {
-	return s.update(ctx, func(tx *Tx) error {
+	return s.update(ctx, func(tx *EntryWriter) error {
 		key := ledgerKey(user)
 		err := tx.write(ctx, ParseLabel(key), key, value)
 		if err == nil && !reflect.DeepEqual(s.cache.LedgerOf(user), ledger) {

@@ -73,7 +73,7 @@ func (s *Store) MoveNames(ctx context.Context) ([]string, error) { return s.disk
 // SetMove stores a move, or deletes it if move is nil.
 func (s *Store) SetMove(ctx context.Context, name string, move *Move) error {
 	ref := Reference{kindMove, name}
-	return s.Update(ctx, ref, func(tx *Tx) error {
+	return s.Update(ctx, ref, func(tx *EntryWriter) error {
 		if err := tx.rememberTarget(ctx, name); err != nil {
 			return err
 		}
@@ -112,7 +112,7 @@ func (s *Store) formerTargets(ctx context.Context, name string) ([]formerTarget,
 }
 
 // rememberTarget adds the target of the stored move to the former targets of its name. Call it before the move changes.
-func (tx *Tx) rememberTarget(ctx context.Context, name string) error {
+func (tx *EntryWriter) rememberTarget(ctx context.Context, name string) error {
 	s := tx.store
 	var old Move
 	if found, err := s.disk.get(ctx, movePrefix+name, &old); StorageFailed(err) || (err == nil && !found) {

@@ -14,7 +14,7 @@ func TestEachStoredTypeHasValidSample(t *testing.T) {
 	t.Parallel()
 	entries := map[string]versioned{}
 	for _, entry := range []versioned{
-		&Settings{}, &policyEntry{}, &IntegrationEntry{}, &recordEntry{}, &historyEntry{}, &healthEntry{}, &ledgerEntry{},
+		&Config{}, &policyEntry{}, &IntegrationEntry{}, &recordEntry{}, &historyEntry{}, &healthEntry{}, &ledgerEntry{},
 		&auditEntry{}, &auditSinceEntry{}, &DirectoryEntry{}, &Move{}, &formerTargetsEntry{}, &formerPasswordEntry{}, &SignerEntry{},
 	} {
 		entries[reflect.TypeOf(entry).Elem().Name()] = entry

@@ -18,8 +18,8 @@ const (
 )
 
 // DefaultSettings returns the settings of a new mount.
-func DefaultSettings() Settings {
-	return Settings{
+func DefaultSettings() Config {
+	return Config{
 		AllowedHosts:     []string{"*.oraclecloud.com"},
 		MaxChecks:        defaultMaxChecks,
 		MaxChecksPerHost: defaultMaxChecksPerHost,
@@ -33,7 +33,7 @@ const (
 )
 
 // PasswordsEnd returns password_end_date as a time, or zero for PasswordsNeverEnd.
-func (s Settings) PasswordsEnd() time.Time {
+func (s Config) PasswordsEnd() time.Time {
 	at, err := time.Parse(time.DateOnly, cmp.Or(s.PasswordEndDate, DefaultPasswordEnd))
 	if err != nil { // the value is PasswordsNeverEnd
 		return time.Time{}
@@ -45,13 +45,13 @@ func (s Settings) PasswordsEnd() time.Time {
 const DefaultAuditRetention = 400 * account.Day
 
 // Retention returns how long audit events are kept.
-func (s Settings) Retention() time.Duration { return cmp.Or(s.AuditRetention, DefaultAuditRetention) }
+func (s Config) Retention() time.Duration { return cmp.Or(s.AuditRetention, DefaultAuditRetention) }
 
 // DefaultLookupPeriod leaves the agent a minute in which to report a lock within two.
 const DefaultLookupPeriod = time.Minute
 
 // LookupEvery returns the period of the rounds of lookups in an identity domain, or 0 if there are none.
-func (s Settings) LookupEvery() time.Duration {
+func (s Config) LookupEvery() time.Duration {
 	if s.LookupPeriod == nil {
 		return DefaultLookupPeriod
 	}
@@ -60,14 +60,14 @@ func (s Settings) LookupEvery() time.Duration {
 
 // ResetSettings restores the default settings. It works even if the stored settings are damaged and the mount cannot load.
 func (s *Store) ResetSettings(ctx context.Context) error {
-	if _, err := s.disk.get(ctx, configKey, &Settings{}); errors.Is(err, ErrDamaged) {
+	if _, err := s.disk.get(ctx, configKey, &Config{}); errors.Is(err, ErrDamaged) {
 		ref := Reference{Kind: kindSettings}
-		if err := s.Update(ctx, ref, func(tx *Tx) error { return tx.Delete(ctx, ref) }); err != nil {
+		if err := s.Update(ctx, ref, func(tx *EntryWriter) error { return tx.Delete(ctx, ref) }); err != nil {
 			return err
 		}
 	}
 
-	return s.ChangeSettings(ctx, func(old Settings) (Settings, error) {
+	return s.ChangeSettings(ctx, func(old Config) (Config, error) {
 		settings := DefaultSettings()
 		if old.AuditRetention > DefaultAuditRetention { // shortening the retention would delete audit events
 			settings.AuditRetention = old.AuditRetention
@@ -89,7 +89,7 @@ func (s *Store) RemovePolicy(ctx context.Context, name string) error {
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
-	return s.Update(ctx, PolicyRef(name), func(tx *Tx) error { return tx.Delete(ctx, PolicyRef(name)) })
+	return s.Update(ctx, PolicyRef(name), func(tx *EntryWriter) error { return tx.Delete(ctx, PolicyRef(name)) })
 }
 
 // PolicyNames lists the policies in order, the default one included.
@@ -105,13 +105,13 @@ func (c *Cache) PolicyNames() []string {
 }
 
 // ChangeSettings applies change to the settings and stores the result.
-func (s *Store) ChangeSettings(ctx context.Context, change func(Settings) (Settings, error)) error {
+func (s *Store) ChangeSettings(ctx context.Context, change func(Config) (Config, error)) error {
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
 
 	ref := Reference{Kind: kindSettings}
-	return s.Update(ctx, ref, func(tx *Tx) error {
+	return s.Update(ctx, ref, func(tx *EntryWriter) error {
 		settings, err := change(s.cache.Settings())
 		if err != nil {
 			return err
@@ -129,7 +129,7 @@ func (s *Store) ChangePolicy(
 		return nil, err
 	}
 
-	return UpdateWithResult(ctx, s, PolicyRef(name), func(tx *Tx) ([]string, error) {
+	return UpdateWithResult(ctx, s, PolicyRef(name), func(tx *EntryWriter) ([]string, error) {
 		old, found := s.cache.Policy(name)
 		if !found {
 			old = account.DefaultPolicy()

@@ -26,22 +26,22 @@ const (
 
 // Every key of the mount's storage.
 const (
-	configKey            = "config"
-	policyPrefix         = "policy/"
-	integrationPrefix    = "integration/" // holds passwords: seal-wrapped
-	recordPrefix         = "record/"
-	ledgerPrefix         = "ledger/"
-	historyPrefix        = "history/"
-	directoryPrefix      = "directory/" // holds secrets: seal-wrapped
-	healthPrefix         = "health/"    // the health of each directory
-	signerPrefix         = "signer/"    // holds keys: seal-wrapped
-	movePrefix           = "move/"
-	formerTargetPrefix   = "move_target/" // what each move permitted before it was rewritten or deleted
-	auditPrefix          = "audit/"
-	auditSinceKey        = "audit_since"
-	formerPasswordPrefix = "former_password/" // the ages of passwords that are no longer stored, by fingerprint
-	fingerprintKey       = "fingerprint_key"
-	probeKey             = "probe" // written and deleted to test whether storage accepts writes again
+	configKey             = "config"
+	policyPrefix          = "policy/"
+	integrationPrefix     = "integration/" // holds passwords: seal-wrapped
+	recordPrefix          = "record/"
+	ledgerPrefix          = "ledger/"
+	historyPrefix         = "history/"
+	directoryPrefix       = "directory/" // holds secrets: seal-wrapped
+	directoryHealthPrefix = "health/"    // the health of each directory
+	signerPrefix          = "signer/"    // holds keys: seal-wrapped
+	movePrefix            = "move/"
+	formerTargetPrefix    = "move_target/" // what each move permitted before it was rewritten or deleted
+	auditPrefix           = "audit/"
+	auditSinceKey         = "audit_since"
+	formerPasswordPrefix  = "former_password/" // the ages of passwords that are no longer stored, by fingerprint
+	fingerprintKey        = "fingerprint_key"
+	probeKey              = "probe" // written and deleted to test whether storage accepts writes again
 )
 
 // header is part of every stored struct. The comment of each has a sample, which leaves out some fields and shortens IDs and hashes.
@@ -57,11 +57,11 @@ func (h *header) storedHeader() *header { return h }
 // versioned is implemented by every stored struct, through its embedded header.
 type versioned interface{ storedHeader() *header }
 
-// Settings are the settings of the mount, stored under config:
+// Config are the settings of the mount, stored under config:
 //
 //	{"storage_version": 1, "allowed_hosts": ["*.oraclecloud.com"], "password_end_date": "2027-03-31",
 //	 "max_concurrent_checks": 16, "max_concurrent_checks_per_host": 4, "disable_automated_sweep": false}
-type Settings struct {
+type Config struct {
 	header
 	AllowedHosts     []string       `json:"allowed_hosts"`
 	PasswordEndDate  string         `json:"password_end_date,omitempty"` // a date, "never", or empty for the default

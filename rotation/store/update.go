@@ -13,9 +13,9 @@ import (
 // refreshTimeout limits the time to read an entry again after a failed write.
 const refreshTimeout = 2 * time.Second
 
-// Tx writes entries during an Update. Vault's storage has no transactions, so each write takes effect at once and is never rolled back.
+// EntryWriter writes entries during an Update. Vault's storage has no transactions, so each write takes effect at once and is never rolled back.
 // Callers must write an entry before its check results or health.
-type Tx struct {
+type EntryWriter struct {
 	store   *Store
 	stale   []Reference          // entries to read again before they are unlocked
 	changed []Reference          // entries to report to the scheduler
@@ -28,21 +28,21 @@ type Tx struct {
 //
 // Other entries need no lock to keep them from being deleted: Tx stores no new reference to a missing entry, and deletes no entry that
 // another refers to.
-func (s *Store) Update(ctx context.Context, ref Reference, change func(tx *Tx) error) error {
+func (s *Store) Update(ctx context.Context, ref Reference, change func(tx *EntryWriter) error) error {
 	return s.update(ctx, change, ref)
 }
 
 // update is like Update, and locks any number of entries.
-func (s *Store) update(ctx context.Context, change func(tx *Tx) error, refs ...Reference) error {
-	tx := &Tx{store: s}
+func (s *Store) update(ctx context.Context, change func(tx *EntryWriter) error, refs ...Reference) error {
+	tx := &EntryWriter{store: s}
 	defer tx.reportChanges()
-	_, err := runLocked(ctx, tx, refs, func(tx *Tx) (struct{}, error) { return struct{}{}, change(tx) })
+	_, err := runLocked(ctx, tx, refs, func(tx *EntryWriter) (struct{}, error) { return struct{}{}, change(tx) })
 	return err
 }
 
 // UpdateWithResult is like Store.Update for a change that has a result.
-func UpdateWithResult[R any](ctx context.Context, s *Store, ref Reference, change func(tx *Tx) (R, error)) (R, error) {
-	tx := &Tx{store: s}
+func UpdateWithResult[R any](ctx context.Context, s *Store, ref Reference, change func(tx *EntryWriter) (R, error)) (R, error) {
+	tx := &EntryWriter{store: s}
 	defer tx.reportChanges()
 	return runLocked(ctx, tx, []Reference{ref}, change)
 }
@@ -51,9 +51,9 @@ func UpdateWithResult[R any](ctx context.Context, s *Store, ref Reference, chang
 // checks against them, such as their allowlists, stays true until next is stored. For the same reason it locks the OAuth client of next. If
 // change succeeds, afterUnlock completes its result after the locks are released, and before the scheduler is told.
 func UpdateEntry[R any](
-	ctx context.Context, s *Store, ref Reference, next Entry, change func(tx *Tx) (R, error), afterUnlock func(R) R,
+	ctx context.Context, s *Store, ref Reference, next Entry, change func(tx *EntryWriter) (R, error), afterUnlock func(R) R,
 ) (R, error) {
-	tx := &Tx{store: s}
+	tx := &EntryWriter{store: s}
 	defer tx.reportChanges()
 
 	refs := append(next.References(), ref)
@@ -76,7 +76,7 @@ func inLockOrder(refs []Reference) []Reference {
 }
 
 // runLocked calls change while it holds the locks of refs.
-func runLocked[R any](ctx context.Context, tx *Tx, refs []Reference, change func(*Tx) (R, error)) (result R, err error) {
+func runLocked[R any](ctx context.Context, tx *EntryWriter, refs []Reference, change func(*EntryWriter) (R, error)) (result R, err error) {
 	for _, ref := range refs {
 		unlock, err := tx.store.locks.Lock(ctx, ref)
 		if err != nil {
@@ -97,14 +97,14 @@ func runLocked[R any](ctx context.Context, tx *Tx, refs []Reference, change func
 }
 
 // reportChanges tells the scheduler which entries have changed. The caller must have released their locks.
-func (tx *Tx) reportChanges() {
+func (tx *EntryWriter) reportChanges() {
 	for _, ref := range slices.Compact(tx.changed) {
 		tx.store.onChange(ref)
 	}
 }
 
-// write stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of a Tx use it.
-func (tx *Tx) write(ctx context.Context, ref Reference, key string, value versioned) error {
+// write stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of an EntryWriter use it.
+func (tx *EntryWriter) write(ctx context.Context, ref Reference, key string, value versioned) error {
 	err := tx.store.disk.write(ctx, key, value)
 	tx.store.noteWrite(ctx, key, err)
 	if err != nil {
@@ -114,7 +114,7 @@ func (tx *Tx) write(ctx context.Context, ref Reference, key string, value versio
 }
 
 // put stores an entry with the audit events for its changes, and then applies edit to the cache.
-func (tx *Tx) put(ctx context.Context, ref Reference, value versioned, edit cacheEdit) error {
+func (tx *EntryWriter) put(ctx context.Context, ref Reference, value versioned, edit cacheEdit) error {
 	old := ref.Kind.newEntry()
 	found, err := tx.store.disk.get(ctx, ref.key(), old)
 	if StorageFailed(err) {
@@ -153,10 +153,12 @@ func addedReferences(old, next versioned) []Reference {
 	return slices.DeleteFunc(after.References(), func(ref Reference) bool { return slices.Contains(before.References(), ref) })
 }
 
-func (tx *Tx) publish(edit cacheEdit) { tx.changed = append(tx.changed, tx.store.cache.apply(edit)...) }
+func (tx *EntryWriter) publish(edit cacheEdit) {
+	tx.changed = append(tx.changed, tx.store.cache.apply(edit)...)
+}
 
 // refresh copies an entry from storage to the cache. If that fails, the whole cache is loaded again.
-func (tx *Tx) refresh(ctx context.Context, ref Reference) {
+func (tx *EntryWriter) refresh(ctx context.Context, ref Reference) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), refreshTimeout)
 	defer cancel()
 
@@ -178,7 +180,7 @@ func (s *Store) reload(ctx context.Context, ref Reference) {
 		s.creds.forgetOne(ref.Name)
 	}
 	// The error is safe to ignore. Update fails only while another writer holds the lock, and that writer updates the cache.
-	_ = s.Update(ctx, ref, func(tx *Tx) error {
+	_ = s.Update(ctx, ref, func(tx *EntryWriter) error {
 		tx.refresh(ctx, ref)
 		return nil
 	})
@@ -186,7 +188,7 @@ func (s *Store) reload(ctx context.Context, ref Reference) {
 
 // Delete removes an unused entry, even if it is damaged, and then its record, history or health. Login ledgers are not deleted. Data left
 // behind by a crash carries the old entry's ID, so a new entry of the same name ignores it.
-func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
+func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 	unlock, err := tx.store.referenced.Lock(ctx, ref)
 	if err != nil {
 		return err
@@ -205,7 +207,7 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 		keys = append(keys, recordPrefix+name, historyPrefix+name)
 		edit = removeIntegration(name)
 	case KindDirectory:
-		keys = append(keys, healthPrefix+name)
+		keys = append(keys, directoryHealthPrefix+name)
 		edit = setDirectory(name, nil)
 	case KindSigner:
 		edit = setSigner(name, nil)
@@ -243,7 +245,7 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 
 // PutIntegration stores an integration that an operator wrote. It also caches the snapshot's check records, so that the status never
 // shows the new entry with old records. The caller must then store the records with PutRecords.
-func (tx *Tx) PutIntegration(ctx context.Context, entry IntegrationEntry, after account.Snapshot) error {
+func (tx *EntryWriter) PutIntegration(ctx context.Context, entry IntegrationEntry, after account.Snapshot) error {
 	name := after.Integration.Name
 	err := tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) {
 		k.Entry = entry
@@ -260,7 +262,7 @@ func (tx *Tx) PutIntegration(ctx context.Context, entry IntegrationEntry, after 
 }
 
 // PutRecords stores the new snapshot's check records, with a history event for each difference between the two snapshots.
-func (tx *Tx) PutRecords(ctx context.Context, before, after account.Snapshot, change account.Change) error {
+func (tx *EntryWriter) PutRecords(ctx context.Context, before, after account.Snapshot, change account.Change) error {
 	results, err := tx.writeRecords(ctx, before, after, change)
 	if err == nil {
 		tx.publish(editIntegration(after.Integration.Name, func(k *CachedIntegration) { k.checkResults = results }))
@@ -270,7 +272,7 @@ func (tx *Tx) PutRecords(ctx context.Context, before, after account.Snapshot, ch
 
 // writeRecords is like PutRecords, but does not update the cache. If the check record has too many events, the older events are first
 // written to the history entry. A crash can therefore duplicate an event, but cannot lose it.
-func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, change account.Change) (checkResults, error) {
+func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.Snapshot, change account.Change) (checkResults, error) {
 	s := tx.store
 	name := after.Integration.Name
 	id := after.Integration.ID
@@ -323,17 +325,17 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 }
 
 // PutDirectory stores a directory.
-func (tx *Tx) PutDirectory(ctx context.Context, name string, entry DirectoryEntry) error {
+func (tx *EntryWriter) PutDirectory(ctx context.Context, name string, entry DirectoryEntry) error {
 	cached, _ := tx.store.cache.Directory(name)
 	cached.Entry = entry
 	return tx.put(ctx, DirectoryRef(name), &entry, setDirectory(name, &cached))
 }
 
 // PutHealth stores a directory's health after a look-up.
-func (tx *Tx) PutHealth(ctx context.Context, name string, look oracle.LookUp, now time.Time) error {
+func (tx *EntryWriter) PutHealth(ctx context.Context, name string, look oracle.LookUp, now time.Time) error {
 	cached, _ := tx.store.cache.Directory(name)
 	health, _ := cached.Health.After(cached.Entry.ToAccount(name), look, now)
-	err := tx.write(ctx, DirectoryRef(name), healthPrefix+name, &healthEntry{DirectoryID: cached.Entry.ID, Health: health})
+	err := tx.write(ctx, DirectoryRef(name), directoryHealthPrefix+name, &healthEntry{DirectoryID: cached.Entry.ID, Health: health})
 	if err == nil {
 		tx.publish(setHealth(name, health))
 	}
@@ -341,7 +343,7 @@ func (tx *Tx) PutHealth(ctx context.Context, name string, look oracle.LookUp, no
 }
 
 // PutSigner stores a signer.
-func (tx *Tx) PutSigner(ctx context.Context, name string, entry SignerEntry) error {
+func (tx *EntryWriter) PutSigner(ctx context.Context, name string, entry SignerEntry) error {
 	entry.Writes++
 	return tx.put(ctx, SignerRef(name), &entry, setSigner(name, &entry))
 }

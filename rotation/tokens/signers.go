@@ -22,7 +22,7 @@ func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []s
 		return nil, err
 	}
 
-	return store.UpdateWithResult(ctx, m.store, store.SignerRef(p.Name), func(tx *store.Tx) ([]string, error) {
+	return store.UpdateWithResult(ctx, m.store, store.SignerRef(p.Name), func(tx *store.EntryWriter) ([]string, error) {
 		old, _, err := store.Optional(m.store.Signer(ctx, p.Name))
 		if err != nil {
 			return nil, err
@@ -81,7 +81,7 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 	}
 
 	var left LeftoverCertificates
-	err := m.store.Update(ctx, store.SignerRef(name), func(tx *store.Tx) error {
+	err := m.store.Update(ctx, store.SignerRef(name), func(tx *store.EntryWriter) error {
 		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil {
 			return err
 		}
@@ -145,7 +145,7 @@ func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
 func (m *Manager) changeSigner(
 	ctx context.Context, name string, change func(store.SignerEntry) (store.SignerEntry, error),
 ) (entry store.SignerEntry, err error) {
-	err = m.store.Update(ctx, store.SignerRef(name), func(tx *store.Tx) error {
+	err = m.store.Update(ctx, store.SignerRef(name), func(tx *store.EntryWriter) error {
 		if entry, err = m.store.Signer(ctx, name); err != nil {
 			return err
 		}
