@@ -57,7 +57,7 @@ func (s Snapshot) GapAfterLookup(status oracle.UserStatus, started, now time.Tim
 func (s Snapshot) GapAfterRefusal(accepted, started, now time.Time) Gap {
 	ended := !s.PasswordsEnd.IsZero() && accepted.Before(s.PasswordsEnd) && !now.Before(s.PasswordsEnd)
 	expected := s.Ledger.ShowsProblem() || s.PasswordExpired(now) || ended
-	if !s.onlyStoredValid() || s.Ledger.Refusals() > 0 || expected {
+	if !s.onlyStoredValid() || s.Ledger.RefusedLogins() > 0 || expected {
 		return Gap{}
 	}
 	return gapUntil(started, accepted, GapPasswordRefused)

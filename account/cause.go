@@ -34,7 +34,7 @@ func AnswerText(answer oracle.Answer) string {
 }
 
 // CauseText describes the answer that ended a survey. It names the resource if another one might have answered.
-func CauseText(f oracle.Findings) string {
+func CauseText(f oracle.SurveyResult) string {
 	answer := f.Cause
 	collection, described := oracle.CollectionFor(f.Probe)
 	switch text := AnswerText(answer); {
@@ -56,7 +56,7 @@ func CauseText(f oracle.Findings) string {
 }
 
 // requestedPaths names the first and the last of the resources that a survey has not found.
-func requestedPaths(f oracle.Findings) string {
+func requestedPaths(f oracle.SurveyResult) string {
 	exists := func(module oracle.Finding) bool { return module.Result != oracle.Missing }
 	if len(f.Modules) == 0 || f.Modules[0].Probe == f.Probe || slices.ContainsFunc(f.Modules, exists) {
 		return oracle.ProbePath(f.Probe)

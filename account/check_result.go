@@ -38,7 +38,7 @@ func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Rec
 
 // withoutContradicted drops an accepted login from the record if the directory has since shown a problem or another password.
 func (r Record) withoutContradicted(l lockout.Ledger) Record {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	contradicted := fresh && (lockout.HasProblem(status) || l.PasswordDateChanged(status))
 	if r.Login == LoginAccepted && contradicted {
 		r.Login = LoginNever
@@ -128,7 +128,7 @@ func RecordAfterCheck(s Snapshot, verification Verification, leastPrivilege bool
 
 // causeOf returns the reason why a check could not verify the login. If the pod has none of the selected modules, the reason is
 // ReasonNoOracleAPI, which a retry cannot fix.
-func causeOf(f oracle.Findings, selected []oracle.Finding) Reason {
+func causeOf(f oracle.SurveyResult, selected []oracle.Finding) Reason {
 	switch {
 	case len(selected) == 0:
 		return ReasonOf(f.Cause.Outcome)

@@ -51,7 +51,7 @@ const integrationRole = "financial integration specialist"
 
 // fromDirectory updates the items that a directory lookup answers more reliably than a login.
 func (list *Checklist) fromDirectory(s Snapshot) {
-	status, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.FreshStatus()
 	if !fresh {
 		return
 	}

@@ -175,7 +175,7 @@ func (h Health) ShownState(d Directory, hold lockout.Hold) (state DirectoryState
 const directoryHealthInterval = 5 * time.Minute
 
 // After returns the health after a lookup, and reports whether the change is worth storing.
-func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health, worth bool) {
+func (h Health) After(d Directory, l oracle.LookupResult, now time.Time) (next Health, worth bool) {
 	if h.LoginRevision != d.LoginRevision {
 		h = Health{LoginRevision: d.LoginRevision}
 	}
@@ -201,7 +201,7 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 }
 
 // directoryState returns the state that a lookup shows. Only a user, or the answer that there is none, makes it DirectoryOK.
-func directoryState(l oracle.LookUp) DirectoryState {
+func directoryState(l oracle.LookupResult) DirectoryState {
 	switch {
 	case l.Answer.Outcome == "": // only a ping was answered
 		return DirectoryUnchecked

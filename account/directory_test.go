@@ -99,13 +99,13 @@ func TestHealthAfter(t *testing.T) {
 	d := account.Directory{LoginRevision: 1}
 	ok := account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start}
 	later := accounttest.Start.Add(time.Minute)
-	noUser := oracle.LookUp{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.NoRows, Delivery: oracle.Answered, HTTPStatus: 200}}
+	noUser := oracle.LookupResult{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.NoRows, Delivery: oracle.Answered, HTTPStatus: 200}}
 
-	down := oracle.LookUp{Login: oracle.LoginUnproved, Answer: oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "no such host"}}
+	down := oracle.LookupResult{Login: oracle.LoginUnproved, Answer: oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "no such host"}}
 	rejected := account.Health{LoginRevision: 1, State: account.DirectoryRejected, Since: accounttest.Start, LastSuccess: accounttest.Start, Detail: "HTTP 401"}
 	tests := map[string]struct {
 		before account.Health
-		answer oracle.LookUp
+		answer oracle.LookupResult
 		at     time.Time
 		want   account.Health
 		worth  bool

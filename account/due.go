@@ -144,7 +144,7 @@ func (s Snapshot) AccountToRotate() Snapshot {
 func (s Snapshot) candidateDue(now time.Time) bool {
 	charges := s.Ledger.Charges
 	r := s.Integration.Rotation
-	refusedTwice := len(s.Ledger.Rejections) > 1 || s.Ledger.Refusals() > 1
+	refusedTwice := len(s.Ledger.RejectedPasswords) > 1 || s.Ledger.RefusedLogins() > 1
 	if r.Candidates == 0 || len(charges) == 0 || refusedTwice {
 		return false
 	}
@@ -262,7 +262,7 @@ func (s Snapshot) rotationWaitEnds(now time.Time) time.Time {
 // password, and there is no directory to ask.
 func (s Snapshot) retryFutile() bool {
 	ledger := s.AccountToRotate().Ledger
-	refusedBoth := len(ledger.Rejections) >= 2 && ledger.Refusals() > 0
+	refusedBoth := len(ledger.RejectedPasswords) >= 2 && ledger.RefusedLogins() > 0
 	return refusedBoth && s.Integration.Directory == ""
 }
 

@@ -10,7 +10,7 @@ import (
 
 // PasswordExpired reports whether the password had expired at the given time, according to its age or the directory.
 func (s Snapshot) PasswordExpired(at time.Time) bool {
-	status, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.FreshStatus()
 	expiry := s.Expiry()
 	byAge := !expiry.IsZero() && !at.Before(expiry) && !s.outlivesMaxAge()
 	return byAge || (fresh && status.Expired == oracle.Yes)
@@ -26,7 +26,7 @@ func (s Snapshot) PasswordUnusable(now time.Time) bool {
 // expired, a directory can replace it, and the lockout guard still allows a login to verify the new password.
 func (s Snapshot) ReplacesExpired(now time.Time) bool {
 	target := s.AccountToRotate()
-	status, _ := target.Ledger.Evidence()
+	status, _ := target.Ledger.FreshStatus()
 	if last, _, _ := target.UserStatus(); status.PasswordSet.IsZero() {
 		status.PasswordSet = last.PasswordSet // a date stays true while the directory does not answer
 	}

@@ -75,13 +75,13 @@ func (c Credential) MayBegin(l lockout.Ledger, by lockout.Initiator, now time.Ti
 	}
 
 	// Despite failed logins, an operator may rotate through a directory, so that the account can be repaired.
-	if by == lockout.ByPerson && c.Method == MethodDirectory {
+	if by == lockout.ByOperator && c.Method == MethodDirectory {
 		return NoFailure
 	}
 
 	// An operator may also start a self-managed rotation if no failed login used the stored password. The rotation begins by
 	// logging in with that password, which resets Oracle's failure count.
-	resetsCount := by == lockout.ByPerson && !l.TriedStored()
+	resetsCount := by == lockout.ByOperator && !l.TriedStored()
 
 	// Otherwise failed logins prevent a rotation, unless it replaces the engine's own password after that has expired.
 	if len(l.Charges) > 0 && !c.ReplacesExpired && !resetsCount {

@@ -91,7 +91,7 @@ func TestMayBegin(t *testing.T) {
 		if got := tt.credential.MayBegin(tt.ledger, lockout.ByEngine, now); got != tt.engine {
 			t.Errorf("%s: the engine gets %q, want %q", name, got, tt.engine)
 		}
-		if got := tt.credential.MayBegin(tt.ledger, lockout.ByPerson, now); got != tt.operator {
+		if got := tt.credential.MayBegin(tt.ledger, lockout.ByOperator, now); got != tt.operator {
 			t.Errorf("%s: an operator gets %q, want %q", name, got, tt.operator)
 		}
 	}

@@ -42,15 +42,15 @@ func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) locko
 
 	by := s.releaser()
 	if outageEnded {
-		by = lockout.ByPerson
+		by = lockout.ByOperator
 	}
 	decision := lockout.Allow(ledger, s.Policy.Limits, by, now)
 	if !s.Hold(now).Held && !s.Integration.Rotation.Open() { // only a token is tested
-		decision = s.TokenKind().AllowToken(ledger, lockout.ByPerson, now)
+		decision = s.TokenKind().AllowToken(ledger, lockout.ByOperator, now)
 	}
 
 	if decision.Denial != lockout.DenyPeopleBudget && decision.Denial != lockout.DenyInARow {
-		return lockout.Decision{By: lockout.ByPerson}
+		return lockout.Decision{By: lockout.ByOperator}
 	}
 	return decision
 }
@@ -59,7 +59,7 @@ func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) locko
 // new password, because the engine itself would otherwise send it.
 func (s Snapshot) releaser() lockout.Initiator {
 	if r := s.Integration.Rotation; s.ChecksBarred() && (r.Phase != PhaseUnverified || r.Refusals == 0) {
-		return lockout.ByPerson
+		return lockout.ByOperator
 	}
 	return lockout.ByRelease
 }

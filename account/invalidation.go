@@ -238,6 +238,6 @@ func (s Snapshot) PodEndedPasswords(found bool, now time.Time) bool {
 // DomainShowsLoginsEnded reports whether PasswordLoginsEnded holds and an identity domain rules out that somebody changed the password.
 // Only then does the finding say anything about the pod's other users.
 func (s Snapshot) DomainShowsLoginsEnded() bool {
-	status, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.FreshStatus()
 	return s.PasswordLoginsEnded() && fresh && !status.PasswordSet.IsZero()
 }

@@ -10,7 +10,7 @@ import (
 
 func TestCheckIsDueWhenGuardAllowsItAfterLock(t *testing.T) {
 	t.Parallel()
-	mistyped := lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, OtherPassword: true}
+	mistyped := lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused, OtherPassword: true}
 	s, now := accounttest.EndedLock(accounttest.Spent(mistyped, mistyped, mistyped, mistyped))
 	s.Record.Slot, s.Record.SlotKey = now.Add(account.Day), s.Policy.ScheduleKey()
 	if decision, due := lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now), s.DueAt(now); decision.Denial != lockout.Allowed || due.After(now) {

@@ -57,6 +57,6 @@ func (s Snapshot) RefusalBlocksRotation(now time.Time) bool {
 // ReplacedInOracle reports whether the directory shows a newer password than the stored one. A lock may have prevented the login that
 // would confirm it.
 func (s Snapshot) ReplacedInOracle() bool {
-	status, _ := s.Ledger.Evidence()
+	status, _ := s.Ledger.FreshStatus()
 	return s.setElsewhere() || (s.Ledger.PasswordDateChanged(status) && s.Integration.Rotation.LoggedIn)
 }

@@ -81,7 +81,7 @@ func (r Record) withLoginOf(old Record) Record {
 
 // withAccepted returns the record after a check whose login Oracle accepted. Set leastPrivilege if the check also probed the modules
 // that are not selected.
-func (r Record) withAccepted(i Integration, f oracle.Findings, leastPrivilege bool, now time.Time) Record {
+func (r Record) withAccepted(i Integration, f oracle.SurveyResult, leastPrivilege bool, now time.Time) Record {
 	selected, excess := splitFindings(i, f.Modules)
 
 	r = r.withAnswer(LoginAccepted)
@@ -93,7 +93,7 @@ func (r Record) withAccepted(i Integration, f oracle.Findings, leastPrivilege bo
 }
 
 // withFailure returns the record after a check without a usable answer. The result of the last login stays.
-func (r Record) withFailure(i Integration, f oracle.Findings) Record {
+func (r Record) withFailure(i Integration, f oracle.SurveyResult) Record {
 	selected, _ := splitFindings(i, f.Modules)
 
 	r.Failures++

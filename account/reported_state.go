@@ -126,7 +126,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	if s.Access() == AccessBoth {
 		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow), s.Usage.Since.Add(UsageWindow))
 	}
-	if s.Ledger.Refusals() > 0 { // the advice for a rejection changes before and at the deadline
+	if s.Ledger.RefusedLogins() > 0 { // the advice for a rejection changes before and at the deadline
 		instants = append(instants, s.PasswordsEnd.Add(-earlyEnd), s.PasswordsEnd)
 	}
 

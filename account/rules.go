@@ -64,7 +64,7 @@ func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 		return s.Integration.PasswordSet, false
 	}
 
-	_, fresh := s.Ledger.Evidence()
+	_, fresh := s.Ledger.FreshStatus()
 	current := fresh && s.Ledger.Observation.CredentialVersion == s.Integration.CredentialVersion
 	if !current && !s.showsVerifiedDate() {
 		return s.Integration.PasswordSet, false

@@ -384,7 +384,7 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 		due    bool
 	}{
 		"refused, and one is kept":       {1, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 2, true},
-		"refused by a person's login":    {1, accounttest.Spent(refused(lockout.ByPerson, stored)).WithRejectedPassword("a", accounttest.Start), 2, true},
+		"refused by a person's login":    {1, accounttest.Spent(refused(lockout.ByOperator, stored)).WithRejectedPassword("a", accounttest.Start), 2, true},
 		"refused, and none is kept":      {0, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 2, false},
 		"not refused":                    {1, lockout.Ledger{}, 2, false},
 		"the last was not answered":      {1, accounttest.Spent(accounttest.EngineUnanswered), 2, false},
@@ -392,13 +392,13 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 		"the kept one was refused since": {1, accounttest.Spent(engines, another).WithRejectedPassword("a", accounttest.Start).WithRejectedPassword("b", accounttest.Start), 2, false},
 		"the kept one was refused before": {
 			1,
-			accounttest.Spent(refused(lockout.ByPerson, lockout.Subject{}), engines).WithRejectedPassword("a",
+			accounttest.Spent(refused(lockout.ByOperator, lockout.Subject{}), engines).WithRejectedPassword("a",
 				accounttest.Start).WithRejectedPassword("b",
 				accounttest.Start),
 			2, false,
 		},
 		"the same was refused twice": {
-			1, accounttest.Spent(refused(lockout.ByPerson, lockout.Subject{}), engines).WithRejectedPassword("a", accounttest.Start),
+			1, accounttest.Spent(refused(lockout.ByOperator, lockout.Subject{}), engines).WithRejectedPassword("a", accounttest.Start),
 			2, false,
 		},
 		"a budget of one":                     {1, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 1, false},

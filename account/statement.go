@@ -7,23 +7,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// A Statement is an operator's choice of the valid password.
-type Statement string
+// A ReconcileAction is an operator's choice of the valid password.
+type ReconcileAction string
 
 // The statements. Their values are actions of the reconcile path.
 const (
-	UseCurrent  Statement = "use_current"
-	UsePending  Statement = "use_pending"
-	UsePrevious Statement = "use_previous"
-	Adopt       Statement = "adopt" // a password that was set by hand
+	UseCurrent  ReconcileAction = "use_current"
+	UsePending  ReconcileAction = "use_pending"
+	UsePrevious ReconcileAction = "use_previous"
+	Adopt       ReconcileAction = "adopt" // a password that was set by hand
 )
 
 // Statements lists every statement.
-func Statements() []Statement { return []Statement{UseCurrent, UsePending, UsePrevious, Adopt} }
+func Statements() []ReconcileAction {
+	return []ReconcileAction{UseCurrent, UsePending, UsePrevious, Adopt}
+}
 
 // ReconcileOptions holds the arguments of a reconcile request.
 type ReconcileOptions struct {
-	Statement Statement
+	Statement ReconcileAction
 	Side      Side
 	Password  secret.Value // used only if Statement is Adopt
 	Actor     string

@@ -29,7 +29,7 @@ func passwordsEnded(s Snapshot, now time.Time) (Verdict, bool) {
 
 // observedProblem returns a verdict if the directory's last report is up to date and shows a problem with the account.
 func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
-	status, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.FreshStatus()
 	if !fresh {
 		return Verdict{}, false
 	}
@@ -79,7 +79,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 // causeOfRefusal returns the most likely reason for a 401. Oracle gives the same 401 for a wrong or expired password and a locked or
 // disabled account, so without a directory only the password's age suggests a cause.
 func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
-	status, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.FreshStatus()
 	expiry := s.Expiry()
 	pastMaxAge := !expiry.IsZero() && !now.Before(expiry) && !s.outlivesMaxAge()
 	expiryRuledOut := fresh && status.Expired == oracle.No && !s.Ledger.Observation.Observed.Before(expiry)
@@ -106,7 +106,7 @@ func BlamesPassword(v oracle.UserStatus) bool {
 // PointsToSignOnPolicy reports whether the directory shows a healthy account with no failed logins. The directory must be known to record
 // this user's logins, so that a wrong password would have raised its failure count.
 func (s Snapshot) PointsToSignOnPolicy() bool {
-	status, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.FreshStatus()
 	if !fresh || !knownHealthy(status) || s.Refusal().OnlyReported() {
 		return false
 	}

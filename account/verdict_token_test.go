@@ -115,7 +115,7 @@ func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 	four := accounttest.Spent()
 	for range 4 {
 		four.Charges = append(four.Charges, lockout.Charge{
-			By: lockout.ByPerson, State: lockout.ChargeRefused, Time: accounttest.Start, Deadline: accounttest.Start,
+			By: lockout.ByOperator, State: lockout.ChargeRefused, Time: accounttest.Start, Deadline: accounttest.Start,
 		})
 	}
 
@@ -127,7 +127,7 @@ func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 	if got := lockout.AllowToken(accepted, now); got.Denial != lockout.Allowed {
 		t.Errorf("after it: %q", got.Denial)
 	}
-	if got := lockout.Allow(accepted, account.DefaultPolicy().Limits, lockout.ByPerson, now); got.Denial != lockout.DenyInARow {
+	if got := lockout.Allow(accepted, account.DefaultPolicy().Limits, lockout.ByOperator, now); got.Denial != lockout.DenyInARow {
 		t.Errorf("a password after it: %q", got.Denial)
 	}
 }

@@ -127,7 +127,7 @@ func statesOf(kind string) iter.Seq[advised] {
 				return
 			}
 
-			rejected := slices.ContainsFunc(s.Accounts(), func(one account.Snapshot) bool { return one.Ledger.Refusals() > 0 })
+			rejected := slices.ContainsFunc(s.Accounts(), func(one account.Snapshot) bool { return one.Ledger.RefusedLogins() > 0 })
 			if !rejected {
 				continue
 			}
@@ -247,7 +247,7 @@ func refusalProblems() []problem {
 			then.Token = new(*s.Token)
 			then.Token.Signer.Health = account.SignerHealth{State: account.SignerRefused, Refusal: oracle.ClientRefused}
 			then.Token.Record.Cause = account.ReasonTokenDenied
-			check := account.Verification{Findings: oracle.Findings{Login: oracle.LoginRefused}}
+			check := account.Verification{Findings: oracle.SurveyResult{Login: oracle.LoginRefused}}
 			s.Record.UserRefused = account.RecordAfterCheck(then, check, false, accounttest.Start).UserRefused
 		}},
 		{"new password refused", "rotation", hasBoth, func(s *account.Snapshot) {
@@ -258,7 +258,7 @@ func refusalProblems() []problem {
 			if s.Standby != nil {
 				rotated = s.Standby
 			}
-			charged(lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, OtherPassword: true})(rotated)
+			charged(lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused, OtherPassword: true})(rotated)
 		}},
 		{"directory rejected", "directory", isPair, func(s *account.Snapshot) { s.Integration.DirectoryState = account.DirectoryRejected }},
 		{"standby refused", "standby's login", isPair, ofStandby(charged(refused))},

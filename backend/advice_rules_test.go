@@ -90,7 +90,7 @@ var adviceRules = map[string]func(advised) bool{
 	},
 
 	"no release sends a password that Oracle will reject": func(a advised) bool {
-		status, _ := a.Ledger.Evidence()
+		status, _ := a.Ledger.FreshStatus()
 		_, lags := a.Ledger.LagsUntil(a.Policy.Limits, judged)
 		ended := status.Expired == oracle.Yes || status.MustChange == oracle.Yes || a.ReplacedInOracle()
 		return !a.sendsPassword() || a.ChecksBarred() || (!lags && !ended && !a.Ledger.ShowsLockedOrInactive())

@@ -127,7 +127,7 @@ func TestStaleDirectoryHealthIsNotStored(t *testing.T) {
 			mounttest.Must(t, err)
 			change(m)
 			before, shown := m.Stored(), m.Read("report")["directories"]
-			look := oracle.LookUp{Answer: oracle.Answer{Outcome: oracle.NoConnection}}
+			look := oracle.LookupResult{Answer: oracle.Answer{Outcome: oracle.NoConnection}}
 			mounttest.Must(t, store.SaveHealth(t.Context(), seen, look, time.Now()))
 
 			if after := m.Stored(); !cmp.Equal(before, after) {

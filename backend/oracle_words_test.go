@@ -109,7 +109,7 @@ func TestStatusQuotesTheRejectionOfEveryKindOfLogin(t *testing.T) {
 				m.Patch("integrations/gl", tt.prepare)
 				m.Client.After(func(call *mounttest.Call) {
 					if call.Username == tt.user {
-						call.Findings = oracle.Findings{Login: oracle.LoginRefused, Cause: oracle.Answer{Detail: lockWords}}
+						call.Findings = oracle.SurveyResult{Login: oracle.LoginRefused, Cause: oracle.Answer{Detail: lockWords}}
 					}
 				}, mounttest.CallLogin, mounttest.CallSurveyByToken)
 

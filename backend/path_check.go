@@ -89,7 +89,7 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 		markNoResult(answer, "no login was sent: "+wording.DenialTextFor(owner, decision, side))
 	} else if why := wording.NoResult(snapshot, check.Side, began); why != "" {
 		markNoResult(answer, why)
-	} else if by == lockout.ByPerson && snapshot.LastLoginRefused(check.Side) {
+	} else if by == lockout.ByOperator && snapshot.LastLoginRefused(check.Side) {
 		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
 	}

@@ -49,7 +49,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	// During an unfinished rotation, a release continues that rotation.
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	if isRelease && directory.Entry.OpenRotation() {
-		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByPerson, Actor: req.actor})
+		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByOperator, Actor: req.actor})
 		return b.directoryAfter(ctx, req, outcome, err)
 	}
 

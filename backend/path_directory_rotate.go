@@ -53,7 +53,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 	}
 
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
-	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: lockout.ByPerson, Actor: req.actor})
+	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: lockout.ByOperator, Actor: req.actor})
 	if after, _ := b.cache.Directory(req.name); err == nil && after.Entry.Rotation.Phase() == account.PhaseIdle {
 		if err := notRotatedError(owner, account.Snapshot{Integration: account.Integration{Directory: req.name}}, outcome); err != nil {
 			return nil, err

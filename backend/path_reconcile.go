@@ -302,7 +302,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 	}
 
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByPerson, Actor: req.actor})
+	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByOperator, Actor: req.actor})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}

@@ -90,7 +90,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	servedUntil := b.store.ServedUntil(req.name, endedVersion)
 
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
-		By:    lockout.ByPerson,
+		By:    lockout.ByOperator,
 		Actor: req.actor,
 		Permitted: func(c account.Credential) error {
 			// The version may have changed since the snapshot.

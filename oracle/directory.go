@@ -104,8 +104,8 @@ type PasswordRules struct {
 	NoNames          bool   `json:"no_names,omitempty"` // the user's first and last name must not occur
 }
 
-// LookUp is the result of asking a directory about a user.
-type LookUp struct {
+// LookupResult is the result of asking a directory about a user.
+type LookupResult struct {
 	// Login is the result of logging in to the directory. It is LoginUnproved if no login was needed.
 	Login LoginResult
 	// Answer is the response that ended the lookup. Its outcome is OK if the user was found, and NoRows if there is no such user.
@@ -114,14 +114,14 @@ type LookUp struct {
 }
 
 // Answered reports whether the directory either returned the user or said that there is none.
-func (l LookUp) Answered() bool { return l.Answer.Outcome == OK || l.Answer.Outcome == NoRows }
+func (l LookupResult) Answered() bool { return l.Answer.Outcome == OK || l.Answer.Outcome == NoRows }
 
 // LookUp queries a directory for a user, and logs in at most once. With a FusionDirectory, the query itself is the login. With an
 // IdentityDomain, LookUp logs in only if no token is cached. It sends nothing if username has a character, such as a quote, that could make
 // the query match another user.
-func (c *Client) LookUp(ctx context.Context, directory Directory, username string) LookUp {
+func (c *Client) LookUp(ctx context.Context, directory Directory, username string) LookupResult {
 	if reason := filterProblem(username); reason != "" {
-		return LookUp{Login: LoginUnproved, Answer: unsent(reason)}
+		return LookupResult{Login: LoginUnproved, Answer: unsent(reason)}
 	}
 	switch directory.Kind {
 	case FusionDirectory:
@@ -129,25 +129,25 @@ func (c *Client) LookUp(ctx context.Context, directory Directory, username strin
 	case IdentityDomain:
 		return c.lookUpDomain(ctx, directory, username)
 	}
-	return LookUp{Login: LoginUnproved, Answer: unsent("a directory is of type fusion or identity_domain")}
+	return LookupResult{Login: LoginUnproved, Answer: unsent("a directory is of type fusion or identity_domain")}
 }
 
 // LookUpByToken is like LookUp, but uses an identity domain's cached token and never logs in. It returns false if there is no token
 // or the domain rejects it. A rejected token is discarded.
-func (c *Client) LookUpByToken(ctx context.Context, directory Directory, username string) (LookUp, bool) {
+func (c *Client) LookUpByToken(ctx context.Context, directory Directory, username string) (LookupResult, bool) {
 	if directory.Kind != IdentityDomain || filterProblem(username) != "" {
-		return LookUp{Login: LoginUnproved}, false
+		return LookupResult{Login: LoginUnproved}, false
 	}
 
 	token, found := c.tokens.find(directory)
 	if !found {
-		return LookUp{Login: LoginUnproved}, false
+		return LookupResult{Login: LoginUnproved}, false
 	}
 
 	look := c.queryDomain(ctx, directory, credential{login: directory.Login, token: token}, username)
 	if look.Answer.Outcome == Refused {
 		c.tokens.drop(directory, token)
-		return LookUp{Login: LoginUnproved}, false
+		return LookupResult{Login: LoginUnproved}, false
 	}
 	return look, true
 }

@@ -83,7 +83,7 @@ func counted(resources ...string) string {
 }
 
 // wantLookUp compares two lookups. The wanted Detail is a substring.
-func wantLookUp(t *testing.T, got, want oracle.LookUp) {
+func wantLookUp(t *testing.T, got, want oracle.LookupResult) {
 	t.Helper()
 	wantAnswer(t, got.Answer, want.Answer)
 	got.Answer, want.Answer = oracle.Answer{}, oracle.Answer{}
@@ -134,7 +134,7 @@ func TestUnsafeUserNameIsNotSent(t *testing.T) {
 	} {
 		for _, directory := range []oracle.Directory{fusionAt(p), domainAt(p)} {
 			look := client.LookUp(within(t, patience), directory, username)
-			wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginUnproved, Answer: notSent(oracle.UnexpectedContent, "user")})
+			wantLookUp(t, look, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: notSent(oracle.UnexpectedContent, "user")})
 			if look.Answered() || (len(username) > 1 && strings.Contains(look.Answer.Detail, username)) {
 				t.Errorf("%s at %s: answer = %+v", name, directory.Kind, look.Answer)
 			}
@@ -218,7 +218,7 @@ func TestInvalidDirectoryIsNotQueried(t *testing.T) {
 			{other, notSent(oracle.UnexpectedContent, "type fusion or identity_domain")},
 		} {
 			got := client.LookUp(within(t, patience), test.directory, someone)
-			wantLookUp(t, got, oracle.LookUp{Login: oracle.LoginUnproved, Answer: test.want})
+			wantLookUp(t, got, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: test.want})
 		}
 	}
 

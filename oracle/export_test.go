@@ -52,7 +52,7 @@ func (s Response) readBy(ask request) Answer {
 
 // ReadFusionUsers and ReadDomainUsers parse the response to a user query. They do not request the password policy.
 
-func ReadFusionUsers(value Response, login Login, username string) LookUp {
+func ReadFusionUsers(value Response, login Login, username string) LookupResult {
 	var list userList
 	auth := credential{login: login}
 	answer := value.readBy(request{auth: auth, parse: parseUsers([]string{username}, false, &list)})

@@ -11,7 +11,7 @@ const fusionUsersPath = "/hcmRestApi/scim/Users"
 
 // lookUpFusion looks up a user through Fusion SCIM. The request logs in as directory.Login, which needs the privilege "Use REST
 // Service - Identity Integration" (Use Cases, Common Features REST guide).
-func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username string) LookUp {
+func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username string) LookupResult {
 	var list userList
 	auth := credential{login: directory.Login}
 	answer := c.doPastStray403(ctx, directory.Endpoint, request{
@@ -25,8 +25,8 @@ func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username
 }
 
 // fromFusion builds a LookUp from a Fusion SCIM response and its parsed list.
-func (list userList) fromFusion(answer Answer, auth credential) LookUp {
-	look := LookUp{Login: loginResultOf(answer, list.valid), Answer: answer}
+func (list userList) fromFusion(answer Answer, auth credential) LookupResult {
+	look := LookupResult{Login: loginResultOf(answer, list.valid), Answer: answer}
 	switch answer.Outcome {
 	case OK:
 		look.Status = statusFromFusion(list.users[0], auth)

@@ -30,8 +30,8 @@ func TestFusionAnswers(t *testing.T) {
 		return view
 	}
 
-	as := func(l oracle.LoginResult, a oracle.Answer, v oracle.UserStatus) oracle.LookUp {
-		return oracle.LookUp{Login: l, Answer: a, Status: v}
+	as := func(l oracle.LoginResult, a oracle.Answer, v oracle.UserStatus) oracle.LookupResult {
+		return oracle.LookupResult{Login: l, Answer: a, Status: v}
 	}
 	rows, none := answered(oracle.OK, 200, ""), answered(oracle.NoRows, 200, "")
 	odd := func(words string) oracle.Answer { return answered(oracle.UnexpectedContent, 200, words) }
@@ -42,7 +42,7 @@ func TestFusionAnswers(t *testing.T) {
 	json := func(status int, text string) http.HandlerFunc { return body(status, "application/json", text) }
 	tests := map[string]struct {
 		handler http.HandlerFunc
-		want    oracle.LookUp
+		want    oracle.LookupResult
 		logins  int
 	}{
 		"a user": {json(200, list(whole)), as(accepted, rows, found(func(v *oracle.UserStatus) {
@@ -216,7 +216,7 @@ func TestFusionLookUpIsNotSentAfterDeadline(t *testing.T) {
 	t.Parallel()
 	p := startServer(t, body(200, "application/json", list()))
 	look := newClient(t).LookUp(within(t, -time.Second), fusionAt(p), someone)
-	wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginUnproved, Answer: notSent(oracle.Timeout, "no response in time")})
+	wantLookUp(t, look, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: notSent(oracle.Timeout, "no response in time")})
 	if len(p.requests()) != 0 {
 		t.Errorf("asked %s", asked(p))
 	}

@@ -32,14 +32,14 @@ func domainAttributes() []string {
 }
 
 // lookUpDomain looks up a user in an identity domain. If the cached token is missing or rejected, it logs in once to get a new token.
-func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username string) LookUp {
+func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username string) LookupResult {
 	if look, answered := c.LookUpByToken(ctx, directory, username); answered {
 		return look
 	}
 
 	key, login, answer := c.tokenFor(ctx, directory)
 	if key.token.IsZero() {
-		return LookUp{Login: login, Answer: answer}
+		return LookupResult{Login: login, Answer: answer}
 	}
 
 	look := c.queryDomain(ctx, directory, key, username)
@@ -53,9 +53,9 @@ func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username
 }
 
 // queryDomain reads a user and the password policy that applies to that user.
-func (c *Client) queryDomain(ctx context.Context, directory Directory, auth credential, username string) LookUp {
+func (c *Client) queryDomain(ctx context.Context, directory Directory, auth credential, username string) LookupResult {
 	users, answer := c.queryUsers(ctx, directory.Endpoint, auth, []string{username})
-	look := LookUp{Login: LoginUnproved, Answer: answer}
+	look := LookupResult{Login: LoginUnproved, Answer: answer}
 	switch answer.Outcome {
 	case OK:
 		look.Status = statusFromDomain(users[0], auth)

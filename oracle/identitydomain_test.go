@@ -100,7 +100,7 @@ func TestDomainFacts(t *testing.T) {
 			test.want.Found = oracle.Yes
 			p := domain{token: okJSON(tokenAnswer), users: okJSON(counted(domainUser(test.members, test.state, test.password)))}.start(t)
 			got := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
-			wantLookUp(t, got, oracle.LookUp{Login: oracle.LoginAccepted, Answer: answered(oracle.OK, 200, ""), Status: test.want})
+			wantLookUp(t, got, oracle.LookupResult{Login: oracle.LoginAccepted, Answer: answered(oracle.OK, 200, ""), Status: test.want})
 			if got := asked(p); got != "token Basic, Users Bearer" {
 				t.Errorf("asked %s", got)
 			}
@@ -205,7 +205,7 @@ func TestDomainPolicies(t *testing.T) {
 			t.Parallel()
 			p := domain{token: okJSON(tokenAnswer), users: okJSON(counted(domainUser("", "", test.state))), policy: test.policy}.start(t)
 			got := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
-			wantLookUp(t, got, oracle.LookUp{
+			wantLookUp(t, got, oracle.LookupResult{
 				Login: oracle.LoginAccepted, Answer: answered(oracle.OK, 200, ""), Status: oracle.UserStatus{Found: oracle.Yes, Rules: test.want},
 			})
 
@@ -281,7 +281,7 @@ func TestDomainAnswers(t *testing.T) {
 			t.Parallel()
 			p := domain{token: okJSON(tokenAnswer), users: test.users}.start(t)
 			got := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
-			wantLookUp(t, got, oracle.LookUp{Login: oracle.LoginAccepted, Answer: test.want, Status: test.view})
+			wantLookUp(t, got, oracle.LookupResult{Login: oracle.LoginAccepted, Answer: test.want, Status: test.view})
 			if want := "token Basic" + strings.Repeat(", Users Bearer", test.tries); asked(p) != want {
 				t.Errorf("asked %s, want %s", asked(p), want)
 			}

@@ -22,7 +22,7 @@ type Search struct {
 }
 
 // Answered reports whether the domain returned a list that holds only requested users.
-func (s Search) Answered() bool { return LookUp{Answer: s.Answer}.Answered() }
+func (s Search) Answered() bool { return LookupResult{Answer: s.Answer}.Answered() }
 
 // FitsSearch reports whether one search can ask for all of the names.
 func FitsSearch(usernames []string) bool {

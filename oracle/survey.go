@@ -44,8 +44,8 @@ type Finding struct {
 	Detail     string       `json:"detail,omitempty"`      // Oracle's message, truncated and redacted
 }
 
-// Findings is the result of Client.Survey: whether the login worked, and which modules the user can read.
-type Findings struct {
+// SurveyResult is the result of Client.Survey: whether the login worked, and which modules the user can read.
+type SurveyResult struct {
 	Login LoginResult
 	// LastUnanswered is set if the login worked at first, but the last request got no response. Every request logs in again, so Oracle
 	// may have counted the last one as a failed login.
@@ -60,18 +60,18 @@ type Findings struct {
 // Survey reads one row of each module, one request at a time. It stops at a 401, or if a request may have reached Oracle but got no
 // response. Until a response has shown that the login works, Survey also stops at any failure other than 400, 403 or 404. At the end, it
 // repeats the requests whose 403 may have been a stray one.
-func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []ModuleProbes) Findings {
+func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []ModuleProbes) SurveyResult {
 	return c.survey(ctx, endpoint, credential{login: login}, plans)
 }
 
 // SurveyByToken is like Survey, but sends an access token instead of a password. Its requests do not count as logins.
-func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token secret.Value, plans []ModuleProbes) Findings {
+func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token secret.Value, plans []ModuleProbes) SurveyResult {
 	return c.survey(ctx, endpoint, credential{token: token}, plans)
 }
 
-func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, plans []ModuleProbes) Findings {
+func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, plans []ModuleProbes) SurveyResult {
 	s := survey{
-		findings: Findings{Login: LoginUnproved},
+		findings: SurveyResult{Login: LoginUnproved},
 		ask: func(resource string) Answer {
 			return c.do(ctx, endpoint, probe(auth, resource))
 		},
@@ -88,7 +88,7 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential,
 // A survey holds the state of one call of Survey.
 type survey struct {
 	ask      func(resource string) Answer
-	findings Findings
+	findings SurveyResult
 	ended    bool
 	saw403   bool        // an inconclusive one
 	modules  [][]attempt // the requests for each plan
@@ -138,9 +138,9 @@ func (s *survey) blocked() []attempt {
 }
 
 // result returns the findings of a survey that has sent all its requests.
-func (s *survey) result(plans []ModuleProbes) Findings {
+func (s *survey) result(plans []ModuleProbes) SurveyResult {
 	if blocked := s.blocked(); s.findings.Login == LoginUnproved && len(blocked) > 0 {
-		return Findings{Login: LoginUnproved, Cause: blocked[0].answer, Probe: blocked[0].resource}
+		return SurveyResult{Login: LoginUnproved, Cause: blocked[0].answer, Probe: blocked[0].resource}
 	}
 	if s.findings.Login != LoginAccepted && s.ended {
 		return s.findings

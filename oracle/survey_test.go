@@ -178,7 +178,7 @@ func TestSurvey(t *testing.T) {
 	}
 }
 
-func resultOf(f oracle.Findings, p pod) surveyResult {
+func resultOf(f oracle.SurveyResult, p pod) surveyResult {
 	var modules, asked []string
 	for _, m := range f.Modules {
 		modules = append(modules, fmt.Sprintf("%s %s %d", m.Module, m.Result, m.HTTPStatus))
@@ -192,7 +192,7 @@ func resultOf(f oracle.Findings, p pod) surveyResult {
 }
 
 // wantProbes checks that each finding names one of its module's probes, or names none and says that it was not queried.
-func wantProbes(t *testing.T, f oracle.Findings, plans []oracle.ModuleProbes) {
+func wantProbes(t *testing.T, f oracle.SurveyResult, plans []oracle.ModuleProbes) {
 	t.Helper()
 	for i, m := range f.Modules {
 		asked := false

@@ -86,7 +86,7 @@ func TestTokenAnswers(t *testing.T) {
 			t.Parallel()
 			p := domain{token: test.token, users: okJSON(counted())}.start(t)
 			look := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
-			want := oracle.LookUp{Login: test.login, Answer: test.want}
+			want := oracle.LookupResult{Login: test.login, Answer: test.want}
 			if look.Answered() {
 				want.Status.Found = oracle.No
 			}
@@ -146,8 +146,10 @@ func TestTokensAreRenewedOnce(t *testing.T) {
 	d := &revokingDomain{}
 	p := d.start(t)
 	client, directory := newClient(t), domainAt(p)
-	lookUp := func() oracle.LookUp { return client.LookUp(within(t, patience), directory, someone) }
-	byToken := func() (oracle.LookUp, bool) { return client.LookUpByToken(within(t, patience), directory, someone) }
+	lookUp := func() oracle.LookupResult { return client.LookUp(within(t, patience), directory, someone) }
+	byToken := func() (oracle.LookupResult, bool) {
+		return client.LookUpByToken(within(t, patience), directory, someone)
+	}
 	step := func(name, want string, ok bool) {
 		t.Helper()
 		if got := asked(p); got != want || !ok {
@@ -193,7 +195,7 @@ func TestRefusedNewTokenIsNotRenewed(t *testing.T) {
 	client := newClient(t)
 	for i := range 2 {
 		look := client.LookUp(within(t, patience), domainAt(p), someone)
-		wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginAccepted, Answer: answered(oracle.Forbidden, 401, "")})
+		wantLookUp(t, look, oracle.LookupResult{Login: oracle.LoginAccepted, Answer: answered(oracle.Forbidden, 401, "")})
 		if want := strings.TrimPrefix(strings.Repeat(", token Basic, Users Bearer", i+1), ", "); asked(p) != want {
 			t.Fatalf("asked %s, want %s", asked(p), want)
 		}
@@ -275,12 +277,12 @@ func TestWaitForTokenEndsAtDeadline(t *testing.T) {
 	}.start(t)
 
 	client, directory := newClient(t), domainAt(p)
-	first := make(chan oracle.LookUp)
+	first := make(chan oracle.LookupResult)
 	go func() { first <- client.LookUp(within(t, patience), directory, someone) }()
 	<-arrived
 
 	look := client.LookUp(within(t, 50*time.Millisecond), directory, someone)
-	wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginUnproved, Answer: notSent(oracle.Timeout, "another request for a token")})
+	wantLookUp(t, look, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: notSent(oracle.Timeout, "another request for a token")})
 
 	close(leave)
 	if look := <-first; look.Login != oracle.LoginAccepted || !look.Answered() {

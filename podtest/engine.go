@@ -44,7 +44,7 @@ func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error
 }
 
 // survey reads one row of every module with the engine's client.
-func (s *session) survey(ctx context.Context, by credential) oracle.Findings {
+func (s *session) survey(ctx context.Context, by credential) oracle.SurveyResult {
 	var plans []oracle.ModuleProbes
 	for _, module := range oracle.Modules() {
 		plans = append(plans, oracle.PlanFor(module, ""))
@@ -56,7 +56,7 @@ func (s *session) survey(ctx context.Context, by credential) oracle.Findings {
 }
 
 func askSurvey(ctx context.Context, s *session) finding {
-	var found oracle.Findings
+	var found oracle.SurveyResult
 	err := s.byEngine(func() (oracle.LoginResult, oracle.Answer) {
 		found = s.survey(ctx, s.user)
 		if found.LastUnanswered {
@@ -97,8 +97,8 @@ func (s *session) directory(kind oracle.DirectoryKind, address string, by creden
 }
 
 // lookUp looks the user up in a directory with the engine's client.
-func (s *session) lookUp(ctx context.Context, kind oracle.DirectoryKind, address string, by credential) (oracle.LookUp, error) {
-	var look oracle.LookUp
+func (s *session) lookUp(ctx context.Context, kind oracle.DirectoryKind, address string, by credential) (oracle.LookupResult, error) {
+	var look oracle.LookupResult
 	err := s.byEngine(func() (oracle.LoginResult, oracle.Answer) {
 		look = s.engine.LookUp(ctx, s.directory(kind, address, by), s.user.username)
 		return look.Login, look.Answer
@@ -107,7 +107,7 @@ func (s *session) lookUp(ctx context.Context, kind oracle.DirectoryKind, address
 }
 
 // lookUpResult says whether the directory has the user, or else how the request ended.
-func lookUpResult(look oracle.LookUp) string {
+func lookUpResult(look oracle.LookupResult) string {
 	if look.Status.Found == oracle.Yes {
 		return "the user was found"
 	}

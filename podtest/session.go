@@ -34,7 +34,7 @@ type session struct {
 	token       credential
 	observation observation
 	rules       *exchange // the password policy
-	surveyed    oracle.Findings
+	surveyed    oracle.SurveyResult
 
 	tokenAccepted  bool // the pod has accepted the signer's token
 	clientHasToken bool // the domain has issued a token for the application

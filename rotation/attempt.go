@@ -20,10 +20,10 @@ type Attempt struct {
 	Fingerprint       lockout.Fingerprint // the password's fingerprint
 	Owner             string              // ID of the entry that logs in; set if several entries may share the user
 	Policy            account.Policy
-	Login             func(ctx context.Context) oracle.Findings // sends the login
-	Permit            sweep.Permit                              // optional; held while requests are sent
-	Directory         string                                    // the ID of the directory that Look queries, or empty
-	Look              Look                                      // nil without a directory
+	Login             func(ctx context.Context) oracle.SurveyResult // sends the login
+	Permit            sweep.Permit                                  // optional; held while requests are sent
+	Directory         string                                        // the ID of the directory that Look queries, or empty
+	Look              Look                                          // nil without a directory
 	// Release means that an operator sends a password that Oracle may have refused already, which must not spend the last attempt.
 	Release bool
 	// TokenKind selects the guard's rule for a token. Uncounted means that a refusal of the token is not charged, because it verifies a

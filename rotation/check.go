@@ -17,7 +17,7 @@ import (
 
 // A Surveyor logs in to a pod and probes its modules.
 type Surveyor interface {
-	Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.Findings
+	Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.SurveyResult
 }
 
 // ErrOtherAccount is returned if the entry's user or pod changed while the caller waited for the account's lock.
@@ -170,7 +170,7 @@ func (e *Engine) checkAttempt(req CheckRequest, s account.Snapshot, credential s
 		Endpoint:          credential.Endpoint,
 		Fingerprint:       credential.Fingerprint,
 		Policy:            s.Policy,
-		Login: func(ctx context.Context) oracle.Findings {
+		Login: func(ctx context.Context) oracle.SurveyResult {
 			return e.surveyor.Survey(ctx, credential.Endpoint, credential.Login, plans)
 		},
 		Permit:    req.Permit,

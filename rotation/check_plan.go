@@ -35,7 +35,7 @@ const (
 // Initiator returns on whose budget the lockout guard counts the check's failed logins.
 func (t Trigger) Initiator() lockout.Initiator {
 	if t == TriggerForce || t == TriggerRelease {
-		return lockout.ByPerson
+		return lockout.ByOperator
 	}
 	return lockout.ByEngine
 }

@@ -42,7 +42,7 @@ func (c *DirectoryClient) retry(ctx context.Context, name string) error {
 	}
 
 	// An answer ends the fault, but leaves it to the next check to show that the directory works.
-	look := oracle.LookUp{Login: oracle.LoginUnproved}
+	look := oracle.LookupResult{Login: oracle.LoginUnproved}
 	if answer := c.verifier.pinger.Ping(ctx, d.target.Endpoint); answer.Delivery != oracle.Answered || answer.Outcome == oracle.Unavailable {
 		look.Answer = answer
 	}
@@ -59,7 +59,7 @@ func (c *DirectoryClient) retry(ctx context.Context, name string) error {
 func (c *DirectoryClient) scheduledLooker(i account.Integration) Look {
 	at, onlyPing := c.nextRetry(i.Directory, clock.Now())
 	if wait := time.Until(at); onlyPing && wait > 0 && wait <= account.ShortFault {
-		return func(context.Context) (Seen, bool) { return Seen{}, false }
+		return func(context.Context) (TimedStatus, bool) { return TimedStatus{}, false }
 	}
 	return c.Looker(i)
 }

@@ -27,8 +27,8 @@ import (
 
 // LookUps looks up users in directories.
 type LookUps interface {
-	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp
-	LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookUp, bool)
+	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookupResult
+	LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool)
 	SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.Search, bool)
 	// ForgetToken discards the directory's cached token, so that the next LookUp has to log in.
 	ForgetToken(directory oracle.Directory)
@@ -69,11 +69,11 @@ type loadedDirectory struct {
 
 // A timedLookUp is the result of a lookup, with the time of its answer.
 type timedLookUp struct {
-	oracle.LookUp
+	oracle.LookupResult
 	at time.Time
 }
 
-func (l timedLookUp) seen() Seen { return Seen{Status: l.Status, At: l.at} }
+func (l timedLookUp) seen() TimedStatus { return TimedStatus{Status: l.Status, At: l.at} }
 
 // Looker returns a function that looks up the integration's user, or nil if the integration has no directory.
 func (c *DirectoryClient) Looker(i account.Integration) Look {
@@ -81,7 +81,7 @@ func (c *DirectoryClient) Looker(i account.Integration) Look {
 		return nil
 	}
 
-	return func(ctx context.Context) (Seen, bool) {
+	return func(ctx context.Context) (TimedStatus, bool) {
 		look, err := c.lookUp(ctx, i)
 		if err != nil && !errors.Is(err, errDirectoryHeld) {
 			c.logError("a directory could not be asked", "directory", i.Directory, "integration", i.Name, "error", err)
@@ -143,7 +143,7 @@ func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirect
 		// Hand over the answer first, so that the caller has it even if storage is slow.
 		answered <- result{look, err}
 		if err == nil && look.Answer.Outcome != "" { // the outcome is empty if the guard denied the login
-			c.saveHealth(detached, d.Directory, look.LookUp)
+			c.saveHealth(detached, d.Directory, look.LookupResult)
 		}
 	}()
 
@@ -175,15 +175,15 @@ func (c *DirectoryClient) lookUpByLogin(
 			return Attempt{}, err
 		}
 
-		attempt := d.attempt(func(ctx context.Context) oracle.Findings {
-			look.LookUp = c.lookUps.LookUp(ctx, d.target, username)
+		attempt := d.attempt(func(ctx context.Context) oracle.SurveyResult {
+			look.LookupResult = c.lookUps.LookUp(ctx, d.target, username)
 			look.at = clock.Now()
-			return oracle.Findings{Login: look.Login, Cause: look.Answer}
+			return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 		})
 		switch {
 		case d.Written:
 			attempt.Kind = writtenLogin
-		case by == lockout.ByPerson:
+		case by == lockout.ByOperator:
 			attempt.Kind = confirmedLogin
 		}
 		return attempt, nil
@@ -198,7 +198,7 @@ func (c *DirectoryClient) lookUpByLogin(
 }
 
 // attempt returns the attempt for the directory's own login, which the function login sends.
-func (d loadedDirectory) attempt(login func(context.Context) oracle.Findings) Attempt {
+func (d loadedDirectory) attempt(login func(context.Context) oracle.SurveyResult) Attempt {
 	subject := lockout.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
 	if d.Written { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
 		subject = lockout.Subject{}
@@ -248,22 +248,22 @@ func (c *DirectoryClient) logInBy(ctx context.Context, name string, by lockout.I
 		return notSent(errDirectoryHeld.Error())
 	}
 
-	c.saveHealth(ctx, d.Directory, look.LookUp)
+	c.saveHealth(ctx, d.Directory, look.LookupResult)
 	return look.Answer
 }
 
 // Verify tests a directory's secret for an operator, by looking up a user. It discards the cached token to force a login.
 func (c *DirectoryClient) Verify(
 	ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string,
-) (oracle.LookUp, lockout.Decision, error) {
+) (oracle.LookupResult, lockout.Decision, error) {
 	c.lookUps.ForgetToken(target)
 
 	// The secret may not be stored yet, so it is not loaded again.
 	given := func(ctx context.Context) (loadedDirectory, error) {
 		return loadedDirectory{d, target, policy}, ctx.Err()
 	}
-	look, decision, err := c.lookUpByLogin(ctx, d.Account(), lockout.ByPerson, username, given)
-	return look.LookUp, decision, err
+	look, decision, err := c.lookUpByLogin(ctx, d.Account(), lockout.ByOperator, username, given)
+	return look.LookupResult, decision, err
 }
 
 // checkClient checks the client secret of an identity domain's directory, and stores the result as its health.
@@ -328,12 +328,12 @@ func isNotPermitted(err error) bool {
 }
 
 // saveHealth stores a directory's health. It only logs a storage error, because the caller can still use the lookup's result.
-func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, look oracle.LookUp) {
+func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, look oracle.LookupResult) {
 	c.saveHealthSince(ctx, d, look, clock.Now())
 }
 
 // saveHealthSince is like saveHealth, for a result that lookups have had since the given time.
-func (c *DirectoryClient) saveHealthSince(ctx context.Context, d account.Directory, look oracle.LookUp, since time.Time) {
+func (c *DirectoryClient) saveHealthSince(ctx context.Context, d account.Directory, look oracle.LookupResult, since time.Time) {
 	saveCtx, cancel := jobs.SaveContext(ctx) // ctx may have expired during the lookup
 	defer cancel()
 

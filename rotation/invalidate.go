@@ -279,7 +279,7 @@ func (r *Rotator) prove(ctx context.Context, cred account.Credential, password s
 		return account.Verification{}, err
 	}
 
-	return r.verifier.verifyLocked(limited, user, lockout.ByPerson, Attempt{
+	return r.verifier.verifyLocked(limited, user, lockout.ByOperator, Attempt{
 		IntegrationID:     cred.ID,
 		CredentialVersion: cred.Integration.CredentialVersion,
 		Endpoint:          cred.Endpoint,
@@ -288,7 +288,7 @@ func (r *Rotator) prove(ctx context.Context, cred account.Credential, password s
 		Policy:            cred.Policy,
 		Directory:         cred.Watcher(),
 		Look:              r.directories.Looker(cred.Integration),
-		Login: func(ctx context.Context) oracle.Findings {
+		Login: func(ctx context.Context) oracle.SurveyResult {
 			return r.login(ctx, cred, oracle.Login{Username: cred.Current.Username, Password: password})
 		},
 	})

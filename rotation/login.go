@@ -137,7 +137,7 @@ func (v *Verifier) lookUpAndLogIn(
 		return result, nil
 	}
 
-	statusBefore, hasStatusBefore := result.Ledger.Evidence()
+	statusBefore, hasStatusBefore := result.Ledger.FreshStatus()
 	err = v.login(ctx, user, a, &result)
 	if errors.Is(err, sweep.ErrNoPermit) {
 		return outOfTime(), nil
@@ -213,7 +213,7 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 		return fmt.Errorf("charge the login before it is sent: %w", err)
 	}
 	if err := a.beforeSend(ctx); err != nil { // nothing was sent, so refund the charge
-		_, storeErr := v.storeOutcome(ctx, user, a, charge, oracle.Findings{Login: oracle.LoginUnproved}, false)
+		_, storeErr := v.storeOutcome(ctx, user, a, charge, oracle.SurveyResult{Login: oracle.LoginUnproved}, false)
 		return cmp.Or(storeErr, err)
 	}
 
@@ -249,14 +249,14 @@ func (a Attempt) takePermit(ctx context.Context) error {
 }
 
 // send logs in, after a ping if requested. The ping may use half of the remaining time. If it gets no answer, no login is sent.
-func (v *Verifier) send(ctx context.Context, a Attempt, ping bool) (findings oracle.Findings, pinged bool) {
+func (v *Verifier) send(ctx context.Context, a Attempt, ping bool) (findings oracle.SurveyResult, pinged bool) {
 	if ping {
 		deadline, _ := ctx.Deadline()
 		half, cancel := context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
 		answer := v.pinger.Ping(half, a.Endpoint)
 		if answer.Delivery != oracle.Answered {
-			return oracle.Findings{Login: oracle.LoginUnproved, Cause: answer}, false
+			return oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: answer}, false
 		}
 	}
 	return a.Login(ctx), ping
@@ -265,7 +265,7 @@ func (v *Verifier) send(ctx context.Context, a Attempt, ping bool) (findings ora
 // storeOutcome reads the ledger again and stores the result of a login in it. Set pinged if the pod answered a request without the
 // password just before the login.
 func (v *Verifier) storeOutcome(
-	ctx context.Context, user account.ID, a Attempt, charge lockout.Charge, f oracle.Findings, pinged bool,
+	ctx context.Context, user account.ID, a Attempt, charge lockout.Charge, f oracle.SurveyResult, pinged bool,
 ) (lockout.Ledger, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
@@ -333,17 +333,17 @@ func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 // VerifyToken probes a pod with a token, and counts a refusal as a failed login. If several tokens were already refused, it first
 // queries the directory to learn whether one more refusal could lock the account.
 func (v *Verifier) VerifyToken(
-	ctx context.Context, user account.ID, by lockout.Initiator, a Attempt, survey func(context.Context) oracle.Findings,
-) (oracle.Findings, lockout.Decision, error) {
+	ctx context.Context, user account.ID, by lockout.Initiator, a Attempt, survey func(context.Context) oracle.SurveyResult,
+) (oracle.SurveyResult, lockout.Decision, error) {
 	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
-		return oracle.Findings{}, lockout.Decision{}, err
+		return oracle.SurveyResult{}, lockout.Decision{}, err
 	}
 	defer unlock()
 
 	ledger, err := v.openLedger(ctx, user)
 	if err != nil {
-		return oracle.Findings{}, lockout.Decision{}, err
+		return oracle.SurveyResult{}, lockout.Decision{}, err
 	}
 
 	// Skip the directory lookup while another login is in flight, because the ledger would discard the answer.
@@ -351,16 +351,16 @@ func (v *Verifier) VerifyToken(
 	ledger = a.applicable(ledger)
 	if a.Look != nil && !inFlight && ledger.TokenNeedsLookup() {
 		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
-			return oracle.Findings{}, lockout.Decision{}, err
+			return oracle.SurveyResult{}, lockout.Decision{}, err
 		}
 		if err := v.saveObservation(ctx, user, ledger); err != nil {
-			return oracle.Findings{}, lockout.Decision{}, err
+			return oracle.SurveyResult{}, lockout.Decision{}, err
 		}
 	}
 
 	now := clock.Now()
 	if decision := a.TokenKind.AllowToken(ledger, by, now); decision.Denial != lockout.Allowed {
-		return oracle.Findings{}, decision, nil
+		return oracle.SurveyResult{}, decision, nil
 	}
 
 	// As for a password, store the charge before the request, and its outcome afterwards.
@@ -374,7 +374,7 @@ func (v *Verifier) VerifyToken(
 		Deadline:      clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, ledger.WithCharge(charge)); err != nil {
-		return oracle.Findings{}, lockout.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
+		return oracle.SurveyResult{}, lockout.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
 	}
 
 	findings := survey(ctx)

@@ -19,11 +19,11 @@ const (
 )
 
 // A Look queries a directory about the attempt's user, and reports whether it answered.
-type Look func(ctx context.Context) (Seen, bool)
+type Look func(ctx context.Context) (TimedStatus, bool)
 
-// Seen is a user's status in a directory, with the time at which the directory answered. If the process is suspended, that time can
+// TimedStatus is a user's status in a directory, with the time at which the directory answered. If the process is suspended, that time can
 // be long before the status is stored.
-type Seen struct {
+type TimedStatus struct {
 	Status oracle.UserStatus
 	At     time.Time
 }

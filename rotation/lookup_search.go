@@ -19,7 +19,7 @@ const maxThrottled = 3
 // A pollResult is the result of a round's request to a directory.
 type pollResult struct {
 	directory account.Directory
-	look      oracle.LookUp
+	look      oracle.LookupResult
 }
 
 // A sentSearch is the result of a search, with the time at which it was sent.
@@ -48,7 +48,7 @@ func (r *round) pacedSearch(ctx context.Context, b batch) (search sentSearch, ha
 
 		search.sent = clock.Monotonic()
 		search.Search, hasToken = r.engine.directories.pollByToken(ctx, b)
-		r.noteResult(b[0], search.sent, oracle.LookUp{Login: oracle.LoginUnproved, Answer: search.Answer})
+		r.noteResult(b[0], search.sent, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: search.Answer})
 		if !search.Answer.Throttled() {
 			break
 		}
@@ -76,7 +76,7 @@ func (r *round) logInOnce(ctx context.Context, i account.Integration) {
 }
 
 // noteResult records the result of a request to the account's directory, unless none was made. A 429 slows the domain's pace.
-func (r *round) noteResult(i account.Integration, sent time.Time, look oracle.LookUp) {
+func (r *round) noteResult(i account.Integration, sent time.Time, look oracle.LookupResult) {
 	if look.Answer.Throttled() {
 		r.pace.slowDown(sent, look.Answer.RetryAfter)
 	}
@@ -126,13 +126,13 @@ func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search orac
 
 	search, hasToken = c.lookUps.SearchByToken(ctx, singleRequest(d.target), b.usernames())
 	if hasToken {
-		c.notePoll(ctx, d.Directory, oracle.LookUp{Login: oracle.LoginUnproved, Answer: search.Answer})
+		c.notePoll(ctx, d.Directory, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: search.Answer})
 	}
 	return search, hasToken
 }
 
 // pollByLogin gets a token for a round by looking up one user, with one login of the directory under the lockout guard.
-func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration) (look oracle.LookUp) {
+func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration) (look oracle.LookupResult) {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
 
@@ -141,7 +141,7 @@ func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration
 		return look
 	}
 
-	login := func(ctx context.Context) oracle.Findings {
+	login := func(ctx context.Context) oracle.SurveyResult {
 		limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 		defer cancel()
 		look = c.lookUps.LookUp(limited, singleRequest(d.target), i.Username)
@@ -151,7 +151,7 @@ func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration
 		if look.Login == oracle.LoginUnanswered {
 			look.Login = oracle.LoginUnproved
 		}
-		return oracle.Findings{Login: look.Login, Cause: look.Answer}
+		return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 	}
 
 	_, err = c.verifier.Verify(ctx, d.Account(), lockout.ByEngine, func(ctx context.Context) (_ Attempt, err error) {
@@ -173,7 +173,7 @@ func singleRequest(target oracle.Directory) oracle.Directory {
 
 // notePoll stores what a round's request shows about the directory: that its login was refused, or that it answers again. Other failures
 // are left to round.saveHealth. A missing right may be one that a lookup does not need.
-func (c *DirectoryClient) notePoll(ctx context.Context, d account.Directory, look oracle.LookUp) {
+func (c *DirectoryClient) notePoll(ctx context.Context, d account.Directory, look oracle.LookupResult) {
 	known, _ := c.store.Cache().Directory(d.Name)
 	state := known.Health.StateOf(d)
 	recovered := look.Answered() && state != account.DirectoryOK && state != account.DirectoryForbidden

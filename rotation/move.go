@@ -93,7 +93,7 @@ func (w *Writer) pingTarget(ctx context.Context, move store.Move, ref store.Refe
 	}
 
 	return usererror.New(usererror.Unreachable, "nothing was stored: %s Then repeat the move.",
-		wording.CouldNotAsk(oracle.Findings{Login: oracle.LoginUnproved, Cause: answer}, target.URL))
+		wording.CouldNotAsk(oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: answer}, target.URL))
 }
 
 // UntestedUsers returns the users whose passwords Move would take to the new URL without a login.
@@ -198,7 +198,7 @@ func (w *Writer) writeMovedIntegration(ctx context.Context, move store.Move, opt
 // checkBudget asks the lockout guard about a login at the new URL. It counts the failed logins that a real run would copy there.
 func (w *Writer) checkBudget(move store.Move, ref store.Reference, user string, policy account.Policy) error {
 	ledger := w.cache.LedgerOf(account.IDOf(user, move.To)).WithChargesOf(w.cache.LedgerOf(account.IDOf(user, move.From)))
-	decision := lockout.Allow(ledger, policy.Limits, lockout.ByPerson, clock.Now())
+	decision := lockout.Allow(ledger, policy.Limits, lockout.ByOperator, clock.Now())
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight { // a running login would be awaited
 		return nil
 	}

@@ -19,7 +19,7 @@ type Reconciled struct {
 	// Writable means that the operator entered another password than the stored one, and no rotation prevents a write of it.
 	Writable bool
 	Decision lockout.Decision
-	Findings oracle.Findings
+	Findings oracle.SurveyResult
 	Date     account.DateRemark // about the date of the password that was stored
 }
 
@@ -56,7 +56,7 @@ func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o acco
 		kind:      reconcileKind(cred, o, password),
 		passwords: passwords,
 		password:  password,
-		by:        lockout.ByPerson,
+		by:        lockout.ByOperator,
 		release:   isStored,
 	}
 	if isStored {

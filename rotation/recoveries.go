@@ -27,7 +27,7 @@ type recoveries struct {
 
 // noteRejections remembers when the rejections in a user's stored ledger began, because a reset or an unlock drops their charges.
 func (r *recoveries) noteRejections(user account.ID, stored lockout.Ledger) {
-	if stored.Refusals() == 0 {
+	if stored.RefusedLogins() == 0 {
 		return
 	}
 	s, found := r.cache.SnapshotOfAccount(user)
@@ -88,7 +88,7 @@ func (r *recoveries) testLastAttempt(
 		return release(lockout.ByRelease)
 	}
 
-	result, err := release(lockout.ByPerson)
+	result, err := release(lockout.ByOperator)
 	mayHaveCounted := err != nil || result.Refused() || result.Findings.Login == oracle.LoginUnanswered
 	if mayHaveCounted {
 		r.mu.Lock()

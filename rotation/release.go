@@ -270,9 +270,9 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.Owner, s acco
 // releaseRotation resumes the rotation of the account s. That sends no login while its request may still arrive, or if Oracle has already
 // refused both passwords.
 func (e *Engine) releaseRotation(ctx context.Context, owner account.Owner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
-	before := e.cache.LedgerOf(s.Integration.Account()).Refusals()
-	outcome, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
-	loggedIn := outcome.Detail != "" || e.cache.LedgerOf(s.Integration.Account()).Refusals() > before
+	before := e.cache.LedgerOf(s.Integration.Account()).RefusedLogins()
+	outcome, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByOperator, Actor: o.Actor})
+	loggedIn := outcome.Detail != "" || e.cache.LedgerOf(s.Integration.Account()).RefusedLogins() > before
 
 	switch {
 	case outcome.Denial != lockout.Allowed:

@@ -129,7 +129,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if err := r.recordLockState(ctx, cred, ledgerBefore, user); err != nil {
 		return Outcome{}, err
 	}
-	if blocksLogins(user.Status) && cred.Progress.By != lockout.ByPerson {
+	if blocksLogins(user.Status) && cred.Progress.By != lockout.ByOperator {
 		return r.abandon(ctx, cred, Outcome{Failure: account.LoginHeldBack})
 	}
 
@@ -161,7 +161,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 // checkBeforeSend returns a failure if a directory must not replace the password now. An operator may replace any password. But until a
 // login verifies a single account's first rotation, applications keep reading the replaced one, so Oracle must answer a ping.
 func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
-	if cred.Progress.By != lockout.ByPerson {
+	if cred.Progress.By != lockout.ByOperator {
 		return r.checkOwnPassword(ctx, cred, status)
 	}
 	if !cred.VerificationUrgent() || cred.Integration.Disabled {
@@ -229,7 +229,7 @@ func blocksLogins(status oracle.UserStatus) bool {
 
 // recordLockState records in the ledger whether the directory reported the user as locked or inactive. The engine can then wait for the
 // policy's UnlockDelay after an unlock, even if the next lookup fails. The argument before is the ledger prior to the lookup.
-func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before lockout.Ledger, user Seen) error {
+func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before lockout.Ledger, user TimedStatus) error {
 	if !blocksLogins(user.Status) && !before.SeenLocked && !before.SeenInactive {
 		return nil
 	}
@@ -364,7 +364,7 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.Step) (account.Credential, store.Step) {
 	if cred.Standby != nil {
 		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)
-		justRequested := cred.Progress.By == lockout.ByPerson && cred.Progress.InPhase() != account.PhaseUnverified
+		justRequested := cred.Progress.By == lockout.ByOperator && cred.Progress.InPhase() != account.PhaseUnverified
 		overruled := justRequested && len(s.StandbyLacks()) > 0
 		if !overruled && len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
 			step.Side = account.SideStandby

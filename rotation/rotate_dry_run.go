@@ -24,7 +24,7 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome
 	}
 	defer unlock()
 
-	if outcome, err := r.mayBegin(ctx, cred, lockout.ByPerson); err != nil || outcome.Failure != account.NoFailure {
+	if outcome, err := r.mayBegin(ctx, cred, lockout.ByOperator); err != nil || outcome.Failure != account.NoFailure {
 		return outcome, err
 	}
 	if _, err := r.source.Draw(ctx, cred, cred.AccountToRotate().Username, false); err != nil {

@@ -112,7 +112,7 @@ func TestPreparedRotationIsSentOnlyIfStillAllowed(t *testing.T) {
 		logins, state, inOracle string
 	}{
 		"paused":               {lockout.ByEngine, pause, "", "idle | old | paused", "old"},
-		"paused, requested":    {lockout.ByPerson, pause, "+", "idle | new1 previous=old", "new1"},
+		"paused, requested":    {lockout.ByOperator, pause, "+", "idle | new1 previous=old", "new1"},
 		"refused login":        {lockout.ByEngine, refuseLogin, "-", "idle | old | logins_refused", "old"},
 		"shared user":          {lockout.ByEngine, shareUser, "", "idle | old | shared_account", "old"},
 		"user never logged in": {lockout.ByEngine, forgetUser, "", "idle | old | never_logged_in", "old"},

@@ -36,7 +36,7 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, sentAt
 
 // firstTest decides whose login budget the first login with a new password uses, and whether a refusal is retried.
 func firstTest(cred account.Credential, now time.Time) passwordTest {
-	if cred.Progress.By != lockout.ByPerson {
+	if cred.Progress.By != lockout.ByOperator {
 		return passwordTest{by: lockout.BySettling}
 	}
 
@@ -49,7 +49,7 @@ func firstTest(cred account.Credential, now time.Time) passwordTest {
 	// If somebody is waiting for the password, try it at once and retry a refusal. But after failed logins, a login that comes
 	// too early could lock the account, or leave no budget for a second one.
 	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
-	return passwordTest{by: lockout.ByPerson, retryRefusal: cred.VerificationUrgent() && noFailures}
+	return passwordTest{by: lockout.ByOperator, retryRefusal: cred.VerificationUrgent() && noFailures}
 }
 
 // verifyNow tests a password that was just set. If test.retryRefusal is set and the guard allows it, a refusal is retried after

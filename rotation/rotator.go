@@ -214,7 +214,7 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test pass
 		Directory:         cred.Watcher(),
 		Stored:            test.sentAt, // a recent write to storage proves that this node is still active
 		BeforeSend:        func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
-		Login: func(ctx context.Context) oracle.Findings {
+		Login: func(ctx context.Context) oracle.SurveyResult {
 			return r.login(ctx, cred, oracle.Login{Username: test.passwords.Username, Password: test.password})
 		},
 	}
@@ -241,12 +241,12 @@ func (r *Rotator) checkNotOvertaken(ctx context.Context, cred account.Credential
 }
 
 // login tests a password by probing an integration's modules or, for a directory, by looking up a user.
-func (r *Rotator) login(ctx context.Context, cred account.Credential, login oracle.Login) oracle.Findings {
+func (r *Rotator) login(ctx context.Context, cred account.Credential, login oracle.Login) oracle.SurveyResult {
 	if cred.Owner.Kind == account.OwnerIntegration {
 		return r.surveyor.Survey(ctx, cred.Endpoint, login, cred.Integration.Plans())
 	}
 	target := cred.DirectoryLogin
 	target.Login = login
 	look := r.directories.lookUps.LookUp(ctx, target, cred.Directory.ProbeUser)
-	return oracle.Findings{Login: look.Login, Cause: look.Answer}
+	return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 }

@@ -22,7 +22,7 @@ type Setter interface {
 
 // lookUpUser looks up the user's ID and the time at which the password was set. A user that changes its own password (MethodSelf) makes the
 // lookup itself, which also verifies its current password.
-func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
+func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (TimedStatus, Outcome, error) {
 	if cred.Method == account.MethodSelf {
 		return r.lookUpSelf(ctx, cred)
 	}
@@ -31,9 +31,9 @@ func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (Seen
 	look, err := r.directories.lookUp(ctx, integration)
 	switch {
 	case err != nil:
-		return Seen{}, lookUpFailed(integration, err), nil
+		return TimedStatus{}, lookUpFailed(integration, err), nil
 	case look.Login == oracle.LoginRefused, look.Answer.Outcome.MayLackPrivilege():
-		return Seen{}, Outcome{Failure: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
+		return TimedStatus{}, Outcome{Failure: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	}
 
 	return userOrFailure(look)
@@ -48,16 +48,16 @@ func lookUpFailed(integration account.Integration, err error) Outcome {
 }
 
 // userOrFailure returns the user that a lookup has found, or else the outcome that ends the rotation.
-func userOrFailure(look timedLookUp) (Seen, Outcome, error) {
+func userOrFailure(look timedLookUp) (TimedStatus, Outcome, error) {
 	switch {
 	case !look.Answered():
-		return Seen{}, Outcome{
+		return TimedStatus{}, Outcome{
 			Failure:   account.DirectorySilent,
 			Detail:    account.AnswerText(look.Answer),
 			Throttled: look.Answer.Throttled(),
 		}, nil
 	case look.Status.Found != oracle.Yes || look.Status.ID == "":
-		return Seen{}, Outcome{Failure: account.NoSuchUser}, nil
+		return TimedStatus{}, Outcome{Failure: account.NoSuchUser}, nil
 	}
 
 	return look.seen(), Outcome{}, nil
@@ -73,7 +73,7 @@ func directoryError(err error) account.Failure {
 
 // lookUpSelf looks up a user with its own stored password. That is a login, so the lockout guard has to allow it. The caller
 // must hold the account's lock.
-func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
+func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (TimedStatus, Outcome, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 
@@ -81,7 +81,7 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Seen
 	user := cred.Account(passwords)
 	fingerprint, err := r.store.Fingerprint(limited, user, passwords.Stored)
 	if err != nil {
-		return Seen{}, Outcome{}, err
+		return TimedStatus{}, Outcome{}, err
 	}
 
 	var look timedLookUp
@@ -93,22 +93,22 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Seen
 		Policy:        cred.Policy,
 		Kind:          storedLogin,
 		BeforeSend:    func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
-		Login: func(ctx context.Context) oracle.Findings {
-			look.LookUp = r.directories.lookUps.LookUp(ctx, cred.OwnDirectoryLogin(), passwords.Username)
+		Login: func(ctx context.Context) oracle.SurveyResult {
+			look.LookupResult = r.directories.lookUps.LookUp(ctx, cred.OwnDirectoryLogin(), passwords.Username)
 			look.at = clock.Now()
-			return oracle.Findings{Login: look.Login, Cause: look.Answer}
+			return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 		},
 	})
 
 	switch {
 	case err != nil:
-		return Seen{}, Outcome{}, err
+		return TimedStatus{}, Outcome{}, err
 	case verification.Decision.Denial != lockout.Allowed:
-		return Seen{}, heldBack(verification.Decision), nil
+		return TimedStatus{}, heldBack(verification.Decision), nil
 	case look.Login == oracle.LoginRefused:
-		return Seen{}, Outcome{Failure: account.CurrentRefused, Detail: account.AnswerText(look.Answer)}, nil
+		return TimedStatus{}, Outcome{Failure: account.CurrentRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome.MayLackPrivilege():
-		return Seen{}, Outcome{Failure: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
+		return TimedStatus{}, Outcome{Failure: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome == "": // the ping failed, so no login was sent
 		look.Answer = verification.Findings.Cause
 	}
@@ -142,9 +142,9 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 		Endpoint:      cred.Endpoint,
 		Fingerprint:   fingerprint,
 		Policy:        cred.Policy,
-		Login: func(ctx context.Context) oracle.Findings {
+		Login: func(ctx context.Context) oracle.SurveyResult {
 			setting = r.setter.SetPassword(ctx, cred.OwnDirectoryLogin(), cred.Progress.UserID, passwords.Username, cred.Progress.Password)
-			return oracle.Findings{Login: setting.Login, Cause: setting.Answer}
+			return oracle.SurveyResult{Login: setting.Login, Cause: setting.Answer}
 		},
 	})
 	if err != nil && setting.Result == oracle.SetNotDone {
@@ -171,16 +171,16 @@ func (c *DirectoryClient) setPassword(
 
 	if setting, hasToken := setter.SetPasswordByToken(ctx, d.target, userID, i.Username, password); hasToken {
 		if setting.Result == oracle.SetDenied {
-			c.saveHealth(ctx, d.Directory, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
+			c.saveHealth(ctx, d.Directory, oracle.LookupResult{Login: setting.Login, Answer: setting.Answer})
 		}
 		return setting, nil
 	}
 
 	// Without a token the request is a login of the directory, so it needs the lockout guard's permission.
 	setting := oracle.SetResponse{Result: oracle.SetNotDone}
-	send := func(ctx context.Context) oracle.Findings {
+	send := func(ctx context.Context) oracle.SurveyResult {
 		setting = setter.SetPassword(ctx, d.target, userID, i.Username, password)
-		return oracle.Findings{Login: setting.Login, Cause: setting.Answer}
+		return oracle.SurveyResult{Login: setting.Login, Cause: setting.Answer}
 	}
 	verification, err := c.verifier.Verify(ctx, d.Account(), lockout.ByEngine, func(ctx context.Context) (_ Attempt, err error) {
 		d, err = c.loadPermittedToSet(ctx, i) // the secret may have changed while waiting for the lock
@@ -191,7 +191,7 @@ func (c *DirectoryClient) setPassword(
 	case setting.ConcernsUser(): // the directory itself works
 		return setting, nil
 	case setting.Answer.Outcome != "": // the request was attempted, so return its result even if the ledger update failed
-		c.saveHealth(ctx, d.Directory, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
+		c.saveHealth(ctx, d.Directory, oracle.LookupResult{Login: setting.Login, Answer: setting.Answer})
 		return setting, nil
 	case err != nil:
 		return setting, err

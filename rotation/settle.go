@@ -43,7 +43,7 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 // resumeUnverified logs in again with a password that Oracle has confirmed as set. After a refusal the engine holds back,
 // but an operator does not have to.
 func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential, by lockout.Initiator, now time.Time) (Outcome, error) {
-	if by != lockout.ByPerson {
+	if by != lockout.ByOperator {
 		if cred.Progress.RetryMayLock(cred.Ledger) {
 			return Outcome{Failure: account.NotProved, Denial: lockout.DenyWaits}, nil
 		}
@@ -54,14 +54,14 @@ func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential,
 		}
 	}
 
-	repeatsRefusal := by == lockout.ByPerson && cred.Progress.Refusals > 0
+	repeatsRefusal := by == lockout.ByOperator && cred.Progress.Refusals > 0
 	return r.verifySet(ctx, cred, passwordTest{by: settlingInitiator(by), release: repeatsRefusal})
 }
 
 // settlingInitiator returns the initiator of a login that finishes a rotation. The engine may send those during a hold.
 func settlingInitiator(by lockout.Initiator) lockout.Initiator {
-	if by == lockout.ByPerson {
-		return lockout.ByPerson
+	if by == lockout.ByOperator {
+		return lockout.ByOperator
 	}
 	return lockout.BySettling
 }
@@ -78,7 +78,7 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 	}
 
 	why := cred.MayBegin(ledger, cred.Progress.By, now)
-	if cred.Progress.By != lockout.ByPerson && now.Before(cred.Integration.PausedUntil) {
+	if cred.Progress.By != lockout.ByOperator && now.Before(cred.Integration.PausedUntil) {
 		why = account.RotationPaused
 	}
 	if why != account.NoFailure {
@@ -168,7 +168,7 @@ func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by 
 		}
 
 		sentLogin = true
-		if by == lockout.ByPerson { // an operator's request may send only one login
+		if by == lockout.ByOperator { // an operator's request may send only one login
 			return r.postpone(ctx, cred, Outcome{Failure: account.OutcomeUnknown})
 		}
 	}

@@ -146,7 +146,7 @@ func (f *tracer) assertRecovers() {
 	f.setPolicy(fields{"rotation_period": 0})
 	f.wait(150 * time.Minute)
 
-	for _, statement := range []account.Statement{account.UsePending, account.UseCurrent, account.UsePrevious} {
+	for _, statement := range []account.ReconcileAction{account.UsePending, account.UseCurrent, account.UsePrevious} {
 		if f.isSettled() {
 			break
 		}

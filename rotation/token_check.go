@@ -41,10 +41,10 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit p
 	// Refused tokens and refused passwords share one limit, so the engine leaves the remaining attempts to the password.
 	by := req.Trigger.Initiator()
 	verified := unasked(errTokenYields)
-	if by == lockout.ByPerson || !snapshot.TokenYields() {
+	if by == lockout.ByOperator || !snapshot.TokenYields() {
 		verified = c.verifyByToken(limited, entry, req.Name, tokenTest{by: by, plans: plans, limit: limit})
 	}
-	if by == lockout.ByPerson && !verified.retried {
+	if by == lockout.ByOperator && !verified.retried {
 		denial = verified.decision
 	}
 
@@ -99,7 +99,7 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 	}
 
 	// Without a password there is no other check that could report a silent directory.
-	_, directoryAnswered := s.Ledger.Evidence()
+	_, directoryAnswered := s.Ledger.FreshStatus()
 	record.DirectorySilent = s.Integration.Directory != "" && s.Integration.NoPassword && !directoryAnswered
 	return record
 }
@@ -171,7 +171,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 
 // A TokenSurveyor probes a pod's modules with an access token.
 type TokenSurveyor interface {
-	SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.ModuleProbes) oracle.Findings
+	SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.ModuleProbes) oracle.SurveyResult
 }
 
 var errTokenYields = errors.New("no token is tested before the password")
@@ -186,7 +186,7 @@ type tokenTest struct {
 
 // tokenVerification is the result of a token check.
 type tokenVerification struct {
-	findings oracle.Findings
+	findings oracle.SurveyResult
 	refusal  oracle.Refusal   // why the domain refused to issue a token
 	err      error            // why no request was sent
 	atDomain bool             // the check failed at the identity domain, which issued no token
@@ -199,7 +199,7 @@ type tokenVerification struct {
 func unasked(err error) tokenVerification {
 	return tokenVerification{
 		err: err,
-		findings: oracle.Findings{
+		findings: oracle.SurveyResult{
 			Login: oracle.LoginUnproved,
 			Cause: oracle.Answer{
 				Outcome:  oracle.UnexpectedContent,
@@ -249,7 +249,7 @@ func withoutToken(err error) tokenVerification {
 	var none tokens.NoTokenError
 	if errors.As(err, &none) {
 		return tokenVerification{
-			findings: oracle.Findings{Login: oracle.LoginUnproved, Cause: none.Answer},
+			findings: oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: none.Answer},
 			refusal:  none.Refusal,
 			atDomain: true,
 		}
@@ -270,7 +270,7 @@ func (c *tokenChecker) surveyByToken(
 	attempt := c.attempt(snapshot)
 	attempt.TokenKind = snapshot.TokenKind()
 	attempt.Uncounted = test.uncounted
-	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), test.by, attempt, func(ctx context.Context) oracle.Findings {
+	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), test.by, attempt, func(ctx context.Context) oracle.SurveyResult {
 		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, test.plans)
 	})
 	switch {

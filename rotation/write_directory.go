@@ -76,7 +76,7 @@ func (w *Writer) writeDirectory(
 		return DirectoryResult{}, err
 	}
 
-	var look *oracle.LookUp // nil if the login is not tested
+	var look *oracle.LookupResult // nil if the login is not tested
 	switch {
 	case change.NeedsCheck && options.Verify, restores:
 		result, err := w.verifyDirectory(ctx, options, old, change, restores)
@@ -113,7 +113,7 @@ func (w *Writer) checkDirectory(old, next store.DirectoryEntry) error {
 // for an earlier secret.
 func (w *Writer) verifyDirectory(
 	ctx context.Context, options patch.Options, old store.DirectoryEntry, change patch.DirectoryChange, restores bool,
-) (oracle.LookUp, error) {
+) (oracle.LookupResult, error) {
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
 
@@ -126,7 +126,7 @@ func (w *Writer) verifyDirectory(
 	if change.NewLogin {
 		var err error
 		if directory, err = w.store.Fingerprinted(ctx, options.Name, next); err != nil {
-			return oracle.LookUp{}, err
+			return oracle.LookupResult{}, err
 		}
 
 		// Written means that the secret to test is not the one that is stored for this account.
@@ -138,7 +138,7 @@ func (w *Writer) verifyDirectory(
 
 	look, decision, err := w.directories.Verify(ctx, directory, w.cache.DirectoryLogin(next), policy, store.ProbeUser(next))
 	if err != nil {
-		return oracle.LookUp{}, err
+		return oracle.LookupResult{}, err
 	}
 
 	if restores && look.Login == oracle.LoginRefused && directory.Fingerprint != "" {
@@ -147,7 +147,7 @@ func (w *Writer) verifyDirectory(
 	switch {
 	case restores && look.Login != oracle.LoginAccepted:
 		const otherwise = "write it with retry_refused=true when Oracle accepts logins, or set a new one and write that"
-		return look, errNotRestored(decision, oracle.Findings{Login: look.Login, Cause: look.Answer}, next.URL, otherwise)
+		return look, errNotRestored(decision, oracle.SurveyResult{Login: look.Login, Cause: look.Answer}, next.URL, otherwise)
 	case decision.Denial != lockout.Allowed:
 		return look, w.errDirectoryDenied(options.Name, next, decision)
 	case !options.Verify:
@@ -173,7 +173,7 @@ func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, deci
 }
 
 // directoryRefusal returns an error if the look-up's result prevents the write.
-func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
+func directoryRefusal(entry store.DirectoryEntry, look oracle.LookupResult) error {
 	userField, secretField := store.SecretOf(entry.Kind)
 	switch {
 	case look.Answered():
@@ -200,7 +200,7 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 
 // commitDirectory locks the directory and stores it with look, the result of its login, which is nil if none was sent.
 func (w *Writer) commitDirectory(
-	ctx context.Context, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookUp,
+	ctx context.Context, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookupResult,
 ) (DirectoryResult, error) {
 	put := func(tx *store.EntryWriter) (DirectoryResult, error) {
 		return w.putDirectory(ctx, tx, name, old, change, look)
@@ -216,7 +216,7 @@ func (w *Writer) commitDirectory(
 
 // putDirectory stores the entry and then its health, unless the directory was written concurrently or is no longer valid.
 func (w *Writer) putDirectory(
-	ctx context.Context, tx *store.EntryWriter, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookUp,
+	ctx context.Context, tx *store.EntryWriter, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookupResult,
 ) (DirectoryResult, error) {
 	stored, _, err := store.Optional(w.store.Directory(ctx, name))
 	if err != nil {

@@ -115,7 +115,7 @@ func withSignerHint(err error, entry store.IntegrationEntry, newPassword bool) e
 }
 
 // errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.
-func errNoPrivilege(proof string, f oracle.Findings, modulesAssumed bool) error {
+func errNoPrivilege(proof string, f oracle.SurveyResult, modulesAssumed bool) error {
 	text := wording.MissingPrivileges(f.Modules)
 	switch {
 	case modulesAssumed:
@@ -127,7 +127,7 @@ func errNoPrivilege(proof string, f oracle.Findings, modulesAssumed bool) error 
 	return usererror.New(usererror.NoPrivilege, "nothing was stored: the %s works, but Oracle returns 403 for %s", proof, text)
 }
 
-func modulesWith(f oracle.Findings, result oracle.ModuleResult) []string {
+func modulesWith(f oracle.SurveyResult, result oracle.ModuleResult) []string {
 	var names []string
 	for _, finding := range f.Modules {
 		if finding.Result == result {
@@ -137,7 +137,7 @@ func modulesWith(f oracle.Findings, result oracle.ModuleResult) []string {
 	return names
 }
 
-func moduleWarnings(f oracle.Findings) []string {
+func moduleWarnings(f oracle.SurveyResult) []string {
 	var warnings []string
 	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
 		warnings = append(warnings, "the login works, but Oracle returns 403 for "+wording.MissingPrivileges(f.Modules))

@@ -91,7 +91,7 @@ func errSecretReplaced(options patch.Options, h passwordHistory, old store.Direc
 
 // errNotRestored returns the error for an earlier password that Oracle has not accepted. It takes the place of the usual errors, which
 // advise verify_connection=false. The clause otherwise says what to do if the password is valid.
-func errNotRestored(d lockout.Decision, f oracle.Findings, url, otherwise string) error {
+func errNotRestored(d lockout.Decision, f oracle.SurveyResult, url, otherwise string) error {
 	const needsLogin = "nothing was stored, because this is an earlier password, which needs a login, and none is possible: "
 	advice := "Omit it, unless somebody set it again in Oracle; then " + otherwise
 

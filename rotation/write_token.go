@@ -58,7 +58,7 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 	defer cancel()
 
 	if entry.Client != nil {
-		test.by = lockout.ByPerson
+		test.by = lockout.ByOperator
 		test.uncounted = p.NewSecret
 	} else if err := w.establishTrust(ctx, entry); err != nil {
 		return nil, err
@@ -179,7 +179,7 @@ func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store
 		return err
 	}
 	s := w.cache.SnapshotWith(name, entry)
-	decision := s.TokenKind().AllowToken(s.Ledger, lockout.ByPerson, clock.Now())
+	decision := s.TokenKind().AllowToken(s.Ledger, lockout.ByOperator, clock.Now())
 	// An accepted login with the password would come first, and clear the failed logins. A running login would be awaited.
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight || password == LoginRequired {
 		return nil

@@ -180,7 +180,7 @@ func (w *Writer) verifyAccount(
 		return nil, patch.ErrRefusedBefore
 	}
 
-	verification, err := w.verifier.Verify(ctx, user, lockout.ByPerson, func(context.Context) (Attempt, error) {
+	verification, err := w.verifier.Verify(ctx, user, lockout.ByOperator, func(context.Context) (Attempt, error) {
 		// The policy and allowed_hosts may have changed during the wait for the account's lock.
 		stored, _ := w.cache.EntryOf(p.Name)
 		policy, _ := w.cache.Policy(p.Entry.Policy)
@@ -195,7 +195,7 @@ func (w *Writer) verifyAccount(
 			Endpoint:          endpoint,
 			Fingerprint:       fingerprint,
 			Policy:            policy,
-			Login: func(ctx context.Context) oracle.Findings {
+			Login: func(ctx context.Context) oracle.SurveyResult {
 				return w.oracle.Survey(ctx, endpoint, login, integration.Plans())
 			},
 			Directory: integration.DirectoryID,

@@ -39,7 +39,7 @@ var (
 	EngineRefused    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	EngineUnanswered = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeUnanswered}
 	EnginePending    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargePending}
-	PersonRefused    = lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused}
+	PersonRefused    = lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused}
 )
 
 // ChargeIDs returns the IDs of the ledger's charges as one string, such as "ab".
@@ -186,14 +186,14 @@ func WithLedger(l lockout.Ledger) Change { return func(s *account.Snapshot) { s.
 
 // Results of failed lookups.
 var (
-	LookUpRefused    = oracle.LookUp{Login: oracle.LoginRefused, Answer: oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401}}
-	LookUpForbidden  = oracle.LookUp{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.Forbidden, Delivery: oracle.Answered, HTTPStatus: 403}}
-	LookUpUnanswered = oracle.LookUp{Login: oracle.LoginUnanswered, Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}}
+	LookUpRefused    = oracle.LookupResult{Login: oracle.LoginRefused, Answer: oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401}}
+	LookUpForbidden  = oracle.LookupResult{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.Forbidden, Delivery: oracle.Answered, HTTPStatus: 403}}
+	LookUpUnanswered = oracle.LookupResult{Login: oracle.LoginUnanswered, Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}}
 )
 
 // LookUpOf returns a successful lookup that reports v.
-func LookUpOf(v oracle.UserStatus) oracle.LookUp {
-	return oracle.LookUp{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, Status: v}
+func LookUpOf(v oracle.UserStatus) oracle.LookupResult {
+	return oracle.LookupResult{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, Status: v}
 }
 
 // SeeUnder is like See, but under the limits p.

@@ -165,16 +165,16 @@ var verdicts = map[string]VerdictCase{
 	"a refusal of a password that was never stored": {
 		[]Change{func(s *account.Snapshot) {
 			s.Record.LastCheck = Start.Add(-time.Hour)
-			s.Ledger = Spent(lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused})
+			s.Ledger = Spent(lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused})
 		}}, account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
 	"so many of other passwords refused that nobody logs in": {
-		[]Change{WithOthersRefused(lockout.ByPerson, 4)}, account.Day, "ok", "warning", "logins_held", "inferred",
+		[]Change{WithOthersRefused(lockout.ByOperator, 4)}, account.Day, "ok", "warning", "logins_held", "inferred",
 	},
 	"the engine's budget spent on other passwords": { // passwords that a rotation set and that never logged in
 		[]Change{WithOthersRefused(lockout.ByEngine, 2)}, account.Day, "ok", "warning", "logins_held", "inferred",
 	},
-	"some of other passwords refused": {[]Change{WithOthersRefused(lockout.ByPerson, 3)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"some of other passwords refused": {[]Change{WithOthersRefused(lockout.ByOperator, 3)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"logged in, and nothing asked": {
 		[]Change{func(s *account.Snapshot) { s.Record.Modules = nil }},
 		account.Day, "unchecked", "unknown",

@@ -55,8 +55,8 @@ func TestLateAcceptedLoginClearsNoLaterFailure(t *testing.T) {
 		"ours was cleared":      lockout.Ledger{}.WithCharge(ours).AfterAcceptedLogin(),
 	} {
 		l = l.WithCharge(later).AfterFailedLogin(later, lockout.ChargeRefused, accounttest.Start).WithRejectedPassword("wrong", accounttest.Start)
-		l = lockout.WithOutcome(l, ours, oracle.Findings{Login: oracle.LoginAccepted}, false, accounttest.Start)
-		if accounttest.ChargeIDs(l) != "later" || len(l.Rejections) != 1 {
+		l = lockout.WithOutcome(l, ours, oracle.SurveyResult{Login: oracle.LoginAccepted}, false, accounttest.Start)
+		if accounttest.ChargeIDs(l) != "later" || len(l.RejectedPasswords) != 1 {
 			t.Errorf("%s: got %+v", name, l)
 		}
 	}

@@ -10,7 +10,7 @@ func (l Ledger) InARowSpent() bool {
 
 // directoryCounts reports whether a directory has counted a refusal, and shows both the count and the lock threshold.
 func (l Ledger) directoryCounts() bool {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	return fresh && status.LoginAttempts != nil && status.Rules.LockAfter != nil && l.DirectoryCountedRefusal
 }
 
@@ -27,8 +27,8 @@ func (l Ledger) SpentUnanswered(limits Limits, now time.Time) bool {
 		return false
 	}
 
-	byEngine := l.EngineBudgetSpent(limits) && l.Refusals() < limits.LoginFailureBudget
-	withReaders := l.SpentWithReaders() && l.Refusals() == 0
+	byEngine := l.EngineBudgetSpent(limits) && l.RefusedLogins() < limits.LoginFailureBudget
+	withReaders := l.SpentWithReaders() && l.RefusedLogins() == 0
 	return byEngine || withReaders
 }
 

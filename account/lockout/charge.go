@@ -35,8 +35,8 @@ type Initiator string
 
 // The initiators of a login.
 const (
-	ByEngine Initiator = "engine"
-	ByPerson Initiator = "person" // an operator
+	ByEngine   Initiator = "engine"
+	ByOperator Initiator = "person" // an operator
 	// BySettling marks a login to find the valid password after a rotation. It uses the engine's budget but is allowed during a hold.
 	BySettling Initiator = "settling"
 	// ByRetry marks the extra login after a fault that may be short. It uses the engine's budget, but never the last login of it.
@@ -78,8 +78,8 @@ func (l Ledger) chargesSince(at time.Time) int {
 	return l.countCharges(func(c Charge) bool { return !c.Time.Before(at) })
 }
 
-// Refusals returns the number of logins and tokens in the ledger that Oracle refused.
-func (l Ledger) Refusals() int {
+// RefusedLogins returns the number of logins and tokens in the ledger that Oracle refused.
+func (l Ledger) RefusedLogins() int {
 	return l.countCharges(func(c Charge) bool { return c.State == ChargeRefused })
 }
 

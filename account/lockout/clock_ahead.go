@@ -12,7 +12,7 @@ func (l Ledger) HasFutureTimestamps(now time.Time) bool {
 	latest := now.Add(clock.MaxStep)
 	return l.UnblockedAt.After(latest) ||
 		slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Time.After(latest) }) ||
-		slices.ContainsFunc(l.Rejections, func(r Rejection) bool { return r.Time.After(latest) })
+		slices.ContainsFunc(l.RejectedPasswords, func(r RejectedPassword) bool { return r.Time.After(latest) })
 }
 
 // Rebased moves future times back to now, so that a wrong clock cannot block logins for years. This errs on the safe side:
@@ -31,10 +31,10 @@ func (l Ledger) Rebased(now time.Time) Ledger {
 		}
 	}
 
-	l.Rejections = slices.Clone(l.Rejections)
-	for i, r := range l.Rejections {
+	l.RejectedPasswords = slices.Clone(l.RejectedPasswords)
+	for i, r := range l.RejectedPasswords {
 		if r.Time.After(latest) {
-			l.Rejections[i].Time = now
+			l.RejectedPasswords[i].Time = now
 		}
 	}
 

@@ -27,10 +27,10 @@ func TestRebased(t *testing.T) {
 		},
 		"a refusal of a person's: the window starts again": {
 			lockout.Ledger{
-				Charges: append(at(lockout.ChargeRefused, lockout.ByPerson, ahead).Charges,
-					at(lockout.ChargeRefused, lockout.ByPerson, ahead).Charges...),
+				Charges: append(at(lockout.ChargeRefused, lockout.ByOperator, ahead).Charges,
+					at(lockout.ChargeRefused, lockout.ByOperator, ahead).Charges...),
 			},
-			lockout.ByPerson,
+			lockout.ByOperator,
 			lockout.Decision{Denial: lockout.DenyPeopleBudget, Until: accounttest.Start.Add(time.Hour)},
 		},
 		"no answer: the margin starts again": {
@@ -68,7 +68,7 @@ func TestRebased(t *testing.T) {
 	if until, known := l.Rebased(accounttest.Start).KnowsRejected("p", p, accounttest.Start); !known || !until.Equal(accounttest.Start.Add(time.Hour)) {
 		t.Errorf("a password that was refused in the future is known until %v", until)
 	}
-	if !l.Rejections[0].Time.Equal(ahead) {
+	if !l.RejectedPasswords[0].Time.Equal(ahead) {
 		t.Error("the ledger before was changed")
 	}
 }

@@ -92,7 +92,7 @@
 //
 // # When a directory is believed
 //
-// A directory's report counts until a later login or password outdates it ([Ledger.Evidence]). If it shows when a lock by failed
+// A directory's report counts until a later login or password outdates it ([Ledger.FreshStatus]). If it shows when a lock by failed
 // logins began, that lock ends after the identity domain's lock duration, or after [LongestLock] if the domain's policy cannot be
 // read, even if the directory still shows it ([Ledger.LockEnded]). That counts as an unlock in case 8. If Oracle refuses the login
 // after the delay, the lock applies again.

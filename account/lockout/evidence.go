@@ -6,9 +6,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Evidence returns the directory's last report about the user and true if that report is up to date; see Ledger.Revision.
+// FreshStatus returns the directory's last report about the user and true if that report is up to date; see Ledger.Revision.
 // Otherwise it returns a zero status and false.
-func (l Ledger) Evidence() (status oracle.UserStatus, fresh bool) {
+func (l Ledger) FreshStatus() (status oracle.UserStatus, fresh bool) {
 	if l.Observation == nil || l.Observation.LedgerRevision != l.Revision {
 		return oracle.UserStatus{}, false
 	}
@@ -17,7 +17,7 @@ func (l Ledger) Evidence() (status oracle.UserStatus, fresh bool) {
 
 // ObservedDenial denies a login if the directory shows that the account is locked or one failure away from a lock.
 func (l Ledger) ObservedDenial() Denial {
-	if status, fresh := l.Evidence(); fresh && status.Locked == oracle.Yes {
+	if status, fresh := l.FreshStatus(); fresh && status.Locked == oracle.Yes {
 		return DenyLocked
 	}
 	if left, known := l.AttemptsLeft(); known && left <= 1 {
@@ -35,7 +35,7 @@ func (l Ledger) AtLastAttempt(now time.Time) bool {
 // AttemptsLeft returns how many more refused logins would lock the account, allowing for the engine's logins since the lookup. It
 // returns false if the directory does not count failures or never locks accounts.
 func (l Ledger) AttemptsLeft() (left int, known bool) {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	threshold := status.Rules.LockAfter
 	if !fresh || status.LoginAttempts == nil || threshold == nil || *threshold == 0 {
 		return 0, false
@@ -48,7 +48,7 @@ func (l Ledger) AttemptsLeft() (left int, known bool) {
 
 // ForeignFailures returns how many of the failed logins that the directory counts must have come from other clients.
 func (l Ledger) ForeignFailures() int {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	if !fresh || status.LoginAttempts == nil {
 		return 0
 	}
@@ -58,11 +58,11 @@ func (l Ledger) ForeignFailures() int {
 // PredictsRefusal reports whether the directory shows that the next login would be refused. That is always so for an inactive user.
 // Other problems count only after a login has been refused, because some pods accept an expired password.
 func (l Ledger) PredictsRefusal() bool {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	if !fresh {
 		return false
 	}
-	return status.Active == oracle.No || (l.Refusals() > 0 && HasProblem(status))
+	return status.Active == oracle.No || (l.RefusedLogins() > 0 && HasProblem(status))
 }
 
 // HasProblem reports whether status shows a reason for Oracle to refuse a login.
@@ -76,13 +76,13 @@ func HasProblem(status oracle.UserStatus) bool {
 
 // ShowsProblem reports whether the directory's last report is up to date and shows a reason for Oracle to refuse a login.
 func (l Ledger) ShowsProblem() bool {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	return fresh && HasProblem(status)
 }
 
 // ShowsLockedOrInactive reports whether the directory's last report is up to date, and shows a locked or inactive user.
 func (l Ledger) ShowsLockedOrInactive() bool {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	return fresh && (status.Locked == oracle.Yes || status.Active == oracle.No)
 }
 

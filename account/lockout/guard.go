@@ -13,7 +13,7 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 		return Decision{Denial: denial}
 	}
 
-	byOperator := by == ByPerson || by == ByRelease
+	byOperator := by == ByOperator || by == ByRelease
 	if spent := l.InARowSpent(); spent || (by == ByRelease && l.OneAttemptLeft()) {
 		denied := Decision{Denial: DenyInARow, WithReaders: !spent}
 		if byOperator { // AfterCountReset keeps the charges of the operators' budget, so it helps no sooner
@@ -40,11 +40,11 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 // allowPerson decides on a login that uses the operators' budget.
 func (l Ledger) allowPerson(limits Limits, now time.Time) Decision {
 	windowStart := now.Add(-limits.OperatorLoginWindow)
-	if l.budgetUsed(ByPerson, windowStart) >= limits.OperatorLoginBudget {
-		oldest := l.oldestCharge(ByPerson, windowStart)
+	if l.budgetUsed(ByOperator, windowStart) >= limits.OperatorLoginBudget {
+		oldest := l.oldestCharge(ByOperator, windowStart)
 		return Decision{Denial: DenyPeopleBudget, Until: oldest.Add(limits.OperatorLoginWindow)}
 	}
-	return Decision{By: ByPerson, Ping: l.needsPing()}
+	return Decision{By: ByOperator, Ping: l.needsPing()}
 }
 
 // allowEngine decides on a login that uses the engine's budget.

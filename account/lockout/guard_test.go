@@ -21,8 +21,8 @@ func TestAllow(t *testing.T) {
 		engineRefused    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 		engineUnanswered = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeUnanswered}
 		enginePending    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargePending}
-		otherRefused     = lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, OtherPassword: true}
-		personRefused    = lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused}
+		otherRefused     = lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused, OtherPassword: true}
+		personRefused    = lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused}
 	)
 	oneTry := defaultLimits
 	oneTry.LoginFailureBudget = 1
@@ -63,20 +63,20 @@ func TestAllow(t *testing.T) {
 			want: lockout.Decision{Denial: lockout.DenyWaits},
 		},
 		"a person may go past the hold": {
-			ledger: accounttest.Spent(engineRefused), policy: byDefault, by: lockout.ByPerson, after: time.Minute,
-			want: lockout.Decision{By: lockout.ByPerson},
+			ledger: accounttest.Spent(engineRefused), policy: byDefault, by: lockout.ByOperator, after: time.Minute,
+			want: lockout.Decision{By: lockout.ByOperator},
 		},
 		"a person's refusal holds the engine too": {
 			ledger: accounttest.Spent(personRefused), policy: byDefault, by: lockout.ByEngine, after: time.Minute,
 			want: lockout.Decision{Denial: lockout.DenyHeld, Until: accounttest.Start.Add(24 * time.Hour)},
 		},
 		"people have a budget too": {
-			ledger: accounttest.Spent(personRefused, personRefused), policy: longWindow, by: lockout.ByPerson, after: time.Minute,
+			ledger: accounttest.Spent(personRefused, personRefused), policy: longWindow, by: lockout.ByOperator, after: time.Minute,
 			want: lockout.Decision{Denial: lockout.DenyPeopleBudget, Until: accounttest.Start.Add(-time.Hour).Add(3 * time.Hour)},
 		},
 		"the window slides: the oldest leaves first": {
-			ledger: accounttest.Spent(personRefused, personRefused), policy: longWindow, by: lockout.ByPerson, after: 2 * time.Hour,
-			want: lockout.Decision{By: lockout.ByPerson},
+			ledger: accounttest.Spent(personRefused, personRefused), policy: longWindow, by: lockout.ByOperator, after: 2 * time.Hour,
+			want: lockout.Decision{By: lockout.ByOperator},
 		},
 		"an unanswered login is followed by a ping": {
 			ledger: accounttest.Spent(engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: time.Minute,
@@ -91,7 +91,7 @@ func TestAllow(t *testing.T) {
 			want: lockout.Decision{Denial: lockout.DenyUnanswered},
 		},
 		"a login under way lets no other begin": {
-			ledger: accounttest.Spent(enginePending), policy: byDefault, by: lockout.ByPerson, after: 34 * time.Second,
+			ledger: accounttest.Spent(enginePending), policy: byDefault, by: lockout.ByOperator, after: 34 * time.Second,
 			want: lockout.Decision{Denial: lockout.DenyInFlight, Until: accounttest.Start.Add(35 * time.Second)},
 		},
 		"a login whose process died counts as unanswered": {
@@ -105,7 +105,7 @@ func TestAllow(t *testing.T) {
 		"a new password may be tried once, on a person's budget": {
 			ledger: accounttest.Spent(engineRefused, engineRefused).AfterPasswordWrite("", byDefault, accounttest.Start),
 			policy: byDefault, by: lockout.ByEngine, after: time.Minute,
-			want: lockout.Decision{By: lockout.ByPerson},
+			want: lockout.Decision{By: lockout.ByOperator},
 		},
 		"a new password is not tried beyond that budget": {
 			ledger: accounttest.Spent(engineRefused, personRefused, personRefused).
@@ -122,11 +122,11 @@ func TestAllow(t *testing.T) {
 			want: lockout.Decision{Denial: lockout.DenyHeld, Until: accounttest.Start.Add(23 * time.Hour)},
 		},
 		"people's budget is restored after a window": {
-			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused), policy: byDefault, by: lockout.ByPerson, after: time.Hour,
-			want: lockout.Decision{By: lockout.ByPerson},
+			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused), policy: byDefault, by: lockout.ByOperator, after: time.Hour,
+			want: lockout.Decision{By: lockout.ByOperator},
 		},
 		"four refusals in a row deny a person": {
-			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused, otherRefused), policy: byDefault, by: lockout.ByPerson, after: 1000 * time.Hour,
+			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused, otherRefused), policy: byDefault, by: lockout.ByOperator, after: 1000 * time.Hour,
 			want: lockout.Decision{Denial: lockout.DenyInARow},
 		},
 		"four refusals in a row deny the engine": {
@@ -139,7 +139,7 @@ func TestAllow(t *testing.T) {
 				By: lockout.ByEngine, State: lockout.ChargePending, Time: accounttest.Start.Add(5 * 8760 * time.Hour),
 				Deadline: accounttest.Start.Add(5*8760*time.Hour + time.Minute),
 			}}},
-			policy: byDefault, by: lockout.ByPerson, want: lockout.Decision{By: lockout.ByPerson, Ping: true},
+			policy: byDefault, by: lockout.ByOperator, want: lockout.Decision{By: lockout.ByOperator, Ping: true},
 		},
 	}
 	for name, tt := range tests {
@@ -157,7 +157,7 @@ func TestNewPasswordIsTriedOnlyOnce(t *testing.T) {
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	l := accounttest.Spent(refused, refused).AfterPasswordWrite("", defaultLimits, accounttest.Start)
 	now := accounttest.Start.Add(time.Minute)
-	c := lockout.Charge{ID: "x", By: lockout.ByPerson, Time: now, Deadline: now.Add(time.Second)}
+	c := lockout.Charge{ID: "x", By: lockout.ByOperator, Time: now, Deadline: now.Add(time.Second)}
 	l = l.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, now)
 	if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, now.Add(time.Minute)); got.Denial != lockout.DenyWaits {
 		t.Errorf("after its refusal the guard says %+v", got)
@@ -228,7 +228,7 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 			return
 		}
 
-		for _, by := range []lockout.Initiator{lockout.ByEngine, lockout.ByPerson} {
+		for _, by := range []lockout.Initiator{lockout.ByEngine, lockout.ByOperator} {
 			for _, wait := range []time.Duration{40 * time.Second, 61 * time.Minute} {
 				at := now.Add(wait)
 				decision := lockout.Allow(l, p, by, at)
@@ -243,7 +243,7 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 					if i < 3 && decision.By == lockout.ByEngine {
 						spentByEngine++
 					}
-					if i < 3 && decision.By == lockout.ByPerson {
+					if i < 3 && decision.By == lockout.ByOperator {
 						spentByPeople = append(append([]time.Time{}, people...), at)
 					}
 
@@ -283,7 +283,7 @@ func TestAllowByEvidence(t *testing.T) {
 		return l.AfterPasswordWrite("new", byDefault, accounttest.Start)
 	}
 	nobody := func(d lockout.Denial) [2]lockout.Decision { return [2]lockout.Decision{{Denial: d}, {Denial: d}} }
-	byPerson := lockout.Decision{By: lockout.ByPerson}
+	byPerson := lockout.Decision{By: lockout.ByOperator}
 	both := [2]lockout.Decision{{By: lockout.ByEngine}, byPerson}
 	onlyPeople := func(d lockout.Denial, until time.Duration) [2]lockout.Decision {
 		denied := lockout.Decision{Denial: d}
@@ -342,7 +342,7 @@ func TestAllowByEvidence(t *testing.T) {
 		"no such user, and nothing refused": {after(accounttest.NoUserView), byDefault, time.Minute, both},
 		"no such user, and not answered": {
 			after(accounttest.NoUserView, accounttest.EngineUnanswered), byDefault, time.Minute,
-			[2]lockout.Decision{{By: lockout.ByEngine, Ping: true}, {By: lockout.ByPerson, Ping: true}},
+			[2]lockout.Decision{{By: lockout.ByEngine, Ping: true}, {By: lockout.ByOperator, Ping: true}},
 		},
 		"unlocked": {
 			unlocked(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2*time.Hour - 1,
@@ -361,7 +361,7 @@ func TestAllowByEvidence(t *testing.T) {
 		},
 		"active again, spent on no answer": {
 			active(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault, 2 * time.Hour,
-			[2]lockout.Decision{{Denial: lockout.DenyUnanswered}, {By: lockout.ByPerson, Ping: true}},
+			[2]lockout.Decision{{Denial: lockout.DenyUnanswered}, {By: lockout.ByOperator, Ping: true}},
 		},
 		"no evidence: the hold runs": {
 			after(accounttest.Counted(1), accounttest.EngineRefused), byDefault, time.Minute,
@@ -371,7 +371,7 @@ func TestAllowByEvidence(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			for i, by := range []lockout.Initiator{lockout.ByEngine, lockout.ByPerson} {
+			for i, by := range []lockout.Initiator{lockout.ByEngine, lockout.ByOperator} {
 				if got := lockout.Allow(tt.ledger, tt.policy, by, accounttest.Start.Add(tt.after)); got != tt.want[i] {
 					t.Errorf("%s: got %+v, want %+v", by, got, tt.want[i])
 				}
@@ -392,7 +392,7 @@ func TestLastAttemptBeforeLockIsDenied(t *testing.T) {
 				}
 
 				bars := lockAfter > 0 && attempts+own+1 >= lockAfter
-				for _, by := range []lockout.Initiator{lockout.ByEngine, lockout.ByPerson} {
+				for _, by := range []lockout.Initiator{lockout.ByEngine, lockout.ByOperator} {
 					got := lockout.Allow(l, defaultLimits, by, accounttest.Start.Add(time.Hour))
 					if (got.Denial == lockout.DenyLastAttempt) != bars {
 						t.Errorf("%d of %d and %d own: the guard tells the %s %q", attempts, lockAfter, own, by, got.Denial)
@@ -417,7 +417,7 @@ func TestAttemptsLeftCountsOwnChargesOnce(t *testing.T) {
 	}
 
 	now := accounttest.Start.Add(time.Minute)
-	c := lockout.Charge{ID: "x", By: lockout.ByPerson, Time: now, Deadline: now.Add(time.Second)}
+	c := lockout.Charge{ID: "x", By: lockout.ByOperator, Time: now, Deadline: now.Add(time.Second)}
 	l = l.WithCharge(c)
 	if left, _ := l.AttemptsLeft(); left != 2 {
 		t.Errorf("with one under way: %d left", left)
@@ -477,7 +477,7 @@ func TestOnlyCountedRefusalLiftsLimitInARow(t *testing.T) {
 	l := accounttest.See(accounttest.Spent(refused, refused, refused, refused), withLockThreshold(4, 10), now)
 	for counted, want := range map[bool]lockout.Denial{false: lockout.DenyInARow, true: lockout.Allowed} {
 		l.DirectoryCountedRefusal = counted
-		if got := lockout.Allow(l, defaultLimits, lockout.ByPerson, now).Denial; got != want {
+		if got := lockout.Allow(l, defaultLimits, lockout.ByOperator, now).Denial; got != want {
 			t.Errorf("counted is %t: got %q, want %q", counted, got, want)
 		}
 	}

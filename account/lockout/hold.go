@@ -17,7 +17,7 @@ type Hold struct {
 
 // HoldOf returns the account's current hold. Each denial of the engine's login counts as one, except a password in flight.
 func HoldOf(l Ledger, limits Limits, now time.Time) Hold {
-	hold := Hold{Since: l.firstRefusal(), Refused: l.Refusals()}
+	hold := Hold{Since: l.firstRefusal(), Refused: l.RefusedLogins()}
 
 	decision := Allow(l.withoutRunningToken(now), limits, ByEngine, now)
 	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
@@ -103,7 +103,7 @@ const outageDelay = time.Hour
 // OutageRetryAt returns when to retry a refused login before the hold ends, in case an outage of the pod caused the refusal. It
 // returns zero unless a directory shows that the retry is safe.
 func (l Ledger) OutageRetryAt() time.Time {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	left, limited := l.AttemptsLeft()
 	switch {
 	case !fresh, !l.DirectoryCountedRefusal, status.Rules.LockAfter == nil: // the distance to a lock is not known

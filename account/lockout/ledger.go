@@ -18,8 +18,8 @@ type Ledger struct {
 	// NewPassword is set if an operator wrote a password during a hold. One scheduled check may try that password, and the login counts
 	// against OperatorLoginBudget.
 	NewPassword bool `json:"new_password,omitempty"`
-	// Rejections are the passwords that were refused since the last accepted login or unlock.
-	Rejections []Rejection `json:"rejections,omitempty"`
+	// RejectedPasswords are the passwords that were refused since the last accepted login or unlock.
+	RejectedPasswords []RejectedPassword `json:"rejections,omitempty"`
 	// StoredRejected is set if an unverified write stored a password that Oracle had already refused.
 	StoredRejected bool `json:"stored_rejected,omitempty"`
 
@@ -72,7 +72,7 @@ func (l Ledger) WithCharge(charge Charge) Ledger {
 
 // WithOutcome returns the ledger updated with the outcome of a login that Ledger.WithCharge added before it was sent.
 // Set pinged if the pod answered a ping before the login.
-func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.Time) Ledger {
+func WithOutcome(l Ledger, charge Charge, f oracle.SurveyResult, pinged bool, now time.Time) Ledger {
 	if pinged {
 		l.PingFirst = false
 	}
@@ -180,7 +180,7 @@ func (l Ledger) AfterCountReset(limits Limits, now time.Time) Ledger {
 		return c.State != ChargePending && (c.Token || !c.Time.After(windowStart))
 	})
 	l.ReaderFailures = 0
-	l.Rejections = without(l.Rejections, func(r Rejection) bool { return !r.Time.After(windowStart) })
+	l.RejectedPasswords = without(l.RejectedPasswords, func(r RejectedPassword) bool { return !r.Time.After(windowStart) })
 	return l
 }
 
@@ -197,7 +197,7 @@ func (l Ledger) WithChargesOf(other Ledger) Ledger {
 
 // Empty reports whether the ledger has no failure of the engine or of operators, no unlock to wait for, and no replaced password.
 func (l Ledger) Empty() bool {
-	hasFailures := len(l.Charges) > 0 || len(l.Rejections) > 0 || l.PingFirst
+	hasFailures := len(l.Charges) > 0 || len(l.RejectedPasswords) > 0 || l.PingFirst
 	needsUnlockDelay := l.SeenLocked || l.SeenInactive || !l.UnblockedAt.IsZero()
 	return !hasFailures && !needsUnlockDelay && len(l.Replaced) == 0
 }

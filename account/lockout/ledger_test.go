@@ -33,16 +33,16 @@ func TestFailedLoginShortensDeadline(t *testing.T) {
 		}
 
 		free := accounttest.Start.Add(tt.free)
-		if got := lockout.Allow(l, defaultLimits, lockout.ByPerson, free.Add(-1)); got.Denial != lockout.DenyInFlight || !got.Until.Equal(free) {
+		if got := lockout.Allow(l, defaultLimits, lockout.ByOperator, free.Add(-1)); got.Denial != lockout.DenyInFlight || !got.Until.Equal(free) {
 			t.Errorf("%s: before the margin has passed: %+v", name, got)
 		}
-		if got := lockout.Allow(l, defaultLimits, lockout.ByPerson, free); got.Denial != lockout.Allowed {
+		if got := lockout.Allow(l, defaultLimits, lockout.ByOperator, free); got.Denial != lockout.Allowed {
 			t.Errorf("%s: afterwards: %+v", name, got)
 		}
 	}
 
 	refused := lockout.Ledger{}.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, accounttest.Start)
-	if lockout.Allow(refused, defaultLimits, lockout.ByPerson, accounttest.Start).Denial != lockout.Allowed {
+	if lockout.Allow(refused, defaultLimits, lockout.ByOperator, accounttest.Start).Denial != lockout.Allowed {
 		t.Error("a refused login, which was answered, bars the next")
 	}
 }
@@ -55,7 +55,7 @@ func TestEveryLoginInFlightBlocksOthers(t *testing.T) {
 	l := lockout.Ledger{}.WithCharge(long)
 
 	l = l.WithCharge(short)
-	got := lockout.Allow(l, defaultLimits, lockout.ByPerson, accounttest.Start.Add(10*time.Second))
+	got := lockout.Allow(l, defaultLimits, lockout.ByOperator, accounttest.Start.Add(10*time.Second))
 	if got.Denial != lockout.DenyInFlight || !got.Until.Equal(accounttest.Start.Add(35*time.Second)) {
 		t.Errorf("got %+v", got)
 	}
@@ -106,10 +106,10 @@ func TestKnowsRejected(t *testing.T) {
 
 func TestEmptyFingerprintIsNeverRejected(t *testing.T) {
 	t.Parallel()
-	if l := (lockout.Ledger{}).WithRejectedPassword("", accounttest.Start); len(l.Rejections) != 0 {
-		t.Errorf("noted %+v", l.Rejections)
+	if l := (lockout.Ledger{}).WithRejectedPassword("", accounttest.Start); len(l.RejectedPasswords) != 0 {
+		t.Errorf("noted %+v", l.RejectedPasswords)
 	}
-	l := lockout.Ledger{Rejections: []lockout.Rejection{{Time: accounttest.Start}}}
+	l := lockout.Ledger{RejectedPasswords: []lockout.RejectedPassword{{Time: accounttest.Start}}}
 	if _, known := l.KnowsRejected("", defaultLimits, accounttest.Start); known {
 		t.Error("no password at all is known as refused")
 	}
@@ -125,13 +125,13 @@ func TestRejectionsAreBounded(t *testing.T) {
 		}
 	}
 
-	if len(l.Rejections) != 8 || l.Rejections[0].Fingerprint != "12" || l.Rejections[7].Fingerprint != "19" {
-		t.Errorf("kept %v", l.Rejections)
+	if len(l.RejectedPasswords) != 8 || l.RejectedPasswords[0].Fingerprint != "12" || l.RejectedPasswords[7].Fingerprint != "19" {
+		t.Errorf("kept %v", l.RejectedPasswords)
 	}
 
 	before := l
 	_ = l.WithRejectedPassword("19", accounttest.Start.Add(time.Hour))
-	if !before.Rejections[7].Time.Equal(accounttest.Start) {
+	if !before.RejectedPasswords[7].Time.Equal(accounttest.Start) {
 		t.Error("the ledger before was changed")
 	}
 }
@@ -146,9 +146,9 @@ func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 		at     time.Time
 		want   lockout.Decision
 	}{
-		"another password":              {held, "new", now, lockout.Decision{By: lockout.ByPerson}},
+		"another password":              {held, "new", now, lockout.Decision{By: lockout.ByOperator}},
 		"the refused one":               {held, "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
-		"the refused one, hours later":  {held, "bad", accounttest.Start.Add(2 * time.Hour), lockout.Decision{By: lockout.ByPerson}},
+		"the refused one, hours later":  {held, "bad", accounttest.Start.Add(2 * time.Hour), lockout.Decision{By: lockout.ByOperator}},
 		"the refused one after another": {held.AfterPasswordWrite("new", p, now), "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
 		"on a clean ledger":             {lockout.Ledger{}, "new", now, lockout.Decision{By: lockout.ByEngine}},
 	}
@@ -255,17 +255,17 @@ func TestLedgerEmpty(t *testing.T) {
 func TestWithOutcome(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
-		findings oracle.Findings
+		findings oracle.SurveyResult
 		change   bool
 		charges  string
 		ping     bool
 	}{
-		"accepted":                  {oracle.Findings{Login: oracle.LoginAccepted}, false, "", false},
-		"accepted, then unanswered": {oracle.Findings{Login: oracle.LoginAccepted, LastUnanswered: true}, false, "x", true},
-		"refused":                   {oracle.Findings{Login: oracle.LoginRefused}, false, "ax", false},
-		"unanswered":                {oracle.Findings{Login: oracle.LoginUnanswered}, false, "ax", true},
-		"an unanswered change":      {oracle.Findings{Login: oracle.LoginUnanswered}, true, "a", true},
-		"not sent":                  {oracle.Findings{Login: oracle.LoginUnproved}, false, "a", false},
+		"accepted":                  {oracle.SurveyResult{Login: oracle.LoginAccepted}, false, "", false},
+		"accepted, then unanswered": {oracle.SurveyResult{Login: oracle.LoginAccepted, LastUnanswered: true}, false, "x", true},
+		"refused":                   {oracle.SurveyResult{Login: oracle.LoginRefused}, false, "ax", false},
+		"unanswered":                {oracle.SurveyResult{Login: oracle.LoginUnanswered}, false, "ax", true},
+		"an unanswered change":      {oracle.SurveyResult{Login: oracle.LoginUnanswered}, true, "a", true},
+		"not sent":                  {oracle.SurveyResult{Login: oracle.LoginUnproved}, false, "a", false},
 	} {
 		c := accounttest.Login("x", accounttest.Start)
 		c.Change = tt.change

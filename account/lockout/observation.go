@@ -36,7 +36,7 @@ func (l Ledger) WithObservation(report Observation, limits Limits, now time.Time
 	l.PingFirst = l.needsPing() // remember that a login got no answer, even if its charge is dropped below
 	l = l.withLockStatus(report.Status, limits, now)
 	l = l.withActiveStatus(report.Status.Active, now)
-	if l.Refusals() == 0 {
+	if l.RefusedLogins() == 0 {
 		l.DirectoryCountedRefusal = false
 	}
 
@@ -75,7 +75,7 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 	case l.SeenLocked: // The account was unlocked, so one login follows after UnlockDelay.
 		l.SeenLocked = false
 		l.UnblockedAt = now
-		l.Rejections = nil
+		l.RejectedPasswords = nil
 		l.ReaderFailures = 0
 		if hasCount {
 			l.Charges = newest(l.Charges, *status.LoginAttempts)
@@ -83,7 +83,7 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 
 	case hasCount && *status.LoginAttempts == 0:
 		// A count of 0 says nothing about a refusal that the directory never counted.
-		uncountedRefusal := l.Refusals() > 0 && !l.DirectoryCountedRefusal
+		uncountedRefusal := l.RefusedLogins() > 0 && !l.DirectoryCountedRefusal
 		if !uncountedRefusal && !l.InHoldPeriod(limits, now) {
 			l.Charges = nil
 		}
@@ -119,7 +119,7 @@ func (l Ledger) withActiveStatus(active oracle.Fact, now time.Time) Ledger {
 // AfterFailedLookup returns the ledger after a failed directory lookup, with the directory's last report marked as outdated. SeenLocked and
 // SeenInactive are kept so that a later unlock is noticed.
 func (l Ledger) AfterFailedLookup() Ledger {
-	if _, fresh := l.Evidence(); fresh {
+	if _, fresh := l.FreshStatus(); fresh {
 		l.Revision++
 	}
 	return l
@@ -150,7 +150,7 @@ func (l Ledger) OnlyFromDirectory(directory string) Ledger {
 // NeedsSecondLookup reports whether to query the directory again after a login. That is needed if the last report is outdated, if a
 // login has failed, or to learn whether the directory's failure count covers this user's logins.
 func (l Ledger) NeedsSecondLookup() bool {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	countUnproved := status.LoginAttempts != nil && !l.DirectorySeesLogins
 	return !fresh || len(l.Charges) > 0 || countUnproved
 }
@@ -182,7 +182,7 @@ func (l Ledger) AfterLogin(before, after oracle.UserStatus, login oracle.LoginRe
 // Such a login resets Oracle's failure count to 0 (OCI SDK, ExtUserState loginAttempts). A report that already showed no failures
 // and no other problem therefore stays up to date. Any other report becomes outdated.
 func (l Ledger) observationAfterAcceptance() *Observation {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	hasFailures := status.LoginAttempts != nil && *status.LoginAttempts != 0
 	if !fresh || hasFailures || HasProblem(status) {
 		return l.Observation

@@ -249,15 +249,15 @@ func TestObservedDiscardsStaleLookup(t *testing.T) {
 func TestUnlockForgetsRefusedPasswords(t *testing.T) {
 	t.Parallel()
 	l := accounttest.Spent(accounttest.EngineRefused).WithRejectedPassword("p", accounttest.Start)
-	if got := accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Second)); len(got.Rejections) != 1 {
+	if got := accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Second)); len(got.RejectedPasswords) != 1 {
 		t.Error("a view that shows no unlock forgets a refused password")
 	}
 
 	locked := accounttest.See(l, accounttest.LockedView(), accounttest.Start.Add(time.Second))
-	if len(locked.Rejections) != 1 {
+	if len(locked.RejectedPasswords) != 1 {
 		t.Error("a lock forgets a refused password")
 	}
-	if got := accounttest.See(locked, accounttest.Counted(0), accounttest.Start.Add(time.Minute)); len(got.Rejections) != 0 {
+	if got := accounttest.See(locked, accounttest.Counted(0), accounttest.Start.Add(time.Minute)); len(got.RejectedPasswords) != 0 {
 		t.Error("an unlock does not forget a refused password")
 	}
 }
@@ -371,7 +371,7 @@ func TestUnansweredLookupSuspendsEvidence(t *testing.T) {
 	t.Parallel()
 	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start.Add(time.Minute))
 	gone := l.AfterFailedLookup()
-	if got := lockout.Allow(gone, defaultLimits, lockout.ByPerson, accounttest.Start.Add(time.Hour)); got.Denial != lockout.Allowed {
+	if got := lockout.Allow(gone, defaultLimits, lockout.ByOperator, accounttest.Start.Add(time.Hour)); got.Denial != lockout.Allowed {
 		t.Errorf("what it last said still bars: %+v", got)
 	}
 	if gone.Revision != l.Revision+1 || gone.AfterFailedLookup().Revision != gone.Revision || (lockout.Ledger{}).AfterFailedLookup().Revision != 0 {

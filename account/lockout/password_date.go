@@ -4,7 +4,7 @@ import "vault-plugin-secrets-oracle-financials/oracle"
 
 // WithPasswordDate returns the ledger after an accepted login, with the password date that the directory showed just before that login.
 func (l Ledger) WithPasswordDate(before Ledger) Ledger {
-	if status, fresh := before.Evidence(); fresh {
+	if status, fresh := before.FreshStatus(); fresh {
 		l.AcceptedPasswordSet = status.PasswordSet
 	}
 	return l

@@ -66,7 +66,7 @@ func (l Ledger) SpentWithReaders() bool {
 // OneAttemptLeft reports whether a refusal and the failed logins of applications add up to MaxInARow or more, so that the next failure may
 // lock the account. A higher sum proves no lock, because Oracle may not have counted each of them.
 func (l Ledger) OneAttemptLeft() bool {
-	return l.ReaderFailures > 0 && l.Refusals() > 0 && l.ReaderFailures+len(l.Charges) >= MaxInARow && !l.directoryCounts()
+	return l.ReaderFailures > 0 && l.RefusedLogins() > 0 && l.ReaderFailures+len(l.Charges) >= MaxInARow && !l.directoryCounts()
 }
 
 // Outdates reports whether an unlock has dropped the failed logins that an application had at the given time. Applications repeat their

@@ -59,7 +59,7 @@ func TestAllowAfterReadersFailed(t *testing.T) {
 		for by, want := range map[lockout.Initiator]lockout.Denial{
 			lockout.ByEngine:   tt.engine,
 			lockout.BySettling: tt.settling,
-			lockout.ByPerson:   lockout.Allowed,
+			lockout.ByOperator: lockout.Allowed,
 		} {
 			if got := lockout.Allow(tt.ledger, defaultLimits, by, now).Denial; got != want {
 				t.Errorf("%s, by %s: got %q, want %q", name, by, got, want)

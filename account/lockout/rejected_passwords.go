@@ -8,14 +8,14 @@ import (
 // A Fingerprint is a keyed hash of a password, or empty if there is no password. Testing a guess against it needs the mount's key.
 type Fingerprint string
 
-// A Rejection is a password that Oracle refused.
-type Rejection struct {
+// A RejectedPassword is a password that Oracle refused.
+type RejectedPassword struct {
 	Fingerprint Fingerprint `json:"fingerprint"`
 	Time        time.Time   `json:"time"`
 }
 
 const (
-	// maxRejections limits Ledger.Rejections. The policy's login budgets allow fewer refusals than this within one OperatorLoginWindow.
+	// maxRejections limits Ledger.RejectedPasswords. The policy's login budgets allow fewer refusals than this within one OperatorLoginWindow.
 	maxRejections = 8
 	// minRejectionTime is the minimum time for which a refused password is remembered.
 	minRejectionTime = time.Hour
@@ -27,10 +27,10 @@ func (l Ledger) WithRejectedPassword(fingerprint Fingerprint, now time.Time) Led
 		return l
 	}
 
-	l.Rejections = without(l.Rejections, func(r Rejection) bool { return r.Fingerprint == fingerprint })
-	l.Rejections = append(l.Rejections, Rejection{Fingerprint: fingerprint, Time: now})
-	if extra := len(l.Rejections) - maxRejections; extra > 0 {
-		l.Rejections = l.Rejections[extra:]
+	l.RejectedPasswords = without(l.RejectedPasswords, func(r RejectedPassword) bool { return r.Fingerprint == fingerprint })
+	l.RejectedPasswords = append(l.RejectedPasswords, RejectedPassword{Fingerprint: fingerprint, Time: now})
+	if extra := len(l.RejectedPasswords) - maxRejections; extra > 0 {
+		l.RejectedPasswords = l.RejectedPasswords[extra:]
 	}
 	return l
 }
@@ -42,7 +42,7 @@ func (l Ledger) KnowsRejected(fingerprint Fingerprint, limits Limits, now time.T
 		return time.Time{}, false
 	}
 
-	for _, r := range l.Rejections {
+	for _, r := range l.RejectedPasswords {
 		end := r.Time.Add(max(limits.OperatorLoginWindow, minRejectionTime))
 		if r.Fingerprint == fingerprint && now.Before(end) {
 			return end, true
@@ -53,7 +53,7 @@ func (l Ledger) KnowsRejected(fingerprint Fingerprint, limits Limits, now time.T
 
 // RejectedSince reports whether Oracle refused this password at or after since, and has accepted no login afterwards.
 func (l Ledger) RejectedSince(fingerprint Fingerprint, since time.Time) bool {
-	return fingerprint != "" && slices.ContainsFunc(l.Rejections, func(r Rejection) bool {
+	return fingerprint != "" && slices.ContainsFunc(l.RejectedPasswords, func(r RejectedPassword) bool {
 		return r.Fingerprint == fingerprint && !r.Time.Before(since)
 	})
 }

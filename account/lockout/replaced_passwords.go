@@ -11,7 +11,7 @@ type Replacement struct {
 	Time        time.Time   `json:"time"`
 	// Rotated is set if a rotation has since set another password.
 	Rotated bool `json:"rotated,omitempty"`
-	// Refused is set if a write has tried the password again, and Oracle refused it. Unlike a Rejection, it outlasts an accepted login.
+	// Refused is set if a write has tried the password again, and Oracle refused it. Unlike a RejectedPassword, it outlasts an accepted login.
 	Refused bool `json:"refused,omitempty"`
 }
 

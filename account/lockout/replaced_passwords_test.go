@@ -54,7 +54,7 @@ func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 func TestCountReset(t *testing.T) {
 	t.Parallel()
 	p := defaultLimits
-	refused := lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused}
+	refused := lockout.Charge{By: lockout.ByOperator, State: lockout.ChargeRefused}
 	l := accounttest.Spent(refused, refused, refused, refused) // an hour apart, the last at start
 	for after, left := range map[time.Duration]int{0: 1, 59 * time.Minute: 1, time.Hour: 0} {
 		if got := l.AfterCountReset(p, accounttest.Start.Add(after)); len(got.Charges) != left || len(l.Charges) != 4 {

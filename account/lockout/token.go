@@ -91,5 +91,5 @@ func (l Ledger) RefusedTokens() int {
 
 // TokenReleaseRefused reports whether the pod has refused a token that an operator's release sent, and has accepted none since.
 func (l Ledger) TokenReleaseRefused() bool {
-	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Token && c.By == ByPerson && c.State == ChargeRefused })
+	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Token && c.By == ByOperator && c.State == ChargeRefused })
 }

@@ -21,7 +21,7 @@ func LockedByLogins(status oracle.UserStatus) bool {
 
 // LockEnds returns when the account's lock expires under the identity domain's rules, or zero if no lock or no end time is known.
 func (l Ledger) LockEnds() time.Time {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	if !fresh {
 		return time.Time{}
 	}
@@ -146,5 +146,5 @@ func (l Ledger) ReleaseRefused() bool {
 
 // refusedRelease reports whether c is an operator's login with the stored password, and Oracle refused it.
 func (c Charge) refusedRelease() bool {
-	return c.By == ByPerson && c.State == ChargeRefused && !c.OtherPassword
+	return c.By == ByOperator && c.State == ChargeRefused && !c.OtherPassword
 }

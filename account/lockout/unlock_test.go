@@ -140,7 +140,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 
 		locked   = lockout.Decision{Denial: lockout.DenyLocked}
 		engine   = lockout.Decision{By: lockout.ByEngine}
-		operator = lockout.Decision{By: lockout.ByPerson}
+		operator = lockout.Decision{By: lockout.ByOperator}
 		longest  = 25*time.Hour + clock.MaxStep // a lock of unknown duration, plus unlock_delay
 	)
 
@@ -154,7 +154,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		"after unlock_delay": {shown, 90 * time.Minute, engine, operator},
 		"login refused":      {refused, 300 * time.Hour, locked, locked},
 		"login unanswered": {
-			unanswered, 3 * time.Hour, lockout.Decision{By: lockout.ByEngine, Ping: true}, lockout.Decision{By: lockout.ByPerson, Ping: true},
+			unanswered, 3 * time.Hour, lockout.Decision{By: lockout.ByEngine, Ping: true}, lockout.Decision{By: lockout.ByOperator, Ping: true},
 		},
 		"unknown duration":        {unreadable, longest - 1, lockout.Decision{Denial: lockout.DenyUnlocked, Until: at(longest)}, operator},
 		"unknown duration, later": {unreadable, longest, engine, operator},
@@ -166,7 +166,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		if got := lockout.Allow(tt.ledger, p, lockout.ByEngine, at(tt.after)); got != tt.engine {
 			t.Errorf("%s: the engine gets %+v, want %+v", name, got, tt.engine)
 		}
-		if got := lockout.Allow(tt.ledger, p, lockout.ByPerson, at(tt.after)); got != tt.operator {
+		if got := lockout.Allow(tt.ledger, p, lockout.ByOperator, at(tt.after)); got != tt.operator {
 			t.Errorf("%s: an operator gets %+v, want %+v", name, got, tt.operator)
 		}
 	}
@@ -186,7 +186,7 @@ func TestNewPasswordWaitsForUnlockDelay(t *testing.T) {
 	end := accounttest.Start.Add(defaultLimits.UnlockDelay)
 	for at, want := range map[time.Time]lockout.Decision{
 		end.Add(-1): {Denial: lockout.DenyUnlocked, Until: end},
-		end:         {By: lockout.ByPerson},
+		end:         {By: lockout.ByOperator},
 	} {
 		if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, at); got != want {
 			t.Errorf("at %v: got %+v, want %+v", at, got, want)

@@ -93,7 +93,7 @@ func (t target) releaseFromZero() action {
 }
 
 // use returns the action that names the valid password among those that the engine has.
-func (t target) use(statement account.Statement) action {
+func (t target) use(statement account.ReconcileAction) action {
 	return t.reconcile(otherAction, "action="+string(statement))
 }
 

@@ -97,7 +97,7 @@ func (t messageInput) refusalUnexplained() bool {
 
 // domainShowsNoCause is like refusalUnexplained, if an identity domain rules out a lock, an expiry and another password.
 func (t messageInput) domainShowsNoCause() bool {
-	status, fresh := t.Ledger.Evidence()
+	status, fresh := t.Ledger.FreshStatus()
 	return t.refusalUnexplained() && fresh && status.Locked == oracle.No
 }
 
@@ -141,7 +141,7 @@ func (t messageInput) storeCommand() action {
 
 // howPasswordEnded returns a clause that says why no unlock or release can make the stored password work, or "" if one may.
 func (t messageInput) howPasswordEnded() string {
-	status, _ := t.Ledger.Evidence()
+	status, _ := t.Ledger.FreshStatus()
 	switch {
 	case t.verdict.AboutTokens() || t.Integration.NoPassword || t.ChecksBarred():
 		return ""
@@ -162,7 +162,7 @@ func (t messageInput) passwordEnded() bool { return t.howPasswordEnded() != "" }
 
 // withEndedPasswordRepair returns d with the repair for a password that has ended.
 func (t messageInput) withEndedPasswordRepair(d diagnosis) diagnosis {
-	switch status, _ := t.Ledger.Evidence(); {
+	switch status, _ := t.Ledger.FreshStatus(); {
 	case status.MustChange == oracle.Yes:
 		return t.changedAtSignIn(d)
 	case status.Expired != oracle.Yes && t.ReplacedInOracle():

@@ -108,7 +108,7 @@ func (t messageInput) moveNote() string {
 // newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.
 func (t messageInput) newPasswordRefused() bool {
 	r := t.Integration.Rotation
-	return len(t.Ledger.Rejections) > 1 || r.Refusals > 0 || r.Error == account.NotProved
+	return len(t.Ledger.RejectedPasswords) > 1 || r.Refusals > 0 || r.Error == account.NotProved
 }
 
 // tokenNote returns moveNote if tokens work and Oracle refused even a new password, whatever the apparent cause.

@@ -49,7 +49,7 @@ func DirectoryStatusOf(d account.Directory, h account.Health, l lockout.Ledger, 
 	}
 
 	diagnosed := diagnoseDirectory(d, h, status.State, hold, now)
-	if lockout.Allow(l, p.Limits, lockout.ByPerson, now).Denial == lockout.DenyInARow {
+	if lockout.Allow(l, p.Limits, lockout.ByOperator, now).Denial == lockout.DenyInARow {
 		diagnosed = directoryInARow(diagnosed, d, h)
 	}
 	diagnosed = orDirectoryRemoved(diagnosed, d, status.State)

@@ -107,7 +107,7 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 	case t.Integration.Directory != "" && t.Ledger.AtLastAttempt(t.now):
 		return t.lastAttempt(d).caution(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
 	case t.PasswordLoginsEnded():
-	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow:
+	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyInARow:
 		return t.inARow(d)
 	case t.does(d, releaseAction) && t.ReleaseNeedsCountReset(t.now):
 		return t.inARow(d)
@@ -181,7 +181,7 @@ func (t messageInput) neverChecked() diagnosis {
 	}
 
 	d := because("This password has not been verified yet.")
-	status, _ := t.Ledger.Evidence()
+	status, _ := t.Ledger.FreshStatus()
 	storedOnceWorked := t.Integration.Rotation.LoggedIn
 	if t.Ledger.PasswordDateChanged(status) && storedOnceWorked {
 		d = because(fmt.Sprintf("The directory shows that a password was set on %s, and the stored one has not been verified since.",
@@ -190,7 +190,7 @@ func (t messageInput) neverChecked() diagnosis {
 
 	// The step depends on who may log in next.
 	engine := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now)
-	person := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now)
+	person := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now)
 	switch {
 	case engine.Denial == lockout.Allowed, engine.Denial == lockout.DenyInFlight:
 		return d.do(scheduledStep, t.checkCommand())
@@ -294,7 +294,7 @@ func (t messageInput) retryText(until time.Time) string {
 // unlockAfterRelease returns the clause that must precede a wait after a rejected release, or "". A pod's release also reaches users whom
 // nobody has unlocked.
 func (t messageInput) unlockAfterRelease() string {
-	if status, _ := t.Ledger.Evidence(); !t.Ledger.ReleaseRefused() || status.Locked == oracle.No {
+	if status, _ := t.Ledger.FreshStatus(); !t.Ledger.ReleaseRefused() || status.Locked == oracle.No {
 		return ""
 	}
 	return "unlock " + t.Integration.Username + " if necessary, "

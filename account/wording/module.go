@@ -109,7 +109,7 @@ func failedModules(findings []oracle.Finding) string {
 	var failed []string
 	for _, f := range findings {
 		if f.Result == oracle.ModuleInError {
-			cause := oracle.Findings{Cause: oracle.Answer{HTTPStatus: f.HTTPStatus, Detail: f.Detail}, Probe: f.Probe}
+			cause := oracle.SurveyResult{Cause: oracle.Answer{HTTPStatus: f.HTTPStatus, Detail: f.Detail}, Probe: f.Probe}
 			failed = append(failed, fmt.Sprintf("%s gave no usable response (%s)", moduleName(f.Module), account.CauseText(cause)))
 		}
 	}

@@ -138,7 +138,7 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 		return d
 	}
 
-	status, fresh := t.Ledger.Evidence()
+	status, fresh := t.Ledger.FreshStatus()
 	switch {
 	case t.Integration.NotServed != nil && t.verdict.Reason == account.ReasonConfiguration: // d has that cause
 		return d
@@ -169,7 +169,7 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 
 // DirectoryText returns the directory's explanation of a failed or denied login as a sentence, or "" if it has none.
 func DirectoryText(l lockout.Ledger) string {
-	status, fresh := l.Evidence()
+	status, fresh := l.FreshStatus()
 	if !fresh {
 		return ""
 	}
@@ -196,7 +196,7 @@ func DirectoryText(l lockout.Ledger) string {
 func lockText(s account.Snapshot, status oracle.UserStatus) string {
 	switch status.LockReason {
 	case oracle.LockedByPassword:
-		if own := s.Ledger.Refusals(); own > 0 {
+		if own := s.Ledger.RefusedLogins(); own > 0 {
 			return fmt.Sprintf(" after failed logins (%d by the engine)", own)
 		}
 		return " after failed logins"

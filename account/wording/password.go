@@ -237,7 +237,7 @@ func (t messageInput) standbyRepaired(d diagnosis) diagnosis {
 	}
 
 	l := t.Standby.Ledger
-	status, _ := l.Evidence()
+	status, _ := l.FreshStatus()
 	must := "A rotation needs the standby account " + t.Standby.Integration.Username + ", but "
 	wait := unlockWait(t.Snapshot)
 	signIn := Paragraph("lock and unlock it or sign in once with its password first.", wait)

@@ -18,7 +18,7 @@ func (t messageInput) unresolved() diagnosis {
 	if t.Standby == nil {
 		return t.byHand(d, t.unlockStep()+setAndStore, d.action)
 	}
-	if lockout.Allow(t.Standby.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow {
+	if lockout.Allow(t.Standby.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyInARow {
 		return d.do(inARowStep, targetOf(*t.Standby).releaseFromZero()).caution(mayLockCause)
 	}
 

@@ -245,7 +245,7 @@ func OutageMessage(reason account.Reason, serverURL string) string {
 }
 
 // CouldNotAsk returns the message for a check that could not verify the login.
-func CouldNotAsk(f oracle.Findings, serverURL string) string {
+func CouldNotAsk(f oracle.SurveyResult, serverURL string) string {
 	return notAsked(account.ReasonOf(f.Cause.Outcome), serverURL, account.CauseText(f))
 }
 

@@ -40,8 +40,8 @@ type Call struct {
 
 	// The result of the call's kind. Before Do, it says that nothing was sent. A hook may change it.
 	Answer   oracle.Answer // of a ping, a request for a token, an import or a removal
-	Findings oracle.Findings
-	LookUp   oracle.LookUp
+	Findings oracle.SurveyResult
+	LookUp   oracle.LookupResult
 	Search   oracle.Search
 	Setting  oracle.SetResponse
 	Token    oracle.UserToken
@@ -128,8 +128,8 @@ func (c *Client) Count(kind CallKind) int {
 func (c *Client) run(call *Call, send func()) {
 	unsent := oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "the process is dead"}
 	call.Answer = unsent
-	call.Findings = oracle.Findings{Login: oracle.LoginUnproved, Cause: unsent}
-	call.LookUp = oracle.LookUp{Login: oracle.LoginUnproved, Answer: unsent}
+	call.Findings = oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: unsent}
+	call.LookUp = oracle.LookupResult{Login: oracle.LoginUnproved, Answer: unsent}
 	call.Setting = oracle.SetResponse{Login: oracle.LoginUnproved, Answer: unsent, Result: oracle.SetNotDone}
 	call.Done = true
 
@@ -158,21 +158,21 @@ func (c *Client) Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answ
 }
 
 // Survey implements rotation.Oracle.
-func (c *Client) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.Findings {
+func (c *Client) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.SurveyResult {
 	call := &Call{Ctx: ctx, Kind: CallLogin, Username: login.Username, Password: login.Password}
 	c.run(call, func() { call.Findings = c.Client.Survey(ctx, endpoint, login, plans) })
 	return call.Findings
 }
 
 // LookUp implements rotation.Oracle.
-func (c *Client) LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp {
+func (c *Client) LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookupResult {
 	call := &Call{Ctx: ctx, Kind: CallLookUp, Directory: directory, Username: username}
 	c.run(call, func() { call.LookUp = c.Client.LookUp(ctx, directory, username) })
 	return call.LookUp
 }
 
 // LookUpByToken implements rotation.Oracle.
-func (c *Client) LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookUp, bool) {
+func (c *Client) LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool) {
 	call := &Call{Ctx: ctx, Kind: CallLookUpByToken, Directory: directory, Username: username}
 	c.run(call, func() { call.LookUp, call.Done = c.Client.LookUpByToken(ctx, directory, username) })
 	return call.LookUp, call.Done
@@ -218,7 +218,7 @@ func (c *Client) ClientToken(
 }
 
 // SurveyByToken implements rotation.Oracle.
-func (c *Client) SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.ModuleProbes) oracle.Findings {
+func (c *Client) SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.ModuleProbes) oracle.SurveyResult {
 	call := &Call{Ctx: ctx, Kind: CallSurveyByToken, Password: token}
 	c.run(call, func() { call.Findings = c.Client.SurveyByToken(ctx, endpoint, token, plans) })
 	return call.Findings

@@ -45,9 +45,9 @@ func (p *slowPod) answer(call *mounttest.Call) {
 
 	switch {
 	case call.Username == mounttest.User:
-		call.Findings = oracle.Findings{Login: oracle.LoginAccepted}
+		call.Findings = oracle.SurveyResult{Login: oracle.LoginAccepted}
 	case call.Password.Reveal() == mounttest.Password:
-		call.Findings = oracle.Findings{Login: oracle.LoginRefused, Cause: refused}
+		call.Findings = oracle.SurveyResult{Login: oracle.LoginRefused, Cause: refused}
 	default:
 		p.candidateLogins++
 		call.Findings.Cause = oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered, HTTPStatus: 503}

@@ -358,7 +358,7 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, lo
 
 	// The step's login also shows the directory's health. The passwords are already stored, so a failure is only logged.
 	if v := step.Verification; v != nil {
-		if err := tx.PutHealth(ctx, name, oracle.LookUp{Login: v.Findings.Login, Answer: v.Findings.Cause}, step.At); err != nil {
+		if err := tx.PutHealth(ctx, name, oracle.LookupResult{Login: v.Findings.Login, Answer: v.Findings.Cause}, step.At); err != nil {
 			s.vault.Logger().Error("the health of a directory could not be stored after its rotation", "directory", name, "error", err)
 		}
 	}

@@ -226,12 +226,12 @@ func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryE
 }
 
 // SaveHealth records the result of a directory lookup, unless the directory's login has changed since the caller loaded it.
-func (s *Store) SaveHealth(ctx context.Context, loaded account.Directory, look oracle.LookUp, now time.Time) error {
+func (s *Store) SaveHealth(ctx context.Context, loaded account.Directory, look oracle.LookupResult, now time.Time) error {
 	return s.SaveHealthSince(ctx, loaded, look, now, now)
 }
 
 // SaveHealthSince is like SaveHealth, for a result that lookups have had since the given time.
-func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, look oracle.LookUp, since, now time.Time) error {
+func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, look oracle.LookupResult, since, now time.Time) error {
 	name := loaded.Name
 	return s.Update(ctx, DirectoryRef(name), func(tx *EntryWriter) error {
 		cached, found := s.cache.Directory(name)

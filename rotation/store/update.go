@@ -332,7 +332,7 @@ func (tx *EntryWriter) PutDirectory(ctx context.Context, name string, entry Dire
 }
 
 // PutHealth stores a directory's health after a look-up.
-func (tx *EntryWriter) PutHealth(ctx context.Context, name string, look oracle.LookUp, now time.Time) error {
+func (tx *EntryWriter) PutHealth(ctx context.Context, name string, look oracle.LookupResult, now time.Time) error {
 	cached, _ := tx.store.cache.Directory(name)
 	health, _ := cached.Health.After(cached.Entry.ToAccount(name), look, now)
 	err := tx.write(ctx, DirectoryRef(name), directoryHealthPrefix+name, &healthEntry{DirectoryID: cached.Entry.ID, Health: health})

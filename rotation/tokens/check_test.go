@@ -134,7 +134,7 @@ func newMountWithUsers(t *testing.T, count int) *mounttest.Mount {
 	m.Client.SetHook(func(call *mounttest.Call) {
 		domain.answer(call)
 		if call.Is(mounttest.CallSurveyByToken) {
-			call.Findings = oracle.Findings{
+			call.Findings = oracle.SurveyResult{
 				Login:   oracle.LoginAccepted,
 				Modules: []oracle.Finding{{Module: oracle.GeneralLedger, Result: oracle.Accessible}},
 			}

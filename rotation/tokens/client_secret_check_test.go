@@ -60,7 +60,7 @@ func (d *scriptedDomain) answer(call *mounttest.Call) {
 		d.answerToken(call)
 	case call.Is(mounttest.CallSurveyByToken):
 		time.Sleep(200 * time.Millisecond)
-		call.Findings = oracle.Findings{
+		call.Findings = oracle.SurveyResult{
 			Login:   oracle.LoginAccepted,
 			Modules: []oracle.Finding{{Module: oracle.GeneralLedger, Result: oracle.Accessible}},
 		}

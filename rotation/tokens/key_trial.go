@@ -130,7 +130,7 @@ func (t *keyTrial) excuseLockedUsers(guess bool) {
 
 	allLocked := !slices.ContainsFunc(t.users, func(user string) bool { return !t.ledgers[user].ShowsLockedOrInactive() })
 	for alias, result := range t.results {
-		shown, _ := t.ledgers[result.User].Evidence()
+		shown, _ := t.ledgers[result.User].FreshStatus()
 		mayBeLocked := len(t.users) == 1 && result.Refusal == oracle.AssertionRefused && shown.Locked != oracle.No
 		result.OfUser = result.Refusal.MayConcernUser() && (allLocked || (guess && mayBeLocked))
 		t.results[alias] = result

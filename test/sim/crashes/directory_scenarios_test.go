@@ -26,7 +26,7 @@ func directoryScenarios(t *testing.T) []scenario {
 		}), run: update("directories/idm/rotate", nil)},
 	}
 
-	for action, live := range map[account.Statement]func(storedEntry) string{
+	for action, live := range map[account.ReconcileAction]func(storedEntry) string{
 		account.UsePending:  func(h storedEntry) string { return h.Rotation.Turn.Password },
 		account.UseCurrent:  func(h storedEntry) string { return h.Password },
 		account.UsePrevious: func(h storedEntry) string { return h.Previous },

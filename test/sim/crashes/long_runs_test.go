@@ -111,7 +111,7 @@ func (tr *trial) chargesOfPeople(period time.Duration) (times []time.Time) {
 	for key, value := range tr.Stored() {
 		_, ledger, _ := mounttest.DecodeLedger(&logical.StorageEntry{Key: key, Value: []byte(value)})
 		for _, charge := range ledger.Charges {
-			if charge.By == lockout.ByPerson && time.Since(charge.Time) <= period {
+			if charge.By == lockout.ByOperator && time.Since(charge.Time) <= period {
 				times = append(times, charge.Time)
 			}
 		}

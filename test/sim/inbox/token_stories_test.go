@@ -74,7 +74,7 @@ func podFailsOnlyForTokens(s *site) {
 	s.Client.After(func(call *mounttest.Call) {
 		if time.Now().Before(end) {
 			unavailable := oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered, HTTPStatus: http.StatusServiceUnavailable}
-			call.Findings = oracle.Findings{Login: oracle.LoginUnproved, Cause: unavailable}
+			call.Findings = oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: unavailable}
 		}
 	}, mounttest.CallSurveyByToken)
 	s.pass(8 * time.Hour)

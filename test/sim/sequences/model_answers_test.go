@@ -16,7 +16,7 @@ import (
 
 // observeLookUp records a directory's answer about a user, with the user's true state. If there is no answer, the previous one
 // stops counting.
-func (w *world) observeLookUp(p *process, name string, look oracle.LookUp) {
+func (w *world) observeLookUp(p *process, name string, look oracle.LookupResult) {
 	if !look.Answered() {
 		w.forgetLookUp(p, name)
 		return

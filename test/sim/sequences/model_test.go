@@ -148,7 +148,7 @@ func (w *world) loginsAtPod(name string) []oraclesim.Login {
 // them requested the login, wrote the password unverified, or started the rotation that it verifies.
 func (w *world) partyOf(ctx context.Context, p *process, name, password string) party {
 	charge, found := pendingOf(p.charge(name))
-	if !found || charge.By != lockout.ByPerson {
+	if !found || charge.By != lockout.ByOperator {
 		return engine
 	}
 

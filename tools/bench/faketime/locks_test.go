@@ -197,7 +197,7 @@ func (o observer) SearchByToken(ctx context.Context, directory oracle.Directory,
 	return search, hasToken
 }
 
-func (o observer) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.Findings {
+func (o observer) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.ModuleProbes) oracle.SurveyResult {
 	findings := o.Client.Survey(ctx, endpoint, login, plans)
 	time.AfterFunc(5*oracleDelay, func() { o.locker.checked(login.Username) }) // a check may ask the domain again after its login
 	return findings
