@@ -50,7 +50,7 @@ type AuditEvent struct {
 	Actor             string            `json:"actor"`
 	Entity            Entity            `json:"entity,omitzero"`
 	Result            AuditResult       `json:"result,omitempty"`
-	Reason            Failure           `json:"reason,omitempty"`
+	Reason            RotationFailure   `json:"reason,omitempty"`
 	Account           string            `json:"account,omitempty"`
 	ServerURL         string            `json:"server_url,omitempty"`
 	CredentialVersion int               `json:"credential_version,omitempty"`

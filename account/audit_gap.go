@@ -64,7 +64,7 @@ func (s Snapshot) GapAfterRefusal(accepted, started, now time.Time) Gap {
 }
 
 // GapAfterRefusal returns the gap that a refusal of the current key shows, if that was its first use after a start.
-func (s Signer) GapAfterRefusal(refusal oracle.Refusal, started, now time.Time) Gap {
+func (s Signer) GapAfterRefusal(refusal oracle.TokenRefusal, started, now time.Time) Gap {
 	if refusal != oracle.ClientRefused || s.Health.State != SignerOK || !now.Before(s.CertificateEnds()) {
 		return Gap{}
 	}

@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// A Change describes an update to an integration's Record, and the history event that goes with it.
-type Change struct {
+// A RecordUpdate describes an update to an integration's Record, and the history event that goes with it.
+type RecordUpdate struct {
 	At     time.Time
 	Kind   EventKind
 	Actor  string

@@ -10,8 +10,8 @@ import (
 // This file has the decisions about an integration that requests its own tokens with an OAuth client's secret. Its Oracle user is named
 // like the client ID. The engine never regenerates a secret, because that stops every copy at once.
 
-// A Client describes an integration's client secret, without the secret itself.
-type Client struct {
+// A ClientSecretInfo describes an integration's client secret, without the secret itself.
+type ClientSecretInfo struct {
 	// Revision is new with each secret, and with each change of where it is sent. A check's result applies to one revision only.
 	Revision  string
 	DomainURL string

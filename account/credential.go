@@ -19,14 +19,14 @@ const (
 	OwnerDirectory   OwnerKind = "directory"
 )
 
-// An Owner identifies the integration or directory that holds passwords.
-type Owner struct {
+// A PasswordOwner identifies the integration or directory that holds passwords.
+type PasswordOwner struct {
 	Kind OwnerKind
 	Name string
 }
 
 // StatusPath returns the path below the mount that shows the owner's state.
-func (o Owner) StatusPath() string {
+func (o PasswordOwner) StatusPath() string {
 	if o.Kind == OwnerDirectory {
 		return "directories/" + o.Name
 	}
@@ -62,16 +62,16 @@ type Rotations struct {
 	Retry         Retry  `json:"retry,omitzero"`
 	CandidateWait Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
 	// LastRotation is when a rotation last replaced the password. LastError is why the last attempt failed; a success clears it.
-	LastRotation    time.Time `json:"last,omitzero"`
-	LastError       Failure   `json:"error,omitempty"`
-	LastErrorDetail string    `json:"error_detail,omitempty"`
+	LastRotation    time.Time       `json:"last,omitzero"`
+	LastError       RotationFailure `json:"error,omitempty"`
+	LastErrorDetail string          `json:"error_detail,omitempty"`
 	// LastLoginRevision is the highest LoginRevision assigned to either account so far.
 	LastLoginRevision int64 `json:"basis_made,omitempty"`
 }
 
 // A Credential holds the stored passwords of an integration or directory, and the context needed to rotate them.
 type Credential struct {
-	Owner    Owner
+	Owner    PasswordOwner
 	ID       string
 	Current  Passwords  // the account that applications read
 	Standby  *Passwords // the other account of a pair, or nil
@@ -279,13 +279,13 @@ func (c Credential) AfterAbandonedRotation() Credential {
 }
 
 // AfterFailedRotation records a failed rotation and schedules a retry.
-func (c Credential) AfterFailedRotation(why Failure, detail string, jitter float64, now time.Time) Credential {
+func (c Credential) AfterFailedRotation(why RotationFailure, detail string, jitter float64, now time.Time) Credential {
 	c.LastError = why
 	c.LastErrorDetail = detail
 	c.Retry = c.Retry.AfterFailure(now, jitter)
 
 	// Outages are retried indefinitely. The backoff can outlast the password, or a rotation_window, whose successor may be months away.
-	if slices.Contains([]Failure{DirectorySilent, PodSilent, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
+	if slices.Contains([]RotationFailure{DirectorySilent, PodSilent, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
 		c.Retry.Failures = min(c.Retry.Failures, MaxRotationRetries-1)
 		c.Retry.Stopped = false
 		c.Retry.NotBefore = firstOf(c.Retry.NotBefore, c.Policy.lastTryInWindow(now), lastTryBefore(c.Expiry, now))

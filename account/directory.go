@@ -140,8 +140,8 @@ const (
 	DirectoryUnchecked   DirectoryState = "unchecked"   // its login has not been verified since a change or an outage
 )
 
-// Health summarizes a directory's recent responses.
-type Health struct {
+// DirectoryHealth summarizes a directory's recent responses.
+type DirectoryHealth struct {
 	LoginRevision int64          `json:"basis"` // the directory's revision when this was recorded
 	State         DirectoryState `json:"state"`
 	Since         time.Time      `json:"since,omitzero"`
@@ -152,7 +152,7 @@ type Health struct {
 }
 
 // StateOf returns the directory's last known state, or DirectoryUnchecked if its login has changed since.
-func (h Health) StateOf(d Directory) DirectoryState {
+func (h DirectoryHealth) StateOf(d Directory) DirectoryState {
 	if h.LoginRevision != d.LoginRevision || h.State == "" {
 		return DirectoryUnchecked
 	}
@@ -161,7 +161,7 @@ func (h Health) StateOf(d Directory) DirectoryState {
 
 // ShownState is like StateOf, but returns DirectoryHeld and its start while the directory does not log in. That is during a hold, and
 // while its own password is being rotated.
-func (h Health) ShownState(d Directory, hold lockout.Hold) (state DirectoryState, heldSince time.Time) {
+func (h DirectoryHealth) ShownState(d Directory, hold lockout.Hold) (state DirectoryState, heldSince time.Time) {
 	switch {
 	case d.Rotating:
 		return DirectoryHeld, d.RotatingSince
@@ -175,9 +175,9 @@ func (h Health) ShownState(d Directory, hold lockout.Hold) (state DirectoryState
 const directoryHealthInterval = 5 * time.Minute
 
 // After returns the health after a lookup, and reports whether the change is worth storing.
-func (h Health) After(d Directory, l oracle.LookupResult, now time.Time) (next Health, worth bool) {
+func (h DirectoryHealth) After(d Directory, l oracle.LookupResult, now time.Time) (next DirectoryHealth, worth bool) {
 	if h.LoginRevision != d.LoginRevision {
-		h = Health{LoginRevision: d.LoginRevision}
+		h = DirectoryHealth{LoginRevision: d.LoginRevision}
 	}
 
 	next = h

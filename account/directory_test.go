@@ -97,34 +97,34 @@ func TestPermits(t *testing.T) {
 func TestHealthAfter(t *testing.T) {
 	t.Parallel()
 	d := account.Directory{LoginRevision: 1}
-	ok := account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start}
+	ok := account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start}
 	later := accounttest.Start.Add(time.Minute)
 	noUser := oracle.LookupResult{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.NoRows, Delivery: oracle.Answered, HTTPStatus: 200}}
 
 	down := oracle.LookupResult{Login: oracle.LoginUnproved, Answer: oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "no such host"}}
-	rejected := account.Health{LoginRevision: 1, State: account.DirectoryRejected, Since: accounttest.Start, LastSuccess: accounttest.Start, Detail: "HTTP 401"}
+	rejected := account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryRejected, Since: accounttest.Start, LastSuccess: accounttest.Start, Detail: "HTTP 401"}
 	tests := map[string]struct {
-		before account.Health
+		before account.DirectoryHealth
 		answer oracle.LookupResult
 		at     time.Time
-		want   account.Health
+		want   account.DirectoryHealth
 		worth  bool
 	}{
 		"the first answer": {
-			account.Health{},
+			account.DirectoryHealth{},
 			accounttest.LookUpOf(accounttest.Counted(0)), later,
-			account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
+			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
 			true,
 		},
 		"no such user is a response": {
-			account.Health{},
+			account.DirectoryHealth{},
 			noUser, later,
-			account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
+			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
 			true,
 		},
 		"again, soon after": {
 			ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(5*time.Minute - 1),
-			account.Health{
+			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start,
 				LastSuccess: accounttest.Start.Add(5*time.Minute - 1),
 			},
@@ -132,7 +132,7 @@ func TestHealthAfter(t *testing.T) {
 		},
 		"again, some time after": {
 			ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(5 * time.Minute),
-			account.Health{
+			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start,
 				LastSuccess: accounttest.Start.Add(5 * time.Minute),
 			},
@@ -140,7 +140,7 @@ func TestHealthAfter(t *testing.T) {
 		},
 		"again, the clock went back": {
 			ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(-time.Hour),
-			account.Health{
+			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start,
 				LastSuccess: accounttest.Start.Add(-time.Hour),
 			},
@@ -148,7 +148,7 @@ func TestHealthAfter(t *testing.T) {
 		},
 		"refused": {
 			ok, accounttest.LookUpRefused, later,
-			account.Health{
+			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryRejected, Since: later, LastSuccess: accounttest.Start,
 				Detail: "HTTP 401",
 			},
@@ -157,7 +157,7 @@ func TestHealthAfter(t *testing.T) {
 		"refused again": {rejected, accounttest.LookUpRefused, later, rejected, false},
 		"forbidden": {
 			ok, accounttest.LookUpForbidden, later,
-			account.Health{
+			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryForbidden, Since: later, LastSuccess: accounttest.Start,
 				Detail: "HTTP 403",
 			},
@@ -165,7 +165,7 @@ func TestHealthAfter(t *testing.T) {
 		},
 		"not reached": {
 			ok, down, later,
-			account.Health{
+			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryUnreachable, Since: later, LastSuccess: accounttest.Start,
 				Detail: "no such host",
 			},
@@ -173,29 +173,29 @@ func TestHealthAfter(t *testing.T) {
 		},
 		"not responded": {
 			ok, accounttest.LookUpUnanswered, later,
-			account.Health{LoginRevision: 1, State: account.DirectoryUnreachable, Since: later, LastSuccess: accounttest.Start},
+			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryUnreachable, Since: later, LastSuccess: accounttest.Start},
 			true,
 		},
 		"health of the previous secret": {
-			account.Health{
+			account.DirectoryHealth{
 				LoginRevision: 0, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start,
 			},
 			accounttest.LookUpRefused, later,
-			account.Health{LoginRevision: 1, State: account.DirectoryRejected, Since: later, Detail: "HTTP 401"},
+			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryRejected, Since: later, Detail: "HTTP 401"},
 			true,
 		},
 		"not reached, another detail": {
-			account.Health{LoginRevision: 1, State: account.DirectoryUnreachable, Since: accounttest.Start, Detail: "x"},
+			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryUnreachable, Since: accounttest.Start, Detail: "x"},
 			down,
 			later,
-			account.Health{
+			account.DirectoryHealth{
 				LoginRevision: 1, State: account.DirectoryUnreachable, Since: accounttest.Start, Detail: "no such host",
 			},
 			true,
 		},
 		"recovery clears the detail": {
 			rejected, accounttest.LookUpOf(accounttest.Counted(0)), later,
-			account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
+			account.DirectoryHealth{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
 			true,
 		},
 	}

@@ -96,7 +96,7 @@ func (a PasswordAge) InWarningPeriod(now time.Time) bool {
 
 // ClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot be
 // locked like a user, so daily failures are harmless. After a failure, the result is zero if the policy disables automatic retries.
-func ClientCheckAt(h Health, l lockout.Ledger, p Policy, modified, now time.Time) time.Time {
+func ClientCheckAt(h DirectoryHealth, l lockout.Ledger, p Policy, modified, now time.Time) time.Time {
 	if p.HoldPeriod == 0 && len(l.Charges) > 0 {
 		return time.Time{}
 	}

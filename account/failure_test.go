@@ -53,7 +53,7 @@ func TestMayBegin(t *testing.T) {
 	tests := map[string]struct {
 		credential       account.Credential
 		ledger           lockout.Ledger
-		engine, operator account.Failure
+		engine, operator account.RotationFailure
 	}{
 		"directory":                       {directory, clean, allowed, allowed},
 		"self-managed":                    {self, clean, allowed, allowed},
@@ -99,7 +99,7 @@ func TestMayBegin(t *testing.T) {
 
 func TestOutageDoesNotStopRotationRetries(t *testing.T) {
 	t.Parallel()
-	for failure, stops := range map[account.Failure]bool{account.DirectorySilent: false, account.NoSuchUser: true} {
+	for failure, stops := range map[account.RotationFailure]bool{account.DirectorySilent: false, account.NoSuchUser: true} {
 		var c account.Credential
 		for range 3 * account.MaxRotationRetries {
 			c = c.AfterFailedRotation(failure, "", 1, accounttest.Start)

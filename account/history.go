@@ -117,7 +117,7 @@ func (h History) order(n int) {
 
 // EventsOf returns the events that lead from the stored status to the new status. They are in this order: changes caused by the
 // passage of time, any other change that is not recorded yet (after a policy edit or a reader's report), and the given change.
-func EventsOf(before, after Snapshot, reported ReportedState, change Change) []Event {
+func EventsOf(before, after Snapshot, reported ReportedState, change RecordUpdate) []Event {
 	var list eventList
 	if before.Integration.ID == after.Integration.ID {
 		list = unrecordedEvents(before, change.At)
@@ -194,7 +194,7 @@ func timeKind(from, to ReportedState) EventKind {
 }
 
 // kindOf returns change.Kind, or EventHold for a check that started a hold, or EventPause for a write that changed the pause.
-func kindOf(before, after Snapshot, change Change) EventKind {
+func kindOf(before, after Snapshot, change RecordUpdate) EventKind {
 	heldBefore := before.Ledger.InHoldPeriod(before.Policy.Limits, change.At)
 	heldAfter := after.Ledger.InHoldPeriod(after.Policy.Limits, change.At)
 	switch {

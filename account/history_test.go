@@ -198,7 +198,7 @@ func TestEventsOf(t *testing.T) {
 				shown = shown.Counted(before, at)
 			}
 
-			events := account.EventsOf(before, after, shown, account.Change{At: at, Kind: tt.kind, Actor: "someone"})
+			events := account.EventsOf(before, after, shown, account.RecordUpdate{At: at, Kind: tt.kind, Actor: "someone"})
 			var got []string
 			for i, e := range events {
 				got = append(got, brief(e))
@@ -247,7 +247,7 @@ func wanted() func(yield func(string) bool) {
 func TestCreationEmitsOneEvent(t *testing.T) {
 	t.Parallel()
 	created, at := accounttest.Snapshot(), accounttest.Start.Add(time.Hour)
-	change := account.Change{At: at, Kind: account.EventWrite, Actor: "someone"}
+	change := account.RecordUpdate{At: at, Kind: account.EventWrite, Actor: "someone"}
 	predecessor := accounttest.Snapshot()
 	predecessor.Integration.ID = "older"
 	predecessor.Record.Subject.IntegrationID = "older"

@@ -22,10 +22,10 @@ type Integration struct {
 	Username      string
 	Modules       []oracle.Module
 	Probes        map[oracle.Module]string
-	NoPassword    bool      // the integration uses only tokens
-	Client        *Client   // nil unless it requests them with a client secret
-	PasswordSet   time.Time // when the password was set in Oracle, as stated by an operator or assumed
-	AgeAssumed    bool      // nobody stated PasswordSet, so the password may be older
+	NoPassword    bool              // the integration uses only tokens
+	Client        *ClientSecretInfo // nil unless it requests them with a client secret
+	PasswordSet   time.Time         // when the password was set in Oracle, as stated by an operator or assumed
+	AgeAssumed    bool              // nobody stated PasswordSet, so the password may be older
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
 	NotServed              error // why the directory's settings no longer allow this user, or nil

@@ -176,7 +176,7 @@ func forgetAdvice(integration, username string) string {
 }
 
 // Failed returns the result for a user whose password was not set.
-func (t ResetTarget) Failed(why Failure, detail string) Reset {
+func (t ResetTarget) Failed(why RotationFailure, detail string) Reset {
 	if why == NoSuchUser && !t.Current {
 		return t.result(ResetSkipped, true, t.Username+" was not reset, because the directory has no such user")
 	}

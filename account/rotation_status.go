@@ -20,7 +20,7 @@ type RotationStatus struct {
 	CandidateWait Retry     // backoff after unanswered logins with candidates
 	Wait          Retry     // backoff after failed attempts to find out which password is valid
 	Last          time.Time // when a rotation last replaced the password
-	Error         Failure
+	Error         RotationFailure
 	Detail        string
 	// KnownUser is set once any stored password of this user has worked. LoggedIn is set once the password stored now has worked.
 	KnownUser, LoggedIn bool

@@ -14,22 +14,22 @@ import (
 // ShortFault is the least time between two failures that show a lasting fault.
 const ShortFault = 5 * time.Minute
 
-// A Fault is a series of failures without a success between them. The zero value is no fault.
-type Fault struct {
+// A FailureSeries is a series of failures without a success between them. The zero value is no fault.
+type FailureSeries struct {
 	First time.Time `json:"first_time"`
 	Last  time.Time `json:"last_time"`
 }
 
 // Lasts reports whether two of the failures were seen at least ShortFault apart.
-func (f Fault) Lasts() bool { return f.Last.Sub(f.First) >= ShortFault }
+func (f FailureSeries) Lasts() bool { return f.Last.Sub(f.First) >= ShortFault }
 
 // With returns f with another failure.
-func (f Fault) With(failure time.Time) Fault {
-	return Fault{First: firstOf(f.First, failure), Last: clock.Later(f.Last, failure)}
+func (f FailureSeries) With(failure time.Time) FailureSeries {
+	return FailureSeries{First: firstOf(f.First, failure), Last: clock.Later(f.Last, failure)}
 }
 
 // retryAt returns when another try shows whether the fault lasts. It returns zero if there is no fault, or if that is already known.
-func (f Fault) retryAt() time.Time {
+func (f FailureSeries) retryAt() time.Time {
 	if f.First.IsZero() || f.Lasts() {
 		return time.Time{}
 	}
@@ -37,8 +37,8 @@ func (f Fault) retryAt() time.Time {
 }
 
 // faultSince returns the fault that began at first. The last try may have been before that.
-func faultSince(first, lastTry time.Time) Fault {
-	return Fault{First: first, Last: clock.Later(first, lastTry)}
+func faultSince(first, lastTry time.Time) FailureSeries {
+	return FailureSeries{First: first, Last: clock.Later(first, lastTry)}
 }
 
 // guardedRetry returns the time of a retry, or zero if there is none or the lockout guard denies the initiator a login.
@@ -70,25 +70,25 @@ func (s Snapshot) moduleRetryAt(now time.Time) time.Time {
 }
 
 // Fault returns the failures of an unreachable signer. After the first, only tests of its key are recorded.
-func (s Signer) Fault() Fault {
+func (s Signer) Fault() FailureSeries {
 	if s.State() != SignerUnreachable {
-		return Fault{}
+		return FailureSeries{}
 	}
 	current, _ := s.Key(KeyCurrent)
 	return faultSince(s.Health.Since, current.Tried)
 }
 
 // FaultOf returns the failures of an unreachable directory. After a start, only the first is known.
-func (h Health) FaultOf(d Directory) Fault {
+func (h DirectoryHealth) FaultOf(d Directory) FailureSeries {
 	if h.StateOf(d) != DirectoryUnreachable {
-		return Fault{}
+		return FailureSeries{}
 	}
 	return faultSince(h.Since, h.Checked)
 }
 
 // DirectoryRetry returns when to try an unreachable directory again, or zero. After an unanswered login, a second one would hold a
 // fusion directory, so it only gets a ping.
-func DirectoryRetry(d Directory, h Health, l lockout.Ledger, p Policy, now time.Time) (at time.Time, onlyPing bool) {
+func DirectoryRetry(d Directory, h DirectoryHealth, l lockout.Ledger, p Policy, now time.Time) (at time.Time, onlyPing bool) {
 	at = h.FaultOf(d).retryAt()
 	l = l.HeldFor(d.ID)
 

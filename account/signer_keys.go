@@ -26,12 +26,12 @@ func SignerStates() []SignerState {
 
 // SignerHealth summarizes the domain's recent responses.
 type SignerHealth struct {
-	State       SignerState    `json:"state,omitempty"`
-	Since       time.Time      `json:"since,omitzero"`
-	LastSuccess time.Time      `json:"last_success,omitzero"`
-	Refusal     oracle.Refusal `json:"refusal,omitempty"`
-	Detail      string         `json:"detail,omitempty"`
-	Named       string         `json:"named,omitempty"` // the user for whom a token was requested in the last key test
+	State       SignerState         `json:"state,omitempty"`
+	Since       time.Time           `json:"since,omitzero"`
+	LastSuccess time.Time           `json:"last_success,omitzero"`
+	Refusal     oracle.TokenRefusal `json:"refusal,omitempty"`
+	Detail      string              `json:"detail,omitempty"`
+	Named       string              `json:"named,omitempty"` // the user for whom a token was requested in the last key test
 	// Throttled is set if State is SignerUnreachable because the identity domain keeps answering 429.
 	Throttled bool `json:"throttled,omitempty"`
 	// NextTrial is when to retry a key test that could not finish. NeedsUser is set if there was no user to request a token for.
@@ -303,7 +303,7 @@ const signerHealthInterval = time.Hour
 
 // After returns the health after the domain's answer, and reports whether the change is worth storing. The answer must concern
 // the signer as a whole, not just one user.
-func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now time.Time) (next SignerHealth, worthStoring bool) {
+func (h SignerHealth) After(refusal oracle.TokenRefusal, answer oracle.Answer, now time.Time) (next SignerHealth, worthStoring bool) {
 	next = h
 	next.Throttled = answer.Outcome == oracle.Throttled
 	next.NeedsUser = false

@@ -89,7 +89,7 @@ func TestSignerHealthAfter(t *testing.T) {
 	refused := oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.Answered, HTTPStatus: 400, Detail: "no"}
 	tests := map[string]struct {
 		before  account.SignerHealth
-		refusal oracle.Refusal
+		refusal oracle.TokenRefusal
 		answer  oracle.Answer
 		at      time.Time
 		state   account.SignerState

@@ -10,7 +10,7 @@ import (
 // KeyResult is the domain's answer to a token request that was signed with one key.
 type KeyResult struct {
 	User    string
-	Refusal oracle.Refusal
+	Refusal oracle.TokenRefusal
 	Answer  oracle.Answer
 	OfUser  bool // the user explains the refusal, which therefore says nothing against the key
 }

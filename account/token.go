@@ -104,7 +104,7 @@ func (s Snapshot) tokenRecordOver(own Record) Record {
 }
 
 // TokenChecked returns the record after a token check, without updating the verdict. Pass a refusal if the domain issued no token.
-func TokenChecked(s Snapshot, f oracle.SurveyResult, refusal oracle.Refusal, leastPrivilege bool, now time.Time) Record {
+func TokenChecked(s Snapshot, f oracle.SurveyResult, refusal oracle.TokenRefusal, leastPrivilege bool, now time.Time) Record {
 	r := s.TokenRecord()
 	r.LastCheck = now
 	r.AtDomain = false
@@ -165,7 +165,7 @@ func TokenHeld(s Snapshot, now time.Time) Record {
 }
 
 // TokenDenied returns the record after the identity domain refused a token to a reader, with a check due at once.
-func TokenDenied(s Snapshot, refusal oracle.Refusal, answer oracle.Answer, now time.Time) Record {
+func TokenDenied(s Snapshot, refusal oracle.TokenRefusal, answer oracle.Answer, now time.Time) Record {
 	r := TokenChecked(s, oracle.SurveyResult{Cause: answer}, refusal, false, now)
 	r.AtDomain = true
 	r.RetryAt = now

@@ -34,7 +34,7 @@ func TestStandbyExpiryChangesStateAtFixedTime(t *testing.T) {
 	}
 
 	after := s
-	events := account.EventsOf(s, after, account.StateAfter(s, after, late), account.Change{At: late, Kind: account.EventCheck})
+	events := account.EventsOf(s, after, account.StateAfter(s, after, late), account.RecordUpdate{At: late, Kind: account.EventCheck})
 	if len(events) != 0 {
 		t.Errorf("told again: %+v", events)
 	}

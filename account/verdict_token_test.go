@@ -170,10 +170,10 @@ func TestDirectorysClientIsCheckedAfterClockIsSetBack(t *testing.T) {
 	ahead := now.Add(30 * account.Day)
 	policy := account.DefaultPolicy()
 
-	if due := account.ClientCheckAt(account.Health{Checked: ahead}, lockout.Ledger{}, policy, ahead, now); due.IsZero() || due.After(now) {
+	if due := account.ClientCheckAt(account.DirectoryHealth{Checked: ahead}, lockout.Ledger{}, policy, ahead, now); due.IsZero() || due.After(now) {
 		t.Errorf("got a check at %v, want one at once", due)
 	}
-	if due := account.ClientCheckAt(account.Health{Checked: now}, lockout.Ledger{}, policy, ahead, now); !due.Equal(now.Add(account.Day)) {
+	if due := account.ClientCheckAt(account.DirectoryHealth{Checked: now}, lockout.Ledger{}, policy, ahead, now); !due.Equal(now.Add(account.Day)) {
 		t.Errorf("after that check: got the next at %v, want it a day later", due)
 	}
 }

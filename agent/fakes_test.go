@@ -211,11 +211,11 @@ func (v *fakeVault) Report(ctx context.Context, path, since, after string) (page
 	return page, err
 }
 
-func (v *fakeVault) Sweep(ctx context.Context, path string, request engine.SweepRequest) (estate.Progress, error) {
+func (v *fakeVault) Sweep(ctx context.Context, path string, request engine.SweepRequest) (estate.SweepProgress, error) {
 	if request != (engine.SweepRequest{}) {
-		return estate.Progress{}, fmt.Errorf("a sweep of the daemon waits for nothing and runs all: %+v", request)
+		return estate.SweepProgress{}, fmt.Errorf("a sweep of the daemon waits for nothing and runs all: %+v", request)
 	}
-	return estate.Progress{}, v.request(ctx, path, func(m *mount) error {
+	return estate.SweepProgress{}, v.request(ctx, path, func(m *mount) error {
 		m.sweeps = append(m.sweeps, time.Now())
 		if m.sweep == nil && !m.stuck {
 			m.backlog = estate.Sweep{}

@@ -54,7 +54,7 @@ func TestStaleCheckResultIsNotStored(t *testing.T) {
 			mounttest.Must(t, err)
 			change(m)
 			before := m.Stored()
-			mounttest.Must(t, store.SaveRecord(t.Context(), seen, seen.Ledger, account.Change{Decide: func(account.Snapshot) account.Record {
+			mounttest.Must(t, store.SaveRecord(t.Context(), seen, seen.Ledger, account.RecordUpdate{Decide: func(account.Snapshot) account.Record {
 				t.Error("the result of a check was stored for another password")
 				return account.Record{}
 			}}))

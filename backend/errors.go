@@ -66,7 +66,7 @@ func checkEnabled(ref store.Reference, disabled bool) error {
 
 // notRotatedError returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
 // notRotatedError returns nil if the password changed or may have changed.
-func notRotatedError(owner account.Owner, s account.Snapshot, outcome rotation.Outcome) error {
+func notRotatedError(owner account.PasswordOwner, s account.Snapshot, outcome rotation.Outcome) error {
 	if !outcome.Failure.ChangedNothing() {
 		return nil
 	}

@@ -85,7 +85,7 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 		if snapshot.Standby == nil {
 			side = account.SideCurrent
 		}
-		owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
+		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 		markNoResult(answer, "no login was sent: "+wording.DenialTextFor(owner, decision, side))
 	} else if why := wording.NoResult(snapshot, check.Side, began); why != "" {
 		markNoResult(answer, why)
@@ -109,7 +109,7 @@ func markNoResult(answer *logical.Response, why string) {
 // resumeNow continues an unfinished rotation and returns the status. It runs instead of a requested check, because the rotation verifies
 // the password anyway.
 func (b *backend) resumeNow(ctx context.Context, req request, by lockout.Initiator) (*logical.Response, error) {
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: by, Actor: req.actor})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err

@@ -47,7 +47,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	}
 
 	// During an unfinished rotation, a release continues that rotation.
-	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
+	owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}
 	if isRelease && directory.Entry.OpenRotation() {
 		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByOperator, Actor: req.actor})
 		return b.directoryAfter(ctx, req, outcome, err)

@@ -52,7 +52,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 			"for the next step, run `vault read MOUNT/directories/%s`", req.name)
 	}
 
-	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
+	owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: lockout.ByOperator, Actor: req.actor})
 	if after, _ := b.cache.Directory(req.name); err == nil && after.Entry.Rotation.Phase() == account.PhaseIdle {
 		if err := notRotatedError(owner, account.Snapshot{Integration: account.Integration{Directory: req.name}}, outcome); err != nil {
@@ -82,7 +82,7 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 		if outcome.Detail != "" {
 			words += " (" + outcome.Detail + ")"
 		}
-		answer.AddWarning("not rotated: " + words + wording.FailureAdvice(account.Owner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Failure, ""))
+		answer.AddWarning("not rotated: " + words + wording.FailureAdvice(account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Failure, ""))
 	}
 
 	return answer, nil

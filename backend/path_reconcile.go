@@ -150,7 +150,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 			"this integration has no password to reconcile: to give it one again, run `vault patch MOUNT/integrations/%s password=@FILE`", req.name)
 	}
 
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 	options, err := statementOf(req.fields, owner, side)
 	if err != nil {
 		return nil, err
@@ -190,7 +190,7 @@ func (b *backend) planRelease(f fields, snapshot account.Snapshot, side account.
 	}
 
 	if decision := b.engine.AllowRelease(snapshot, get(f, "count_reset", false)); decision.Denial != lockout.Allowed {
-		owner := account.Owner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
+		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
 		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", wording.DenialTextFor(owner, decision, side))
 	}
 	return nil
@@ -216,7 +216,7 @@ func reconcileSide(f fields) (account.Side, error) {
 }
 
 // statementOf parses the action and password fields, with which an operator tells the engine which password is valid.
-func statementOf(f fields, owner account.Owner, side account.Side) (account.ReconcileOptions, error) {
+func statementOf(f fields, owner account.PasswordOwner, side account.Side) (account.ReconcileOptions, error) {
 	action := get(f, "action", "")
 	sent := get(f, "password", "")
 	for _, statement := range account.Statements() {
@@ -242,13 +242,13 @@ func statementOf(f fields, owner account.Owner, side account.Side) (account.Reco
 
 // applyStatement logs in with the password that the operator named. If Oracle accepts it, it is stored, and the result is the remark
 // about its date. Otherwise the error explains why nothing changed.
-func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o account.ReconcileOptions, serverURL string) (account.DateRemark, error) {
+func (b *backend) applyStatement(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) (account.DateRemark, error) {
 	result, err := b.engine.Reconcile(ctx, owner, o)
 	return result.Date, statementError(result, err, owner, o, serverURL)
 }
 
 // statementError returns the error for a result of Reconcile, or nil if the password was stored.
-func statementError(result rotation.Reconciled, err error, owner account.Owner, o account.ReconcileOptions, serverURL string) error {
+func statementError(result rotation.Reconciled, err error, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) error {
 	switch {
 	case errors.Is(err, rotation.ErrRunning), errors.Is(err, store.ErrOvertaken):
 		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running: "+
@@ -301,7 +301,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 		return b.checkNow(ctx, req, rotation.CheckRequest{Trigger: rotation.TriggerRelease, Side: side})
 	}
 
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByOperator, Actor: req.actor})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err

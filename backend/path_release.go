@@ -94,7 +94,7 @@ func releaseWarnings(r rotation.PodRelease) (warnings []string) {
 }
 
 // someOwners lists the first of the owners, each as NAME or directories/NAME.
-func someOwners(owners []account.Owner) string {
+func someOwners(owners []account.PasswordOwner) string {
 	var names []string
 	for _, owner := range owners {
 		names = append(names, strings.TrimPrefix(owner.StatusPath(), "status/"))
@@ -107,7 +107,7 @@ func denialWarnings(r rotation.PodRelease) (warnings []string) {
 	denials := r.Denials
 	for len(denials) > 0 {
 		first := denials[0]
-		var owners []account.Owner
+		var owners []account.PasswordOwner
 		var others []rotation.Denial
 		for _, d := range denials {
 			if d.Decision.Denial != first.Decision.Denial || d.Decision.WithReaders != first.Decision.WithReaders {

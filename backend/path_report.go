@@ -184,7 +184,7 @@ func (b *backend) reportDirectories(mount string, now time.Time) []any {
 }
 
 // addFailures adds the times of an unreachable signer's or directory's failures to its row.
-func addFailures(row map[string]any, fault account.Fault) {
+func addFailures(row map[string]any, fault account.FailureSeries) {
 	if !fault.First.IsZero() {
 		row["failures"] = map[string]any{"first_time": clock.Stamp(fault.First), "last_time": clock.Stamp(fault.Last)}
 	}

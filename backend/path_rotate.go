@@ -75,7 +75,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 			"for the next step, run `vault read MOUNT/status/%s`", req.name)
 	}
 
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 	if get(req.fields, "dry_run", false) {
 		outcome, err := b.engine.PlanRotation(ctx, owner)
 		if err := cmp.Or(err, notRotatedError(owner, snapshot, outcome)); err != nil {
@@ -165,7 +165,7 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 		}
 		why = wording.WithDetail(why, outcome.Detail)
 
-		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
 		answer.AddWarning("not rotated: " + why + wording.FailureAdvice(owner, outcome.Failure, snapshot.Integration.Directory))
 		if outcome.Denial != lockout.Allowed {
 			answer.AddWarning("no login was sent: " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}))

@@ -168,7 +168,7 @@ type inbox struct {
 func notified(severity account.Severity, sights ...sight) inbox {
 	to := config.Receiver{Name: "receiver", MinSeverity: severity, SendResolved: true}
 	got := inbox{open: map[string]bool{}}
-	var ledger notify.Ledger
+	var ledger notify.SentLog
 	for i := range 2 * len(sights) {
 		var messages []receiver.Message
 		messages, ledger = notify.NextMessages(ledger, sights[i/2].findings, to, judged.Add(time.Duration(i)*notify.Cooldown))

@@ -45,7 +45,7 @@ func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
 		for _, step := range []struct {
 			do      func()
 			want    account.Retirement
-			next    estate.Step
+			next    estate.MigrationStep
 			retires bool
 		}{
 			{func() { m.Read("token/gl") }, account.RetirementTooEarly, estate.StepWait, false},

@@ -66,24 +66,24 @@ func (t UserToken) ExpiresAt(now time.Time) time.Time {
 	return expires.Add(-setBack.Round(time.Second)) // whole seconds, so that each read of a token shows the same time
 }
 
-// A Refusal is the reason why an identity domain refused a token request. It is always one of the constants below.
-type Refusal string
+// A TokenRefusal is the reason why an identity domain refused a token request. It is always one of the constants below.
+type TokenRefusal string
 
 // The refusals use the codes of RFC 6749, 5.2. Each code points to a different setting in Oracle's console.
 const (
-	NotRefused       Refusal = ""
-	ClientRefused    Refusal = "invalid_client" // the domain does not accept the application or its certificate
-	AssertionRefused Refusal = "invalid_grant"  // the user, the trusted certificate, the audience or a clock is wrong
-	ScopeRefused     Refusal = "invalid_scope"
-	OtherRefusal     Refusal = "refused" // no known error code
+	NotRefused       TokenRefusal = ""
+	ClientRefused    TokenRefusal = "invalid_client" // the domain does not accept the application or its certificate
+	AssertionRefused TokenRefusal = "invalid_grant"  // the user, the trusted certificate, the audience or a clock is wrong
+	ScopeRefused     TokenRefusal = "invalid_scope"
+	OtherRefusal     TokenRefusal = "refused" // no known error code
 )
 
 // MayConcernUser reports whether the same request could succeed for another user.
-func (r Refusal) MayConcernUser() bool { return r == AssertionRefused || r == OtherRefusal }
+func (r TokenRefusal) MayConcernUser() bool { return r == AssertionRefused || r == OtherRefusal }
 
-// UserToken requests an access token for a user, without retries. If the identity domain refuses, the Refusal says why and the Answer has
+// UserToken requests an access token for a user, without retries. If the identity domain refuses, the TokenRefusal says why and the Answer has
 // Oracle's message. An empty token with NotRefused means that the request failed for another reason, such as an outage.
-func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refusal, Answer) {
+func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, TokenRefusal, Answer) {
 	began := clock.Monotonic()
 	signer, err := r.signer()
 	if err != nil {
@@ -122,7 +122,7 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 // the given one. After a failure, ahead is how far our clock is ahead of the domain's.
 func (c *Client) issue(
 	ctx context.Context, domain Endpoint, grant request, life time.Duration,
-) (_ UserToken, _ Refusal, _ Answer, ahead time.Duration) {
+) (_ UserToken, _ TokenRefusal, _ Answer, ahead time.Duration) {
 	began := clock.Monotonic()
 	domain.RetryAttempts = 0 // the caller paces retries, and a domain accepts each assertion only once
 
@@ -175,7 +175,7 @@ func parseRetryAfter(value string, serverTime time.Time) time.Duration {
 
 // refusalOf returns why the identity domain refused a token request, or NotRefused if the request failed in another way. The OAuth error
 // code may be empty, because some domains and gateways omit it. But a 403 without JSON comes from a gateway or a firewall.
-func refusalOf(answer Answer, body []byte) Refusal {
+func refusalOf(answer Answer, body []byte) TokenRefusal {
 	code := objectFrom(body).text("error")
 	forbidden := answer.Outcome.MayLackPrivilege() && json.Valid(body)
 

@@ -190,7 +190,7 @@ func (e *Engine) saveCheck(ctx context.Context, req CheckRequest, checked accoun
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	return e.store.SaveRecord(ctx, checked, verification.Ledger, account.Change{
+	return e.store.SaveRecord(ctx, checked, verification.Ledger, account.RecordUpdate{
 		At:         now,
 		Kind:       req.Trigger.eventKind(),
 		Actor:      req.Actor,
@@ -216,7 +216,7 @@ func (e *Engine) tryCandidates(ctx context.Context, req CheckRequest, side accou
 		return nil //nolint:nilerr // the next check tries the candidates
 	}
 
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.Name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.Name}
 	_, err := e.rotator.TryCandidates(ctx, owner, side, needed)
 	if errors.Is(err, ErrRunning) || errors.Is(err, store.ErrOvertaken) { // somebody else is dealing with the passwords
 		return nil

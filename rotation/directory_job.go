@@ -72,7 +72,7 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 		known, _ := e.cache.Directory(name)
 		return e.cache.DirectorySnapshot(name, known)
 	}
-	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
+	owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}
 	options := RotateOptions{By: lockout.ByEngine, Actor: account.ActorEngine}
 
 	var err error

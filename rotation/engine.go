@@ -174,14 +174,14 @@ func (e *Engine) CountReset(ctx context.Context, user account.ID, policy account
 }
 
 // Reconcile uses one login to verify the password that an operator says is valid.
-func (e *Engine) Reconcile(ctx context.Context, owner account.Owner, o account.ReconcileOptions) (Reconciled, error) {
+func (e *Engine) Reconcile(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions) (Reconciled, error) {
 	ctx, cancel := e.jobs.LoginContext(ctx)
 	defer cancel()
 	return e.rotator.Reconcile(ctx, owner, o)
 }
 
 // Resume continues an unfinished rotation and waits up to rotateWait for the result.
-func (e *Engine) Resume(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
+func (e *Engine) Resume(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
 	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Resume(ctx, owner, o) })
 }
 
@@ -189,7 +189,7 @@ func (e *Engine) Resume(ctx context.Context, owner account.Owner, o RotateOption
 const rotateWait = 40 * time.Second
 
 // RotateNow starts a requested rotation and waits up to rotateWait for the result.
-func (e *Engine) RotateNow(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
+func (e *Engine) RotateNow(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
 	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Rotate(ctx, owner, o) })
 }
 

@@ -184,8 +184,8 @@ func (e *Engine) invalidateUser(ctx context.Context, name, username string, o Re
 }
 
 // reset sets a random password through the directory and logs in with it. It returns the failure for the audit record too.
-func (e *Engine) reset(ctx context.Context, name string, target account.ResetTarget) (account.Reset, account.Failure, error) {
-	cred, err := e.store.LoadCredential(ctx, account.Owner{Kind: account.OwnerIntegration, Name: name})
+func (e *Engine) reset(ctx context.Context, name string, target account.ResetTarget) (account.Reset, account.RotationFailure, error) {
+	cred, err := e.store.LoadCredential(ctx, account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 	if err != nil {
 		return account.Reset{}, account.NoFailure, err
 	}
@@ -254,7 +254,7 @@ func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential
 		return password, Outcome{Failure: account.NotDone, Detail: usererror.Cause(err)}
 	}
 
-	failures := map[oracle.SetResult]account.Failure{ // SetAccepted has none
+	failures := map[oracle.SetResult]account.RotationFailure{ // SetAccepted has none
 		oracle.SetInvalid: account.PolicyRefused,
 		oracle.SetDenied:  account.DirectoryRefused,
 		oracle.SetNotDone: account.NotDone,

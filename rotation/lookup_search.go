@@ -102,7 +102,7 @@ func (r *round) saveHealth(ctx context.Context, silentSince map[string]time.Time
 			stillSilent[name] = since
 		}
 
-		switch silence := (account.Fault{First: since, Last: r.ended}); {
+		switch silence := (account.FailureSeries{First: since, Last: r.ended}); {
 		case ctx.Err() != nil:
 		case wasSilent && result.look.Answered():
 			r.engine.directories.saveHealth(ctx, result.directory, result.look)

@@ -202,7 +202,7 @@ func (w *Writer) checkBudget(move store.Move, ref store.Reference, user string, 
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight { // a running login would be awaited
 		return nil
 	}
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: ref.Name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: ref.Name}
 	if ref.Kind == store.KindDirectory {
 		owner.Kind = account.OwnerDirectory
 	}

@@ -24,7 +24,7 @@ type Reconciled struct {
 }
 
 // Reconcile logs in with the password that an operator says is valid. On success, it stores that password and ends the rotation.
-func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.ReconcileOptions) (Reconciled, error) {
+func (r *Rotator) Reconcile(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions) (Reconciled, error) {
 	var result Reconciled
 	outcome, err := r.withCredential(ctx, owner, o.Side, func(cred account.Credential) (_ Outcome, err error) {
 		result, err = r.reconcile(ctx, cred, o)
@@ -102,7 +102,7 @@ func (r *Rotator) saveReconciled(
 	ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification,
 ) (remark account.DateRemark, err error) {
 	passwordChanges := !password.Equal(cred.Side(o.Side).Stored)
-	step := store.Step{
+	step := store.RotationStep{
 		Kind:         account.EventReconcile,
 		Actor:        o.Actor,
 		At:           clock.Now(),

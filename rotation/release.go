@@ -29,10 +29,10 @@ type PodRelease struct {
 	Released []string // the integrations that are no longer on hold
 	Held     []string // those that still are
 
-	Untested []account.Owner // those whose release had not ended in time
-	Refused  []account.Owner // those that were tested, and are still held
-	Critical []account.Owner // those that are no longer held, but have a critical problem
-	Denials  []Denial        // those for which the guard allowed no login
+	Untested []account.PasswordOwner // those whose release had not ended in time
+	Refused  []account.PasswordOwner // those that were tested, and are still held
+	Critical []account.PasswordOwner // those that are no longer held, but have a critical problem
+	Denials  []Denial                // those for which the guard allowed no login
 
 	// ResetFirst is the account whose reset and release would let the next release test others that have one attempt left, or nil.
 	ResetFirst *account.Snapshot
@@ -40,7 +40,7 @@ type PodRelease struct {
 
 // A Denial says why a release has sent no login for an integration or directory.
 type Denial struct {
-	Owner    account.Owner
+	Owner    account.PasswordOwner
 	Decision lockout.Decision
 }
 
@@ -72,7 +72,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		// The directories go first, because the checks of the integrations ask them.
 		for _, name := range e.heldDirectories(serverURL) {
 			decision, err := e.releaseDirectory(ctx, name, o)
-			if err := decisions.note(account.Owner{Kind: account.OwnerDirectory, Name: name}, decision, err); err != nil {
+			if err := decisions.note(account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}, decision, err); err != nil {
 				return Outcome{}, err
 			}
 		}
@@ -99,11 +99,11 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 // releaseDecisions collects the guard's decisions on the logins of a release. It is safe for concurrent use.
 type releaseDecisions struct {
 	mu      sync.Mutex
-	byOwner map[account.Owner]lockout.Decision
+	byOwner map[account.PasswordOwner]lockout.Decision
 }
 
 // note records the result for one account, and returns err unless that only says that a rotation is running. For a pair, a denial stays.
-func (d *releaseDecisions) note(owner account.Owner, decision lockout.Decision, err error) error {
+func (d *releaseDecisions) note(owner account.PasswordOwner, decision lockout.Decision, err error) error {
 	if errors.Is(err, ErrRunning) {
 		decision = lockout.Decision{Denial: lockout.DenyRotating}
 	} else if err != nil {
@@ -113,7 +113,7 @@ func (d *releaseDecisions) note(owner account.Owner, decision lockout.Decision, 
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.byOwner == nil {
-		d.byOwner = map[account.Owner]lockout.Decision{}
+		d.byOwner = map[account.PasswordOwner]lockout.Decision{}
 	}
 	if d.byOwner[owner].Denial == lockout.Allowed {
 		d.byOwner[owner] = decision
@@ -129,7 +129,7 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 
 	names := slices.Clone(held)
 	for _, name := range others {
-		_, tested := decisions.byOwner[account.Owner{Kind: account.OwnerIntegration, Name: name}]
+		_, tested := decisions.byOwner[account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}]
 		if !slices.Contains(held, name) && (tested || len(e.heldAccounts(name)) > 0) {
 			names = append(names, name)
 		}
@@ -137,7 +137,7 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 
 	result := PodRelease{Released: []string{}, Held: []string{}}
 	noteHeld := func(kind account.OwnerKind, name string) {
-		owner := account.Owner{Kind: kind, Name: name}
+		owner := account.PasswordOwner{Kind: kind, Name: name}
 		switch decision, ended := decisions.byOwner[owner]; {
 		case !ended:
 			result.Untested = append(result.Untested, owner)
@@ -161,7 +161,7 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 
 		result.Released = append(result.Released, name)
 		if s, found := e.cache.Snapshot(name); found && account.Judge(s, clock.Now()).Severity == account.SeverityCritical {
-			result.Critical = append(result.Critical, account.Owner{Kind: account.OwnerIntegration, Name: name})
+			result.Critical = append(result.Critical, account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 		}
 	}
 
@@ -217,7 +217,7 @@ func (e *Engine) releaseIntegrations(
 	var group errgroup.Group
 	group.SetLimit(e.Limits().PerHost)
 	for _, name := range names {
-		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
 		releaseCtx, _ := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
 		group.Go(func() error {
 			for _, s := range accountsOf(name) {
@@ -238,11 +238,11 @@ func (e *Engine) releaseDirectory(ctx context.Context, name string, o ReleaseOpt
 	if !found {
 		return lockout.Decision{}, nil
 	}
-	return e.releaseAccount(ctx, account.Owner{Kind: account.OwnerDirectory, Name: name}, e.cache.DirectorySnapshot(name, cached), o)
+	return e.releaseAccount(ctx, account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}, e.cache.DirectorySnapshot(name, cached), o)
 }
 
 // releaseAccount tries to release the hold on the owner's account s, by a login or by resuming its rotation.
-func (e *Engine) releaseAccount(ctx context.Context, owner account.Owner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
+func (e *Engine) releaseAccount(ctx context.Context, owner account.PasswordOwner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
 	if err := ctx.Err(); err != nil {
 		return lockout.Decision{}, err
 	}
@@ -269,7 +269,7 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.Owner, s acco
 
 // releaseRotation resumes the rotation of the account s. That sends no login while its request may still arrive, or if Oracle has already
 // refused both passwords.
-func (e *Engine) releaseRotation(ctx context.Context, owner account.Owner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
+func (e *Engine) releaseRotation(ctx context.Context, owner account.PasswordOwner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
 	before := e.cache.LedgerOf(s.Integration.Account()).RefusedLogins()
 	outcome, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByOperator, Actor: o.Actor})
 	loggedIn := outcome.Detail != "" || e.cache.LedgerOf(s.Integration.Account()).RefusedLogins() > before
@@ -301,7 +301,7 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 		return err
 	}
 	if decision.Denial != lockout.Allowed {
-		owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
+		owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, decision, account.SideCurrent))
 	}
 

@@ -37,7 +37,7 @@ type RotateOptions struct {
 
 // Rotate changes the password of an integration or directory, or continues an unfinished rotation. Work that remains when ctx ends
 // is resumed later. An error means that storage failed or that the rotation did not start.
-func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
+func (r *Rotator) Rotate(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
 	return r.withCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
 		if o.Permitted != nil {
 			if err := o.Permitted(cred); err != nil {
@@ -103,7 +103,7 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 	passwordsSoFar := refusedPasswords + 1 // including this one
 	next := cred.Prepared(password, passwordsSoFar, o.By, o.Actor, began)
 	next.Progress.Entity = entity
-	prepared, err := r.save(ctx, cred, next, store.Step{})
+	prepared, err := r.save(ctx, cred, next, store.RotationStep{})
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -249,7 +249,7 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 // sendOnce asks Oracle once to set the new password, and continues the rotation according to the answer.
 func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, error) {
 	// Store the phase first, so that after a crash the engine knows that the password may have changed.
-	sent, err := r.save(ctx, cred, cred.Sent(status, clock.Now().Add(account.SetTimeout)), store.Step{})
+	sent, err := r.save(ctx, cred, cred.Sent(status, clock.Now().Add(account.SetTimeout)), store.RotationStep{})
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -324,7 +324,7 @@ func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential,
 	next.Progress.Lost = true
 	next.LastError = account.AnswerLost
 	next.LastErrorDetail = detail
-	next, saveErr := r.save(ctx, cred, next, store.Step{})
+	next, saveErr := r.save(ctx, cred, next, store.RotationStep{})
 	if err := errors.Join(ledgerErr, saveErr); err != nil {
 		return Outcome{}, err
 	}
@@ -334,13 +334,13 @@ func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential,
 
 // rotationStep returns a step that the history records as an event of the rotation. The result is the login to store as
 // the account's check, or nil to store none.
-func (r *Rotator) rotationStep(cred account.Credential, result *account.Verification, failed bool) store.Step {
+func (r *Rotator) rotationStep(cred account.Credential, result *account.Verification, failed bool) store.RotationStep {
 	actor := cred.Progress.Actor
 	if actor == "" {
 		actor = account.ActorEngine
 	}
 
-	return store.Step{
+	return store.RotationStep{
 		Kind:         account.EventRotation,
 		Actor:        actor,
 		Side:         account.SideStandby,
@@ -361,7 +361,7 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 // completed returns the credential and the step that end a rotation whose new password has logged in. If that login shows that the
 // standby of a pair lacks something, the rotation keeps the password but does not swap the accounts. A person can overrule that by
 // requesting a rotation while the status reports the lack.
-func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.Step) (account.Credential, store.Step) {
+func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.RotationStep) (account.Credential, store.RotationStep) {
 	if cred.Standby != nil {
 		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)
 		justRequested := cred.Progress.By == lockout.ByOperator && cred.Progress.InPhase() != account.PhaseUnverified

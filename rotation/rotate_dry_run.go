@@ -11,7 +11,7 @@ import (
 
 // PlanRotation is the dry run of an operator's RotateNow. The outcome has an error if the rotation would be refused before a request
 // is sent to Oracle.
-func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome, error) {
+func (e *Engine) PlanRotation(ctx context.Context, owner account.PasswordOwner) (Outcome, error) {
 	r := e.rotator
 	cred, err := r.store.LoadCredential(ctx, owner)
 	if err != nil || cred.Progress.InPhase() != account.PhaseIdle {

@@ -24,7 +24,7 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, sentAt
 	// A refusal now would stop the proxies of a single account for UnlockDelay, so give the pod time to accept the password.
 	if !cred.VerificationUrgent() { // store Oracle's confirmation first, so that applications read the new password meanwhile
 		var err error
-		if cred, err = r.save(ctx, cred, cred.Propagating(clock.Now()), store.Step{}); err != nil {
+		if cred, err = r.save(ctx, cred, cred.Propagating(clock.Now()), store.RotationStep{}); err != nil {
 			return Outcome{}, err
 		}
 	}
@@ -132,7 +132,7 @@ func (r *Rotator) stillUnverified(ctx context.Context, cred account.Credential, 
 	next := cred.AfterUnverifiedChange(false, now).Waits(r.source.Jitter(), now)
 
 	// Only a change of the phase or of the served password is an event. Another fruitless attempt is none.
-	step := store.Step{}
+	step := store.RotationStep{}
 	if cred.Progress.InPhase() != account.PhaseUnverified || next.Progress.Served != cred.Progress.Served {
 		step = r.rotationStep(cred, nil, false)
 	}

@@ -38,7 +38,7 @@ type Rotator struct {
 	source      PasswordSource
 
 	mu      sync.Mutex
-	running map[account.Owner]bool
+	running map[account.PasswordOwner]bool
 }
 
 // NewRotator returns a Rotator.
@@ -50,15 +50,15 @@ func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directori
 		directories: directories,
 		setter:      setter,
 		source:      source,
-		running:     map[account.Owner]bool{},
+		running:     map[account.PasswordOwner]bool{},
 	}
 }
 
 // Outcome is the result of a call to the Rotator.
 type Outcome struct {
-	Failure account.Failure // why the rotation failed or did not start
-	Denial  lockout.Denial  // why the guard denied the login
-	Until   time.Time       // when to retry, if known
+	Failure account.RotationFailure // why the rotation failed or did not start
+	Denial  lockout.Denial          // why the guard denied the login
+	Until   time.Time               // when to retry, if known
 	Detail  string
 	// Rotated is set if a login has verified the new password, and it is stored as the current one.
 	Rotated bool
@@ -68,7 +68,7 @@ type Outcome struct {
 }
 
 // Running reports whether this process is rotating the given integration or directory.
-func (r *Rotator) Running(owner account.Owner) bool {
+func (r *Rotator) Running(owner account.PasswordOwner) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.running[owner]
@@ -77,7 +77,7 @@ func (r *Rotator) Running(owner account.Owner) bool {
 // withCredential loads the credential of an integration or directory and passes it to work. While work runs, other rotations
 // of that entry fail with ErrRunning, and other logins to the account selected by side have to wait.
 func (r *Rotator) withCredential(
-	ctx context.Context, owner account.Owner, side account.Side, work func(cred account.Credential) (Outcome, error),
+	ctx context.Context, owner account.PasswordOwner, side account.Side, work func(cred account.Credential) (Outcome, error),
 ) (Outcome, error) {
 	end, err := r.begin(owner)
 	if err != nil {
@@ -117,7 +117,7 @@ func (r *Rotator) withCredential(
 }
 
 // begin marks a rotation as running until end is called. It returns ErrRunning if the owner already has one.
-func (r *Rotator) begin(owner account.Owner) (end func(), err error) {
+func (r *Rotator) begin(owner account.PasswordOwner) (end func(), err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.running[owner] {
@@ -133,7 +133,7 @@ func (r *Rotator) begin(owner account.Owner) (end func(), err error) {
 }
 
 // load reads the credential of an integration or directory from storage.
-func (r *Rotator) load(ctx context.Context, owner account.Owner) (account.Credential, error) {
+func (r *Rotator) load(ctx context.Context, owner account.PasswordOwner) (account.Credential, error) {
 	cred, err := r.store.LoadCredential(ctx, owner)
 	if err != nil {
 		return account.Credential{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
@@ -144,7 +144,7 @@ func (r *Rotator) load(ctx context.Context, owner account.Owner) (account.Creden
 // repair corrects what a wrong clock or an interrupted process has left in a credential, and stores each correction.
 func (r *Rotator) repair(ctx context.Context, cred account.Credential) (_ account.Credential, err error) {
 	if now := clock.Now(); cred.HasFutureTimestamps(now) {
-		if cred, err = r.save(ctx, cred, cred.Rebased(now), store.Step{}); err != nil {
+		if cred, err = r.save(ctx, cred, cred.Rebased(now), store.RotationStep{}); err != nil {
 			return cred, err
 		}
 	}
@@ -166,7 +166,7 @@ func rotatingUser(cred account.Credential) account.Integration {
 }
 
 // save stores next in place of loaded, and returns the stored credential. It works even if ctx has ended.
-func (r *Rotator) save(ctx context.Context, loaded, next account.Credential, step store.Step) (account.Credential, error) {
+func (r *Rotator) save(ctx context.Context, loaded, next account.Credential, step store.RotationStep) (account.Credential, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 	if step.At.IsZero() {

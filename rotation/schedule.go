@@ -133,7 +133,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 // busy reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that temporary states stay
 // out of the event history.
 func (e *Engine) busy(name string) bool {
-	return e.runningChecks.has(name) || e.rotator.Running(account.Owner{Kind: account.OwnerIntegration, Name: name})
+	return e.runningChecks.has(name) || e.rotator.Running(account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 }
 
 // Limits implements sweep.Work.
@@ -197,7 +197,7 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 		after := snapshot
 		after.Record = record
 		after.Record.Reported = reported
-		change := account.Change{At: now, Kind: account.EventCheck, Actor: account.ActorEngine}
+		change := account.RecordUpdate{At: now, Kind: account.EventCheck, Actor: account.ActorEngine}
 		return tx.PutRecords(ctx, snapshot, after, change)
 	})
 }
@@ -214,7 +214,7 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 	ctx, cancel := e.jobs.RotationContext(ctx)
 	defer cancel()
 
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: result.Name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: result.Name}
 	outcome, err := e.rotator.Rotate(ctx, owner, RotateOptions{
 		By:        lockout.ByEngine,
 		Actor:     account.ActorEngine,

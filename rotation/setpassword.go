@@ -64,7 +64,7 @@ func userOrFailure(look timedLookUp) (TimedStatus, Outcome, error) {
 }
 
 // directoryError returns DirectoryForbids if err means that the directory may not manage the user, and DirectorySilent otherwise.
-func directoryError(err error) account.Failure {
+func directoryError(err error) account.RotationFailure {
 	if isNotPermitted(err) {
 		return account.DirectoryForbids
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // Resume continues an unfinished rotation, which another process may have started.
-func (r *Rotator) Resume(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
+func (r *Rotator) Resume(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
 	return r.withCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
 		return r.resume(ctx, cred, o)
 	})
@@ -239,7 +239,7 @@ func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome
 	if outcome.Until.IsZero() {
 		outcome.Until = next.Progress.Wait.NotBefore
 	}
-	_, err := r.save(ctx, cred, next, store.Step{})
+	_, err := r.save(ctx, cred, next, store.RotationStep{})
 	return outcome, err
 }
 
@@ -259,7 +259,7 @@ func (r *Rotator) markUnresolved(ctx context.Context, cred account.Credential, o
 // TryCandidates tries the passwords of earlier unanswered change requests, which Oracle may have applied late. It starts with the newest
 // and stays within the engine's login budget. After locking the account, it calls stillRefused to confirm that the stored password
 // still fails, because an operator may have corrected it in the meantime.
-func (r *Rotator) TryCandidates(ctx context.Context, owner account.Owner, side account.Side, stillRefused func() bool) (Outcome, error) {
+func (r *Rotator) TryCandidates(ctx context.Context, owner account.PasswordOwner, side account.Side, stillRefused func() bool) (Outcome, error) {
 	return r.withCredential(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
 		passwords := *cred.Side(side)
 		if cred.Progress.InPhase() != account.PhaseIdle || !stillRefused() {
@@ -299,14 +299,14 @@ func (r *Rotator) tryCandidate(
 	case oracle.LoginRefused:
 		return Outcome{}, true, nil
 	case oracle.LoginUnanswered, oracle.LoginUnproved: // the answer proves nothing, so try again later
-		_, err = r.save(ctx, cred, cred.CandidatesPostponed(r.source.Jitter(), now), store.Step{})
+		_, err = r.save(ctx, cred, cred.CandidatesPostponed(r.source.Jitter(), now), store.RotationStep{})
 		return Outcome{}, false, err
 	}
 
 	// Oracle has applied the candidate's request after all. That completes its rotation, dated by the request's deadline.
 	setAt := clock.Earlier(candidate.Deadline, now)
 	next := cred.WithAcceptedPassword(side, candidate.Password, candidate.GeneratedUnserved, setAt, result.Began, now)
-	_, err = r.save(ctx, cred, next, store.Step{
+	_, err = r.save(ctx, cred, next, store.RotationStep{
 		Kind:         account.EventRotation,
 		Actor:        account.ActorEngine,
 		At:           now,

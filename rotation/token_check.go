@@ -52,7 +52,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit p
 	defer cancelLate()
 	defer c.tokens.TryPinPod(saveCtx, entry.Signer)
 
-	return denial, c.saveTokenRecord(saveCtx, req.Name, snapshot.TokenSubject(), account.Change{
+	return denial, c.saveTokenRecord(saveCtx, req.Name, snapshot.TokenSubject(), account.RecordUpdate{
 		At:    clock.Now(),
 		Kind:  req.Trigger.eventKind(),
 		Actor: req.Actor,
@@ -148,7 +148,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 	defer cancel()
 
 	now := clock.Now()
-	saveErr := e.tokenChecker.saveTokenRecord(saveCtx, name, cached.Token.Subject, account.Change{
+	saveErr := e.tokenChecker.saveTokenRecord(saveCtx, name, cached.Token.Subject, account.RecordUpdate{
 		At:    now,
 		Kind:  account.EventCheck,
 		Actor: account.ActorEngine,
@@ -187,12 +187,12 @@ type tokenTest struct {
 // tokenVerification is the result of a token check.
 type tokenVerification struct {
 	findings oracle.SurveyResult
-	refusal  oracle.Refusal   // why the domain refused to issue a token
-	err      error            // why no request was sent
-	atDomain bool             // the check failed at the identity domain, which issued no token
-	decision lockout.Decision // a denial if the lockout guard held the token back, so that it was not sent to the pod
-	cutShort bool             // the pod needed more than the short time of podLimit.sharesPassword
-	retried  bool             // the pod has refused a cached token before
+	refusal  oracle.TokenRefusal // why the domain refused to issue a token
+	err      error               // why no request was sent
+	atDomain bool                // the check failed at the identity domain, which issued no token
+	decision lockout.Decision    // a denial if the lockout guard held the token back, so that it was not sent to the pod
+	cutShort bool                // the pod needed more than the short time of podLimit.sharesPassword
+	retried  bool                // the pod has refused a cached token before
 }
 
 // unasked returns the result of a check that sent no request.
@@ -287,7 +287,7 @@ func (c *tokenChecker) surveyByToken(
 }
 
 // saveTokenRecord stores the result of a token check, unless the user, the signer or the client secret has changed.
-func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lockout.Subject, change account.Change) error {
+func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lockout.Subject, change account.RecordUpdate) error {
 	return c.store.Update(ctx, store.IntegrationRef(name), func(tx *store.EntryWriter) error {
 		stored, found := c.cache.Integration(name)
 		if !found {

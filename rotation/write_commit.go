@@ -59,7 +59,7 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 	}
 
 	// The write has taken effect, so a later failure is only a warning.
-	change := account.Change{At: now, Kind: account.EventWrite, Actor: p.Actor}
+	change := account.RecordUpdate{At: now, Kind: account.EventWrite, Actor: p.Actor}
 	if err := tx.PutRecords(ctx, before, after, change); err != nil {
 		result.Warnings = append(result.Warnings,
 			"the integration was stored, but not the result of its check, so it may show as unchecked until the next one")

@@ -164,7 +164,7 @@ func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, deci
 			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
 	}
 
-	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
+	owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: name}
 	text := wording.NewPasswordDenialText(owner, decision, account.SideCurrent)
 	if stored, _ := w.cache.Directory(name); stored.Entry.User == next.User && stored.Entry.Secret.Equal(next.Secret) {
 		text = wording.DenialTextFor(owner, decision, account.SideCurrent)

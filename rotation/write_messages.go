@@ -31,7 +31,7 @@ func standbyError(err error) error {
 
 // denialText explains why a write to the named integration may not log in to an account.
 func (w *Writer) denialText(name string, i account.Integration, d lockout.Decision, newPassword bool) string {
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
 	side := account.SideCurrent
 	stored, _ := w.cache.EntryOf(name)
 	user := stored.Username

@@ -195,7 +195,7 @@ func (w *Writer) errTokenHeld(code usererror.Code, name string, entry store.Inte
 		side = account.SideStandby
 	}
 
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
 	return usererror.New(code, "nothing was stored, because the user's token could not be tested: %s",
 		wording.TokenDenialText(owner, d, side, slices.Contains(stored.Accounts(), entry.Account())))
 }

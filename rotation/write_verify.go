@@ -275,7 +275,7 @@ func (w *Writer) checkSoon(ctx context.Context, name string, ledger lockout.Ledg
 	}
 
 	now := clock.Now()
-	err := w.store.SaveRecord(ctx, snapshot, ledger, account.Change{
+	err := w.store.SaveRecord(ctx, snapshot, ledger, account.RecordUpdate{
 		At:     now,
 		Kind:   account.EventCheck,
 		Actor:  account.ActorEngine,

@@ -66,7 +66,7 @@ func budgetWait(d lockout.Decision) string {
 
 // DenialTextFor is like DenialText, and adds the command for the next step, with shell.AnyMount for the mount. If side is empty, it is
 // not known which account of a pair was denied, and the command reads the status.
-func DenialTextFor(o account.Owner, d lockout.Decision, side account.Side) string {
+func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Side) string {
 	t := ownerTarget(o, side)
 	remedy := ""
 	switch d.Denial { //nolint:exhaustive // the others end by themselves, or by another password
@@ -93,12 +93,12 @@ func DenialTextFor(o account.Owner, d lockout.Decision, side account.Side) strin
 }
 
 // NewPasswordDenialText is like DenialTextFor, for a write with a password that is not stored yet. It names a way to store that password.
-func NewPasswordDenialText(o account.Owner, d lockout.Decision, side account.Side) string {
+func NewPasswordDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side) string {
 	return deniedPassword(o, d, side, func(field string) string { return "repeat the write with " + field })
 }
 
 // AdoptionDenialText is like NewPasswordDenialText, for action=adopt, which cannot store a password without a login.
-func AdoptionDenialText(o account.Owner, d lockout.Decision, side account.Side) string {
+func AdoptionDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side) string {
 	return deniedPassword(o, d, side, func(field string) string {
 		return "run `" + ownerTarget(o, side).storeFile().command + " " + field + "`"
 	})
@@ -106,7 +106,7 @@ func AdoptionDenialText(o account.Owner, d lockout.Decision, side account.Side) 
 
 // TokenDenialText is like DenialTextFor, for a write whose token was not tested. If the integration does not have that user yet, no release
 // can reach it before the write has stored it.
-func TokenDenialText(o account.Owner, d lockout.Decision, side account.Side, stored bool) string {
+func TokenDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side, stored bool) string {
 	release := "run `" + ownerTarget(o, side).releaseFromZero().command + "`"
 	switch {
 	case d.Denial != lockout.DenyInARow:
@@ -118,7 +118,7 @@ func TokenDenialText(o account.Owner, d lockout.Decision, side account.Side, sto
 }
 
 // deniedPassword explains the denial of a new password. writeWith returns a clause that says how to write it with a further field.
-func deniedPassword(o account.Owner, d lockout.Decision, side account.Side, writeWith func(field string) string) string {
+func deniedPassword(o account.PasswordOwner, d lockout.Decision, side account.Side, writeWith func(field string) string) string {
 	t := ownerTarget(o, side)
 	store := "; if you are sure of this password, " + writeWith(withoutLogin) + ", which stores it without a login"
 	switch d.Denial { //nolint:exhaustive // after the others, the engine verifies the password by itself
@@ -148,17 +148,17 @@ func ResetFirstAdvice(s account.Snapshot, d lockout.Decision) string {
 }
 
 // ReleaseCommand returns the command that logs in with the stored password of one of the owner's accounts, with shell.AnyMount for the mount.
-func ReleaseCommand(o account.Owner, side account.Side) string {
+func ReleaseCommand(o account.PasswordOwner, side account.Side) string {
 	return ownerTarget(o, side).release().command
 }
 
 // statusAdvice returns the end of a sentence that refers to the owner's status, which has the next step.
-func statusAdvice(o account.Owner) string {
+func statusAdvice(o account.PasswordOwner) string {
 	return "; for the next step, run `" + shell.AnyMount.Read(o.StatusPath()) + "`"
 }
 
 // ownerTarget returns one of the owner's accounts, at shell.AnyMount.
-func ownerTarget(o account.Owner, side account.Side) target {
+func ownerTarget(o account.PasswordOwner, side account.Side) target {
 	if o.Kind == account.OwnerDirectory {
 		return directoryTarget(account.Directory{Name: o.Name, Mount: shell.AnyMount})
 	}

@@ -40,7 +40,7 @@ type DirectoryStatus struct {
 }
 
 // DirectoryStatusOf returns the status of a directory.
-func DirectoryStatusOf(d account.Directory, h account.Health, l lockout.Ledger, p account.Policy, now time.Time) DirectoryStatus {
+func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout.Ledger, p account.Policy, now time.Time) DirectoryStatus {
 	var status DirectoryStatus
 	hold := lockout.HoldOf(l.HeldFor(d.ID), p.Limits, now)
 	status.State, status.HeldSince = h.ShownState(d, hold)
@@ -59,7 +59,7 @@ func DirectoryStatusOf(d account.Directory, h account.Health, l lockout.Ledger, 
 }
 
 // diagnoseDirectory returns the diagnosis for a directory in the given state.
-func diagnoseDirectory(d account.Directory, h account.Health, state account.DirectoryState, hold lockout.Hold, now time.Time) diagnosis {
+func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, state account.DirectoryState, hold lockout.Hold, now time.Time) diagnosis {
 	detail := ""
 	if h.Detail != "" && h.LoginRevision == d.LoginRevision { // an older detail is about other settings
 		detail = " (" + h.Detail + ")"
@@ -130,7 +130,7 @@ func directoryRotating(d account.Directory) diagnosis {
 }
 
 // directoryRefused returns the diagnosis for a directory whose own logins failed.
-func directoryRefused(d account.Directory, h account.Health, hold lockout.Hold, detail string, now time.Time) diagnosis {
+func directoryRefused(d account.Directory, h account.DirectoryHealth, hold lockout.Hold, detail string, now time.Time) diagnosis {
 	consequence := ""
 	switch {
 	case hold.Held && hold.Until.IsZero():
@@ -172,7 +172,7 @@ func orDirectoryRemoved(diagnosed diagnosis, d account.Directory, state account.
 }
 
 // directoryInARow returns diagnosed with the repair for a directory whose last lockout.MaxInARow logins have failed.
-func directoryInARow(diagnosed diagnosis, d account.Directory, h account.Health) diagnosis {
+func directoryInARow(diagnosed diagnosis, d account.Directory, h account.DirectoryHealth) diagnosis {
 	release := directoryTarget(d).releaseFromZero()
 	passwordMayBeWrong := d.Kind == oracle.FusionDirectory && h.StateOf(d) == account.DirectoryRejected && !d.Rotating
 	if !passwordMayBeWrong {

@@ -18,7 +18,7 @@ func TestRemovingDirectoryIsAlternativeToItsRepair(t *testing.T) {
 		for _, refusals := range []int{2, lockout.MaxInARow} {
 			s := snapshotWith(changes{accounttest.WithRefusals(refusals)})
 			d := account.Directory{Name: "pod", ID: s.Integration.ID, Kind: oracle.FusionDirectory, User: "ADMIN", PasswordsMayHaveEnded: true}
-			health := account.Health{State: state, Detail: "HTTP 401"}
+			health := account.DirectoryHealth{State: state, Detail: "HTTP 401"}
 
 			message := wording.DirectoryStatusOf(d, health, s.Ledger, s.Policy, accounttest.Start.Add(account.Day)).Message
 			_, rest, _ := strings.Cut(message, "delete it")
@@ -48,7 +48,7 @@ func TestActionForRejectedDirectory(t *testing.T) {
 	} {
 		s := snapshotWith(changes{accounttest.WithRefusals(tt.refusals)})
 		tt.directory.ID = s.Integration.ID
-		got := wording.DirectoryStatusOf(tt.directory, account.Health{State: account.DirectoryRejected}, s.Ledger, s.Policy, now)
+		got := wording.DirectoryStatusOf(tt.directory, account.DirectoryHealth{State: account.DirectoryRejected}, s.Ledger, s.Policy, now)
 		if !strings.Contains(got.Action, tt.want) {
 			t.Errorf("%s: got the action %q, want %q", name, got.Action, tt.want)
 		}
@@ -60,8 +60,8 @@ func TestDirectoryStatusOf(t *testing.T) {
 	fusion := account.Directory{Name: "idm", LoginRevision: 1, Kind: oracle.FusionDirectory, URL: "https://pod.example", User: "ADMIN"}
 	domain := fusion
 	domain.Kind = oracle.IdentityDomain
-	of := func(s account.DirectoryState) account.Health {
-		return account.Health{LoginRevision: 1, State: s, LastSuccess: accounttest.Start, Detail: "HTTP 401"}
+	of := func(s account.DirectoryState) account.DirectoryHealth {
+		return account.DirectoryHealth{LoginRevision: 1, State: s, LastSuccess: accounttest.Start, Detail: "HTTP 401"}
 	}
 	byDefault := account.DefaultPolicy()
 	noSecondTry := byDefault
@@ -69,16 +69,16 @@ func TestDirectoryStatusOf(t *testing.T) {
 
 	tests := map[string]struct {
 		directory account.Directory
-		health    account.Health
+		health    account.DirectoryHealth
 		ledger    lockout.Ledger
 		policy    account.Policy
 		state     account.DirectoryState
 		says      string
 	}{
-		"never asked": {fusion, account.Health{}, lockout.Ledger{}, byDefault, account.DirectoryUnchecked, "not been queried yet"},
+		"never asked": {fusion, account.DirectoryHealth{}, lockout.Ledger{}, byDefault, account.DirectoryUnchecked, "not been queried yet"},
 		"asked of another secret": {
 			fusion,
-			account.Health{LoginRevision: 0, State: account.DirectoryOK},
+			account.DirectoryHealth{LoginRevision: 0, State: account.DirectoryOK},
 			lockout.Ledger{},
 			byDefault,
 			account.DirectoryUnchecked, "not been queried yet",
@@ -94,7 +94,7 @@ func TestDirectoryStatusOf(t *testing.T) {
 		},
 		"held, and never asked": {
 			fusion,
-			account.Health{},
+			account.DirectoryHealth{},
 			accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault,
 			account.DirectoryHeld, "by itself",
 		},

@@ -237,7 +237,7 @@ func refusalsOfOtherPassword(s *account.Snapshot) {
 func TestDeniedAddressesTheAccount(t *testing.T) {
 	t.Parallel()
 	d := lockout.Decision{Denial: lockout.DenyInARow}
-	gl, scim := account.Owner{Kind: account.OwnerIntegration, Name: "gl"}, account.Owner{Kind: account.OwnerDirectory, Name: "scim"}
+	gl, scim := account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}, account.PasswordOwner{Kind: account.OwnerDirectory, Name: "scim"}
 	for want, got := range map[string]string{
 		"MOUNT/reconcile/gl account=standby action=release": wording.DenialTextFor(gl, d, account.SideStandby),
 		"MOUNT/directories/scim/reconcile action=release":   wording.DenialTextFor(scim, d, account.SideCurrent),
@@ -269,7 +269,7 @@ func TestDenied(t *testing.T) {
 		lockout.DenyReplaced:     "a rotation replaced this password on 2026-03-02T07:00:00Z",
 	} {
 		decision := lockout.Decision{Denial: denial, Until: until, Since: until}
-		if got := wording.DenialTextFor((account.Owner{Kind: account.OwnerIntegration, Name: "gl"}), decision, account.SideCurrent); !strings.Contains(got, says) {
+		if got := wording.DenialTextFor((account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}), decision, account.SideCurrent); !strings.Contains(got, says) {
 			t.Errorf("%s: %q", denial, got)
 		}
 		if got := wording.DenialText(decision); strings.Contains(got, "MOUNT") {
@@ -288,7 +288,7 @@ func withRotation(alter func(*account.RotationStatus)) accounttest.Change {
 }
 
 // stoppedBy returns the changes for an integration whose rotations stopped after ten failures with the given cause.
-func stoppedBy(why account.Failure, detail string) []accounttest.Change {
+func stoppedBy(why account.RotationFailure, detail string) []accounttest.Change {
 	return []accounttest.Change{
 		accounttest.WithDirectory, accounttest.RotatesMonthly, accounttest.AfterTenFailures,
 		withRotation(func(r *account.RotationStatus) { r.Error, r.Detail = why, detail }),
@@ -479,7 +479,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 }
 
 // expectedAdvice holds the next step that each failure's message must name. Other failures only state the cause.
-var expectedAdvice = map[account.Failure]string{
+var expectedAdvice = map[account.RotationFailure]string{
 	account.NoWay: "directory=DIRECTORY", account.NeverLoggedIn: "MOUNT/check/gl", account.LoginsCharged: "solve that first",
 	account.LoginHeldBack: "MOUNT/status/gl", account.TooManyCandidates: "wait until", account.GeneratorFailed: "password_policy",
 	account.DirectorySilent: "the directory idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
@@ -489,7 +489,7 @@ var expectedAdvice = map[account.Failure]string{
 
 func TestEveryRotationFailureHasMessage(t *testing.T) {
 	t.Parallel()
-	seen := map[string]account.Failure{}
+	seen := map[string]account.RotationFailure{}
 	for _, why := range account.Failures() {
 		for _, directory := range []string{"idm", ""} {
 			if directory == "" && why == account.DirectoryForbids {
@@ -511,7 +511,7 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 			}
 
 			seen[words] = why
-			words += wording.FailureAdvice(account.Owner{Kind: account.OwnerIntegration, Name: "gl"}, why, directory)
+			words += wording.FailureAdvice(account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}, why, directory)
 			if directory != "" && !strings.Contains(words, expectedAdvice[why]) {
 				t.Errorf("%s does not name %q: %q", why, expectedAdvice[why], words)
 			}

@@ -25,11 +25,13 @@ func WithDetail(clause, detail string) string {
 }
 
 // RefusedToRotate returns the message for a requested rotation that did not start.
-func RefusedToRotate(i account.Integration, why account.Failure) string { return errorText(why, i) }
+func RefusedToRotate(i account.Integration, why account.RotationFailure) string {
+	return errorText(why, i)
+}
 
 // FailureText is like RefusedToRotate. If the end of password logins may explain the failure, it says so. From password_end_date on,
 // it advises no other rotation.
-func FailureText(s account.Snapshot, why account.Failure, now time.Time) string {
+func FailureText(s account.Snapshot, why account.RotationFailure, now time.Time) string {
 	text := errorText(why, s.Integration)
 	switch {
 	case (why == account.NotOwnPassword || why == account.LoginsCharged) && s.RotationFutile(now):
@@ -42,7 +44,7 @@ func FailureText(s account.Snapshot, why account.Failure, now time.Time) string 
 
 // FailureAdvice returns the end of an error or warning about a rotation that failed: the command for the next step, with shell.AnyMount for
 // the mount. It returns "" if no command helps. The directory is the one that sets the password, if any.
-func FailureAdvice(o account.Owner, why account.Failure, directory string) string {
+func FailureAdvice(o account.PasswordOwner, why account.RotationFailure, directory string) string {
 	switch why { //nolint:exhaustive // the text of the others names the repair
 	case account.NoWay:
 		if o.Kind == account.OwnerIntegration {
@@ -67,7 +69,7 @@ func FailureAdvice(o account.Owner, why account.Failure, directory string) strin
 var minimumAge = regexp.MustCompile(`(?i)min\w*[ _]?(password[ _]?)?age|too (soon|recent)|young|changed again`)
 
 // errorText returns a clause that says why a rotation failed or cannot start, and what to do about it.
-func errorText(why account.Failure, i account.Integration) string {
+func errorText(why account.RotationFailure, i account.Integration) string {
 	directory := i.Directory
 	switch why {
 	case account.NoWay:

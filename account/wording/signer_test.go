@@ -13,7 +13,7 @@ import (
 func TestMessageOfRefusedSignerKeepsTheDomainsResponse(t *testing.T) {
 	t.Parallel()
 	const detail = "HTTP 400: invalid_grant: The assertion is invalid, has expired, or was not issued by a partner that this domain trusts"
-	for _, refusal := range []oracle.Refusal{oracle.ClientRefused, oracle.AssertionRefused, oracle.ScopeRefused, oracle.OtherRefusal} {
+	for _, refusal := range []oracle.TokenRefusal{oracle.ClientRefused, oracle.AssertionRefused, oracle.ScopeRefused, oracle.OtherRefusal} {
 		signer := account.Signer{
 			Keys:   []account.SigningKey{{Alias: "one", Phase: account.KeyCurrent, NotAfter: accounttest.Start.Add(365 * account.Day)}},
 			Health: account.SignerHealth{State: account.SignerRefused, Refusal: refusal, Detail: detail, Named: "API_GL"},

@@ -61,7 +61,7 @@ type SweepRequest struct {
 }
 
 // Sweep starts the due checks and rotations, unless a sweep is already running. It returns the progress of the new or running sweep.
-func (e *Client) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.Progress, error) {
+func (e *Client) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.SweepProgress, error) {
 	var data json.RawMessage
 	_, err := e.Write(ctx, mount, "sweep", Fields{
 		"wait":    int(min(max(request.Wait, 0), maxWait) / time.Second),
@@ -69,12 +69,12 @@ func (e *Client) Sweep(ctx context.Context, mount string, request SweepRequest) 
 		"limit":   max(request.Limit, 0),
 	}, &data)
 	if err != nil {
-		return estate.Progress{}, err
+		return estate.SweepProgress{}, err
 	}
 
 	progress, err := estate.ReadProgress(mount, data)
 	if err != nil {
-		return estate.Progress{}, unreadable(err)
+		return estate.SweepProgress{}, unreadable(err)
 	}
 	return progress, nil
 }

@@ -30,7 +30,7 @@ func MayShareCause(state account.State, reason account.Reason) bool {
 
 // A Symptom holds the facts about an integration's problem that decide its cause and the advice for its pod.
 type Symptom struct {
-	Kind
+	ProblemKey
 	Name     string
 	Username string
 	// Began is when the integration got its state, because the engine reports no time for a reason. It is zero for the state ok, which is
@@ -54,20 +54,20 @@ type Symptom struct {
 	TokenKind account.LoginKind
 }
 
-// A Kind holds what similar problems have in common.
-type Kind struct {
+// A ProblemKey holds what similar problems have in common.
+type ProblemKey struct {
 	Mount     string
 	ServerURL string
 	State     account.State
 	Severity  account.Severity
 	Reason    account.Reason
-	StoppedBy account.Failure // why scheduled rotations fail, if that is the problem
+	StoppedBy account.RotationFailure // why scheduled rotations fail, if that is the problem
 }
 
 // Symptom returns the facts about the integration's problem.
 func (s Status) Symptom() Symptom {
 	symptom := Symptom{
-		Kind:               Kind{Mount: s.Mount, ServerURL: s.ServerURL, State: s.State, Severity: s.Severity, Reason: s.Reason},
+		ProblemKey:         ProblemKey{Mount: s.Mount, ServerURL: s.ServerURL, State: s.State, Severity: s.Severity, Reason: s.Reason},
 		Name:               s.Name,
 		Username:           s.Username,
 		ReleaseRefused:     s.ReleaseRefused,
@@ -136,7 +136,7 @@ func Gather(symptoms []Symptom) Causes {
 	symptoms = slices.Clone(symptoms)
 	slices.SortStableFunc(symptoms, func(a, z Symptom) int { return a.Began.Compare(z.Began) })
 
-	series := map[Kind][]Cause{}
+	series := map[ProblemKey][]Cause{}
 	for n, kind := range kindsOf(symptoms) {
 		s := symptoms[n]
 		all := series[kind]
@@ -160,7 +160,7 @@ func Gather(symptoms []Symptom) Causes {
 
 // kindsOf returns the kind of each problem. A rejected release changes the reason of one user after another, but not their cause, so the
 // pod's refusals then have one kind.
-func kindsOf(symptoms []Symptom) (kinds []Kind) {
+func kindsOf(symptoms []Symptom) (kinds []ProblemKey) {
 	waits := func(s Symptom) bool { return s.ReleaseRefused && s.Reason == account.ReasonUnlockedWaiting }
 	released := map[string]bool{}
 	for _, s := range symptoms {
@@ -171,7 +171,7 @@ func kindsOf(symptoms []Symptom) (kinds []Kind) {
 		if waits(s) || (s.Reason == account.ReasonWrongPassword && released[s.ServerURL]) {
 			s.Reason = account.ReasonRefused
 		}
-		kinds = append(kinds, s.Kind)
+		kinds = append(kinds, s.ProblemKey)
 	}
 	return kinds
 }

@@ -24,7 +24,7 @@ type Directory struct {
 	Phase         account.Phase          `json:"rotation_phase"`
 	RotationError string                 `json:"last_rotation_error"`
 	LastSuccess   *time.Time             `json:"last_success_time"`
-	Failures      *account.Fault         `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
+	Failures      *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
 	HeldSince     *time.Time             `json:"held_since"`
 	Expiry        *time.Time             `json:"password_expiry_time"` // of a fusion directory's own password
 	PasswordSet   *time.Time             `json:"password_set_time"`

@@ -16,7 +16,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Put("config", map[string]any{"password_end_date": "2027-03-31"})
-	report := func() (estate.Mount, estate.Step) {
+	report := func() (estate.Mount, estate.MigrationStep) {
 		t.Helper()
 		raw, err := json.Marshal(m.Read("report"))
 		if err != nil {

@@ -71,29 +71,29 @@ func (s Status) retirement(now time.Time) account.Retirement {
 	return account.RetirementPossible
 }
 
-// Step is the next action in an integration's migration from a password to tokens.
-type Step string
+// MigrationStep is the next action in an integration's migration from a password to tokens.
+type MigrationStep string
 
 // The steps, in their order.
 const (
-	StepUnknown Step = ""        // the engine is too old to support tokens
-	StepEnable  Step = "enable"  // the integration is disabled in Vault
-	StepSigner  Step = "signer"  // the integration needs a signer or a client secret
-	StepToken   Step = "token"   // the integration's token does not work
-	StepVerify  Step = "verify"  // no check has tested the token yet, or the pod is unreachable
-	StepReaders Step = "readers" // the token works, but clients still read the password
-	StepWait    Step = "wait"    // no password read is known, but reads have been tracked for less than account.UsageWindow
-	StepRemove  Step = "remove"  // the password is no longer read and can be removed
-	StepDone    Step = "done"    // the token works, and no password is stored
+	StepUnknown MigrationStep = ""        // the engine is too old to support tokens
+	StepEnable  MigrationStep = "enable"  // the integration is disabled in Vault
+	StepSigner  MigrationStep = "signer"  // the integration needs a signer or a client secret
+	StepToken   MigrationStep = "token"   // the integration's token does not work
+	StepVerify  MigrationStep = "verify"  // no check has tested the token yet, or the pod is unreachable
+	StepReaders MigrationStep = "readers" // the token works, but clients still read the password
+	StepWait    MigrationStep = "wait"    // no password read is known, but reads have been tracked for less than account.UsageWindow
+	StepRemove  MigrationStep = "remove"  // the password is no longer read and can be removed
+	StepDone    MigrationStep = "done"    // the token works, and no password is stored
 )
 
 // Steps lists every step.
-func Steps() []Step {
-	return []Step{StepUnknown, StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepWait, StepRemove, StepDone}
+func Steps() []MigrationStep {
+	return []MigrationStep{StepUnknown, StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepWait, StepRemove, StepDone}
 }
 
 // NextStep returns the next step in the integration's migration to tokens.
-func (s Status) NextStep(now time.Time) Step {
+func (s Status) NextStep(now time.Time) MigrationStep {
 	switch {
 	case s.Access == "":
 		return StepUnknown

@@ -22,10 +22,10 @@ func TestNextStep(t *testing.T) {
 		return estate.Usage{Since: ago(time.Hour), LastRead: ago(last), Readers: []estate.Reader{{Name: "approle-gl", Time: *ago(last)}}}
 	}
 
-	reached := map[estate.Step]bool{}
+	reached := map[estate.MigrationStep]bool{}
 	for name, row := range map[string]struct {
 		status estate.Status
-		want   estate.Step
+		want   estate.MigrationStep
 	}{
 		"an engine without tokens":     {estate.Status{}, estate.StepUnknown},
 		"no signer":                    {estate.Status{Access: account.AccessPassword, Usage: read(0)}, estate.StepSigner},

@@ -53,7 +53,7 @@ type outputs struct {
 func outputsOf(t *testing.T, mount estate.Mount) outputs {
 	t.Helper()
 	now, log, agent := pagetest.Now(), hclog.NewNullLogger(), daemon{pagetest.Agent{Mounts: []estate.Mount{mount}}}
-	write := func(e output.Estate, format output.Format) string {
+	write := func(e output.StatusView, format output.Format) string {
 		var text strings.Builder
 		if err := e.Write(&text, format, output.Style{}); err != nil {
 			t.Fatal(err)
@@ -74,10 +74,10 @@ func outputsOf(t *testing.T, mount estate.Mount) outputs {
 		return w.Body.String()
 	}
 
-	all := output.Estate{Statuses: mount.Statuses, Services: mount.ServicesInTrouble(now), ServicesSetExitCode: true, Now: now}
-	messages, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(agent.Snapshot(), nil, now), config.Receiver{MinSeverity: warning}, now)
+	all := output.StatusView{Statuses: mount.Statuses, Services: mount.ServicesInTrouble(now), ServicesSetExitCode: true, Now: now}
+	messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(agent.Snapshot(), nil, now), config.Receiver{MinSeverity: warning}, now)
 	return outputs{
-		table: write(all, output.Text), view: write(output.Estate{Statuses: mount.Statuses, Now: now, Detailed: true}, output.Text),
+		table: write(all, output.Text), view: write(output.StatusView{Statuses: mount.Statuses, Now: now, Detailed: true}, output.Text),
 		json: strings.Join(strings.Fields(write(all, output.JSON)), ""), nagios: write(all, output.Nagios), exitCode: all.ExitCode(),
 		index: withoutTags(get("/")), detail: withoutTags(get("/integrations/m/gl")), report: get("/api/v1/report"), metrics: get("/metrics"),
 		messages: messages,

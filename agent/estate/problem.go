@@ -21,7 +21,7 @@ func GroupCauses(statuses []Status) []Problem { return group(statuses, CausesIn(
 
 func group(statuses []Status, causes Causes) []Problem {
 	type problemKey struct {
-		kind  Kind
+		kind  ProblemKey
 		cause string // the name of its first integration
 	}
 
@@ -32,7 +32,7 @@ func group(statuses []Status, causes Causes) []Problem {
 			break // the rest are ok too
 		}
 
-		key := problemKey{kind: s.Symptom().Kind}
+		key := problemKey{kind: s.Symptom().ProblemKey}
 		if cause := causes.Of(s.Mount, s.Name); cause != nil {
 			key.cause = cause[0].Name
 		}

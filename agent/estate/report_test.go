@@ -220,7 +220,7 @@ func TestReadProgress(t *testing.T) {
 		"results": [{"name": "directory/idm", "action": "rotate", "due_since": "2026-11-23T08:00:00Z"},
 			{"name": "a", "action": "skip", "state": "paused", "reason": "it is paused"}]}`))
 
-	want := estate.Progress{
+	want := estate.SweepProgress{
 		Mount: "m", Due: 5, Checked: 1, Rotated: 1, Skipped: 2, Failed: 1, Remaining: 3,
 		Results: []estate.SweepResult{
 			{Name: "directory/idm", Action: "rotate", DueSince: at("2026-11-23T08:00:00Z")},

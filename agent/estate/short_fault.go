@@ -12,7 +12,7 @@ import (
 
 // mayBeShort reports whether there is a fault that is not known to last. A first failure in the future comes from a clock that was
 // ahead, and must not hide the fault until that time.
-func mayBeShort(f *account.Fault, now time.Time) bool {
+func mayBeShort(f *account.FailureSeries, now time.Time) bool {
 	return f != nil && !f.Lasts() && f.First.Before(now.Add(CauseWindow))
 }
 
@@ -47,20 +47,20 @@ func (m Mount) ShortModuleFaults(now time.Time) map[string]bool {
 
 // moduleFault returns the failures of an integration whose problem is a module's error, and otherwise nil. Each accepted login has
 // probed the modules.
-func (s Status) moduleFault() *account.Fault {
+func (s Status) moduleFault() *account.FailureSeries {
 	if s.Reason != account.ReasonModuleError || s.Since == nil || s.LastSuccess == nil {
 		return nil
 	}
-	return &account.Fault{First: *s.Since, Last: *s.LastSuccess}
+	return &account.FailureSeries{First: *s.Since, Last: *s.LastSuccess}
 }
 
 type podModule struct{ pod, code string }
 
 // moduleFaults returns the failures of each module since its last success for any integration of the pod. A status shows only its last
 // check, so failures before the last CauseWindow are left out: a success after them may no longer show.
-func (m Mount) moduleFaults(now time.Time) map[podModule]account.Fault {
+func (m Mount) moduleFaults(now time.Time) map[podModule]account.FailureSeries {
 	successes := m.moduleSuccesses()
-	faults := map[podModule]account.Fault{}
+	faults := map[podModule]account.FailureSeries{}
 	for _, s := range m.Statuses {
 		own := s.moduleFault()
 		if own == nil {

@@ -14,17 +14,17 @@ type Signer struct {
 	Mount string `json:"-"`
 	Name  string `json:"name"`
 
-	URL          string              `json:"url"` // the identity domain's URL
-	State        account.SignerState `json:"state"`
-	Disabled     bool                `json:"disabled"`
-	StateSince   *time.Time          `json:"state_since"`
-	Message      string              `json:"message"`
-	Action       string              `json:"action"` // the repair as a shell command, or ""
-	Warnings     []string            `json:"warnings,omitempty"`
-	LastSuccess  *time.Time          `json:"last_success_time"`
-	Failures     *account.Fault      `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
-	RenewBefore  int64               `json:"renew_before"`       // in seconds
-	Certificates []Certificate       `json:"certificates"`       // the oldest first
+	URL          string                 `json:"url"` // the identity domain's URL
+	State        account.SignerState    `json:"state"`
+	Disabled     bool                   `json:"disabled"`
+	StateSince   *time.Time             `json:"state_since"`
+	Message      string                 `json:"message"`
+	Action       string                 `json:"action"` // the repair as a shell command, or ""
+	Warnings     []string               `json:"warnings,omitempty"`
+	LastSuccess  *time.Time             `json:"last_success_time"`
+	Failures     *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
+	RenewBefore  int64                  `json:"renew_before"`       // in seconds
+	Certificates []Certificate          `json:"certificates"`       // the oldest first
 
 	AllowedUsernames    []string `json:"allowed_usernames"`
 	AllowedServerHosts  []string `json:"allowed_server_hosts"`

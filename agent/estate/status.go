@@ -215,13 +215,13 @@ func ReadStatus(mount, name string, raw []byte) (Status, error) {
 }
 
 // RotationFailure returns the code with which last_rotation_error begins, or NoFailure.
-func (s Status) RotationFailure() account.Failure {
+func (s Status) RotationFailure() account.RotationFailure {
 	code, _ := ParseRotationError(s.RotationError)
 	return code
 }
 
 // ParseRotationError splits a last_rotation_error, which has the form "code: explanation". The code of an empty text is NoFailure.
-func ParseRotationError(text string) (account.Failure, string) {
+func ParseRotationError(text string) (account.RotationFailure, string) {
 	code, explanation, _ := strings.Cut(text, ": ")
-	return account.Failure(code), explanation
+	return account.RotationFailure(code), explanation
 }

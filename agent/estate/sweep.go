@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Progress holds the results of a sweep so far, or the plan of a dry run.
-type Progress struct {
+// SweepProgress holds the results of a sweep so far, or the plan of a dry run.
+type SweepProgress struct {
 	Mount     string        `json:"-"`
 	Due       int           `json:"due"`
 	Checked   int           `json:"checked"`
@@ -30,10 +30,10 @@ type SweepResult struct {
 }
 
 // ReadProgress parses the data of a response from a mount's sweep path.
-func ReadProgress(mount string, data []byte) (Progress, error) {
-	progress := Progress{Mount: mount}
+func ReadProgress(mount string, data []byte) (SweepProgress, error) {
+	progress := SweepProgress{Mount: mount}
 	if err := json.Unmarshal(data, &progress); err != nil {
-		return Progress{}, fmt.Errorf("read what the sweep of %s returned: %w", mount, err)
+		return SweepProgress{}, fmt.Errorf("read what the sweep of %s returned: %w", mount, err)
 	}
 	return progress, nil
 }

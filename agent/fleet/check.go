@@ -12,12 +12,12 @@ func Check(ctx context.Context, e once.Engine, selected []estate.Status, run fun
 	answers := make([]once.Answer, len(selected))
 	tasks := make([]Task, len(answers))
 	for i, status := range selected {
-		answers[i].Name = once.Name{Mount: status.Mount, Name: status.Name}
+		answers[i].IntegrationRef = once.IntegrationRef{Mount: status.Mount, Name: status.Name}
 		tasks[i] = Task{
 			Name: status.Name,
 			Pod:  status.ServerURL,
 			Run: func(ctx context.Context, _ bool) Result {
-				answers[i] = once.Check(ctx, e, answers[i].Name)
+				answers[i] = once.Check(ctx, e, answers[i].IntegrationRef)
 				return Result{Outcome: Done}
 			},
 		}

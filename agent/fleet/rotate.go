@@ -137,7 +137,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	waited := s.RotationOpen()
 	deadline := clock.Monotonic().Add(settleTime)
 	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && clock.Monotonic().Before(deadline) }
-	s, err = once.AwaitRotation(ctx, r.Engine, once.Name{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
+	s, err = once.AwaitRotation(ctx, r.Engine, once.IntegrationRef{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
 
 	// The rotation must have ended without an error. One that this call started must also have stored the new password itself.
 	// For a resumed one, ensureRotations finds that out from the history.

@@ -90,7 +90,7 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 func (s Selection) checkAmbiguity(statuses []estate.Status) error {
 	for _, text := range s.Names {
 		mount, name := estate.SplitName(text)
-		if found := (once.Name{Mount: mount, Name: name}).Find(statuses); len(found) > 1 {
+		if found := (once.IntegrationRef{Mount: mount, Name: name}).Find(statuses); len(found) > 1 {
 			return once.Ambiguous(name, found)
 		}
 	}

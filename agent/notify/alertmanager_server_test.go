@@ -48,7 +48,7 @@ func alertsAfter(t *testing.T, steps []step) alertsByLabels {
 		t.Fatal("the receiver does not refresh its alerts")
 	}
 
-	var ledger notify.Ledger
+	var ledger notify.SentLog
 	down := notify.Outages{}
 	for _, s := range steps {
 		now := start.Add(s.at)

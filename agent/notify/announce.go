@@ -30,7 +30,7 @@ func (p *planner) announce(i Incident) {
 }
 
 // announcedEntry returns the ledger entry for an incident that is being announced. Its ID begins with baseID.
-func (p *planner) announcedEntry(i Incident, baseID string) Entry {
+func (p *planner) announcedEntry(i Incident, baseID string) SentIncident {
 	// The earlier entry's history carries over, so that a problem that comes and goes is recognized.
 	before := p.ledger.Entries[i.Key]
 	fingerprint := i.fingerprint()
@@ -85,7 +85,7 @@ func (p *planner) repeat(i Incident) {
 
 // reminderID returns the ID of a reminder. It holds the time instead of a count, which would start over if the ledger is lost, because
 // mail servers drop a message whose ID they know. The time is rounded down to the repeat interval, so that two agents mostly agree.
-func (p *planner) reminderID(e Entry) string {
+func (p *planner) reminderID(e SentIncident) string {
 	return fmt.Sprintf("%s/r%d", e.ID, p.now.Truncate(p.settings.RepeatInterval).Unix())
 }
 

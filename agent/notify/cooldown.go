@@ -21,16 +21,16 @@ const (
 	FlapCooldown = 4 * time.Hour
 )
 
-// Besides fingerprints, Entry.Recent has these keys.
+// Besides fingerprints, SentIncident.Recent has these keys.
 const (
 	resolvedFingerprint = "over"     // the incident was reported as resolved
 	easedFingerprint    = "easier"   // the incident was reported as no longer critical
-	releasedFingerprint = "released" // a rejection after a release was reported; see Entry.withLastTry
+	releasedFingerprint = "released" // a rejection after a release was reported; see SentIncident.withLastTry
 	podFingerprint      = "pod"      // an outage was reported with the pod's release
 )
 
 // markSent returns a copy of e that records a message with this fingerprint as sent now.
-func (e Entry) markSent(fingerprint string, now time.Time) Entry {
+func (e SentIncident) markSent(fingerprint string, now time.Time) SentIncident {
 	recent := map[string]time.Time{fingerprint: now}
 	for other, at := range e.Recent {
 		if other != fingerprint && elapsed(at, now) < account.Day {
@@ -46,13 +46,13 @@ func (e Entry) markSent(fingerprint string, now time.Time) Entry {
 }
 
 // sentWithin reports whether a message with this fingerprint was sent less than period ago.
-func (e Entry) sentWithin(period time.Duration, fingerprint string, now time.Time) bool {
+func (e SentIncident) sentWithin(period time.Duration, fingerprint string, now time.Time) bool {
 	at, sent := e.Recent[fingerprint]
 	return sent && elapsed(at, now) < period
 }
 
 // countFlap returns e with Flaps incremented if the same problem was announced within the last day, and with Flaps reset otherwise.
-func (e Entry) countFlap(fingerprint string, now time.Time) Entry {
+func (e SentIncident) countFlap(fingerprint string, now time.Time) SentIncident {
 	if e.sentWithin(account.Day, fingerprint, now) {
 		e.Flaps++
 	} else {
@@ -62,11 +62,11 @@ func (e Entry) countFlap(fingerprint string, now time.Time) Entry {
 }
 
 // flapping reports whether the incident keeps coming back. The message that resolves such an incident is delayed.
-func (e Entry) flapping() bool { return e.Flaps >= FlapThreshold }
+func (e SentIncident) flapping() bool { return e.Flaps >= FlapThreshold }
 
 // inCooldownFor reports whether the announcement of i must wait because of recent messages, which limits the messages about a problem
 // that comes and goes.
-func (e Entry) inCooldownFor(i Incident, now time.Time) bool {
+func (e SentIncident) inCooldownFor(i Incident, now time.Time) bool {
 	critical := i.Severity == account.SeverityCritical
 	cooldown := Cooldown
 	if e.flapping() && !critical {
@@ -86,14 +86,14 @@ func (e Entry) inCooldownFor(i Incident, now time.Time) bool {
 }
 
 // withoutCooldown returns e without the record of its last announcement, so that the same problem can be announced again at once.
-func (e Entry) withoutCooldown() Entry {
+func (e SentIncident) withoutCooldown() SentIncident {
 	e.Recent = maps.Clone(e.Recent)
 	delete(e.Recent, e.Fingerprint)
 	return e
 }
 
 // withoutOtherWarnings returns e without the records of earlier warnings, so that they count as new when they return.
-func (e Entry) withoutOtherWarnings() Entry {
+func (e SentIncident) withoutOtherWarnings() SentIncident {
 	e.Recent = maps.Clone(e.Recent)
 	maps.DeleteFunc(e.Recent, func(fingerprint string, _ time.Time) bool {
 		return fingerprint != e.Fingerprint && strings.HasSuffix(fingerprint, "/"+string(account.SeverityWarning))

@@ -88,7 +88,7 @@ func narrowDeadlines(incidents []Incident, s scope) []Incident {
 }
 
 // deadlineOutcome is like outcome, for the incident of a deadline.
-func (p *planner) deadlineOutcome(key string, e Entry) (receiver.Outcome, string) {
+func (p *planner) deadlineOutcome(key string, e SentIncident) (receiver.Outcome, string) {
 	end, isSet := p.findings.Deadlines[e.Mount]
 	switch {
 	case !isSet:

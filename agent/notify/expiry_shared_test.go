@@ -30,7 +30,7 @@ func afternoon(prefix string, n int, first, now time.Time) []estate.Status {
 // A subscriber is a receiver of some type with default settings.
 type subscriber struct {
 	kind   config.ReceiverType
-	ledger notify.Ledger
+	ledger notify.SentLog
 	now    time.Time
 }
 

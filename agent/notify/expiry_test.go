@@ -25,7 +25,7 @@ func onlyCritical() config.Receiver {
 // countDown returns a receiver's messages during the last 31 days of n passwords, which the engine calls expiring for 14 days.
 func countDown(to config.Receiver, n int, change func(s *estate.Status, left time.Duration)) (all []receiver.Message) {
 	expiry := start.Add(31 * day)
-	var ledger notify.Ledger
+	var ledger notify.SentLog
 	for now := start; now.Before(expiry); now = now.Add(time.Hour) {
 		state, seq := ok, int64(1)
 		if expiry.Sub(now) <= 14*day {
@@ -200,7 +200,7 @@ func TestGroupsThatExpireOnOneDayKeepTheirOwnAlerts(t *testing.T) {
 func TestCertificateIsCriticalInItsLastDays(t *testing.T) {
 	t.Parallel()
 	for left, want := range map[time.Duration]int{3*day + time.Minute: 0, 3 * day: 1} {
-		if got, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(withSigner(account.SignerOK, left), nil, start), onlyCritical(), start); len(got) != want {
+		if got, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(withSigner(account.SignerOK, left), nil, start), onlyCritical(), start); len(got) != want {
 			t.Errorf("with %s left, the pager got %+v", left, got)
 		}
 	}
@@ -210,7 +210,7 @@ func TestAlertmanagerKeepsCriticalReminderFiring(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{1, 12} {
 		seen := notify.FindingsOf(snapshotOf(many(n, expiring, 2, expires(start.Add(2*day)))...), nil, start)
-		sent, ledger := notify.NextMessages(notify.Ledger{}, seen, defaultReceiver(), start)
+		sent, ledger := notify.NextMessages(notify.SentLog{}, seen, defaultReceiver(), start)
 		if diff := cmp.Diff(sent, notify.Open(ledger, seen, start.Add(5*time.Hour)), cmp.FilterPath(isSince, cmp.Ignore())); diff != "" || len(sent) != 1 {
 			t.Errorf("%d passwords (-sent +resent):\n%s", n, diff)
 		}

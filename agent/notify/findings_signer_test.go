@@ -106,7 +106,7 @@ func TestSignerIncidentStartTime(t *testing.T) {
 func TestSignerIncidentIsSentOnceAndResolved(t *testing.T) {
 	t.Parallel()
 	to := config.Receiver{Name: "ops", MinSeverity: account.SeverityWarning, SendResolved: true}
-	var told notify.Ledger
+	var told notify.SentLog
 	var got []string
 	for minute, state := range []account.SignerState{
 		account.SignerOK, account.SignerRefused, account.SignerRefused, account.SignerRefused, account.SignerOK, account.SignerOK,

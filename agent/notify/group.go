@@ -79,7 +79,7 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 }
 
 // addMembers records that the incidents join the open group with this key. The group's next message names them.
-func (p *planner) addMembers(key string, group Entry, joining []Incident) {
+func (p *planner) addMembers(key string, group SentIncident, joining []Incident) {
 	// A member that returns, or whose retry has failed, has to be named again if the problem is critical, or if its own end was announced.
 	joiningKeys := keysOf(membersOf(joining))
 	group = group.withoutNamed(key, func(member string) bool {
@@ -239,7 +239,7 @@ func (p *planner) followGroups() {
 }
 
 // remainingMembers returns the members that still have their group's problem.
-func (p *planner) remainingMembers(key string, group Entry) []string {
+func (p *planner) remainingMembers(key string, group SentIncident) []string {
 	return slices.DeleteFunc(slices.Clone(group.Members), func(member string) bool {
 		if group.isReminder() {
 			return !p.stillDue(member, group.Day)
@@ -250,7 +250,7 @@ func (p *planner) remainingMembers(key string, group Entry) []string {
 }
 
 // shrankWithin reports whether a member has just left the group. The members recover one after another, so a reminder waits for the rest.
-func (p *planner) shrankWithin(period time.Duration, key string, group Entry) bool {
+func (p *planner) shrankWithin(period time.Duration, key string, group SentIncident) bool {
 	return slices.ContainsFunc(group.Members, func(member string) bool {
 		e := p.ledger.Entries[member]
 		return e.Group == key && e.Resolved && elapsed(e.At, p.now) < period
@@ -258,7 +258,7 @@ func (p *planner) shrankWithin(period time.Duration, key string, group Entry) bo
 }
 
 // groupIncident rebuilds a group's incident from its ledger entry, with the remaining members, which still have the problem.
-func (p *planner) groupIncident(key string, e Entry, remaining []string) Incident {
+func (p *planner) groupIncident(key string, e SentIncident, remaining []string) Incident {
 	var members []Incident
 	for _, member := range remaining {
 		// Without current data, as while the pod is unreachable, the member has its last recorded state.
@@ -266,7 +266,7 @@ func (p *planner) groupIncident(key string, e Entry, remaining []string) Inciden
 		if !current {
 			last := p.ledger.Entries[member]
 			i = Incident{Key: member, Name: last.Name, State: last.State, About: last.About}
-			i.Symptom = estate.Symptom{Kind: estate.Kind{Mount: e.Mount, ServerURL: e.URL}, Name: last.Name}
+			i.Symptom = estate.Symptom{ProblemKey: estate.ProblemKey{Mount: e.Mount, ServerURL: e.URL}, Name: last.Name}
 		}
 		members = append(members, i)
 	}

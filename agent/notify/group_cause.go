@@ -45,7 +45,7 @@ func (p *planner) startOf(i Incident) time.Time {
 }
 
 // admits reports whether a problem can have the cause of the group or outage e, whose members may have recovered since.
-func (e Entry) admits(s estate.Symptom) bool { return s.Follows(cmp.Or(e.Onset, e.Since)) }
+func (e SentIncident) admits(s estate.Symptom) bool { return s.Follows(cmp.Or(e.Onset, e.Since)) }
 
 // announceCauses announces a group for each cause of similar new incidents. It returns the incidents that have none.
 func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
@@ -103,6 +103,6 @@ func (p *planner) causeOfAny(members []string) estate.Cause {
 }
 
 // onlyOthersRecovered reports whether the group e ends although all its members are still rejected, because other teams' no longer are.
-func (p *planner) onlyOthersRecovered(key string, e Entry) bool {
+func (p *planner) onlyOthersRecovered(key string, e SentIncident) bool {
 	return e.isGroup() && e.State == string(account.StateRejected) && len(p.remainingMembers(key, e)) == len(e.Members)
 }

@@ -15,25 +15,25 @@ import (
 const releaseSettles = 15 * time.Second
 
 // releaseRuns reports whether a release that Oracle has rejected for some members has just succeeded for another.
-func (p *planner) releaseRuns(key string, group Entry, remaining []string) bool {
+func (p *planner) releaseRuns(key string, group SentIncident, remaining []string) bool {
 	rejected := func(member string) bool { return p.current[member].Symptom.ReleaseRefused }
 	return slices.ContainsFunc(remaining, rejected) && p.shrankWithin(releaseSettles, key, group)
 }
 
 // releaseLeftFew reports whether a release has left too few members of a group for a fault of the pod.
-func (p *planner) releaseLeftFew(key string, group Entry, remaining []string) bool {
+func (p *planner) releaseLeftFew(key string, group SentIncident, remaining []string) bool {
 	return len(remaining) < estate.GatherFrom && p.causeOfAny(remaining) == nil && p.rejectedReleases(key, group, remaining) > 0
 }
 
 // releaseLeftMany reports whether Oracle has rejected the release of enough members to stay a group, and no message has said so.
-func (p *planner) releaseLeftMany(key string, group Entry, remaining []string) bool {
+func (p *planner) releaseLeftMany(key string, group SentIncident, remaining []string) bool {
 	told := !group.Recent[releasedFingerprint].Before(group.Changed)
 	return !told && p.rejectedReleases(key, group, remaining) >= estate.GatherFrom
 }
 
 // rejectedReleases counts the remaining members, or the integrations with their cause, whose release Oracle has rejected. It returns 0
 // while a message about them has to wait.
-func (p *planner) rejectedReleases(key string, group Entry, remaining []string) int {
+func (p *planner) rejectedReleases(key string, group SentIncident, remaining []string) int {
 	if group.State != string(account.StateRejected) || p.quietFor(group.Severity) || p.shrankWithin(releaseSettles, key, group) {
 		return 0
 	}
@@ -55,7 +55,7 @@ func (p *planner) leftBehind(remaining []string) (left []Incident) {
 }
 
 // splitGroup announces the remaining members alone. The group's end goes first, so that the newest message is about the open problem.
-func (p *planner) splitGroup(key string, group Entry, remaining []string) {
+func (p *planner) splitGroup(key string, group SentIncident, remaining []string) {
 	left := p.leftBehind(remaining)
 	if len(left) == len(remaining) {
 		p.resolve(key, group)
@@ -70,7 +70,7 @@ func (p *planner) splitGroup(key string, group Entry, remaining []string) {
 }
 
 // announceFailedRelease names the remaining members, with the advice that follows a release.
-func (p *planner) announceFailedRelease(key string, group Entry, remaining []string) {
+func (p *planner) announceFailedRelease(key string, group SentIncident, remaining []string) {
 	group.Recent = group.markSent(releasedFingerprint, p.now).Recent
 	p.ledger.Entries[key] = group
 	p.announceAgain(p.groupIncident(key, group, remaining))

@@ -90,7 +90,7 @@ func TestSharedReminderNamesWarningsOfEveryMember(t *testing.T) {
 	settings := defaultReceiver()
 	settings.Type = config.ReceiverEmail
 
-	sent, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(snapshotOf(statuses...), nil, start), settings, start)
+	sent, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(snapshotOf(statuses...), nil, start), settings, start)
 
 	want := "Change it. " + rotation + " For i002, the standby account has a problem too."
 	if len(sent) != 1 || sent[0].Text != want {
@@ -188,7 +188,7 @@ func TestGroupDoesNotEndOrRepeatTheExpiryOfAMember(t *testing.T) {
 func TestAlertsBeforeAGroupStayOpen(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	var ledger notify.Ledger
+	var ledger notify.SentLog
 	var open []receiver.Message
 	for i := range 4 {
 		now := start.Add(time.Duration(i) * time.Minute)
@@ -205,7 +205,7 @@ func TestAlertsBeforeAGroupStayOpen(t *testing.T) {
 // The second end of a group that flaps is held back. Until it is sent, the alert has no member left, and must stay open in Alertmanager.
 func TestGroupWhoseEndIsHeldBackIsResent(t *testing.T) {
 	t.Parallel()
-	var ledger notify.Ledger
+	var ledger notify.SentLog
 	var announced, resent []receiver.Message
 	for i, state := range []account.State{account.StateLocked, account.StateOK, account.StateLocked, account.StateOK} {
 		now := start.Add(time.Duration(i) * time.Minute)

@@ -11,10 +11,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// Ledger records what one receiver has been notified of. It is immutable: Next returns an updated copy.
-type Ledger struct {
-	Entries  map[string]Entry    `json:"entries,omitempty"`  // by incident key
-	Expiries map[string]Reminded `json:"expiries,omitempty"` // by incident key
+// SentLog records what one receiver has been notified of. It is immutable: Next returns an updated copy.
+type SentLog struct {
+	Entries  map[string]SentIncident `json:"entries,omitempty"`  // by incident key
+	Expiries map[string]Reminded     `json:"expiries,omitempty"` // by incident key
 	// Roles holds the time of each change of a user's Oracle roles, by incident key. It prevents a second message about a change.
 	Roles map[string]time.Time `json:"roles,omitempty"`
 	// Filled is the set of mounts that have had an integration.
@@ -23,8 +23,8 @@ type Ledger struct {
 	Delayed []receiver.Message `json:"delayed,omitempty"`
 }
 
-// Entry records what a receiver was last told about one incident.
-type Entry struct {
+// SentIncident records what a receiver was last told about one incident.
+type SentIncident struct {
 	// The problem, as it was last announced.
 
 	Fingerprint string                   `json:"facts"` // the announced state, reason and severity; see Incident.fingerprint
@@ -66,7 +66,7 @@ type Entry struct {
 	Group    string    `json:"group,omitempty"`    // of a member: the key of its group
 	Own      bool      `json:"own,omitempty"`      // the member was also announced alone, so it must also be resolved alone
 	// Interrupted is the warning of an expiry that the member had when it joined. That alert continues when the member leaves.
-	Interrupted *Entry `json:"interrupted,omitempty"`
+	Interrupted *SentIncident `json:"interrupted,omitempty"`
 }
 
 // Ending records when an alert ended.
@@ -76,35 +76,35 @@ type Ending struct {
 }
 
 // isOpen reports whether e is an entry of the ledger whose problem is not resolved.
-func (e Entry) isOpen() bool { return e.ID != "" && !e.Resolved }
+func (e SentIncident) isOpen() bool { return e.ID != "" && !e.Resolved }
 
 // isGroup reports whether e is the entry of a group of incidents or passwords. That of an outage is not.
-func (e Entry) isGroup() bool { return len(e.Members) > 0 }
+func (e SentIncident) isGroup() bool { return len(e.Members) > 0 }
 
 // isReminder reports whether e was created for the reminder of an expiry.
-func (e Entry) isReminder() bool { return e.Day != "" }
+func (e SentIncident) isReminder() bool { return e.Day != "" }
 
 // isCritical reports whether e is an open critical incident, other than a reminder of an expiry.
-func (e Entry) isCritical() bool {
+func (e SentIncident) isCritical() bool {
 	return !e.Resolved && !e.isReminder() && e.Severity == account.SeverityCritical
 }
 
 // isCriticalReminder reports whether e is an open critical reminder of an expiry.
-func (e Entry) isCriticalReminder() bool {
+func (e SentIncident) isCriticalReminder() bool {
 	return !e.Resolved && e.isReminder() && e.Severity == account.SeverityCritical
 }
 
 // warnsOfExpiry reports whether e is an open warning or reminder of an expiry, and is not critical.
-func (e Entry) warnsOfExpiry() bool {
+func (e SentIncident) warnsOfExpiry() bool {
 	aboutExpiry := e.isReminder() || e.Reason == string(account.ReasonExpiring)
 	return e.isOpen() && aboutExpiry && e.Severity != account.SeverityCritical
 }
 
 // hasOwnAlert reports whether the receiver has an open alert for this incident alone, as opposed to an alert for its group.
-func (e Entry) hasOwnAlert() bool { return e.isOpen() && (e.Group == "" || e.Own) }
+func (e SentIncident) hasOwnAlert() bool { return e.isOpen() && (e.Group == "" || e.Own) }
 
 // subjects returns the keys of the integrations, directories and signers that had the problem of the entry with this key.
-func (e Entry) subjects(key string) []string {
+func (e SentIncident) subjects(key string) []string {
 	if e.Name != "" {
 		return []string{key}
 	}
@@ -112,7 +112,7 @@ func (e Entry) subjects(key string) []string {
 }
 
 // alert returns the kind and severity with which the entry was last announced.
-func (e Entry) alert() receiver.AlertClass {
+func (e SentIncident) alert() receiver.AlertClass {
 	if e.isReminder() {
 		return receiver.AlertClass{Kind: receiver.Expiry, Severity: e.Severity}
 	}
@@ -120,12 +120,12 @@ func (e Entry) alert() receiver.AlertClass {
 }
 
 // withEnding returns a new value for e.Ended: the recently ended alerts, plus the given alert with now as its end time.
-func (e Entry) withEnding(alert receiver.AlertClass, now time.Time) []Ending {
+func (e SentIncident) withEnding(alert receiver.AlertClass, now time.Time) []Ending {
 	return append(e.recentlyEnded(now, alert), Ending{AlertClass: alert, At: now})
 }
 
 // replacedAlert returns the receiver's open alert that e replaces, or zero if there is none or e continues it.
-func (e Entry) replacedAlert(before Entry) receiver.AlertClass {
+func (e SentIncident) replacedAlert(before SentIncident) receiver.AlertClass {
 	if !before.hasOwnAlert() || before.alert() == e.alert() {
 		return receiver.AlertClass{}
 	}
@@ -134,7 +134,7 @@ func (e Entry) replacedAlert(before Entry) receiver.AlertClass {
 
 // endedAfter returns the value of Ended for an entry that follows before. Alertmanager treats each kind and severity as a separate alert,
 // so the replaced one must be ended. A reminder that is only a warning ends by itself.
-func (e Entry) endedAfter(before Entry, now time.Time) []Ending {
+func (e SentIncident) endedAfter(before SentIncident, now time.Time) []Ending {
 	if was := e.replacedAlert(before); was.Kind == receiver.Trouble || was.Severity == account.SeverityCritical {
 		e.Ended = before.withEnding(was, now)
 	}
@@ -142,7 +142,7 @@ func (e Entry) endedAfter(before Entry, now time.Time) []Ending {
 }
 
 // reportedByOracle reports whether e is a problem that only another answer of Oracle can end, as opposed to a change in Vault.
-func (e Entry) reportedByOracle() bool {
+func (e SentIncident) reportedByOracle() bool {
 	reason := account.Reason(e.Reason)
 	causedInVault := reason == account.ReasonHostNotAllowed || reason == account.ReasonNotSigned
 	if e.isReminder() || causedInVault {
@@ -165,12 +165,12 @@ func (e Entry) reportedByOracle() bool {
 }
 
 // continuedBy reports whether e is a critical problem, and i a part of its repair: the wait after an unlock, or a planned change.
-func (e Entry) continuedBy(i Incident) bool {
+func (e SentIncident) continuedBy(i Incident) bool {
 	return (i.Reason == string(account.ReasonUnlockedWaiting) || i.Planned) && e.isCritical()
 }
 
 // updatedBy returns e with what the current incident i changes without a message.
-func (e Entry) updatedBy(i Incident) Entry {
+func (e SentIncident) updatedBy(i Incident) SentIncident {
 	e.Gone = time.Time{}
 	if i.isGroup() {
 		e = e.withMembersOf(i)
@@ -189,7 +189,7 @@ func (e Entry) updatedBy(i Incident) Entry {
 }
 
 // reopened returns e as an open entry that belongs to no group.
-func (e Entry) reopened() Entry {
+func (e SentIncident) reopened() SentIncident {
 	e.Resolved = false
 	e.Group = ""
 	e.Own = false
@@ -199,7 +199,7 @@ func (e Entry) reopened() Entry {
 
 // subjectAfter returns the values of Title and Quotation for an entry that follows before, with a message of the given title, quotation
 // and severity. Another thread or severity begins another alert.
-func (e Entry) subjectAfter(before Entry, title, quotation string, severity account.Severity) (string, string) {
+func (e SentIncident) subjectAfter(before SentIncident, title, quotation string, severity account.Severity) (string, string) {
 	if e.Thread != "" && before.hasOwnAlert() && before.Severity == severity {
 		return before.Title, before.Quotation
 	}
@@ -207,23 +207,25 @@ func (e Entry) subjectAfter(before Entry, title, quotation string, severity acco
 }
 
 // announcedBefore reports whether the member e was announced alone before its group was.
-func (e Entry) announcedBefore(group Entry) bool { return e.Own && e.Changed.Before(group.Changed) }
+func (e SentIncident) announcedBefore(group SentIncident) bool {
+	return e.Own && e.Changed.Before(group.Changed)
+}
 
 // hasAnnounced reports whether e is open, and its message has said what i would. Programs that send an expired or replaced password lock
 // the account again after each automatic unlock, so one message covers all those locks and the times between them.
-func (e Entry) hasAnnounced(i Incident) bool {
+func (e SentIncident) hasAnnounced(i Incident) bool {
 	sameCause := e.Fingerprint == lockedByEndedPassword && (i.PasswordEnded || i.Reason == string(account.ReasonLocked))
 	return !e.Resolved && (sameCause || e.Fingerprint == i.fingerprint())
 }
 
 // replacesWarning reports whether e is an open critical reminder that has taken the place of the warning i.
-func (e Entry) replacesWarning(i Incident) bool {
+func (e SentIncident) replacesWarning(i Incident) bool {
 	sameProblem := e.State == i.State && e.Reason == i.Reason && i.Severity != account.SeverityCritical
 	return e.isCriticalReminder() && sameProblem
 }
 
 // recentlyEnded returns the alerts that ended less than receiver.EndsFor ago. It omits alerts whose kind and severity equal except.
-func (e Entry) recentlyEnded(now time.Time, except receiver.AlertClass) []Ending {
+func (e SentIncident) recentlyEnded(now time.Time, except receiver.AlertClass) []Ending {
 	var recent []Ending
 	for _, ending := range e.Ended {
 		if ending.AlertClass != except && elapsed(ending.At, now) < receiver.EndsFor {
@@ -241,14 +243,14 @@ type Reminded struct {
 }
 
 // clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
-func (l Ledger) clone() Ledger {
+func (l SentLog) clone() SentLog {
 	// Filled and Delayed stay shared, because Next only replaces them as a whole.
 	l.Entries = maps.Clone(l.Entries)
 	l.Expiries = maps.Clone(l.Expiries)
 	l.Roles = maps.Clone(l.Roles)
 
 	if l.Entries == nil {
-		l.Entries = map[string]Entry{}
+		l.Entries = map[string]SentIncident{}
 	}
 	if l.Expiries == nil {
 		l.Expiries = map[string]Reminded{}
@@ -257,7 +259,7 @@ func (l Ledger) clone() Ledger {
 }
 
 // markRepeated returns a copy of e that records another message about i, sent now, and the members that it names.
-func (e Entry) markRepeated(i Incident, now time.Time) Entry {
+func (e SentIncident) markRepeated(i Incident, now time.Time) SentIncident {
 	e.At = now
 	if e.isGroup() {
 		e.Named = union(e.namedMembers(), keysOf(i.Members))
@@ -269,10 +271,10 @@ func (e Entry) markRepeated(i Incident, now time.Time) Entry {
 }
 
 // thread returns the ID of the first message about the entry's problem.
-func (e Entry) thread() string { return cmp.Or(e.Thread, e.ID) }
+func (e SentIncident) thread() string { return cmp.Or(e.Thread, e.ID) }
 
 // openThread is like thread, but returns "" if the problem is over, so that the next problem starts a thread of its own.
-func (e Entry) openThread() string {
+func (e SentIncident) openThread() string {
 	if e.Resolved {
 		return ""
 	}
@@ -281,7 +283,7 @@ func (e Entry) openThread() string {
 
 // withNewID returns e with an ID for a new message. If the previous ID had the same base, the new ID gets a counter as a suffix,
 // because receivers may drop a message whose ID they have already seen.
-func (e Entry) withNewID(base string) Entry {
+func (e SentIncident) withNewID(base string) SentIncident {
 	if e.Base != base {
 		e.Base = base
 		e.Turn = 0

@@ -105,7 +105,7 @@ func sharedText(advice string, members []Member) string {
 }
 
 // namedMembers returns the members of the group e that a message has named.
-func (e Entry) namedMembers() []string {
+func (e SentIncident) namedMembers() []string {
 	if e.Named == nil { // nothing has joined the group
 		return e.Members
 	}
@@ -113,7 +113,7 @@ func (e Entry) namedMembers() []string {
 }
 
 // withoutNamed returns the group e, which has the given key, with some members counted as not named.
-func (e Entry) withoutNamed(key string, drop func(member string) bool) Entry {
+func (e SentIncident) withoutNamed(key string, drop func(member string) bool) SentIncident {
 	e.Named = slices.DeleteFunc(slices.Clone(e.namedMembers()), drop)
 	if len(e.Named) == 0 { // an empty list would be stored like none, which means all
 		e.Named = []string{key}
@@ -122,7 +122,7 @@ func (e Entry) withoutNamed(key string, drop func(member string) bool) Entry {
 }
 
 // namingDue reports whether it is time to announce the members of the open group or outage e that are not among those named.
-func (p *planner) namingDue(e Entry, named, members []string) bool {
+func (p *planner) namingDue(e SentIncident, named, members []string) bool {
 	// After a handover, the team must learn at once which integrations its alert stands for.
 	handover := slices.ContainsFunc(members, p.findings.handedOver) || slices.ContainsFunc(named, p.findings.handedOver)
 	tooSoon := elapsed(e.At, p.now) < estate.CauseWindow && !handover

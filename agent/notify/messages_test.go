@@ -13,7 +13,7 @@ import (
 
 func TestFlappingGroupIsDampedAsOneIncident(t *testing.T) {
 	t.Parallel()
-	var told notify.Ledger
+	var told notify.SentLog
 	n, keys := 0, map[string]bool{}
 	for i := range 48 { // every half hour for a day
 		now := start.Add(time.Duration(i) * 30 * time.Minute)
@@ -49,7 +49,7 @@ func TestExpiryReminderYieldsToMoreSevereIncident(t *testing.T) {
 		"the pod is down":                     {[]estate.Status{integration("gl", unreachable, 1, soon)}, 0},
 		"the pod is down, and it is close":    {[]estate.Status{integration("gl", unreachable, 1, expires(start.Add(20*time.Hour)))}, 1},
 	} {
-		reminders, told := 0, notify.Ledger{}
+		reminders, told := 0, notify.SentLog{}
 		for i := range 3 { // the incident comes first, and the reminder a day later
 			now := start.Add(time.Duration(i) * 25 * time.Hour / 2)
 			var messages []receiver.Message
@@ -76,7 +76,7 @@ func TestRecreatedIntegrationGetsNewMessageIDs(t *testing.T) {
 	id := func(since time.Time) string {
 		status := integration("gl", locked, 2)
 		status.Since = &since
-		messages, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(snapshotOf(status), nil, start), defaultReceiver(), start)
+		messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(snapshotOf(status), nil, start), defaultReceiver(), start)
 		return messages[0].ID
 	}
 	if first, again := id(start), id(start.Add(time.Hour)); first == again || first != id(start) || !strings.HasPrefix(first, "m/gl/2/") {
@@ -130,7 +130,7 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 			"The new password expires on 2026-06-07T11:00:00Z.",
 		},
 	} {
-		_, told := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(row.before, nil, start), defaultReceiver(), start)
+		_, told := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(row.before, nil, start), defaultReceiver(), start)
 		now := start.Add(row.at)
 		messages, told := notify.NextMessages(told, notify.FindingsOf(row.after, nil, now), defaultReceiver(), now)
 		if strings.Contains(row.want, "unchecked") { // the agent waits for a check
@@ -155,7 +155,7 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 func TestOpenOmitsExpiryReminders(t *testing.T) {
 	t.Parallel()
 	seen := notify.FindingsOf(snapshotOf(integration("gl", ok, 1, expires(start.Add(7*day))), integration("ap", locked, 1)), nil, start)
-	_, told := notify.NextMessages(notify.Ledger{}, seen, defaultReceiver(), start)
+	_, told := notify.NextMessages(notify.SentLog{}, seen, defaultReceiver(), start)
 	if open := notify.Open(told, seen, start); len(open) != 1 || open[0].Name != "ap" {
 		t.Errorf("%d stand: %v", len(open), open)
 	}

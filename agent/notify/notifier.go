@@ -184,7 +184,7 @@ func (n *Notifier) Fault() string {
 // update holds the new messages and the new ledger of one receiver.
 type update struct {
 	name     string
-	ledger   Ledger
+	ledger   SentLog
 	messages []receiver.Message
 	open     []receiver.Message // what a receiver.Refresher is sent regularly
 	changed  bool               // the ledger has changed

@@ -10,7 +10,7 @@ import (
 
 // Open returns the messages for open and recently resolved incidents, with their original IDs. They are resent regularly to a
 // receiver.Refresher such as Alertmanager, which would otherwise treat the open incidents as resolved.
-func Open(ledger Ledger, findings Findings, now time.Time) []receiver.Message {
+func Open(ledger SentLog, findings Findings, now time.Time) []receiver.Message {
 	p := &planner{findings: findings, now: now, ledger: ledger, current: map[string]Incident{}}
 	p.causes = p.findCauses()
 	for _, i := range p.incidents() {
@@ -31,7 +31,7 @@ func Open(ledger Ledger, findings Findings, now time.Time) []receiver.Message {
 }
 
 // rebuildEnding returns the message that resolved an alert, with the original end time.
-func (p *planner) rebuildEnding(key string, e Entry, ending Ending) receiver.Message {
+func (p *planner) rebuildEnding(key string, e SentIncident, ending Ending) receiver.Message {
 	m := p.resolvedMessage(key, e)
 	m.Was = ending.AlertClass
 	m.Time = ending.At
@@ -45,7 +45,7 @@ func (p *planner) rebuildEnding(key string, e Entry, ending Ending) receiver.Mes
 }
 
 // rebuildAlert returns the message that keeps the alert of e open, and reports whether e has an alert that must be resent.
-func (p *planner) rebuildAlert(key string, e Entry) (receiver.Message, bool) {
+func (p *planner) rebuildAlert(key string, e SentIncident) (receiver.Message, bool) {
 	leftToGroup := e.Group != "" && !e.announcedBefore(p.ledger.Entries[e.Group])
 	if e.Resolved || leftToGroup {
 		return receiver.Message{}, false
@@ -65,7 +65,7 @@ func (p *planner) rebuildAlert(key string, e Entry) (receiver.Message, bool) {
 }
 
 // openIncident returns the incident of the open entry e. If the findings do not show it, it has only what the entry has recorded.
-func (p *planner) openIncident(key string, e Entry) Incident {
+func (p *planner) openIncident(key string, e SentIncident) Incident {
 	// A group has no member left while its end is held back.
 	if remaining := p.remainingMembers(key, e); len(remaining) > 0 {
 		return p.groupIncident(key, e, remaining)
@@ -88,7 +88,7 @@ func (p *planner) openIncident(key string, e Entry) Incident {
 }
 
 // rebuildReminder returns the reminder that e records, for the passwords that still expire on its day. It reports false if there are none.
-func (p *planner) rebuildReminder(key string, e Entry) (receiver.Message, bool) {
+func (p *planner) rebuildReminder(key string, e SentIncident) (receiver.Message, bool) {
 	var remaining []ExpiringPassword
 	for _, subject := range e.subjects(key) {
 		if due, _ := p.findings.expiring(subject); due.day() == e.Day {

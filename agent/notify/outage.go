@@ -24,7 +24,7 @@ func (p *planner) outages(host Host) []Incident {
 	members := map[string][]Incident{}
 	var newcomers []Incident
 	for _, i := range host.Failing {
-		if key, found := p.findEntry(openKeys, func(e Entry) bool { return e.hasNamed(i.Key) }); found {
+		if key, found := p.findEntry(openKeys, func(e SentIncident) bool { return e.hasNamed(i.Key) }); found {
 			members[key] = append(members[key], i)
 		} else {
 			newcomers = append(newcomers, i)
@@ -47,7 +47,7 @@ func (p *planner) outages(host Host) []Incident {
 func (p *planner) assignToOutages(host Host, newcomers []Incident, baseKey string, openKeys []string) map[string][]Incident {
 	assigned := map[string][]Incident{}
 	for _, i := range newcomers {
-		key, found := p.findEntry(openKeys, func(e Entry) bool { return p.joinsOutage(i, e) })
+		key, found := p.findEntry(openKeys, func(e SentIncident) bool { return p.joinsOutage(i, e) })
 		switch {
 		case found:
 			assigned[key] = append(assigned[key], i)
@@ -59,7 +59,7 @@ func (p *planner) assignToOutages(host Host, newcomers []Incident, baseKey strin
 }
 
 // findEntry returns the first of the keys whose entry matches, and reports whether there is one.
-func (p *planner) findEntry(keys []string, matches func(Entry) bool) (string, bool) {
+func (p *planner) findEntry(keys []string, matches func(SentIncident) bool) (string, bool) {
 	for _, key := range keys {
 		if matches(p.ledger.Entries[key]) {
 			return key, true
@@ -69,7 +69,7 @@ func (p *planner) findEntry(keys []string, matches func(Entry) bool) (string, bo
 }
 
 // joinsOutage reports whether i has the cause of the open outage e. Directories, signers and mixed outages have no reason.
-func (p *planner) joinsOutage(i Incident, e Entry) bool {
+func (p *planner) joinsOutage(i Incident, e SentIncident) bool {
 	sameReason := i.Suspected || i.Reason == "" || e.Reason == "" || i.Reason == e.Reason
 	return sameReason && e.admits(p.symptomOf(i))
 }
@@ -139,7 +139,7 @@ func (h Host) failsForOthers(at time.Time) bool {
 }
 
 // withOtherTeams returns the outage of members with what another team's integration shows about its cause. The outage has the entry e.
-func (h Host) withOtherTeams(outage Incident, members []Incident, e Entry) Incident {
+func (h Host) withOtherTeams(outage Incident, members []Incident, e SentIncident) Incident {
 	began := e.Since
 	if !e.isOpen() {
 		began = slices.MinFunc(members, func(a, z Incident) int { return a.Since.Compare(z.Since) }).Since
@@ -175,7 +175,7 @@ func (h Host) withOtherTeams(outage Incident, members []Incident, e Entry) Incid
 }
 
 // hasNamed reports whether the outage e has named a subject that has been failing ever since.
-func (e Entry) hasNamed(key string) bool {
+func (e SentIncident) hasNamed(key string) bool {
 	if e.Named == nil { // the entry was stored without Named
 		return hasKey(e.Affected, key)
 	}
@@ -183,7 +183,7 @@ func (e Entry) hasNamed(key string) bool {
 }
 
 // withMembersOf returns e with the current members of the outage i. A member that has recovered no longer counts as named.
-func (e Entry) withMembersOf(i Incident) Entry {
+func (e SentIncident) withMembersOf(i Incident) SentIncident {
 	named := slices.DeleteFunc(keysOf(i.Members), func(key string) bool { return !hasKey(e.Affected, key) })
 	if len(named) > 0 { // an empty list would be stored like none
 		e.Named = named
@@ -193,9 +193,9 @@ func (e Entry) withMembersOf(i Incident) Entry {
 	return e
 }
 
-// affectedBy returns the value of Entry.Affected after a message about i: its members, and those that the entry has recorded if it is
+// affectedBy returns the value of SentIncident.Affected after a message about i: its members, and those that the entry has recorded if it is
 // still open.
-func affectedBy(i Incident, e Entry) []string {
+func affectedBy(i Incident, e SentIncident) []string {
 	switch {
 	case !i.isGroup():
 		return nil

@@ -135,7 +135,7 @@ func TestRecoveredMemberBeginsAnotherOutage(t *testing.T) {
 func TestOutageThatAnEarlierAgentAnnouncedIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	seen := notify.FindingsOf(snapshotOf(newSite(t).set(0, 3, unreachable).statuses...), nil, start)
-	_, ledger := notify.NextMessages(notify.Ledger{}, seen, onlyCritical(), start)
+	_, ledger := notify.NextMessages(notify.SentLog{}, seen, onlyCritical(), start)
 	for key, e := range ledger.Entries {
 		e.Named = nil
 		ledger.Entries[key] = e

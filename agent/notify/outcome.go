@@ -19,7 +19,7 @@ func provesOver(earlier, current string) bool {
 }
 
 // outcomeFor returns why one subject of e no longer has its problem, or "" if the problem is known to be over.
-func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
+func (p *planner) outcomeFor(subject string, e SentIncident) receiver.Outcome {
 	state, exists := p.findings.States[subject]
 	switch {
 	case !exists:
@@ -40,14 +40,14 @@ func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
 }
 
 // mayBeHidden reports whether e is a warning that may still hold, because the subject has an incident with the state ok.
-func (p *planner) mayBeHidden(subject string, e Entry) bool {
+func (p *planner) mayBeHidden(subject string, e SentIncident) bool {
 	at, found := slices.BinarySearchFunc(p.findings.Incidents, Incident{Key: subject}, byKey)
 	isWarning := e.Severity == account.SeverityWarning && e.State != string(account.StateUnreachable) && !e.isReminder()
 	return isWarning && found && p.findings.Incidents[at].State == string(account.StateOK)
 }
 
 // onlyExpiryRemains reports whether the subject's status warns of an expiry, although it would show the problem of e first.
-func (p *planner) onlyExpiryRemains(subject string, e Entry) bool {
+func (p *planner) onlyExpiryRemains(subject string, e SentIncident) bool {
 	reason := account.Reason(e.Reason)
 	shownFirst := e.State == string(account.StateLimited) || reason == account.ReasonForeignFailures || reason == account.ReasonLoginsHeld
 	password, _ := p.findings.expiring(subject)
@@ -55,13 +55,13 @@ func (p *planner) onlyExpiryRemains(subject string, e Entry) bool {
 }
 
 // noLongerWatched reports whether one subject of e no longer has its problem because it is paused, deleted or outside the scope.
-func (p *planner) noLongerWatched(subject string, e Entry) bool {
+func (p *planner) noLongerWatched(subject string, e SentIncident) bool {
 	outcome := p.outcomeFor(subject, e)
 	return outcome == receiver.Paused || outcome == receiver.Deleted || p.findings.excludes(subject)
 }
 
 // leftScope reports whether the receiver's match no longer selects any subject of e.
-func (p *planner) leftScope(key string, e Entry) bool {
+func (p *planner) leftScope(key string, e SentIncident) bool {
 	subjects := e.subjects(key)
 	if len(subjects) == 0 { // the trouble of a mount or a receiver
 		return p.findings.excludes(key)
@@ -70,7 +70,7 @@ func (p *planner) leftScope(key string, e Entry) bool {
 }
 
 // outcome returns the outcome and the text of the message that ends an incident. The outcome is "" if the problem is known to be over.
-func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
+func (p *planner) outcome(key string, e SentIncident) (receiver.Outcome, string) {
 	switch {
 	case p.leftScope(key, e):
 		return receiver.Closed, "The problem may continue, but this receiver's match no longer selects it, as after a change of owner. " +
@@ -100,7 +100,7 @@ func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
 }
 
 // expiryReached reports whether e is a reminder that ends because its date has come, and not because the password was replaced.
-func (p *planner) expiryReached(key string, e Entry) bool {
+func (p *planner) expiryReached(key string, e SentIncident) bool {
 	if !e.isReminder() || e.Day > dayOf(p.now) {
 		return false
 	}
@@ -108,7 +108,7 @@ func (p *planner) expiryReached(key string, e Entry) bool {
 }
 
 // subjectsOutcome is like outcome, for a problem of integrations, directories or signers. Only their states can show that it is over.
-func (p *planner) subjectsOutcome(subjects []string, e Entry) (receiver.Outcome, string) {
+func (p *planner) subjectsOutcome(subjects []string, e SentIncident) (receiver.Outcome, string) {
 	isOver := func(subject string) bool { return p.outcomeFor(subject, e) == "" }
 	mayWork := func(subject string) bool { return !p.current[subject].Symptom.ReleaseRefused }
 	unproven := slices.DeleteFunc(slices.Clone(subjects), isOver)
@@ -132,7 +132,7 @@ func (p *planner) subjectsOutcome(subjects []string, e Entry) (receiver.Outcome,
 }
 
 // recoveryText returns what is true of subjects whose problem is over: whether applications can log in, and when the password expires.
-func (p *planner) recoveryText(subjects []string, e Entry) string {
+func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 	var sentences []string
 	if p.applicationsLogIn(subjects) {
 		sentences = append(sentences, "Applications can log in.")
@@ -166,7 +166,7 @@ func (p *planner) recoveryText(subjects []string, e Entry) string {
 }
 
 // expirySentence returns a sentence about the password that expires first among the subjects of e.
-func expirySentence(first Password, subjects int, e Entry) string {
+func expirySentence(first Password, subjects int, e SentIncident) string {
 	// The start of a problem in the state ok is not known, so it cannot show whether the password is new.
 	isNew := first.Set.After(e.Since) && e.State != string(account.StateOK)
 	date := stamp(first.Expiry) + account.OrEarlier(first.Assumed)
@@ -204,7 +204,7 @@ func (p *planner) firstToExpire(subjects []string) (first Password) {
 }
 
 // explainUnproven returns the outcome and a sentence for subjects whose problem is not known to be over.
-func (p *planner) explainUnproven(subjects []string, e Entry) (receiver.Outcome, string) {
+func (p *planner) explainUnproven(subjects []string, e SentIncident) (receiver.Outcome, string) {
 	// An outcome, or the engine's message about a pause, is used only if all subjects have the same.
 	first := subjects[0]
 	outcome := p.outcomeFor(first, e)

@@ -31,7 +31,7 @@ func TestEachCriticalProblemOpensAPagerDutyAlert(t *testing.T) {
 	}
 
 	soon := expires(start.Add(2 * day))
-	var ledger notify.Ledger
+	var ledger notify.SentLog
 	open, read := map[string]bool{}, 0
 	for i, step := range []struct {
 		status estate.Status

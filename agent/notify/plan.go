@@ -25,7 +25,7 @@ type planner struct {
 	now      time.Time
 	quiet    bool // now is within the receiver's quiet hours
 
-	ledger      Ledger
+	ledger      SentLog
 	causes      estate.Causes
 	current     map[string]Incident // incidents that reach the receiver's minimum severity, by key
 	held        map[string]bool     // keys whose open alert stays as it is, whatever their status says
@@ -34,7 +34,7 @@ type planner struct {
 }
 
 // NextMessages returns the new messages for a receiver, in sending order, and its updated ledger.
-func NextMessages(ledger Ledger, findings Findings, settings config.Receiver, now time.Time) ([]receiver.Message, Ledger) {
+func NextMessages(ledger SentLog, findings Findings, settings config.Receiver, now time.Time) ([]receiver.Message, SentLog) {
 	p := &planner{
 		findings: findings,
 		settings: settings,
@@ -184,7 +184,7 @@ func (p *planner) awaitsRestOfPod(i Incident) bool {
 }
 
 // followUp adds the message that is due for an announced incident, if any: one that names an outage's new members, or a reminder.
-func (p *planner) followUp(i Incident, e Entry) {
+func (p *planner) followUp(i Incident, e SentIncident) {
 	switch {
 	case e.missesLastTry(i, p.now):
 		p.announceLastTry(i, e)
@@ -205,7 +205,7 @@ func (p *planner) followUp(i Incident, e Entry) {
 }
 
 // reminderDue reports whether an open incident needs a reminder. Reminders wait during quiet hours.
-func (p *planner) reminderDue(e Entry) bool {
+func (p *planner) reminderDue(e SentIncident) bool {
 	interval := p.settings.RepeatInterval
 	if e.State == string(estate.SignerCertificateExpiring) && !e.isCritical() {
 		interval = max(interval, renewalInterval)
@@ -222,7 +222,7 @@ func (p *planner) reminderDue(e Entry) bool {
 // prune deletes obsolete ledger records: incidents resolved at least a day ago, and reminders for past dates or for integrations
 // that are deleted or outside the scope.
 func (p *planner) prune() {
-	maps.DeleteFunc(p.ledger.Entries, func(_ string, e Entry) bool {
+	maps.DeleteFunc(p.ledger.Entries, func(_ string, e SentIncident) bool {
 		return e.Resolved && elapsed(e.At, p.now) >= account.Day
 	})
 

@@ -318,7 +318,7 @@ func TestSimilarIncidentsOfOneServerAreGrouped(t *testing.T) {
 func TestUpToTenIncidentsAreNotGrouped(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct{ alike, want int }{{10, 10}, {11, 1}} {
-		messages, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(snapshotOf(many(row.alike, locked, 1)...), nil, start), defaultReceiver(), start)
+		messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(snapshotOf(many(row.alike, locked, 1)...), nil, start), defaultReceiver(), start)
 		if len(messages) != row.want {
 			t.Errorf("%d alike: %d messages, want %d", row.alike, len(messages), row.want)
 		}
@@ -329,7 +329,7 @@ func TestUpToTenIncidentsAreNotGrouped(t *testing.T) {
 		apart[i].Name = fmt.Sprintf("n%d", i)
 	}
 
-	if messages, _ := notify.NextMessages(notify.Ledger{}, notify.FindingsOf(snapshotOf(apart...), nil, start), defaultReceiver(), start); len(messages) != 12 {
+	if messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(snapshotOf(apart...), nil, start), defaultReceiver(), start); len(messages) != 12 {
 		t.Errorf("six of one kind and six of another: %d messages", len(messages))
 	}
 }

@@ -128,7 +128,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 			all[i].ServerURL = []string{pod, "https://other.example.com"}[i%2]
 		}
 
-		var told notify.Ledger
+		var told notify.SentLog
 		now := start
 		look := func() {
 			var messages []receiver.Message

@@ -40,7 +40,7 @@ func (p *planner) resolveEnded() {
 }
 
 // mayContinue reports whether the problem of the open entry e still exists, or the findings cannot show that it is over.
-func (p *planner) mayContinue(key string, e Entry) bool {
+func (p *planner) mayContinue(key string, e SentIncident) bool {
 	if p.findings.excludes(key) {
 		return false
 	}
@@ -56,7 +56,7 @@ func (p *planner) mayContinue(key string, e Entry) bool {
 
 // stillExpires reports whether e is a reminder or a warning of an expiry that still lies ahead. Such an entry stays open when a rotation
 // is scheduled, until that has replaced the password.
-func (p *planner) stillExpires(key string, e Entry) bool {
+func (p *planner) stillExpires(key string, e SentIncident) bool {
 	if e.isReminder() {
 		return p.stillDue(key, e.Day)
 	}
@@ -67,7 +67,7 @@ func (p *planner) stillExpires(key string, e Entry) bool {
 
 // stateIsOutdated reports whether Vault knows a subject of the open incident e only from before that began, as it does after a restore.
 // Such a state does not show that the problem is over.
-func (p *planner) stateIsOutdated(key string, e Entry) bool {
+func (p *planner) stateIsOutdated(key string, e SentIncident) bool {
 	wrongClock := e.Since.After(p.now.Add(clockSlack))
 	if e.Resolved || !e.reportedByOracle() || wrongClock {
 		return false
@@ -81,7 +81,7 @@ func (p *planner) stateIsOutdated(key string, e Entry) bool {
 }
 
 // resolve ends the alert of an incident whose problem has disappeared, unless that has to wait.
-func (p *planner) resolve(key string, e Entry) {
+func (p *planner) resolve(key string, e SentIncident) {
 	if e.Gone.IsZero() {
 		e.Gone = p.now
 		p.ledger.Entries[key] = e
@@ -100,7 +100,7 @@ func (p *planner) resolve(key string, e Entry) {
 }
 
 // resolutionWaits reports whether the alert of e stays open for now, although its problem has disappeared.
-func (p *planner) resolutionWaits(key string, e Entry) bool {
+func (p *planner) resolutionWaits(key string, e SentIncident) bool {
 	if p.leftScope(key, e) {
 		return p.quietFor(e.Severity)
 	}
@@ -111,7 +111,7 @@ func (p *planner) resolutionWaits(key string, e Entry) bool {
 }
 
 // awaitsCheck reports whether the problem of e has only just disappeared, and left one of its subjects unchecked.
-func (p *planner) awaitsCheck(key string, e Entry) bool {
+func (p *planner) awaitsCheck(key string, e SentIncident) bool {
 	unchecked := func(subject string) bool { return p.outcomeFor(subject, e) == receiver.Unchecked }
 	limit := uncheckedAfter
 	if e.isCritical() {
@@ -122,7 +122,7 @@ func (p *planner) awaitsCheck(key string, e Entry) bool {
 
 // resetCooldownIfUnwatched returns e without its cooldown if it ended because a subject is no longer watched. Such a problem did not come
 // and go, so it is announced as soon as it is found again.
-func (p *planner) resetCooldownIfUnwatched(key string, e Entry) Entry {
+func (p *planner) resetCooldownIfUnwatched(key string, e SentIncident) SentIncident {
 	for _, subject := range e.subjects(key) {
 		if p.noLongerWatched(subject, e) {
 			return e.withoutCooldown()
@@ -132,7 +132,7 @@ func (p *planner) resetCooldownIfUnwatched(key string, e Entry) Entry {
 }
 
 // resolvedMessage returns the message for the end of an incident.
-func (p *planner) resolvedMessage(key string, e Entry) receiver.Message {
+func (p *planner) resolvedMessage(key string, e SentIncident) receiver.Message {
 	m := receiver.Message{
 		ID:              e.ID + "/resolved",
 		Thread:          e.thread(),

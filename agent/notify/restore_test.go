@@ -52,7 +52,7 @@ func TestChangeInVaultEndsItsProblemWithoutACheck(t *testing.T) {
 
 func TestRestoredDirectoryOrSignerEndsNoProblem(t *testing.T) {
 	t.Parallel()
-	var ledger notify.Ledger
+	var ledger notify.SentLog
 	for i, step := range []struct {
 		directory account.DirectoryState
 		signer    account.SignerState

@@ -14,7 +14,7 @@ import (
 func (i Incident) repairFailed() bool { return i.Symptom.ReleaseRefused || i.Symptom.RotationUnproved }
 
 // missesLastTry reports whether i has such a login, and no message about the open entry e has followed it.
-func (e Entry) missesLastTry(i Incident, now time.Time) bool {
+func (e SentIncident) missesLastTry(i Incident, now time.Time) bool {
 	told, found := e.Recent[releasedFingerprint]
 	toldToday := told.After(e.Changed) && elapsed(told, now) < account.Day
 	if e.Fingerprint == lockedByEndedPassword && toldToday {
@@ -25,7 +25,7 @@ func (e Entry) missesLastTry(i Incident, now time.Time) bool {
 
 // withLastTry returns e with the last login of i recorded as told, if a later one would be such a login. It records the time of the login,
 // because Vault's clock may differ from the agent's.
-func (e Entry) withLastTry(i Incident) Entry {
+func (e SentIncident) withLastTry(i Incident) SentIncident {
 	_, found := e.Recent[releasedFingerprint]
 	if !i.Symptom.LastTry.IsZero() && (found || i.repairFailed() || i.Symptom.LastAttempt) {
 		recent := map[string]time.Time{}
@@ -37,7 +37,7 @@ func (e Entry) withLastTry(i Incident) Entry {
 }
 
 // announceLastTry announces i again in its thread. A member of a group counts as not named instead, so it is announced within an hour.
-func (p *planner) announceLastTry(i Incident, e Entry) {
+func (p *planner) announceLastTry(i Incident, e SentIncident) {
 	p.ledger.Entries[i.Key] = e.withLastTry(i)
 	if group := p.ledger.Entries[e.Group]; group.isOpen() {
 		p.ledger.Entries[e.Group] = group.withoutNamed(e.Group, func(member string) bool { return member == i.Key })

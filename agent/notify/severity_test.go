@@ -43,7 +43,7 @@ func TestCriticalProblemPagesOnceAndIsResolved(t *testing.T) {
 			to := defaultReceiver()
 			to.MinSeverity = minimum
 
-			var told notify.Ledger
+			var told notify.SentLog
 			pages := map[string]bool{}
 			for hour, snapshot := range []estate.Snapshot{row.working, row.broken, row.working} {
 				now := start.Add(time.Duration(hour) * time.Hour)

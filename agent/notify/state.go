@@ -25,7 +25,7 @@ type State struct {
 
 // Outbox holds the ledger and the pending messages of one receiver.
 type Outbox struct {
-	Ledger  Ledger             `json:"told"`
+	Ledger  SentLog            `json:"told"`
 	Pending []receiver.Message `json:"pending,omitempty"` // the oldest first
 }
 

@@ -94,7 +94,7 @@ type step struct {
 }
 
 // runSteps checks the messages of each step. It returns all messages and the final ledger.
-func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Message, told notify.Ledger) {
+func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Message, told notify.SentLog) {
 	t.Helper()
 	down := notify.Outages{}
 	for _, s := range steps {

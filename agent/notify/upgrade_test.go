@@ -134,7 +134,7 @@ func TestStateOf7e167ad5SendsNothingTwice(t *testing.T) {
 	// Only the three passwords that had no reminder yet get one.
 	sent := to.follow(20*time.Hour, func(now time.Time) estate.Snapshot {
 		snapshot := remindedEstate(now)
-		snapshot.Mounts[0].Directories[0].Failures = &account.Fault{First: start, Last: start}
+		snapshot.Mounts[0].Directories[0].Failures = &account.FailureSeries{First: start, Last: start}
 		return snapshot
 	})
 	wantSubjects(t, sent, "03-02 11:10 warning pod.example.com: 3 passwords expire within 30 days")

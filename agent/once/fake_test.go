@@ -14,7 +14,7 @@ import (
 // fakeEngine is an engine that calls a function for each request, and records the requests.
 type fakeEngine struct {
 	report func(ctx context.Context, mount, after string) (estate.Report, error)
-	sweep  func(ctx context.Context, mount string, n int) (estate.Progress, error)
+	sweep  func(ctx context.Context, mount string, n int) (estate.SweepProgress, error)
 	status func(mount, name string, n int) (estate.Status, error)
 	check  func(ctx context.Context, mount, name string) (estate.Status, []string, error)
 	rotate func(ctx context.Context, mount, name string) (estate.Status, []string, error)
@@ -45,7 +45,7 @@ func (f *fakeEngine) Report(ctx context.Context, mount, since, after string) (es
 	return f.report(ctx, mount, after)
 }
 
-func (f *fakeEngine) Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.Progress, error) {
+func (f *fakeEngine) Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.SweepProgress, error) {
 	n := f.record("sweep", mount)
 	f.mu.Lock()
 	f.requests = append(f.requests, request)

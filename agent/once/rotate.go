@@ -39,7 +39,7 @@ type Update struct {
 
 // Rotate rotates an integration's password, and waits until the rotation ends or needs a person, or until ctx ends. It calls report for
 // each new phase. An error means that the rotation did not start, or that its result is unknown.
-func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rotation, error) {
+func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(Update)) (Rotation, error) {
 	before, err := e.Status(ctx, name.Mount, name.Name)
 	if err != nil {
 		return Rotation{}, err
@@ -76,7 +76,7 @@ func awaitsPerson(s estate.Status) bool {
 // AwaitRotation polls an integration whose status is s until its rotation is no longer open, keepWaiting returns false, or ctx ends.
 // It calls keepWaiting with every status, and returns the last one. A failed read ends the wait unless its kind is tolerated.
 func AwaitRotation(
-	ctx context.Context, e Engine, name Name, s estate.Status,
+	ctx context.Context, e Engine, name IntegrationRef, s estate.Status,
 	interval time.Duration, keepWaiting func(estate.Status) bool, tolerated ...engine.Kind,
 ) (estate.Status, error) {
 	for keepWaiting(s) && s.RotationOpen() && Sleep(ctx, interval) {
@@ -92,7 +92,7 @@ func AwaitRotation(
 
 // outcomeOfError returns the outcome NotRotated if the rotation started and failed, which the integration's status then records. Otherwise
 // it returns rotateErr.
-func outcomeOfError(ctx context.Context, e Engine, name Name, report func(Update), rotateErr error) (Rotation, error) {
+func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report func(Update), rotateErr error) (Rotation, error) {
 	fault := engine.FaultOf(rotateErr)
 	if fault.Kind != engine.Refused {
 		return Rotation{}, rotateErr

@@ -147,7 +147,7 @@ func TestRotate(t *testing.T) {
 				start := time.Now()
 
 				var reported []string
-				result, err := once.Rotate(ctx, e, once.Name{Mount: "of", Name: "gl"}, func(s once.Update) {
+				result, err := once.Rotate(ctx, e, once.IntegrationRef{Mount: "of", Name: "gl"}, func(s once.Update) {
 					reported = append(reported, string(s.Phase)+strings.Join(s.Warnings, ""))
 				})
 
@@ -193,7 +193,7 @@ func TestRecordedRotationFailureIsNotRotated(t *testing.T) {
 		}
 
 		reported := ""
-		result, err := once.Rotate(t.Context(), e, once.Name{Mount: "of", Name: "gl"}, func(s once.Update) { reported += strings.Join(s.Warnings, "") })
+		result, err := once.Rotate(t.Context(), e, once.IntegrationRef{Mount: "of", Name: "gl"}, func(s once.Update) { reported += strings.Join(s.Warnings, "") })
 		if result.Outcome != want || (err == nil) != (want == once.NotRotated) || (reported == why.Text) != (want == once.NotRotated) {
 			t.Errorf("%q: outcome %q, error %v, reported %q", stored, result.Outcome, err, reported)
 		}

@@ -13,7 +13,7 @@ import (
 // Engine is the part of engine.Client that this package uses.
 type Engine interface {
 	Report(ctx context.Context, mount, since, after string) (estate.Report, error)
-	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.Progress, error)
+	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.SweepProgress, error)
 	Status(ctx context.Context, mount, name string) (estate.Status, error)
 	Check(ctx context.Context, mount, name string) (estate.Status, []string, error)
 	Rotate(ctx context.Context, mount, name string) (estate.Status, []string, error)
@@ -21,12 +21,12 @@ type Engine interface {
 
 var _ Engine = (*engine.Client)(nil)
 
-// Name identifies an integration.
-type Name struct{ Mount, Name string }
+// IntegrationRef identifies an integration.
+type IntegrationRef struct{ Mount, Name string }
 
 // Answer is the result of a request for one integration.
 type Answer struct {
-	Name
+	IntegrationRef
 	Status   estate.Status
 	Warnings []string
 	Fault    string // why the request failed, or empty if it succeeded
@@ -44,7 +44,7 @@ func WhyEnded(ctx context.Context) string {
 }
 
 // Statuses returns the last known status of each integration, in the order of names.
-func Statuses(ctx context.Context, e Engine, names []Name) []Answer {
+func Statuses(ctx context.Context, e Engine, names []IntegrationRef) []Answer {
 	answers := make([]Answer, len(names))
 	var group errgroup.Group
 	group.SetLimit(maxReads)
@@ -61,13 +61,13 @@ func Statuses(ctx context.Context, e Engine, names []Name) []Answer {
 }
 
 // Check checks one integration in Oracle now.
-func Check(ctx context.Context, e Engine, name Name) Answer {
+func Check(ctx context.Context, e Engine, name IntegrationRef) Answer {
 	status, warnings, err := e.Check(ctx, name.Mount, name.Name)
 	return answer(ctx, name, status, warnings, err)
 }
 
-func answer(ctx context.Context, name Name, status estate.Status, warnings []string, err error) Answer {
-	a := Answer{Name: name, Status: status, Warnings: warnings}
+func answer(ctx context.Context, name IntegrationRef, status estate.Status, warnings []string, err error) Answer {
+	a := Answer{IntegrationRef: name, Status: status, Warnings: warnings}
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:

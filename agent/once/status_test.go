@@ -19,16 +19,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
-func names(n int) []once.Name {
-	var list []once.Name
+func names(n int) []once.IntegrationRef {
+	var list []once.IntegrationRef
 	for i := range n {
-		list = append(list, once.Name{Mount: "of", Name: fmt.Sprintf("u%02d", i)})
+		list = append(list, once.IntegrationRef{Mount: "of", Name: fmt.Sprintf("u%02d", i)})
 	}
 	return list
 }
 
 // checkAll checks the integrations as the command does, eight at a time.
-func checkAll(ctx context.Context, e once.Engine, names []once.Name, progress func(string)) []once.Answer {
+func checkAll(ctx context.Context, e once.Engine, names []once.IntegrationRef, progress func(string)) []once.Answer {
 	var selected []estate.Status
 	for _, name := range names {
 		selected = append(selected, estate.Status{Mount: name.Mount, Name: name.Name})
@@ -75,7 +75,7 @@ func TestCheckLimitsConcurrencyAndKeepsOrder(t *testing.T) {
 
 		for i, a := range answers {
 			name := names(20)[i]
-			want := once.Answer{Name: name}
+			want := once.Answer{IntegrationRef: name}
 			if i == 3 {
 				want.Fault = "not_found it is"
 			} else {

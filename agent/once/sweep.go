@@ -21,13 +21,13 @@ const (
 // SweepResult is the result of one mount's sweep.
 type SweepResult struct {
 	Mount    string
-	Progress estate.Progress // valid only if Started is set
+	Progress estate.SweepProgress // valid only if Started is set
 	Started  bool
 	Fault    string // why the sweep did not finish, or empty if it did
 }
 
 // Sweep sweeps all mounts concurrently, and waits until they finish. It calls report with each mount's progress.
-func Sweep(ctx context.Context, e Engine, mounts []string, dryRun bool, report func(estate.Progress)) []SweepResult {
+func Sweep(ctx context.Context, e Engine, mounts []string, dryRun bool, report func(estate.SweepProgress)) []SweepResult {
 	swept := make([]SweepResult, len(mounts))
 	var running sync.WaitGroup
 	for i, mount := range mounts {
@@ -38,7 +38,7 @@ func Sweep(ctx context.Context, e Engine, mounts []string, dryRun bool, report f
 }
 
 // sweep starts a sweep of one mount, and repeats its request until that sweep has ended. It calls report with each answer.
-func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func(estate.Progress)) SweepResult {
+func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func(estate.SweepProgress)) SweepResult {
 	swept := SweepResult{Mount: mount}
 	request := engine.SweepRequest{Wait: sweepWait}
 	if dryRun {
@@ -79,7 +79,7 @@ func whyUnfinished(ctx context.Context, started bool, err error) string {
 
 // sameSweep reports whether two responses describe the same sweep. A sweep never drops a result, so if the later response lacks a
 // result from the earlier response, a new sweep has started.
-func sameSweep(before, now estate.Progress) bool {
+func sameSweep(before, now estate.SweepProgress) bool {
 	for _, result := range before.Results {
 		if !slices.ContainsFunc(now.Results, func(r estate.SweepResult) bool { return r.Name == result.Name }) {
 			return false

@@ -14,8 +14,8 @@ import (
 )
 
 // progress returns the progress of a sweep that has checked the named integrations.
-func progress(due, remaining int, ended ...string) estate.Progress {
-	p := estate.Progress{Due: due, Checked: len(ended), Remaining: remaining}
+func progress(due, remaining int, ended ...string) estate.SweepProgress {
+	p := estate.SweepProgress{Due: due, Checked: len(ended), Remaining: remaining}
 	for _, name := range ended {
 		p.Results = append(p.Results, estate.SweepResult{Name: name, Action: "check"})
 	}
@@ -29,7 +29,7 @@ func TestSweep(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		dryRun    bool
-		answers   []estate.Progress
+		answers   []estate.SweepProgress
 		fails     error // returned after the answers
 		latency   time.Duration
 		want      once.SweepResult
@@ -37,50 +37,50 @@ func TestSweep(t *testing.T) {
 		duration  time.Duration
 	}{
 		"nothing is due": {
-			answers: []estate.Progress{progress(0, 0)}, want: once.SweepResult{Started: true, Progress: progress(0, 0)}, wantCalls: 1,
+			answers: []estate.SweepProgress{progress(0, 0)}, want: once.SweepResult{Started: true, Progress: progress(0, 0)}, wantCalls: 1,
 		},
 		"polls until nothing remains": {
-			answers: []estate.Progress{progress(3, 3), progress(3, 1, "a", "b"), progress(3, 0, "a", "b", "c")}, latency: 10 * time.Second,
+			answers: []estate.SweepProgress{progress(3, 3), progress(3, 1, "a", "b"), progress(3, 0, "a", "b", "c")}, latency: 10 * time.Second,
 			want: once.SweepResult{Started: true, Progress: progress(3, 0, "a", "b", "c")}, wantCalls: 3, duration: 30 * time.Second,
 		},
 		"pauses between immediate responses": {
-			answers: []estate.Progress{progress(3, 3), progress(3, 1, "a", "b"), progress(3, 0, "a", "b", "c")},
+			answers: []estate.SweepProgress{progress(3, 3), progress(3, 1, "a", "b"), progress(3, 0, "a", "b", "c")},
 			want:    once.SweepResult{Started: true, Progress: progress(3, 0, "a", "b", "c")}, wantCalls: 3, duration: 2 * time.Second,
 		},
 		"does not follow the next sweep": {
-			answers: []estate.Progress{progress(3, 1, "a", "b"), progress(2, 2)}, latency: 10 * time.Second,
+			answers: []estate.SweepProgress{progress(3, 1, "a", "b"), progress(2, 2)}, latency: 10 * time.Second,
 			want: once.SweepResult{Started: true, Progress: progress(3, 0, "a", "b")}, wantCalls: 2, duration: 20 * time.Second,
 		},
 		"a dry run is one request": {
-			dryRun: true, answers: []estate.Progress{progress(3, 3)}, want: once.SweepResult{Started: true, Progress: progress(3, 3)}, wantCalls: 1,
+			dryRun: true, answers: []estate.SweepProgress{progress(3, 3)}, want: once.SweepResult{Started: true, Progress: progress(3, 3)}, wantCalls: 1,
 		},
 		"first request fails": {fails: fault(engine.Denied), want: once.SweepResult{Fault: "denied it is"}, wantCalls: 1},
 		"later request fails": {
-			answers: []estate.Progress{progress(3, 1, "a", "b")}, fails: fault(engine.Sealed), latency: 10 * time.Second,
+			answers: []estate.SweepProgress{progress(3, 1, "a", "b")}, fails: fault(engine.Sealed), latency: 10 * time.Second,
 			want: once.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), Fault: "sealed it is"}, wantCalls: 2, duration: 20 * time.Second,
 		},
 		"timeout before the first response": {
-			answers: []estate.Progress{progress(3, 3)}, latency: 2 * time.Minute,
+			answers: []estate.SweepProgress{progress(3, 3)}, latency: 2 * time.Minute,
 			want: once.SweepResult{Fault: "unreachable it is"}, wantCalls: 1, duration: time.Minute,
 		},
 		"timeout during the second request": {
-			answers: []estate.Progress{progress(3, 1, "a", "b")}, latency: 40 * time.Second,
+			answers: []estate.SweepProgress{progress(3, 1, "a", "b")}, latency: 40 * time.Second,
 			want: once.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), Fault: stillRunning}, wantCalls: 2, duration: time.Minute,
 		},
 		"timeout just after a response": {
-			answers: []estate.Progress{progress(3, 1, "a", "b")}, latency: 59900 * time.Millisecond,
+			answers: []estate.SweepProgress{progress(3, 1, "a", "b")}, latency: 59900 * time.Millisecond,
 			want: once.SweepResult{Started: true, Progress: progress(3, 1, "a", "b"), Fault: stillRunning}, wantCalls: 2, duration: time.Minute,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				e := &fakeEngine{sweep: func(ctx context.Context, _ string, n int) (estate.Progress, error) {
+				e := &fakeEngine{sweep: func(ctx context.Context, _ string, n int) (estate.SweepProgress, error) {
 					if err := delay(ctx, test.latency); err != nil {
-						return estate.Progress{}, err
+						return estate.SweepProgress{}, err
 					}
 					if n > len(test.answers) && test.fails != nil {
-						return estate.Progress{}, test.fails
+						return estate.SweepProgress{}, test.fails
 					}
 					return test.answers[min(n, len(test.answers))-1], nil
 				}}
@@ -88,7 +88,7 @@ func TestSweep(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
 				start, reported := time.Now(), 0
-				swept := once.Sweep(ctx, e, []string{"of"}, test.dryRun, func(estate.Progress) { reported++ })
+				swept := once.Sweep(ctx, e, []string{"of"}, test.dryRun, func(estate.SweepProgress) { reported++ })
 				test.want.Mount = "of"
 				if diff := cmp.Diff([]once.SweepResult{test.want}, swept); diff != "" {
 					t.Error(diff)
@@ -118,15 +118,15 @@ func TestSweep(t *testing.T) {
 func TestMountsAreSweptConcurrently(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		e := &fakeEngine{sweep: func(ctx context.Context, mount string, _ int) (estate.Progress, error) {
+		e := &fakeEngine{sweep: func(ctx context.Context, mount string, _ int) (estate.SweepProgress, error) {
 			if mount == "og" {
-				return estate.Progress{}, fault(engine.NotFound)
+				return estate.SweepProgress{}, fault(engine.NotFound)
 			}
 			return progress(1, 0, mount), delay(ctx, 10*time.Second)
 		}}
 
 		start := time.Now()
-		swept := once.Sweep(t.Context(), e, []string{"of", "og", "oh"}, false, func(estate.Progress) {})
+		swept := once.Sweep(t.Context(), e, []string{"of", "og", "oh"}, false, func(estate.SweepProgress) {})
 
 		want := []once.SweepResult{
 			{Mount: "of", Started: true, Progress: progress(1, 0, "of")},

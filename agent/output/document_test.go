@@ -17,7 +17,7 @@ import (
 
 func TestStatusDocument(t *testing.T) {
 	t.Parallel()
-	e := output.Estate{Now: now().In(time.FixedZone("east", 3600)), Statuses: []estate.Status{
+	e := output.StatusView{Now: now().In(time.FixedZone("east", 3600)), Statuses: []estate.Status{
 		status(t, "of", "gl", account.SeverityOK, account.StateOK,
 			`"password_expiry_time":"2026-12-16T12:00:00Z","name":"gl","new":{"big":12345678901234567890,"list":[]}`),
 	}}
@@ -42,14 +42,14 @@ func TestStatusDocument(t *testing.T) {
 	if diff := cmp.Diff(faults, decodeJSON(t, render(t, e, output.JSON, output.Style{}))["faults"]); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff([]any{}, decodeJSON(t, render(t, output.Estate{}, output.JSON, output.Style{}))["integrations"]); diff != "" {
+	if diff := cmp.Diff([]any{}, decodeJSON(t, render(t, output.StatusView{}, output.JSON, output.Style{}))["integrations"]); diff != "" {
 		t.Error(diff)
 	}
 }
 
 func TestStatusThatIsNoJSONObjectFails(t *testing.T) {
 	t.Parallel()
-	e := output.Estate{Statuses: []estate.Status{{Mount: "of", Name: "gl", Raw: []byte("[]")}}}
+	e := output.StatusView{Statuses: []estate.Status{{Mount: "of", Name: "gl", Raw: []byte("[]")}}}
 	if err := e.Write(io.Discard, output.JSON, output.Style{}); err == nil || !strings.Contains(err.Error(), "of/gl") {
 		t.Errorf("error %v", err)
 	}
@@ -59,7 +59,7 @@ func sampleSweep(t *testing.T) output.Sweep {
 	t.Helper()
 	return output.Sweep{
 		Estate: sampleEstate(t),
-		Progresses: []estate.Progress{
+		Progresses: []estate.SweepProgress{
 			{Mount: "of", Due: 9, Checked: 4, Rotated: 1, Failed: 2, Skipped: 1, Remaining: 2, Results: []estate.SweepResult{
 				{Name: "ap", Action: "check", State: account.StateExpired, Reason: "past_age", DueSince: at(-2 * time.Hour)},
 				{Name: "ar", Action: "skip", State: account.StatePaused, Reason: "paused"},
@@ -109,7 +109,7 @@ ar              skip    paused   paused     -`
 		t.Error(diff)
 	}
 
-	done.Estate = output.Estate{Now: now()}
+	done.Estate = output.StatusView{Now: now()}
 	if text := write(done); !strings.HasSuffix(text, "\nog: 0 due\n") {
 		t.Errorf("without an estate: %s", text)
 	}

@@ -20,8 +20,8 @@ type Fault struct {
 	NoResult bool `json:"no_result,omitempty"` // the engine answered, but the requested check verified nothing
 }
 
-// Estate holds the statuses and errors that a command prints.
-type Estate struct {
+// StatusView holds the statuses and errors that a command prints.
+type StatusView struct {
 	Statuses  []estate.Status
 	Faults    []Fault
 	Mounts    []string // the configured mounts; if there are several, names are prefixed with their mount
@@ -46,7 +46,7 @@ type Style struct {
 }
 
 // Write writes the statuses in format f.
-func (e Estate) Write(w io.Writer, f Format, style Style) error {
+func (e StatusView) Write(w io.Writer, f Format, style Style) error {
 	switch f {
 	case JSON:
 		return e.json(w)
@@ -58,11 +58,11 @@ func (e Estate) Write(w io.Writer, f Format, style Style) error {
 }
 
 // ExitCode returns the exit code for the worst severity.
-func (e Estate) ExitCode() int { return codeOf(e.severity()) }
+func (e StatusView) ExitCode() int { return codeOf(e.severity()) }
 
 // severity returns the worst severity. If a request failed, it returns "unknown" in place of "ok" or "warning", because the status
 // that could not be read may be critical.
-func (e Estate) severity() account.Severity {
+func (e StatusView) severity() account.Severity {
 	if len(e.Reminders) > 0 {
 		return account.SeverityCritical
 	}
@@ -79,14 +79,14 @@ func (e Estate) severity() account.Severity {
 }
 
 // label returns an integration's name in the form that commands accept: NAME, or MOUNT/NAME if there are several mounts.
-func (e Estate) label(mount, name string) string {
+func (e StatusView) label(mount, name string) string {
 	if e.severalMounts() && mount != "" {
 		return plain(mount + "/" + name)
 	}
 	return plain(name)
 }
 
-func (e Estate) severalMounts() bool {
+func (e StatusView) severalMounts() bool {
 	if len(e.Mounts) > 0 {
 		return len(e.Mounts) > 1
 	}
@@ -94,7 +94,7 @@ func (e Estate) severalMounts() bool {
 }
 
 // tally counts the statuses by severity. An unrecognized severity counts as unknown.
-func (e Estate) tally() map[account.Severity]int {
+func (e StatusView) tally() map[account.Severity]int {
 	counts := map[account.Severity]int{}
 	for _, status := range e.Statuses {
 		counts[estate.KnownSeverity(status.Severity)]++

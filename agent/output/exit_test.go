@@ -32,11 +32,11 @@ func TestExitCodeFollowsWorstSeverity(t *testing.T) {
 			if got := output.ExitCode(statuses); got != test.want {
 				t.Errorf("exit code %d, want %d", got, test.want)
 			}
-			if got := (output.Estate{Statuses: statuses}).ExitCode(); got != test.want {
+			if got := (output.StatusView{Statuses: statuses}).ExitCode(); got != test.want {
 				t.Errorf("exit code of the estate %d, want %d", got, test.want)
 			}
 
-			faulty := output.Estate{Statuses: statuses, Faults: []output.Fault{{Mount: "m", Message: "away"}}}
+			faulty := output.StatusView{Statuses: statuses, Faults: []output.Fault{{Mount: "m", Message: "away"}}}
 			if got := faulty.ExitCode(); got != test.withFault {
 				t.Errorf("exit code %d beside a mount that could not be asked, want %d", got, test.withFault)
 			}

@@ -44,7 +44,7 @@ func several(t *testing.T, n int, severity account.Severity, state account.State
 }
 
 // render returns the output for e in the format f.
-func render(t *testing.T, e output.Estate, f output.Format, style output.Style) string {
+func render(t *testing.T, e output.StatusView, f output.Format, style output.Style) string {
 	t.Helper()
 	if e.Now.IsZero() {
 		e.Now = now()
@@ -57,7 +57,7 @@ func render(t *testing.T, e output.Estate, f output.Format, style output.Style) 
 }
 
 // firstLine returns the two parts of the first line of the Nagios output: the summary and the performance data.
-func firstLine(t *testing.T, e output.Estate) (text, data string) {
+func firstLine(t *testing.T, e output.StatusView) (text, data string) {
 	t.Helper()
 	line, _, _ := strings.Cut(render(t, e, output.Nagios, output.Style{}), "\n")
 	text, data, found := strings.Cut(line, " | ")

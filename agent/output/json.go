@@ -35,7 +35,7 @@ type problemDocument struct {
 	Names    []string         `json:"names"`
 }
 
-func (e Estate) json(w io.Writer) error {
+func (e StatusView) json(w io.Writer) error {
 	document := statusDocument{
 		Schema:       StatusSchema,
 		Generated:    stamp(e.Now),

@@ -21,7 +21,7 @@ func TestPastMaxAgeCrossesNoCriticalThreshold(t *testing.T) {
 			t.Fatal(err)
 		}
 		var text strings.Builder
-		shown := output.Estate{Statuses: []estate.Status{status}, Now: status.Expiry.Add(72 * time.Hour)}
+		shown := output.StatusView{Statuses: []estate.Status{status}, Now: status.Expiry.Add(72 * time.Hour)}
 		if err := shown.Write(&text, output.Nagios, output.Style{}); err != nil {
 			t.Fatal(err)
 		}

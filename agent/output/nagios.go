@@ -30,7 +30,7 @@ const (
 )
 
 // nagios writes the summary line, followed by the services and problems, the failed requests, the caller's extra lines, and the notes.
-func (e Estate) nagios(w io.Writer, more []string) error {
+func (e StatusView) nagios(w io.Writer, more []string) error {
 	var details []string
 	for _, s := range e.Services {
 		details = append(details, fmt.Sprintf("%s is %s (%s): %s", e.label(s.Mount, s.Path()), s.State, s.Severity, s.Message))
@@ -136,7 +136,7 @@ func service(code int) string {
 func nagiosText(text string) string { return strings.ReplaceAll(plain(text), "|", "/") }
 
 // headline returns the text of the summary line: urgent expiries, problems, failed requests and services in trouble.
-func (e Estate) headline() string {
+func (e StatusView) headline() string {
 	var parts []string
 	if len(e.Reminders) > 0 {
 		parts = append(parts, fmt.Sprintf("%d expiring within %d days", len(e.Reminders), estate.UrgentDays))
@@ -173,7 +173,7 @@ func (e Estate) headline() string {
 }
 
 // urgentNames returns a short list of the n most urgent integrations and their states.
-func (e Estate) urgentNames(n int) string {
+func (e StatusView) urgentNames(n int) string {
 	var names []string
 	for _, s := range estate.ByUrgency(e.Statuses)[:n] {
 		names = append(names, fmt.Sprintf("%s %s", e.label(s.Mount, s.Name), s.State))
@@ -181,7 +181,7 @@ func (e Estate) urgentNames(n int) string {
 	return shortList(names, maxHeadlineNames)
 }
 
-func (e Estate) fault(f Fault) string {
+func (e StatusView) fault(f Fault) string {
 	if f.Name == "" {
 		return plain(f.Mount) + ": " + plain(f.Message)
 	}
@@ -189,7 +189,7 @@ func (e Estate) fault(f Fault) string {
 }
 
 // perfData returns the performance data: the count of each severity, and the days until each known password expiry.
-func (e Estate) perfData() string {
+func (e StatusView) perfData() string {
 	counts := e.tally()
 	var data []string
 	for _, severity := range estate.Severities() {

@@ -22,33 +22,33 @@ func TestHeadline(t *testing.T) {
 	unchecked := status(t, "of", "fa", account.SeverityUnknown, account.StateUnchecked, "")
 	with := func(statuses ...estate.Status) []estate.Status { return append(ok[:2:2], statuses...) }
 	for name, test := range map[string]struct {
-		e    output.Estate
+		e    output.StatusView
 		want string
 	}{
-		"nothing": {output.Estate{}, "OK - no integrations"},
-		"all ok":  {output.Estate{Statuses: ok}, "OK - 2 of 2 ok"},
+		"nothing": {output.StatusView{}, "OK - no integrations"},
+		"all ok":  {output.StatusView{Statuses: ok}, "OK - 2 of 2 ok"},
 		"critical comes first": {
-			output.Estate{Statuses: with(expiring, locked, unchecked), Mounts: []string{"of"}},
+			output.StatusView{Statuses: with(expiring, locked, unchecked), Mounts: []string{"of"}},
 			"CRITICAL - 2 of 5 with problems: gl locked, ap expiring",
 		},
-		"a warning":             {output.Estate{Statuses: with(expiring), Mounts: []string{"of"}}, "WARNING - 1 of 3 with problems: ap expiring"},
-		"unknown":               {output.Estate{Statuses: with(unchecked), Mounts: []string{"of"}}, "UNKNOWN - 1 of 3 in an unknown state: fa unchecked"},
-		"an unreadable mount":   {output.Estate{Statuses: ok, Faults: away}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it."},
-		"two unreadable mounts": {output.Estate{Faults: append(away[:1:1], away...)}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it.; and 1 more"},
+		"a warning":             {output.StatusView{Statuses: with(expiring), Mounts: []string{"of"}}, "WARNING - 1 of 3 with problems: ap expiring"},
+		"unknown":               {output.StatusView{Statuses: with(unchecked), Mounts: []string{"of"}}, "UNKNOWN - 1 of 3 in an unknown state: fa unchecked"},
+		"an unreadable mount":   {output.StatusView{Statuses: ok, Faults: away}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it."},
+		"two unreadable mounts": {output.StatusView{Faults: append(away[:1:1], away...)}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it.; and 1 more"},
 		"an unknown name": {
-			output.Estate{Mounts: []string{"of"}, Faults: []output.Fault{{Mount: "of", Name: "xx", Message: "no such"}}},
+			output.StatusView{Mounts: []string{"of"}, Faults: []output.Fault{{Mount: "of", Name: "xx", Message: "no such"}}},
 			"UNKNOWN - cannot be read: xx: no such",
 		},
 		"critical and an unreadable mount": {
-			output.Estate{Statuses: with(locked), Faults: away, Mounts: []string{"of", "og"}},
+			output.StatusView{Statuses: with(locked), Faults: away, Mounts: []string{"of", "og"}},
 			"CRITICAL - 1 of 3 with problems: of/gl locked; cannot be read: og: Vault is sealed: unseal it.",
 		},
 		"five are named": {
-			output.Estate{Statuses: several(t, 5, account.SeverityWarning, account.StateLimited)},
+			output.StatusView{Statuses: several(t, 5, account.SeverityWarning, account.StateLimited)},
 			"WARNING - 5 of 5 with problems: uaa limited, uab limited, uac limited, uad limited, uae limited",
 		},
 		"the sixth is counted": {
-			output.Estate{Statuses: several(t, 6, account.SeverityWarning, account.StateLimited)},
+			output.StatusView{Statuses: several(t, 6, account.SeverityWarning, account.StateLimited)},
 			"WARNING - 6 of 6 with problems: uaa limited, uab limited, uac limited, uad limited, uae limited, and 1 more",
 		},
 	} {
@@ -66,24 +66,24 @@ func TestPerformanceData(t *testing.T) {
 	const rules = `,"rules":{"expiry_warning":1209600}`
 
 	for name, test := range map[string]struct {
-		e    output.Estate
+		e    output.StatusView
 		want string
 	}{
-		"nothing": {output.Estate{}, "critical=0;;;0;0 warning=0;;;0;0 unknown=0;;;0;0 ok=0;;;0;0"},
+		"nothing": {output.StatusView{}, "critical=0;;;0;0 warning=0;;;0;0 unknown=0;;;0;0 ok=0;;;0;0"},
 		"thresholds are ranges": {
-			output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK, `"days_until_expiry":23`+rules)}},
+			output.StatusView{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK, `"days_until_expiry":23`+rules)}},
 			"critical=0;;;0;1 warning=0;;;0;1 unknown=0;;;0;1 ok=1;;;0;1 'gl days'=23;14:;0:",
 		},
 		"without rules there is no threshold": {
-			output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityCritical, account.StateExpired, `"days_until_expiry":-3`)}},
+			output.StatusView{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityCritical, account.StateExpired, `"days_until_expiry":-3`)}},
 			"critical=1;;;0;1 warning=0;;;0;1 unknown=0;;;0;1 ok=0;;;0;1 'gl days'=-3;;0:",
 		},
 		"an unknown expiry has no value": {
-			output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityWarning, account.StateUnreachable, "")}},
+			output.StatusView{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityWarning, account.StateUnreachable, "")}},
 			"critical=0;;;0;1 warning=1;;;0;1 unknown=0;;;0;1 ok=0;;;0;1",
 		},
 		"labels are escaped and ordered": {
-			output.Estate{Mounts: []string{"a", "b"}, Statuses: []estate.Status{
+			output.StatusView{Mounts: []string{"a", "b"}, Statuses: []estate.Status{
 				status(t, "it's=1|2", "gl", account.SeverityOK, account.StateOK, `"days_until_expiry":1`),
 				status(t, "b", "ap", account.SeverityUnknown, account.StateUnchecked, `"days_until_expiry":0`),
 			}},
@@ -102,8 +102,8 @@ func TestPerformanceData(t *testing.T) {
 // Nagios reads only 8 KB, so more than 100 integrations get no values of their own.
 func TestLargeEstateHasOnlyTotalsInPerformanceData(t *testing.T) {
 	t.Parallel()
-	_, hundred := firstLine(t, output.Estate{Statuses: several(t, 100, account.SeverityOK, account.StateOK)})
-	_, more := firstLine(t, output.Estate{Statuses: several(t, 101, account.SeverityOK, account.StateOK)})
+	_, hundred := firstLine(t, output.StatusView{Statuses: several(t, 100, account.SeverityOK, account.StateOK)})
+	_, more := firstLine(t, output.StatusView{Statuses: several(t, 101, account.SeverityOK, account.StateOK)})
 	if n := strings.Count(hundred, "days"); n != 100 {
 		t.Errorf("%d of 100 are measured", n)
 	}
@@ -130,7 +130,7 @@ func TestNagiosOutputFitsIn8KB(t *testing.T) {
 		"in another alphabet":       {90, "интеграция-%03d", strings.Repeat("Учётная запись заблокирована. ", 40), true},
 		"a very long message":       {1, "gl-%03d", strings.Repeat("x", 9000), true},
 	} {
-		e := output.Estate{Faults: []output.Fault{{Mount: "og", Message: strings.Repeat("é", 5000)}}}
+		e := output.StatusView{Faults: []output.Fault{{Mount: "og", Message: strings.Repeat("é", 5000)}}}
 		for i := range row.n {
 			s := status(t, "m", fmt.Sprintf(row.name, i), account.SeverityCritical, account.StateRejected, `"days_until_expiry":23`)
 			s.Message = row.message
@@ -201,7 +201,7 @@ func FuzzNagios(f *testing.F) {
 	f.Add("a|b'=\n", "\x1b|", "'", "|\n|", -1, int64(-1))
 	f.Fuzz(func(t *testing.T, name, message, mount, fault string, left int, warning int64) {
 		s := estate.Status{Mount: mount, Name: name, Severity: account.SeverityWarning, Message: message, ExpiryDays: &left}
-		e := output.Estate{Statuses: []estate.Status{s}, Mounts: []string{"a", "b"}, Faults: []output.Fault{{Mount: mount, Name: name, Message: fault}}}
+		e := output.StatusView{Statuses: []estate.Status{s}, Mounts: []string{"a", "b"}, Faults: []output.Fault{{Mount: mount, Name: name, Message: fault}}}
 		text := render(t, e, output.Nagios, output.Style{})
 		if !perfdata.MatchString(text) || strings.Count(text, "|") != 1 || strings.Count(text, "\n") != 3 {
 			t.Errorf("%q", text)

@@ -22,7 +22,7 @@ func shortList(items []string, limit int) string {
 }
 
 // names joins the names of the first maxListed integrations, and counts the rest.
-func (e Estate) names(statuses []estate.Status) string {
+func (e StatusView) names(statuses []estate.Status) string {
 	var labels []string
 	for _, s := range statuses {
 		labels = append(labels, e.label(s.Mount, s.Name))
@@ -31,7 +31,7 @@ func (e Estate) names(statuses []estate.Status) string {
 }
 
 // serviceNames joins the paths and states of the first limit directories and signers in trouble, and counts the rest.
-func (e Estate) serviceNames(limit int) string {
+func (e StatusView) serviceNames(limit int) string {
 	var names []string
 	for _, s := range e.Services {
 		names = append(names, e.label(s.Mount, s.Path())+" "+plain(s.State))
@@ -40,7 +40,7 @@ func (e Estate) serviceNames(limit int) string {
 }
 
 // subject returns the integration's name if p affects a single integration, and otherwise a phrase such as "3 integrations on HOST".
-func (e Estate) subject(p estate.Problem) string {
+func (e StatusView) subject(p estate.Problem) string {
 	if len(p) == 1 {
 		return e.names(p)
 	}
@@ -62,7 +62,7 @@ func (l line) format(indent string, style Style) string {
 }
 
 // explain returns the lines that describe a problem: the affected integrations, the engine's message and action, and the owners.
-func (e Estate) explain(p estate.Problem) []line {
+func (e StatusView) explain(p estate.Problem) []line {
 	var lines []line
 	if len(p) > 1 {
 		lines = append(lines, line{text: "Affected: " + e.names(p) + "."})
@@ -85,7 +85,7 @@ func (e Estate) explain(p estate.Problem) []line {
 
 // notes returns sentences about facts that do not affect the severity: checks without a result, rotation that is turned off,
 // and changed roles.
-func (e Estate) notes() []line {
+func (e StatusView) notes() []line {
 	var noResult, rotationOff, rolesChanged []estate.Status
 	for _, s := range e.Statuses {
 		if s.Failures > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
@@ -128,7 +128,7 @@ func (e Estate) notes() []line {
 }
 
 // deadlineNotes returns a note for each deadline that the status page shows at its top.
-func (e Estate) deadlineNotes() (notes []line) {
+func (e StatusView) deadlineNotes() (notes []line) {
 	for _, d := range e.Deadlines {
 		if d.Urgent(e.Now) {
 			notes = append(notes, line{text: d.Sentence(e.Now) + " In all, applications may still need " + count(d.Needed, "password") +

@@ -13,7 +13,7 @@ import (
 
 func TestEqualProblemsOfPodAreExplainedOnce(t *testing.T) {
 	t.Parallel()
-	var e output.Estate
+	var e output.StatusView
 	add := func(name, url, reason string) {
 		fields := fmt.Sprintf(`"server_url":%q,"reason":%q,"owner":"Treasury","directory":"d"`, url, reason)
 		e.Statuses = append(e.Statuses, status(t, "m", name, account.SeverityCritical, account.StateRejected, fields))
@@ -62,7 +62,7 @@ func TestEqualProblemsOfPodAreExplainedOnce(t *testing.T) {
 func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 	t.Parallel()
 	description := strings.Repeat("ledger ", 20) + "feed"
-	e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK,
+	e := output.StatusView{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK,
 		`"username":"GL","auto_rotate":false,"owner":"Zoë","description":"`+description+`","roles_change":{"added":["Auditor"]}`)}}
 	if text := render(t, e, output.Text, output.Style{}); !strings.HasPrefix(text, "NAME  STATE  SEVERITY  USER  ROTATION  OWNER  DESCRIPTION\n") {
 		t.Errorf("unexpected columns:\n%s", text)
@@ -88,7 +88,7 @@ func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 func TestFailedCheckIsNoted(t *testing.T) {
 	t.Parallel()
 	for fields, want := range map[string]bool{`"consecutive_failures":1`: true, `"consecutive_failures":0`: false} {
-		e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK, fields)}}
+		e := output.StatusView{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK, fields)}}
 		for _, format := range []output.Format{output.Text, output.Nagios} {
 			if text := render(t, e, format, output.Style{}); strings.Contains(text, "had no result") != want {
 				t.Errorf("with %s, the output is:\n%s", fields, text)
@@ -100,7 +100,7 @@ func TestFailedCheckIsNoted(t *testing.T) {
 func TestOnlyTheTableNamesANearDeadline(t *testing.T) {
 	t.Parallel()
 	const sentence = "reported deadline"
-	e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK, `"access":"password"`)}, Now: now()}
+	e := output.StatusView{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK, `"access":"password"`)}, Now: now()}
 
 	for name, c := range map[string]struct {
 		days, needed int

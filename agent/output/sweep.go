@@ -13,9 +13,9 @@ import (
 
 // Sweep holds the results of a sweep or dry run, and the statuses after it.
 type Sweep struct {
-	Progresses []estate.Progress // one for each mount that responded
+	Progresses []estate.SweepProgress // one for each mount that responded
 	DryRun     bool
-	Estate     Estate
+	Estate     StatusView
 }
 
 // Write writes the results in format f.
@@ -59,7 +59,7 @@ func (s Sweep) text(w io.Writer, style Style) error {
 	return s.Estate.writeProblems(w, style)
 }
 
-func (s Sweep) sentence(p estate.Progress) string {
+func (s Sweep) sentence(p estate.SweepProgress) string {
 	parts := []string{fmt.Sprintf("%d due", p.Due)}
 	if s.DryRun {
 		parts = append(parts, fmt.Sprintf("%d skipped", p.Skipped))
@@ -85,7 +85,7 @@ func (s Sweep) sentence(p estate.Progress) string {
 }
 
 // table lists the sweep's actions. Except in a dry run, it omits checks that found no problem.
-func (s Sweep) table(p estate.Progress) table {
+func (s Sweep) table(p estate.SweepProgress) table {
 	t := table{
 		headings: []string{"NAME", "ACTION", "STATE", "REASON", "DUE"},
 		optional: []string{"STATE", "REASON", "DUE"},
@@ -128,7 +128,7 @@ type sweepDocument struct {
 
 type sweptMount struct {
 	Mount string `json:"mount"`
-	estate.Progress
+	estate.SweepProgress
 	Results []sweptName `json:"results"`
 }
 
@@ -161,7 +161,7 @@ func (s Sweep) json(w io.Writer) error {
 	}
 
 	for _, progress := range s.Progresses {
-		mount := sweptMount{Mount: progress.Mount, Progress: progress, Results: []sweptName{}}
+		mount := sweptMount{Mount: progress.Mount, SweepProgress: progress, Results: []sweptName{}}
 		for _, r := range progress.Results {
 			swept := sweptName{Name: r.Name, Action: r.Action, State: r.State, Reason: r.Reason}
 			if r.DueSince != nil {

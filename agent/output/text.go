@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func (e Estate) text(w io.Writer, style Style) error {
+func (e StatusView) text(w io.Writer, style Style) error {
 	if len(e.Statuses) == 0 {
 		if err := e.empty(w); err != nil {
 			return err
@@ -30,7 +30,7 @@ func (e Estate) text(w io.Writer, style Style) error {
 }
 
 // empty writes the message for a result without integrations.
-func (e Estate) empty(w io.Writer) error {
+func (e StatusView) empty(w io.Writer) error {
 	if len(e.Faults) > 0 {
 		return nil // the integrations may exist but could not be read
 	}
@@ -47,7 +47,7 @@ func (e Estate) empty(w io.Writer) error {
 	return err
 }
 
-func (e Estate) table() table {
+func (e StatusView) table() table {
 	t := table{
 		headings: []string{"NAME", "STATE", "SEVERITY", "EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
 		optional: []string{"EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
@@ -91,7 +91,7 @@ func colourOf(severity account.Severity) colour {
 }
 
 // writeProblems writes a paragraph for each problem, the notes and the summary.
-func (e Estate) writeProblems(w io.Writer, style Style) error {
+func (e StatusView) writeProblems(w io.Writer, style Style) error {
 	var text strings.Builder
 	text.WriteString(e.serviceParagraphs(style))
 	for _, p := range estate.GroupCauses(e.Statuses) {
@@ -118,7 +118,7 @@ func (e Estate) writeProblems(w io.Writer, style Style) error {
 }
 
 // serviceParagraphs returns a paragraph for each directory and signer in trouble.
-func (e Estate) serviceParagraphs(style Style) string {
+func (e StatusView) serviceParagraphs(style Style) string {
 	var text strings.Builder
 	for _, s := range e.Services {
 		fmt.Fprintf(&text, "\n%s: %s, %s\n", e.label(s.Mount, s.Path()), plain(s.State), s.Severity)
@@ -131,7 +131,7 @@ func (e Estate) serviceParagraphs(style Style) string {
 }
 
 // summary returns the number of integrations of each severity, the worst first.
-func (e Estate) summary() string {
+func (e StatusView) summary() string {
 	counts := e.tally()
 	var parts []string
 	for _, severity := range estate.Severities() {

@@ -23,7 +23,7 @@ func renderWith(t *testing.T, write func(io.Writer, output.Format) error, f outp
 	return text.String()
 }
 
-func sampleEstate(t *testing.T) output.Estate {
+func sampleEstate(t *testing.T) output.StatusView {
 	t.Helper()
 	full := func(s estate.Status, expiry, login, next time.Duration) estate.Status {
 		s.Expiry = at(expiry)
@@ -33,7 +33,7 @@ func sampleEstate(t *testing.T) output.Estate {
 		return s
 	}
 
-	return output.Estate{Now: now(), Mounts: []string{"oracle-financials"}, Statuses: []estate.Status{
+	return output.StatusView{Now: now(), Mounts: []string{"oracle-financials"}, Statuses: []estate.Status{
 		full(status(t, "oracle-financials", "gl", account.SeverityOK, account.StateOK, ""), 23*account.Day, -5*time.Minute, 55*time.Minute),
 		full(status(t, "oracle-financials", "ar", account.SeverityWarning, account.StateExpiring, ""), 3*account.Day, -59*time.Second, 0),
 		full(status(t, "oracle-financials", "ap", account.SeverityCritical, account.StateExpired, ""), -50*time.Hour, -30*account.Day, 119*time.Minute),
@@ -89,7 +89,7 @@ func TestNarrowTableDropsColumns(t *testing.T) {
 // An engine without tokens reports no access, so the tables of the other tests lack this column.
 func TestTableShowsAccessColumn(t *testing.T) {
 	t.Parallel()
-	e := output.Estate{Statuses: []estate.Status{
+	e := output.StatusView{Statuses: []estate.Status{
 		status(t, "m", "ap", account.SeverityOK, account.StateOK, `"access":"password","username":"INT_AP"`),
 		status(t, "m", "ar", account.SeverityOK, account.StateOK, `"access":"both","username":"INT_AR"`),
 		status(t, "m", "gl", account.SeverityOK, account.StateOK, `"access":"token","username":"INT_GL"`),
@@ -112,7 +112,7 @@ gl    ok     ok        token     INT_GL
 func TestTableAlignsWideCharacters(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("x", 90)
-	e := output.Estate{Statuses: []estate.Status{
+	e := output.StatusView{Statuses: []estate.Status{
 		status(t, "東京/金庫", "gl", account.SeverityOK, account.StateOK, ""),
 		status(t, "e\u0301te", long, account.SeverityOK, account.StateOK, ""),
 	}}
@@ -154,7 +154,7 @@ func TestColourDoesNotChangeText(t *testing.T) {
 
 func TestMessagesAreWrapped(t *testing.T) {
 	t.Parallel()
-	e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityCritical, account.StateLocked, "")}}
+	e := output.StatusView{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityCritical, account.StateLocked, "")}}
 	e.Statuses[0].Message = "one two three four-and-more-than-fits-here five"
 	text := render(t, e, output.Text, output.Style{Width: 14})
 	if want := "  one two\n  three\n  four-and-more-than-fits-here\n  five\n"; !strings.Contains(text, want) {
@@ -166,7 +166,7 @@ func TestMessagesAreWrapped(t *testing.T) {
 func TestControlCharactersAreRemoved(t *testing.T) {
 	t.Parallel()
 	const evil = "a\x1b[2Jb\x00\u202ec\u2028d\x9be\x7f\r\nf\tg\xff"
-	e := output.Estate{
+	e := output.StatusView{
 		Statuses: []estate.Status{{
 			Mount: evil, Name: evil, State: evil, Severity: evil, Reason: evil, Message: evil, Username: evil, Raw: []byte("{}"),
 			Action: evil, Warnings: []string{evil}, ServerURL: evil, RotationError: "x: " + evil + "x",
@@ -179,7 +179,7 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 
 	swept := output.Sweep{
 		Estate: e,
-		Progresses: []estate.Progress{
+		Progresses: []estate.SweepProgress{
 			{Mount: evil, Results: []estate.SweepResult{{Name: evil, Action: evil, State: evil, Reason: evil}}},
 		},
 	}
@@ -187,11 +187,11 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 	for _, format := range []output.Format{output.Text, output.Nagios} {
 		for _, text := range []string{
 			output.Line(evil),
-			render(t, output.Estate{Statuses: e.Statuses, Detailed: true}, format, output.Style{}),
+			render(t, output.StatusView{Statuses: e.Statuses, Detailed: true}, format, output.Style{}),
 			render(t, e, format, output.Style{}),
 			renderWith(t, func(w io.Writer, f output.Format) error { return swept.Write(w, f, output.Style{}) }, format),
 			renderWith(t, func(w io.Writer, f output.Format) error {
-				return output.Estate{Mounts: []string{evil}}.Write(w, f, output.Style{})
+				return output.StatusView{Mounts: []string{evil}}.Write(w, f, output.Style{})
 			}, format),
 		} {
 			if at := strings.IndexFunc(text, func(r rune) bool {
@@ -210,19 +210,19 @@ func TestOutputWithoutIntegrations(t *testing.T) {
 	t.Parallel()
 	const fields = " server_url=URL username=USER password=@FILE\n"
 	for name, test := range map[string]struct {
-		e    output.Estate
+		e    output.StatusView
 		want string
 	}{
 		"one mount": {
-			output.Estate{Mounts: []string{"of"}},
+			output.StatusView{Mounts: []string{"of"}},
 			"There are no integrations in of yet. Add the first one:\n  vault write of/integrations/NAME" + fields,
 		},
 		"two mounts": {
-			output.Estate{Mounts: []string{"of", "og"}},
+			output.StatusView{Mounts: []string{"of", "og"}},
 			"There are no integrations in of, og yet. Add the first one:\n  vault write of/integrations/NAME" + fields,
 		},
-		"no mount":         {output.Estate{}, "There are no integrations yet. Add the first one:\n  vault write oracle-financials/integrations/NAME" + fields},
-		"unreadable mount": {output.Estate{Faults: []output.Fault{{Mount: "of", Message: "away"}}}, ""},
+		"no mount":         {output.StatusView{}, "There are no integrations yet. Add the first one:\n  vault write oracle-financials/integrations/NAME" + fields},
+		"unreadable mount": {output.StatusView{Faults: []output.Fault{{Mount: "of", Message: "away"}}}, ""},
 	} {
 		if got := render(t, test.e, output.Text, output.Style{}); got != test.want {
 			t.Errorf("%s: %q, want %q", name, got, test.want)
@@ -235,14 +235,14 @@ func TestNamesIncludeMountIfSeveralMounts(t *testing.T) {
 	one := []estate.Status{status(t, "a", "x", account.SeverityOK, account.StateOK, "")}
 	two := append(one[:1:1], status(t, "b", "y", account.SeverityOK, account.StateOK, ""))
 	for name, test := range map[string]struct {
-		e    output.Estate
+		e    output.StatusView
 		want bool
 	}{
-		"one mount":  {output.Estate{Statuses: one, Mounts: []string{"a"}}, false},
-		"two mounts": {output.Estate{Statuses: two, Mounts: []string{"a", "b"}}, true},
-		"two mounts, and one of them has nothing": {output.Estate{Statuses: one, Mounts: []string{"a", "b"}}, true},
-		"statuses alone, of one mount":            {output.Estate{Statuses: one}, false},
-		"statuses alone, of two":                  {output.Estate{Statuses: two}, true},
+		"one mount":  {output.StatusView{Statuses: one, Mounts: []string{"a"}}, false},
+		"two mounts": {output.StatusView{Statuses: two, Mounts: []string{"a", "b"}}, true},
+		"two mounts, and one of them has nothing": {output.StatusView{Statuses: one, Mounts: []string{"a", "b"}}, true},
+		"statuses alone, of one mount":            {output.StatusView{Statuses: one}, false},
+		"statuses alone, of two":                  {output.StatusView{Statuses: two}, true},
 	} {
 		if got := strings.Contains(render(t, test.e, output.Text, output.Style{}), "a/x"); got != test.want {
 			t.Errorf("%s: with the mount: %v, want %v", name, got, test.want)

@@ -23,7 +23,7 @@ type field struct {
 }
 
 // writeViews writes the view of each integration, and a summary if there are several.
-func (e Estate) writeViews(w io.Writer, style Style) error {
+func (e StatusView) writeViews(w io.Writer, style Style) error {
 	var views []string
 	for _, s := range estate.ByUrgency(e.Statuses) {
 		var view strings.Builder
@@ -56,7 +56,7 @@ func (f field) format(style Style) string {
 }
 
 // fields returns the lines of the view of s.
-func (e Estate) fields(s estate.Status) []field {
+func (e StatusView) fields(s estate.Status) []field {
 	fields := []field{
 		{label: "Name", text: e.label(s.Mount, s.Name)},
 		{label: "Namespace", text: e.Namespace},

@@ -13,7 +13,7 @@ import (
 
 func view(t *testing.T, severity account.Severity, state account.State, fields string) string {
 	t.Helper()
-	e := output.Estate{Detailed: true, Statuses: []estate.Status{status(t, "m", "gl", severity, state, fields)}}
+	e := output.StatusView{Detailed: true, Statuses: []estate.Status{status(t, "m", "gl", severity, state, fields)}}
 	return render(t, e, output.Text, output.Style{})
 }
 
@@ -100,7 +100,7 @@ func TestViewAgreesWithState(t *testing.T) {
 func TestTableHidesExpiryOfExpiredPassword(t *testing.T) {
 	t.Parallel()
 	s := status(t, "m", "gl", account.SeverityCritical, account.StateExpired, `"password_expiry_time":"2027-02-08T12:00:00Z"`)
-	if got := render(t, output.Estate{Statuses: []estate.Status{s}}, output.Text, output.Style{}); strings.Contains(got, "77d") {
+	if got := render(t, output.StatusView{Statuses: []estate.Status{s}}, output.Text, output.Style{}); strings.Contains(got, "77d") {
 		t.Error(got)
 	}
 }
@@ -110,7 +110,7 @@ func TestTableQualifiesAssumedExpiry(t *testing.T) {
 	for source, want := range map[string]bool{account.SetAssumed: true, account.SetByDirectory: false} {
 		s := status(t, "m", "gl", account.SeverityOK, account.StateOK, `"password_expiry_time":"2027-02-08T12:00:00Z"`)
 		s.SetSource = source
-		got := render(t, output.Estate{Statuses: []estate.Status{s}}, output.Text, output.Style{})
+		got := render(t, output.StatusView{Statuses: []estate.Status{s}}, output.Text, output.Style{})
 		if strings.Contains(got, "in 77d or earlier") != want {
 			t.Errorf("with a date from %s:\n%s", source, got)
 		}
@@ -121,7 +121,7 @@ func TestCommandInWarningIsNotWrapped(t *testing.T) {
 	t.Parallel()
 	const command = "`vault write m/reconcile/gl action=release`."
 	s := status(t, "m", "gl", account.SeverityCritical, account.StateRejected, `"warnings":["If it is right, run `+command+`"]`)
-	got := render(t, output.Estate{Statuses: []estate.Status{s}, Detailed: true}, output.Text, output.Style{Width: 40})
+	got := render(t, output.StatusView{Statuses: []estate.Status{s}, Detailed: true}, output.Text, output.Style{Width: 40})
 	if !strings.Contains(got, "run\n") || !strings.Contains(got, " "+command+"\n") {
 		t.Error(got)
 	}
@@ -135,14 +135,14 @@ func TestActionCanBePasted(t *testing.T) {
 		s.Action = action
 
 		for _, detailed := range []bool{false, true} {
-			got := render(t, output.Estate{Statuses: []estate.Status{s}, Detailed: detailed}, output.Text, output.Style{Width: 30})
+			got := render(t, output.StatusView{Statuses: []estate.Status{s}, Detailed: detailed}, output.Text, output.Style{Width: 30})
 			if strings.Count(got, "  "+action+"\n") != 1 {
 				t.Errorf("want %q once in:\n%s", action, got)
 			}
 		}
 
 		want := map[string]string{simple: simple, piped: "oracle-financials-agent status --mount m gl"}[action]
-		if got := render(t, output.Estate{Statuses: []estate.Status{s}}, output.Nagios, output.Style{}); !strings.HasSuffix(got, want+"\n") {
+		if got := render(t, output.StatusView{Statuses: []estate.Status{s}}, output.Nagios, output.Style{}); !strings.HasSuffix(got, want+"\n") {
 			t.Errorf("want %q at the end of:\n%s", want, got)
 		}
 	}

@@ -63,21 +63,21 @@ func tokenInDoubt(r row) bool {
 }
 
 // stepRepair replaces a step of the move to tokens while the integration has a problem that must be repaired first.
-const stepRepair estate.Step = "repair"
+const stepRepair estate.MigrationStep = "repair"
 
 // steps returns the steps that the page shows, in their order.
-func steps() []estate.Step {
-	return append([]estate.Step{stepRepair}, estate.Steps()...)
+func steps() []estate.MigrationStep {
+	return append([]estate.MigrationStep{stepRepair}, estate.Steps()...)
 }
 
 // needsWorkingToken reports whether an integration reaches the step only after its token has worked.
-func needsWorkingToken(step estate.Step) bool {
+func needsWorkingToken(step estate.MigrationStep) bool {
 	return step == estate.StepReaders || step == estate.StepWait || step == estate.StepRemove || step == estate.StepDone
 }
 
 // stepOf returns the next step of the move to tokens. It returns stepRepair in place of a step that says that the token works while
 // applications may be unable to log in. A password that Oracle no longer accepts needs no repair, because the move is the repair.
-func stepOf(r row, now time.Time) estate.Step {
+func stepOf(r row, now time.Time) estate.MigrationStep {
 	step := r.NextStep(now)
 	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
 	if needsWorkingToken(step) && failing && r.Reason != account.ReasonPasswordsEnded {

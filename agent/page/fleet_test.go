@@ -71,7 +71,7 @@ func TestImportedUserCanBeFound(t *testing.T) {
 }
 
 func TestStepDoneNeedsWorkingToken(t *testing.T) {
-	for reason, want := range map[account.Reason]estate.Step{
+	for reason, want := range map[account.Reason]estate.MigrationStep{
 		account.ReasonLoggedIn: estate.StepDone, account.ReasonCertificateExpiring: estate.StepDone,
 		account.ReasonSigner: estate.StepToken, account.ReasonTokenDenied: estate.StepToken, account.ReasonTokenRefused: estate.StepToken,
 		account.ReasonSignerDisabled: estate.StepToken, account.ReasonNotSigned: estate.StepToken, account.ReasonCertificateExpired: estate.StepToken,

@@ -27,7 +27,7 @@ type indexView struct {
 	More        int // the number of integrations whose problems are omitted because of maxItems
 	MoreLink    string
 	Expiries    *expiries
-	Move        *move // nil if no engine supports tokens
+	Move        *migration // nil if no engine supports tokens
 	List        list
 	Directories []directoryLine
 	Signers     []signerLine

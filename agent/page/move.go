@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// move is the view of the migration from passwords to tokens.
-type move struct {
+// migration is the view of the migration from passwords to tokens.
+type migration struct {
 	Deadline deadline // the zero value if no deadline is set
 	Figures  []figure
 	Parts    []part
@@ -64,8 +64,8 @@ const (
 )
 
 // moveOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
-func moveOf(next deadline, all []row, q query, now time.Time) *move {
-	counts := map[estate.Step]int{}
+func moveOf(next deadline, all []row, q query, now time.Time) *migration {
+	counts := map[estate.MigrationStep]int{}
 	readers := map[readerID]int{}
 	total := 0
 	passwords := 0
@@ -106,7 +106,7 @@ func moveOf(next deadline, all []row, q query, now time.Time) *move {
 	}
 
 	done := counts[estate.StepDone]
-	m := move{
+	m := migration{
 		Deadline: next,
 		Figures: []figure{
 			{Count: formatInt(withToken), Of: formatInt(total), Word: "integrations have a working token"},
@@ -144,8 +144,8 @@ func partsOf(all, done, both int) []part {
 }
 
 // stepLines returns a line for each step of the move to tokens that has integrations.
-func stepLines(counts map[estate.Step]int, q query) []stepLine {
-	words := map[estate.Step]string{
+func stepLines(counts map[estate.MigrationStep]int, q query) []stepLine {
+	words := map[estate.MigrationStep]string{
 		stepRepair:         "These integrations have a problem that must be repaired before the move continues.",
 		estate.StepEnable:  "These integrations are disabled in Vault.",
 		estate.StepVerify:  "No check has tested the token yet, or Oracle is unreachable.",

@@ -66,7 +66,7 @@ type query struct {
 	State    string
 	Severity string // an account.Severity or severityAttention
 	Mount    string
-	Step     string // an estate.Step or stepOpen; if set, the list shows migration steps
+	Step     string // an estate.MigrationStep or stepOpen; if set, the list shows migration steps
 	Sort     column
 	Down     bool // descending order
 	Page     int  // starts at 1
@@ -90,7 +90,7 @@ func readQuery(values url.Values) query {
 		q.Severity = severity
 	}
 
-	if step := values.Get(keyStep); step == stepOpen || slices.Contains(steps(), estate.Step(step)) {
+	if step := values.Get(keyStep); step == stepOpen || slices.Contains(steps(), estate.MigrationStep(step)) {
 		q.Step = step
 	}
 

@@ -12,7 +12,7 @@ import (
 type advice struct {
 	instruction
 	Secret  *instruction // the other way, for an integration that has neither a signer nor a client secret
-	Step    estate.Step
+	Step    estate.MigrationStep
 	Tone    tone
 	Access  string
 	Word    string
@@ -54,7 +54,7 @@ func adviceOf(r row, now time.Time, readers int) advice {
 // aboutToken reports whether the advice is the engine's diagnosis of the token.
 func (a advice) aboutToken() bool { return a.Step == estate.StepToken || a.Step == estate.StepVerify }
 
-func stepWord(s estate.Step) string {
+func stepWord(s estate.MigrationStep) string {
 	switch s {
 	case stepRepair:
 		return "Repair first"
@@ -80,7 +80,7 @@ func stepWord(s estate.Step) string {
 	return "Unknown"
 }
 
-func stepTone(s estate.Step) tone {
+func stepTone(s estate.MigrationStep) tone {
 	switch s {
 	case stepRepair, estate.StepToken:
 		return toneWarning

@@ -29,7 +29,7 @@ func instruct(message string, action command, g guide) instruction {
 }
 
 // instructionFor returns what to do at a step.
-func instructionFor(r row, step estate.Step) instruction {
+func instructionFor(r row, step estate.MigrationStep) instruction {
 	tokenRepairs := guide{"docs/runbook/tokens.md", "A user gets no working token"}
 	retirement := tokenGuide("6. Retire the password")
 

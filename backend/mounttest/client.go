@@ -45,8 +45,8 @@ type Call struct {
 	Search   oracle.Search
 	Setting  oracle.SetResponse
 	Token    oracle.UserToken
-	Refusal  oracle.Refusal // of a request for a token
-	Done     bool           // the boolean result of a call by token, an import or a removal
+	Refusal  oracle.TokenRefusal // of a request for a token
+	Done     bool                // the boolean result of a call by token, an import or a removal
 
 	// Do sends the call, unless the process is dead.
 	Do func()
@@ -202,7 +202,7 @@ func (c *Client) SetPasswordByToken(
 }
 
 // UserToken implements rotation.Oracle.
-func (c *Client) UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
+func (c *Client) UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) {
 	call := &Call{Ctx: ctx, Kind: CallToken, Username: request.Username}
 	c.run(call, func() { call.Token, call.Refusal, call.Answer = c.Client.UserToken(ctx, request) })
 	return call.Token, call.Refusal, call.Answer
@@ -211,7 +211,7 @@ func (c *Client) UserToken(ctx context.Context, request oracle.TokenRequest) (or
 // ClientToken implements rotation.Oracle.
 func (c *Client) ClientToken(
 	ctx context.Context, domain oracle.Endpoint, client oracle.Login, scope string,
-) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
+) (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) {
 	call := &Call{Ctx: ctx, Kind: CallToken, Username: client.Username, Password: client.Password, Scope: scope}
 	c.run(call, func() { call.Token, call.Refusal, call.Answer = c.Client.ClientToken(ctx, domain, client, scope) })
 	return call.Token, call.Refusal, call.Answer

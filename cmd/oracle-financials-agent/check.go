@@ -67,11 +67,11 @@ The command stops after 15m, or after the time in --timeout.` + statusCodeHelp,
 
 // checkTargets returns the integrations to check. It resolves a selection of exact names without the mount's report path, so that the
 // command also works with a Vault token that has no access to that path.
-func (c *connection) checkTargets(ctx context.Context, selection fleet.Selection) (output.Estate, error) {
+func (c *connection) checkTargets(ctx context.Context, selection fleet.Selection) (output.StatusView, error) {
 	if !selection.OnlyNames() {
 		return c.readSelected(ctx, selection)
 	}
-	var named output.Estate
+	var named output.StatusView
 	names, err := c.names(ctx, selection.Names)
 	for _, name := range names {
 		named.Statuses = append(named.Statuses, estate.Status{Mount: name.Mount, Name: name.Name})
@@ -92,7 +92,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	for _, answer := range answers {
 		if answer.Status.NoResult && !answer.Status.Critical() {
 			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+answer.Status.Message)
-			fault := output.Fault{Mount: answer.Mount, Name: answer.Name.Name, Message: why, NoResult: true}
+			fault := output.Fault{Mount: answer.Mount, Name: answer.IntegrationRef.Name, Message: why, NoResult: true}
 			if answer.Status.OK() { // other statuses are printed too, with their action
 				fault.Action = answer.Status.Action
 			}
@@ -101,7 +101,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 		}
 
 		for _, warning := range answer.Warnings {
-			c.warn("%s: %s", c.label(answer.Name), warning)
+			c.warn("%s: %s", c.label(answer.IntegrationRef), warning)
 		}
 	}
 

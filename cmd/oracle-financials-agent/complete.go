@@ -59,7 +59,7 @@ func (s *settings) listNames(cmd *cobra.Command) []string {
 		listed, _ := c.engine.List(ctx, mount, "status") // the other mounts may still answer
 		for _, name := range listed {
 			if engine.ValidName(name) { // the shell gets these as they are
-				names = append(names, c.label(once.Name{Mount: mount, Name: name}))
+				names = append(names, c.label(once.IntegrationRef{Mount: mount, Name: name}))
 			}
 		}
 	}

@@ -126,7 +126,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	}
 
 	c.warn("%s: %s", c.label(name), describeOutcome(result))
-	shown := output.Estate{
+	shown := output.StatusView{
 		Mounts:    c.config.Mounts,
 		Namespace: c.engine.Namespace(),
 		Now:       clock.Now(),
@@ -136,7 +136,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 }
 
 // explainLostResponse wraps a network error with a warning that the rotation may have started anyway.
-func explainLostResponse(name once.Name, err error) error {
+func explainLostResponse(name once.IntegrationRef, err error) error {
 	status := engine.FaultOf(err).Status
 	notRouted := status == http.StatusNotFound || status == http.StatusForbidden
 	if engine.IsKind(err, engine.Unreachable) && !login.IsQuota(err) && !notRouted {

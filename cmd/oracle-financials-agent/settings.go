@@ -219,7 +219,7 @@ func cacheDir() string {
 }
 
 // names resolves arguments of the form NAME or MOUNT/NAME.
-func (c *connection) names(ctx context.Context, texts []string) ([]once.Name, error) {
+func (c *connection) names(ctx context.Context, texts []string) ([]once.IntegrationRef, error) {
 	return once.Resolve(ctx, c.engine, c.config.Mounts, once.CorrectCase(ctx, c.engine, c.config.Mounts, texts))
 }
 
@@ -228,7 +228,7 @@ func (s *settings) warn(format string, args ...any) {
 }
 
 // label returns the name of an integration, prefixed with its mount if several mounts are configured.
-func (c *connection) label(name once.Name) string {
+func (c *connection) label(name once.IntegrationRef) string {
 	if len(c.config.Mounts) > 1 {
 		return name.Mount + "/" + name.Name
 	}

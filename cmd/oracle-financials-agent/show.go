@@ -17,8 +17,8 @@ import (
 )
 
 // estateOfMounts returns the statuses of all mounts, their directories and signers in trouble, and a fault for each mount that is down.
-func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
-	shown := output.Estate{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
+func (c *connection) estateOfMounts(mounts []estate.Mount) output.StatusView {
+	shown := output.StatusView{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, mount := range mounts {
 		if !mount.Up {
 			shown.Faults = append(shown.Faults, output.Fault{Mount: mount.Path, Message: mount.Fault})
@@ -32,7 +32,7 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
 
 // readSelected returns the statuses of the selected integrations, and an output.Fault for each mount that cannot be read. With --all, the
 // result may be empty. Without it, the result has only the directories and signers that the selected integrations use.
-func (c *connection) readSelected(ctx context.Context, selection fleet.Selection) (shown output.Estate, err error) {
+func (c *connection) readSelected(ctx context.Context, selection fleet.Selection) (shown output.StatusView, err error) {
 	mounts := once.Read(ctx, c.engine, c.config.Mounts)
 	shown = c.estateOfMounts(mounts)
 	shown.Deadlines = estate.Deadlines(mounts)
@@ -53,13 +53,13 @@ func usedBy(statuses []estate.Status, services []estate.Service) []estate.Servic
 }
 
 // estateOfAnswers splits the answers into statuses and failed requests, for printing.
-func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
-	shown := output.Estate{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
+func (c *connection) estateOfAnswers(answers []once.Answer) output.StatusView {
+	shown := output.StatusView{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, answer := range answers {
 		if answer.Fault != "" {
 			shown.Faults = append(shown.Faults, output.Fault{
 				Mount:   answer.Mount,
-				Name:    answer.Name.Name,
+				Name:    answer.IntegrationRef.Name,
 				Message: answer.Fault,
 			})
 			continue
@@ -72,7 +72,7 @@ func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
 
 // detailed returns shown with a view of each integration in place of the table. The status of a single integration lacks the user's name,
 // so detailed takes it from the mount's list. If the Vault token may not list, the view has no user.
-func (c *connection) detailed(ctx context.Context, shown output.Estate) output.Estate {
+func (c *connection) detailed(ctx context.Context, shown output.StatusView) output.StatusView {
 	if c.format != output.Text {
 		return shown
 	}
@@ -92,9 +92,11 @@ func (c *connection) detailed(ctx context.Context, shown output.Estate) output.E
 }
 
 // show prints the statuses and failed requests. It returns an exitError for the worst severity, or nil if all is ok.
-func (c *connection) show(shown output.Estate) error { return c.showWithCode(shown, shown.ExitCode()) }
+func (c *connection) show(shown output.StatusView) error {
+	return c.showWithCode(shown, shown.ExitCode())
+}
 
-func (c *connection) showWithCode(shown output.Estate, code int) error {
+func (c *connection) showWithCode(shown output.StatusView, code int) error {
 	c.printFaults(shown.Faults)
 	return finish(c.proc.out, func(w io.Writer) error { return shown.Write(w, c.format, style(w, c.proc.environ)) }, code)
 }

@@ -117,10 +117,10 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 }
 
 // sweepProgress returns a callback that shows the combined progress of all mounts on bar.
-func sweepProgress(bar *output.Progress) func(estate.Progress) {
+func sweepProgress(bar *output.Progress) func(estate.SweepProgress) {
 	var mu sync.Mutex
-	mounts := map[string]estate.Progress{}
-	return func(p estate.Progress) {
+	mounts := map[string]estate.SweepProgress{}
+	return func(p estate.SweepProgress) {
 		mu.Lock()
 		defer mu.Unlock()
 		mounts[p.Mount] = p

@@ -45,7 +45,7 @@ func TestHealthyYearSendsNothingAndFiresNoAlert(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addHealthyIntegrations(m)
 
-		var ledger notify.Ledger
+		var ledger notify.SentLog
 		for range yearSteps {
 			seen := notify.FindingsOf(year.add(m).Snapshot(), nil, time.Now())
 			sent, next := notify.NextMessages(ledger, seen, config.Receiver{MinSeverity: account.SeverityWarning}, time.Now())

@@ -112,7 +112,7 @@ func setDirectory(name string, next *CachedDirectory) cacheEdit {
 	}
 }
 
-func setHealth(name string, health account.Health) cacheEdit {
+func setHealth(name string, health account.DirectoryHealth) cacheEdit {
 	return func(c *Cache) []Reference {
 		cached, found := c.directories[name]
 		if !found {

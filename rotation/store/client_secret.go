@@ -58,11 +58,11 @@ func (e IntegrationEntry) domainAllowed(hosts []string) bool {
 	return e.Client == nil || oracle.HostAllowed(hosts, e.Client.URL)
 }
 
-func (c *ClientEntry) toAccount() *account.Client {
+func (c *ClientEntry) toAccount() *account.ClientSecretInfo {
 	if c == nil {
 		return nil
 	}
-	return &account.Client{Revision: c.Revision, DomainURL: c.URL, SecretSet: c.SetTime, HeldSince: c.Age.HeldSince}
+	return &account.ClientSecretInfo{Revision: c.Revision, DomainURL: c.URL, SecretSet: c.SetTime, HeldSince: c.Age.HeldSince}
 }
 
 // carrySecretAge is like carryAges, for a client secret.

@@ -14,8 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Step describes a step of a rotation for the history and the audit record. The zero value is an intermediate step with no event.
-type Step struct {
+// RotationStep describes a step of a rotation for the history and the audit record. The zero value is an intermediate step with no event.
+type RotationStep struct {
 	Kind         account.EventKind // empty for an intermediate step
 	Actor        string
 	At           time.Time
@@ -26,10 +26,10 @@ type Step struct {
 
 	result   account.AuditResult // SaveCredential sets result, username and failure
 	username string
-	failure  account.Failure
+	failure  account.RotationFailure
 }
 
-func (step Step) auditEvents(old, next versioned) []account.AuditEvent {
+func (step RotationStep) auditEvents(old, next versioned) []account.AuditEvent {
 	switch {
 	case step.Kind == "":
 		return nil
@@ -49,7 +49,7 @@ const (
 )
 
 // LoadCredential reads the passwords of an integration or directory from storage. A rotation must not rely on the cache.
-func (s *Store) LoadCredential(ctx context.Context, owner account.Owner) (account.Credential, error) {
+func (s *Store) LoadCredential(ctx context.Context, owner account.PasswordOwner) (account.Credential, error) {
 	if err := s.cache.Load(ctx); err != nil {
 		return account.Credential{}, err
 	}
@@ -69,7 +69,7 @@ func (s *Store) LoadCredential(ctx context.Context, owner account.Owner) (accoun
 }
 
 // credentialOf combines an integration's passwords with its policy, ledger and endpoint.
-func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) account.Credential {
+func (s *Store) credentialOf(owner account.PasswordOwner, entry IntegrationEntry) account.Credential {
 	cred := entry.Rotation.credential(owner, entry.ID, entry.PasswordsEntry, entry.Standby)
 	snapshot := s.cache.SnapshotWith(owner.Name, entry)
 	cred.Method = entry.Method()
@@ -151,7 +151,7 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 // recordStep stores the check record and history event of a rotation step, which has replaced oldEntry with entry. The argument
 // oldCached is the cached integration from before the step, and oldLedger is the ledger from before the rotation.
 func (s *Store) recordStep(
-	ctx context.Context, tx *EntryWriter, name string, oldCached CachedIntegration, oldEntry, entry IntegrationEntry, oldLedger lockout.Ledger, step Step,
+	ctx context.Context, tx *EntryWriter, name string, oldCached CachedIntegration, oldEntry, entry IntegrationEntry, oldLedger lockout.Ledger, step RotationStep,
 ) error {
 	// If the pair swapped accounts, swap their records too. Reported stays in place, because it describes the whole integration.
 	records := oldCached
@@ -187,7 +187,7 @@ func (s *Store) recordStep(
 		after.Record.Reported = after.Record.Reported.Counted(before, step.At)
 	}
 
-	change := account.Change{
+	change := account.RecordUpdate{
 		At:      step.At,
 		Kind:    step.Kind,
 		Actor:   step.Actor,
@@ -208,7 +208,7 @@ func (s *Store) recordStep(
 }
 
 // withVerification returns a copy of k in which the tested account's record includes step.Verification.
-func (c *Cache) withVerification(name string, k CachedIntegration, step Step) CachedIntegration {
+func (c *Cache) withVerification(name string, k CachedIntegration, step RotationStep) CachedIntegration {
 	snapshot := c.SnapshotOfCached(name, k)
 	if step.Side == account.SideStandby && snapshot.Standby != nil {
 		other := *snapshot.Standby
@@ -222,7 +222,7 @@ func (c *Cache) withVerification(name string, k CachedIntegration, step Step) Ca
 }
 
 // announceRotation logs a finished or failed rotation and sends its event.
-func (s *Store) announceRotation(ctx context.Context, name string, step Step) {
+func (s *Store) announceRotation(ctx context.Context, name string, step RotationStep) {
 	snapshot, found := s.cache.Snapshot(name)
 	if !found {
 		return
@@ -240,7 +240,7 @@ func (s *Store) announceRotation(ctx context.Context, name string, step Step) {
 }
 
 // loadDirectoryCredential reads the credential with which a directory logs in. That Oracle user changes its own password.
-func (s *Store) loadDirectoryCredential(ctx context.Context, owner account.Owner) (account.Credential, error) {
+func (s *Store) loadDirectoryCredential(ctx context.Context, owner account.PasswordOwner) (account.Credential, error) {
 	entry, err := s.Directory(ctx, owner.Name)
 	if err != nil {
 		return account.Credential{}, err
@@ -251,7 +251,7 @@ func (s *Store) loadDirectoryCredential(ctx context.Context, owner account.Owner
 	return s.directoryCredentialOf(owner, entry), nil
 }
 
-func (s *Store) directoryCredentialOf(owner account.Owner, entry DirectoryEntry) account.Credential {
+func (s *Store) directoryCredentialOf(owner account.PasswordOwner, entry DirectoryEntry) account.Credential {
 	cred := entry.Rotation.credential(owner, entry.ID, entry.Passwords(), nil)
 	cred.Policy = s.cache.DirectoryPolicy(entry)
 	if entry.Kind == oracle.FusionDirectory {
@@ -270,7 +270,7 @@ func (s *Store) directoryCredentialOf(owner account.Owner, entry DirectoryEntry)
 
 // SaveCredential stores the passwords and the rotation phase in one write, and then records the step. The argument loaded is the
 // credential as the caller loaded it. If another writer has changed it since, nothing is stored and the error is ErrOvertaken.
-func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credential, step Step) (account.Credential, error) {
+func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credential, step RotationStep) (account.Credential, error) {
 	ref := IntegrationRef(loaded.Owner.Name)
 	save := s.saveIntegrationCredential
 	if loaded.Owner.Kind == account.OwnerDirectory {
@@ -299,7 +299,7 @@ func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credent
 }
 
 // saveIntegrationCredential implements SaveCredential for an integration.
-func (s *Store) saveIntegrationCredential(ctx context.Context, tx *EntryWriter, loaded, next account.Credential, step Step) (account.Credential, error) {
+func (s *Store) saveIntegrationCredential(ctx context.Context, tx *EntryWriter, loaded, next account.Credential, step RotationStep) (account.Credential, error) {
 	name := loaded.Owner.Name
 	ref := IntegrationRef(name)
 	stored, err := s.Integration(ctx, name)
@@ -335,7 +335,7 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *EntryWriter, 
 }
 
 // saveDirectoryCredential implements SaveCredential for a directory's own password.
-func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, loaded, next account.Credential, step Step) (account.Credential, error) {
+func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, loaded, next account.Credential, step RotationStep) (account.Credential, error) {
 	name := loaded.Owner.Name
 	stored, found, err := Optional(s.Directory(ctx, name))
 	if err != nil {

@@ -158,7 +158,7 @@ func (c *Cache) DirectoryLogin(d DirectoryEntry) oracle.Directory {
 // CachedDirectory is one directory in memory.
 type CachedDirectory struct {
 	Entry  DirectoryEntry // without its secret
-	Health account.Health
+	Health account.DirectoryHealth
 }
 
 // Directory returns a directory without its secret.

@@ -179,7 +179,7 @@ func (c *Cache) podEndedPasswords(name string, now time.Time) bool {
 // SaveInvalidation stores a step of a user's invalidation together with its audit event. The entry loaded is the one on which the
 // invalidation was planned. If the entry has changed since, the first step (ResultRequested) fails with ErrOvertaken.
 func (s *Store) SaveInvalidation(
-	ctx context.Context, name string, loaded IntegrationEntry, username string, step account.Invalidation, why account.Failure,
+	ctx context.Context, name string, loaded IntegrationEntry, username string, step account.Invalidation, why account.RotationFailure,
 ) error {
 	event := account.AuditEvent{Kind: account.AuditInvalidation, Account: username, Result: step.Result, Reason: why}
 	return s.editIntegration(ctx, name, loaded, func(entry *IntegrationEntry) error {

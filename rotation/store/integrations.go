@@ -74,7 +74,7 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 
 // SaveRecord updates and stores an integration's check record. The argument checked is the account's snapshot from before
 // the check, and ledger is its ledger afterwards. If the login has changed since, the result is outdated and nothing is stored.
-func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger lockout.Ledger, change account.Change) error {
+func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger lockout.Ledger, change account.RecordUpdate) error {
 	name := checked.Integration.Name
 	if err := s.cache.Load(ctx); err != nil {
 		return err
@@ -147,7 +147,7 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.Lo
 		after := account.CheckDue(before, change, now)
 		after.Record.Reported = account.StateAfter(before, after, now)
 
-		return tx.PutRecords(ctx, before, after, account.Change{
+		return tx.PutRecords(ctx, before, after, account.RecordUpdate{
 			At:    now,
 			Kind:  account.EventCheck,
 			Actor: account.ActorEngine,

@@ -231,7 +231,7 @@ func (e rotationEntry) with(cred account.Credential) rotationEntry {
 	return next
 }
 
-func (e rotationEntry) credential(owner account.Owner, id string, current PasswordsEntry, standby *PasswordsEntry) account.Credential {
+func (e rotationEntry) credential(owner account.PasswordOwner, id string, current PasswordsEntry, standby *PasswordsEntry) account.Credential {
 	cred := account.Credential{
 		Owner:     owner,
 		ID:        id,

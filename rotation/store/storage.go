@@ -185,8 +185,8 @@ type historyEntry struct {
 //	{"storage_version": 1, "directory_id": "YAEJ", "health": {"basis": 2, "state": "ok", "since": "2027-01-04T09:00:00Z"}}
 type healthEntry struct {
 	header
-	DirectoryID string         `json:"directory_id"`
-	Health      account.Health `json:"health"`
+	DirectoryID string                  `json:"directory_id"`
+	Health      account.DirectoryHealth `json:"health"`
 }
 
 // A ledgerEntry is stored under ledger/ and the SHA-256 of its account. "knock" asks for a ping, "logged_in" is the fingerprint of the

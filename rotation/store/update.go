@@ -262,7 +262,7 @@ func (tx *EntryWriter) PutIntegration(ctx context.Context, entry IntegrationEntr
 }
 
 // PutRecords stores the new snapshot's check records, with a history event for each difference between the two snapshots.
-func (tx *EntryWriter) PutRecords(ctx context.Context, before, after account.Snapshot, change account.Change) error {
+func (tx *EntryWriter) PutRecords(ctx context.Context, before, after account.Snapshot, change account.RecordUpdate) error {
 	results, err := tx.writeRecords(ctx, before, after, change)
 	if err == nil {
 		tx.publish(editIntegration(after.Integration.Name, func(k *CachedIntegration) { k.checkResults = results }))
@@ -272,7 +272,7 @@ func (tx *EntryWriter) PutRecords(ctx context.Context, before, after account.Sna
 
 // writeRecords is like PutRecords, but does not update the cache. If the check record has too many events, the older events are first
 // written to the history entry. A crash can therefore duplicate an event, but cannot lose it.
-func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.Snapshot, change account.Change) (checkResults, error) {
+func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.Snapshot, change account.RecordUpdate) (checkResults, error) {
 	s := tx.store
 	name := after.Integration.Name
 	id := after.Integration.ID

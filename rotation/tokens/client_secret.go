@@ -30,7 +30,7 @@ func (m *Manager) requestClientToken(ctx context.Context, name string, entry sto
 
 	client := pacedClient{pacer: m.tokens.pacerOf(domain.ServerURL), attempts: tokenAttempts}
 	m.tokens.showProgress(&client, cached)
-	token, err := client.token(ctx, func() (oracle.UserToken, oracle.Refusal, oracle.Answer) {
+	token, err := client.token(ctx, func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) {
 		return m.oracle.ClientToken(ctx, domain, login, entry.Client.Scope)
 	})
 	m.tokens.noteResult(cached, token, err)

@@ -216,7 +216,7 @@ func (m *Manager) tokenRequest(ctx context.Context, s store.SignerEntry, key sto
 		Username: username,
 		Life:     s.Signer.TokenTTL,
 	}
-	return func() (oracle.UserToken, oracle.Refusal, oracle.Answer) { return m.oracle.UserToken(ctx, request) }
+	return func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) { return m.oracle.UserToken(ctx, request) }
 }
 
 // EstablishTrust requests a token for the integration's user, to confirm that the identity domain trusts a new signer's key. A signer that

@@ -153,7 +153,7 @@ type pacedClient struct {
 }
 
 // A tokenRequest sends one request for a token.
-type tokenRequest func() (oracle.UserToken, oracle.Refusal, oracle.Answer)
+type tokenRequest func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer)
 
 // token requests one token and retries after transient failures.
 func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.UserToken, error) {
@@ -185,7 +185,7 @@ func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.Us
 	}
 }
 
-func (c pacedClient) send(request tokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
+func (c pacedClient) send(request tokenRequest) (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) {
 	if c.onSend != nil {
 		defer c.onSend()()
 	}

@@ -18,8 +18,8 @@ import (
 
 // Issuer requests user tokens from identity domains.
 type Issuer interface {
-	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer)
-	ClientToken(ctx context.Context, domain oracle.Endpoint, client oracle.Login, scope string) (oracle.UserToken, oracle.Refusal, oracle.Answer)
+	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.TokenRefusal, oracle.Answer)
+	ClientToken(ctx context.Context, domain oracle.Endpoint, client oracle.Login, scope string) (oracle.UserToken, oracle.TokenRefusal, oracle.Answer)
 }
 
 const (
@@ -32,7 +32,7 @@ const (
 
 // NoTokenError reports that the identity domain issued no token.
 type NoTokenError struct {
-	Refusal oracle.Refusal
+	Refusal oracle.TokenRefusal
 	Answer  oracle.Answer
 }
 
