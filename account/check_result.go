@@ -133,7 +133,7 @@ func causeOf(f oracle.SurveyResult, selected []oracle.Finding) Reason {
 	case len(selected) == 0:
 		return ReasonOf(f.Cause.Outcome)
 	case slices.ContainsFunc(selected, func(m oracle.Finding) bool { return m.Result != oracle.Missing }):
-		return ReasonUnexpected
+		return ReasonUnexpectedContent
 	}
 	return ReasonNoOracleAPI
 }

@@ -38,7 +38,7 @@ func ChecklistOf(s Snapshot) Checklist {
 	}
 
 	list.fromDirectory(s)
-	wrongServer := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonUnexpected || r.Cause == ReasonTLSFailure
+	wrongServer := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonUnexpectedContent || r.Cause == ReasonTLSFailure
 	if r.Failures > 0 && wrongServer {
 		list.BaseURLConfirmed = Fail
 	}

@@ -32,7 +32,7 @@ func (s Snapshot) ClientSecretExpiry() PasswordAge {
 
 // secretOld returns a verdict if tokens work, but the client secret is near or past the policy's limit.
 func secretOld(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	return Verdict{Reason: ReasonSecretOld}, r.verified() && s.ClientSecretExpiry().InWarningPeriod(now)
+	return Verdict{Reason: ReasonClientSecretOld}, r.verified() && s.ClientSecretExpiry().InWarningPeriod(now)
 }
 
 // SecretDenied reports whether the identity domain has refused the stored client secret, and has issued no token for it since.
@@ -63,7 +63,7 @@ func SecretStillDenied(s Snapshot, now time.Time) Record {
 // the end of the earlier ones.
 func SecretResets(s Snapshot, former []FormerUser, cutoff time.Time) (resets []Reset) {
 	add := func(clientID string, result ResetResult, message string) {
-		resets = append(resets, Reset{Username: clientID, Result: result, Complete: result == ResetAlready, Message: message, ClientSecret: true})
+		resets = append(resets, Reset{Username: clientID, Result: result, Complete: result == ResetAlreadyInvalidated, Message: message, ClientSecret: true})
 	}
 
 	entry := "integrations/" + s.Integration.Name
@@ -82,7 +82,7 @@ func SecretResets(s Snapshot, former []FormerUser, cutoff time.Time) (resets []R
 		add(i.Username, ResetSkipped, fmt.Sprintf("the new client secret of %s has not worked yet, so the old one may still be valid: "+
 			"run `%s`, and repeat the command", i.Username, s.Mount.Write("check/"+s.Integration.Name)))
 	default:
-		add(i.Username, ResetAlready, "a new client secret was stored at "+clock.Stamp(i.Client.HeldSince)+", and has worked")
+		add(i.Username, ResetAlreadyInvalidated, "a new client secret was stored at "+clock.Stamp(i.Client.HeldSince)+", and has worked")
 	}
 
 	for _, user := range former {

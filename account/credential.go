@@ -285,7 +285,7 @@ func (c Credential) AfterFailedRotation(why RotationFailure, detail string, jitt
 	c.Retry = c.Retry.AfterFailure(now, jitter)
 
 	// Outages are retried indefinitely. The backoff can outlast the password, or a rotation_window, whose successor may be months away.
-	if slices.Contains([]RotationFailure{DirectorySilent, PodSilent, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
+	if slices.Contains([]RotationFailure{DirectoryUnanswered, PodUnanswered, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
 		c.Retry.Failures = min(c.Retry.Failures, MaxRotationRetries-1)
 		c.Retry.Stopped = false
 		c.Retry.NotBefore = firstOf(c.Retry.NotBefore, c.Policy.lastTryInWindow(now), lastTryBefore(c.Expiry, now))

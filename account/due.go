@@ -229,7 +229,7 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 		return time.Time{}
 	case decision.Denial == lockout.Allowed:
 		return at
-	case decision.Denial == lockout.DenyInFlight, decision.Denial == lockout.DenyUnlocked:
+	case decision.Denial == lockout.DenyInFlight, decision.Denial == lockout.DenyUnlockedWaiting:
 		return clock.Later(at, decision.Until)
 	case r.Phase == PhaseSent, r.Propagating(): // Resume anyway, to run the steps that need no login and record that none is allowed.
 		return at

@@ -11,45 +11,45 @@ type RotationFailure string
 
 // The failures. After each of them, every password that may be valid is still stored.
 const (
-	NoFailure         RotationFailure = ""
-	NoWay             RotationFailure = "no_way"               // the integration has neither a directory nor self_managed
-	NeverLoggedIn     RotationFailure = "never_logged_in"      // no stored password of this user has worked on this server yet
-	LoginsCharged     RotationFailure = "logins_refused"       // a login of the account failed or got no response
-	LoginHeldBack     RotationFailure = "login_held_back"      // the lockout guard allows no login
-	TooManyCandidates RotationFailure = "too_many_candidates"  // too many requests to set a password were not confirmed
-	GeneratorFailed   RotationFailure = "generator_failed"     // no password could be generated
-	DirectorySilent   RotationFailure = "directory_unanswered" // the directory did not respond
-	DirectoryRefused  RotationFailure = "directory_refused"    // 401 or 403: Oracle rejected the user or client that sets the password
-	DirectoryForbids  RotationFailure = "directory_forbids"    // the directory does not allow this user or host
-	NoSuchUser        RotationFailure = "no_such_user"         // the directory does not know the user
-	PolicyRefused     RotationFailure = "policy_refused"       // Oracle's password rules rejected the generated password
-	NotDone           RotationFailure = "not_done"             // nothing was sent, or Oracle reported that it changed nothing
-	NotOwnPassword    RotationFailure = "password_not_own"     // Oracle rejects the stored password, so a scheduled rotation does not replace it
-	PodSilent         RotationFailure = "pod_unanswered"       // the pod did not respond to the login or the ping that precedes a rotation
-	AnswerLost        RotationFailure = "answer_lost"          // the request was not confirmed, and the engine has to find out which password is valid
-	NotApplied        RotationFailure = "not_applied"          // the request was not confirmed, and the stored password is still valid
-	NotProved         RotationFailure = "not_proved"           // Oracle reported that it set the new password, but that password does not work
-	CurrentRefused    RotationFailure = "current_refused"      // with self_managed, Oracle rejected the stored password
-	OutcomeUnknown    RotationFailure = "outcome_unknown"      // no password works, or the login budget is used up
-	StoppedByPerson   RotationFailure = "stopped_by_person"    // a person ended the rotation with reconcile/
-	RotationPaused    RotationFailure = "paused"               // a pause began before anything was sent
-	SharedAccount     RotationFailure = "shared_account"       // an integration and a directory, or two directories, log in as this user
+	NoFailure           RotationFailure = ""
+	NoWay               RotationFailure = "no_way"               // the integration has neither a directory nor self_managed
+	NeverLoggedIn       RotationFailure = "never_logged_in"      // no stored password of this user has worked on this server yet
+	LoginsCharged       RotationFailure = "logins_refused"       // a login of the account failed or got no response
+	LoginHeldBack       RotationFailure = "login_held_back"      // the lockout guard allows no login
+	TooManyCandidates   RotationFailure = "too_many_candidates"  // too many requests to set a password were not confirmed
+	GeneratorFailed     RotationFailure = "generator_failed"     // no password could be generated
+	DirectoryUnanswered RotationFailure = "directory_unanswered" // the directory did not respond
+	DirectoryRefused    RotationFailure = "directory_refused"    // 401 or 403: Oracle rejected the user or client that sets the password
+	DirectoryForbids    RotationFailure = "directory_forbids"    // the directory does not allow this user or host
+	NoSuchUser          RotationFailure = "no_such_user"         // the directory does not know the user
+	PolicyRefused       RotationFailure = "policy_refused"       // Oracle's password rules rejected the generated password
+	NotDone             RotationFailure = "not_done"             // nothing was sent, or Oracle reported that it changed nothing
+	PasswordNotOwn      RotationFailure = "password_not_own"     // Oracle rejects the stored password, so a scheduled rotation does not replace it
+	PodUnanswered       RotationFailure = "pod_unanswered"       // the pod did not respond to the login or the ping that precedes a rotation
+	AnswerLost          RotationFailure = "answer_lost"          // the request was not confirmed, and the engine has to find out which password is valid
+	NotApplied          RotationFailure = "not_applied"          // the request was not confirmed, and the stored password is still valid
+	NotProved           RotationFailure = "not_proved"           // Oracle reported that it set the new password, but that password does not work
+	CurrentRefused      RotationFailure = "current_refused"      // with self_managed, Oracle rejected the stored password
+	OutcomeUnknown      RotationFailure = "outcome_unknown"      // no password works, or the login budget is used up
+	StoppedByPerson     RotationFailure = "stopped_by_person"    // a person ended the rotation with reconcile/
+	RotationPaused      RotationFailure = "paused"               // a pause began before anything was sent
+	SharedAccount       RotationFailure = "shared_account"       // an integration and a directory, or two directories, log in as this user
 )
 
 // Failures lists every reason.
 func Failures() []RotationFailure {
 	return []RotationFailure{
-		NoWay, NeverLoggedIn, LoginsCharged, LoginHeldBack, TooManyCandidates, GeneratorFailed, DirectorySilent, DirectoryRefused,
+		NoWay, NeverLoggedIn, LoginsCharged, LoginHeldBack, TooManyCandidates, GeneratorFailed, DirectoryUnanswered, DirectoryRefused,
 		DirectoryForbids, NoSuchUser, PolicyRefused, NotDone, AnswerLost, NotApplied, NotProved, CurrentRefused, OutcomeUnknown,
-		StoppedByPerson, RotationPaused, SharedAccount, NotOwnPassword, PodSilent,
+		StoppedByPerson, RotationPaused, SharedAccount, PasswordNotOwn, PodUnanswered,
 	}
 }
 
 // ChangedNothing reports whether a rotation that ended with this failure certainly left Oracle's password unchanged.
 func (f RotationFailure) ChangedNothing() bool {
 	switch f {
-	case NoWay, NeverLoggedIn, LoginsCharged, LoginHeldBack, TooManyCandidates, GeneratorFailed, DirectorySilent, DirectoryRefused,
-		DirectoryForbids, NoSuchUser, PolicyRefused, NotDone, NotApplied, CurrentRefused, RotationPaused, SharedAccount, NotOwnPassword, PodSilent:
+	case NoWay, NeverLoggedIn, LoginsCharged, LoginHeldBack, TooManyCandidates, GeneratorFailed, DirectoryUnanswered, DirectoryRefused,
+		DirectoryForbids, NoSuchUser, PolicyRefused, NotDone, NotApplied, CurrentRefused, RotationPaused, SharedAccount, PasswordNotOwn, PodUnanswered:
 		return true
 	case NoFailure, AnswerLost, NotProved, OutcomeUnknown, StoppedByPerson:
 	}

@@ -99,7 +99,7 @@ func TestMayBegin(t *testing.T) {
 
 func TestOutageDoesNotStopRotationRetries(t *testing.T) {
 	t.Parallel()
-	for failure, stops := range map[account.RotationFailure]bool{account.DirectorySilent: false, account.NoSuchUser: true} {
+	for failure, stops := range map[account.RotationFailure]bool{account.DirectoryUnanswered: false, account.NoSuchUser: true} {
 		var c account.Credential
 		for range 3 * account.MaxRotationRetries {
 			c = c.AfterFailedRotation(failure, "", 1, accounttest.Start)

@@ -49,7 +49,7 @@ func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) locko
 		decision = s.TokenKind().AllowToken(ledger, lockout.ByOperator, now)
 	}
 
-	if decision.Denial != lockout.DenyPeopleBudget && decision.Denial != lockout.DenyInARow {
+	if decision.Denial != lockout.DenyOperatorBudget && decision.Denial != lockout.DenyRefusedInARow {
 		return lockout.Decision{By: lockout.ByOperator}
 	}
 	return decision
@@ -66,7 +66,7 @@ func (s Snapshot) releaser() lockout.Initiator {
 
 // ReleaseNeedsCountReset reports whether a release logs in only with count_reset.
 func (s Snapshot) ReleaseNeedsCountReset(now time.Time) bool {
-	return lockout.Allow(s.Ledger, s.Policy.Limits, s.releaser(), now).Denial == lockout.DenyInARow
+	return lockout.Allow(s.Ledger, s.Policy.Limits, s.releaser(), now).Denial == lockout.DenyRefusedInARow
 }
 
 // WithoutEndedLock returns the snapshot without a lock that has ended. The verdict, its advice, creds/ and the time of the next check start from it.

@@ -36,12 +36,12 @@ type ResetResult string
 
 // The results for one user.
 const (
-	ResetInvalidated ResetResult = "invalidated"         // a login proved the new password
-	ResetAlready     ResetResult = "already_invalidated" // an earlier invalidation is recent enough
-	ResetPlanned     ResetResult = "would_invalidate"    // the user needs a reset
-	ResetUnverified  ResetResult = "unverified"          // a new password was sent, but no login proved it
-	ResetFailed      ResetResult = "failed"              // no password was set
-	ResetSkipped     ResetResult = "skipped"             // the engine may not reset the user, or does not need to
+	ResetInvalidated        ResetResult = "invalidated"         // a login proved the new password
+	ResetAlreadyInvalidated ResetResult = "already_invalidated" // an earlier invalidation is recent enough
+	ResetWouldInvalidate    ResetResult = "would_invalidate"    // the user needs a reset
+	ResetUnverified         ResetResult = "unverified"          // a new password was sent, but no login proved it
+	ResetFailed             ResetResult = "failed"              // no password was set
+	ResetSkipped            ResetResult = "skipped"             // the engine may not reset the user, or does not need to
 )
 
 // A Reset is the result of an invalidation for one user.
@@ -85,7 +85,9 @@ func OnlyThrottled(resets []Reset) bool {
 // AllInvalidated reports whether a login has proved the reset of the first user, which is the integration's own, and nothing is left to do
 // or unverified for the others.
 func AllInvalidated(resets []Reset) bool {
-	open := func(r Reset) bool { return !r.Complete || r.Result == ResetUnverified || r.Result == ResetPlanned }
+	open := func(r Reset) bool {
+		return !r.Complete || r.Result == ResetUnverified || r.Result == ResetWouldInvalidate
+	}
 	return len(resets) > 0 && resets[0].Result != ResetSkipped && !slices.ContainsFunc(resets, open)
 }
 
@@ -101,7 +103,7 @@ type ResetTarget struct {
 	LoginsEnded bool // the pod seems to accept no passwords, so no login can prove the reset
 }
 
-// Plan decides what to do with the user. It returns ResetPlanned unless the user must be skipped, or has been invalidated since the
+// Plan decides what to do with the user. It returns ResetWouldInvalidate unless the user must be skipped, or has been invalidated since the
 // given time.
 func (t ResetTarget) Plan(since time.Time) Reset {
 	const complete, incomplete = true, false // complete: nothing is left to do for this user
@@ -130,7 +132,7 @@ func (t ResetTarget) Plan(since time.Time) Reset {
 	// An earlier invalidation still holds, unless somebody has set another password since.
 	invalidated := t.Invalidation.Result == ResultVerified && !t.Invalidation.Time.Before(since)
 	if invalidated && !t.Ledger.SetSinceLogin() {
-		return t.result(ResetAlready, complete,
+		return t.result(ResetAlreadyInvalidated, complete,
 			fmt.Sprintf("the password of %s was invalidated at %s", t.Username, clock.Stamp(t.Invalidation.Time)))
 	}
 
@@ -144,20 +146,20 @@ func (t ResetTarget) Plan(since time.Time) Reset {
 	case i.DirectoryForbids() != nil:
 		return skip(incomplete, "was not reset, so its old password may still log in (directory: %v)", i.DirectoryForbids())
 	case i.DirectoryState == DirectoryHeld, i.DirectoryState == DirectoryRejected:
-		return t.result(ResetPlanned, incomplete, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: "+
+		return t.result(ResetWouldInvalidate, incomplete, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: "+
 			"for the next step, run `vault read MOUNT/directories/%s`", t.Username, i.Directory))
 	}
 
 	// The reset is possible, but the login that proves it may not be.
 	switch {
 	case t.LoginsEnded:
-		return t.result(ResetPlanned, complete,
+		return t.result(ResetWouldInvalidate, complete,
 			"would reset the password of "+t.Username+" without a proof, because password logins seem to have ended")
 	case len(t.Ledger.Charges) > 0:
-		return t.result(ResetPlanned, complete,
+		return t.result(ResetWouldInvalidate, complete,
 			"would reset the password of "+t.Username+", but its failed logins may allow no login to prove that")
 	}
-	return t.result(ResetPlanned, complete, "would invalidate the password of "+t.Username)
+	return t.result(ResetWouldInvalidate, complete, "would invalidate the password of "+t.Username)
 }
 
 func (t ResetTarget) result(result ResetResult, complete bool, message string) Reset {

@@ -44,7 +44,7 @@ func (k LoginKind) AllowToken(l lockout.Ledger, by lockout.Initiator, now time.T
 	switch k {
 	case LoginByPassword, LoginBySigner:
 	case LoginByClientSecret:
-		if by == lockout.ByOperator && decision.Denial == lockout.DenyInARow {
+		if by == lockout.ByOperator && decision.Denial == lockout.DenyRefusedInARow {
 			return lockout.Decision{By: by}
 		}
 	}

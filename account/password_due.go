@@ -43,7 +43,7 @@ func (s Snapshot) guardedSlot(now time.Time) time.Time {
 	case lockout.DenyInFlight: // This denial ends soon, so an early check only has to wait for it.
 		due = clock.Later(s.soonAfterFailures(due, now), decision.Until)
 
-	case lockout.DenyUnlocked: // The user was just unlocked or released, and a check follows the delay at once.
+	case lockout.DenyUnlockedWaiting: // The user was just unlocked or released, and a check follows the delay at once.
 		if canLookUp {
 			due = s.soonAfterUnlock(due)
 		} else {

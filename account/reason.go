@@ -58,11 +58,11 @@ const (
 	ReasonExpiring            Reason = "password_expiring"      // the password expires within expiry_warning
 	ReasonPastExpiry          Reason = "password_past_expiry"   // the password is past its expiry date, but still works
 	ReasonPastMaxAge          Reason = "password_past_max_age"  // the password is older than password_max_age, but the identity domain sets no expiry
-	ReasonRefusedPastAge      Reason = "login_refused_past_age" // Oracle returns 401, and the password is older than password_max_age
-	ReasonRefused             Reason = "login_refused"          // Oracle returns 401, for an unknown reason
+	ReasonLoginRefusedPastAge Reason = "login_refused_past_age" // Oracle returns 401, and the password is older than password_max_age
+	ReasonLoginRefused        Reason = "login_refused"          // Oracle returns 401, for an unknown reason
 	ReasonModuleForbidden     Reason = "module_forbidden"       // a selected module returns 403
 	ReasonAllModulesForbidden Reason = "all_modules_forbidden"  // every selected module that the pod has returns 403: missing roles or location-based access
-	ReasonModuleMissing       Reason = "module_not_found"       // a selected module returns 404
+	ReasonModuleNotFound      Reason = "module_not_found"       // a selected module returns 404
 	ReasonModuleError         Reason = "module_error"           // a selected module gave no usable response
 	ReasonNoOracleAPI         Reason = "no_oracle_api"          // every selected module returns 404
 	ReasonHostNotAllowed      Reason = "host_not_allowed"       // allowed_hosts no longer allows the host
@@ -72,12 +72,12 @@ const (
 	ReasonTimeout             Reason = "timeout"                // the response was not complete in time
 	ReasonThrottled           Reason = "throttled"              // Oracle returns 429 (too many requests)
 	ReasonUnavailable         Reason = "unavailable"            // Oracle returns a status of 500 or higher
-	ReasonUnexpected          Reason = "unexpected_content"     // the response is HTML, a redirect or another service's JSON
-	ReasonFirewall            Reason = "blocked_by_firewall"    // Oracle's firewall returns 403
-	ReasonBlocked             Reason = "request_forbidden"      // the response is a 403 without Fusion's own error, which does not prove the login
+	ReasonUnexpectedContent   Reason = "unexpected_content"     // the response is HTML, a redirect or another service's JSON
+	ReasonBlockedByFirewall   Reason = "blocked_by_firewall"    // Oracle's firewall returns 403
+	ReasonRequestForbidden    Reason = "request_forbidden"      // the response is a 403 without Fusion's own error, which does not prove the login
 	ReasonStorageFailing      Reason = "storage_failing"        // Vault's storage refuses writes, so the engine can neither check nor rotate
 	ReasonPaused              Reason = "paused"                 // an operator paused the checks until a date
-	ReasonDisabled            Reason = "disabled_in_vault"      // an operator disabled the integration
+	ReasonDisabledInVault     Reason = "disabled_in_vault"      // an operator disabled the integration
 	ReasonLocked              Reason = "account_locked"         // the directory shows that the account is locked
 	ReasonInactive            Reason = "inactive"               // the directory shows that the account is suspended or, on some Fusion pods, locked
 	ReasonMustChange          Reason = "password_must_change"   // the directory shows that the password must be changed
@@ -86,11 +86,11 @@ const (
 	// the account was unlocked, activated or released, but Oracle's API may reject it until unlock_delay is over
 	ReasonUnlockedWaiting Reason = "unlocked_waiting"
 
-	ReasonNoSuchUser      Reason = "no_such_user"           // Oracle returns 401, and the directory does not know the user
-	ReasonSetElsewhere    Reason = "password_set_elsewhere" // Oracle returns 401, and somebody set another password after the stored one had worked
-	ReasonWrongPassword   Reason = "wrong_password"         // Oracle returns 401, and the directory shows no other problem
-	ReasonForeignFailures Reason = "foreign_failed_logins"  // the login works, but logins of another client with this user fail
-	ReasonUnresolved      Reason = "rotation_unresolved"    // no password works after a rotation, or the login budget is used up
+	ReasonNoSuchUser          Reason = "no_such_user"           // Oracle returns 401, and the directory does not know the user
+	ReasonSetElsewhere        Reason = "password_set_elsewhere" // Oracle returns 401, and somebody set another password after the stored one had worked
+	ReasonWrongPassword       Reason = "wrong_password"         // Oracle returns 401, and the directory shows no other problem
+	ReasonForeignFailedLogins Reason = "foreign_failed_logins"  // the login works, but logins of another client with this user fail
+	ReasonUnresolved          Reason = "rotation_unresolved"    // no password works after a rotation, or the login budget is used up
 
 	// Oracle reported that it set the password, but no login has verified it yet; critical while applications read a replaced
 	// or rejected one
@@ -99,17 +99,17 @@ const (
 	ReasonUnsettled       Reason = "rotation_unsettled"   // a password change was not confirmed, and no login could tell yet which password is valid
 	ReasonUnconfirmed     Reason = "rotation_unconfirmed" // a password change was sent some seconds ago, and its outcome is not known yet
 	ReasonRotationStopped Reason = "rotation_stopped"     // the login works, but rotations failed ten times, or until their window closed
-	ReasonStandby         Reason = "standby_trouble"      // the login works, but the standby cannot log in, has less access, or its password expires soon
+	ReasonStandbyTrouble  Reason = "standby_trouble"      // the login works, but the standby cannot log in, has less access, or its password expires soon
 
 	// the login works, but a stored setting is no longer valid, the signer does not allow the standby account, or the directory's
 	// own password expires
-	ReasonConfiguration Reason = "configuration_trouble"
+	ReasonConfigurationTrouble Reason = "configuration_trouble"
 
 	// the stored password worked, but later logins failed, so checks and rotations wait for a release
 	ReasonLoginsHeld Reason = "logins_held"
 
 	// Oracle rejects the password, but accepts a token of the same user; critical if the password was read in the last 35 days
-	ReasonPasswordsEnded Reason = "password_logins_ended"
+	ReasonPasswordLoginsEnded Reason = "password_logins_ended"
 
 	ReasonPasswordTrouble     Reason = "password_trouble"     // the password does not work, but in the last 35 days applications read only tokens
 	ReasonTokenTrouble        Reason = "token_trouble"        // the login works by password, but not by token, and nobody read a token in the last 35 days
@@ -117,12 +117,12 @@ const (
 	ReasonTokenDenied         Reason = "token_denied"         // the identity domain issues no token for this user or client
 	ReasonNotSigned           Reason = "not_signed"           // the signer no longer allows this user or host
 	ReasonSignerDisabled      Reason = "signer_disabled"      // an administrator disabled the signer
-	ReasonSigner              Reason = "signer_trouble"       // the signer gets no tokens for any user
+	ReasonSignerTrouble       Reason = "signer_trouble"       // the signer gets no tokens for any user
 	ReasonCertificateExpiring Reason = "certificate_expiring" // the signer's certificate expires soon, and the identity domain does not trust the next one yet
 	ReasonCertificateExpired  Reason = "certificate_expired"  // the signer's certificate has expired
 
 	ReasonDomainUnreachable Reason = "domain_unreachable" // the identity domain of a client secret gives no usable response
-	ReasonSecretOld         Reason = "client_secret_old"  // the login works, but the client secret is near or past client_secret_max_age
+	ReasonClientSecretOld   Reason = "client_secret_old"  // the login works, but the client secret is near or past client_secret_max_age
 )
 
 // A reasonRow defines the state and the usual severity of a reason.
@@ -140,11 +140,11 @@ var reasonRows = []reasonRow{
 	{ReasonExpiring, StateExpiring, SeverityWarning},
 	{ReasonPastExpiry, StateExpiring, SeverityCritical},
 	{ReasonPastMaxAge, StateExpiring, SeverityWarning},
-	{ReasonRefusedPastAge, StateExpired, SeverityCritical},
-	{ReasonRefused, StateRejected, SeverityCritical},
+	{ReasonLoginRefusedPastAge, StateExpired, SeverityCritical},
+	{ReasonLoginRefused, StateRejected, SeverityCritical},
 	{ReasonModuleForbidden, StateLimited, SeverityWarning},
 	{ReasonAllModulesForbidden, StateLimited, SeverityCritical},
-	{ReasonModuleMissing, StateLimited, SeverityWarning},
+	{ReasonModuleNotFound, StateLimited, SeverityWarning},
 	{ReasonModuleError, StateLimited, SeverityWarning},
 	{ReasonNoOracleAPI, StateUnreachable, SeverityCritical},
 	{ReasonHostNotAllowed, StateUnreachable, SeverityWarning},
@@ -154,12 +154,12 @@ var reasonRows = []reasonRow{
 	{ReasonTimeout, StateUnreachable, SeverityCritical},
 	{ReasonThrottled, StateUnreachable, SeverityCritical},
 	{ReasonUnavailable, StateUnreachable, SeverityCritical},
-	{ReasonUnexpected, StateUnreachable, SeverityCritical},
-	{ReasonFirewall, StateUnreachable, SeverityCritical},
-	{ReasonBlocked, StateUnreachable, SeverityCritical},
+	{ReasonUnexpectedContent, StateUnreachable, SeverityCritical},
+	{ReasonBlockedByFirewall, StateUnreachable, SeverityCritical},
+	{ReasonRequestForbidden, StateUnreachable, SeverityCritical},
 	{ReasonStorageFailing, StateUnchecked, SeverityWarning},
 	{ReasonPaused, StatePaused, SeverityOK},
-	{ReasonDisabled, StateDisabled, SeverityCritical},
+	{ReasonDisabledInVault, StateDisabled, SeverityCritical},
 	{ReasonLocked, StateLocked, SeverityCritical},
 	{ReasonInactive, StateDisabled, SeverityCritical},
 	{ReasonMustChange, StateMustChange, SeverityCritical},
@@ -168,27 +168,27 @@ var reasonRows = []reasonRow{
 	{ReasonNoSuchUser, StateRejected, SeverityCritical},
 	{ReasonSetElsewhere, StateRejected, SeverityCritical},
 	{ReasonWrongPassword, StateRejected, SeverityCritical},
-	{ReasonForeignFailures, StateOK, SeverityWarning},
+	{ReasonForeignFailedLogins, StateOK, SeverityWarning},
 	{ReasonUnresolved, StateUnresolved, SeverityCritical},
 	{ReasonUnverified, StateUnverified, SeverityWarning},
 	{ReasonUnsettled, StateUnverified, SeverityCritical},
 	{ReasonUnconfirmed, StateUnverified, SeverityWarning},
 	{ReasonRotationStopped, StateOK, SeverityWarning},
-	{ReasonStandby, StateOK, SeverityWarning},
-	{ReasonConfiguration, StateOK, SeverityWarning},
+	{ReasonStandbyTrouble, StateOK, SeverityWarning},
+	{ReasonConfigurationTrouble, StateOK, SeverityWarning},
 	{ReasonLoginsHeld, StateOK, SeverityWarning},
-	{ReasonPasswordsEnded, StateRejected, SeverityWarning},
+	{ReasonPasswordLoginsEnded, StateRejected, SeverityWarning},
 	{ReasonTokenTrouble, StateOK, SeverityWarning},
 	{ReasonPasswordTrouble, StateOK, SeverityWarning},
 	{ReasonTokenRefused, StateRejected, SeverityCritical},
 	{ReasonTokenDenied, StateRejected, SeverityCritical},
 	{ReasonNotSigned, StateRejected, SeverityCritical},
 	{ReasonSignerDisabled, StateRejected, SeverityCritical},
-	{ReasonSigner, StateUnreachable, SeverityCritical},
+	{ReasonSignerTrouble, StateUnreachable, SeverityCritical},
 	{ReasonCertificateExpiring, StateExpiring, SeverityWarning},
 	{ReasonCertificateExpired, StateExpired, SeverityCritical},
 	{ReasonDomainUnreachable, StateUnreachable, SeverityCritical},
-	{ReasonSecretOld, StateOK, SeverityWarning},
+	{ReasonClientSecretOld, StateOK, SeverityWarning},
 }
 
 // Reasons lists every reason.
@@ -231,13 +231,13 @@ func ReasonOf(o oracle.Outcome) Reason {
 	case oracle.NotFound:
 		return ReasonNoOracleAPI
 	case oracle.Firewall:
-		return ReasonFirewall
+		return ReasonBlockedByFirewall
 	case oracle.Blocked:
-		return ReasonBlocked
+		return ReasonRequestForbidden
 	case oracle.HostNotAllowed:
 		return ReasonHostNotAllowed
 	case oracle.UnexpectedContent, oracle.OK, oracle.NoRows, oracle.Refused, oracle.Forbidden:
 	}
 
-	return ReasonUnexpected
+	return ReasonUnexpectedContent
 }

@@ -13,7 +13,7 @@ const (
 
 // Severities returns the severities that a verdict with this reason can have, the worst first. See Verdict.Raised.
 func (r Reason) Severities() []Severity {
-	if r == ReasonPasswordsEnded || r == ReasonUnverified || r == ReasonNeverChecked {
+	if r == ReasonPasswordLoginsEnded || r == ReasonUnverified || r == ReasonNeverChecked {
 		return []Severity{SeverityCritical, r.row().severity}
 	}
 	return []Severity{r.row().severity}

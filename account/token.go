@@ -156,7 +156,7 @@ func TokenHeld(s Snapshot, now time.Time) Record {
 	}
 
 	// Without a password, no check can correct the record until a person acts. So it shows the refusals that have stopped the checks.
-	stopped := s.Integration.NoPassword && lockout.AllowToken(s.Ledger, now).Denial == lockout.DenyInARow
+	stopped := s.Integration.NoPassword && lockout.AllowToken(s.Ledger, now).Denial == lockout.DenyRefusedInARow
 	if stopped && s.Ledger.RefusedTokens() > 0 && r.Login != LoginRefused {
 		r = r.withAnswer(LoginRefused)
 		r.Modules = nil

@@ -47,7 +47,7 @@ func (a assessment) problem() Verdict {
 	// These are critical.
 	switch {
 	case a.Integration.Disabled: // An operator has disabled the integration.
-		return verdictOf(ReasonDisabled, Confirmed)
+		return verdictOf(ReasonDisabledInVault, Confirmed)
 	case a.alerts(a.password, a.now) && !a.tokensReplacePassword(): // The password has a critical reason.
 		return a.password
 	case a.alerts(a.token, a.now) && a.tokensUsed(): // Tokens fail, and applications use them.
@@ -80,14 +80,14 @@ func (a assessment) warnings() (l warningList) {
 	l.addIf(a.password.critical(), ReasonPasswordTrouble, a.password.Confidence)
 
 	// The warnings about an imminent lock precede the password's own, which can last for weeks.
-	l.addIf(loginWorks && lastAttempt, ReasonForeignFailures, Inferred)
-	l.addIf(loginWorks && ForeignFailureCount(a.EffectiveRecord()) > 0, ReasonForeignFailures, Confirmed)
+	l.addIf(loginWorks && lastAttempt, ReasonForeignFailedLogins, Inferred)
+	l.addIf(loginWorks && ForeignFailureCount(a.EffectiveRecord()) > 0, ReasonForeignFailedLogins, Confirmed)
 	l.addIf(loginWorks && !lastAttempt && a.HeldIndefinitely(a.now), ReasonLoginsHeld, Inferred)
 	if a.password.warning() {
 		l = append(l, a.warningsWith(a.password, a.EffectiveRecord(), passwordRules())...)
 	}
 	l.addIf(passwordChecked && a.rotationStopped(a.now), ReasonRotationStopped, Confirmed)
-	l.addIf(passwordChecked && a.standbyInTrouble(a.now), ReasonStandby, Confirmed)
+	l.addIf(passwordChecked && a.standbyInTrouble(a.now), ReasonStandbyTrouble, Confirmed)
 
 	// A warning about tokens matters if they are in use. If they fail and are not in use, that is a warning.
 	if a.token.warning() && a.tokensUsed() && checked {
@@ -95,7 +95,7 @@ func (a assessment) warnings() (l warningList) {
 	}
 	l.addIf(passwordChecked && a.token.critical() && !a.tokenLeftToOutage(), ReasonTokenTrouble, Confirmed)
 
-	l.addIf(checked && a.misconfigured(a.now), ReasonConfiguration, Confirmed)
+	l.addIf(checked && a.misconfigured(a.now), ReasonConfigurationTrouble, Confirmed)
 	return l
 }
 
@@ -193,7 +193,7 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 // alerts reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, which is usual during maintenance,
 // unless applications have reported so many failed logins that they wait for an operator.
 func (s Snapshot) alerts(v Verdict, now time.Time) bool {
-	atDomain := v.Reason == ReasonSigner || v.Reason == ReasonDomainUnreachable
+	atDomain := v.Reason == ReasonSignerTrouble || v.Reason == ReasonDomainUnreachable
 	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.SpentWithReaders()
 	hidden := maintenance && now.Before(s.Integration.PausedUntil)
 	return v.critical() && !hidden
@@ -208,7 +208,7 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 	// These are critical.
 	switch {
 	case s.Integration.Disabled:
-		return ReasonDisabled
+		return ReasonDisabledInVault
 	case s.Token.Signer.Disabled:
 		return ReasonSignerDisabled
 	case s.Token.NotServed != nil:
@@ -237,7 +237,7 @@ func (s Snapshot) signerFault(now time.Time) Reason {
 	case reached(certificateEnds, now):
 		return ReasonCertificateExpired
 	case signer.State() == SignerRefused, certificateEnds.IsZero(), domainUnreachable:
-		return ReasonSigner
+		return ReasonSignerTrouble
 	}
 	return ""
 }
@@ -295,7 +295,7 @@ func (a assessment) tokensReplacePassword() bool {
 func (s Snapshot) PasswordTurnedAway(now time.Time) bool { return assess(s, now).passwordTurnedAway() }
 
 func (a assessment) passwordTurnedAway() bool {
-	turnedAway := []Reason{ReasonAllModulesForbidden, ReasonBlocked, ReasonFirewall, ReasonUnexpected, ReasonNoOracleAPI}
+	turnedAway := []Reason{ReasonAllModulesForbidden, ReasonRequestForbidden, ReasonBlockedByFirewall, ReasonUnexpectedContent, ReasonNoOracleAPI}
 	return slices.Contains(turnedAway, a.password.Reason) && a.TokenRecord().Failures == 0 && a.OpenedModule()
 }
 

@@ -47,7 +47,7 @@ func TestExpiryTakesOverWhenRotationIsOverdue(t *testing.T) {
 	late := account.Judge(s, due.Add(account.LateAfter))
 	overdue := account.Judge(s, late.ChangesAt)
 
-	if late.Reason != account.ReasonConfiguration || overdue.Reason != account.ReasonExpiring {
+	if late.Reason != account.ReasonConfigurationTrouble || overdue.Reason != account.ReasonExpiring {
 		t.Errorf("got %s and then %s, want configuration_trouble and then password_expiring", late.Reason, overdue.Reason)
 	}
 }

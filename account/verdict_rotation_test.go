@@ -22,7 +22,7 @@ func TestStandbyExpiryChangesStateAtFixedTime(t *testing.T) {
 
 	late := accounttest.Start.Add(100 * account.Day)
 	once, verdict := account.StateAt(s, late)
-	if verdict.Reason != account.ReasonStandby || once.State != account.StateOK || once.Seq != s.Record.Reported.Seq+1 {
+	if verdict.Reason != account.ReasonStandbyTrouble || once.State != account.StateOK || once.Seq != s.Record.Reported.Seq+1 {
 		t.Errorf("got %+v, %s", once, verdict.Reason)
 	}
 

@@ -24,7 +24,7 @@ func passwordsEnded(s Snapshot, now time.Time) (Verdict, bool) {
 	if token := judgeToken(s, now); s.alerts(token, now) {
 		return token, true
 	}
-	return Verdict{Reason: ReasonPasswordsEnded, Confidence: Inferred, Raised: InUse(s.Usage.Password, now)}, true
+	return Verdict{Reason: ReasonPasswordLoginsEnded, Confidence: Inferred, Raised: InUse(s.Usage.Password, now)}, true
 }
 
 // observedProblem returns a verdict if the directory's last report is up to date and shows a problem with the account.
@@ -92,9 +92,9 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	case fresh && BlamesPassword(status):
 		return Verdict{Reason: ReasonWrongPassword, Confidence: Inferred}
 	case pastMaxAge && !expiryRuledOut:
-		return Verdict{Reason: ReasonRefusedPastAge, Confidence: Inferred}
+		return Verdict{Reason: ReasonLoginRefusedPastAge, Confidence: Inferred}
 	}
-	return Verdict{Reason: ReasonRefused, Confidence: Confirmed}
+	return Verdict{Reason: ReasonLoginRefused, Confidence: Confirmed}
 }
 
 // BlamesPassword reports whether the directory counted a refusal and shows no other problem, which suggests a wrong password.
@@ -174,7 +174,7 @@ func tokenUnreachable(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 
 // unreachable reports whether failure_threshold checks got no usable answer, or one did for a cause that a retry does not fix.
 func (r Record) unreachable(p Policy) bool {
-	permanent := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonBlocked
+	permanent := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonRequestForbidden
 	return r.Failures > 0 && (permanent || r.Failures >= p.FailureThreshold)
 }
 
@@ -188,7 +188,7 @@ func moduleForbidden(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
 
 // moduleMissing returns a verdict if the login works, but the pod has no resource for a selected module.
 func moduleMissing(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
-	return r.limitedBy(oracle.Missing, ReasonModuleMissing)
+	return r.limitedBy(oracle.Missing, ReasonModuleNotFound)
 }
 
 // moduleError returns a verdict if the login works, but a selected module returns an error.

@@ -159,7 +159,7 @@ func TestUnknownFactsDoNotChangeVerdict(t *testing.T) {
 		accounttest.WithView(accounttest.With(accounttest.Counted(0), forget))(&healthy)
 
 		v := account.Judge(refused, accounttest.Start.Add(accounttest.Shortly))
-		if v.State != account.StateRejected || v.Reason != account.ReasonRefused || v.Confidence != account.Confirmed {
+		if v.State != account.StateRejected || v.Reason != account.ReasonLoginRefused || v.Confidence != account.Confirmed {
 			t.Errorf("refused, and not known: %s: %s %s %s", name, v.State, v.Reason, v.Confidence)
 		}
 		if v := account.Judge(healthy, accounttest.Start.Add(accounttest.Shortly)); v.State != account.StateOK || v.Reason != account.ReasonLoggedIn {

@@ -86,7 +86,7 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 	}
 
 	now = now.Add(time.Hour)
-	if got := lockout.AllowToken(ledger, now); got.Denial != lockout.DenyInARow {
+	if got := lockout.AllowToken(ledger, now); got.Denial != lockout.DenyRefusedInARow {
 		t.Errorf("after four refusals: %q", got.Denial)
 	}
 
@@ -119,7 +119,7 @@ func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 		})
 	}
 
-	if got := lockout.AllowToken(four, now); got.Denial != lockout.DenyInARow {
+	if got := lockout.AllowToken(four, now); got.Denial != lockout.DenyRefusedInARow {
 		t.Errorf("before a token was accepted: %q", got.Denial)
 	}
 
@@ -127,7 +127,7 @@ func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 	if got := lockout.AllowToken(accepted, now); got.Denial != lockout.Allowed {
 		t.Errorf("after it: %q", got.Denial)
 	}
-	if got := lockout.Allow(accepted, account.DefaultPolicy().Limits, lockout.ByOperator, now); got.Denial != lockout.DenyInARow {
+	if got := lockout.Allow(accepted, account.DefaultPolicy().Limits, lockout.ByOperator, now); got.Denial != lockout.DenyRefusedInARow {
 		t.Errorf("a password after it: %q", got.Denial)
 	}
 }

@@ -65,11 +65,11 @@ var adviceRules = map[string]func(advised) bool{
 		return !hasSecret(a.Snapshot) || !phrases{"count_reset", "/rotate/", "/retire/"}.in(a.all())
 	},
 	"only a refusal by the domain or its age asks for a client secret": func(a advised) bool {
-		asks := a.Reason == account.ReasonTokenDenied || a.Reason == account.ReasonSecretOld
+		asks := a.Reason == account.ReasonTokenDenied || a.Reason == account.ReasonClientSecretOld
 		return strings.Contains(a.Action, "client_secret=-") == (hasSecret(a.Snapshot) && asks)
 	},
 	"the advice to regenerate a secret says that this stops every copy": func(a advised) bool {
-		return a.Reason != account.ReasonSecretOld || strings.Contains(a.Message, "every copy")
+		return a.Reason != account.ReasonClientSecretOld || strings.Contains(a.Message, "every copy")
 	},
 	"a refused grant can always be tested by its action": func(a advised) bool {
 		return !hasSecret(a.Snapshot) || a.Reason != account.ReasonTokenRefused || strings.HasSuffix(a.Action, " action=release")
@@ -104,7 +104,7 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"after an unexplained rejection, a managed pair is not asked for its password": func(a advised) bool {
 		managedPair := a.Standby != nil && !a.Integration.NoAutoRotate && a.Integration.Rotation.KnownUser && a.Integration.Rotation.Phase == account.PhaseIdle
-		unexplained := a.Reason == account.ReasonRefused || a.Reason == account.ReasonLoginUnanswered
+		unexplained := a.Reason == account.ReasonLoginRefused || a.Reason == account.ReasonLoginUnanswered
 		return !managedPair || !unexplained || !strings.Contains(a.Action, "password=-")
 	},
 	"no release is advised that the last attempt forbids": func(a advised) bool {
@@ -127,12 +127,12 @@ var adviceRules = map[string]func(advised) bool{
 		return !a.PasswordLoginsEnded() || !a.sendsPassword()
 	},
 	"no check is advised that cannot test the token": func(a advised) bool {
-		blocked := lockout.AllowToken(a.Ledger, judged).Denial == lockout.DenyInARow
+		blocked := lockout.AllowToken(a.Ledger, judged).Denial == lockout.DenyRefusedInARow
 		return !blocked || a.Reason != account.ReasonNeverChecked || !strings.Contains(a.Action, "/check/")
 	},
 
 	"near the deadline, a rejection names the end of password logins": func(a advised) bool {
-		aboutRejection := a.State == account.StateRejected || a.Reason == account.ReasonRefusedPastAge || a.Reason == account.ReasonUnverified
+		aboutRejection := a.State == account.StateRejected || a.Reason == account.ReasonLoginRefusedPastAge || a.Reason == account.ReasonUnverified
 		return !a.mayHaveEnded() || !aboutRejection || strings.Contains(a.Message, "ended password logins")
 	},
 	"near the deadline, a working token does not hide the end of password logins": func(a advised) bool {
@@ -140,7 +140,7 @@ var adviceRules = map[string]func(advised) bool{
 		return !a.rejectedUnexplained() || !tokenWorks || a.State != account.StateRejected || strings.Contains(a.all(), "ended password logins")
 	},
 	"a rejected application does not hide the end of password logins": func(a advised) bool {
-		return len(a.problems) > 1 || !a.has("refused while the application was off") || a.Reason == account.ReasonPasswordsEnded
+		return len(a.problems) > 1 || !a.has("refused while the application was off") || a.Reason == account.ReasonPasswordLoginsEnded
 	},
 	"after the deadline, a rejection is not repaired by a rotation": func(a advised) bool {
 		ended := a.pastDeadline() && (a.mayHaveEnded() || a.PasswordLoginsEnded())
@@ -153,7 +153,7 @@ var adviceRules = map[string]func(advised) bool{
 		return a.pastDeadline() || a.Token != nil || !a.has("past its expiry") || !strings.Contains(a.all(), "password logins")
 	},
 	"an unexplained rejection does not wait for the repair of the directory": func(a advised) bool {
-		return a.Reason != account.ReasonRefused || !strings.Contains(a.Action, "/directories/") || a.Integration.Rotation.Open()
+		return a.Reason != account.ReasonLoginRefused || !strings.Contains(a.Action, "/directories/") || a.Integration.Rotation.Open()
 	},
 	"the release of a rejected rotation waits after an unlock, if no retry follows it": func(a advised) bool {
 		waitsForPerson := a.Reason == account.ReasonUnverified && strings.Contains(a.Message, "does not log in by itself")
@@ -174,7 +174,7 @@ var adviceRules = map[string]func(advised) bool{
 		return a.Token != nil || (!a.PasswordsEnd.IsZero() && !a.has("others log in")) || !strings.Contains(a.all(), "password logins")
 	},
 	"a password that is read but no longer tried can be released": func(a advised) bool {
-		givenUp := a.Reason == account.ReasonPasswordsEnded && a.pastDeadline() && a.Ledger.EngineBudgetSpent(a.Policy.Limits)
+		givenUp := a.Reason == account.ReasonPasswordLoginsEnded && a.pastDeadline() && a.Ledger.EngineBudgetSpent(a.Policy.Limits)
 		return !givenUp || a.Severity != account.SeverityCritical || a.Ledger.AtLastAttempt(judged) || strings.Contains(a.Message, "release")
 	},
 
@@ -224,7 +224,7 @@ var (
 
 	// passwordReasons lists the reasons that removing the password ends.
 	passwordReasons = []account.Reason{
-		account.ReasonExpiring, account.ReasonPastMaxAge, account.ReasonPasswordTrouble, account.ReasonPasswordsEnded,
+		account.ReasonExpiring, account.ReasonPastMaxAge, account.ReasonPasswordTrouble, account.ReasonPasswordLoginsEnded,
 	}
 )
 

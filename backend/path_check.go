@@ -116,7 +116,7 @@ func (b *backend) resumeNow(ctx context.Context, req request, by lockout.Initiat
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Failure != account.NoFailure) {
-		markNoResult(answer, "no check was made: "+wording.DenialTextFor(owner, lockout.Decision{Denial: lockout.DenyRotating, Until: outcome.Until}, ""))
+		markNoResult(answer, "no check was made: "+wording.DenialTextFor(owner, lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: outcome.Until}, ""))
 	}
 	return answer, statusErr
 }

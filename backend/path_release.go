@@ -124,9 +124,9 @@ func denialWarnings(r rotation.PodRelease) (warnings []string) {
 		switch {
 		case first.Decision.WithReaders && r.ResetFirst != nil:
 			why = wording.ResetFirstAdvice(*r.ResetFirst, first.Decision)
-		case first.Decision.Denial == lockout.DenyInARow && namesAll:
+		case first.Decision.Denial == lockout.DenyRefusedInARow && namesAll:
 			why = wording.DenialText(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"
-		case first.Decision.Denial == lockout.DenyInARow:
+		case first.Decision.Denial == lockout.DenyRefusedInARow:
 			why += ", and send count_reset=true only for a single account"
 		}
 		warnings = append(warnings, "no login was sent for "+someOwners(owners)+": "+why)

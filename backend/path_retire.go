@@ -182,7 +182,7 @@ func (r retirement) invalidateRetired(ctx context.Context, name string, options 
 
 // invalidationHasWork reports whether an invalidation has a user to reset or to name, or has yet to record that all users are done.
 func invalidationHasWork(resets []account.Reset, entry store.IntegrationEntry) bool {
-	return slices.ContainsFunc(resets, func(r account.Reset) bool { return r.Result == account.ResetPlanned || !r.Complete }) ||
+	return slices.ContainsFunc(resets, func(r account.Reset) bool { return r.Result == account.ResetWouldInvalidate || !r.Complete }) ||
 		(account.AllInvalidated(resets) && !entry.Invalidated)
 }
 

@@ -58,7 +58,7 @@ var exceptions = map[string]func(hiding) bool{
 			slices.Contains([]string{"expired early", "must change", "refused", "just unlocked"}, h.hider)
 	},
 	"Oracle refuses a password but not the tokens, so its expiry no longer matters; the alert for that is critical": func(h hiding) bool {
-		return h.both.Reason == account.ReasonPasswordsEnded && h.both.Critical() && h.loss == noReminder && strings.HasPrefix(h.hidden, "expires")
+		return h.both.Reason == account.ReasonPasswordLoginsEnded && h.both.Critical() && h.loss == noReminder && strings.HasPrefix(h.hidden, "expires")
 	},
 	"the stored password was not refused, and the engine has no login left that could end the wait after an unlock": func(h hiding) bool {
 		return h.hidden == "just unlocked" && (h.hider == "logins held" || h.hider == "logins unanswered")

@@ -102,7 +102,7 @@ func (e *Engine) checkPassword(ctx context.Context, req CheckRequest, side accou
 		verification, checked, err = e.verifyStored(ctx, req, side)
 	}
 	if errors.Is(err, errRotating) {
-		return lockout.Decision{Denial: lockout.DenyRotating}, nil
+		return lockout.Decision{Denial: lockout.DenyRotationUnderWay}, nil
 	}
 	if err != nil {
 		return lockout.Decision{}, fmt.Errorf("check integration %q: %w", req.Name, err)

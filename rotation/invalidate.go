@@ -66,7 +66,7 @@ func (e *Engine) ReviewInvalidations(ctx context.Context, name string, o ResetOp
 	policy, _ := e.cache.Policy(entry.Policy)
 	for _, target := range e.resetTargets(name, entry, o) {
 		integration := target.Integration
-		if integration.DirectoryKind != oracle.IdentityDomain || target.Plan(o.Before).Result != account.ResetAlready {
+		if integration.DirectoryKind != oracle.IdentityDomain || target.Plan(o.Before).Result != account.ResetAlreadyInvalidated {
 			continue
 		}
 
@@ -120,7 +120,7 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o ResetOptions)
 	errs := make([]error, len(resets))
 	var running sync.WaitGroup
 	for i, planned := range resets {
-		if planned.Result == account.ResetPlanned {
+		if planned.Result == account.ResetWouldInvalidate {
 			// Each goroutine needs its own copy of the Vault storage index in ctx, which the SDK updates without a lock.
 			userCtx, _ := jobs.WithOwnIndex(ctx)
 			running.Go(func() { resets[i], errs[i] = e.invalidateUser(userCtx, name, planned.Username, o) })
@@ -161,7 +161,7 @@ func (e *Engine) invalidateUser(ctx context.Context, name, username string, o Re
 	if i < 0 || entry.ServerURL != cached.ServerURL {
 		return account.Reset{}, store.ErrOvertaken
 	}
-	if reset := targets[i].Plan(o.Before); reset.Result != account.ResetPlanned {
+	if reset := targets[i].Plan(o.Before); reset.Result != account.ResetWouldInvalidate {
 		return reset, nil
 	}
 

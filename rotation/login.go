@@ -171,13 +171,13 @@ func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.In
 	refusalExpected := !a.DryRun && ledger.PredictsRefusal() // a dry run cannot ask the directory whether that still holds
 	switch {
 	case rules.skipRejected && refusedRecently:
-		return lockout.Decision{Denial: lockout.DenyRejected, Until: refusedUntil}
+		return lockout.Decision{Denial: lockout.DenyPasswordRefused, Until: refusedUntil}
 	case rules.skipUnable && refusedRecently && refusalExpected:
-		return lockout.Decision{Denial: lockout.DenyUnable}
+		return lockout.Decision{Denial: lockout.DenyAccountUnable}
 	case rules.skipJustReplaced && ledger.JustReplaced(a.Fingerprint, now):
 		return lockout.Decision{Denial: lockout.DenyInFlight, Until: now.Add(time.Second)}
 	case rules.skipReplaced && replaced:
-		return lockout.Decision{Denial: lockout.DenyReplaced, Since: replacedAt}
+		return lockout.Decision{Denial: lockout.DenyPasswordReplaced, Since: replacedAt}
 	}
 
 	// Then the guard's rules about the account.

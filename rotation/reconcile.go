@@ -42,7 +42,7 @@ func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o acco
 	// While a change request may still arrive, no login can show which password will be valid.
 	phase := cred.Progress.InPhase()
 	if at := cred.Progress.SettlesAt(); phase == account.PhaseSent && clock.Now().Before(at) {
-		return Reconciled{Decision: lockout.Decision{Denial: lockout.DenyRotating, Until: at}}, nil
+		return Reconciled{Decision: lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: at}}, nil
 	}
 
 	password := cred.PasswordFor(o)

@@ -105,7 +105,7 @@ type releaseDecisions struct {
 // note records the result for one account, and returns err unless that only says that a rotation is running. For a pair, a denial stays.
 func (d *releaseDecisions) note(owner account.PasswordOwner, decision lockout.Decision, err error) error {
 	if errors.Is(err, ErrRunning) {
-		decision = lockout.Decision{Denial: lockout.DenyRotating}
+		decision = lockout.Decision{Denial: lockout.DenyRotationUnderWay}
 	} else if err != nil {
 		return err
 	}
@@ -277,9 +277,9 @@ func (e *Engine) releaseRotation(ctx context.Context, owner account.PasswordOwne
 	switch {
 	case outcome.Denial != lockout.Allowed:
 	case outcome.Failure == account.AnswerLost:
-		outcome.Denial = lockout.DenyRotating
+		outcome.Denial = lockout.DenyRotationUnderWay
 	case outcome.Failure == account.OutcomeUnknown && !loggedIn:
-		return lockout.Decision{Denial: lockout.DenyRotating}, err
+		return lockout.Decision{Denial: lockout.DenyRotationUnderWay}, err
 	}
 	return lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}, err
 }

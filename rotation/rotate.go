@@ -173,7 +173,7 @@ func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, 
 
 	if answer := r.verifier.pinger.Ping(ctx, cred.Endpoint); answer.Outcome != oracle.Refused { // a web filter's page is no answer
 		return Outcome{
-			Failure:   account.PodSilent,
+			Failure:   account.PodUnanswered,
 			Detail:    account.AnswerText(answer),
 			Throttled: answer.Throttled(),
 		}, nil, nil
@@ -210,11 +210,11 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 	case err != nil || result.Accepted():
 		return Outcome{}, nil, err
 	case result.Refused():
-		return Outcome{Failure: account.NotOwnPassword, Detail: account.CauseText(result.Findings)}, &result, nil
+		return Outcome{Failure: account.PasswordNotOwn, Detail: account.CauseText(result.Findings)}, &result, nil
 	case result.Decision.Denial != lockout.Allowed:
 		return heldBack(result.Decision), nil, nil
 	}
-	return Outcome{Failure: account.PodSilent, Detail: account.CauseText(result.Findings)}, &result, nil
+	return Outcome{Failure: account.PodUnanswered, Detail: account.CauseText(result.Findings)}, &result, nil
 }
 
 // heldBack returns the outcome of a rotation that needs a login which the lockout guard has denied.
@@ -285,7 +285,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	case oracle.SetNotDone:
 		outcome.Failure = account.NotDone
 		if setting.Answer.Delivery == oracle.NotSent {
-			outcome.Failure = account.DirectorySilent
+			outcome.Failure = account.DirectoryUnanswered
 		}
 	}
 	return r.notSet(ctx, sent, outcome)

@@ -50,7 +50,7 @@ func (r *Rotator) planLookUp(ctx context.Context, cred account.Credential) (Outc
 	}
 
 	if !oracle.HostAllowed(a.Endpoint.AllowedHosts, a.Endpoint.ServerURL) {
-		return Outcome{Failure: account.DirectorySilent, Detail: "allowed_hosts does not allow " + oracle.Host(a.Endpoint.ServerURL)}, nil
+		return Outcome{Failure: account.DirectoryUnanswered, Detail: "allowed_hosts does not allow " + oracle.Host(a.Endpoint.ServerURL)}, nil
 	}
 
 	verification, err := r.verifier.decide(ctx, user, lockout.ByEngine, a)

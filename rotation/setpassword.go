@@ -52,7 +52,7 @@ func userOrFailure(look timedLookUp) (TimedStatus, Outcome, error) {
 	switch {
 	case !look.Answered():
 		return TimedStatus{}, Outcome{
-			Failure:   account.DirectorySilent,
+			Failure:   account.DirectoryUnanswered,
 			Detail:    account.AnswerText(look.Answer),
 			Throttled: look.Answer.Throttled(),
 		}, nil
@@ -68,7 +68,7 @@ func directoryError(err error) account.RotationFailure {
 	if isNotPermitted(err) {
 		return account.DirectoryForbids
 	}
-	return account.DirectorySilent
+	return account.DirectoryUnanswered
 }
 
 // lookUpSelf looks up a user with its own stored password. That is a login, so the lockout guard has to allow it. The caller

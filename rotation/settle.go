@@ -45,12 +45,12 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential, by lockout.Initiator, now time.Time) (Outcome, error) {
 	if by != lockout.ByOperator {
 		if cred.Progress.RetryMayLock(cred.Ledger) {
-			return Outcome{Failure: account.NotProved, Denial: lockout.DenyWaits}, nil
+			return Outcome{Failure: account.NotProved, Denial: lockout.DenyHeldForPerson}, nil
 		}
 
 		retryAt := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay)
 		if cred.Progress.Refusals > 0 && now.Before(retryAt) {
-			return Outcome{Failure: account.NotProved, Denial: lockout.DenyRotating, Until: retryAt}, nil
+			return Outcome{Failure: account.NotProved, Denial: lockout.DenyRotationUnderWay, Until: retryAt}, nil
 		}
 	}
 

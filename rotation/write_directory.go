@@ -158,7 +158,7 @@ func (w *Writer) verifyDirectory(
 
 // errDirectoryDenied returns the error for a write whose login the lockout guard has denied.
 func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, decision lockout.Decision) error {
-	if decision.Denial == lockout.DenyRejected {
+	if decision.Denial == lockout.DenyPasswordRefused {
 		return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle rejected this secret before, "+
 			"and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, "+
 			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))

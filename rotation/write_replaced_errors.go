@@ -30,7 +30,7 @@ func (h passwordHistory) denialText(pair bool) string {
 
 	switch {
 	case !h.rotated.IsZero():
-		return wording.DenialText(lockout.Decision{Denial: lockout.DenyReplaced, Since: h.rotated})
+		return wording.DenialText(lockout.Decision{Denial: lockout.DenyPasswordReplaced, Since: h.rotated})
 	case h.tried:
 		return earlier + ", and Oracle rejected it when it was written again"
 	}
@@ -96,7 +96,7 @@ func errNotRestored(d lockout.Decision, f oracle.SurveyResult, url, otherwise st
 	advice := "Omit it, unless somebody set it again in Oracle; then " + otherwise
 
 	switch {
-	case d.Denial == lockout.DenyRejected:
+	case d.Denial == lockout.DenyPasswordRefused:
 		return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s; "+
 			"if Oracle should accept this one by now, repeat the write with retry_refused=true", wording.DenialText(d))
 	case d.Denial != lockout.Allowed:

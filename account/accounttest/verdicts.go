@@ -112,18 +112,18 @@ var verdicts = map[string]VerdictCase{
 		"unavailable", "confirmed",
 	},
 	"html": {
-		[]Change{WithFailures(3, account.ReasonUnexpected)},
+		[]Change{WithFailures(3, account.ReasonUnexpectedContent)},
 		account.Day, "unreachable", "critical",
 		"unexpected_content", "confirmed",
 	},
-	"one firewall block": {[]Change{WithFailures(1, account.ReasonFirewall)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"one firewall block": {[]Change{WithFailures(1, account.ReasonBlockedByFirewall)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"three firewall blocks": {
-		[]Change{WithFailures(3, account.ReasonFirewall)},
+		[]Change{WithFailures(3, account.ReasonBlockedByFirewall)},
 		account.Day, "unreachable", "critical",
 		"blocked_by_firewall", "confirmed",
 	},
 	"one 403 that is not Fusion's": {
-		[]Change{WithFailures(1, account.ReasonBlocked)},
+		[]Change{WithFailures(1, account.ReasonRequestForbidden)},
 		account.Day, "unreachable", "critical",
 		"request_forbidden", "confirmed",
 	},

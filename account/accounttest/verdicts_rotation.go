@@ -152,7 +152,7 @@ func AfterTenFailures(s *account.Snapshot) {
 	for range account.MaxRotationRetries {
 		s.Integration.Rotation.Retry = s.Integration.Rotation.Retry.AfterFailure(Start.Add(time.Hour), 1)
 	}
-	s.Integration.Rotation.Error = account.DirectorySilent
+	s.Integration.Rotation.Error = account.DirectoryUnanswered
 }
 
 // otherAccount makes the snapshot that of a standby.

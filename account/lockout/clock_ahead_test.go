@@ -31,7 +31,7 @@ func TestRebased(t *testing.T) {
 					at(lockout.ChargeRefused, lockout.ByOperator, ahead).Charges...),
 			},
 			lockout.ByOperator,
-			lockout.Decision{Denial: lockout.DenyPeopleBudget, Until: accounttest.Start.Add(time.Hour)},
+			lockout.Decision{Denial: lockout.DenyOperatorBudget, Until: accounttest.Start.Add(time.Hour)},
 		},
 		"no answer: the margin starts again": {
 			at(lockout.ChargeUnanswered, lockout.ByEngine, ahead), lockout.ByEngine,
@@ -42,7 +42,7 @@ func TestRebased(t *testing.T) {
 			lockout.Decision{By: lockout.ByEngine, Ping: true},
 		},
 		"an unlock: the wait starts again": {
-			lockout.Ledger{UnblockedAt: ahead}, lockout.ByEngine, lockout.Decision{Denial: lockout.DenyUnlocked, Until: accounttest.Start.Add(time.Hour)},
+			lockout.Ledger{UnblockedAt: ahead}, lockout.ByEngine, lockout.Decision{Denial: lockout.DenyUnlockedWaiting, Until: accounttest.Start.Add(time.Hour)},
 		},
 		"a difference of five minutes is trusted": {
 			at(lockout.ChargeRefused, lockout.ByEngine, accounttest.Start.Add(5*time.Minute)), lockout.ByEngine,

@@ -8,8 +8,8 @@ type Decision struct {
 	Until  time.Time // when to ask again, or zero to wait for an operator or the directory
 	By     Initiator // whose budget the login uses
 	Ping   bool      // send a request without the password first
-	Since  time.Time // for DenyReplaced, when the password was replaced
-	// WithReaders is set for DenyInARow if some of the failed logins were an application's, so that only a release is denied.
+	Since  time.Time // for DenyPasswordReplaced, when the password was replaced
+	// WithReaders is set for DenyRefusedInARow if some of the failed logins were an application's, so that only a release is denied.
 	WithReaders bool
 }
 
@@ -18,23 +18,23 @@ type Denial string
 
 // The denials.
 const (
-	Allowed          Denial = ""
-	DenyInFlight     Denial = "login_in_flight"      // another login of this user may still arrive
-	DenyHeld         Denial = "held"                 // Oracle refused the stored password, and the hold has not ended
-	DenyWaits        Denial = "held_for_person"      // the engine or readers have left no login, or the hold has no end time
-	DenyPeopleBudget Denial = "operator_budget"      // operators have used up OperatorLoginBudget within OperatorLoginWindow
-	DenyUnanswered   Denial = "unanswered_too_often" // LoginFailureBudget is used up, at least partly by unanswered logins
-	DenyRejected     Denial = "password_refused"     // Oracle refused this password recently
-	DenyLocked       Denial = "locked"               // the directory shows the user locked
-	DenyLastAttempt  Denial = "last_attempt"         // the directory shows that one more refusal would lock the account
-	DenyUnable       Denial = "account_unable"       // the directory shows a problem that would make the login fail
-	DenyUnlocked     Denial = "unlocked_waiting"     // the user was just unlocked or reactivated, and Oracle may still refuse it
-	DenyRotating     Denial = "rotation_under_way"   // a rotation may have replaced the stored password
-	DenyInARow       Denial = "refused_in_a_row"     // MaxInARow consecutive logins failed
-	DenyReplaced     Denial = "password_replaced"    // a rotation has replaced this password
+	Allowed                Denial = ""
+	DenyInFlight           Denial = "login_in_flight"      // another login of this user may still arrive
+	DenyHeld               Denial = "held"                 // Oracle refused the stored password, and the hold has not ended
+	DenyHeldForPerson      Denial = "held_for_person"      // the engine or readers have left no login, or the hold has no end time
+	DenyOperatorBudget     Denial = "operator_budget"      // operators have used up OperatorLoginBudget within OperatorLoginWindow
+	DenyUnansweredTooOften Denial = "unanswered_too_often" // LoginFailureBudget is used up, at least partly by unanswered logins
+	DenyPasswordRefused    Denial = "password_refused"     // Oracle refused this password recently
+	DenyLocked             Denial = "locked"               // the directory shows the user locked
+	DenyLastAttempt        Denial = "last_attempt"         // the directory shows that one more refusal would lock the account
+	DenyAccountUnable      Denial = "account_unable"       // the directory shows a problem that would make the login fail
+	DenyUnlockedWaiting    Denial = "unlocked_waiting"     // the user was just unlocked or reactivated, and Oracle may still refuse it
+	DenyRotationUnderWay   Denial = "rotation_under_way"   // a rotation may have replaced the stored password
+	DenyRefusedInARow      Denial = "refused_in_a_row"     // MaxInARow consecutive logins failed
+	DenyPasswordReplaced   Denial = "password_replaced"    // a rotation has replaced this password
 )
 
 // NeedsPerson reports whether the denial has no end time, and usually lasts until an operator acts.
 func (d Denial) NeedsPerson() bool {
-	return d == DenyWaits || d == DenyUnanswered || d == DenyInARow
+	return d == DenyHeldForPerson || d == DenyUnansweredTooOften || d == DenyRefusedInARow
 }

@@ -22,37 +22,37 @@
 //
 //  1. Another login may still reach Oracle: it has no answer, and its deadline is not yet five seconds past (DenyInFlight).
 //  2. The directory shows that the account is locked (DenyLocked), or that one more refusal would lock it (DenyLastAttempt).
-//  3. The ledger has [MaxInARow] charges, not counting those before the end of a lock that the directory still shows (DenyInARow).
+//  3. The ledger has [MaxInARow] charges, not counting those before the end of a lock that the directory still shows (DenyRefusedInARow).
 //     This limit does not apply if the directory counted a refusal and shows the lock threshold, because case 2 then has Oracle's
 //     own numbers.
 //
 // An operator may otherwise log in, even during a hold, unless:
 //
-//  4. Operators have caused OperatorLoginBudget charges within the last OperatorLoginWindow (DenyPeopleBudget).
+//  4. Operators have caused OperatorLoginBudget charges within the last OperatorLoginWindow (DenyOperatorBudget).
 //
-// A release is also denied if a refusal and the failed logins of readers leave at most one attempt ([Ledger.OneAttemptLeft], DenyInARow),
+// A release is also denied if a refusal and the failed logins of readers leave at most one attempt ([Ledger.OneAttemptLeft], DenyRefusedInARow),
 // and the retry of case 8 is then cancelled. Package rotation lets a release pass as any operator's login if another user of the pod shows
 // that an outage is over.
 //
 // The engine may otherwise log in, unless:
 //
-//  5. The directory shows an inactive user or, after a refusal, another problem such as an expired password (DenyUnable).
-//  6. The engine has caused LoginFailureBudget charges (DenyWaits, or DenyUnanswered if the ledger has fewer refusals than that).
+//  5. The directory shows an inactive user or, after a refusal, another problem such as an expired password (DenyAccountUnable).
+//  6. The engine has caused LoginFailureBudget charges (DenyHeldForPerson, or DenyUnansweredTooOften if the ledger has fewer refusals than that).
 //  7. The charges and the failed logins of readers add up to more than MaxInARow, and no unlock or release has followed
-//     (DenyWaits). If no charge is a refusal, a sum of MaxInARow is enough, even after an unlock (DenyUnanswered). At most three
+//     (DenyHeldForPerson). If no charge is a refusal, a sum of MaxInARow is enough, even after an unlock (DenyUnansweredTooOften). At most three
 //     failures of readers count, and none once the directory has counted a refusal.
 //  8. An unlock, a reactivation or a refused release was less than UnlockDelay ago, so Oracle may still refuse the right password
-//     (DenyUnlocked). One login follows that delay, without waiting for the hold.
+//     (DenyUnlockedWaiting). One login follows that delay, without waiting for the hold.
 //  9. Oracle refused the stored password, and the hold that this started has not ended. No hold stops a rotation that is settling.
 //
 // There is one exception to cases 6, 7 and 9. After an operator has written a new password that Oracle has not just refused, the
 // engine may try it once on the operators' budget, after any delay of case 8. A rotation that is settling may not.
 //
-// The engine's retry after a fault that may be short is also denied if it could be the last login of the budget (DenyWaits).
+// The engine's retry after a fault that may be short is also denied if it could be the last login of the budget (DenyHeldForPerson).
 //
 // A hold lasts HoldPeriod (DenyHeld), with two exceptions, of which the first wins:
 //
-//   - It has no end (DenyWaits) if HoldPeriod is zero, or if the sum of case 7 is MaxInARow.
+//   - It has no end (DenyHeldForPerson) if HoldPeriod is zero, or if the sum of case 7 is MaxInARow.
 //   - It lasts at most an hour if the directory counted the refusal and shows no risk of a lock, unless the retry after an unlock was
 //     refused ([Ledger.OutageRetryAt]).
 //
@@ -61,8 +61,8 @@
 // After an unanswered login, an allowed login starts with a ping.
 //
 // Callers deny some logins that the guard would allow. Unless the operator insists, a write does not send a password that Oracle
-// refused recently (DenyRejected) or that a rotation has replaced (DenyReplaced); the ledger remembers both. A check does not send
-// a password that a running rotation may have replaced (DenyRotating).
+// refused recently (DenyPasswordRefused) or that a rotation has replaced (DenyPasswordReplaced); the ledger remembers both. A check does not send
+// a password that a running rotation may have replaced (DenyRotationUnderWay).
 //
 // # When a token is allowed
 //

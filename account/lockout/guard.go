@@ -15,7 +15,7 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 
 	byOperator := by == ByOperator || by == ByRelease
 	if spent := l.InARowSpent(); spent || (by == ByRelease && l.OneAttemptLeft()) {
-		denied := Decision{Denial: DenyInARow, WithReaders: !spent}
+		denied := Decision{Denial: DenyRefusedInARow, WithReaders: !spent}
 		if byOperator { // AfterCountReset keeps the charges of the operators' budget, so it helps no sooner
 			denied.Until = l.allowPerson(limits, now).Until
 		}
@@ -42,7 +42,7 @@ func (l Ledger) allowPerson(limits Limits, now time.Time) Decision {
 	windowStart := now.Add(-limits.OperatorLoginWindow)
 	if l.budgetUsed(ByOperator, windowStart) >= limits.OperatorLoginBudget {
 		oldest := l.oldestCharge(ByOperator, windowStart)
-		return Decision{Denial: DenyPeopleBudget, Until: oldest.Add(limits.OperatorLoginWindow)}
+		return Decision{Denial: DenyOperatorBudget, Until: oldest.Add(limits.OperatorLoginWindow)}
 	}
 	return Decision{By: ByOperator, Ping: l.needsPing()}
 }
@@ -51,15 +51,15 @@ func (l Ledger) allowPerson(limits Limits, now time.Time) Decision {
 func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision {
 	switch {
 	case l.PredictsRefusal():
-		return Decision{Denial: DenyUnable}
+		return Decision{Denial: DenyAccountUnable}
 	case l.SpentUnanswered(limits, now):
-		return Decision{Denial: DenyUnanswered}
+		return Decision{Denial: DenyUnansweredTooOften}
 	case l.EngineBudgetSpent(limits):
-		return Decision{Denial: DenyWaits}
+		return Decision{Denial: DenyHeldForPerson}
 	case l.overspentWithReaders():
-		return Decision{Denial: DenyWaits}
+		return Decision{Denial: DenyHeldForPerson}
 	case l.WaitsAfterUnlock(limits, now):
-		return Decision{Denial: DenyUnlocked, Until: l.UnlockDelayEnds(limits)}
+		return Decision{Denial: DenyUnlockedWaiting, Until: l.UnlockDelayEnds(limits)}
 	}
 
 	end, held := l.hold(limits, now)
@@ -67,7 +67,7 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 	case !held, by == BySettling:
 		return Decision{By: ByEngine, Ping: l.needsPing()}
 	case end.IsZero():
-		return Decision{Denial: DenyWaits}
+		return Decision{Denial: DenyHeldForPerson}
 	default:
 		return Decision{Denial: DenyHeld, Until: end}
 	}
@@ -76,7 +76,7 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 // allowRetry decides on the extra login after a fault that may be short. That must not hold the account if it gets no answer.
 func (l Ledger) allowRetry(limits Limits, now time.Time) Decision {
 	if len(l.Charges)+l.ReaderFailures+1 >= limits.LoginFailureBudget {
-		return Decision{Denial: DenyWaits}
+		return Decision{Denial: DenyHeldForPerson}
 	}
 	return l.allowEngine(limits, ByRetry, now)
 }
@@ -85,7 +85,7 @@ func (l Ledger) allowRetry(limits Limits, now time.Time) Decision {
 // budget. If both budgets deny the login, it returns the denial that ends first.
 func (l Ledger) allowNewPassword(limits Limits, engine Decision, now time.Time) Decision {
 	if l.WaitsAfterUnlock(limits, now) { // Oracle would refuse even the right password, which would start a hold
-		return Decision{Denial: DenyUnlocked, Until: l.UnlockDelayEnds(limits)}
+		return Decision{Denial: DenyUnlockedWaiting, Until: l.UnlockDelayEnds(limits)}
 	}
 
 	person := l.allowPerson(limits, now)

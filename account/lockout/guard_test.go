@@ -52,15 +52,15 @@ func TestAllow(t *testing.T) {
 		},
 		"a hold period of 0 has no second try": {
 			ledger: accounttest.Spent(engineRefused), policy: noSecondTry, by: lockout.ByEngine, after: 1000 * time.Hour,
-			want: lockout.Decision{Denial: lockout.DenyWaits},
+			want: lockout.Decision{Denial: lockout.DenyHeldForPerson},
 		},
 		"two refusals spend the engine's budget for ever": {
 			ledger: accounttest.Spent(engineRefused, engineRefused), policy: byDefault, by: lockout.ByEngine, after: 10000 * time.Hour,
-			want: lockout.Decision{Denial: lockout.DenyWaits},
+			want: lockout.Decision{Denial: lockout.DenyHeldForPerson},
 		},
 		"a budget of one is spent by one refusal": {
 			ledger: accounttest.Spent(engineRefused), policy: oneTry, by: lockout.ByEngine, after: 10000 * time.Hour,
-			want: lockout.Decision{Denial: lockout.DenyWaits},
+			want: lockout.Decision{Denial: lockout.DenyHeldForPerson},
 		},
 		"a person may go past the hold": {
 			ledger: accounttest.Spent(engineRefused), policy: byDefault, by: lockout.ByOperator, after: time.Minute,
@@ -72,7 +72,7 @@ func TestAllow(t *testing.T) {
 		},
 		"people have a budget too": {
 			ledger: accounttest.Spent(personRefused, personRefused), policy: longWindow, by: lockout.ByOperator, after: time.Minute,
-			want: lockout.Decision{Denial: lockout.DenyPeopleBudget, Until: accounttest.Start.Add(-time.Hour).Add(3 * time.Hour)},
+			want: lockout.Decision{Denial: lockout.DenyOperatorBudget, Until: accounttest.Start.Add(-time.Hour).Add(3 * time.Hour)},
 		},
 		"the window slides: the oldest leaves first": {
 			ledger: accounttest.Spent(personRefused, personRefused), policy: longWindow, by: lockout.ByOperator, after: 2 * time.Hour,
@@ -84,11 +84,11 @@ func TestAllow(t *testing.T) {
 		},
 		"unanswered logins spend the budget and wait for a person": {
 			ledger: accounttest.Spent(engineUnanswered, engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: 10000 * time.Hour,
-			want: lockout.Decision{Denial: lockout.DenyUnanswered},
+			want: lockout.Decision{Denial: lockout.DenyUnansweredTooOften},
 		},
 		"one refused and one unanswered spend it as well": {
 			ledger: accounttest.Spent(engineRefused, engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: 10000 * time.Hour,
-			want: lockout.Decision{Denial: lockout.DenyUnanswered},
+			want: lockout.Decision{Denial: lockout.DenyUnansweredTooOften},
 		},
 		"a login under way lets no other begin": {
 			ledger: accounttest.Spent(enginePending), policy: byDefault, by: lockout.ByOperator, after: 34 * time.Second,
@@ -100,7 +100,7 @@ func TestAllow(t *testing.T) {
 		},
 		"two crashes close the guard": {
 			ledger: accounttest.Spent(enginePending, enginePending), policy: byDefault, by: lockout.ByEngine, after: time.Hour,
-			want: lockout.Decision{Denial: lockout.DenyUnanswered},
+			want: lockout.Decision{Denial: lockout.DenyUnansweredTooOften},
 		},
 		"a new password may be tried once, on a person's budget": {
 			ledger: accounttest.Spent(engineRefused, engineRefused).AfterPasswordWrite("", byDefault, accounttest.Start),
@@ -111,7 +111,7 @@ func TestAllow(t *testing.T) {
 			ledger: accounttest.Spent(engineRefused, personRefused, personRefused).
 				AfterPasswordWrite("", longWindow, accounttest.Start),
 			policy: longWindow, by: lockout.ByEngine, after: time.Minute,
-			want: lockout.Decision{Denial: lockout.DenyPeopleBudget, Until: accounttest.Start.Add(-time.Hour).Add(3 * time.Hour)},
+			want: lockout.Decision{Denial: lockout.DenyOperatorBudget, Until: accounttest.Start.Add(-time.Hour).Add(3 * time.Hour)},
 		},
 		"a refusal of another password does not hold the stored one": {
 			ledger: accounttest.Spent(otherRefused), policy: byDefault, by: lockout.ByEngine, after: time.Minute,
@@ -127,12 +127,12 @@ func TestAllow(t *testing.T) {
 		},
 		"four refusals in a row deny a person": {
 			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused, otherRefused), policy: byDefault, by: lockout.ByOperator, after: 1000 * time.Hour,
-			want: lockout.Decision{Denial: lockout.DenyInARow},
+			want: lockout.Decision{Denial: lockout.DenyRefusedInARow},
 		},
 		"four refusals in a row deny the engine": {
 			ledger: accounttest.Spent(engineRefused, otherRefused, otherRefused, otherRefused), policy: byDefault,
 			by: lockout.BySettling, after: 1000 * time.Hour,
-			want: lockout.Decision{Denial: lockout.DenyInARow},
+			want: lockout.Decision{Denial: lockout.DenyRefusedInARow},
 		},
 		"a charge of a clock that was years ahead bars nobody": {
 			ledger: lockout.Ledger{Charges: []lockout.Charge{{
@@ -159,7 +159,7 @@ func TestNewPasswordIsTriedOnlyOnce(t *testing.T) {
 	now := accounttest.Start.Add(time.Minute)
 	c := lockout.Charge{ID: "x", By: lockout.ByOperator, Time: now, Deadline: now.Add(time.Second)}
 	l = l.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, now)
-	if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, now.Add(time.Minute)); got.Denial != lockout.DenyWaits {
+	if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, now.Add(time.Minute)); got.Denial != lockout.DenyHeldForPerson {
 		t.Errorf("after its refusal the guard says %+v", got)
 	}
 }
@@ -321,23 +321,23 @@ func TestAllowByEvidence(t *testing.T) {
 		"one more would, and a password was written": {
 			written(after(accounttest.Counted(4), accounttest.EngineRefused)), byDefault, time.Minute, [2]lockout.Decision{byPerson, byPerson},
 		},
-		"inactive, and nothing was refused": {after(inactive), byDefault, time.Minute, onlyPeople(lockout.DenyUnable, 0)},
+		"inactive, and nothing was refused": {after(inactive), byDefault, time.Minute, onlyPeople(lockout.DenyAccountUnable, 0)},
 		"inactive, and a password was written": {
 			accounttest.See(written(after(inactive, accounttest.EngineRefused)), inactive, soon), byDefault, time.Minute,
-			onlyPeople(lockout.DenyUnable, 0),
+			onlyPeople(lockout.DenyAccountUnable, 0),
 		},
 		"expired, and logins are accepted": {after(accounttest.ExpiredView), byDefault, time.Minute, both},
 		"expired, and refused": {
 			after(accounttest.ExpiredView, accounttest.EngineRefused), byDefault, 48 * time.Hour,
-			onlyPeople(lockout.DenyUnable, 0),
+			onlyPeople(lockout.DenyAccountUnable, 0),
 		},
 		"must change, and refused": {
 			after(accounttest.MustChangeView, accounttest.EngineRefused), byDefault, 48 * time.Hour,
-			onlyPeople(lockout.DenyUnable, 0),
+			onlyPeople(lockout.DenyAccountUnable, 0),
 		},
 		"no such user, and refused": {
 			after(accounttest.NoUserView, accounttest.EngineRefused), byDefault, 48 * time.Hour,
-			onlyPeople(lockout.DenyUnable, 0),
+			onlyPeople(lockout.DenyAccountUnable, 0),
 		},
 		"no such user, and nothing refused": {after(accounttest.NoUserView), byDefault, time.Minute, both},
 		"no such user, and not answered": {
@@ -346,22 +346,22 @@ func TestAllowByEvidence(t *testing.T) {
 		},
 		"unlocked": {
 			unlocked(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2*time.Hour - 1,
-			onlyPeople(lockout.DenyUnlocked, 2*time.Hour),
+			onlyPeople(lockout.DenyUnlockedWaiting, 2*time.Hour),
 		},
 		"unlocked, the delay is over":         {unlocked(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2 * time.Hour, both},
 		"unlocked, and no delay":              {unlocked(accounttest.EngineRefused), noDelay, time.Hour, both},
-		"unlocked, and nothing was charged":   {unlocked(), byDefault, 2*time.Hour - 1, onlyPeople(lockout.DenyUnlocked, 2*time.Hour)},
+		"unlocked, and nothing was charged":   {unlocked(), byDefault, 2*time.Hour - 1, onlyPeople(lockout.DenyUnlockedWaiting, 2*time.Hour)},
 		"unlocked, and no second try by time": {unlocked(accounttest.EngineRefused), noSecondTry, 2 * time.Hour, both},
-		"active again":                        {active(accounttest.EngineRefused), byDefault, 2*time.Hour - 1, onlyPeople(lockout.DenyUnlocked, 2*time.Hour)},
+		"active again":                        {active(accounttest.EngineRefused), byDefault, 2*time.Hour - 1, onlyPeople(lockout.DenyUnlockedWaiting, 2*time.Hour)},
 		"active again, the delay is over":     {active(accounttest.EngineRefused), byDefault, 2 * time.Hour, both},
 		"active again, no second try by time": {active(accounttest.EngineRefused), noSecondTry, 2 * time.Hour, both},
 		"active again, the budget is spent": {
 			active(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2 * time.Hour,
-			onlyPeople(lockout.DenyWaits, 0),
+			onlyPeople(lockout.DenyHeldForPerson, 0),
 		},
 		"active again, spent on no answer": {
 			active(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault, 2 * time.Hour,
-			[2]lockout.Decision{{Denial: lockout.DenyUnanswered}, {By: lockout.ByOperator, Ping: true}},
+			[2]lockout.Decision{{Denial: lockout.DenyUnansweredTooOften}, {By: lockout.ByOperator, Ping: true}},
 		},
 		"no evidence: the hold runs": {
 			after(accounttest.Counted(1), accounttest.EngineRefused), byDefault, time.Minute,
@@ -475,7 +475,7 @@ func TestOnlyCountedRefusalLiftsLimitInARow(t *testing.T) {
 	refused := accounttest.PersonRefused
 	now := accounttest.Start.Add(2 * time.Hour)
 	l := accounttest.See(accounttest.Spent(refused, refused, refused, refused), withLockThreshold(4, 10), now)
-	for counted, want := range map[bool]lockout.Denial{false: lockout.DenyInARow, true: lockout.Allowed} {
+	for counted, want := range map[bool]lockout.Denial{false: lockout.DenyRefusedInARow, true: lockout.Allowed} {
 		l.DirectoryCountedRefusal = counted
 		if got := lockout.Allow(l, defaultLimits, lockout.ByOperator, now).Denial; got != want {
 			t.Errorf("counted is %t: got %q, want %q", counted, got, want)

@@ -147,9 +147,9 @@ func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 		want   lockout.Decision
 	}{
 		"another password":              {held, "new", now, lockout.Decision{By: lockout.ByOperator}},
-		"the refused one":               {held, "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
+		"the refused one":               {held, "bad", now, lockout.Decision{Denial: lockout.DenyHeldForPerson}},
 		"the refused one, hours later":  {held, "bad", accounttest.Start.Add(2 * time.Hour), lockout.Decision{By: lockout.ByOperator}},
-		"the refused one after another": {held.AfterPasswordWrite("new", p, now), "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
+		"the refused one after another": {held.AfterPasswordWrite("new", p, now), "bad", now, lockout.Decision{Denial: lockout.DenyHeldForPerson}},
 		"on a clean ledger":             {lockout.Ledger{}, "new", now, lockout.Decision{By: lockout.ByEngine}},
 	}
 
@@ -181,7 +181,7 @@ func TestNewPasswordWaitsForHoldOrBudgetWindow(t *testing.T) {
 
 	p.OperatorLoginWindow = 12 * time.Hour
 	got = lockout.Allow(l, p, lockout.ByEngine, accounttest.Start.Add(time.Minute))
-	if got.Denial != lockout.DenyPeopleBudget || !got.Until.Equal(accounttest.Start.Add(11*time.Hour)) {
+	if got.Denial != lockout.DenyOperatorBudget || !got.Until.Equal(accounttest.Start.Add(11*time.Hour)) {
 		t.Errorf("the window moves first: %+v", got)
 	}
 }

@@ -49,11 +49,11 @@ func TestAllowAfterReadersFailed(t *testing.T) {
 		engine, settling lockout.Denial
 	}{
 		"three in all":          {lockout.Ledger{}, lockout.Allowed, lockout.Allowed},
-		"four, one refused":     {accounttest.HeldOnce, lockout.DenyWaits, lockout.Allowed},
-		"four, one unanswered":  {accounttest.Spent(accounttest.EngineUnanswered), lockout.DenyUnanswered, lockout.DenyUnanswered},
+		"four, one refused":     {accounttest.HeldOnce, lockout.DenyHeldForPerson, lockout.Allowed},
+		"four, one unanswered":  {accounttest.Spent(accounttest.EngineUnanswered), lockout.DenyUnansweredTooOften, lockout.DenyUnansweredTooOften},
 		"four, which it counts": {counted, lockout.Allowed, lockout.Allowed},
-		"five":                  {five, lockout.DenyWaits, lockout.DenyWaits},
-		"five, then a release":  {released, lockout.DenyWaits, lockout.DenyWaits},
+		"five":                  {five, lockout.DenyHeldForPerson, lockout.DenyHeldForPerson},
+		"five, then a release":  {released, lockout.DenyHeldForPerson, lockout.DenyHeldForPerson},
 	} {
 		tt.ledger.ReaderFailures = 3
 		for by, want := range map[lockout.Initiator]lockout.Denial{
@@ -79,8 +79,8 @@ func TestReleaseKeepsTheLastAttempt(t *testing.T) {
 		want    lockout.Denial
 	}{
 		"three":               {accounttest.HeldOnce, 2, lockout.Allowed},
-		"four":                {accounttest.HeldOnce, 3, lockout.DenyInARow},
-		"five":                {five, 3, lockout.DenyInARow},
+		"four":                {accounttest.HeldOnce, 3, lockout.DenyRefusedInARow},
+		"five":                {five, 3, lockout.DenyRefusedInARow},
 		"four, but none seen": {accounttest.Spent(accounttest.EngineUnanswered), 3, lockout.Allowed},
 	} {
 		tt.ledger.ReaderFailures = tt.readers

@@ -17,7 +17,7 @@ func AllowToken(l Ledger, now time.Time) Decision {
 	case l.ObservedDenial() == DenyLastAttempt:
 		return Decision{Denial: DenyLastAttempt}
 	case l.chargesSinceToken() >= MaxInARow && !l.farFromLock():
-		return Decision{Denial: DenyInARow}
+		return Decision{Denial: DenyRefusedInARow}
 	}
 	return Decision{By: ByEngine}
 }

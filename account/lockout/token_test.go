@@ -39,11 +39,11 @@ func TestAllowToken(t *testing.T) {
 		"a login in flight":            {accounttest.Spent(accounttest.EnginePending), lockout.DenyInFlight},
 		"one attempt left":             {counted(refused(0), 4), lockout.DenyLastAttempt},
 		"three refused":                {refused(3), lockout.Allowed},
-		"four refused":                 {refused(4), lockout.DenyInARow},
+		"four refused":                 {refused(4), lockout.DenyRefusedInARow},
 		"four refused, three left":     {counted(refused(4), 2), lockout.Allowed},
-		"four refused, two left":       {counted(refused(4), 3), lockout.DenyInARow},
-		"four refused, unproven count": {withUnprovenDirectory(counted(refused(4), 2)), lockout.DenyInARow},
-		"four passwords refused":       {passwords, lockout.DenyInARow},
+		"four refused, two left":       {counted(refused(4), 3), lockout.DenyRefusedInARow},
+		"four refused, unproven count": {withUnprovenDirectory(counted(refused(4), 2)), lockout.DenyRefusedInARow},
+		"four passwords refused":       {passwords, lockout.DenyRefusedInARow},
 		"a token was accepted since":   {withTokenCheck(passwords, oracle.LoginAccepted), lockout.Allowed},
 	} {
 		if got := lockout.AllowToken(tt.ledger, now).Denial; got != tt.want {
@@ -81,7 +81,7 @@ func TestRefusedTokensUseNoBudgetAndStartNoHold(t *testing.T) {
 	}
 
 	l = withTokenCheck(l, oracle.LoginRefused)
-	if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, accounttest.Start).Denial; got != lockout.DenyInARow {
-		t.Errorf("after four: got %q, want %q", got, lockout.DenyInARow)
+	if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, accounttest.Start).Denial; got != lockout.DenyRefusedInARow {
+		t.Errorf("after four: got %q, want %q", got, lockout.DenyRefusedInARow)
 	}
 }

@@ -106,7 +106,7 @@ func TestRefusalAfterReleaseIsHeldWithoutUnlockDelay(t *testing.T) {
 
 	ledger = ledger.WithUnlockDelay(lockout.Ledger{}, p, true, accounttest.Start)
 	now := accounttest.Start.Add(time.Second)
-	if got := lockout.Allow(ledger, p, lockout.ByEngine, now); got.Denial != lockout.DenyUnlocked {
+	if got := lockout.Allow(ledger, p, lockout.ByEngine, now); got.Denial != lockout.DenyUnlockedWaiting {
 		t.Errorf("while it may lag: %q", got.Denial)
 	}
 
@@ -150,16 +150,16 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		engine, operator lockout.Decision
 	}{
 		"before the end":     {shown, lasts - 1, locked, locked},
-		"at the end":         {shown, lasts, lockout.Decision{Denial: lockout.DenyUnlocked, Until: at(90 * time.Minute)}, operator},
+		"at the end":         {shown, lasts, lockout.Decision{Denial: lockout.DenyUnlockedWaiting, Until: at(90 * time.Minute)}, operator},
 		"after unlock_delay": {shown, 90 * time.Minute, engine, operator},
 		"login refused":      {refused, 300 * time.Hour, locked, locked},
 		"login unanswered": {
 			unanswered, 3 * time.Hour, lockout.Decision{By: lockout.ByEngine, Ping: true}, lockout.Decision{By: lockout.ByOperator, Ping: true},
 		},
-		"unknown duration":        {unreadable, longest - 1, lockout.Decision{Denial: lockout.DenyUnlocked, Until: at(longest)}, operator},
+		"unknown duration":        {unreadable, longest - 1, lockout.Decision{Denial: lockout.DenyUnlockedWaiting, Until: at(longest)}, operator},
 		"unknown duration, later": {unreadable, longest, engine, operator},
 		"unknown start":           {undated, 3000 * time.Hour, locked, locked},
-		"budget spent before":     {spent, 300 * time.Hour, lockout.Decision{Denial: lockout.DenyWaits}, operator},
+		"budget spent before":     {spent, 300 * time.Hour, lockout.Decision{Denial: lockout.DenyHeldForPerson}, operator},
 	}
 
 	for name, tt := range tests {
@@ -185,7 +185,7 @@ func TestNewPasswordWaitsForUnlockDelay(t *testing.T) {
 
 	end := accounttest.Start.Add(defaultLimits.UnlockDelay)
 	for at, want := range map[time.Time]lockout.Decision{
-		end.Add(-1): {Denial: lockout.DenyUnlocked, Until: end},
+		end.Add(-1): {Denial: lockout.DenyUnlockedWaiting, Until: end},
 		end:         {By: lockout.ByOperator},
 	} {
 		if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, at); got != want {

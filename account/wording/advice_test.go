@@ -33,7 +33,7 @@ func checkAdvice(t *testing.T, v wording.ExplainedVerdict) {
 
 	switch {
 	case v.Action == changePassword:
-		if v.Reason != account.ReasonDisabled && !strings.Contains(v.Warnings[0], "password=-") {
+		if v.Reason != account.ReasonDisabledInVault && !strings.Contains(v.Warnings[0], "password=-") {
 			t.Errorf("%s: people without the agent get no command: %q", v.Reason, v.Warnings)
 		}
 	case v.Action != "" && (!wholeLine.MatchString(v.Action) || strings.Contains(v.Action, "FILE")):
@@ -49,8 +49,8 @@ func checkAdvice(t *testing.T, v wording.ExplainedVerdict) {
 // withoutAction lists the problems that no command is sure to help with: the repair needs a value that only a person knows, lies outside
 // Vault, or is left to the engine.
 var withoutAction = []account.Reason{
-	account.ReasonModuleMissing, account.ReasonNoSuchUser, account.ReasonHostNotAllowed, account.ReasonNotSigned, account.ReasonConfiguration,
-	account.ReasonForeignFailures, account.ReasonStorageFailing, account.ReasonUnconfirmed,
+	account.ReasonModuleNotFound, account.ReasonNoSuchUser, account.ReasonHostNotAllowed, account.ReasonNotSigned, account.ReasonConfigurationTrouble,
+	account.ReasonForeignFailedLogins, account.ReasonStorageFailing, account.ReasonUnconfirmed,
 }
 
 func TestDisabledIntegrationWithRefusedPasswordIsNotJustEnabled(t *testing.T) {

@@ -23,7 +23,7 @@ func (t messageInput) ofClientReason() diagnosis {
 		return t.clientTokenRefused()
 	case account.ReasonDomainUnreachable:
 		return t.domainUnreachable()
-	case account.ReasonSecretOld:
+	case account.ReasonClientSecretOld:
 		return because("By the policy's client_secret_max_age, the client secret is due for replacement on "+clock.Stamp(t.ClientSecretExpiry().Expiry)+".").
 			do("Regenerating it stops every copy at once, so choose a quiet time, and then store the new one here and in each connector.",
 				t.target().store())
@@ -60,7 +60,7 @@ func (t messageInput) clientTokenRefused() diagnosis {
 		"If the user exists and the pod is up, Oracle may have ended this grant, and only a signer helps."
 	next := "The engine tries again after an hour, then at longer intervals."
 	switch lockout.AllowToken(t.Ledger, t.now).Denial {
-	case lockout.DenyInARow:
+	case lockout.DenyRefusedInARow:
 		next = tokensHeld + "."
 	case lockout.DenyLastAttempt:
 		step = "Stop the client whose logins fail, then lock and unlock the user. " + step

@@ -114,7 +114,7 @@ func (t messageInput) newPasswordRefused() bool {
 // tokenNote returns moveNote if tokens work and Oracle refused even a new password, whatever the apparent cause.
 func (t messageInput) tokenNote() string {
 	v := t.verdict
-	otherPasswordProblem := v.Severity == account.SeverityCritical && !v.AboutTokens() && v.Reason != account.ReasonPasswordsEnded
+	otherPasswordProblem := v.Severity == account.SeverityCritical && !v.AboutTokens() && v.Reason != account.ReasonPasswordLoginsEnded
 	if !otherPasswordProblem || !t.newPasswordRefused() || t.TokenRecord().Login != account.LoginAccepted {
 		return ""
 	}

@@ -21,34 +21,34 @@ func DenialText(d lockout.Decision) string {
 		return fmt.Sprintf("Oracle rejected the last login, so the engine does not log in again until %s, "+
 			"unless it gets a release or another password",
 			clock.Stamp(d.Until))
-	case lockout.DenyWaits:
+	case lockout.DenyHeldForPerson:
 		return "Oracle rejected the last logins, so the engine waits for another password, or for a release"
-	case lockout.DenyUnanswered:
+	case lockout.DenyUnansweredTooOften:
 		return "the last logins got no response and may count as failed, so the engine waits for a release"
-	case lockout.DenyRejected:
+	case lockout.DenyPasswordRefused:
 		return fmt.Sprintf("Oracle rejected this password before, so it is held until %s: write the right one", clock.Stamp(d.Until))
 	case lockout.DenyLocked:
 		return "the directory shows that the account is locked: " + stopSenders + ", and unlock it in Fusion or in the identity " +
 			"domain, after which Oracle can reject the right password for about an hour"
 	case lockout.DenyLastAttempt:
 		return "the directory shows that one more failed login locks the account: " + stopSenders + ", then " + resetCount
-	case lockout.DenyUnable:
+	case lockout.DenyAccountUnable:
 		return "the directory shows a reason why the login would fail"
-	case lockout.DenyUnlocked:
+	case lockout.DenyUnlockedWaiting:
 		return fmt.Sprintf("the account may have been unlocked or activated recently and Oracle's API may still reject it, "+
 			"so the engine waits until %s (unlock_delay)",
 			clock.Stamp(d.Until))
-	case lockout.DenyRotating:
+	case lockout.DenyRotationUnderWay:
 		if d.Until.IsZero() {
 			return "a rotation is not finished, and it is unclear which password is valid"
 		}
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
-	case lockout.DenyInARow:
+	case lockout.DenyRefusedInARow:
 		return fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
 			"%s, then %s, so that Oracle counts from 0 again%s", lockout.MaxInARow, stopSenders, resetCount, budgetWait(d))
-	case lockout.DenyReplaced:
+	case lockout.DenyPasswordReplaced:
 		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.Since))
-	case lockout.DenyPeopleBudget:
+	case lockout.DenyOperatorBudget:
 		return fmt.Sprintf("operator_login_budget is used up: try again after %s", clock.Stamp(d.Until))
 	case lockout.Allowed:
 	}
@@ -70,9 +70,9 @@ func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Sid
 	t := ownerTarget(o, side)
 	remedy := ""
 	switch d.Denial { //nolint:exhaustive // the others end by themselves, or by another password
-	case lockout.DenyWaits, lockout.DenyUnanswered:
+	case lockout.DenyHeldForPerson, lockout.DenyUnansweredTooOften:
 		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release().command + "`"
-	case lockout.DenyInARow:
+	case lockout.DenyRefusedInARow:
 		remedy = "; if the stored password is right, then run `" + t.releaseFromZero().command + "`, and otherwise send count_reset=true with action=adopt"
 		if d.WithReaders {
 			remedy += "; after an outage of the whole pod, that is needed for only one user, and then a plain release tests the others"
@@ -82,7 +82,7 @@ func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Sid
 			return DenialText(d) + "; if the directory is wrong, remove it with `" + t.patch("directory=null").command + "`"
 		}
 		remedy = statusAdvice(o)
-	case lockout.DenyLocked, lockout.DenyUnable, lockout.DenyRotating, lockout.DenyRejected, lockout.DenyHeld:
+	case lockout.DenyLocked, lockout.DenyAccountUnable, lockout.DenyRotationUnderWay, lockout.DenyPasswordRefused, lockout.DenyHeld:
 		remedy = statusAdvice(o)
 	}
 
@@ -109,7 +109,7 @@ func AdoptionDenialText(o account.PasswordOwner, d lockout.Decision, side accoun
 func TokenDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side, stored bool) string {
 	release := "run `" + ownerTarget(o, side).releaseFromZero().command + "`"
 	switch {
-	case d.Denial != lockout.DenyInARow:
+	case d.Denial != lockout.DenyRefusedInARow:
 		return DenialText(d) + "; then repeat the write"
 	case stored:
 		return DenialText(d) + "; then " + release + ", and repeat the write"
@@ -122,14 +122,14 @@ func deniedPassword(o account.PasswordOwner, d lockout.Decision, side account.Si
 	t := ownerTarget(o, side)
 	store := "; if you are sure of this password, " + writeWith(withoutLogin) + ", which stores it without a login"
 	switch d.Denial { //nolint:exhaustive // after the others, the engine verifies the password by itself
-	case lockout.DenyRotating, lockout.DenyReplaced:
+	case lockout.DenyRotationUnderWay, lockout.DenyPasswordReplaced:
 		return DenialTextFor(o, d, side)
-	case lockout.DenyRejected:
+	case lockout.DenyPasswordRefused:
 		if o.Kind == account.OwnerIntegration {
 			return DenialText(d) + "; if Oracle should accept this one by now, " + writeWith("retry_refused=true")
 		}
 		store += ", then run `" + t.release().command + "`"
-	case lockout.DenyInARow:
+	case lockout.DenyRefusedInARow:
 		store += ", then run `" + t.releaseFromZero().command + "`"
 	}
 

@@ -103,11 +103,11 @@ const (
 // unblocked returns d, or the repair that must come first if the account is so near a lock that the guard allows no login.
 func (t messageInput) unblocked(d diagnosis) diagnosis {
 	switch {
-	case t.Integration.NoPassword || t.verdict.State == account.StatePaused || t.verdict.Reason == account.ReasonDisabled:
+	case t.Integration.NoPassword || t.verdict.State == account.StatePaused || t.verdict.Reason == account.ReasonDisabledInVault:
 	case t.Integration.Directory != "" && t.Ledger.AtLastAttempt(t.now):
 		return t.lastAttempt(d).caution(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
 	case t.PasswordLoginsEnded():
-	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyInARow:
+	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyRefusedInARow:
 		return t.inARow(d)
 	case t.does(d, releaseAction) && t.ReleaseNeedsCountReset(t.now):
 		return t.inARow(d)
@@ -160,7 +160,7 @@ func (t messageInput) pauseText() string {
 
 // podReleaseNote names the command that resumes logins for all users of a pod, if this user's logins wait for an operator.
 func (t messageInput) podReleaseNote() string {
-	outage := slices.Contains([]account.Reason{account.ReasonRefused, account.ReasonLoginUnanswered, account.ReasonTokenRefused}, t.verdict.Reason)
+	outage := slices.Contains([]account.Reason{account.ReasonLoginRefused, account.ReasonLoginUnanswered, account.ReasonTokenRefused}, t.verdict.Reason)
 	if !outage || !t.HeldIndefinitely(t.now) || t.PasswordLoginsEnded() {
 		return ""
 	}
@@ -194,7 +194,7 @@ func (t messageInput) neverChecked() diagnosis {
 	switch {
 	case engine.Denial == lockout.Allowed, engine.Denial == lockout.DenyInFlight:
 		return d.do(scheduledStep, t.checkCommand())
-	case engine.Denial == lockout.DenyUnable: // the directory's other problems have reasons of their own
+	case engine.Denial == lockout.DenyAccountUnable: // the directory's other problems have reasons of their own
 		return t.noSuchUser().after(d.causes[0])
 	case engine.Until.IsZero():
 		return d.do("After the last failed logins the engine does not log in by itself, so release the hold.", t.target().release())

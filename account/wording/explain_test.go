@@ -236,7 +236,7 @@ func refusalsOfOtherPassword(s *account.Snapshot) {
 
 func TestDeniedAddressesTheAccount(t *testing.T) {
 	t.Parallel()
-	d := lockout.Decision{Denial: lockout.DenyInARow}
+	d := lockout.Decision{Denial: lockout.DenyRefusedInARow}
 	gl, scim := account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}, account.PasswordOwner{Kind: account.OwnerDirectory, Name: "scim"}
 	for want, got := range map[string]string{
 		"MOUNT/reconcile/gl account=standby action=release": wording.DenialTextFor(gl, d, account.SideStandby),
@@ -255,18 +255,18 @@ func TestDenied(t *testing.T) {
 	t.Parallel()
 	until := accounttest.Start.Add(time.Hour)
 	for denial, says := range map[lockout.Denial]string{
-		lockout.DenyInFlight:     "until 2026-03-02T07:00:00Z",
-		lockout.DenyHeld:         "a release or another password",
-		lockout.DenyWaits:        "`vault write MOUNT/reconcile/gl action=release`",
-		lockout.DenyPeopleBudget: "try again after 2026-03-02T07:00:00Z",
-		lockout.DenyUnanswered:   "action=release",
-		lockout.DenyRejected:     "`vault read MOUNT/status/gl`",
-		lockout.DenyLocked:       "`vault read MOUNT/status/gl`",
-		lockout.DenyLastAttempt:  "`vault patch MOUNT/integrations/gl directory=null`",
-		lockout.DenyUnable:       "`vault read MOUNT/status/gl`",
-		lockout.DenyUnlocked:     "unlock_delay",
-		lockout.DenyInARow:       "`vault write MOUNT/reconcile/gl action=release count_reset=true`",
-		lockout.DenyReplaced:     "a rotation replaced this password on 2026-03-02T07:00:00Z",
+		lockout.DenyInFlight:           "until 2026-03-02T07:00:00Z",
+		lockout.DenyHeld:               "a release or another password",
+		lockout.DenyHeldForPerson:      "`vault write MOUNT/reconcile/gl action=release`",
+		lockout.DenyOperatorBudget:     "try again after 2026-03-02T07:00:00Z",
+		lockout.DenyUnansweredTooOften: "action=release",
+		lockout.DenyPasswordRefused:    "`vault read MOUNT/status/gl`",
+		lockout.DenyLocked:             "`vault read MOUNT/status/gl`",
+		lockout.DenyLastAttempt:        "`vault patch MOUNT/integrations/gl directory=null`",
+		lockout.DenyAccountUnable:      "`vault read MOUNT/status/gl`",
+		lockout.DenyUnlockedWaiting:    "unlock_delay",
+		lockout.DenyRefusedInARow:      "`vault write MOUNT/reconcile/gl action=release count_reset=true`",
+		lockout.DenyPasswordReplaced:   "a rotation replaced this password on 2026-03-02T07:00:00Z",
 	} {
 		decision := lockout.Decision{Denial: denial, Until: until, Since: until}
 		if got := wording.DenialTextFor((account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}), decision, account.SideCurrent); !strings.Contains(got, says) {
@@ -382,7 +382,7 @@ func TestRotationMessages(t *testing.T) {
 			"",
 		},
 		"stopped": {
-			stoppedBy(account.DirectorySilent, ""),
+			stoppedBy(account.DirectoryUnanswered, ""),
 			[]string{
 				"The engine stopped rotating after 10 failures in a row",
 				"the directory idm did not respond. Solve that", "<vault write -f erp/rotate/gl>",
@@ -482,7 +482,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 var expectedAdvice = map[account.RotationFailure]string{
 	account.NoWay: "directory=DIRECTORY", account.NeverLoggedIn: "MOUNT/check/gl", account.LoginsCharged: "solve that first",
 	account.LoginHeldBack: "MOUNT/status/gl", account.TooManyCandidates: "wait until", account.GeneratorFailed: "password_policy",
-	account.DirectorySilent: "the directory idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
+	account.DirectoryUnanswered: "the directory idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
 	account.DirectoryForbids: "allowed_usernames", account.NoSuchUser: "replace_user=true", account.PolicyRefused: "password_length",
 	account.OutcomeUnknown: "MOUNT/status/gl", account.SharedAccount: "its own user",
 }
@@ -531,11 +531,11 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 // The message for a login that a rotation blocks says when the block ends, if that is known.
 func TestDeniedDuringRotation(t *testing.T) {
 	t.Parallel()
-	until := wording.DenialText(lockout.Decision{Denial: lockout.DenyRotating, Until: accounttest.Start})
+	until := wording.DenialText(lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: accounttest.Start})
 	if !strings.Contains(until, "2026-03-02T06:00:00Z") {
 		t.Error(until)
 	}
-	if words := wording.DenialText(lockout.Decision{Denial: lockout.DenyRotating}); words == "" || strings.Contains(words, "0001") {
+	if words := wording.DenialText(lockout.Decision{Denial: lockout.DenyRotationUnderWay}); words == "" || strings.Contains(words, "0001") {
 		t.Error(words)
 	}
 }

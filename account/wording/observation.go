@@ -140,7 +140,7 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 
 	status, fresh := t.Ledger.FreshStatus()
 	switch {
-	case t.Integration.NotServed != nil && t.verdict.Reason == account.ReasonConfiguration: // d has that cause
+	case t.Integration.NotServed != nil && t.verdict.Reason == account.ReasonConfigurationTrouble: // d has that cause
 		return d
 	case t.Integration.NotServed != nil:
 		return d.note(excludedByDirectory(t.Snapshot))

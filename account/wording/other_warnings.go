@@ -22,7 +22,7 @@ func (t messageInput) otherWarnings() (sentences []string) {
 // inBrief returns a clause without a full stop that names the verdict's warning.
 func (t messageInput) inBrief() string {
 	switch t.verdict.Reason { //nolint:exhaustive // the others are critical, or always come first
-	case account.ReasonForeignFailures:
+	case account.ReasonForeignFailedLogins:
 		return "Logins of another application fail"
 	case account.ReasonLoginsHeld:
 		return "The engine's logins are on hold"
@@ -32,7 +32,7 @@ func (t messageInput) inBrief() string {
 		return "The host is missing from allowed_hosts"
 	case account.ReasonModuleForbidden:
 		return "A privilege is missing for the module " + modulesIn(t.record.Modules, oracle.NoPrivilege)
-	case account.ReasonModuleMissing:
+	case account.ReasonModuleNotFound:
 		return "The pod lacks the module " + modulesIn(t.record.Modules, oracle.Missing)
 	case account.ReasonModuleError:
 		return "The module " + modulesIn(t.record.Modules, oracle.ModuleInError) + " returns errors"
@@ -42,15 +42,15 @@ func (t messageInput) inBrief() string {
 		return "The password is past its maximum age"
 	case account.ReasonRotationStopped:
 		return "The scheduled rotation has failed"
-	case account.ReasonStandby:
+	case account.ReasonStandbyTrouble:
 		return "The standby account has a problem"
 	case account.ReasonCertificateExpiring:
 		return "The signer's certificate expires soon"
-	case account.ReasonSecretOld:
+	case account.ReasonClientSecretOld:
 		return "The client secret is due for replacement"
 	case account.ReasonTokenTrouble:
 		return "Tokens fail"
-	case account.ReasonConfiguration:
+	case account.ReasonConfigurationTrouble:
 		if len(t.Violations) == 0 && t.DirectoryPassword.InWarningPeriod(t.now) {
 			return "The directory's password expires soon"
 		}

@@ -96,7 +96,7 @@ func TestEarlierOfTwoProblemsIsShownAndNamesLaterWarning(t *testing.T) {
 			}
 
 			want := 0
-			pairIsUnconfirmed := earlier.reason == account.ReasonStandby && later.reason == account.ReasonUnconfirmed // it never is
+			pairIsUnconfirmed := earlier.reason == account.ReasonStandbyTrouble && later.reason == account.ReasonUnconfirmed // it never is
 			if v.Severity == account.SeverityWarning && later.reason != earlier.reason && !pairIsUnconfirmed {
 				want = 1
 			}

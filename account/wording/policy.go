@@ -70,9 +70,9 @@ func RotationBlocked(s account.Snapshot, now time.Time) string {
 		return ""
 	}
 	if s.RotationFutile(now) {
-		return "not rotated: " + FailureText(s, account.NotOwnPassword, now)
+		return "not rotated: " + FailureText(s, account.PasswordNotOwn, now)
 	}
-	return "not rotated: " + RefusedToRotate(s.Integration, account.NotOwnPassword) + " with `" + rotateCommand(s).command + "`"
+	return "not rotated: " + RefusedToRotate(s.Integration, account.PasswordNotOwn) + " with `" + rotateCommand(s).command + "`"
 }
 
 // PolicyWarning returns a warning if the identity domain knows the user but its password policy could not be read, or "".

@@ -23,27 +23,27 @@ func (t messageInput) effect() string {
 	}
 
 	switch v.Reason { //nolint:exhaustive // the state describes the others
-	case account.ReasonDisabled:
+	case account.ReasonDisabledInVault:
 		return "Applications get no credential."
-	case account.ReasonRefused, account.ReasonWrongPassword:
+	case account.ReasonLoginRefused, account.ReasonWrongPassword:
 		return "Applications probably cannot log in."
 	case account.ReasonUnlockedWaiting, account.ReasonUnresolved, account.ReasonUnsettled:
 		return "Applications may be unable to log in."
 	case account.ReasonUnverified, account.ReasonUnconfirmed:
 		return t.unverifiedEffect()
-	case account.ReasonNeverChecked, account.ReasonStorageFailing, account.ReasonHostNotAllowed, account.ReasonFirewall, account.ReasonBlocked, account.ReasonNoOracleAPI, account.ReasonTLSFailure:
+	case account.ReasonNeverChecked, account.ReasonStorageFailing, account.ReasonHostNotAllowed, account.ReasonBlockedByFirewall, account.ReasonRequestForbidden, account.ReasonNoOracleAPI, account.ReasonTLSFailure:
 		return "It is not known whether applications work."
 	case account.ReasonAllModulesForbidden:
 		return "Applications get no data."
-	case account.ReasonModuleForbidden, account.ReasonModuleMissing, account.ReasonModuleError:
+	case account.ReasonModuleForbidden, account.ReasonModuleNotFound, account.ReasonModuleError:
 		return "Applications can log in, but may miss data."
-	case account.ReasonPasswordsEnded:
+	case account.ReasonPasswordLoginsEnded:
 		return "Applications that read the password cannot log in."
 	case account.ReasonPasswordTrouble:
 		return "Applications still work, because they read only tokens."
 	case account.ReasonTokenTrouble:
 		return "Applications still work by password, but tokens fail."
-	case account.ReasonSigner, account.ReasonSignerDisabled:
+	case account.ReasonSignerTrouble, account.ReasonSignerDisabled:
 		return tokensEnd
 	case account.ReasonDomainUnreachable:
 		return "Applications probably get no new tokens."
@@ -51,7 +51,7 @@ func (t messageInput) effect() string {
 
 	// For the other reasons, the state and the credential decide.
 	switch {
-	case v.Reason == account.ReasonStandby && t.CopyExpiresSoon(t.now):
+	case v.Reason == account.ReasonStandbyTrouble && t.CopyExpiresSoon(t.now):
 		return "Applications with an outdated copy lose access."
 	case v.State.LoginWorks():
 		return stillWork
@@ -93,11 +93,11 @@ func (t messageInput) ofAccountReason() diagnosis {
 		return t.pastExpiry()
 	case account.ReasonPastMaxAge:
 		return t.pastMaxAge()
-	case account.ReasonRefusedPastAge:
+	case account.ReasonLoginRefusedPastAge:
 		return t.refusedPastAge()
-	case account.ReasonRefused:
+	case account.ReasonLoginRefused:
 		return t.refused()
-	case account.ReasonDisabled:
+	case account.ReasonDisabledInVault:
 		return t.disabled()
 	case account.ReasonLocked:
 		return t.locked()
@@ -115,7 +115,7 @@ func (t messageInput) ofAccountReason() diagnosis {
 		return t.setBySomebodyElse()
 	case account.ReasonWrongPassword:
 		return t.wrongPassword()
-	case account.ReasonForeignFailures:
+	case account.ReasonForeignFailedLogins:
 		return t.foreignLogins()
 	default:
 		return t.ofEngineReason()
@@ -129,12 +129,12 @@ func (t messageInput) ofEngineReason() diagnosis {
 		return t.moduleForbidden()
 	case account.ReasonAllModulesForbidden:
 		return t.allModulesForbidden()
-	case account.ReasonModuleMissing:
+	case account.ReasonModuleNotFound:
 		return t.moduleMissing()
 	case account.ReasonModuleError:
 		return t.moduleError()
-	case account.ReasonNoOracleAPI, account.ReasonNoConnection, account.ReasonTLSFailure, account.ReasonTimeout, account.ReasonThrottled, account.ReasonUnavailable, account.ReasonUnexpected,
-		account.ReasonFirewall, account.ReasonBlocked:
+	case account.ReasonNoOracleAPI, account.ReasonNoConnection, account.ReasonTLSFailure, account.ReasonTimeout, account.ReasonThrottled, account.ReasonUnavailable, account.ReasonUnexpectedContent,
+		account.ReasonBlockedByFirewall, account.ReasonRequestForbidden:
 		return t.noAnswer()
 	case account.ReasonHostNotAllowed:
 		return t.hostNotAllowed()
@@ -157,9 +157,9 @@ func (t messageInput) ofEngineReason() diagnosis {
 		d := t.stoppedRotating()
 		d.shortCause = sentence(t.inBrief())
 		return d
-	case account.ReasonStandby:
+	case account.ReasonStandbyTrouble:
 		return t.standbyTrouble()
-	case account.ReasonConfiguration:
+	case account.ReasonConfigurationTrouble:
 		return configurationTrouble(t.Snapshot, t.now)
 	case account.ReasonLoginsHeld:
 		return because(fmt.Sprintf("The engine neither checks nor rotates, because %d logins failed or got no response after the stored "+

@@ -18,7 +18,7 @@ func (t messageInput) unresolved() diagnosis {
 	if t.Standby == nil {
 		return t.byHand(d, t.unlockStep()+setAndStore, d.action)
 	}
-	if lockout.Allow(t.Standby.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyInARow {
+	if lockout.Allow(t.Standby.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyRefusedInARow {
 		return d.do(inARowStep, targetOf(*t.Standby).releaseFromZero()).caution(mayLockCause)
 	}
 
@@ -99,7 +99,7 @@ func (t messageInput) standbyExpiryText() string {
 
 // standbyExpiryNote returns standbyExpiryText, unless the message is about that expiry alone.
 func (t messageInput) standbyExpiryNote() string {
-	if t.verdict.Reason == account.ReasonStandby && !t.StandbyStopsRotation(t.now) {
+	if t.verdict.Reason == account.ReasonStandbyTrouble && !t.StandbyStopsRotation(t.now) {
 		return ""
 	}
 	return t.standbyExpiryText()
@@ -131,15 +131,15 @@ func (t messageInput) standbyLacking(d diagnosis, lacking []oracle.Finding) diag
 // settleText returns a sentence that says why the engine cannot find the valid password by itself.
 func settleText(s account.Snapshot, now time.Time) string {
 	switch lockout.Allow(s.AccountToRotate().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial {
-	case lockout.DenyWaits, lockout.DenyUnanswered:
+	case lockout.DenyHeldForPerson, lockout.DenyUnansweredTooOften:
 		return "The policy's login_failure_budget is used up, so the engine does not log in again."
-	case lockout.DenyInARow:
+	case lockout.DenyRefusedInARow:
 		return mayLockCause
 	case lockout.DenyLocked:
 		return "The directory shows that the account is locked."
 	case lockout.DenyLastAttempt:
 		return lastAttemptCause
-	case lockout.Allowed, lockout.DenyHeld, lockout.DenyPeopleBudget, lockout.DenyRejected, lockout.DenyRotating:
+	case lockout.Allowed, lockout.DenyHeld, lockout.DenyOperatorBudget, lockout.DenyPasswordRefused, lockout.DenyRotationUnderWay:
 		return "Neither the new password nor the one before works."
 	default:
 		return "No login is allowed now."

@@ -34,7 +34,7 @@ func RefusedToRotate(i account.Integration, why account.RotationFailure) string 
 func FailureText(s account.Snapshot, why account.RotationFailure, now time.Time) string {
 	text := errorText(why, s.Integration)
 	switch {
-	case (why == account.NotOwnPassword || why == account.LoginsCharged) && s.RotationFutile(now):
+	case (why == account.PasswordNotOwn || why == account.LoginsCharged) && s.RotationFutile(now):
 		return "Oracle rejects the stored password, and may have ended password logins"
 	case (why == account.NotProved || why == account.CurrentRefused) && s.SuspectsPasswordLoginsEnded(now):
 		return text + ", so Oracle may have ended password logins"
@@ -55,11 +55,11 @@ func FailureAdvice(o account.PasswordOwner, why account.RotationFailure, directo
 			return "; to check it, run `" + shell.AnyMount.Write("check/"+o.Name) + "`"
 		}
 		return statusAdvice(o)
-	case account.DirectorySilent, account.DirectoryRefused, account.DirectoryForbids:
+	case account.DirectoryUnanswered, account.DirectoryRefused, account.DirectoryForbids:
 		if directory != "" {
 			return "; to see the directory, run `" + shell.AnyMount.Read("directories/"+directory) + "`"
 		}
-	case account.LoginsCharged, account.LoginHeldBack, account.NotOwnPassword, account.NotProved, account.CurrentRefused, account.OutcomeUnknown:
+	case account.LoginsCharged, account.LoginHeldBack, account.PasswordNotOwn, account.NotProved, account.CurrentRefused, account.OutcomeUnknown:
 		return statusAdvice(o)
 	}
 
@@ -87,15 +87,15 @@ func errorText(why account.RotationFailure, i account.Integration) string {
 			account.MaxCandidates)
 	case account.GeneratorFailed:
 		return "no password could be generated: check password_policy and password_length in the policy"
-	case account.DirectorySilent:
+	case account.DirectoryUnanswered:
 		if directory == "" {
 			return "the pod did not respond to the query about the user: check the network and whether the pod is up"
 		}
 		return fmt.Sprintf("the directory %s did not respond", directory)
-	case account.NotOwnPassword:
+	case account.PasswordNotOwn:
 		return "Oracle rejects the stored password, so another Vault or a person may have set a newer one: " +
 			"unless this Vault is a copy, store that one, or request a rotation if nobody knows it"
-	case account.PodSilent:
+	case account.PodUnanswered:
 		return "the pod did not respond, so no login could verify a new password: check whether it is up, and whether Vault can reach it"
 	case account.DirectoryRefused:
 		return directoryRefusedText(i)

@@ -11,7 +11,7 @@ import (
 // ofTokenReason is like ofAccountReason, for the reasons of an integration that has a signer.
 func (t messageInput) ofTokenReason() diagnosis {
 	switch t.verdict.Reason {
-	case account.ReasonPasswordsEnded:
+	case account.ReasonPasswordLoginsEnded:
 		return t.passwordsEnded()
 	case account.ReasonTokenTrouble:
 		return inputFor(t.Snapshot, account.TokenVerdict(t.Snapshot, t.now), t.now).ofReason()
@@ -25,7 +25,7 @@ func (t messageInput) ofTokenReason() diagnosis {
 		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed))
 	case account.ReasonSignerDisabled:
 		return t.signer().disabled()
-	case account.ReasonSigner:
+	case account.ReasonSignerTrouble:
 		d := t.signer().diagnose()
 		d.notes = nil // the signer's own status has them
 		return d.note(fmt.Sprintf("This concerns all integrations of the signer %s.", t.Token.Name))
@@ -70,7 +70,7 @@ func (t messageInput) tokenNeverChecked() diagnosis {
 
 // tokenAwaitsTest reports whether no token has reached the pod, and the guard allows none before Oracle's count of failed logins is reset.
 func (t messageInput) tokenAwaitsTest() bool {
-	return t.Token != nil && t.TokenRecord().Login == account.LoginNever && lockout.AllowToken(t.Ledger, t.now).Denial == lockout.DenyInARow
+	return t.Token != nil && t.TokenRecord().Login == account.LoginNever && lockout.AllowToken(t.Ledger, t.now).Denial == lockout.DenyRefusedInARow
 }
 
 // resetForToken returns the step that lets the engine send a token after lockout.MaxInARow failures.
@@ -90,7 +90,7 @@ func (t messageInput) tokenRefused() diagnosis {
 	step := fmt.Sprintf("Check that the signer %s has the domain and the scope of this pod, "+
 		"and that the user is active in Fusion with the same spelling.", t.Token.Name)
 	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
-	case denial == lockout.DenyInARow:
+	case denial == lockout.DenyRefusedInARow:
 		return d.do(step+" Only then release the hold.", t.target().releaseFromZero()).note(tokensHeld + ".")
 	case denial == lockout.DenyLastAttempt:
 		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(tokensHeld + ".")

@@ -24,7 +24,7 @@ func (t messageInput) noAnswer() diagnosis {
 
 	// Checks of a token resume without a release, which would send the password.
 	denial := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now).Denial
-	if !t.verdict.AboutTokens() && (denial == lockout.DenyWaits || denial == lockout.DenyUnanswered) {
+	if !t.verdict.AboutTokens() && (denial == lockout.DenyHeldForPerson || denial == lockout.DenyUnansweredTooOften) {
 		return d.do(d.step+" When it responds, release the hold, because the engine does not log in by itself.", t.target().release())
 	}
 	return d
@@ -204,13 +204,13 @@ func unreachableText(reason account.Reason, detail string) (cause, next string) 
 	case account.ReasonHostNotAllowed:
 		cause = "is not in the mount's allowed_hosts"
 		next = "write the whole list allowed_hosts in config with the host"
-	case account.ReasonFirewall:
+	case account.ReasonBlockedByFirewall:
 		cause = "is behind a firewall that blocks Vault"
 		next = firewallAdvice
-	case account.ReasonBlocked:
+	case account.ReasonRequestForbidden:
 		cause = "returns 403 without Fusion's own error"
 		next = blockedAdvice
-	case account.ReasonUnexpected:
+	case account.ReasonUnexpectedContent:
 		return unexpectedText(detail)
 	default: // the pod answered
 	}

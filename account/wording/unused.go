@@ -17,7 +17,7 @@ func (t messageInput) unusedPassword() diagnosis {
 
 // prefersRetirement reports whether removing the password is the repair.
 func (t messageInput) prefersRetirement() bool {
-	endsWithPassword := []account.Reason{account.ReasonExpiring, account.ReasonPastMaxAge, account.ReasonPasswordTrouble, account.ReasonPasswordsEnded}
+	endsWithPassword := []account.Reason{account.ReasonExpiring, account.ReasonPastMaxAge, account.ReasonPasswordTrouble, account.ReasonPasswordLoginsEnded}
 	return slices.Contains(endsWithPassword, t.verdict.Reason) && t.Retirement(t.now) == account.RetirementAdvised
 }
 

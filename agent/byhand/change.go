@@ -116,7 +116,7 @@ func (c *change) sayDeadline() {
 	switch {
 	case c.status.LoginsMayHaveEnded:
 		c.sayf("%s %s", wording.DeadlineAdvice, useless)
-	case c.status.Reason == account.ReasonPasswordsEnded:
+	case c.status.Reason == account.ReasonPasswordLoginsEnded:
 		c.sayf("%s %s", wording.SignerDeadlineAdvice, useless)
 	}
 }

@@ -25,7 +25,7 @@ const (
 // The same holds for client secrets that were generated together, and grow old together.
 func MayShareCause(state account.State, reason account.Reason) bool {
 	gatheringState := state == account.StateRejected || state == account.StateLimited
-	return gatheringState || reason == account.ReasonLoginUnanswered || reason == account.ReasonRotationStopped || reason == account.ReasonSecretOld
+	return gatheringState || reason == account.ReasonLoginUnanswered || reason == account.ReasonRotationStopped || reason == account.ReasonClientSecretOld
 }
 
 // A Symptom holds the facts about an integration's problem that decide its cause and the advice for its pod.
@@ -169,7 +169,7 @@ func kindsOf(symptoms []Symptom) (kinds []ProblemKey) {
 
 	for _, s := range symptoms {
 		if waits(s) || (s.Reason == account.ReasonWrongPassword && released[s.ServerURL]) {
-			s.Reason = account.ReasonRefused
+			s.Reason = account.ReasonLoginRefused
 		}
 		kinds = append(kinds, s.ProblemKey)
 	}

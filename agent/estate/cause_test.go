@@ -19,7 +19,7 @@ func TestPodAdviceCoversOnlyRefusalsLessThanAnHourApart(t *testing.T) {
 			Name:      fmt.Sprint("app-", i),
 			ServerURL: "https://test.example",
 			State:     account.StateRejected,
-			Reason:    account.ReasonRefused,
+			Reason:    account.ReasonLoginRefused,
 			Severity:  account.SeverityCritical,
 			Since:     new(start.Add(minutes * time.Minute)),
 		})
@@ -41,9 +41,9 @@ func TestRejectionsHoursApartHaveOneCauseIfNobodyHasLoggedInBetween(t *testing.T
 		password, token *time.Time // the last accepted logins
 		want            bool
 	}{
-		"daily checks":                {reason: account.ReasonRefused, password: before, want: true},
-		"never verified":              {reason: account.ReasonRefused},
-		"logins after the first":      {reason: account.ReasonRefused, password: new(start.Add(time.Minute))},
+		"daily checks":                {reason: account.ReasonLoginRefused, password: before, want: true},
+		"never verified":              {reason: account.ReasonLoginRefused},
+		"logins after the first":      {reason: account.ReasonLoginRefused, password: new(start.Add(time.Minute))},
 		"modules":                     {reason: account.ReasonModuleForbidden, password: before},
 		"tokens, but not passwords":   {reason: account.ReasonTokenRefused, password: new(start.Add(account.Day)), token: before, want: true},
 		"tokens that were never sent": {reason: account.ReasonTokenRefused, password: before},

@@ -79,7 +79,7 @@ func (d Directory) warnsOfExpiry() bool {
 // integration's problem. Otherwise it returns "".
 func (m Mount) ExpiringDirectory(s Status) string {
 	explains := func(d Directory) bool { return d.Name == s.Directory && d.warnsOfExpiry() }
-	if s.Reason != account.ReasonConfiguration || !slices.ContainsFunc(m.Directories, explains) {
+	if s.Reason != account.ReasonConfigurationTrouble || !slices.ContainsFunc(m.Directories, explains) {
 		return ""
 	}
 	return s.Directory

@@ -52,7 +52,7 @@ func (s Status) PasswordFault(now time.Time) PasswordFault {
 	case account.ReasonMustChange:
 		return PasswordMustChange
 	case account.ReasonWrongPassword, account.ReasonSetElsewhere, account.ReasonNoSuchUser,
-		account.ReasonPasswordsEnded, account.ReasonPasswordTrouble:
+		account.ReasonPasswordLoginsEnded, account.ReasonPasswordTrouble:
 		return PasswordUnusable
 	case account.ReasonUnresolved, account.ReasonUnsettled:
 		return PasswordUnknown

@@ -124,5 +124,5 @@ func (s Status) NextStep(now time.Time) MigrationStep {
 // needsRepair reports whether the token is known not to work. An unreachable pod does not show that.
 func (t Token) needsRepair() bool {
 	fails := t.Severity == account.SeverityCritical && t.State != account.StateUnreachable
-	return t.Reason == account.ReasonSigner || fails
+	return t.Reason == account.ReasonSignerTrouble || fails
 }

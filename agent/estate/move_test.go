@@ -39,7 +39,7 @@ func TestNextStep(t *testing.T) {
 		"a signer in trouble": {
 			estate.Status{
 				Access: account.AccessBoth,
-				Token:  &estate.Token{Severity: account.SeverityWarning, Reason: account.ReasonSigner, LastSuccess: ago(time.Hour)},
+				Token:  &estate.Token{Severity: account.SeverityWarning, Reason: account.ReasonSignerTrouble, LastSuccess: ago(time.Hour)},
 			},
 			estate.StepToken,
 		},

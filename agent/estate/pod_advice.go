@@ -112,7 +112,7 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 	release := releaseCommand(first)
 
 	switch reason { //nolint:exhaustive // the others concern one user, or the signer
-	case account.ReasonRefused, account.ReasonWrongPassword:
+	case account.ReasonLoginRefused, account.ReasonWrongPassword:
 		if released {
 			return wording.Advice{
 				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after another try. Look in Fusion for " +
@@ -151,7 +151,7 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 				"them for a while longer." + stopFailing + shown,
 			Action: show,
 		}, true
-	case account.ReasonPasswordsEnded:
+	case account.ReasonPasswordLoginsEnded:
 		return wording.Advice{
 			Message: "Applications that read passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
 				"their tokens, so it may have ended password logins. Let applications read tokens." + shown,

@@ -57,7 +57,7 @@ func (p Problem) Shared() bool {
 	first := p[0]
 	oneRepair := first.Unreachable() ||
 		first.Reason == account.ReasonStorageFailing ||
-		first.Reason == account.ReasonPasswordsEnded
+		first.Reason == account.ReasonPasswordLoginsEnded
 	return oneRepair || len(p) > GroupAbove || len(CausesIn(p)) > 0
 }
 

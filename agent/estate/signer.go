@@ -203,7 +203,7 @@ func (s Status) FaultySigner() string {
 	}
 
 	switch s.Token.Reason {
-	case account.ReasonSigner, account.ReasonSignerDisabled, account.ReasonCertificateExpiring, account.ReasonCertificateExpired:
+	case account.ReasonSignerTrouble, account.ReasonSignerDisabled, account.ReasonCertificateExpiring, account.ReasonCertificateExpired:
 		return s.Token.Signer
 	default:
 		return ""

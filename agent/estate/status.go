@@ -136,7 +136,7 @@ func (s Status) InPlannedChange(now time.Time) bool { return s.Disabled && s.Pau
 
 // DisabledOnPurpose reports whether the integration's problem is that somebody has disabled it or its signer in Vault.
 func (s Status) DisabledOnPurpose() bool {
-	return s.Reason == account.ReasonDisabled || s.Reason == account.ReasonSignerDisabled
+	return s.Reason == account.ReasonDisabledInVault || s.Reason == account.ReasonSignerDisabled
 }
 
 // RotationOff reports whether the integration has a password whose scheduled rotation is turned off, as after an import.

@@ -117,9 +117,9 @@ func resetsResult(resets []reset) Result {
 		case user.Result == account.ResetSkipped:
 			next.Outcome = Skipped
 		case !user.Complete:
-		case user.Result == account.ResetAlready:
+		case user.Result == account.ResetAlreadyInvalidated:
 			next.Outcome = Unchanged
-		case user.Result == account.ResetPlanned:
+		case user.Result == account.ResetWouldInvalidate:
 			next.Outcome = Planned
 		default:
 			next.Outcome = Done

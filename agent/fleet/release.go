@@ -57,7 +57,7 @@ func Release(e *engine.Client, countReset bool) Action {
 
 // awaitsTest reports whether a release had no result for a held password whose failures nothing explains. Its warning has the next step.
 func awaitsTest(s estate.Status) bool {
-	unexplained := []account.Reason{account.ReasonRefused, account.ReasonWrongPassword, account.ReasonLoginUnanswered}
+	unexplained := []account.Reason{account.ReasonLoginRefused, account.ReasonWrongPassword, account.ReasonLoginUnanswered}
 	return s.Held && s.NoResult && slices.Contains(unexplained, s.Reason)
 }
 

@@ -56,7 +56,7 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 // pod, unless the integration is disabled.
 func leakWarning(s estate.Status, usernames []string) string {
 	warning := "a leaked password may still work: if this cannot wait, deactivate " + strings.Join(usernames, " and ") + " in Fusion"
-	if s.Standby != nil || s.Reason == account.ReasonDisabled {
+	if s.Standby != nil || s.Reason == account.ReasonDisabledInVault {
 		return warning
 	}
 	return warning + "; if only the pod does not respond, you can instead disable the integration with `" +

@@ -153,7 +153,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		return s, Resultf(Failed, "%s", s.Message).WithAction(s.Action)
 	case s.RotationError != "":
 		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
-	case s.CredentialVersion == before.CredentialVersion && s.Reason == account.ReasonStandby:
+	case s.CredentialVersion == before.CredentialVersion && s.Reason == account.ReasonStandbyTrouble:
 		return s, Resultf(Failed, "not rotated: %s", s.Message).WithAction(s.Action).withWarnings(warnings...)
 	case s.CredentialVersion == before.CredentialVersion && !resumed:
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)

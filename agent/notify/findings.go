@@ -209,7 +209,7 @@ func (f *Findings) noteVerified(key string, times ...*time.Time) {
 // from the reason.
 func problemName(state, reason string) string {
 	switch {
-	case reason == string(account.ReasonDisabled):
+	case reason == string(account.ReasonDisabledInVault):
 		return "disabled in Vault"
 	case reason == string(account.ReasonPastMaxAge), reason == string(account.ReasonStorageFailing):
 		return withSpaces(reason)

@@ -124,7 +124,7 @@ func TestWhoHearsOfFailingReceiver(t *testing.T) {
 func TestHandoverClosesEveryKindOfAlert(t *testing.T) {
 	t.Parallel()
 	foreignFailures := func(s *estate.Status) {
-		s.Reason = account.ReasonForeignFailures
+		s.Reason = account.ReasonForeignFailedLogins
 		s.Severity = account.SeverityWarning
 	}
 
@@ -290,7 +290,7 @@ func TestRejectedReleaseCountsTheWholePod(t *testing.T) {
 	o.Take("tax")
 
 	// The polls fall between the logins of the release, and between those an hour later.
-	for hour, reason := range []account.Reason{account.ReasonUnlockedWaiting, account.ReasonRefused} {
+	for hour, reason := range []account.Reason{account.ReasonUnlockedWaiting, account.ReasonLoginRefused} {
 		for i := range statuses {
 			statuses[i].ReleaseRefused = true
 			statuses[i].Reason = reason

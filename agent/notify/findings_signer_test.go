@@ -43,8 +43,8 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 	own := integration("denied", account.StateRejected, 1, usesSigner("fin", account.ReasonTokenDenied, account.ReasonTokenDenied))
 
 	users := []estate.Status{
-		integration("gl", unreachable, 1, usesSigner("fin", account.ReasonSigner, account.ReasonSigner)),
-		integration("ap", ok, 1, usesSigner("fin", account.ReasonSigner, account.ReasonTokenTrouble)),
+		integration("gl", unreachable, 1, usesSigner("fin", account.ReasonSignerTrouble, account.ReasonSignerTrouble)),
+		integration("ap", ok, 1, usesSigner("fin", account.ReasonSignerTrouble, account.ReasonTokenTrouble)),
 		integration("ar", account.StateExpired, 1, usesSigner("fin", account.ReasonCertificateExpired, account.ReasonCertificateExpired)),
 	}
 

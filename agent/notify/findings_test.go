@@ -47,7 +47,7 @@ func TestLookFindsIncidents(t *testing.T) {
 		},
 		"somebody else's logins": {
 			snapshotOf(integration("gl", ok, 1, func(s *estate.Status) {
-				s.Severity, s.Reason, s.AttemptsLeft = account.SeverityWarning, account.ReasonForeignFailures, &left
+				s.Severity, s.Reason, s.AttemptsLeft = account.SeverityWarning, account.ReasonForeignFailedLogins, &left
 			})), 0, "gl: foreign failed logins", account.SeverityWarning,
 			"What to do about gl.",
 		},

@@ -191,7 +191,7 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 		count = "several integrations"
 	}
 	i.Title = fmt.Sprintf("%s: %s %s", estate.PodOf(i.URL), count, problemName(i.State, i.Reason))
-	if i.Reason == string(account.ReasonRotationStopped) || i.Reason == string(account.ReasonSecretOld) {
+	if i.Reason == string(account.ReasonRotationStopped) || i.Reason == string(account.ReasonClientSecretOld) {
 		i.Title = fmt.Sprintf("%s: %s for %s", estate.PodOf(i.URL), problemName(i.State, i.Reason), count)
 	}
 

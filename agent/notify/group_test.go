@@ -74,7 +74,7 @@ func TestGroupOfWarningsIsNotOverWhileAnotherWarningMayHideIt(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	s.set(0, 3, limited).sends(1)
-	s.at(10).set(0, 1, ok, warnsOf(account.ReasonForeignFailures)).sends(1)
+	s.at(10).set(0, 1, ok, warnsOf(account.ReasonForeignFailedLogins)).sends(1)
 
 	if end := s.at(20).set(1, 3, ok).sends(1)[0]; end.Outcome != receiver.PartlyResolved {
 		t.Errorf("the group ends with the outcome %q, want partly resolved", end.Outcome)

@@ -12,7 +12,7 @@ import (
 // disabledUntil returns the change for an integration that is disabled, and paused until a minute after start.
 func disabledUntil(minute int) func(*estate.Status) {
 	return func(s *estate.Status) {
-		s.Reason = account.ReasonDisabled
+		s.Reason = account.ReasonDisabledInVault
 		s.Severity = account.SeverityCritical
 		s.Disabled = true
 		s.PausedUntil = new(start.Add(time.Duration(minute) * time.Minute))
@@ -73,7 +73,7 @@ func TestEndOfAPauseIsAnnouncedInTheThreadOfTheLock(t *testing.T) {
 
 func TestForeignFailuresEndAfterADayWithoutOne(t *testing.T) {
 	t.Parallel()
-	foreign := warnsOf(account.ReasonForeignFailures)
+	foreign := warnsOf(account.ReasonForeignFailedLogins)
 	for _, between := range []account.State{ok, expiring} {
 		s := newSite(t)
 		s.set(0, 1, ok, foreign).sends(1)
@@ -91,14 +91,14 @@ func TestForeignFailuresEndAfterADayWithoutOne(t *testing.T) {
 func TestForeignFailuresHideNoLock(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	s.set(0, 1, ok, warnsOf(account.ReasonForeignFailures)).sends(1)
+	s.set(0, 1, ok, warnsOf(account.ReasonForeignFailedLogins)).sends(1)
 	s.at(60).set(0, 1, ok).sends(0)
 	s.at(61).set(0, 1, locked).sends(1)
 }
 
 func TestForeignFailuresLetEachNewWarningThroughOnce(t *testing.T) {
 	t.Parallel()
-	foreign := warnsOf(account.ReasonForeignFailures)
+	foreign := warnsOf(account.ReasonForeignFailedLogins)
 	s := newSite(t)
 	s.set(0, 1, ok, foreign).sends(1)
 	s.at(60).set(0, 1, limited).sends(1)
@@ -119,7 +119,7 @@ func TestForeignFailuresLetEachNewWarningThroughOnce(t *testing.T) {
 func TestEndOfOtherWarningDoesNotEndForeignFailures(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	s.set(0, 1, ok, warnsOf(account.ReasonForeignFailures)).sends(1)
+	s.set(0, 1, ok, warnsOf(account.ReasonForeignFailedLogins)).sends(1)
 	s.at(1440).sends(1)
 	s.at(1500).set(0, 1, limited).sends(1)
 

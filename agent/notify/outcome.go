@@ -49,7 +49,7 @@ func (p *planner) mayBeHidden(subject string, e SentIncident) bool {
 // onlyExpiryRemains reports whether the subject's status warns of an expiry, although it would show the problem of e first.
 func (p *planner) onlyExpiryRemains(subject string, e SentIncident) bool {
 	reason := account.Reason(e.Reason)
-	shownFirst := e.State == string(account.StateLimited) || reason == account.ReasonForeignFailures || reason == account.ReasonLoginsHeld
+	shownFirst := e.State == string(account.StateLimited) || reason == account.ReasonForeignFailedLogins || reason == account.ReasonLoginsHeld
 	password, _ := p.findings.expiring(subject)
 	return shownFirst && password.OnlyProblem
 }
@@ -146,7 +146,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 		over = "The password was removed from Vault"
 	case aboutExpiry:
 		over = "The expiry date has changed"
-	case e.Reason == string(account.ReasonForeignFailures):
+	case e.Reason == string(account.ReasonForeignFailedLogins):
 		over = "No other application's login has failed for a day"
 	}
 	switch state := p.findings.States[subjects[0]]; {

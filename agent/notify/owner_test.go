@@ -80,7 +80,7 @@ func TestDisabledInVaultIsNotBlamedOnOracle(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{1, 20} {
 		expect := newRestartingPlanner(t, defaultReceiver())
-		statuses := many(n, account.StateDisabled, 1, func(s *estate.Status) { s.Reason, s.Severity = account.ReasonDisabled, account.SeverityCritical })
+		statuses := many(n, account.StateDisabled, 1, func(s *estate.Status) { s.Reason, s.Severity = account.ReasonDisabledInVault, account.SeverityCritical })
 		for _, m := range slices.Concat(expect(1, 0, statuses...), expect(1, day, statuses...), expect(1, 2*day, many(n, account.StateOK, 2)...)) {
 			if !strings.HasSuffix(m.Title, "disabled in Vault") {
 				t.Errorf("%s: %q", m.Kind, m.Title)

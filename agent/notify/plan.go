@@ -91,7 +91,7 @@ func (p *planner) hold(key string) {
 // Oracle's count, so the status shows them only until the next check. Another warning is announced once meanwhile, and then left to the
 // reminders, which name both.
 func (p *planner) holdForeignFailures() {
-	const reason = string(account.ReasonForeignFailures)
+	const reason = string(account.ReasonForeignFailedLogins)
 	for key, e := range p.ledger.Entries {
 		// The usual rules apply while the status shows the failed logins or a critical problem, and once it is no longer watched.
 		i, current := p.current[key]
@@ -210,7 +210,7 @@ func (p *planner) reminderDue(e SentIncident) bool {
 	if e.State == string(estate.SignerCertificateExpiring) && !e.isCritical() {
 		interval = max(interval, renewalInterval)
 	}
-	if e.Reason == string(account.ReasonSecretOld) {
+	if e.Reason == string(account.ReasonClientSecretOld) {
 		interval = max(interval, secretInterval)
 	}
 	if e.State == StatePasswordsEnding {

@@ -255,7 +255,7 @@ func TestNextPlansMessages(t *testing.T) {
 			{3 * minute, gl(ok, 5), []string{"resolved m/gl/2/resolved"}},
 		}},
 		"failed logins of other clients are sent although the state is ok": {steps: []step{
-			{0, gl(ok, 2, warning, func(s *estate.Status) { s.Reason = account.ReasonForeignFailures }), []string{"trouble m/gl/2"}},
+			{0, gl(ok, 2, warning, func(s *estate.Status) { s.Reason = account.ReasonForeignFailedLogins }), []string{"trouble m/gl/2"}},
 			{minute, gl(locked, 3), []string{"trouble m/gl/3"}},
 		}},
 		"a clock that was years ahead suppresses nothing": {steps: []step{

@@ -50,7 +50,7 @@ func (p *planner) mayContinue(key string, e SentIncident) bool {
 		return true
 	}
 
-	leftToDirectory := p.findings.Explained[key] && e.Reason == string(account.ReasonConfiguration)
+	leftToDirectory := p.findings.Explained[key] && e.Reason == string(account.ReasonConfigurationTrouble)
 	return p.findings.Covered[key] || leftToDirectory || p.findings.Unread[e.Mount] || p.stateIsOutdated(key, e)
 }
 

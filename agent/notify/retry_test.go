@@ -25,12 +25,12 @@ func TestRejectedReleaseWithoutARetryIsAnnounced(t *testing.T) {
 	s := newSite(t)
 	first := s.set(0, 1, rejected).sends(1)
 
-	second := s.at(5).tries(0, 1, account.ReasonRefused).sends(1)
+	second := s.at(5).tries(0, 1, account.ReasonLoginRefused).sends(1)
 	s.at(6).sends(0)
-	third := s.at(100).tries(0, 1, account.ReasonRefused).sends(1)
+	third := s.at(100).tries(0, 1, account.ReasonLoginRefused).sends(1)
 
 	// A check without a response is no further rejection.
-	s.at(200).tries(0, 1, account.ReasonRefused).statuses[0].Failures = 1
+	s.at(200).tries(0, 1, account.ReasonLoginRefused).statuses[0].Failures = 1
 	s.sends(0)
 
 	wantThread(t, first, second, third, s.at(300).set(0, 1, ok).sends(1))
@@ -42,7 +42,7 @@ func TestRejectedReleaseWaitsForItsRetry(t *testing.T) {
 	s.set(0, 1, rejected).sends(1)
 
 	s.at(5).tries(0, 1, account.ReasonUnlockedWaiting).sends(0)
-	s.at(65).tries(0, 1, account.ReasonRefused).sends(1)
+	s.at(65).tries(0, 1, account.ReasonLoginRefused).sends(1)
 	s.at(66).sends(0)
 
 	// After four failed logins, the guard allows no retry.
@@ -84,8 +84,8 @@ func TestPairsRejectedRotationIsAnnouncedWhenTheEngineGivesUp(t *testing.T) {
 func TestGroupIsAnnouncedWithinAnHourOfAMembersFailedLogin(t *testing.T) {
 	t.Parallel()
 	for name, reasons := range map[string][]account.Reason{
-		"without a retry": {account.ReasonRefused},
-		"after a retry":   {account.ReasonUnlockedWaiting, account.ReasonRefused},
+		"without a retry": {account.ReasonLoginRefused},
+		"after a retry":   {account.ReasonUnlockedWaiting, account.ReasonLoginRefused},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -39,7 +39,7 @@ func short(id string) string {
 // integration returns a status in the given state, with the reason and severity that the engine would report.
 func integration(name string, state account.State, seq int64, change ...func(*estate.Status)) estate.Status {
 	reasons := map[account.State]account.Reason{
-		account.StateOK: account.ReasonLoggedIn, account.StateLocked: account.ReasonLocked, account.StateRejected: account.ReasonRefused,
+		account.StateOK: account.ReasonLoggedIn, account.StateLocked: account.ReasonLocked, account.StateRejected: account.ReasonLoginRefused,
 		account.StateExpired: account.ReasonExpired, account.StateUnreachable: account.ReasonTimeout, account.StateExpiring: account.ReasonExpiring,
 		account.StateLimited: account.ReasonModuleForbidden, account.StateUnchecked: account.ReasonNeverChecked, account.StatePaused: account.ReasonPaused,
 	}

@@ -33,10 +33,10 @@ func troubledEstate() estate.Snapshot {
 
 	snapshot := snapshotOf(slices.Concat(
 		several("changing", 1, account.StateDisabled, disabledUntil(120)),
-		several("configured", 3, ok, warnsOf(account.ReasonConfiguration), ofDirectory),
+		several("configured", 3, ok, warnsOf(account.ReasonConfigurationTrouble), ofDirectory),
 		several("down", 4, unreachable, on("https://other.example.com")),
 		several("expiring", 1, expiring, expires(start.Add(10*day))),
-		several("foreign", 1, ok, warnsOf(account.ReasonForeignFailures)),
+		several("foreign", 1, ok, warnsOf(account.ReasonForeignFailedLogins)),
 		several("limited", 12, limited),
 		several("locked", 1, locked, replaced),
 		several("refused", 5, rejected),
@@ -177,7 +177,7 @@ func overlappingProblems(after time.Duration) (statuses []estate.Status) {
 	add("released", 5, rejected, 0, releaseRefused, on("https://test.example.com"))
 	add("limited", 4, limited, time.Minute, withStandby)
 	add("rotation", 3, ok, 0, warnsOf(account.ReasonRotationStopped))
-	add("foreign", 1, ok, 0, warnsOf(account.ReasonForeignFailures), withStandby)
+	add("foreign", 1, ok, 0, warnsOf(account.ReasonForeignFailedLogins), withStandby)
 	add("down", 3, unreachable, time.Minute, on("https://other.example.com"))
 	add("locked", 2, locked, time.Hour)
 	add("expiring", 3, expiring, 0, expires(start.Add(10*day)), withStandby)
@@ -203,7 +203,7 @@ func undatedProblems(after time.Duration) []estate.Status {
 func clientProblems(after time.Duration) []estate.Status {
 	statuses := append(undatedProblems(after), retried(lastTry))
 	for _, name := range []string{"old-a", "old-b", "old-c"} {
-		statuses = append(statuses, integration(name, ok, 2, withClientSecret, warnsOf(account.ReasonSecretOld), startingAt(-day)))
+		statuses = append(statuses, integration(name, ok, 2, withClientSecret, warnsOf(account.ReasonClientSecretOld), startingAt(-day)))
 	}
 
 	domainDown := func(s *estate.Status) {

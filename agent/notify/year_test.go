@@ -102,7 +102,7 @@ func newYear(from time.Time) *year {
 			at := from.Add(hours(draw.IntN(364 * 24)))
 			y.at(at, func(y *year) {
 				y.setState(i, at, ok, func(s *estate.Status) {
-					s.Severity, s.Reason = account.SeverityWarning, account.ReasonForeignFailures
+					s.Severity, s.Reason = account.SeverityWarning, account.ReasonForeignFailedLogins
 				})
 			})
 			y.at(at.Add(hours(3)), func(y *year) { y.setState(i, at.Add(hours(3)), locked) })

@@ -32,7 +32,7 @@ func TestClientSecretIsNotTakenForSignerOrPassword(t *testing.T) {
 		account.ReasonTokenDenied:       "no token for its client secret",
 		account.ReasonTokenRefused:      "pod rejects",
 		account.ReasonDomainUnreachable: "identity domain",
-		account.ReasonSecretOld:         "client secret",
+		account.ReasonClientSecretOld:   "client secret",
 	} {
 		t.Run(string(reason), func(t *testing.T) {
 			f := fixtureOf(pagetest.Mount(t, "m", nil, withSecret("ap", reason)))
@@ -57,7 +57,7 @@ func TestClientSecretShowsItsReads(t *testing.T) {
 }
 
 func TestClientSecretShowsItsMaximumAge(t *testing.T) {
-	old := withSecret("ap", account.ReasonSecretOld).With(fields{"client_secret_expiry_time": pagetest.In(10 * day24)})
+	old := withSecret("ap", account.ReasonClientSecretOld).With(fields{"client_secret_expiry_time": pagetest.In(10 * day24)})
 	f := fixtureOf(pagetest.Mount(t, "m", nil, old))
 
 	index := f.page(t, "/")

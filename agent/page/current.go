@@ -49,8 +49,8 @@ func passwordEnd(r row, now time.Time) *time.Time {
 // aboutPassword reports whether the reason concerns the password alone, so that tokens may still work.
 func aboutPassword(reason account.Reason) bool {
 	switch reason { //nolint:exhaustive // the others can stop tokens too
-	case account.ReasonExpired, account.ReasonRefusedPastAge, account.ReasonMustChange, account.ReasonWrongPassword, account.ReasonSetElsewhere,
-		account.ReasonPasswordsEnded, account.ReasonUnresolved, account.ReasonUnsettled, account.ReasonUnverified, account.ReasonUnconfirmed:
+	case account.ReasonExpired, account.ReasonLoginRefusedPastAge, account.ReasonMustChange, account.ReasonWrongPassword, account.ReasonSetElsewhere,
+		account.ReasonPasswordLoginsEnded, account.ReasonUnresolved, account.ReasonUnsettled, account.ReasonUnverified, account.ReasonUnconfirmed:
 		return true
 	}
 	return false
@@ -80,7 +80,7 @@ func needsWorkingToken(step estate.MigrationStep) bool {
 func stepOf(r row, now time.Time) estate.MigrationStep {
 	step := r.NextStep(now)
 	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
-	if needsWorkingToken(step) && failing && r.Reason != account.ReasonPasswordsEnded {
+	if needsWorkingToken(step) && failing && r.Reason != account.ReasonPasswordLoginsEnded {
 		return stepRepair
 	}
 	return step

@@ -33,7 +33,7 @@ func TestExpiryDateIsShownOnlyWhileItApplies(t *testing.T) {
 	for reason, applies := range map[account.Reason]bool{
 		account.ReasonLoggedIn: true, account.ReasonTimeout: true, account.ReasonLocked: true, account.ReasonModuleForbidden: true,
 		account.ReasonExpired: false, account.ReasonMustChange: false, account.ReasonSetElsewhere: false, account.ReasonWrongPassword: false,
-		account.ReasonPasswordsEnded: false, account.ReasonUnresolved: false,
+		account.ReasonPasswordLoginsEnded: false, account.ReasonUnresolved: false,
 	} {
 		f := fixtureOf(pagetest.Mount(t, "m", nil, readyToRetire().With(pagetest.Because(reason))))
 		for _, target := range []string{"/", "/integrations/m/gl"} {
@@ -65,7 +65,7 @@ func TestEarlierSuccessIsNotShownAsCurrent(t *testing.T) {
 		t.Fatalf("without a problem, the page highlights %q", got)
 	}
 
-	for _, reason := range []account.Reason{account.ReasonLocked, account.ReasonInactive, account.ReasonRefused, account.ReasonTimeout} {
+	for _, reason := range []account.Reason{account.ReasonLocked, account.ReasonInactive, account.ReasonLoginRefused, account.ReasonTimeout} {
 		t.Run(string(reason), func(t *testing.T) {
 			f := fixtureOf(pagetest.Mount(t, "m", nil, readyToRetire().With(pagetest.Because(reason))))
 			page := f.page(t, "/integrations/m/gl")
@@ -96,7 +96,7 @@ func TestRetireIsNotHighlightedDuringWait(t *testing.T) {
 }
 
 func TestAgeOfStateIsNotShownAsAgeOfProblem(t *testing.T) {
-	for reason, shown := range map[account.Reason]bool{account.ReasonLocked: true, account.ReasonForeignFailures: false} {
+	for reason, shown := range map[account.Reason]bool{account.ReasonLocked: true, account.ReasonForeignFailedLogins: false} {
 		f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(pagetest.Because(reason))))
 		for _, target := range []string{"/", "/integrations/m/gl"} {
 			if got := len(byClass(f.page(t, target), "since")) > 0; got != shown {

@@ -95,7 +95,7 @@ func shortHistory() []estate.Event {
 		at(4, 29*day24, account.EventCheck, account.StateUnreachable, account.StateOK, account.ReasonLoggedIn, "engine"),
 		at(5, 20*day24, account.EventPause, account.StateOK, account.StatePaused, account.ReasonPaused, "oidc-jo@example.com"),
 		at(6, 16*day24, account.EventPause, account.StatePaused, account.StateOK, account.ReasonLoggedIn, "engine"),
-		at(7, 9*day24, account.EventHold, account.StateOK, account.StateRejected, account.ReasonRefused, "engine"),
+		at(7, 9*day24, account.EventHold, account.StateOK, account.StateRejected, account.ReasonLoginRefused, "engine"),
 		at(8, 8*day24, account.EventRelease, account.StateRejected, account.StateOK, account.ReasonLoggedIn, "ldap-hannah"),
 		at(9, 47*time.Minute, account.EventHold, account.StateOK, account.StateLocked, account.ReasonLocked, "engine"),
 	}

@@ -73,7 +73,7 @@ func TestImportedUserCanBeFound(t *testing.T) {
 func TestStepDoneNeedsWorkingToken(t *testing.T) {
 	for reason, want := range map[account.Reason]estate.MigrationStep{
 		account.ReasonLoggedIn: estate.StepDone, account.ReasonCertificateExpiring: estate.StepDone,
-		account.ReasonSigner: estate.StepToken, account.ReasonTokenDenied: estate.StepToken, account.ReasonTokenRefused: estate.StepToken,
+		account.ReasonSignerTrouble: estate.StepToken, account.ReasonTokenDenied: estate.StepToken, account.ReasonTokenRefused: estate.StepToken,
 		account.ReasonSignerDisabled: estate.StepToken, account.ReasonNotSigned: estate.StepToken, account.ReasonCertificateExpired: estate.StepToken,
 		account.ReasonTimeout: estate.StepVerify, account.ReasonHostNotAllowed: estate.StepVerify,
 	} {
@@ -147,7 +147,7 @@ func TestInvalidationIsAdvisedUntilDone(t *testing.T) {
 func TestAdviceForAPodQuotesOracle(t *testing.T) {
 	var all []fields
 	for i := range estate.GatherFrom {
-		all = append(all, pagetest.OK(fmt.Sprint("u", i)).With(pagetest.Because(account.ReasonRefused)))
+		all = append(all, pagetest.OK(fmt.Sprint("u", i)).With(pagetest.Because(account.ReasonLoginRefused)))
 	}
 	all[1]["oracle_message"] = "<b>Suspended</b>"
 	all[2]["oracle_message"] = "Expired"

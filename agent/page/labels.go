@@ -68,29 +68,29 @@ const disabledInVault = "Disabled in Vault"
 // reasonWord returns a label for a problem in the state ok, or for one that its state does not describe well. Otherwise it returns "".
 func reasonWord(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state names the others
-	case account.ReasonDisabled:
+	case account.ReasonDisabledInVault:
 		return disabledInVault
 	case account.ReasonInactive:
 		return "Disabled in Oracle"
-	case account.ReasonForeignFailures:
+	case account.ReasonForeignFailedLogins:
 		return "Failed logins"
 	case account.ReasonLoginsHeld:
 		return "Checks stopped"
 	case account.ReasonRotationStopped:
 		return "Rotation stopped"
-	case account.ReasonStandby:
+	case account.ReasonStandbyTrouble:
 		return "Standby problem"
-	case account.ReasonConfiguration:
+	case account.ReasonConfigurationTrouble:
 		return "Settings problem"
 	case account.ReasonPasswordTrouble:
 		return "Password fails"
 	case account.ReasonTokenTrouble:
 		return "Token fails"
-	case account.ReasonSigner:
+	case account.ReasonSignerTrouble:
 		return "No tokens"
 	case account.ReasonDomainUnreachable:
 		return "Unreachable domain"
-	case account.ReasonSecretOld:
+	case account.ReasonClientSecretOld:
 		return "Replace secret"
 	case account.ReasonPastExpiry, account.ReasonPastMaxAge:
 		return "Password too old"

@@ -71,7 +71,7 @@ func TestEveryDiagnosisShowsActionAndWarnings(t *testing.T) {
 		"signers":     []fields{pagetest.Signer("s").With(fields{"state": "refused"}).With(advice("signer"))},
 	},
 		locked("gl").With(advice("account")),
-		pagetest.OK("pair").With(fields{"standby": pagetest.Because(account.ReasonRefused).With(advice("standby"))}),
+		pagetest.OK("pair").With(fields{"standby": pagetest.Because(account.ReasonLoginRefused).With(advice("standby"))}),
 		pagetest.OK("signed").With(fields{"access": "both", "token": pagetest.Because(account.ReasonTokenDenied).With(advice("token"))}),
 	))
 

@@ -168,7 +168,7 @@ func TestIntegrationWithoutPasswordHasNoExpiry(t *testing.T) {
 
 func TestEveryTokenReasonHasVerdictText(t *testing.T) {
 	for _, reason := range []account.Reason{
-		account.ReasonPasswordsEnded, account.ReasonTokenRefused, account.ReasonTokenDenied, account.ReasonNotSigned, account.ReasonSigner,
+		account.ReasonPasswordLoginsEnded, account.ReasonTokenRefused, account.ReasonTokenDenied, account.ReasonNotSigned, account.ReasonSignerTrouble,
 		account.ReasonCertificateExpiring, account.ReasonCertificateExpired,
 	} {
 		state, severity := reason.ShownAs()

@@ -32,7 +32,7 @@ func TestOnlyOneCauseOrManyMembersShareRow(t *testing.T) {
 		{account.ReasonExpiring, 11, 1},
 		{account.ReasonTimeout, 2, 1},
 		{account.ReasonStorageFailing, 2, 1},
-		{account.ReasonPasswordsEnded, 2, 1},
+		{account.ReasonPasswordLoginsEnded, 2, 1},
 	} {
 		if got := len(indexViewOf(snapshotOf(alike(t, tt.members, tt.reason))).Troubles); got != tt.rows {
 			t.Errorf("%d integrations with %s have %d rows, want %d", tt.members, tt.reason, got, tt.rows)
@@ -42,7 +42,7 @@ func TestOnlyOneCauseOrManyMembersShareRow(t *testing.T) {
 
 func TestRefusalsOfAPodShareARowAndItsAdvice(t *testing.T) {
 	for members, rows := range map[int]int{2: 2, 3: 1} {
-		problems := byClass(fixtureOf(alike(t, members, account.ReasonRefused)).page(t, "/"), "trouble")
+		problems := byClass(fixtureOf(alike(t, members, account.ReasonLoginRefused)).page(t, "/"), "trouble")
 		if len(problems) != rows || strings.Contains(text(problems[0]), "/release ") != (rows == 1) {
 			t.Errorf("%d refusals have %d rows, the first: %s", members, len(problems), text(problems[0]))
 		}
@@ -51,7 +51,7 @@ func TestRefusalsOfAPodShareARowAndItsAdvice(t *testing.T) {
 
 func TestSearchKeepsTheAdviceForThePod(t *testing.T) {
 	for members, want := range map[int]bool{2: false, 3: true} {
-		problem := byClass(fixtureOf(alike(t, members, account.ReasonRefused)).page(t, "/?q=u1"), "trouble")[0]
+		problem := byClass(fixtureOf(alike(t, members, account.ReasonLoginRefused)).page(t, "/?q=u1"), "trouble")[0]
 
 		if got := strings.Contains(text(problem), "/release "); got != want {
 			t.Errorf("one of %d refusals shows the pod's release: %t, want %t", members, got, want)
@@ -70,7 +70,7 @@ func TestRowsOmitWarningThatRotationIsOff(t *testing.T) {
 }
 
 func TestBadgeSaysWhereIntegrationIsDisabled(t *testing.T) {
-	for reason, want := range map[account.Reason]string{account.ReasonDisabled: "Disabled in Vault", account.ReasonInactive: "Disabled in Oracle"} {
+	for reason, want := range map[account.Reason]string{account.ReasonDisabledInVault: "Disabled in Vault", account.ReasonInactive: "Disabled in Oracle"} {
 		wantText(t, byClass(fixtureOf(alike(t, 1, reason)).page(t, "/"), "trouble")[0], want, "for 10 minutes")
 	}
 }
@@ -172,7 +172,7 @@ func TestLockedUserStandsAboveWhatSomebodyDisabled(t *testing.T) {
 	// Their passwords expire first, their names sort first, and some of them make a group.
 	all := []fields{locked("z-locked").With(fields{"password_expiry_time": pagetest.In(80 * day24)})}
 	for i := range 30 {
-		one := pagetest.OK(fmt.Sprintf("a-%02d", i)).With(pagetest.Because(account.ReasonDisabled)).With(fields{"disabled": true})
+		one := pagetest.OK(fmt.Sprintf("a-%02d", i)).With(pagetest.Because(account.ReasonDisabledInVault)).With(fields{"disabled": true})
 		if i < 2*maxItems {
 			one["server_url"] = fmt.Sprintf("https://pod-%d", i)
 		}

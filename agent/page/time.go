@@ -141,7 +141,7 @@ func secretExpiryOf(r row, now time.Time) expiry {
 	if e.At.Known {
 		e.Word += "; maximum age " + e.At.Relative
 	}
-	if e.At.Past || r.Reason == account.ReasonSecretOld {
+	if e.At.Past || r.Reason == account.ReasonClientSecretOld {
 		e.Tone = toneWarning
 	}
 	return e

@@ -58,7 +58,7 @@ func verdictWords(r row) string {
 // reasonWords returns a sentence specific to the reason, or "" if the general sentence for the state is good enough.
 func reasonWords(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state describes the others
-	case account.ReasonDisabled:
+	case account.ReasonDisabledInVault:
 		return "The integration is disabled in Vault."
 	case account.ReasonSignerDisabled:
 		return "Its signer is disabled in Vault."
@@ -66,9 +66,9 @@ func reasonWords(reason account.Reason) string {
 		return "A password change was not confirmed, and it is not known yet which password is current."
 	case account.ReasonUnconfirmed:
 		return "Oracle has not confirmed a password change yet."
-	case account.ReasonFirewall:
+	case account.ReasonBlockedByFirewall:
 		return "Oracle's firewall blocks the engine's requests."
-	case account.ReasonBlocked:
+	case account.ReasonRequestForbidden:
 		return "The engine's requests are forbidden, and nothing shows that they reach Fusion."
 	case account.ReasonPastMaxAge:
 		return "The password is older than its policy allows, but Oracle does not expire it."
@@ -76,13 +76,13 @@ func reasonWords(reason account.Reason) string {
 		return "The mount's settings do not allow the host of this pod."
 	case account.ReasonUnlockedWaiting:
 		return "Oracle may reject this account for a while longer."
-	case account.ReasonForeignFailures:
+	case account.ReasonForeignFailedLogins:
 		return "Another client fails to log in as this user."
 	case account.ReasonLoginsHeld:
 		return "The engine has stopped checking and rotating this password."
 	case account.ReasonRotationStopped:
 		return "The login works, but the scheduled rotation of the password has failed."
-	case account.ReasonStandby:
+	case account.ReasonStandbyTrouble:
 		return "The login works, but the standby account has a problem."
 	case account.ReasonTokenTrouble:
 		return "Its password works, but its tokens do not."
@@ -92,9 +92,9 @@ func reasonWords(reason account.Reason) string {
 		return "The login works, but every selected module is forbidden."
 	case account.ReasonPasswordTrouble:
 		return "Its tokens work, but its password does not."
-	case account.ReasonConfiguration:
+	case account.ReasonConfigurationTrouble:
 		return "The login works, but its configuration needs a change."
-	case account.ReasonPasswordsEnded:
+	case account.ReasonPasswordLoginsEnded:
 		return "Oracle no longer accepts the password of this user, but it accepts the user's tokens."
 	case account.ReasonTokenRefused:
 		return "The pod rejects its token."
@@ -102,9 +102,9 @@ func reasonWords(reason account.Reason) string {
 		return "There is no token for this user."
 	case account.ReasonDomainUnreachable:
 		return "The identity domain is unreachable."
-	case account.ReasonSecretOld:
+	case account.ReasonClientSecretOld:
 		return "The client secret works, but its policy asks for a new one."
-	case account.ReasonSigner:
+	case account.ReasonSignerTrouble:
 		return "Its signer gets no tokens."
 	case account.ReasonCertificateExpiring:
 		return "The certificate of its signer expires soon, and the next one is not trusted yet."

@@ -156,7 +156,7 @@ func describeOutcome(result once.Rotation) string {
 		switch {
 		case result.Changed:
 			text = fmt.Sprintf("the rotation did not succeed, and version %d is the current password", s.CredentialVersion)
-		case s.RotationError == "" && s.Reason != account.ReasonStandby: // the engine may still be preparing the rotation
+		case s.RotationError == "" && s.Reason != account.ReasonStandbyTrouble: // the engine may still be preparing the rotation
 			text = "not rotated so far; to see whether the rotation starts later, run " + estate.Command("status", s.Mount, s.Name)
 		}
 		return strings.TrimSuffix(text+": "+s.RotationError, ": ")

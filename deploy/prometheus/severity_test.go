@@ -174,7 +174,7 @@ func TestProblemOfClientSecretHasOneAlert(t *testing.T) {
 		account.ReasonDomainUnreachable: "PodUnreachable",
 		account.ReasonTokenDenied:       "TokenRefused",
 		account.ReasonTokenRefused:      "TokenRefused",
-		account.ReasonSecretOld:         "ClientSecretOld",
+		account.ReasonClientSecretOld:   "ClientSecretOld",
 	} {
 		state, severity := reason.ShownAs()
 		status := estate.Status{Name: "connector", ClientID: "4f5a6b", State: state, Severity: severity, Reason: reason}
@@ -190,7 +190,7 @@ func TestProblemOfClientSecretHasOneAlert(t *testing.T) {
 			account.SignerRefused:     "SignerRefused",
 			account.SignerUnreachable: "SignerFailing",
 		} {
-			mount := mountWith(fmt.Sprint(reason, "/", signer), account.ReasonSigner, account.SeverityCritical, signer)
+			mount := mountWith(fmt.Sprint(reason, "/", signer), account.ReasonSignerTrouble, account.SeverityCritical, signer)
 			mount.Statuses = append(mount.Statuses, status)
 			all = append(all, mount)
 			expect(mount.Path, alert, severity)
@@ -222,12 +222,12 @@ func TestAlertsAgreeWithStatus(t *testing.T) {
 	var want, input strings.Builder
 	for _, reason := range account.Reasons() {
 		signers := []account.SignerState{account.SignerOK}
-		if reason == account.ReasonSigner {
+		if reason == account.ReasonSignerTrouble {
 			signers = account.SignerStates()
 		}
 		count := 2
 		if state, _ := reason.ShownAs(); state == account.StateUnreachable ||
-			slices.Contains([]account.Reason{account.ReasonPasswordsEnded, account.ReasonCertificateExpired, account.ReasonSignerDisabled}, reason) {
+			slices.Contains([]account.Reason{account.ReasonPasswordLoginsEnded, account.ReasonCertificateExpired, account.ReasonSignerDisabled}, reason) {
 			count = 1
 		}
 
@@ -261,14 +261,14 @@ func TestOpenCriticalAlertStaysDuringPlannedChange(t *testing.T) {
 	for _, reason := range account.Reasons() {
 		state, _ := reason.ShownAs()
 		alertIsShared := state == account.StateUnreachable || slices.Contains([]account.Reason{
-			account.ReasonPasswordsEnded, account.ReasonCertificateExpired, account.ReasonSignerDisabled, account.ReasonSigner,
+			account.ReasonPasswordLoginsEnded, account.ReasonCertificateExpired, account.ReasonSignerDisabled, account.ReasonSignerTrouble,
 		}, reason)
 		if alertIsShared || !slices.Contains(reason.Severities(), account.SeverityCritical) {
 			continue
 		}
 
 		disabled := func() estate.Mount {
-			return mountWith(string(reason), account.ReasonDisabled, account.SeverityCritical, account.SignerOK)
+			return mountWith(string(reason), account.ReasonDisabledInVault, account.SeverityCritical, account.SignerOK)
 		}
 		paused := disabled()
 		for i := range paused.Statuses {

@@ -12,7 +12,7 @@ import (
 // podLogins tracks password logins by pod. A successful login by any user shows that the pod still accepts passwords.
 type podLogins struct {
 	last     map[string]time.Time       // the last successful login, by server URL
-	ended    map[string]string          // the server URL of each integration with ReasonPasswordsEnded
+	ended    map[string]string          // the server URL of each integration with ReasonPasswordLoginsEnded
 	rejected map[string]map[string]bool // by server URL, the integrations that were stored with a rejection since that login
 }
 
@@ -41,7 +41,7 @@ func (p *podLogins) add(name string, k CachedIntegration) (outdated []string) {
 	}
 
 	delete(p.ended, name)
-	if k.Record.Reported.Reason == account.ReasonPasswordsEnded {
+	if k.Record.Reported.Reason == account.ReasonPasswordLoginsEnded {
 		p.ended[name] = pod
 	}
 	return outdated

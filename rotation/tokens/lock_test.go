@@ -40,7 +40,7 @@ func TestRecoveryAfterLockMistakenForEndOfPasswordLogins(t *testing.T) {
 					m.Advance(2 * time.Hour)
 
 					status := m.Read("status/gl")
-					if ended := status["reason"] == string(account.ReasonPasswordsEnded); status["state"] == "ok" || ended == with.sees {
+					if ended := status["reason"] == string(account.ReasonPasswordLoginsEnded); status["state"] == "ok" || ended == with.sees {
 						t.Errorf("locked, it is %v, %v", status["state"], status["reason"])
 					}
 

@@ -40,7 +40,7 @@ func nearDeadline(n int) func(testing.TB) pagetest.Agent {
 			one := pagetest.OK(fmt.Sprintf("gl-%04d", i)).With(fields{"access": "password"})
 			switch i % 15 {
 			case 1:
-				one = one.With(pagetest.Because(account.ReasonDisabled)).With(fields{"disabled": true})
+				one = one.With(pagetest.Because(account.ReasonDisabledInVault)).With(fields{"disabled": true})
 			case 2:
 				one = one.With(pagetest.Locked())
 			}

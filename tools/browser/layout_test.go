@@ -22,7 +22,7 @@ func onFirstScreen(t testing.TB, b *tab, selector string) int {
 
 // refusedOnSixPods returns 100 users, six of which have a message of 50 words, a warning and a long command. Their problems are not grouped.
 func refusedOnSixPods(t testing.TB) pagetest.Agent {
-	refused := pagetest.Because(account.ReasonRefused).With(fields{
+	refused := pagetest.Because(account.ReasonLoginRefused).With(fields{
 		"message":        strings.Repeat("These five words take room. ", 10),
 		"action":         strings.Repeat("command ", 16),
 		"warnings":       []string{"A warning."},

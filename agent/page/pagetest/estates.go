@@ -228,7 +228,7 @@ func History() []estate.Event {
 		{account.EventWrite, account.StateOK, account.ReasonLoggedIn, "ldap-hannah"},
 		{account.EventPause, account.StatePaused, account.ReasonPaused, "oidc-jo@example.com"},
 		{account.EventPause, account.StateOK, account.ReasonLoggedIn, "engine"},
-		{account.EventHold, account.StateRejected, account.ReasonRefused, "engine"},
+		{account.EventHold, account.StateRejected, account.ReasonLoginRefused, "engine"},
 		{account.EventRelease, account.StateOK, account.ReasonLoggedIn, "ldap-hannah"},
 	}
 

@@ -58,7 +58,7 @@ var warnings = map[trouble]struct {
 }{
 	lacksPayables:    {account.ReasonModuleForbidden, regexp.MustCompile(`Payables`)},
 	lacksReceivables: {account.ReasonModuleForbidden, regexp.MustCompile(`Receivables`)},
-	standbyLocked:    {account.ReasonStandby, regexp.MustCompile(`standby`)},
+	standbyLocked:    {account.ReasonStandbyTrouble, regexp.MustCompile(`standby`)},
 	rotationRejected: {account.ReasonRotationStopped, regexp.MustCompile(`rotation (has )?failed|stopped rotating`)},
 }
 

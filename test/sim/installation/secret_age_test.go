@@ -21,7 +21,7 @@ import (
 // secretMaxAge is the policy's client_secret_max_age.
 const secretMaxAge = 365 * day
 
-func isAboutAge(m receiver.Message) bool { return m.Reason == string(account.ReasonSecretOld) }
+func isAboutAge(m receiver.Message) bool { return m.Reason == string(account.ReasonClientSecretOld) }
 
 // wantOldSecretsAnnounced asserts that a mail has named each secret that is within expiry_warning of its limit (guarantees 8 and 9).
 func (w *world) wantOldSecretsAnnounced() {
