@@ -177,7 +177,7 @@ func (c Credential) AfterRotation(password secret.Value, verified, now time.Time
 	return c
 }
 
-// AfterRotationWithoutSwap is like Promoted, but a pair's standby stays the standby.
+// AfterRotationWithoutSwap is like AfterRotation, but a pair's standby stays the standby.
 func (c Credential) AfterRotationWithoutSwap(password secret.Value, verified, now time.Time) Credential {
 	c = c.Clone()
 	passwords := c.AccountToRotate()

@@ -102,7 +102,7 @@ func (p Progress) hasFutureTimestamps(now time.Time) bool {
 	return p.Began.After(latest) || p.RefusedAt.After(latest) || p.Deadline.After(latest.Add(SetTimeout))
 }
 
-// rebased moves future times back to now. Deadline may stay up to SetTime ahead, in case a request has just been sent.
+// rebased moves future times back to now. Deadline may stay up to SetTimeout ahead, in case a request has just been sent.
 func (p Progress) rebased(now time.Time) Progress {
 	p.Began = clock.Earlier(p.Began, now)
 	p.RefusedAt = clock.Earlier(p.RefusedAt, now)

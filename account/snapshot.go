@@ -30,7 +30,7 @@ type Snapshot struct {
 	DirectoryPassword PasswordAge // the age of a fusion directory's own password
 	// PodLogin is when any integration last logged in to this pod by password.
 	PodLogin time.Time
-	Mount    shell.Mount // for commands in advice; see At
+	Mount    shell.Mount // for commands in advice; see WithMount
 }
 
 // Usage describes the reads of an integration that has both a password and a signer.

@@ -63,7 +63,7 @@ func userOrFailure(look timedLookUp) (TimedStatus, Outcome, error) {
 	return look.seen(), Outcome{}, nil
 }
 
-// directoryError returns DirectoryForbids if err means that the directory may not manage the user, and DirectorySilent otherwise.
+// directoryError returns DirectoryForbids if err means that the directory may not manage the user, and DirectoryUnanswered otherwise.
 func directoryError(err error) account.RotationFailure {
 	if isNotPermitted(err) {
 		return account.DirectoryForbids

@@ -23,7 +23,7 @@ func (p *planner) emptiedMounts() (incidents []Incident) {
 	return incidents
 }
 
-// filledMounts returns the next value of Ledger.Filled, which forgets the mounts that are no longer configured.
+// filledMounts returns the next value of SentLog.Filled, which forgets the mounts that are no longer configured.
 func (p *planner) filledMounts() (filled map[string]bool) {
 	for mount := range p.findings.Mounts {
 		hasIntegrations := !p.findings.Unread[mount] && !p.findings.Empty[mount]

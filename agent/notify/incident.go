@@ -145,7 +145,7 @@ type Password struct {
 	Assumed bool // both dates may be earlier
 }
 
-// Findings holds the problems that the Look function found in a snapshot.
+// Findings holds the problems that FindingsOf found in a snapshot.
 type Findings struct {
 	Incidents []Incident         // sorted by key
 	Expiries  []ExpiringPassword // sorted by key

@@ -244,7 +244,7 @@ type Reminded struct {
 
 // clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
 func (l SentLog) clone() SentLog {
-	// Filled and Delayed stay shared, because Next only replaces them as a whole.
+	// Filled and Delayed stay shared, because NextMessages only replaces them as a whole.
 	l.Entries = maps.Clone(l.Entries)
 	l.Expiries = maps.Clone(l.Expiries)
 	l.Roles = maps.Clone(l.Roles)

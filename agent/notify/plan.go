@@ -18,7 +18,7 @@ const renewalInterval = 7 * account.Day
 // secretInterval is the least time between two warnings of an old client secret. Oracle does not expire it.
 const secretInterval = 30 * account.Day
 
-// planner holds the state of one call of Next.
+// planner holds the state of one call of NextMessages.
 type planner struct {
 	findings Findings
 	settings config.Receiver
