@@ -155,14 +155,14 @@ linters:
             - "${base-path}/account/wording/*.go"
             - "${base-path}/oracle/*.go"
             - "${base-path}/rotation/sweep/*.go"
-            - "${base-path}/internal/{clock,evidence,generator,secret}/*.go"
+            - "${base-path}/internal/{clock,evidence,passwordgen,secret}/*.go"
             - "${base-path}/oraclesim/**"
             - "${base-path}/agent/{config,estate,heartbeat,metrics,notify,output,page,receiver,web}/*.go"
             - "!$test"
           deny:
             - { pkg: github.com/hashicorp/vault, desc: "this package must work without Vault" }
             - { pkg: vault-plugin-secrets-oracle-financials/agent/engine, desc: "it imports Vault" }
-            - { pkg: vault-plugin-secrets-oracle-financials/agent/login, desc: "it imports Vault" }
+            - { pkg: vault-plugin-secrets-oracle-financials/agent/vaultauth, desc: "it imports Vault" }
             - { pkg: vault-plugin-secrets-oracle-financials/client, desc: "it imports Vault" }
             - { pkg: vault-plugin-secrets-oracle-financials/rotation/store, desc: "it imports Vault" }
         without-http:
@@ -209,7 +209,7 @@ linters:
           list-mode: lax
           files:
             - "${base-path}/internal/**"
-            - "!${base-path}/internal/generator/rule_sets_test.go" # the simulator judges the generated passwords
+            - "!${base-path}/internal/passwordgen/rule_sets_test.go" # the simulator judges the generated passwords
           deny:
             - { pkg: vault-plugin-secrets-oracle-financials/, desc: "every folder may import internal, so it imports none of them" }
           allow:

@@ -92,8 +92,8 @@ chart-check: ## Validate the Helm chart and the image against Kubernetes' types
 
 # The packages that start goroutines or share state between them. make soak-race adds tests of the whole product and of commands.
 CONCURRENT = ./backend ./rotation/... ./oracle ./client ./internal/memnet ./internal/ports \
-	./agent ./agent/engine ./agent/fleet ./agent/heartbeat ./agent/importer ./agent/login \
-	./agent/notify ./agent/once ./agent/proxy ./agent/receiver ./agent/web
+	./agent ./agent/engine ./agent/fleet ./agent/heartbeat ./agent/importer ./agent/vaultauth \
+	./agent/notify ./agent/oneshot ./agent/proxy ./agent/receiver ./agent/web
 
 # The simulations that search for bad orders of concurrent requests. The others take minutes each here, and are left to make soak.
 SEARCHES = ./test/sim/proxies ./test/sim/sequences
@@ -172,7 +172,7 @@ compat: ## Run the tests that need a Vault on each version in COMPAT, from conda
 	failed=; for vault in $(if $(VAULT_BIN),vault,$(addprefix vault-,$(COMPAT))); do \
 		echo "compat $$vault"; \
 		scripts/tool.sh "$$vault" promtool prometheus jq -- \
-			go test -vet=off -tags e2e -p 4 -count=1 -timeout 30m ./test/e2e/... ./agent/engine ./agent/login ./test/vaultdev || \
+			go test -vet=off -tags e2e -p 4 -count=1 -timeout 30m ./test/e2e/... ./agent/engine ./agent/vaultauth ./test/vaultdev || \
 			failed="$$failed $$vault"; \
 	done; \
 	if [[ -n $$failed ]]; then echo "failed on:$$failed" >&2; exit 1; fi

@@ -224,7 +224,7 @@ func (v *fakeVault) Sweep(ctx context.Context, path string, request engine.Sweep
 	})
 }
 
-// session stands in for login.Session.Run.
+// session stands in for vaultauth.Session.Run.
 func (v *fakeVault) session(ctx context.Context) {
 	v.change(func() {
 		v.sessions++

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"vault-plugin-secrets-oracle-financials/internal/generator"
+	"vault-plugin-secrets-oracle-financials/internal/passwordgen"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
@@ -34,7 +34,7 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 				"correct the name, or create a working policy under sys/policies/password/ first")
 		}
 
-		lastFault = generator.Check(secret.New(password), generator.Rules{})
+		lastFault = passwordgen.Check(secret.New(password), passwordgen.Rules{})
 		if lastFault == nil && strings.ContainsAny(password, "0123456789") {
 			return nil, nil
 		}

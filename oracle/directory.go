@@ -82,7 +82,7 @@ type Rules struct {
 }
 
 // PasswordRules are a directory's requirements for a new password. A zero field imposes no constraint, and numbers count characters.
-// Allowed, Forbidden and Required may contain commas. Package generator decides whether those are separators.
+// Allowed, Forbidden and Required may contain commas. Package passwordgen decides whether those are separators.
 type PasswordRules struct {
 	MinLength        int    `json:"min_length,omitempty"`
 	MaxLength        int    `json:"max_length,omitempty"`

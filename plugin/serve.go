@@ -9,14 +9,14 @@ import (
 	sdkplugin "github.com/hashicorp/vault/sdk/plugin"
 
 	"vault-plugin-secrets-oracle-financials/backend"
-	"vault-plugin-secrets-oracle-financials/internal/garbage"
+	"vault-plugin-secrets-oracle-financials/internal/gctune"
 )
 
 // Serve runs Vault's plugin protocol until Vault ends the process. The arguments must not include the program's name.
 func Serve(args []string) error {
 	// The percentage decides a large mount's peak, which it has during a sweep. Without the minimum, frequent collections would cost a
 	// small mount 5 percent of its read throughput.
-	garbage.Limit{Bytes: 16 << 20, Percent: 40}.Apply()
+	gctune.Limit{Bytes: 16 << 20, Percent: 40}.Apply()
 	meta := &api.PluginAPIClientMeta{}
 	if err := meta.FlagSet().Parse(args); err != nil {
 		return fmt.Errorf("read the plugin's flags: %w", err)

@@ -7,7 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
-	"vault-plugin-secrets-oracle-financials/internal/generator"
+	"vault-plugin-secrets-oracle-financials/internal/passwordgen"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -27,11 +27,11 @@ func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, user
 	policy := cred.Policy.PasswordPolicy
 	if policy == "" {
 		rules.Wide = wide
-		return generator.Password(rules)
+		return passwordgen.Password(rules)
 	}
 
 	made := true
-	password, err := generator.Choose(func() (secret.Value, error) {
+	password, err := passwordgen.Choose(func() (secret.Value, error) {
 		text, err := p.vault.System().GeneratePasswordFromPolicy(ctx, policy)
 		made = err == nil
 		return secret.New(text), err
@@ -47,8 +47,8 @@ func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, user
 }
 
 // passwordRules returns the rules for a new password: the policy's password length, and the identity domain's last known rules.
-func (p *passwordSource) passwordRules(cred account.Credential, username string) generator.Rules {
-	rules := generator.Rules{Length: cred.Policy.PasswordLength, Username: username}
+func (p *passwordSource) passwordRules(cred account.Credential, username string) passwordgen.Rules {
+	rules := passwordgen.Rules{Length: cred.Policy.PasswordLength, Username: username}
 	d := cred.PasswordRules
 	if d == nil {
 		d = p.cache.LedgerOf(account.IDOf(username, cred.ServerURL)).PasswordRules()

@@ -31,7 +31,7 @@ run_part() {
     mails) SEED=${seed}000 SEEDS=500 go_test -run '^TestMailIsEnough$' ./test/sim/inbox ;;
     pace) go_test -skip '^TestNoPasswordIsLost|^TestIncidentsInAnyOrder$|^TestMailIsEnough$' ./test/sim/inbox ./test/sim/crashes ./rotation ;;
     commands) SEED=$seed go_test -run '^TestCommandsKeepPromises$' ./cmd/oracle-financials-agent ;;
-    samples) go_test ./agent/notify ./internal/generator ;;
+    samples) go_test ./agent/notify ./internal/passwordgen ;;
     kills)
         SOAK_KILLS=40 SOAK_LEADERS=8 SOAK_ROTATIONS=30 \
             go_test -run 'DuringRotations|^TestApplicationOf' ./test/e2e/crashes ./test/e2e/consumers

@@ -39,7 +39,7 @@ type Client struct {
 
 	maxQuotaWait time.Duration
 	onPause      func()
-	pacers       sync.Map // a *login.Pacer for each mount, because a quota on one mount must not delay the others
+	pacers       sync.Map // a *vaultauth.Pacer for each mount, because a quota on one mount must not delay the others
 }
 
 // New returns a Client that uses the session.

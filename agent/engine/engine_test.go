@@ -24,7 +24,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 )
 
 // token is the Vault token of the test client.
@@ -66,7 +66,7 @@ func serve(t *testing.T, answer http.HandlerFunc) (*engine.Client, *fakeSession,
 	return engine.New(vault), vault, requests
 }
 
-// client returns a logged-in client for server. It comes from package login, so that it has the product's limits.
+// client returns a logged-in client for server. It comes from package vaultauth, so that it has the product's limits.
 func client(t *testing.T, server *httptest.Server) *api.Client {
 	t.Helper()
 	dir := t.TempDir()
@@ -83,15 +83,15 @@ func client(t *testing.T, server *httptest.Server) *api.Client {
 	server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"data":{"ttl":3600}}`) })
 	defer func() { server.Config.Handler = handler }()
 	auth := config.Auth{Method: config.MethodTokenFile, TokenFile: sink}
-	login, err := login.New(config.Vault{Address: server.URL, CACert: authority, Auth: auth}, hclog.NewNullLogger())
+	session, err := vaultauth.New(config.Vault{Address: server.URL, CACert: authority, Auth: auth}, hclog.NewNullLogger())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := login.Login(t.Context()); err != nil {
+	if err := session.Login(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 
-	client, err := login.Client()
+	client, err := session.Client()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
@@ -87,22 +87,22 @@ func (c call) fullPath() string { return c.mount + "/" + c.path }
 
 // noLogin returns the Fault for a session without a token.
 func noLogin(err error) *Fault {
-	var failure *login.Failure
+	var failure *vaultauth.Failure
 	if !errors.As(err, &failure) {
 		return &Fault{Kind: Denied, Text: "the agent is not logged in to Vault: " + err.Error(), cause: err}
 	}
 	return &Fault{Kind: kindOf(failure.Reason), Text: failure.Text, cause: err}
 }
 
-func kindOf(reason login.Reason) Kind {
+func kindOf(reason vaultauth.Reason) Kind {
 	switch reason {
-	case login.Unreachable:
+	case vaultauth.Unreachable:
 		return Unreachable
-	case login.Sealed:
+	case vaultauth.Sealed:
 		return Sealed
-	case login.Standby:
+	case vaultauth.Standby:
 		return StandbyNode
-	case login.Refused, login.Unready:
+	case vaultauth.Refused, vaultauth.Unready:
 		return Denied
 	}
 
@@ -110,7 +110,7 @@ func kindOf(reason login.Reason) Kind {
 }
 
 func (c call) fault(err error) *Fault {
-	if unavailable := login.Unavailable(err); unavailable != nil {
+	if unavailable := vaultauth.Unavailable(err); unavailable != nil {
 		return &Fault{Kind: kindOf(unavailable.Reason), Text: unavailable.Text, cause: err}
 	}
 
@@ -121,14 +121,14 @@ func (c call) fault(err error) *Fault {
 
 	var syntax *json.SyntaxError
 	if errors.As(err, &syntax) {
-		return &Fault{Kind: Broken, Text: login.NotVault, cause: err}
+		return &Fault{Kind: Broken, Text: vaultauth.NotVault, cause: err}
 	}
 	return &Fault{Kind: Broken, Text: fmt.Sprintf("the response of %s cannot be used: %v", c.fullPath(), err), cause: err}
 }
 
 // refusal converts a response with an error status to a Fault.
 func (c call) refusal(response *api.ResponseError) *Fault {
-	message := login.ResponseText(response)
+	message := vaultauth.ResponseText(response)
 	fail := func(kind Kind, format string, values ...any) *Fault {
 		return &Fault{Kind: kind, Text: fmt.Sprintf(format, values...), cause: response}
 	}
@@ -149,13 +149,13 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 		return fail(NotFound, "%s responded, but not like this engine: "+
 			"check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
-		return fail(Refused, "%s", strings.TrimSuffix(login.RefusalText(response), usererror.FileHint)) // the hint is for the vault command
-	case login.MayBeUnaudited(response) && (c.capability == "update" || c.capability == "patch"):
+		return fail(Refused, "%s", strings.TrimSuffix(vaultauth.RefusalText(response), usererror.FileHint)) // the hint is for the vault command
+	case vaultauth.MayBeUnaudited(response) && (c.capability == "update" || c.capability == "patch"):
 		// Before a write, Vault asks the plugin whether the entry exists. It hides why that failed, but tells it to a read.
 		const pluginAdvice = "if the log names the plugin instead, check the plugin's file and its checksum"
-		return fail(Broken, "Vault returned 500 for %s (%s): %s; %s", c.fullPath(), message, login.AuditAdvice, pluginAdvice)
-	case login.MayBeUnaudited(response):
-		return fail(Broken, "Vault returned 500 for %s (%s): %s", c.fullPath(), message, login.AuditAdvice)
+		return fail(Broken, "Vault returned 500 for %s (%s): %s; %s", c.fullPath(), message, vaultauth.AuditAdvice, pluginAdvice)
+	case vaultauth.MayBeUnaudited(response):
+		return fail(Broken, "Vault returned 500 for %s (%s): %s", c.fullPath(), message, vaultauth.AuditAdvice)
 	}
 
 	return fail(Broken, "Vault returned %d for %s (%s): check Vault's log", response.StatusCode, c.fullPath(), cmp.Or(message, "without a message"))

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -194,15 +194,15 @@ func TestLoginFailureBecomesFault(t *testing.T) {
 		kind     engine.Kind
 		wantText string
 	}{
-		"Vault is unreachable": {&login.Failure{Reason: login.Unreachable, Text: "away"}, engine.Unreachable, "away"},
-		"Vault is sealed":      {&login.Failure{Reason: login.Sealed, Text: "sealed"}, engine.Sealed, "sealed"},
-		"a standby":            {&login.Failure{Reason: login.Standby, Text: "standby"}, engine.StandbyNode, "standby"},
-		"refused login":        {&login.Failure{Reason: login.Refused, Text: "refused"}, engine.Denied, "refused"},
-		"no file":              {&login.Failure{Reason: login.Unready, Text: "unready"}, engine.Denied, "unready"},
+		"Vault is unreachable": {&vaultauth.Failure{Reason: vaultauth.Unreachable, Text: "away"}, engine.Unreachable, "away"},
+		"Vault is sealed":      {&vaultauth.Failure{Reason: vaultauth.Sealed, Text: "sealed"}, engine.Sealed, "sealed"},
+		"a standby":            {&vaultauth.Failure{Reason: vaultauth.Standby, Text: "standby"}, engine.StandbyNode, "standby"},
+		"refused login":        {&vaultauth.Failure{Reason: vaultauth.Refused, Text: "refused"}, engine.Denied, "refused"},
+		"no file":              {&vaultauth.Failure{Reason: vaultauth.Unready, Text: "unready"}, engine.Denied, "unready"},
 		"other error":          {errors.New("else"), engine.Denied, "the agent is not logged in to Vault: else"},
 	}
 
-	seen := map[login.Reason]bool{}
+	seen := map[vaultauth.Reason]bool{}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			vault := &fakeSession{failure: c.failure}
@@ -230,13 +230,13 @@ func TestLoginFailureBecomesFault(t *testing.T) {
 				t.Error("a 403 was reported to the session, but Vault sent none")
 			}
 
-			if failure := (*login.Failure)(nil); errors.As(c.failure, &failure) {
+			if failure := (*vaultauth.Failure)(nil); errors.As(c.failure, &failure) {
 				seen[failure.Reason] = true
 			}
 		})
 	}
 
-	for _, reason := range []login.Reason{login.Unreachable, login.Sealed, login.Standby, login.Refused, login.Unready} {
+	for _, reason := range []vaultauth.Reason{vaultauth.Unreachable, vaultauth.Sealed, vaultauth.Standby, vaultauth.Refused, vaultauth.Unready} {
 		if !seen[reason] {
 			t.Errorf("no case has the reason %s", reason)
 		}

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 )
 
 // PageSize is the largest number of statuses in a page of the report. It is the engine's default, and yields about 1 MB.
@@ -30,7 +30,7 @@ func (e *Client) Report(ctx context.Context, mount, since, after string) (estate
 		if err == nil {
 			e.pageSizes.Store(mount, size)
 		}
-		if size == smallestPage || !login.MayBeUnaudited(err) {
+		if size == smallestPage || !vaultauth.MayBeUnaudited(err) {
 			return page, err
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 )
 
 // limits returns the page size of each request.
@@ -55,7 +55,7 @@ func TestUnauditableReportIsReadInSmallerPages(t *testing.T) {
 	e, _, requests := serve(t, pagedReport(t, 100, 70))
 	for n, want := range [][]string{{"500", "100", "20", "20", "20", "20", "20", "20"}, {"20", "20", "20", "20", "20", "20"}} {
 		*requests = nil
-		read := once.Read(t.Context(), e, []string{"m"})
+		read := oneshot.Read(t.Context(), e, []string{"m"})
 		if !read[0].Up || len(read[0].Statuses) != 100 {
 			t.Fatalf("reading %d: %d of 100 integrations, %s", n+1, len(read[0].Statuses), read[0].Fault)
 		}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/hashicorp/vault/api"
 
-	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
@@ -247,8 +247,8 @@ func (e *Client) do(ctx context.Context, req call, send func(context.Context, *a
 		return noLogin(err)
 	}
 
-	pacer, _ := e.pacers.LoadOrStore(req.mount, login.NewPacer(e.maxQuotaWait, e.onPause))
-	err = pacer.(*login.Pacer).Do(ctx, func() error {
+	pacer, _ := e.pacers.LoadOrStore(req.mount, vaultauth.NewPacer(e.maxQuotaWait, e.onPause))
+	err = pacer.(*vaultauth.Pacer).Do(ctx, func() error {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()
 		return send(ctx, client)

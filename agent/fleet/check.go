@@ -4,20 +4,20 @@ import (
 	"context"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 )
 
 // Check checks each integration in Oracle, and returns the answers in the same order. The run function executes the checks.
-func Check(ctx context.Context, e once.Engine, selected []estate.Status, run func(context.Context, []Task) []Result) []once.Answer {
-	answers := make([]once.Answer, len(selected))
+func Check(ctx context.Context, e oneshot.Engine, selected []estate.Status, run func(context.Context, []Task) []Result) []oneshot.Answer {
+	answers := make([]oneshot.Answer, len(selected))
 	tasks := make([]Task, len(answers))
 	for i, status := range selected {
-		answers[i].IntegrationRef = once.IntegrationRef{Mount: status.Mount, Name: status.Name}
+		answers[i].IntegrationRef = oneshot.IntegrationRef{Mount: status.Mount, Name: status.Name}
 		tasks[i] = Task{
 			Name: status.Name,
 			Pod:  status.ServerURL,
 			Run: func(ctx context.Context, _ bool) Result {
-				answers[i] = once.Check(ctx, e, answers[i].IntegrationRef)
+				answers[i] = oneshot.Check(ctx, e, answers[i].IntegrationRef)
 				return Result{Outcome: Done}
 			},
 		}
@@ -25,7 +25,7 @@ func Check(ctx context.Context, e once.Engine, selected []estate.Status, run fun
 
 	for i, result := range run(ctx, tasks) {
 		if result.Outcome != Done {
-			answers[i].Fault = "was not checked, because " + once.WhyEnded(ctx)
+			answers[i].Fault = "was not checked, because " + oneshot.WhyEnded(ctx)
 		}
 	}
 	return answers

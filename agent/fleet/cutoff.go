@@ -9,7 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 )
 
 // maxClockLead is how far the time in --before may be ahead of Vault's clock. It allows for a local clock that runs slightly fast.
@@ -38,7 +38,7 @@ func ParseCutoff(text string, now time.Time) (time.Time, error) {
 // WaitPast sleeps until one second after the cutoff, given Vault's current time. The engine reports times in whole seconds. Without
 // the wait, a rotation could get the same timestamp as the cutoff, and a later run would repeat that rotation.
 func WaitPast(ctx context.Context, cutoff, now time.Time) {
-	once.Sleep(ctx, cutoff.Add(time.Second).Sub(now))
+	oneshot.Sleep(ctx, cutoff.Add(time.Second).Sub(now))
 }
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }

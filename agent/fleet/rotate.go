@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/wording"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
@@ -137,7 +137,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	waited := s.RotationOpen()
 	deadline := clock.Monotonic().Add(settleTime)
 	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && clock.Monotonic().Before(deadline) }
-	s, err = once.AwaitRotation(ctx, r.Engine, once.IntegrationRef{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
+	s, err = oneshot.AwaitRotation(ctx, r.Engine, oneshot.IntegrationRef{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
 
 	// The rotation must have ended without an error. One that this call started must also have stored the new password itself.
 	// For a resumed one, ensureRotations finds that out from the history.
@@ -157,7 +157,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		return s, Resultf(Failed, "not rotated: %s", s.Message).WithAction(s.Action).withWarnings(warnings...)
 	case s.CredentialVersion == before.CredentialVersion && !resumed:
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
-	case !resumed && once.OutcomeOf(before, s, waited) != once.Rotated:
+	case !resumed && oneshot.OutcomeOf(before, s, waited) != oneshot.Rotated:
 		return s, Resultf(Unfinished, "not rotated, because somebody stored another password in the meantime: to replace it, run the command again")
 	case waited: // the warnings are from when the rotation was still open
 		warnings = nil

@@ -8,7 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 )
 
 // Task is the work of a bulk command for one integration, directory or signer.
@@ -108,7 +108,7 @@ func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct
 		slots <- struct{}{}
 		result := r.runOnce(ctx, task)
 		<-slots
-		if result.Outcome.Succeeded() || !result.throttled || delay > lastBackoff || !once.Sleep(ctx, delay) {
+		if result.Outcome.Succeeded() || !result.throttled || delay > lastBackoff || !oneshot.Sleep(ctx, delay) {
 			return result
 		}
 	}
@@ -116,11 +116,11 @@ func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct
 
 func (r Runner) runOnce(ctx context.Context, task Task) Result {
 	if ctx.Err() != nil {
-		return Resultf(Unfinished, "not started, because %s: run the command again", once.WhyEnded(ctx))
+		return Resultf(Unfinished, "not started, because %s: run the command again", oneshot.WhyEnded(ctx))
 	}
 	result := task.Run(ctx, r.DryRun)
 	if result.Outcome == Unfinished && ctx.Err() != nil {
-		result.Message = "the result is not known, because " + once.WhyEnded(ctx) + ": run the command again"
+		result.Message = "the result is not known, because " + oneshot.WhyEnded(ctx) + ": run the command again"
 	}
 	return result
 }

@@ -8,7 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 )
 
 // ErrEmpty is the error of a selection that has no criterion or matches no integration.
@@ -90,8 +90,8 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 func (s Selection) checkAmbiguity(statuses []estate.Status) error {
 	for _, text := range s.Names {
 		mount, name := estate.SplitName(text)
-		if found := (once.IntegrationRef{Mount: mount, Name: name}).Find(statuses); len(found) > 1 {
-			return once.Ambiguous(name, found)
+		if found := (oneshot.IntegrationRef{Mount: mount, Name: name}).Find(statuses); len(found) > 1 {
+			return oneshot.Ambiguous(name, found)
 		}
 	}
 	return nil

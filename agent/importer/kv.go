@@ -15,7 +15,7 @@ import (
 
 	"github.com/hashicorp/vault/api"
 
-	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 )
 
 // Vault is the part of *engine.Client that reads a KV engine.
@@ -168,7 +168,7 @@ func (r *kvReader) read(ctx context.Context, name string) (map[string]any, error
 
 // fail records a request that Vault refused as a User with Err set, and returns nil so the import continues. It returns other errors.
 func (r *kvReader) fail(name, action string, err error) error {
-	if login.Unavailable(err) != nil || !errors.As(err, new(*api.ResponseError)) {
+	if vaultauth.Unavailable(err) != nil || !errors.As(err, new(*api.ResponseError)) {
 		return kvError(action, err)
 	}
 	r.source.Users = append(r.source.Users, User{Where: r.mount + name, Err: kvError(action, err)})
@@ -177,7 +177,7 @@ func (r *kvReader) fail(name, action string, err error) error {
 
 // kvError describes a failed request without the body of the response, which may be a secret.
 func kvError(action string, err error) error {
-	if unavailable := login.Unavailable(err); unavailable != nil {
+	if unavailable := vaultauth.Unavailable(err); unavailable != nil {
 		return fmt.Errorf("%s: %w", action, unavailable)
 	}
 
@@ -185,8 +185,8 @@ func kvError(action string, err error) error {
 	switch {
 	case !errors.As(err, &response):
 		return fmt.Errorf("%s: the request ended without a usable response: run the command again", action)
-	case login.MayBeUnaudited(err):
-		return fmt.Errorf("%s: Vault returned 500: %s", action, login.AuditAdvice)
+	case vaultauth.MayBeUnaudited(err):
+		return fmt.Errorf("%s: Vault returned 500: %s", action, vaultauth.AuditAdvice)
 	case response.StatusCode == http.StatusForbidden:
 		return fmt.Errorf("%s: Vault denied it: check the path, "+
 			"and give your login the policy deploy/policies/import.hcl with that path", action)

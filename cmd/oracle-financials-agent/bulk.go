@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
@@ -97,7 +97,7 @@ func (c *connection) runTasks(ctx context.Context, tasks []fleet.Task) []fleet.R
 
 // readMounts reads the report of every mount. It fails if any mount cannot be read, because a command could then miss integrations.
 func (c *connection) readMounts(ctx context.Context) (estate.Snapshot, error) {
-	mounts := once.Read(ctx, c.engine, c.config.Mounts)
+	mounts := oneshot.Read(ctx, c.engine, c.config.Mounts)
 	for _, mount := range mounts {
 		if !mount.Up {
 			return estate.Snapshot{}, fmt.Errorf("%s: %s", mount.Path, mount.Fault)

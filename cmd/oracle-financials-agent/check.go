@@ -11,7 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
@@ -114,7 +114,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	}
 
 	// The checks have asked the directories and signers, so their states from before are outdated.
-	whole := c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
+	whole := c.estateOfMounts(oneshot.Read(ctx, c.engine, c.config.Mounts))
 	shown.Services = whole.Services
 	if !selection.All {
 		shown.Causes = estate.CausesIn(whole.Statuses)

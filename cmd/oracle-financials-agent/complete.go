@@ -10,7 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 )
 
 // completionTime limits how long a shell waits for the names of the integrations.
@@ -59,7 +59,7 @@ func (s *settings) listNames(cmd *cobra.Command) []string {
 		listed, _ := c.engine.List(ctx, mount, "status") // the other mounts may still answer
 		for _, name := range listed {
 			if engine.ValidName(name) { // the shell gets these as they are
-				names = append(names, c.label(once.IntegrationRef{Mount: mount, Name: name}))
+				names = append(names, c.label(oneshot.IntegrationRef{Mount: mount, Name: name}))
 			}
 		}
 	}

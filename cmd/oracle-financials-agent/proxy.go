@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
-	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 )
 
 // firstReadTime is the timeout for a proxy's first read of its credential. That read detects a wrong configuration at startup.
@@ -81,7 +81,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 
 	limitGarbage()
 	log := s.logger(loaded)
-	session, err := login.New(loaded.Vault, log.Named("login"))
+	session, err := vaultauth.New(loaded.Vault, log.Named("login"))
 	if err != nil {
 		return err
 	}

@@ -14,9 +14,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
-	"vault-plugin-secrets-oracle-financials/agent/login"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -113,7 +113,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	}
 
 	name := names[0]
-	result, err := once.Rotate(ctx, c.engine, name, func(update once.Update) {
+	result, err := oneshot.Rotate(ctx, c.engine, name, func(update oneshot.Update) {
 		if words := output.DescribePhase(update.Phase); words != "" { // a finished rotation has no phase to print
 			c.warn("%s: %s", c.label(name), words)
 		}
@@ -136,22 +136,22 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 }
 
 // explainLostResponse wraps a network error with a warning that the rotation may have started anyway.
-func explainLostResponse(name once.IntegrationRef, err error) error {
+func explainLostResponse(name oneshot.IntegrationRef, err error) error {
 	status := engine.FaultOf(err).Status
 	notRouted := status == http.StatusNotFound || status == http.StatusForbidden
-	if engine.IsKind(err, engine.Unreachable) && !login.IsQuota(err) && !notRouted {
+	if engine.IsKind(err, engine.Unreachable) && !vaultauth.IsQuota(err) && !notRouted {
 		return fmt.Errorf("it is not known whether the rotation started (%w): when Vault is available again, run %s",
 			err, estate.Command("status", name.Mount, name.Name))
 	}
 	return err
 }
 
-func describeOutcome(result once.Rotation) string {
+func describeOutcome(result oneshot.Rotation) string {
 	s := result.Status
 	switch result.Outcome {
-	case once.Rotated:
+	case oneshot.Rotated:
 		return fmt.Sprintf("rotated; version %d is the current password", s.CredentialVersion)
-	case once.NotRotated:
+	case oneshot.NotRotated:
 		text := "not rotated, the old password stays current"
 		switch {
 		case result.Changed:
@@ -160,25 +160,25 @@ func describeOutcome(result once.Rotation) string {
 			text = "not rotated so far; to see whether the rotation starts later, run " + estate.Command("status", s.Mount, s.Name)
 		}
 		return strings.TrimSuffix(text+": "+s.RotationError, ": ")
-	case once.Unresolved:
+	case oneshot.Unresolved:
 		return "it is not known which password is current: the status below says what to do"
-	case once.Running:
+	case oneshot.Running:
 	}
 
 	return "not finished yet; the rotation continues in Vault, and this shows its result: " + estate.Command("status", s.Mount, s.Name)
 }
 
 // rotateCode returns the exit code for the rotation of one named integration.
-func rotateCode(result once.Rotation) int {
+func rotateCode(result oneshot.Rotation) int {
 	code := output.ExitCode([]estate.Status{result.Status})
 	switch result.Outcome {
-	case once.Rotated:
+	case oneshot.Rotated:
 		return code
-	case once.NotRotated:
+	case oneshot.NotRotated:
 		return max(code, output.ExitWarning)
-	case once.Unresolved:
+	case oneshot.Unresolved:
 		return output.ExitCritical
-	case once.Running:
+	case oneshot.Running:
 		if code == output.ExitCritical {
 			return code
 		}

@@ -5,26 +5,26 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 )
 
 func TestRotateExitCode(t *testing.T) {
 	t.Parallel()
 	severities := []account.Severity{account.SeverityOK, account.SeverityWarning, account.SeverityCritical, account.SeverityUnknown}
-	codes := map[once.Outcome][]int{ // indexed like severities
-		once.Rotated:    {0, 1, 2, 3},
-		once.NotRotated: {1, 1, 2, 3},
-		once.Unresolved: {2, 2, 2, 2},
-		once.Running:    {3, 3, 2, 3},
+	codes := map[oneshot.Outcome][]int{ // indexed like severities
+		oneshot.Rotated:    {0, 1, 2, 3},
+		oneshot.NotRotated: {1, 1, 2, 3},
+		oneshot.Unresolved: {2, 2, 2, 2},
+		oneshot.Running:    {3, 3, 2, 3},
 	}
 
-	for _, outcome := range []once.Outcome{once.Rotated, once.NotRotated, once.Unresolved, once.Running} {
+	for _, outcome := range []oneshot.Outcome{oneshot.Rotated, oneshot.NotRotated, oneshot.Unresolved, oneshot.Running} {
 		if len(codes[outcome]) != len(severities) {
 			t.Fatalf("%s has no exit codes here", outcome)
 		}
 
 		for i, severity := range severities {
-			result := once.Rotation{Outcome: outcome, Status: estate.Status{Severity: severity}}
+			result := oneshot.Rotation{Outcome: outcome, Status: estate.Status{Severity: severity}}
 			if got := rotateCode(result); got != codes[outcome][i] {
 				t.Errorf("%s, %s: exit code %d, want %d", outcome, severity, got, codes[outcome][i])
 			}

@@ -19,12 +19,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/heartbeat"
-	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/page"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/agent/web"
-	"vault-plugin-secrets-oracle-financials/internal/garbage"
+	"vault-plugin-secrets-oracle-financials/internal/gctune"
 )
 
 func runCommand(s *settings) *cobra.Command {
@@ -153,7 +153,7 @@ const daemonQuotaWait = 5 * time.Second
 // connector returns the function that opens the daemon's Vault sessions. That function also stores each session for the proxies.
 func connector(log hclog.Logger, vault *sessionReader) func(config.Config) (agent.Connection, error) {
 	return func(c config.Config) (agent.Connection, error) {
-		session, err := login.New(c.Vault, log.Named("login"))
+		session, err := vaultauth.New(c.Vault, log.Named("login"))
 		if err != nil {
 			return agent.Connection{}, err
 		}
@@ -186,7 +186,7 @@ func runAll(ctx context.Context, cancel context.CancelFunc, parts []func(context
 }
 
 // limitGarbage tunes the garbage collector. Go's default of 100 percent would double the memory of a scrape or of a proxy's full queue.
-func limitGarbage() { garbage.Limit{Bytes: 4 << 20, Percent: 20}.Apply() }
+func limitGarbage() { gctune.Limit{Bytes: 4 << 20, Percent: 20}.Apply() }
 
 // ignoreBrokenPipe keeps the process running when the program that reads its log has ended. The next line would otherwise end it by SIGPIPE.
 func ignoreBrokenPipe() { signal.Ignore(syscall.SIGPIPE) }

@@ -10,13 +10,15 @@ import (
 
 	"github.com/hashicorp/vault/api"
 
-	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/client"
 )
 
 // sessionReader reads from Vault for the proxies. It uses the latest session, because a configuration reload can replace the session.
-type sessionReader struct{ session atomic.Pointer[login.Session] }
+type sessionReader struct {
+	session atomic.Pointer[vaultauth.Session]
+}
 
 // ReadWithContext implements client.Vault.
 func (l *sessionReader) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
@@ -27,8 +29,8 @@ func (l *sessionReader) ReadWithContext(ctx context.Context, path string) (*api.
 func (l *sessionReader) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
 	session := l.session.Load()
 	vault, err := session.Client()
-	var failure *login.Failure
-	if errors.As(err, &failure) && (failure.Reason == login.Refused || failure.Reason == login.Unready) {
+	var failure *vaultauth.Failure
+	if errors.As(err, &failure) && (failure.Reason == vaultauth.Refused || failure.Reason == vaultauth.Unready) {
 		// A refused Vault login means that access was withdrawn. Report it as a 403 so that the proxy stops using its cached
 		// credential. The proxy would take a plain error for an outage and keep working.
 		return nil, vaultError{failure.Text, &api.ResponseError{StatusCode: http.StatusForbidden}}
@@ -61,11 +63,11 @@ func (f vaultError) Unwrap() error { return f.cause }
 
 // isDenial reports whether Vault itself denied a request. The engine answers 403 too, for an integration or signer that is disabled.
 func isDenial(answer *api.ResponseError) bool {
-	return answer.StatusCode == http.StatusForbidden && !strings.Contains(login.ResponseText(answer), "disabled=false")
+	return answer.StatusCode == http.StatusForbidden && !strings.Contains(vaultauth.ResponseText(answer), "disabled=false")
 }
 
 func describeVaultError(err error) string {
-	if unavailable := login.Unavailable(err); unavailable != nil {
+	if unavailable := vaultauth.Unavailable(err); unavailable != nil {
 		return unavailable.Text
 	}
 
@@ -73,11 +75,11 @@ func describeVaultError(err error) string {
 	switch {
 	case !errors.As(err, &answer):
 		return output.Line(err.Error())
-	case login.MayBeUnaudited(err):
-		return "Vault returned 500: " + login.AuditAdvice
+	case vaultauth.MayBeUnaudited(err):
+		return "Vault returned 500: " + vaultauth.AuditAdvice
 	case isDenial(answer):
 		return "Vault denied the request: give the token the policy deploy/policies/proxy.hcl with the path of this integration"
 	}
 
-	return "Vault returned " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+login.ResponseText(answer))
+	return "Vault returned " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+vaultauth.ResponseText(answer))
 }

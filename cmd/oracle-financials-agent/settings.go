@@ -17,9 +17,9 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/agent/login"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/agent/vaultauth"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
@@ -152,7 +152,7 @@ func (s *settings) logger(c config.Config) hclog.Logger {
 type connection struct {
 	*settings
 	config  config.Config
-	session *login.Session
+	session *vaultauth.Session
 	log     hclog.Logger // the session's logger
 	engine  *engine.Client
 	format  output.Format
@@ -172,7 +172,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 	}
 
 	log := s.logger(loaded)
-	session, err := login.NewWithTransport(loaded.Vault, log, s.proc.wrap)
+	session, err := vaultauth.NewWithTransport(loaded.Vault, log, s.proc.wrap)
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -219,8 +219,8 @@ func cacheDir() string {
 }
 
 // names resolves arguments of the form NAME or MOUNT/NAME.
-func (c *connection) names(ctx context.Context, texts []string) ([]once.IntegrationRef, error) {
-	return once.Resolve(ctx, c.engine, c.config.Mounts, once.CorrectCase(ctx, c.engine, c.config.Mounts, texts))
+func (c *connection) names(ctx context.Context, texts []string) ([]oneshot.IntegrationRef, error) {
+	return oneshot.Resolve(ctx, c.engine, c.config.Mounts, oneshot.CorrectCase(ctx, c.engine, c.config.Mounts, texts))
 }
 
 func (s *settings) warn(format string, args ...any) {
@@ -228,7 +228,7 @@ func (s *settings) warn(format string, args ...any) {
 }
 
 // label returns the name of an integration, prefixed with its mount if several mounts are configured.
-func (c *connection) label(name once.IntegrationRef) string {
+func (c *connection) label(name oneshot.IntegrationRef) string {
 	if len(c.config.Mounts) > 1 {
 		return name.Mount + "/" + name.Name
 	}

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
@@ -33,7 +33,7 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.StatusView {
 // readSelected returns the statuses of the selected integrations, and an output.Fault for each mount that cannot be read. With --all, the
 // result may be empty. Without it, the result has only the directories and signers that the selected integrations use.
 func (c *connection) readSelected(ctx context.Context, selection fleet.Selection) (shown output.StatusView, err error) {
-	mounts := once.Read(ctx, c.engine, c.config.Mounts)
+	mounts := oneshot.Read(ctx, c.engine, c.config.Mounts)
 	shown = c.estateOfMounts(mounts)
 	shown.Deadlines = estate.Deadlines(mounts)
 	if !selection.All {
@@ -53,7 +53,7 @@ func usedBy(statuses []estate.Status, services []estate.Service) []estate.Servic
 }
 
 // estateOfAnswers splits the answers into statuses and failed requests, for printing.
-func (c *connection) estateOfAnswers(answers []once.Answer) output.StatusView {
+func (c *connection) estateOfAnswers(answers []oneshot.Answer) output.StatusView {
 	shown := output.StatusView{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, answer := range answers {
 		if answer.Fault != "" {

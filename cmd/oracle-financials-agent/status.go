@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 )
 
 // statusTime is the default time limit of the status command.
@@ -70,7 +70,7 @@ The command stops after 1m, or after the time in --timeout.` + statusCodeHelp,
 			if err != nil {
 				return err
 			}
-			return c.show(c.detailed(ctx, c.estateOfAnswers(once.Statuses(ctx, c.engine, names))))
+			return c.show(c.detailed(ctx, c.estateOfAnswers(oneshot.Statuses(ctx, c.engine, names))))
 		},
 	}
 

@@ -11,7 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/oneshot"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
@@ -82,13 +82,13 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 	defer cancel()
 
 	bar := c.progress(0)
-	swept := once.Sweep(bounded, c.engine, c.config.Mounts, options.dryRun, sweepProgress(bar))
+	swept := oneshot.Sweep(bounded, c.engine, c.config.Mounts, options.dryRun, sweepProgress(bar))
 	bar.End()
 
 	// The read has a time limit of its own, so that there is a result even if the sweep has used up the command's.
 	readCtx, cancelRead := context.WithTimeout(ctx, reportTime)
 	defer cancelRead()
-	mounts := once.Read(readCtx, c.engine, c.config.Mounts)
+	mounts := oneshot.Read(readCtx, c.engine, c.config.Mounts)
 
 	answer := output.Sweep{DryRun: options.dryRun, Estate: c.estateOfMounts(mounts)}
 	if options.failBeforeExpiry {

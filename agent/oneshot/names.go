@@ -1,0 +1,141 @@
+package oneshot
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// Resolve converts arguments of the form NAME or MOUNT/NAME to Names, without duplicates. If several mounts are configured, a bare NAME
+// must exist in exactly one mount.
+func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]IntegrationRef, error) {
+	var names []IntegrationRef
+	for _, text := range texts {
+		name, err := resolve(ctx, e, mounts, text)
+		if err != nil {
+			return nil, err
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+
+	return names, nil
+}
+
+// CorrectCase returns texts with each name that no integration has exactly replaced by the one name that differs only in letter case. It
+// leaves all other texts to Resolve, also if the caller may not read the report.
+func CorrectCase(ctx context.Context, e Engine, mounts, texts []string) []string {
+	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.All() })
+	texts = slices.Clone(texts)
+	for i, text := range texts {
+		name, err := split(mounts, text)
+		searched := mounts
+		if name.Mount != "" {
+			searched = []string{name.Mount}
+		}
+
+		if err != nil || slices.ContainsFunc(searched, func(mount string) bool {
+			_, err := e.Status(ctx, mount, name.Name)
+			return !engine.IsKind(err, engine.NotFound)
+		}) {
+			continue
+		}
+
+		if found := name.Find(readAll()); len(found) == 1 {
+			texts[i] = found[0].Mount + "/" + found[0].Name
+		}
+	}
+
+	return texts
+}
+
+// Find returns the integrations that have exactly this name, or else those whose names differ only in letter case. An empty n.Mount
+// stands for every mount.
+func (n IntegrationRef) Find(statuses []estate.Status) []IntegrationRef {
+	var exact, similar []IntegrationRef
+	for _, s := range statuses {
+		switch {
+		case n.Mount != "" && n.Mount != s.Mount:
+		case s.Name == n.Name:
+			exact = append(exact, IntegrationRef{s.Mount, s.Name})
+		case strings.EqualFold(s.Name, n.Name):
+			similar = append(similar, IntegrationRef{s.Mount, s.Name})
+		}
+	}
+
+	if len(exact) > 0 {
+		return exact
+	}
+	return similar
+}
+
+// Ambiguous returns the error for a name that stands for all of the integrations found.
+func Ambiguous(name string, found []IntegrationRef) error {
+	if found[0].Name != name {
+		return fmt.Errorf("no integration is named %s, and several differ only in letter case: use %s", name, alternatives(found))
+	}
+	return fmt.Errorf("%s exists in several mounts: use %s", name, alternatives(found))
+}
+
+// resolve returns the integration that text names. Without a mount in the text, it must exist in exactly one of the mounts.
+func resolve(ctx context.Context, e Engine, mounts []string, text string) (IntegrationRef, error) {
+	name, err := split(mounts, text)
+	switch {
+	case err != nil || name.Mount != "":
+		return name, err
+	case len(mounts) == 1:
+		return IntegrationRef{mounts[0], name.Name}, nil
+	}
+
+	var found []IntegrationRef
+	for _, mount := range mounts {
+		_, err := e.Status(ctx, mount, name.Name)
+		switch {
+		case err == nil:
+			found = append(found, IntegrationRef{mount, name.Name})
+		case !engine.IsKind(err, engine.NotFound):
+			return IntegrationRef{}, fmt.Errorf("cannot look for %s in %s (%w): put the mount before the name, as in %s/%s", name.Name, mount, err, mounts[0], name.Name)
+		}
+	}
+
+	switch len(found) {
+	case 0:
+		return IntegrationRef{}, fmt.Errorf("there is no integration %s in %s: the command status lists all integrations", name.Name, strings.Join(mounts, " or "))
+	case 1:
+		return found[0], nil
+	}
+	return IntegrationRef{}, Ambiguous(name.Name, found)
+}
+
+// split separates a name from its optional mount. Errors omit malformed text, which may be a secret typed by mistake.
+func split(mounts []string, text string) (IntegrationRef, error) {
+	at := strings.LastIndex(text, "/")
+	mount := strings.Trim(text[:max(at, 0)], "/")
+	name := text[at+1:]
+	switch {
+	case !engine.ValidName(name):
+		return IntegrationRef{}, errors.New("NAME is not a valid integration name: use letters, digits, _, - and . " +
+			"and put the mount and a slash before it if several mounts are configured")
+	case at < 0:
+		return IntegrationRef{Name: name}, nil
+	case !slices.Contains(mounts, mount):
+		return IntegrationRef{}, fmt.Errorf("the mount before %s is not configured: use one of %s", name, strings.Join(mounts, ", "))
+	}
+
+	return IntegrationRef{mount, name}, nil
+}
+
+func alternatives(names []IntegrationRef) string {
+	var texts []string
+	for _, name := range names {
+		texts = append(texts, name.Mount+"/"+name.Name)
+	}
+	return strings.Join(texts, " or ")
+}

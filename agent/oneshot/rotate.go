@@ -1,0 +1,133 @@
+package oneshot
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// rotatePause is the interval at which Rotate polls the status of an unfinished rotation.
+const rotatePause = 2 * time.Second
+
+// Outcome is how a rotation ended.
+type Outcome string
+
+// The outcomes.
+const (
+	Rotated    Outcome = "rotated"    // applications now get a new password
+	NotRotated Outcome = "nothing"    // the rotation failed, or changed nothing
+	Unresolved Outcome = "unresolved" // it is unknown which password is valid, and an operator must decide
+	Running    Outcome = "goes_on"    // the command stopped waiting, but the engine continues the rotation
+)
+
+// Rotation is the result of Rotate.
+type Rotation struct {
+	Status  estate.Status
+	Outcome Outcome
+	Changed bool // the credential's version is not the one from before the rotation
+}
+
+// Update reports a new phase of a rotation. The first update also carries the warnings of the engine's response.
+type Update struct {
+	Phase    account.Phase
+	Warnings []string
+}
+
+// Rotate rotates an integration's password, and waits until the rotation ends or needs a person, or until ctx ends. It calls report for
+// each new phase. An error means that the rotation did not start, or that its result is unknown.
+func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(Update)) (Rotation, error) {
+	before, err := e.Status(ctx, name.Mount, name.Name)
+	if err != nil {
+		return Rotation{}, err
+	}
+
+	status, warnings, err := e.Rotate(ctx, name.Mount, name.Name)
+	if err != nil {
+		return outcomeOfError(ctx, e, name, report, err)
+	}
+
+	report(Update{status.Phase, warnings})
+	phase := status.Phase
+	hasToWait := status.RotationOpen()
+
+	keepWaiting := func(s estate.Status) bool {
+		if s.Phase != phase {
+			phase = s.Phase
+			report(Update{Phase: phase})
+		}
+		return !awaitsPerson(s)
+	}
+
+	// The wait outlasts an outage or a failover of Vault.
+	status, err = AwaitRotation(ctx, e, name, status, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.StandbyNode)
+	return Rotation{Status: status, Outcome: OutcomeOf(before, status, hasToWait), Changed: status.CredentialVersion != before.CredentialVersion}, err
+}
+
+// awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.
+func awaitsPerson(s estate.Status) bool {
+	rotating := cmp.Or(s.Standby, &s)
+	return s.Phase == account.PhaseUnverified && rotating.Held && (rotating.HeldUntil == nil || rotating.State == account.StateLocked)
+}
+
+// AwaitRotation polls an integration whose status is s until its rotation is no longer open, keepWaiting returns false, or ctx ends.
+// It calls keepWaiting with every status, and returns the last one. A failed read ends the wait unless its kind is tolerated.
+func AwaitRotation(
+	ctx context.Context, e Engine, name IntegrationRef, s estate.Status,
+	interval time.Duration, keepWaiting func(estate.Status) bool, tolerated ...engine.Kind,
+) (estate.Status, error) {
+	for keepWaiting(s) && s.RotationOpen() && Sleep(ctx, interval) {
+		now, err := e.Status(ctx, name.Mount, name.Name)
+		if err == nil {
+			s = now
+		} else if !engine.IsKind(err, tolerated...) {
+			return s, err
+		}
+	}
+	return s, nil
+}
+
+// outcomeOfError returns the outcome NotRotated if the rotation started and failed, which the integration's status then records. Otherwise
+// it returns rotateErr.
+func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report func(Update), rotateErr error) (Rotation, error) {
+	fault := engine.FaultOf(rotateErr)
+	if fault.Kind != engine.Refused {
+		return Rotation{}, rotateErr
+	}
+	now, err := e.Status(ctx, name.Mount, name.Name)
+	if err != nil || !fault.RecordedIn(now) {
+		return Rotation{}, rotateErr // rotateErr is more useful than an error from reading the status
+	}
+	report(Update{Phase: now.Phase, Warnings: []string{rotateErr.Error()}})
+	return Rotation{Status: now, Outcome: NotRotated}, nil
+}
+
+// OutcomeOf derives a rotation's outcome by comparing the current status with the status before the rotation. If the command has waited,
+// a higher version proves nothing, because a person may have ended the rotation by storing a password.
+func OutcomeOf(before, now estate.Status, waited bool) Outcome {
+	switch {
+	case now.Phase == account.PhaseUnresolved:
+		return Unresolved
+	case now.RotationOpen():
+		return Running
+	case now.RotationError != "": // the version also rises if a rotation serves its password and then takes it back
+		return NotRotated
+	case promoted(before, now), verified(before, now), !waited && now.CredentialVersion > before.CredentialVersion:
+		return Rotated
+	}
+
+	return NotRotated
+}
+
+func promoted(before, now estate.Status) bool {
+	return now.LastRotation != nil && (before.LastRotation == nil || now.LastRotation.After(*before.LastRotation))
+}
+
+// verified reports whether a login has verified the password that an earlier rotation was already serving.
+func verified(before, now estate.Status) bool {
+	served := before.Phase == account.PhaseUnverified && before.Standby == nil && before.LastRotation != nil
+	return served && now.CredentialVersion == before.CredentialVersion && now.LastSuccess != nil && !now.LastSuccess.Before(*before.LastRotation)
+}

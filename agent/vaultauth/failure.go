@@ -1,0 +1,262 @@
+package vaultauth
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/client"
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// Reason classifies a Failure.
+type Reason string
+
+// Reasons for a Failure.
+const (
+	// Unreachable means that Vault did not answer, or answered with a temporary error.
+	Unreachable Reason = "unreachable"
+	// Sealed means that Vault is sealed.
+	Sealed Reason = "sealed"
+	// Standby means that the request went to a standby node of Vault that cannot reach the active node.
+	Standby Reason = "standby"
+	// Refused means that Vault rejected the credentials.
+	Refused Reason = "refused"
+	// Unready means that there are no credentials to send, for example because a file is missing.
+	Unready Reason = "unready"
+)
+
+// Failure is the error of a login or another request to Vault.
+type Failure struct { //nolint:errname // the name already says that it is an error
+	Reason Reason
+	Text   string // one sentence for the user, with the next step
+	cause  error
+	until  time.Time // earliest time of the next login, or zero for the usual backoff
+}
+
+// Error returns f.Text.
+func (f *Failure) Error() string { return f.Text }
+
+// Unwrap returns the underlying error.
+func (f *Failure) Unwrap() error { return f.cause }
+
+// Status codes of Vault Enterprise's standby nodes, as documented for sys/health.
+const (
+	statusDRSecondary        = 472
+	statusPerformanceStandby = 473
+)
+
+const quotaAdvice = "a rate limit quota of Vault refused the request for longer than the agent could wait: run a command again, or with a " +
+	"longer --timeout; for the daemon, increase the quota, or the agent's interval"
+
+// Unavailable returns a Failure if err shows that Vault or a plugin is unavailable. Otherwise it returns nil.
+func Unavailable(err error) *Failure {
+	var response *api.ResponseError
+	switch {
+	case err == nil:
+		return nil
+	case IsQuota(err):
+		return &Failure{Reason: Unreachable, Text: quotaAdvice, cause: err}
+	case errors.As(err, &response):
+		return responseFailure(response)
+	case isTransport(err):
+		return transportFailure(err)
+	case errors.Is(err, client.ErrNotVault):
+		return &Failure{Reason: Unreachable, Text: NotVault, cause: err}
+	}
+
+	return nil
+}
+
+// MayBeUnaudited reports whether err may mean that no audit device could record a request or its response. This is only a guess, because
+// Vault gives the same answer for some other internal errors.
+func MayBeUnaudited(err error) bool {
+	var response *api.ResponseError
+	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
+		return false
+	}
+	message := strings.ToLower(ResponseText(response))
+	return message == "internal error" || strings.Contains(message, "failed to audit")
+}
+
+// AuditAdvice explains an error for which MayBeUnaudited is true.
+const AuditAdvice = "usually no audit device could record the request or the response, because it is full, unavailable, or writes to syslog, " +
+	"which rejects large entries: check Vault's log, and add an audit device of type file"
+
+// serverFailure returns a Failure if Vault answered a login or a token renewal with 500, and nil otherwise. That status says nothing about
+// the credentials or the token.
+func serverFailure(err error) *Failure {
+	var response *api.ResponseError
+	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
+		return nil
+	}
+
+	advice := "check Vault's log"
+	if MayBeUnaudited(err) {
+		advice = AuditAdvice
+	}
+
+	return &Failure{
+		Reason: Unreachable,
+		Text:   "Vault returned 500" + quoted(ResponseText(response)) + ": " + advice,
+		cause:  err,
+	}
+}
+
+// isBareDenial reports whether the response is a 403 that says only "permission denied". Vault answers an AppRole login that way if the
+// role is locked or the auth method is not mounted. In both cases Vault has not checked the secret ID.
+func isBareDenial(response *api.ResponseError) bool {
+	return response != nil && response.StatusCode == http.StatusForbidden && ResponseText(response) == "permission denied"
+}
+
+// countsToLockout reports whether Vault counts the failure towards locking an AppRole role. Vault does not count a failure to unwrap
+// the secret ID, or a login from an IP address that the role forbids.
+func countsToLockout(failure *Failure) bool {
+	var response *api.ResponseError
+	return failure.Reason == Refused && errors.As(failure.cause, &response) && strings.HasSuffix(response.URL, "/login") &&
+		!isBareDenial(response) && !strings.Contains(ResponseText(response), "CIDR restrictions")
+}
+
+// isTransport reports whether err means that no complete response arrived.
+func isTransport(err error) bool {
+	var request *url.Error
+	var network net.Error
+	return errors.As(err, &request) || errors.As(err, &network) || errors.Is(err, io.ErrUnexpectedEOF) ||
+		errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+}
+
+// NotVault is the error text for a response that evidently came from a server other than Vault.
+const NotVault = "the server that responded is not Vault: check vault.address (or VAULT_ADDR), including http or https, and any proxy in front of Vault"
+
+// responseFailure returns a Failure if an error response shows that Vault is unavailable, and nil otherwise.
+func responseFailure(response *api.ResponseError) *Failure {
+	message := ResponseText(response)
+	cause := client.OutageCause(response)
+	fail := func(reason Reason, format string, values ...any) *Failure {
+		return &Failure{Reason: reason, Text: fmt.Sprintf(format, values...), cause: response}
+	}
+	switch {
+	case strings.Contains(message, "Vault is sealed"):
+		return fail(Sealed, "Vault is sealed: unseal it, and run the command again if it has ended")
+	case isStandby(response.StatusCode, message):
+		return fail(Standby, "this Vault node is a standby that cannot reach an active node: "+
+			"check the cluster, or set vault.address to a load balancer for its nodes")
+	case errors.Is(cause, client.ErrNoPlugin):
+		return fail(Unreachable, "%v", cause)
+	case response.StatusCode == http.StatusTooManyRequests:
+		return fail(Unreachable, "Vault, or a proxy in front of it, returned 429%s: check its limits, and that the address leads to the active node",
+			quoted(message))
+	case response.StatusCode == http.StatusPreconditionFailed:
+		return fail(Unreachable, "this Vault node has not replicated the latest changes yet: wait a moment, and run the command again if it has ended")
+	case slices.Contains([]int{http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}, response.StatusCode):
+		return fail(Unreachable, "Vault, or a proxy in front of it, returned %d: check that Vault is running and has an active node (vault status)%s",
+			response.StatusCode, quoted(message))
+	case errors.Is(cause, client.ErrNotVault):
+		return fail(Unreachable, "%s (it returned %d)", NotVault, response.StatusCode)
+	}
+
+	return nil
+}
+
+// isStandby reports whether a response comes from a standby node of Vault. It matches the error texts of Vault 1.21.
+func isStandby(status int, message string) bool {
+	return status == statusDRSecondary || status == statusPerformanceStandby ||
+		strings.Contains(message, "Vault is in standby mode") || strings.Contains(message, "active cluster node not found")
+}
+
+// transportFailure converts a network error to a Failure with advice.
+func transportFailure(err error) *Failure {
+	cause := withoutURL(err)
+	text := "cannot connect to Vault (" + oneLine(cause.Error()) + "): check that it is running, and check vault.address (or VAULT_ADDR)"
+	var network net.Error
+	switch proxy := netproxy.Explain(err); {
+	case errors.Is(err, context.Canceled):
+		text = "the request to Vault was cancelled before the response arrived"
+	case proxy != nil:
+		text = "cannot connect to Vault, because " + proxy.Error()
+	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &network) && network.Timeout():
+		text = "Vault did not respond in time: check whether it is overloaded, and whether this machine can reach it"
+	case strings.Contains(cause.Error(), "server gave HTTP response to HTTPS client"):
+		text = "Vault uses http at this address, but vault.address (or VAULT_ADDR) begins with https: correct the address"
+	case strings.Contains(cause.Error(), "x509:"):
+		text = "Vault's certificate is not trusted (" + oneLine(cause.Error()) + "): set vault.ca_cert (or VAULT_CACERT) to the certificate of its CA"
+	}
+
+	return &Failure{Reason: Unreachable, Text: text, cause: err}
+}
+
+// withoutURL strips the URL from err, because the URL may contain a password.
+func withoutURL(err error) error {
+	var wrapped *url.Error
+	if errors.As(err, &wrapped) {
+		return wrapped.Err
+	}
+	return err
+}
+
+// maxMessageBytes limits text that is quoted from Vault.
+const maxMessageBytes = 400
+
+// maxRefusalBytes is that limit for a request that the engine refused.
+const maxRefusalBytes = 2000
+
+// ResponseText returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
+func ResponseText(response *api.ResponseError) string { return oneLine(messagesOf(response)) }
+
+// RefusalText is like ResponseText, but leaves room for the engine's advice, which may concern several users.
+func RefusalText(response *api.ResponseError) string {
+	return truncatedLine(messagesOf(response), maxRefusalBytes)
+}
+
+func messagesOf(response *api.ResponseError) string {
+	if response.RawError {
+		return ""
+	}
+
+	var messages []string
+	for line := range strings.Lines(secret.RedactLogins(strings.Join(response.Errors, "\n"))) {
+		// Vault formats several errors as a bulleted list under a heading such as "2 errors occurred:". Drop bullets and heading.
+		line = strings.TrimPrefix(strings.TrimSpace(line), "* ")
+		if line != "" && !strings.HasSuffix(line, "occurred:") {
+			messages = append(messages, line)
+		}
+	}
+	return strings.Join(messages, "; ")
+}
+
+// oneLine joins the lines of untrusted text, removes control characters and truncates the result.
+func oneLine(text string) string { return truncatedLine(text, maxMessageBytes) }
+
+func truncatedLine(text string, limit int) string {
+	fields := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
+	line := strings.Join(fields, " ")
+	if len(line) <= limit {
+		return line
+	}
+
+	// Leave out a command that does not fit, because a part of it could replace a list with its first values.
+	line = strings.ToValidUTF8(line[:limit], "")
+	if strings.Count(line, "`")%2 == 1 {
+		line = line[:strings.LastIndex(line, "`")]
+	}
+	return line + "…"
+}
+
+// quoted formats Vault's message as the suffix of a sentence. It returns "" for an empty message.
+func quoted(message string) string {
+	if message == "" {
+		return ""
+	}
+	return " (message: " + message + ")"
+}

@@ -1,0 +1,199 @@
+package vaultauth
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// A QuotaError means that a rate limit quota refused a request. Vault did not act on the request, so it can be sent again.
+type QuotaError struct {
+	RetryAfter time.Duration // zero if Vault did not say, which is its default
+}
+
+// Error implements error.
+func (*QuotaError) Error() string { return "a rate limit quota of Vault refused the request" }
+
+// Unwrap returns the error that Vault's client library gives for the same response.
+func (e *QuotaError) Unwrap() error {
+	return &api.ResponseError{StatusCode: http.StatusTooManyRequests, Errors: []string{quotaText}}
+}
+
+// IsQuota reports whether err's chain has a QuotaError.
+func IsQuota(err error) bool { return errors.As(err, new(*QuotaError)) }
+
+// quotaText is the only difference between a quota's 429 and that of a standby node, a lease count quota or a load balancer.
+const quotaText = "rate limit quota exceeded"
+
+// quotaError returns a QuotaError if response is a quota's refusal. So that reads also follow the limit of a gateway in front of Vault,
+// any 429 with Retry-After counts for them. The body of the response stays readable.
+func quotaError(method string, response *http.Response) error {
+	if response.StatusCode != http.StatusTooManyRequests {
+		return nil
+	}
+
+	body, err := io.ReadAll(response.Body)
+	response.Body.Close() //nolint:gosec // the body has been read
+	if err != nil {
+		return err
+	}
+
+	response.Body = io.NopCloser(bytes.NewReader(body))
+	header := response.Header.Get("Retry-After")
+	if !bytes.Contains(body, []byte(quotaText)) && (method != http.MethodGet || header == "") {
+		return nil
+	}
+	if at, err := http.ParseTime(header); err == nil {
+		return &QuotaError{RetryAfter: max(time.Until(at), 0)}
+	}
+
+	seconds, _ := strconv.ParseUint(header, 10, 31)
+	return &QuotaError{RetryAfter: time.Duration(seconds) * time.Second}
+}
+
+const (
+	// Without Retry-After, the pause after a refusal doubles from firstPause to maxPause.
+	firstPause = 500 * time.Millisecond
+	maxPause   = 8 * time.Second
+	// After a refusal, requests keep a gap, because a quota with block_interval punishes every burst. The gap starts at firstGap, grows
+	// by half with each further refusal, and shrinks slowly while requests pass.
+	firstGap = 120 * time.Millisecond
+	maxGap   = 2 * time.Second
+	// gapLife is how long after the last refusal requests keep a gap.
+	gapLife = 5 * time.Minute
+)
+
+// A Pacer sends requests again that a quota has refused. Its callers share one pause and take turns, so that none of them starves.
+type Pacer struct {
+	maxWait time.Duration
+	onPause func()
+	turn    chan struct{} // held by the caller that sends next
+
+	mu       sync.Mutex
+	next     time.Time // earliest time of the next request
+	gap      time.Duration
+	refused  time.Time // when the last pause began
+	refusals int       // pauses since a request last passed
+}
+
+// NewPacer returns a Pacer that lets a request wait for at most maxWait. If onPause is not nil, it is called when a pause begins.
+func NewPacer(maxWait time.Duration, onPause func()) *Pacer {
+	return &Pacer{maxWait: maxWait, onPause: onPause, turn: make(chan struct{}, 1)}
+}
+
+// Do calls send until it returns anything but a QuotaError. It returns a QuotaError if the request cannot be sent in time.
+func (p *Pacer) Do(ctx context.Context, send func() error) error {
+	if p.maxWait <= 0 {
+		return send()
+	}
+
+	waitCtx, cancel := context.WithTimeout(ctx, p.maxWait)
+	defer cancel()
+
+	for p.wait(waitCtx) {
+		sentAt := clock.Monotonic()
+		err := send()
+		refusal, refused := errors.AsType[*QuotaError](err)
+		if !refused {
+			p.passed(sentAt)
+			return err
+		}
+		if p.pause(sentAt, refusal.RetryAfter) && p.onPause != nil {
+			p.onPause()
+		}
+	}
+
+	// The time is up. The quota is to blame, unless the caller cancelled, or its own deadline passed while no quota slowed requests.
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if errors.Is(ctx.Err(), context.Canceled) || (p.gap == 0 && ctx.Err() != nil) {
+		return ctx.Err()
+	}
+	return &QuotaError{}
+}
+
+// wait waits for the caller's turn. It returns false as soon as it is clear that ctx ends first.
+func (p *Pacer) wait(ctx context.Context) bool {
+	select {
+	case p.turn <- struct{}{}:
+		defer func() { <-p.turn }()
+	case <-ctx.Done():
+		return false
+	}
+
+	for deadline, _ := ctx.Deadline(); ctx.Err() == nil; {
+		delay := p.reserve()
+		if delay <= 0 {
+			return true
+		}
+		if delay > time.Until(deadline) {
+			return false
+		}
+		select {
+		case <-time.After(delay):
+		case <-ctx.Done():
+		}
+	}
+
+	return false
+}
+
+// reserve returns the time until the next request may be sent. If that time has come, it counts the request as sent.
+func (p *Pacer) reserve() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delay := time.Until(p.next)
+	if delay <= 0 {
+		p.next = clock.Monotonic().Add(p.gap)
+	}
+	return delay
+}
+
+func (p *Pacer) passed(sent time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !sent.After(p.refused) {
+		return
+	}
+	p.refusals = 0
+	p.gap -= p.gap / 500
+	if time.Since(p.refused) > gapLife {
+		p.gap = 0
+	}
+}
+
+// pause delays all requests after a refusal, and reports whether a new pause began. Requests that were under way together count once.
+func (p *Pacer) pause(sent time.Time, retryAfter time.Duration) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	now := clock.Monotonic()
+	isNew := sent.After(p.refused)
+	if isNew {
+		if p.refusals == 0 {
+			p.gap = min(max(p.gap*3/2, firstGap), maxGap)
+		}
+		if retryAfter == 0 {
+			retryAfter = min(firstPause<<min(p.refusals, 8), maxPause)
+			retryAfter += rand.N(retryAfter / 4) //nolint:gosec // G404: spreading load needs no cryptographic randomness
+		}
+		p.refused = now
+		p.refusals++
+	}
+
+	if until := now.Add(retryAfter); until.After(p.next) {
+		p.next = until
+	}
+	return isNew
+}

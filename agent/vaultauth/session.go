@@ -1,0 +1,263 @@
+package vaultauth
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// Session is a login to Vault. Login and Run must be called from one goroutine; the other methods are safe for concurrent use.
+//
+// Logins, renewals and lookups use authClient, which has its own connections. Each login opens a new connection, so that the TLS handshake
+// presents the newest client certificate. Renewals reuse the login's connection, so they present the same certificate.
+type Session struct {
+	log         hclog.Logger
+	method      method
+	client      *api.Client
+	authClient  *api.Client   // for logins, renewals and lookups; has no token between requests
+	closeIdle   func()        // closes the idle connections of authClient
+	rejected    chan struct{} // tells Run that a request got a 403; holds at most one signal
+	lastRelogin time.Time     // when the agent last logged in again because Vault denied a token lookup
+	refused     ledger        // refused logins that count towards locking the AppRole role
+	pacer       *Pacer
+	envNote     string // tells the user in login errors whether VAULT_ or BAO_ environment variables were used
+
+	mu      sync.Mutex
+	token   *token
+	failure error // why there is no valid token
+}
+
+// token is a Vault token with its lifetime.
+type token struct {
+	value     secret.Value // zero if a Vault Agent or Vault Proxy adds its own token
+	renewable bool
+	lifetime  int // TTL in seconds at the login, or 0 if unlimited or unknown
+	expiry    time.Time
+	expires   bool
+}
+
+var errNoLogin = &Failure{Reason: Unready, Text: "the agent has not logged in to Vault yet: wait, or check its log"}
+
+// New returns a session that has not logged in yet. It does not use the network.
+func New(cfg config.Vault, logger hclog.Logger) (*Session, error) {
+	return NewWithTransport(cfg, logger, nil)
+}
+
+// NewWithTransport is like New, but sends requests through the transport that wrap returns, such as to a Vault in fake time. A nil wrap
+// keeps the usual transport.
+func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.RoundTripper) http.RoundTripper) (*Session, error) {
+	openBao, envNote := useOpenBao(cfg.Address)
+	chosen, err := newMethod(cfg.Auth, openBao)
+	if err != nil {
+		return nil, err
+	}
+
+	chosen.name = cfg.Auth.Method
+	client, _, err := newClient(cfg, openBao, wrap)
+	if err != nil {
+		return nil, err
+	}
+
+	// Logins, renewals and lookups get a client of their own, with its own connections; see Session.
+	authClient, closeIdle, err := newClient(cfg, openBao, wrap)
+	if err != nil {
+		return nil, err
+	}
+
+	return &Session{
+		log:        logger,
+		method:     chosen,
+		client:     client,
+		authClient: authClient,
+		closeIdle:  closeIdle,
+		rejected:   make(chan struct{}, 1),
+		failure:    errNoLogin,
+		envNote:    envNote,
+		pacer:      NewPacer(0, nil),
+	}, nil
+}
+
+// WaitForQuota makes Login and RevokeToken wait for up to maxWait if a rate limit quota refuses them. Run needs no such wait, because it retries.
+func (s *Session) WaitForQuota(maxWait time.Duration, onPause func()) {
+	s.pacer = NewPacer(maxWait, onPause)
+}
+
+// Client returns a client with the current token, or an error if there is no valid token.
+func (s *Session) Client() (*api.Client, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.token == nil || (s.failure != nil && s.token.expired(clock.Monotonic())) {
+		return nil, s.failure
+	}
+	return s.client, nil
+}
+
+func (t *token) expired(now time.Time) bool { return t.expires && !now.Before(t.expiry) }
+
+// Expiry returns the expiry time of the current token, if it is known.
+func (s *Session) Expiry() (at time.Time, known bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.token == nil {
+		return time.Time{}, false
+	}
+	return s.token.expiry, s.token.expires
+}
+
+// Rejected tells the session that Vault answered 403. Run then checks whether the token is still valid.
+func (s *Session) Rejected() {
+	select {
+	case s.rejected <- struct{}{}:
+	default:
+	}
+}
+
+// Login logs in once. Its error is a *Failure.
+func (s *Session) Login(ctx context.Context) error {
+	hash := shortHash(s.hashFiles())
+	if failure := s.checkLockout(clock.Now(), hash); failure != nil {
+		return s.fail(failure)
+	}
+
+	s.closeIdle() // a new connection presents the newest client certificate
+	var response *api.Secret
+	err := s.pacer.Do(ctx, func() (err error) {
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+		response, err = s.method.Login(ctx, s.authClient)
+		return err
+	})
+
+	now := clock.Monotonic()
+	switch {
+	case err != nil:
+		failure := s.toFailure(err)
+		if s.method.lockableRole != "" && countsToLockout(failure) {
+			s.recordRefusal(failure, clock.Wall(now), hash)
+		}
+		return s.fail(failure)
+	case response == nil: // Vault never answers a login with an empty body, but a load balancer may
+		return s.fail(&Failure{Reason: Unreachable, Text: NotVault})
+	case response.Auth == nil || (response.Auth.ClientToken == "" && !s.method.external):
+		return s.fail(&Failure{
+			Reason: Refused,
+			Text: "Vault responded to the login without a token: check that the mount has the auth method " +
+				string(s.method.name) + ", and that it does not require MFA, which the agent does not support",
+		})
+	}
+
+	if s.method.lockableRole != "" {
+		s.saveRefusals(refusals{}) // a successful login also resets Vault's count of failed logins
+	}
+
+	current := &token{
+		value:     secret.New(response.Auth.ClientToken),
+		renewable: response.Auth.Renewable,
+		lifetime:  response.Auth.LeaseDuration,
+	}
+	current.expiry, current.expires = expiryAfter(now, current.lifetime)
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.token = current
+	s.failure = nil
+	s.client.SetToken(current.value.Reveal())
+	return nil
+}
+
+// fail stores and returns the failure. Session.Client reports it while there is no valid token.
+func (s *Session) fail(failure *Failure) error {
+	if s.envNote != "" {
+		failure.Text += "; " + s.envNote
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.failure = failure
+	return failure
+}
+
+// RevokeToken revokes the token that Login obtained, so that frequent commands do not pile up tokens in Vault. It never revokes a token that was
+// supplied to the agent. Errors are only logged, because Vault's batch tokens cannot be revoked and expire by themselves.
+func (s *Session) RevokeToken(ctx context.Context) {
+	current := s.currentToken()
+	if current == nil || s.method.external {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), revokeTimeout)
+	defer cancel()
+	if err := s.pacer.Do(ctx, func() error { return s.client.Auth().Token().RevokeSelfWithContext(ctx, "") }); err != nil {
+		s.log.Debug("the token was not revoked", "error", s.toFailure(err))
+	}
+}
+
+// toFailure converts the error of a login to a Failure with advice.
+func (s *Session) toFailure(err error) *Failure {
+	var known *Failure
+	if errors.As(err, &known) {
+		return known
+	}
+	if unavailable := Unavailable(err); unavailable != nil {
+		return unavailable
+	}
+	if failure := serverFailure(err); failure != nil {
+		return failure
+	}
+	if errors.As(err, new(*json.SyntaxError)) || errors.As(err, new(*json.UnmarshalTypeError)) { // "404 page not found" starts with a number
+		return &Failure{Reason: Unreachable, Text: NotVault, cause: err}
+	}
+	if errors.Is(err, ErrTooLarge) {
+		return &Failure{Reason: Unreachable, Text: ErrTooLarge.Error(), cause: err}
+	}
+
+	// Any other error counts as a refusal of the credential.
+	message := oneLine(err.Error())
+	var response *api.ResponseError
+	if errors.As(err, &response) {
+		message = strings.TrimSpace(fmt.Sprintf("%d %s", response.StatusCode, ResponseText(response)))
+	}
+
+	refused := "Vault rejected the login with the method " + string(s.method.name)
+	hint := s.method.hint
+	if s.method.external {
+		refused = "Vault rejected the token"
+	}
+	if s.method.lockableRole != "" && isBareDenial(response) {
+		hint = s.method.lockedHint
+	}
+	return &Failure{Reason: Refused, Text: fmt.Sprintf("%s (%s): %s", refused, message, hint), cause: err}
+}
+
+func (s *Session) setToken(known token) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.token = &known
+}
+
+// currentToken returns the token, which the caller must not modify.
+func (s *Session) currentToken() *token {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.token
+}
+
+// drop discards a token that Vault no longer accepts.
+func (s *Session) drop() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.token = nil
+	s.failure = &Failure{Reason: Refused, Text: "the agent's Vault token is no longer valid: the agent logs in again"}
+	s.client.ClearToken()
+}

@@ -1,0 +1,116 @@
+package vaultauth
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// tokenLogin uses an existing token. Its Login method only asks Vault whether the token is valid.
+type tokenLogin struct {
+	file    string // read again at every login
+	command *cliToken
+}
+
+var _ api.AuthMethod = (*tokenLogin)(nil)
+
+// Login implements api.AuthMethod.
+func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret, error) {
+	token, err := t.read(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	found, err := lookUp(ctx, client, token)
+	var response *api.ResponseError
+	switch {
+	case err == nil:
+	case token.IsZero() && Unavailable(err) == nil && serverFailure(err) == nil && errors.As(err, &response):
+		return nil, t.command.missing(err)
+	case token.IsZero() || !lookupDenied(err): // fail, unless the token merely lacks the permission to look itself up
+		return nil, err
+	}
+
+	return &api.Secret{Auth: &api.SecretAuth{
+		ClientToken:   token.Reveal(),
+		Renewable:     found.Renewable,
+		LeaseDuration: found.TTL,
+	}}, nil
+}
+
+func (t *tokenLogin) read(ctx context.Context) (secret.Value, error) {
+	if t.command != nil {
+		return t.command.read(ctx)
+	}
+	return readFile(t.file)
+}
+
+// tokenInfo is the response of lookup-self.
+type tokenInfo struct {
+	TTL       int  `json:"ttl"` // seconds left, or 0 if the token never expires
+	Renewable bool `json:"renewable"`
+}
+
+// lookUp calls lookup-self with token, and clears the client's token afterwards.
+func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenInfo, error) {
+	client.SetToken(token.Reveal())
+	defer client.ClearToken()
+
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+
+	response, err := client.Auth().Token().LookupSelfWithContext(ctx)
+	if err != nil {
+		return tokenInfo{}, scrubbed(err, token)
+	}
+	if response == nil {
+		return tokenInfo{}, errors.New("vault's token lookup returned no data")
+	}
+
+	// A round trip through JSON converts the two untyped values.
+	raw, err := json.Marshal(map[string]any{"ttl": response.Data["ttl"], "renewable": response.Data["renewable"]})
+	if err != nil {
+		return tokenInfo{}, errors.New("vault's token lookup returned invalid data")
+	}
+
+	var info tokenInfo
+	if err := json.Unmarshal(raw, &info); err != nil {
+		return tokenInfo{}, errors.New("vault's token lookup returned invalid data")
+	}
+	return info, nil
+}
+
+// tokenGone reports whether err says that the token has expired or was revoked. Vault 1.11 and later say so in the text of a 403.
+func tokenGone(err error) bool {
+	response, denied := denial(err)
+	return denied && (strings.Contains(ResponseText(response), "invalid token") || strings.Contains(ResponseText(response), "bad token"))
+}
+
+// lookupDenied reports whether err is a 403 other than "invalid token" or "bad token". The token may then merely lack a permission.
+func lookupDenied(err error) bool {
+	_, denied := denial(err)
+	return denied && !tokenGone(err)
+}
+
+func denial(err error) (*api.ResponseError, bool) {
+	var response *api.ResponseError
+	if errors.As(err, &response) && response.StatusCode == http.StatusForbidden {
+		return response, true
+	}
+	return nil, false
+}
+
+// expiryAfter converts a TTL to an expiry time. If the TTL is zero or negative, known is false.
+func expiryAfter(now time.Time, seconds int) (at time.Time, known bool) {
+	if seconds <= 0 {
+		return time.Time{}, false
+	}
+	return now.Add(time.Duration(seconds) * time.Second), true
+}

@@ -1,0 +1,192 @@
+package vaultauth
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+const (
+	// pollEvery is how often credential files are checked for changes. It limits how long a replaced token stays in use.
+	pollEvery = 5 * time.Second
+	// minLookupInterval is the minimum time between token lookups. A 403 triggers a lookup, so without this limit a token that lacks a
+	// permission would be looked up at every poll.
+	minLookupInterval = time.Minute
+	// minReloginInterval limits how often the agent logs in again because Vault denied a token lookup. The token may have expired, but far
+	// more likely it lacks a Vault policy, and a new login would not fix that.
+	minReloginInterval = 15 * time.Minute
+)
+
+// watcher renews and monitors one token.
+//
+// It replaces api.LifetimeWatcher because of a flaw in vault/api v1.23.0: once its backoff has run out, LifetimeWatcher retries
+// without any pause until shortly before the token expires.
+type watcher struct {
+	*Session
+	step       step
+	timer      *time.Timer // fires when step is due
+	failures   int         // consecutive renewals that Vault did not answer
+	lastLookup time.Time   // time of the last lookup after a 403
+	logged     bool        // a 403 caused by a missing permission has been logged
+}
+
+// watch keeps the Vault token renewed for as long as possible. It returns the reason why the session must stop using the token.
+func (s *Session) watch(ctx context.Context) endReason {
+	s.forgetRejection()
+	w := &watcher{Session: s, timer: time.NewTimer(time.Hour)}
+	defer w.timer.Stop()
+	w.plan() // sets the timer to the first step
+
+	poll := time.NewTicker(pollEvery)
+	defer poll.Stop()
+
+	var reason endReason // empty while the token can be used
+	for reason == "" {
+		select {
+		case <-ctx.Done():
+			reason = endStopped
+		case <-w.timer.C:
+			reason = w.takeStep(ctx)
+		case <-poll.C:
+			reason = w.replaced()
+		case <-s.rejected:
+			reason = w.handleDenial(ctx)
+		}
+	}
+	return reason
+}
+
+// forgetRejection discards any unhandled signal from Rejected, because that 403 concerned the previous token.
+func (s *Session) forgetRejection() {
+	select {
+	case <-s.rejected:
+	default:
+	}
+}
+
+// plan chooses the next step and sets the timer for it.
+func (w *watcher) plan() {
+	now := clock.Monotonic()
+	w.timer.Stop()
+	todo, at := w.currentToken().next(now, w.method, randomFraction())
+	w.step = todo
+	if todo != stepNone {
+		w.timer.Reset(at.Sub(now))
+	}
+}
+
+func (w *watcher) takeStep(ctx context.Context) endReason {
+	current := w.currentToken()
+	switch {
+	case w.step == stepLogIn:
+		return endRenewal
+	case w.step == stepEnd, w.step == stepRenew && current.expired(clock.Monotonic()):
+		return endExpired
+	case w.step == stepLookup:
+		return w.refreshTTL(ctx)
+	case w.step == stepRenew:
+		return w.renew(ctx)
+	}
+
+	return ""
+}
+
+// renew renews the token. While Vault is unavailable, it schedules retries until the token expires. If Vault refuses the renewal,
+// the token is used for its remaining lifetime.
+func (w *watcher) renew(ctx context.Context) endReason {
+	current := *w.currentToken()
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+
+	response, err := w.authClient.Auth().Token().RenewTokenAsSelfWithContext(ctx, current.value.Reveal(), 0)
+	now := clock.Monotonic()
+	outage := cmp.Or(Unavailable(err), serverFailure(err))
+
+	switch {
+	case outage != nil:
+		w.failures++
+		isServerFailure := Unavailable(err) == nil
+		if w.failures == 1 && isServerFailure {
+			w.log.Warn("the Vault token was not renewed, and the agent tries again", "error", outage.Text)
+		}
+		w.timer.Reset(min(backoff(Unreachable, w.failures, randomFraction()), current.expiry.Sub(now)))
+		return ""
+	case tokenGone(err):
+		return endRevoked
+	case err != nil || response == nil || response.Auth == nil: // Vault refuses the renewal
+		current.renewable = false
+	default:
+		w.failures = 0
+		current = current.renewed(now, response.Auth.LeaseDuration)
+	}
+
+	w.setToken(current)
+	w.plan()
+	if !current.renewable && w.method.external {
+		w.log.Warn("the Vault token cannot be renewed any more, and the agent has no other way to log in", "next", w.method.hint)
+	}
+	return ""
+}
+
+// refreshTTL looks up the TTL of a token that another program renews. The token is kept if Vault does not answer.
+func (w *watcher) refreshTTL(ctx context.Context) endReason {
+	found, err := lookUp(ctx, w.authClient, w.currentToken().value)
+	if tokenGone(err) {
+		return endRevoked
+	}
+	if err == nil {
+		w.setToken(w.currentToken().withTTL(clock.Monotonic(), found.TTL))
+	}
+	w.plan()
+	return ""
+}
+
+// replaced returns endReplaced if the token's file now holds another token.
+func (w *watcher) replaced() endReason {
+	if !w.method.external || len(w.method.files) == 0 {
+		return ""
+	}
+	// Ignore a missing or empty file, which is probably being written.
+	if read, err := readFile(w.method.files[0]); err == nil && !read.Equal(w.currentToken().value) {
+		return endReplaced
+	}
+	return ""
+}
+
+// handleDenial finds out whether a 403 means an invalid token or a missing permission. Only an invalid token needs a new login.
+func (w *watcher) handleDenial(ctx context.Context) endReason {
+	if why := w.replaced(); why != "" {
+		return why
+	}
+
+	now := clock.Monotonic()
+	if !w.lastLookup.IsZero() && now.Sub(w.lastLookup) < minLookupInterval {
+		return ""
+	}
+
+	w.lastLookup = now
+	found, err := lookUp(ctx, w.authClient, w.currentToken().value)
+	switch {
+	case tokenGone(err):
+		return endRevoked
+	case lookupDenied(err):
+		return w.handleDeniedLookup(now)
+	case err == nil && !w.logged:
+		w.logged = true
+		w.log.Info("Vault denied a request although the token is valid: its policies do not allow the request", "seconds_left", found.TTL)
+	}
+
+	return ""
+}
+
+// handleDeniedLookup decides whether to log in again after Vault denied lookup-self. The token may only lack a permission, which a
+// new login would not fix, so such logins are rate-limited.
+func (w *watcher) handleDeniedLookup(now time.Time) endReason {
+	if w.method.external || now.Sub(w.lastRelogin) < minReloginInterval {
+		return ""
+	}
+	w.lastRelogin = now
+	return endDenied
+}
