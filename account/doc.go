@@ -77,7 +77,7 @@
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/contributors/design/evidence.md lists the functions
 //	where a directory sets passwords  Directory.PermitsAddress; rotation/store/directory_pods.go stores the addresses
-//	restores and copies               ownership.go
+//	restores and copies               password_ownership.go
 //	what a round of lookups notices   lookup.go; rotation/lookup_schedule.go runs the rounds
 //	the ttl of a password             ttl.go
 //	candidates, old passwords         passwords.go and credential.go
@@ -86,7 +86,7 @@
 //	a password that nobody reads      Snapshot.PasswordUnused; retirement.go decides, and wording/unused.go has the advice
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	client secrets                    client_secret.go decides, and wording/client.go has the advice; rotation/write_client.go writes them
-//	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them
+//	the audit record                  audit.go defines events; in rotation/store, audit_changes.go derives them and audit.go stores them
 //	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes, and
 //	                                  former_passwords.go keeps it after the password has left
 //	gaps in the audit record          audit_gap.go; rotation/store/audit_gaps.go records them

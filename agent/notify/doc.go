@@ -9,10 +9,10 @@
 //	what is wrong               findings*.go build the types of incident.go
 //	the deadline for tokens     deadline.go has that incident from its start to its end
 //	who hears of it             match.go finds a receiver's scope, and findings_scope.go narrows the findings to it
-//	which messages are due      plan.go calls announce.go, group*.go, retry.go, outage.go, resolve.go, expiry.go and roles.go
-//	what a receiver knows       ledger.go; cooldown.go limits messages about a problem that comes and goes
+//	which messages are due      plan.go calls announce.go, group*.go, failed_repair.go, outage.go, resolve.go, expiry.go and roles.go
+//	what a receiver knows       sent_log.go; cooldown.go limits messages about a problem that comes and goes
 //	why an alert has ended      outcome.go
-//	what Alertmanager needs     open.go rebuilds the open alerts, and refresh.go resends them
+//	what Alertmanager needs     resend.go rebuilds the open alerts, and refresh.go resends them
 //	what is stored              state.go, store.go and disk.go
 //	delivery                    notifier.go queues the messages; deliver.go, queue.go and probe.go send and retry them
 package notify
