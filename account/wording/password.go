@@ -21,7 +21,7 @@ import (
 //	is refused for no known reason        release the hold, then ask for it          ask for the valid password
 //
 // A managed pair is rotated in each case, because that changes only the standby. For the exceptions, see unexplained. Any other pair is
-// rotated for an expiry, once no copy uses its standby. Two rules precede this table: see message_unused.go and message_deadline.go.
+// rotated for an expiry, once no copy uses its standby. Two rules precede this table: see unused.go and deadline.go.
 
 // canRotate reports whether a requested rotation can replace the password. A user that sets its own needs the old one to work.
 func (t messageInput) canRotate() bool {

@@ -48,7 +48,7 @@ func alertsAfter(t *testing.T, steps []step) alertsByLabels {
 		t.Fatal("the receiver does not refresh its alerts")
 	}
 
-	var ledger notify.SentLog
+	var sentLog notify.SentLog
 	down := notify.Outages{}
 	for _, s := range steps {
 		now := start.Add(s.at)
@@ -56,13 +56,13 @@ func alertsAfter(t *testing.T, steps []step) alertsByLabels {
 		findings := notify.FindingsOf(s.now, down, now)
 
 		var messages []receiver.Message
-		messages, ledger = notify.NextMessages(ledger, findings, to.Settings, now)
+		messages, sentLog = notify.NextMessages(sentLog, findings, to.Settings, now)
 		for _, m := range messages {
 			if err := am.Send(t.Context(), m); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if err := refresher.Refresh(t.Context(), notify.Open(ledger, findings, now)); err != nil {
+		if err := refresher.Refresh(t.Context(), notify.Open(sentLog, findings, now)); err != nil {
 			t.Fatal(err)
 		}
 	}

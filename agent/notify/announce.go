@@ -14,7 +14,7 @@ import (
 func (p *planner) announce(i Incident) {
 	i.Text += p.earlierProblemNote(i)
 
-	before := p.ledger.Entries[i.Key]
+	before := p.sentLog.Entries[i.Key]
 	e := p.announcedEntry(i, p.baseID(i))
 	e.Affected = affectedBy(i, before)
 	e.Named = keysOf(i.Members)
@@ -22,17 +22,17 @@ func (p *planner) announce(i Incident) {
 	if i.ReleasesPod {
 		e = e.markSent(podFingerprint, p.now)
 	}
-	p.ledger.Entries[i.Key] = e
+	p.sentLog.Entries[i.Key] = e
 
 	m := messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now)
 	m.Was = e.replacedAlert(before)
 	p.messages = append(p.messages, m)
 }
 
-// announcedEntry returns the ledger entry for an incident that is being announced. Its ID begins with baseID.
+// announcedEntry returns the sent log entry for an incident that is being announced. Its ID begins with baseID.
 func (p *planner) announcedEntry(i Incident, baseID string) SentIncident {
 	// The earlier entry's history carries over, so that a problem that comes and goes is recognized.
-	before := p.ledger.Entries[i.Key]
+	before := p.sentLog.Entries[i.Key]
 	fingerprint := i.fingerprint()
 	e := before.countFlap(fingerprint, p.now).markSent(fingerprint, p.now).withLastTry(i).withNewID(baseID).reopened()
 	if before.isCritical() && i.Severity != account.SeverityCritical {
@@ -71,8 +71,8 @@ func (p *planner) announcedEntry(i Incident, baseID string) SentIncident {
 
 // repeat adds a reminder for an open incident.
 func (p *planner) repeat(i Incident) {
-	e := p.ledger.Entries[i.Key].markRepeated(i, p.now)
-	p.ledger.Entries[i.Key] = e
+	e := p.sentLog.Entries[i.Key].markRepeated(i, p.now)
+	p.sentLog.Entries[i.Key] = e
 
 	// During a repair, the reminder keeps the subject of the problem that is being repaired.
 	m := messageOf(i, receiver.Reminder, p.reminderID(e), e.thread(), p.now)
@@ -83,7 +83,7 @@ func (p *planner) repeat(i Incident) {
 	p.messages = append(p.messages, m)
 }
 
-// reminderID returns the ID of a reminder. It holds the time instead of a count, which would start over if the ledger is lost, because
+// reminderID returns the ID of a reminder. It holds the time instead of a count, which would start over if the sent log is lost, because
 // mail servers drop a message whose ID they know. The time is rounded down to the repeat interval, so that two agents mostly agree.
 func (p *planner) reminderID(e SentIncident) string {
 	return fmt.Sprintf("%s/r%d", e.ID, p.now.Truncate(p.settings.RepeatInterval).Unix())
@@ -94,7 +94,7 @@ func (p *planner) reminderID(e SentIncident) string {
 // numbers start over when an integration is deleted and created again.
 func (p *planner) baseID(i Incident) string {
 	// A critical reminder may have replaced an earlier announcement of the same event, whose ID must not be used again.
-	before := p.ledger.Entries[i.Key]
+	before := p.sentLog.Entries[i.Key]
 	afterCriticalReminder := before.isReminder() && before.Severity == account.SeverityCritical
 	mayRepeatEvent := afterCriticalReminder && i.Severity != account.SeverityCritical
 

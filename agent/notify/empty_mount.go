@@ -2,11 +2,11 @@ package notify
 
 import "vault-plugin-secrets-oracle-financials/account"
 
-// emptiedMounts returns an incident for each mount that has had integrations, and has none. A new mount is empty too, so only the ledger
+// emptiedMounts returns an incident for each mount that has had integrations, and has none. A new mount is empty too, so only the sent log
 // can tell the difference.
 func (p *planner) emptiedMounts() (incidents []Incident) {
 	for _, mount := range sortedKeys(p.findings.Empty) {
-		if p.ledger.Filled[mount] {
+		if p.sentLog.Filled[mount] {
 			incidents = append(incidents, Incident{
 				Key:      keyOf("empty", mount),
 				State:    StateMountEmpty,
@@ -27,7 +27,7 @@ func (p *planner) emptiedMounts() (incidents []Incident) {
 func (p *planner) filledMounts() (filled map[string]bool) {
 	for mount := range p.findings.Mounts {
 		hasIntegrations := !p.findings.Unread[mount] && !p.findings.Empty[mount]
-		if !hasIntegrations && !p.ledger.Filled[mount] {
+		if !hasIntegrations && !p.sentLog.Filled[mount] {
 			continue
 		}
 		if filled == nil {

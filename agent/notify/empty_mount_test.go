@@ -24,8 +24,8 @@ func TestEmptiedMountIsToldOnce(t *testing.T) {
 		{3 * day, empty, nil},
 	}
 
-	_, ledger := runSteps(t, onlyCritical(), emptied)
-	if open := notify.Open(ledger, notify.FindingsOf(empty, nil, start), start); len(open) != 1 || open[0].Text == "" {
+	_, sentLog := runSteps(t, onlyCritical(), emptied)
+	if open := notify.Open(sentLog, notify.FindingsOf(empty, nil, start), start); len(open) != 1 || open[0].Text == "" {
 		t.Errorf("Alertmanager is sent %+v", open)
 	}
 

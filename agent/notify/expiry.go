@@ -55,12 +55,12 @@ func (p *planner) remindOfExpiries() {
 
 // reminded reports whether the receiver has had the password's reminder for this threshold, or a later one.
 func (p *planner) reminded(password ExpiringPassword, threshold int) bool {
-	last := p.ledger.Expiries[password.Key]
+	last := p.sentLog.Expiries[password.Key]
 	return last.Day == password.day() && last.Threshold <= threshold
 }
 
 func (p *planner) recordReminder(password ExpiringPassword, threshold int) {
-	p.ledger.Expiries[password.Key] = Reminded{Day: password.day(), Threshold: threshold, Mount: password.Mount}
+	p.sentLog.Expiries[password.Key] = Reminded{Day: password.day(), Threshold: threshold, Mount: password.Mount}
 }
 
 // remindOfBatch adds one reminder for one or more passwords.
@@ -92,7 +92,7 @@ func (p *planner) needsReminder(password ExpiringPassword, hasCriticalAlert bool
 // criticalAlerts returns the keys that have an open critical alert, either their own or the reminder of a group.
 func (p *planner) criticalAlerts() map[string]bool {
 	alerted := map[string]bool{}
-	for key, e := range p.ledger.Entries {
+	for key, e := range p.sentLog.Entries {
 		if e.isCritical() || e.isCriticalReminder() {
 			alerted[key] = true
 		}
@@ -113,7 +113,7 @@ func (p *planner) postponed(due ExpiringPassword) bool {
 	if i := p.current[due.Key]; i.Severity == account.SeverityCritical && i.Reason != expiring {
 		return true
 	}
-	if e := p.ledger.Entries[due.Key]; e.isCritical() && e.Reason != expiring {
+	if e := p.sentLog.Entries[due.Key]; e.isCritical() && e.Reason != expiring {
 		return true
 	}
 
@@ -124,13 +124,13 @@ func (p *planner) postponed(due ExpiringPassword) bool {
 // announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
 // date, so a reminder that is only a warning would be redundant.
 func (p *planner) announcedToday(key string) bool {
-	e, known := p.ledger.Entries[key]
+	e, known := p.sentLog.Entries[key]
 	return known && e.hasOwnAlert() && e.Group == "" && !e.isReminder() && elapsed(e.Changed, p.now) < account.Day
 }
 
 // remindOfPassword adds the expiry reminder for one password.
 func (p *planner) remindOfPassword(due ExpiringPassword) {
-	e, known := p.ledger.Entries[due.Key]
+	e, known := p.sentLog.Entries[due.Key]
 	m := p.reminderOf(due)
 	m.Thread = e.openThread()
 	if due.repeated { // receivers may drop a message whose ID they have seen
@@ -148,7 +148,7 @@ func (p *planner) remindOfPassword(due ExpiringPassword) {
 	// Otherwise it joins the open incident. A member of a group has then had a message of its own, and needs its own end.
 	if e.Group != "" && e.Interrupted == nil {
 		e.Own = true
-		p.ledger.Entries[due.Key] = e
+		p.sentLog.Entries[due.Key] = e
 	}
 	p.messages = append(p.messages, m)
 }
@@ -200,7 +200,7 @@ func (p *planner) remindOfGroup(passwords []ExpiringPassword) {
 
 	// Other passwords may expire at another hour of that day, and keep their own alert.
 	isOther := func(member string) bool { return !slices.Contains(keys, member) }
-	if e := p.ledger.Entries[m.Key]; !e.Resolved && slices.ContainsFunc(p.remainingMembers(m.Key, e), isOther) {
+	if e := p.sentLog.Entries[m.Key]; !e.Resolved && slices.ContainsFunc(p.remainingMembers(m.Key, e), isOther) {
 		m.Key += "/" + first.Name
 	}
 
@@ -217,7 +217,7 @@ func keysOfPasswords(passwords []ExpiringPassword) (keys []string) {
 // announceGroupReminder gives m an ID and the thread of its key, and announces it for the passwords with the given keys.
 func (p *planner) announceGroupReminder(m receiver.Message, first ExpiringPassword, keys []string) {
 	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.Threshold, p.now.Unix())
-	m.Thread = p.ledger.Entries[m.Key].openThread()
+	m.Thread = p.sentLog.Entries[m.Key].openThread()
 	p.announceReminder(m, first.day(), keys)
 }
 
@@ -268,7 +268,7 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 
 // announceReminder adds the expiry reminder m, and records it as an open incident. For a group, members holds the keys of its passwords.
 func (p *planner) announceReminder(m receiver.Message, day string, members []string) {
-	before := p.ledger.Entries[m.Key]
+	before := p.sentLog.Entries[m.Key]
 	fingerprint := StateExpiry + "/" + day
 	e := before.markSent(fingerprint, p.now).withNewID(m.ID).reopened()
 	e.Thread = m.Thread
@@ -288,7 +288,7 @@ func (p *planner) announceReminder(m receiver.Message, day string, members []str
 
 	// This comes last, because it compares the new severity and kind with the earlier ones.
 	e.Ended = e.endedAfter(before, p.now)
-	p.ledger.Entries[m.Key] = e
+	p.sentLog.Entries[m.Key] = e
 
 	m.ID = e.ID
 	m.Was = e.replacedAlert(before)

@@ -77,7 +77,7 @@ func (p *planner) remindByDate(due []ExpiringPassword) {
 func (p *planner) remindTogether(passwords []ExpiringPassword) {
 	first := passwords[0]
 	m := p.groupReminderOf(passwords)
-	group := p.ledger.Entries[m.Key]
+	group := p.sentLog.Entries[m.Key]
 	lowersSeverity := group.isCriticalReminder() && first.Severity != account.SeverityCritical
 	if !group.isOpen() || lowersSeverity || first.OfDirectory {
 		p.remindOfBatch(passwords)

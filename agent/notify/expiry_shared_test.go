@@ -29,9 +29,9 @@ func afternoon(prefix string, n int, first, now time.Time) []estate.Status {
 
 // A subscriber is a receiver of some type with default settings.
 type subscriber struct {
-	kind   config.ReceiverType
-	ledger notify.SentLog
-	now    time.Time
+	kind    config.ReceiverType
+	sentLog notify.SentLog
+	now     time.Time
 }
 
 // follow returns the messages of a period, in which it looks every ten minutes.
@@ -40,7 +40,7 @@ func (s *subscriber) follow(period time.Duration, snapshot func(now time.Time) e
 	settings.Type = s.kind
 	for end := s.now.Add(period); s.now.Before(end); s.now = s.now.Add(10 * time.Minute) {
 		var sent []receiver.Message
-		sent, s.ledger = notify.NextMessages(s.ledger, notify.FindingsOf(snapshot(s.now), nil, s.now), settings, s.now)
+		sent, s.sentLog = notify.NextMessages(s.sentLog, notify.FindingsOf(snapshot(s.now), nil, s.now), settings, s.now)
 		all = append(all, sent...)
 	}
 	return all

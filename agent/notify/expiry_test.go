@@ -25,7 +25,7 @@ func onlyCritical() config.Receiver {
 // countDown returns a receiver's messages during the last 31 days of n passwords, which the engine calls expiring for 14 days.
 func countDown(to config.Receiver, n int, change func(s *estate.Status, left time.Duration)) (all []receiver.Message) {
 	expiry := start.Add(31 * day)
-	var ledger notify.SentLog
+	var sentLog notify.SentLog
 	for now := start; now.Before(expiry); now = now.Add(time.Hour) {
 		state, seq := ok, int64(1)
 		if expiry.Sub(now) <= 14*day {
@@ -33,7 +33,7 @@ func countDown(to config.Receiver, n int, change func(s *estate.Status, left tim
 		}
 		statuses := many(n, state, seq, expires(expiry), func(s *estate.Status) { change(s, expiry.Sub(now)) })
 		var messages []receiver.Message
-		messages, ledger = notify.NextMessages(ledger, notify.FindingsOf(snapshotOf(statuses...), nil, now), to, now)
+		messages, sentLog = notify.NextMessages(sentLog, notify.FindingsOf(snapshotOf(statuses...), nil, now), to, now)
 		all = append(all, messages...)
 	}
 
@@ -210,8 +210,8 @@ func TestAlertmanagerKeepsCriticalReminderFiring(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{1, 12} {
 		seen := notify.FindingsOf(snapshotOf(many(n, expiring, 2, expires(start.Add(2*day)))...), nil, start)
-		sent, ledger := notify.NextMessages(notify.SentLog{}, seen, defaultReceiver(), start)
-		if diff := cmp.Diff(sent, notify.Open(ledger, seen, start.Add(5*time.Hour)), cmp.FilterPath(isSince, cmp.Ignore())); diff != "" || len(sent) != 1 {
+		sent, sentLog := notify.NextMessages(notify.SentLog{}, seen, defaultReceiver(), start)
+		if diff := cmp.Diff(sent, notify.Open(sentLog, seen, start.Add(5*time.Hour)), cmp.FilterPath(isSince, cmp.Ignore())); diff != "" || len(sent) != 1 {
 			t.Errorf("%d passwords (-sent +resent):\n%s", n, diff)
 		}
 	}

@@ -41,7 +41,7 @@ func Load(disk Disk) (State, string) {
 // WriteSynced exports writeSynced.
 func WriteSynced(file *os.File, data []byte) error { return writeSynced(file, data) }
 
-// AllIncidents returns the incidents that a receiver without a ledger is told of, sorted by key.
+// AllIncidents returns the incidents that a receiver without a sent log is told of, sorted by key.
 func (f Findings) AllIncidents() []Incident {
 	return slices.SortedFunc(slices.Values((&planner{findings: f}).incidents()), byKey)
 }

@@ -38,9 +38,9 @@ func (e SentIncident) withLastTry(i Incident) SentIncident {
 
 // announceLastTry announces i again in its thread. A member of a group counts as not named instead, so it is announced within an hour.
 func (p *planner) announceLastTry(i Incident, e SentIncident) {
-	p.ledger.Entries[i.Key] = e.withLastTry(i)
-	if group := p.ledger.Entries[e.Group]; group.isOpen() {
-		p.ledger.Entries[e.Group] = group.withoutNamed(e.Group, func(member string) bool { return member == i.Key })
+	p.sentLog.Entries[i.Key] = e.withLastTry(i)
+	if group := p.sentLog.Entries[e.Group]; group.isOpen() {
+		p.sentLog.Entries[e.Group] = group.withoutNamed(e.Group, func(member string) bool { return member == i.Key })
 		return
 	}
 	p.announceAgain(i)

@@ -12,7 +12,7 @@ import (
 )
 
 // This file announces similar incidents of a pod as one group, and follows the group to its end. Each member keeps its own entry in the
-// ledger.
+// sent log.
 
 // announceNew announces the new incidents, in groups where they have one cause or are many.
 func (p *planner) announceNew() {
@@ -61,7 +61,7 @@ func (p *planner) joinOpenGroups(similar []Incident) []Incident {
 // joinOpenGroup adds the incidents that have its cause to the open group with this key. It returns the others.
 func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incident) {
 	// Each new member extends the time in which the next one can join. So do the members that only other teams hear of.
-	group := p.ledger.Entries[key]
+	group := p.sentLog.Entries[key]
 	var joining []Incident
 	for _, i := range similar {
 		symptom := p.symptomOf(i)
@@ -83,20 +83,20 @@ func (p *planner) addMembers(key string, group SentIncident, joining []Incident)
 	// A member that returns, or whose retry has failed, has to be named again if the problem is critical, or if its own end was announced.
 	joiningKeys := keysOf(membersOf(joining))
 	group = group.withoutNamed(key, func(member string) bool {
-		e := p.ledger.Entries[member]
+		e := p.sentLog.Entries[member]
 		neverLeft := e.isOpen() && e.Group == key && !e.missesLastTry(p.current[member], p.now)
 		return (group.isCritical() || e.Own) && !neverLeft && hasKey(joiningKeys, member)
 	})
 
 	group.Members = union(group.Members, joiningKeys)
 	group.Gone = time.Time{}
-	p.ledger.Entries[key] = group
+	p.sentLog.Entries[key] = group
 	p.recordMembers(key, joining)
 }
 
 // announcedAlone reports whether i has an open alert, and belongs to no group.
 func (p *planner) announcedAlone(i Incident) bool {
-	e := p.ledger.Entries[i.Key]
+	e := p.sentLog.Entries[i.Key]
 	return e.isOpen() && e.Group == "" && e.State == i.State && e.hasAnnounced(i)
 }
 
@@ -106,7 +106,7 @@ func (p *planner) announceGroup(incidents []Incident) {
 	members := keysOf(group.Members)
 
 	// If the problem is back before its end was sent, and has no new member, the open alert continues.
-	before := p.ledger.Entries[group.Key]
+	before := p.sentLog.Entries[group.Key]
 	aboutToEnd := before.isOpen() && len(p.remainingMembers(group.Key, before)) == 0
 	noNewMember := len(union(before.Members, members)) == len(before.Members)
 	if aboutToEnd && noNewMember {
@@ -116,7 +116,7 @@ func (p *planner) announceGroup(incidents []Incident) {
 	}
 
 	group.Key = p.freeKey(group.Key)
-	if p.ledger.Entries[group.Key].inCooldownFor(group, p.now) {
+	if p.sentLog.Entries[group.Key].inCooldownFor(group, p.now) {
 		return // the same group was announced a moment ago
 	}
 
@@ -131,15 +131,15 @@ func (p *planner) announceGroup(incidents []Incident) {
 	if p.causes.Released(symptomsOf(incidents)) { // the message has the advice that follows a release
 		e = e.markSent(releasedFingerprint, p.now)
 	}
-	p.ledger.Entries[group.Key] = e
+	p.sentLog.Entries[group.Key] = e
 	p.recordMembers(group.Key, incidents)
 	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.ID, e.Thread, p.now))
 }
 
-// recordMembers records in the ledger that the incidents belong to the group, so that they are not announced again individually.
+// recordMembers records in the sent log that the incidents belong to the group, so that they are not announced again individually.
 func (p *planner) recordMembers(groupKey string, incidents []Incident) {
 	for _, i := range incidents {
-		before := p.ledger.Entries[i.Key]
+		before := p.sentLog.Entries[i.Key]
 		member := before
 		if !p.announcedAlone(i) {
 			member = p.announcedEntry(i, p.baseID(i))
@@ -158,9 +158,9 @@ func (p *planner) recordMembers(groupKey string, incidents []Incident) {
 			member.Title = before.Title // its end has the subject of its own message
 			member.Quotation = before.Quotation
 		} else {
-			member.Thread = p.ledger.Entries[groupKey].thread()
+			member.Thread = p.sentLog.Entries[groupKey].thread()
 		}
-		p.ledger.Entries[i.Key] = member
+		p.sentLog.Entries[i.Key] = member
 	}
 }
 
@@ -214,8 +214,8 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 
 // followGroups resolves each group in which no member has the problem any more. For other groups it adds the messages that are due.
 func (p *planner) followGroups() {
-	for _, key := range sortedKeys(p.ledger.Entries) {
-		e := p.ledger.Entries[key]
+	for _, key := range sortedKeys(p.sentLog.Entries) {
+		e := p.sentLog.Entries[key]
 		if !e.isGroup() || e.Resolved || p.findings.Unread[e.Mount] {
 			continue
 		}
@@ -244,7 +244,7 @@ func (p *planner) remainingMembers(key string, group SentIncident) []string {
 		if group.isReminder() {
 			return !p.stillDue(member, group.Day)
 		}
-		e, known := p.ledger.Entries[member]
+		e, known := p.sentLog.Entries[member]
 		return !known || e.Group != key || e.Resolved
 	})
 }
@@ -252,19 +252,19 @@ func (p *planner) remainingMembers(key string, group SentIncident) []string {
 // shrankWithin reports whether a member has just left the group. The members recover one after another, so a reminder waits for the rest.
 func (p *planner) shrankWithin(period time.Duration, key string, group SentIncident) bool {
 	return slices.ContainsFunc(group.Members, func(member string) bool {
-		e := p.ledger.Entries[member]
+		e := p.sentLog.Entries[member]
 		return e.Group == key && e.Resolved && elapsed(e.At, p.now) < period
 	})
 }
 
-// groupIncident rebuilds a group's incident from its ledger entry, with the remaining members, which still have the problem.
+// groupIncident rebuilds a group's incident from its sent log entry, with the remaining members, which still have the problem.
 func (p *planner) groupIncident(key string, e SentIncident, remaining []string) Incident {
 	var members []Incident
 	for _, member := range remaining {
 		// Without current data, as while the pod is unreachable, the member has its last recorded state.
 		i, current := p.current[member]
 		if !current {
-			last := p.ledger.Entries[member]
+			last := p.sentLog.Entries[member]
 			i = Incident{Key: member, Name: last.Name, State: last.State, About: last.About}
 			i.Symptom = estate.Symptom{ProblemKey: estate.ProblemKey{Mount: e.Mount, ServerURL: e.URL}, Name: last.Name}
 		}

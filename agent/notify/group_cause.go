@@ -30,9 +30,9 @@ func (p *planner) symptomOf(i Incident) estate.Symptom {
 	return symptom
 }
 
-// startOf returns when i got its reason. A status shows only when the state began, but the ledger shows what the receiver has seen since.
+// startOf returns when i got its reason. A status shows only when the state began, but the sent log shows what the receiver has seen since.
 func (p *planner) startOf(i Incident) time.Time {
-	e := p.ledger.Entries[i.Key]
+	e := p.sentLog.Entries[i.Key]
 	switch {
 	case i.State == string(account.StateOK) && !e.hasAnnounced(i): // the state ok is older than its problem
 		return p.now
@@ -80,7 +80,7 @@ func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
 // lacksPodAdvice reports whether i was announced with advice of its own, which a fault of the pod has outdated. That is corrected when
 // another team's integration shows the fault, or else in place of the reminder.
 func (p *planner) lacksPodAdvice(i Incident) bool {
-	e := p.ledger.Entries[i.Key]
+	e := p.sentLog.Entries[i.Key]
 	cause := p.causeOf(i)
 	if cause == nil || !p.announcedAlone(i) || e.continuedBy(i) {
 		return false

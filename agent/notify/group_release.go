@@ -62,8 +62,8 @@ func (p *planner) splitGroup(key string, group SentIncident, remaining []string)
 	}
 
 	for _, i := range left {
-		if warning := p.ledger.Entries[i.Key].Interrupted; warning != nil { // the announcement replaces that alert
-			p.ledger.Entries[i.Key] = *warning
+		if warning := p.sentLog.Entries[i.Key].Interrupted; warning != nil { // the announcement replaces that alert
+			p.sentLog.Entries[i.Key] = *warning
 		}
 		p.announce(i)
 	}
@@ -72,6 +72,6 @@ func (p *planner) splitGroup(key string, group SentIncident, remaining []string)
 // announceFailedRelease names the remaining members, with the advice that follows a release.
 func (p *planner) announceFailedRelease(key string, group SentIncident, remaining []string) {
 	group.Recent = group.markSent(releasedFingerprint, p.now).Recent
-	p.ledger.Entries[key] = group
+	p.sentLog.Entries[key] = group
 	p.announceAgain(p.groupIncident(key, group, remaining))
 }

@@ -188,13 +188,13 @@ func TestGroupDoesNotEndOrRepeatTheExpiryOfAMember(t *testing.T) {
 func TestAlertsBeforeAGroupStayOpen(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	var ledger notify.SentLog
+	var sentLog notify.SentLog
 	var open []receiver.Message
 	for i := range 4 {
 		now := start.Add(time.Duration(i) * time.Minute)
 		seen := notify.FindingsOf(snapshotOf(s.at(i).set(i, i+1, rejected).statuses...), nil, now)
-		_, ledger = notify.NextMessages(ledger, seen, defaultReceiver(), now)
-		open = notify.Open(ledger, seen, now)
+		_, sentLog = notify.NextMessages(sentLog, seen, defaultReceiver(), now)
+		open = notify.Open(sentLog, seen, now)
 	}
 
 	if len(open) != 3 {
@@ -205,15 +205,15 @@ func TestAlertsBeforeAGroupStayOpen(t *testing.T) {
 // The second end of a group that flaps is held back. Until it is sent, the alert has no member left, and must stay open in Alertmanager.
 func TestGroupWhoseEndIsHeldBackIsResent(t *testing.T) {
 	t.Parallel()
-	var ledger notify.SentLog
+	var sentLog notify.SentLog
 	var announced, resent []receiver.Message
 	for i, state := range []account.State{account.StateLocked, account.StateOK, account.StateLocked, account.StateOK} {
 		now := start.Add(time.Duration(i) * time.Minute)
 		findings := notify.FindingsOf(snapshotOf(many(12, state, int64(i+1))...), nil, now)
 		var messages []receiver.Message
-		messages, ledger = notify.NextMessages(ledger, findings, defaultReceiver(), now)
+		messages, sentLog = notify.NextMessages(sentLog, findings, defaultReceiver(), now)
 		announced = append(announced, messages...)
-		resent = notify.Open(ledger, findings, now)
+		resent = notify.Open(sentLog, findings, now)
 	}
 
 	last := announced[len(announced)-1]

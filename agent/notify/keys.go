@@ -20,7 +20,7 @@ func receiverKey(name string) string { return "receiver/" + name }
 // freeKey returns base or, if that has an open entry, base with the lowest number that has none. So each incident has its own alert.
 func (p *planner) freeKey(base string) string {
 	key := base
-	for n := 2; p.ledger.Entries[key].isOpen(); n++ {
+	for n := 2; p.sentLog.Entries[key].isOpen(); n++ {
 		key = fmt.Sprintf("%s/%d", base, n)
 	}
 	return key
@@ -28,7 +28,7 @@ func (p *planner) freeKey(base string) string {
 
 // openKeys returns the keys of the open entries that freeKey has made from base.
 func (p *planner) openKeys(base string) (keys []string) {
-	for key, e := range p.ledger.Entries {
+	for key, e := range p.sentLog.Entries {
 		if !e.Resolved && (key == base || strings.HasPrefix(key, base+"/")) {
 			keys = append(keys, key)
 		}

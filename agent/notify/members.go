@@ -135,9 +135,9 @@ func (p *planner) namingDue(e SentIncident, named, members []string) bool {
 // announceAgain announces an open incident again, in its thread. Unlike announce, it does not count that as a return of the
 // problem.
 func (p *planner) announceAgain(i Incident) {
-	e := p.ledger.Entries[i.Key]
+	e := p.sentLog.Entries[i.Key]
 	e.Thread = e.thread()
 	e = e.withNewID(e.Base).markRepeated(i, p.now)
-	p.ledger.Entries[i.Key] = e
+	p.sentLog.Entries[i.Key] = e
 	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now))
 }

@@ -181,13 +181,13 @@ func (n *Notifier) Fault() string {
 	return n.store.fault
 }
 
-// update holds the new messages and the new ledger of one receiver.
+// update holds the new messages and the new sent log of one receiver.
 type update struct {
 	name     string
-	ledger   SentLog
+	sentLog  SentLog
 	messages []receiver.Message
 	open     []receiver.Message // what a receiver.Refresher is sent regularly
-	changed  bool               // the ledger has changed
+	changed  bool               // the sent log has changed
 }
 
 // Look takes a snapshot and queues the new messages for every receiver. The monotonic reading of now measures how long a mount or a
@@ -221,23 +221,23 @@ func (n *Notifier) Look(now time.Time) {
 	}
 }
 
-// updateFor plans the messages for one receiver. It can run without n.mu: only Notifier.Look changes ledgers, and calls of Look
+// updateFor plans the messages for one receiver. It can run without n.mu: only Notifier.Look changes sent logs, and calls of Look
 // never overlap.
 func (n *Notifier) updateFor(to Destination, state State, findings Findings, now time.Time) update {
 	box, known := state.Receivers[to.Settings.Name]
 	u := update{name: to.Settings.Name}
-	u.messages, u.ledger = NextMessages(box.Ledger, findings, to.Settings, now)
-	u.changed = !known || !reflect.DeepEqual(box.Ledger, u.ledger)
+	u.messages, u.sentLog = NextMessages(box.Ledger, findings, to.Settings, now)
+	u.changed = !known || !reflect.DeepEqual(box.Ledger, u.sentLog)
 	n.addLocations(u.messages, findings)
 
 	if _, refreshes := to.Receiver.(receiver.Refresher); refreshes {
-		u.open = Open(u.ledger, findings, now)
+		u.open = Open(u.sentLog, findings, now)
 		n.addLocations(u.open, findings)
 	}
 	return u
 }
 
-// enqueue adds each receiver's new messages and ledger to the state. It then wakes the goroutines that store and send the messages. The
+// enqueue adds each receiver's new messages and sent log to the state. It then wakes the goroutines that store and send the messages. The
 // caller must hold n.mu.
 func (n *Notifier) enqueue(updates []update, now time.Time) {
 	// The outboxes of receivers that are no longer configured are dropped.
@@ -251,7 +251,7 @@ func (n *Notifier) enqueue(updates []update, now time.Time) {
 	hasMessages := false
 	for _, u := range updates {
 		box, replaced, lost := next.Receivers[u.name].with(u.messages)
-		box.Ledger = u.ledger
+		box.Ledger = u.sentLog
 		next.Receivers[u.name] = box
 		n.open[u.name] = u.open
 		n.count(u.name, Dropped, replaced+lost)

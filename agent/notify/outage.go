@@ -61,7 +61,7 @@ func (p *planner) assignToOutages(host Host, newcomers []Incident, baseKey strin
 // findEntry returns the first of the keys whose entry matches, and reports whether there is one.
 func (p *planner) findEntry(keys []string, matches func(SentIncident) bool) (string, bool) {
 	for _, key := range keys {
-		if matches(p.ledger.Entries[key]) {
+		if matches(p.sentLog.Entries[key]) {
 			return key, true
 		}
 	}
@@ -109,7 +109,7 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 		outage.Onset = clock.Later(outage.Onset, p.startOf(i))
 	}
 
-	e := p.ledger.Entries[key]
+	e := p.sentLog.Entries[key]
 	outage = host.withPodAdvice(host.withOtherTeams(outage, members, e), members)
 
 	// An outage is not less severe while the checks of some members have yet to show that it is over.

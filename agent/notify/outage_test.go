@@ -135,12 +135,12 @@ func TestRecoveredMemberBeginsAnotherOutage(t *testing.T) {
 func TestOutageThatAnEarlierAgentAnnouncedIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	seen := notify.FindingsOf(snapshotOf(newSite(t).set(0, 3, unreachable).statuses...), nil, start)
-	_, ledger := notify.NextMessages(notify.SentLog{}, seen, onlyCritical(), start)
-	for key, e := range ledger.Entries {
+	_, sentLog := notify.NextMessages(notify.SentLog{}, seen, onlyCritical(), start)
+	for key, e := range sentLog.Entries {
 		e.Named = nil
-		ledger.Entries[key] = e
+		sentLog.Entries[key] = e
 	}
-	if sent, _ := notify.NextMessages(ledger, seen, onlyCritical(), start.Add(time.Hour)); len(sent) > 0 {
+	if sent, _ := notify.NextMessages(sentLog, seen, onlyCritical(), start.Add(time.Hour)); len(sent) > 0 {
 		t.Errorf("got %+v", sent)
 	}
 }

@@ -251,7 +251,7 @@ func (p *planner) countStates(subjects []string) string {
 
 // earlierProblemNote returns a space and a sentence about the more severe problem that i replaces. It returns "" if there is none.
 func (p *planner) earlierProblemNote(i Incident) string {
-	before, known := p.ledger.Entries[i.Key]
+	before, known := p.sentLog.Entries[i.Key]
 	wasOpen := known && !before.Resolved && !before.isReminder()
 	if !wasOpen || estate.CompareSeverities(before.Severity, i.Severity) <= 0 {
 		return ""

@@ -31,7 +31,7 @@ func TestEachCriticalProblemOpensAPagerDutyAlert(t *testing.T) {
 	}
 
 	soon := expires(start.Add(2 * day))
-	var ledger notify.SentLog
+	var sentLog notify.SentLog
 	open, read := map[string]bool{}, 0
 	for i, step := range []struct {
 		status estate.Status
@@ -49,7 +49,7 @@ func TestEachCriticalProblemOpensAPagerDutyAlert(t *testing.T) {
 	} {
 		now := start.Add(time.Duration(i) * 5 * time.Hour)
 		var messages []receiver.Message
-		messages, ledger = notify.NextMessages(ledger, notify.FindingsOf(snapshotOf(step.status), nil, now), to, now)
+		messages, sentLog = notify.NextMessages(sentLog, notify.FindingsOf(snapshotOf(step.status), nil, now), to, now)
 		for _, m := range messages {
 			if err := pagerDuty.Send(t.Context(), m); err != nil {
 				t.Fatal(err)

@@ -25,7 +25,7 @@ type planner struct {
 	now      time.Time
 	quiet    bool // now is within the receiver's quiet hours
 
-	ledger      SentLog
+	sentLog     SentLog
 	causes      estate.Causes
 	current     map[string]Incident // incidents that reach the receiver's minimum severity, by key
 	held        map[string]bool     // keys whose open alert stays as it is, whatever their status says
@@ -33,18 +33,18 @@ type planner struct {
 	messages    []receiver.Message
 }
 
-// NextMessages returns the new messages for a receiver, in sending order, and its updated ledger.
-func NextMessages(ledger SentLog, findings Findings, settings config.Receiver, now time.Time) ([]receiver.Message, SentLog) {
+// NextMessages returns the new messages for a receiver, in sending order, and its updated sent log.
+func NextMessages(sentLog SentLog, findings Findings, settings config.Receiver, now time.Time) ([]receiver.Message, SentLog) {
 	p := &planner{
 		findings: findings,
 		settings: settings,
 		now:      now,
 		quiet:    Quiet(settings.QuietHours, now),
-		ledger:   ledger.clone(),
+		sentLog:  sentLog.clone(),
 		current:  map[string]Incident{},
 		held:     map[string]bool{},
 	}
-	p.ledger.Filled = p.filledMounts()
+	p.sentLog.Filled = p.filledMounts()
 	p.causes = p.findCauses()
 
 	// Select the incidents for this receiver. Its own failure is reported only to the others.
@@ -62,17 +62,17 @@ func NextMessages(ledger SentLog, findings Findings, settings config.Receiver, n
 	}
 	p.announceNew()
 
-	// Groups come after single incidents, because a group ends when the ledger shows that its last member has.
+	// Groups come after single incidents, because a group ends when the sent log shows that its last member has.
 	p.resolveEnded()
 	p.remindOfExpiries()
 	p.followGroups()
 	p.announceRoleChanges()
 
 	p.prune()
-	return p.messages, p.ledger
+	return p.messages, p.sentLog
 }
 
-// incidents returns the current incidents, including emptied mounts and outages, which depend on the ledger.
+// incidents returns the current incidents, including emptied mounts and outages, which depend on the sent log.
 func (p *planner) incidents() []Incident {
 	all := slices.Concat(p.findings.Incidents, p.emptiedMounts())
 	for _, host := range p.findings.Hosts {
@@ -92,7 +92,7 @@ func (p *planner) hold(key string) {
 // reminders, which name both.
 func (p *planner) holdForeignFailures() {
 	const reason = string(account.ReasonForeignFailedLogins)
-	for key, e := range p.ledger.Entries {
+	for key, e := range p.sentLog.Entries {
 		// The usual rules apply while the status shows the failed logins or a critical problem, and once it is no longer watched.
 		i, current := p.current[key]
 		isWarning := e.isOpen() && e.Severity == account.SeverityWarning && e.Name != "" && !e.isReminder()
@@ -116,7 +116,7 @@ func (p *planner) holdForeignFailures() {
 		} else if !current && p.findings.States[key] == string(account.StateOK) && !e.flapping() {
 			e = e.withoutOtherWarnings()
 		}
-		p.ledger.Entries[key] = e
+		p.sentLog.Entries[key] = e
 		if !isNew && elapsed(e.Gone, p.now) < account.Day {
 			p.hold(key)
 		}
@@ -127,7 +127,7 @@ func (p *planner) holdForeignFailures() {
 func (p *planner) holdCriticalReminders() {
 	alerted := p.criticalAlerts()
 	for key, i := range p.current {
-		if i.Planned && alerted[key] && !p.ledger.Entries[key].isCritical() {
+		if i.Planned && alerted[key] && !p.sentLog.Entries[key].isCritical() {
 			p.hold(key)
 		}
 	}
@@ -146,13 +146,13 @@ func (p *planner) quietFor(severity account.Severity) bool {
 // planIncident decides whether a current incident needs an announcement, a follow-up or no message.
 func (p *planner) planIncident(i Incident) {
 	// A member that no longer has its group's problem returns to the expiry warning that the group interrupted.
-	e, known := p.ledger.Entries[i.Key]
+	e, known := p.sentLog.Entries[i.Key]
 	if e.Interrupted != nil && !e.hasAnnounced(i) && !e.continuedBy(i) {
 		e = *e.Interrupted
 	}
 	if known {
 		e = e.updatedBy(i)
-		p.ledger.Entries[i.Key] = e
+		p.sentLog.Entries[i.Key] = e
 	}
 
 	switch {
@@ -189,7 +189,7 @@ func (p *planner) followUp(i Incident, e SentIncident) {
 	case e.missesLastTry(i, p.now):
 		p.announceLastTry(i, e)
 	case i.ReleasesPod && e.Recent[podFingerprint].IsZero(): // the earlier advice may have been to change a password
-		p.ledger.Entries[i.Key] = e.markSent(podFingerprint, p.now)
+		p.sentLog.Entries[i.Key] = e.markSent(podFingerprint, p.now)
 		p.announceAgain(i)
 	case i.State != StatePasswordsEnding && p.namingDue(e, e.Affected, keysOf(i.Members)):
 		p.announceAgain(i)
@@ -219,15 +219,15 @@ func (p *planner) reminderDue(e SentIncident) bool {
 	return p.settings.RepeatInterval > 0 && !p.quiet && elapsed(e.At, p.now) >= interval
 }
 
-// prune deletes obsolete ledger records: incidents resolved at least a day ago, and reminders for past dates or for integrations
+// prune deletes obsolete sent log records: incidents resolved at least a day ago, and reminders for past dates or for integrations
 // that are deleted or outside the scope.
 func (p *planner) prune() {
-	maps.DeleteFunc(p.ledger.Entries, func(_ string, e SentIncident) bool {
+	maps.DeleteFunc(p.sentLog.Entries, func(_ string, e SentIncident) bool {
 		return e.Resolved && elapsed(e.At, p.now) >= account.Day
 	})
 
 	today := dayOf(p.now)
-	maps.DeleteFunc(p.ledger.Expiries, func(key string, r Reminded) bool {
+	maps.DeleteFunc(p.sentLog.Expiries, func(key string, r Reminded) bool {
 		_, exists := p.findings.States[key]
 		deleted := !exists && !p.findings.Unread[r.Mount]
 		return r.Day < today || deleted || p.findings.excludes(key)

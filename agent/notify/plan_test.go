@@ -355,11 +355,11 @@ func TestExpiriesOnSameDateAreGrouped(t *testing.T) {
 	})
 }
 
-func TestNextDoesNotModifyLedger(t *testing.T) {
+func TestNextDoesNotModifySentLog(t *testing.T) {
 	t.Parallel()
 	_, told := runSteps(t, defaultReceiver(), []step{{0, snapshotOf(integration("gl", locked, 2)), []string{"trouble m/gl/2"}}})
 	seen := notify.FindingsOf(snapshotOf(), nil, start.Add(time.Hour))
-	for range 2 { // the second result would differ if the first call had changed the ledger
+	for range 2 { // the second result would differ if the first call had changed the sent log
 		messages, _ := notify.NextMessages(told, seen, defaultReceiver(), start.Add(time.Hour))
 		if len(messages) != 1 || short(messages[0].ID) != "m/gl/2/resolved" {
 			t.Errorf("got %v", messages)

@@ -10,16 +10,16 @@ import (
 
 // Open returns the messages for open and recently resolved incidents, with their original IDs. They are resent regularly to a
 // receiver.Refresher such as Alertmanager, which would otherwise treat the open incidents as resolved.
-func Open(ledger SentLog, findings Findings, now time.Time) []receiver.Message {
-	p := &planner{findings: findings, now: now, ledger: ledger, current: map[string]Incident{}}
+func Open(sentLog SentLog, findings Findings, now time.Time) []receiver.Message {
+	p := &planner{findings: findings, now: now, sentLog: sentLog, current: map[string]Incident{}}
 	p.causes = p.findCauses()
 	for _, i := range p.incidents() {
 		p.current[i.Key] = i
 	}
 
 	var messages []receiver.Message
-	for _, key := range sortedKeys(ledger.Entries) {
-		e := ledger.Entries[key]
+	for _, key := range sortedKeys(sentLog.Entries) {
+		e := sentLog.Entries[key]
 		for _, ending := range e.recentlyEnded(now, receiver.AlertClass{}) {
 			messages = append(messages, p.rebuildEnding(key, e, ending))
 		}
@@ -46,7 +46,7 @@ func (p *planner) rebuildEnding(key string, e SentIncident, ending Ending) recei
 
 // rebuildAlert returns the message that keeps the alert of e open, and reports whether e has an alert that must be resent.
 func (p *planner) rebuildAlert(key string, e SentIncident) (receiver.Message, bool) {
-	leftToGroup := e.Group != "" && !e.announcedBefore(p.ledger.Entries[e.Group])
+	leftToGroup := e.Group != "" && !e.announcedBefore(p.sentLog.Entries[e.Group])
 	if e.Resolved || leftToGroup {
 		return receiver.Message{}, false
 	}

@@ -18,8 +18,8 @@ const criticalUncheckedAfter = 3 * time.Hour
 
 // resolveEnded resolves the incidents that have disappeared. It leaves groups to followGroups.
 func (p *planner) resolveEnded() {
-	for _, key := range sortedKeys(p.ledger.Entries) {
-		e := p.ledger.Entries[key]
+	for _, key := range sortedKeys(p.sentLog.Entries) {
+		e := p.sentLog.Entries[key]
 		if e.Resolved || e.isGroup() || p.mayContinue(key, e) {
 			continue
 		}
@@ -27,12 +27,12 @@ func (p *planner) resolveEnded() {
 		switch {
 		case e.Interrupted != nil:
 			// The member leaves its group, and its earlier expiry warning continues.
-			p.ledger.Entries[key] = *e.Interrupted
+			p.sentLog.Entries[key] = *e.Interrupted
 		case !e.hasOwnAlert():
 			// Only its group was announced, so the member ends without a message.
 			e.Resolved = true
 			e.At = p.now
-			p.ledger.Entries[key] = p.resetCooldownIfUnwatched(key, e)
+			p.sentLog.Entries[key] = p.resetCooldownIfUnwatched(key, e)
 		default:
 			p.resolve(key, e)
 		}
@@ -84,7 +84,7 @@ func (p *planner) stateIsOutdated(key string, e SentIncident) bool {
 func (p *planner) resolve(key string, e SentIncident) {
 	if e.Gone.IsZero() {
 		e.Gone = p.now
-		p.ledger.Entries[key] = e
+		p.sentLog.Entries[key] = e
 	}
 	if p.resolutionWaits(key, e) {
 		return
@@ -96,7 +96,7 @@ func (p *planner) resolve(key string, e SentIncident) {
 		e.Ended = e.withEnding(e.alert(), p.now)
 		p.messages = append(p.messages, p.resolvedMessage(key, e))
 	}
-	p.ledger.Entries[key] = e
+	p.sentLog.Entries[key] = e
 }
 
 // resolutionWaits reports whether the alert of e stays open for now, although its problem has disappeared.

@@ -52,7 +52,7 @@ func TestChangeInVaultEndsItsProblemWithoutACheck(t *testing.T) {
 
 func TestRestoredDirectoryOrSignerEndsNoProblem(t *testing.T) {
 	t.Parallel()
-	var ledger notify.SentLog
+	var sentLog notify.SentLog
 	for i, step := range []struct {
 		directory account.DirectoryState
 		signer    account.SignerState
@@ -68,10 +68,10 @@ func TestRestoredDirectoryOrSignerEndsNoProblem(t *testing.T) {
 		s.Mounts[0].Directories = []estate.Directory{{Mount: "m", Name: "idm", State: step.directory, LastSuccess: answered}}
 		s.Mounts[0].Signers = []estate.Signer{{Mount: "m", Name: "fin", State: step.signer, LastSuccess: answered}}
 
-		sent, next := notify.NextMessages(ledger, notify.FindingsOf(s, nil, now), defaultReceiver(), now)
+		sent, next := notify.NextMessages(sentLog, notify.FindingsOf(s, nil, now), defaultReceiver(), now)
 		if len(sent) != step.messages {
 			t.Errorf("step %d: got %+v", i, sent)
 		}
-		ledger = next
+		sentLog = next
 	}
 }

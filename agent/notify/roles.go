@@ -55,7 +55,7 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 
 // announceRoleChanges announces each role change once. The same change of many users on a pod becomes one message.
 func (p *planner) announceRoleChanges() {
-	messages := slices.Clone(p.ledger.Delayed)
+	messages := slices.Clone(p.sentLog.Delayed)
 	sameChange := func(i Incident) string { return keyOf("roles", i.Mount, estate.PodOf(i.URL), i.Text) }
 	for _, batch := range batches(p.recordNewRoleChanges(), sameChange) {
 		i := batch[0]
@@ -67,33 +67,33 @@ func (p *planner) announceRoleChanges() {
 		messages = append(messages, messageOf(i, receiver.Roles, i.Key, "", p.now))
 	}
 
-	// During quiet hours the finished messages wait in the ledger. The engine reports only a user's last change, so building them later
+	// During quiet hours the finished messages wait in the sent log. The engine reports only a user's last change, so building them later
 	// would miss a role that was granted and revoked overnight.
 	if p.quiet {
-		p.ledger.Delayed = messages
+		p.sentLog.Delayed = messages
 		return
 	}
 
 	p.messages = append(p.messages, messages...)
-	p.ledger.Delayed = nil
+	p.sentLog.Delayed = nil
 }
 
-// recordNewRoleChanges adds the role changes that are new to the receiver to the ledger, and returns them. It forgets those that are too
+// recordNewRoleChanges adds the role changes that are new to the receiver to the sent log, and returns them. It forgets those that are too
 // old to be found again.
 func (p *planner) recordNewRoleChanges() (changes []Incident) {
-	maps.DeleteFunc(p.ledger.Roles, func(_ string, at time.Time) bool {
+	maps.DeleteFunc(p.sentLog.Roles, func(_ string, at time.Time) bool {
 		return p.now.Sub(at) > roleChangeMaxAge+account.Day
 	})
 
 	for _, i := range p.findings.RoleChanges {
-		if _, recorded := p.ledger.Roles[i.Key]; recorded || !p.wants(i.Severity) {
+		if _, recorded := p.sentLog.Roles[i.Key]; recorded || !p.wants(i.Severity) {
 			continue
 		}
 
-		if p.ledger.Roles == nil {
-			p.ledger.Roles = map[string]time.Time{}
+		if p.sentLog.Roles == nil {
+			p.sentLog.Roles = map[string]time.Time{}
 		}
-		p.ledger.Roles[i.Key] = i.Since
+		p.sentLog.Roles[i.Key] = i.Since
 		changes = append(changes, i)
 	}
 	return changes

@@ -12,15 +12,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// newRestartingPlanner returns a function that expects n messages at a time after start. The ledger is stored and reloaded after
+// newRestartingPlanner returns a function that expects n messages at a time after start. The sent log is stored and reloaded after
 // each call.
 func newRestartingPlanner(t *testing.T, to config.Receiver) func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message {
 	var state notify.State
 	return func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message {
 		t.Helper()
 		now := start.Add(after)
-		messages, ledger := notify.NextMessages(state.Receivers["a"].Ledger, notify.FindingsOf(snapshotOf(statuses...), nil, now), to, now)
-		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: ledger}}}.Encode()
+		messages, sentLog := notify.NextMessages(state.Receivers["a"].Ledger, notify.FindingsOf(snapshotOf(statuses...), nil, now), to, now)
+		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: sentLog}}}.Encode()
 		if err == nil {
 			state, err = notify.Decode(data)
 		}

@@ -75,7 +75,7 @@ type Ending struct {
 	At time.Time `json:"at"`
 }
 
-// isOpen reports whether e is an entry of the ledger whose problem is not resolved.
+// isOpen reports whether e is an entry of the sent log whose problem is not resolved.
 func (e SentIncident) isOpen() bool { return e.ID != "" && !e.Resolved }
 
 // isGroup reports whether e is the entry of a group of incidents or passwords. That of an outage is not.

@@ -23,7 +23,7 @@ type State struct {
 	Receivers map[string]Outbox `json:"receivers"` // by receiver name
 }
 
-// Outbox holds the ledger and the pending messages of one receiver.
+// Outbox holds the sent log and the pending messages of one receiver.
 type Outbox struct {
 	Ledger  SentLog            `json:"told"`
 	Pending []receiver.Message `json:"pending,omitempty"` // the oldest first

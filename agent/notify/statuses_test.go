@@ -93,7 +93,7 @@ type step struct {
 	says []string
 }
 
-// runSteps checks the messages of each step. It returns all messages and the final ledger.
+// runSteps checks the messages of each step. It returns all messages and the final sent log.
 func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Message, told notify.SentLog) {
 	t.Helper()
 	down := notify.Outages{}

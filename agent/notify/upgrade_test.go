@@ -65,10 +65,10 @@ func TestStateOf26a7c401SendsNothingTwice(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	ledger := state.Receivers["a"].Ledger
+	sentLog := state.Receivers["a"].Ledger
 	next := func(snapshot estate.Snapshot, after time.Duration) (sent []receiver.Message) {
 		now := start.Add(after)
-		sent, ledger = notify.NextMessages(ledger, notify.FindingsOf(snapshot, nil, now), defaultReceiver(), now)
+		sent, sentLog = notify.NextMessages(sentLog, notify.FindingsOf(snapshot, nil, now), defaultReceiver(), now)
 		return sent
 	}
 
@@ -129,7 +129,7 @@ func TestStateOf7e167ad5SendsNothingTwice(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	to := subscriber{kind: config.ReceiverEmail, ledger: state.Receivers["a"].Ledger, now: start}
+	to := subscriber{kind: config.ReceiverEmail, sentLog: state.Receivers["a"].Ledger, now: start}
 
 	// Only the three passwords that had no reminder yet get one.
 	sent := to.follow(20*time.Hour, func(now time.Time) estate.Snapshot {
