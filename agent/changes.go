@@ -25,7 +25,7 @@ func changes(before, after mountState) []change {
 		if before.faultKind == after.faultKind && sameCause(before.mount.Fault, after.mount.Fault) {
 			return nil
 		}
-		return []change{{hclog.Error, "mount cannot be read", []any{"fault", after.mount.Fault, "kind", after.faultKind}}}
+		return []change{{hclog.Error, "mount cannot be read", []any{"error", after.mount.Fault, "kind", after.faultKind}}}
 	}
 
 	var entries []change
@@ -50,7 +50,7 @@ func changes(before, after mountState) []change {
 	case "":
 		entries = append(entries, change{hclog.Info, "sweeps can be started again", nil})
 	default:
-		entries = append(entries, change{hclog.Warn, "sweep cannot be started", []any{"fault", after.mount.SweepFault, "kind", after.sweepFaultKind}})
+		entries = append(entries, change{hclog.Warn, "sweep cannot be started", []any{"error", after.mount.SweepFault, "kind", after.sweepFaultKind}})
 	}
 	return entries
 }

@@ -142,10 +142,10 @@ func TestReportIsReadWhenSweepIsDenied(t *testing.T) {
 
 		s.stop()
 		want := []string{
-			"info: first report read", "warn: sweep cannot be started fault=Vault denies sweep: install the policy.",
+			"info: first report read", "warn: sweep cannot be started error=Vault denies sweep: install the policy.",
 			"info: sweeps can be started again",
 		}
-		if diff := cmp.Diff(want, s.log.take(t, "fault")); diff != "" {
+		if diff := cmp.Diff(want, s.log.take(t, "error")); diff != "" {
 			t.Errorf("log (-want +got):\n%s", diff)
 		}
 	})

@@ -144,8 +144,8 @@ func TestSealedVaultIsLoggedOnceAndKeepsLastReport(t *testing.T) {
 		}
 
 		s.stop()
-		want := []string{"error: mount cannot be read fault=" + errSealed.Text + " mount=m", "info: mount can be read again mount=m"}
-		if diff := cmp.Diff(want, s.log.take(t, "fault", "mount")); diff != "" {
+		want := []string{"error: mount cannot be read error=" + errSealed.Text + " mount=m", "info: mount can be read again mount=m"}
+		if diff := cmp.Diff(want, s.log.take(t, "error", "mount")); diff != "" {
 			t.Errorf("log (-want +got):\n%s", diff)
 		}
 	})

@@ -39,7 +39,7 @@ func (a *Agent) Reload() error {
 		a.mu.Lock()
 		a.reloadOK = false
 		a.mu.Unlock()
-		a.options.Log.Error("configuration not reloaded, the previous one stays active", "error", err)
+		a.options.Log.Error("configuration not reloaded; keeping the previous one", "error", err)
 		return fmt.Errorf("the configuration was not reloaded, and the previous one stays active: %w", err)
 	}
 

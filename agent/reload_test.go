@@ -101,7 +101,7 @@ func TestFailedReloadChangesNothing(t *testing.T) {
 
 				s.stop()
 				lines := s.log.take(t)
-				want := []string{"error: configuration not reloaded, the previous one stays active", "info: configuration reloaded"}
+				want := []string{"error: configuration not reloaded; keeping the previous one", "info: configuration reloaded"}
 				if diff := cmp.Diff(want, lines); diff != "" {
 					t.Errorf("log (-want +got):\n%s", diff)
 				}

@@ -18,7 +18,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 	p := integrationPatch(req)
 	if p.DryRun && (p.Password.HasValue() || p.StandbyPassword.HasValue()) {
 		// The answer tells whether this is a refused or replaced password, and a dry run leaves no audit event.
-		b.Logger().Info("a dry run tests a password against the login ledger", "integration", req.name, "actor", req.actor)
+		b.Logger().Info("dry run compares a password with rejected and replaced passwords", "integration", req.name, "actor", req.actor)
 	}
 
 	before, _ := b.cache.Snapshot(req.name)

@@ -105,7 +105,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		return withWarnings(answer, unitWarnings(path.Fields, req.Data, sent)), nil
 	case slices.ContainsFunc(secretFields, sent.has):
 		// A write of the stored secret succeeds without a login, so a refusal tells that a guess was wrong. It leaves no audit event.
-		b.Logger().Info("a write with a password was refused", "path", req.Path, "actor", parsed.actor)
+		b.Logger().Info("refused a write that contains a password", "path", req.Path, "actor", parsed.actor)
 		if slices.ContainsFunc(secretFields, func(field string) bool { return fileName.MatchString(get(sent, field, "")) }) {
 			err = usererror.WithFileHint(err)
 		}

@@ -51,7 +51,7 @@ func TestEachGuessOfPasswordIsLogged(t *testing.T) {
 
 	m.Ok(logical.CreateOperation, "integrations/new", m.Fields(map[string]any{"username": "API_OTHER", "password": guess, "dry_run": true}))
 	text := log.String()
-	if strings.Count(text, "a write with a password was refused") != guesses || strings.Count(text, "a dry run tests") != 1 || strings.Contains(text, guess) {
+	if strings.Count(text, "refused a write that contains a password") != guesses || strings.Count(text, "a dry run tests") != 1 || strings.Contains(text, guess) {
 		t.Errorf("want %d refusals and one dry run, without the password, in:\n%s", guesses, text)
 	}
 }

@@ -41,7 +41,7 @@ func sendsSchedule(f fields) bool {
 func (b *backend) onEnterprise(ctx context.Context) bool {
 	environment, err := b.System().PluginEnv(ctx)
 	if err != nil {
-		b.Logger().Debug("Vault did not report its edition", "error", err)
+		b.Logger().Debug("failed to read Vault's edition", "error", err)
 		return false
 	}
 	return isEnterprise(environment.GetVaultVersion(), environment.GetVaultVersionMetadata())

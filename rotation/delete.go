@@ -83,6 +83,6 @@ func (w *Writer) forgetAccount(ctx context.Context, user account.ID, name string
 		err = w.store.DeleteLedger(brief, user)
 	}
 	if err != nil {
-		w.vault.Logger().Info("the login ledger of what was deleted stays", "name", name, "error", err)
+		w.vault.Logger().Info("failed to clean up a deleted entry's failed logins", "name", name, "user", string(user), "error", err)
 	}
 }

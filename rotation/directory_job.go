@@ -94,7 +94,7 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
 		result.Failed = true
 		result.Reason = "storage"
-		e.vault.Logger().Error("the rotation or check of a directory could not go on", "directory", name, "error", err)
+		e.vault.Logger().Error("directory rotation or check stopped by an internal error", "directory", name, "error", err)
 	}
 	return result
 }

@@ -84,7 +84,7 @@ func (c *DirectoryClient) Looker(i account.Integration) Look {
 	return func(ctx context.Context) (TimedStatus, bool) {
 		look, err := c.lookUp(ctx, i)
 		if err != nil && !errors.Is(err, errDirectoryHeld) {
-			c.logError("a directory could not be asked", "directory", i.Directory, "integration", i.Name, "error", err)
+			c.logError("directory lookup failed", "directory", i.Directory, "integration", i.Name, "error", err)
 		}
 		return look.seen(), err == nil && look.Answered()
 	}
@@ -338,6 +338,6 @@ func (c *DirectoryClient) saveHealthSince(ctx context.Context, d account.Directo
 	defer cancel()
 
 	if err := c.store.SaveHealthSince(saveCtx, d, look, since, clock.Now()); err != nil {
-		c.logError("the health of a directory could not be stored", "directory", d.Name, "error", err)
+		c.logError("failed to store directory health", "directory", d.Name, "error", err)
 	}
 }

@@ -154,7 +154,7 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 func (e *Engine) pruneAudit(ctx context.Context) {
 	for delay := time.Hour; jobs.Sleep(ctx, delay); delay = account.Day {
 		if err := e.store.PruneAudit(ctx); err != nil {
-			e.vault.Logger().Warn("old audit events could not be deleted", "error", err)
+			e.vault.Logger().Warn("failed to delete old audit events", "error", err)
 		}
 	}
 }
@@ -182,7 +182,9 @@ func (e *Engine) Reconcile(ctx context.Context, owner account.PasswordOwner, o a
 
 // Resume continues an unfinished rotation and waits up to rotateWait for the result.
 func (e *Engine) Resume(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
-	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Resume(ctx, owner, o) })
+	return e.runDetached(ctx, string(owner.Kind), owner.Name, func(ctx context.Context) (Outcome, error) {
+		return e.rotator.Resume(ctx, owner, o)
+	})
 }
 
 // rotateWait is how long an API request waits for its rotation. It is shorter than the request's timeout.
@@ -190,11 +192,14 @@ const rotateWait = 40 * time.Second
 
 // RotateNow starts a requested rotation and waits up to rotateWait for the result.
 func (e *Engine) RotateNow(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
-	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Rotate(ctx, owner, o) })
+	return e.runDetached(ctx, string(owner.Kind), owner.Name, func(ctx context.Context) (Outcome, error) {
+		return e.rotator.Rotate(ctx, owner, o)
+	})
 }
 
 // runDetached runs work in the background and waits up to rotateWait. If the work takes longer, it returns a zero Outcome.
-func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Outcome, error)) (Outcome, error) {
+// An internal error is logged with the given key and name, such as "integration" and "gl".
+func (e *Engine) runDetached(ctx context.Context, logKey, name string, work func(context.Context) (Outcome, error)) (Outcome, error) {
 	type ended struct {
 		outcome Outcome
 		err     error
@@ -208,7 +213,7 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 
 		outcome, err := work(detached)
 		if err != nil && !usererror.Is(err) { // the caller may have stopped waiting, and would never see the error
-			e.vault.Logger().Error("a rotation or check could not go on", "error", err)
+			e.vault.Logger().Error("rotation or check stopped by an internal error", logKey, name, "error", err)
 		}
 		done <- ended{outcome, err}
 	})

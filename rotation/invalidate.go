@@ -93,7 +93,7 @@ var errStillInvalidating = usererror.New(usererror.RotationOpen,
 // ResetUnheldPasswords again after a crash or a lost answer.
 func (e *Engine) ResetUnheldPasswords(ctx context.Context, name string, o ResetOptions) ([]account.Reset, error) {
 	done := make(chan []account.Reset, 1) // stays empty after an error, which may come just after runDetached has stopped waiting
-	_, err := e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
+	_, err := e.runDetached(ctx, "integration", name, func(ctx context.Context) (Outcome, error) {
 		resets, err := e.invalidateAll(ctx, name, o)
 		if err == nil {
 			done <- resets

@@ -42,7 +42,7 @@ func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference,
 	defer cancel()
 
 	if err := finish(ctx, err); err != nil {
-		w.vault.Logger().Error("the result of a move could not be added to the audit record", "name", ref.Name, "error", err)
+		w.vault.Logger().Error("failed to add the result of a pod move to the audit record", ref.Noun(), ref.Name, "error", err)
 	}
 	return err
 }
@@ -66,7 +66,7 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store
 
 	for _, user := range users {
 		if err := w.leaveAddress(ctx, move, user, err == nil); err != nil {
-			w.vault.Logger().Error("the login ledgers could not be updated after a move", "name", ref.Name, "error", err)
+			w.vault.Logger().Error("failed to update a user's failed logins after a pod move", ref.Noun(), ref.Name, "user", user, "error", err)
 		}
 	}
 	return err

@@ -82,7 +82,7 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 	defer cancel()
 
 	// Ignore errors. If the check fails to run, the client's read still succeeds, and the client reports again.
-	_, _ = e.runDetached(ctx, func(detached context.Context) (Outcome, error) {
+	_, _ = e.runDetached(ctx, "integration", name, func(detached context.Context) (Outcome, error) {
 		if err := e.cache.Load(detached); err != nil { // reports come right after a start, if they were waiting for Vault
 			return Outcome{}, err
 		}

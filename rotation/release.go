@@ -68,7 +68,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 	}
 
 	var decisions releaseDecisions
-	_, err := e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
+	_, err := e.runDetached(ctx, "pod", serverURL, func(ctx context.Context) (Outcome, error) {
 		// The directories go first, because the checks of the integrations ask them.
 		for _, name := range e.heldDirectories(serverURL) {
 			decision, err := e.releaseDirectory(ctx, name, o)

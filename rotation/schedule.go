@@ -28,7 +28,7 @@ func isDue(at, now time.Time) bool { return !at.IsZero() && !at.After(now) }
 func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
 	result := sweep.Result{Name: name, Action: account.ActionSkip}
 	if err := e.cache.Load(ctx); err != nil {
-		e.vault.Logger().Error("a sweep could not read the mount", "integration", name, "error", err)
+		e.vault.Logger().Error("sweep failed to load the mount from storage", "integration", name, "error", err)
 		result.Failed = true
 		result.Reason = "storage"
 		return result
@@ -65,7 +65,7 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 	if err != nil {
 		result.Failed = true
 		result.Reason = "storage"
-		e.vault.Logger().Error("a sweep could not store its result", "integration", name, "error", err)
+		e.vault.Logger().Error("sweep failed to store its result", "integration", name, "error", err)
 	}
 	return result
 }
@@ -80,7 +80,7 @@ func (e *Engine) loadForSweep(ctx context.Context) bool {
 			e.due(clock.Now()) // called for its side effect of scheduling all entries
 			return true
 		}
-		e.vault.Logger().Error("the sweep could not read the mount and tries again", "error", err)
+		e.vault.Logger().Error("sweep failed to load the mount from storage; will retry", "error", err)
 		select {
 		case <-ctx.Done():
 			return false
@@ -273,7 +273,7 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 	if err := e.tokens.StepSigner(ctx, name); err != nil && !errors.Is(err, tokens.ErrSignerChanged) {
 		result.Failed = true
 		result.Reason = "storage"
-		e.vault.Logger().Error("a signer could not be carried on", "signer", name, "error", err)
+		e.vault.Logger().Error("signer key renewal failed", "signer", name, "error", err)
 	}
 	return result
 }

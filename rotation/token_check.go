@@ -163,7 +163,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 		},
 	})
 	if saveErr != nil {
-		e.vault.Logger().Error("the result of a token request could not be stored", "integration", name, "error", saveErr)
+		e.vault.Logger().Error("failed to store the result of a token request", "integration", name, "error", saveErr)
 	}
 
 	return token, err

@@ -63,7 +63,7 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 	if err := tx.PutRecords(ctx, before, after, change); err != nil {
 		result.Warnings = append(result.Warnings,
 			"the integration was stored, but not the result of its check, so it may show as unchecked until the next one")
-		w.vault.Logger().Error("the record of a written integration could not be stored", "integration", p.Name, "error", err)
+		w.vault.Logger().Error("integration stored, but failed to store its check result", "integration", p.Name, "error", err)
 	}
 	return result, nil
 }
@@ -209,10 +209,11 @@ func (w *Writer) permitUntried(ctx context.Context, p plannedWrite, logins login
 func (w *Writer) permitTry(ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string) []string {
 	release := "`vault write MOUNT/reconcile/" + target + " action=release`"
 	policy, _ := w.cache.Policy(entry.Policy)
-	permitted, err := w.verifier.PasswordWritten(ctx, account.IDOf(username, entry.ServerURL), password, policy)
+	user := account.IDOf(username, entry.ServerURL)
+	permitted, err := w.verifier.PasswordWritten(ctx, user, password, policy)
 	switch {
 	case err != nil:
-		w.vault.Logger().Error("a new password could not be noted on its login ledger", "error", err)
+		w.vault.Logger().Error("failed to permit a check of the new password during a hold", "user", string(user), "error", err)
 		return []string{"the lockout guard could not store the new password: if the status shows a hold, run " + release}
 	case !permitted:
 		return []string{"Oracle rejected this password before, so the engine does not try it by itself: " +

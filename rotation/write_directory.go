@@ -257,7 +257,7 @@ func (w *Writer) putDirectory(
 	if err := tx.PutHealth(ctx, name, *look, now); err != nil {
 		result.Warnings = append(result.Warnings,
 			"the directory was stored, but not the result of its check, so it may show as unchecked until the next one")
-		w.vault.Logger().Error("the health of a written directory could not be stored", "directory", name, "error", err)
+		w.vault.Logger().Error("directory stored, but failed to store its health", "directory", name, "error", err)
 	}
 	return result, nil
 }
@@ -274,7 +274,7 @@ func (w *Writer) permitDirectory(ctx context.Context, name string, entry store.D
 
 	switch {
 	case err != nil:
-		w.vault.Logger().Error("a new secret could not be noted on its login ledger", "directory", name, "error", err)
+		w.vault.Logger().Error("failed to permit a check of the new secret during a hold", "directory", name, "error", err)
 		return []string{"the lockout guard could not store the new secret: if the directory shows a hold, send the secret once more"}
 	case !permitted:
 		return []string{"Oracle rejected this secret before, so the engine does not try it by itself: " +

@@ -214,6 +214,7 @@ func (w *Writer) noteRefusal(ctx context.Context, user account.ID, fingerprint l
 
 	err := w.verifier.update(ctx, user, func(l lockout.Ledger) lockout.Ledger { return l.WithEarlierRefused(fingerprint, clock.Now()) })
 	if err != nil {
-		w.vault.Logger().Error("the refusal of an earlier password could not be stored, so the next write tries it again", "error", err)
+		w.vault.Logger().Error("failed to store that Oracle rejected an earlier password; the next write may try it again",
+			"user", string(user), "error", err)
 	}
 }

@@ -154,7 +154,7 @@ func (w *Writer) askDirectory(ctx context.Context, p plannedWrite, logins loginR
 			return
 		}
 		if err := w.verifier.Observe(ctx, s.Integration.Account(), w.tokenChecker.attempt(*s)); err != nil {
-			w.vault.Logger().Warn("the new directory of an integration could not be asked", "integration", p.Name, "error", err)
+			w.vault.Logger().Warn("lookup in the integration's new directory failed", "integration", p.Name, "error", err)
 		}
 	}
 
@@ -282,7 +282,7 @@ func (w *Writer) checkSoon(ctx context.Context, name string, ledger lockout.Ledg
 		Decide: func(s account.Snapshot) account.Record { return account.AcceptedElsewhere(s, now) },
 	})
 	if err != nil {
-		w.vault.Logger().Error("a check could not be made due", "integration", name, "error", err)
+		w.vault.Logger().Error("failed to schedule a check", "integration", name, "error", err)
 	}
 }
 

@@ -72,7 +72,7 @@ func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
 			h.withheldSince = now
 		}
 		if now.Sub(h.withheldSince) >= logAfter && h.isNew(reason) {
-			h.log.Warn("the heartbeat is withheld", "reason", reason)
+			h.log.Warn("heartbeat not sent", "reason", reason)
 		}
 		return now.Add(recheck)
 	}
@@ -97,9 +97,9 @@ func (h *heartbeat) logResult(ctx context.Context, err error) {
 	}
 
 	if errors.Is(err, receiver.ErrWebPage) {
-		h.log.Warn("the heartbeat may not have arrived", "error", err)
+		h.log.Warn("heartbeat may not have been delivered", "error", err)
 	} else {
-		h.log.Error("the heartbeat failed", "error", err)
+		h.log.Error("failed to send heartbeat", "error", err)
 	}
 }
 

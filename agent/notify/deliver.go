@@ -188,7 +188,7 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 	// A message that will never reach some recipients leaves the queue. Its fault shows until a message reaches all of them.
 	if _, partial := errors.AsType[*receiver.PartialError](err); partial {
 		n.count(name, Failed, 1)
-		log.Error("notification not delivered to all recipients, and not tried again", "id", m.ID, "error", err)
+		log.Error("notification not delivered to all recipients; will not retry", "id", m.ID, "error", err)
 		q = q.afterSuccess(m.ID)
 		n.dequeue(name, m.ID, q)
 		n.failures[name] = failure{since: n.failures[name].since, fault: err.Error()}
@@ -200,14 +200,14 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 		n.count(name, Failed, 1)
 		n.failures[name] = n.failures[name].after(err, clock.Monotonic())
 		if shouldLog {
-			log.Warn("notification not delivered, the agent tries again", "id", m.ID, "error", err)
+			log.Warn("notification not delivered; will retry", "id", m.ID, "error", err)
 		}
 		return q
 	}
 
 	n.count(name, Delivered, 1)
 	if shouldLog {
-		log.Info("notifications are delivered again")
+		log.Info("notification delivery recovered")
 	}
 	n.dequeue(name, m.ID, q)
 	return q

@@ -58,9 +58,9 @@ func (m *matcher) apply(snapshot estate.Snapshot) map[string]selection {
 		switch fault := m.selections[name].fault; {
 		case fault == before[name].fault, !snapshot.Read():
 		case fault == "":
-			m.log.Info("the receiver's match selects integrations again", "receiver", name)
+			m.log.Info("receiver's match setting selects integrations again", "receiver", name)
 		default:
-			m.log.Warn("the receiver may miss problems", "receiver", name, "fault", fault)
+			m.log.Warn("receiver's match setting may exclude problems", "receiver", name, "error", fault)
 		}
 	}
 	return m.selections

@@ -114,7 +114,7 @@ func New(options Options, receivers []Destination) (*Notifier, error) {
 
 	state, warning, mustRename := load(options.Disk)
 	if warning != "" {
-		options.Log.Error("receivers may get notifications twice", "fault", warning)
+		options.Log.Error("failed to load notification state; receivers may get duplicates", "error", warning)
 	}
 	options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}
 

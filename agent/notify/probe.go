@@ -63,7 +63,7 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue)
 			n.failures[name] = before.after(err, now)
 		}
 		if shouldLog {
-			log.Warn("a notification would not be delivered, the agent tests the receiver again", "error", err)
+			log.Warn("receiver test failed; will retry", "error", err)
 		}
 		return q
 	}
@@ -74,7 +74,7 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue)
 	// A probe ends a failure or a deferral. The fault of a message that missed some recipients has neither time, and stays.
 	if !before.since.IsZero() || !before.deferred.IsZero() {
 		delete(n.failures, name)
-		log.Info("the receiver has passed its test")
+		log.Info("receiver test passed")
 	}
 	return q
 }

@@ -166,8 +166,8 @@ func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 		r.err = err
 		if !r.logged {
 			r.logged = true
-			log.Warn("open problems could not be sent again, the agent tries again: "+
-				"the receiver regards a problem as resolved if it is not repeated", "error", err)
+			log.Warn("failed to resend open alerts; will retry, because "+
+				"the receiver resolves alerts that are not resent", "error", err)
 		}
 	}
 
@@ -178,6 +178,6 @@ func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 	n.setRefreshFailures(r.name, r.failed, r.err)
 	if r.logged && r.failed == 0 {
 		r.logged = false
-		log.Info("open problems are sent again")
+		log.Info("resending of open alerts recovered")
 	}
 }

@@ -90,7 +90,7 @@ func TestRefusedAlertDoesNotBlockRefreshOfOthers(t *testing.T) {
 		if stale := r.stale(3 * time.Minute); len(r.heard) != 3 || len(stale) != 1 || stale[0] != "a" {
 			t.Errorf("of %d alerts %v lapse", len(r.heard), stale)
 		}
-		if n := strings.Count(s.log.String(), "could not be sent again"); n != 1 {
+		if n := strings.Count(s.log.String(), "failed to resend"); n != 1 {
 			t.Errorf("%d lines in the log:\n%s", n, s.log)
 		}
 		if n := s.counts("am")[notify.Failed]; n != 30 {
@@ -99,7 +99,7 @@ func TestRefusedAlertDoesNotBlockRefreshOfOthers(t *testing.T) {
 
 		refuse(nil)
 		advance(3 * time.Minute)
-		if stale := r.stale(3 * time.Minute); len(stale) > 0 || strings.Count(s.log.String(), "sent again") != 2 {
+		if stale := r.stale(3 * time.Minute); len(stale) > 0 || strings.Count(s.log.String(), "open alerts") != 2 {
 			t.Errorf("when it takes all again %v lapse, the log:\n%s", stale, s.log)
 		}
 		s.stop()

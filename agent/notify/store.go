@@ -138,10 +138,10 @@ func (n *Notifier) setStoreFault(err error) {
 		n.store.fault = fmt.Sprintf("the record of sent notifications cannot be stored, "+
 			"so a restart of the agent may lose or repeat notifications: check state_dir: %v", err)
 		if before == "" {
-			n.options.Log.Error("notifications are not stored", "fault", n.store.fault)
+			n.options.Log.Error("failed to save notification state", "error", n.store.fault)
 		}
 	case before != "":
-		n.options.Log.Info("notifications are stored again")
+		n.options.Log.Info("saving of notification state recovered")
 	}
 }
 

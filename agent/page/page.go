@@ -109,7 +109,7 @@ func (p *pages) integration(w http.ResponseWriter, r *http.Request) {
 
 	events, err := p.history.History(ctx, found.mount.Path, found.Name)
 	if err != nil {
-		p.log.Debug("the history of an integration cannot be shown", "mount", found.mount.Path, "integration", found.Name, "error", err)
+		p.log.Debug("failed to read integration history for the status page", "mount", found.mount.Path, "integration", found.Name, "error", err)
 	}
 
 	view := integrationOf(found, historyResult{events: events, fault: err}, p.now(), p.frame(r, readQuery(r.URL.Query()).Refresh))

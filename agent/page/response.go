@@ -28,7 +28,7 @@ func setSecurityHeaders(h http.Header) {
 func (p *pages) render(w http.ResponseWriter, r *http.Request, status int, name string, view any) {
 	var body bytes.Buffer
 	if err := p.templates.ExecuteTemplate(&body, name, view); err != nil {
-		p.log.Error("the status page could not be created", "page", name, "error", err)
+		p.log.Error("failed to render status page", "page", name, "error", err)
 		http.Error(w, "The status page could not be created: see the agent's log.", http.StatusInternalServerError)
 		return
 	}
@@ -53,7 +53,7 @@ func (p *pages) write(w http.ResponseWriter, r *http.Request, status int, body [
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(status)
 	if _, err := w.Write(body); err != nil {
-		p.log.Debug("a browser disconnected before it received the page", "error", err)
+		p.log.Debug("browser disconnected before it received the page", "error", err)
 	}
 }
 

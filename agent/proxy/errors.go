@@ -79,7 +79,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	r := x.request
 	if errors.Is(err, context.Canceled) {
 		// Abort, because a plain return would send a 200. A program that only half-closed its connection would read the 200 as success.
-		p.log.Info("an application closed its connection before the response", "method", r.Method, "path", r.URL.EscapedPath())
+		p.log.Info("application disconnected before the response", "method", r.Method, "path", r.URL.EscapedPath())
 		panic(http.ErrAbortHandler)
 	}
 
@@ -93,7 +93,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	if answer.result == Denied {
 		w.Header().Set("WWW-Authenticate", fmt.Sprintf(`Basic realm="proxy of %s"`, p.options.Config.Name))
 	} else {
-		p.log.Warn("a request was not forwarded", "method", r.Method, "path", r.URL.EscapedPath(), "error", answer)
+		p.log.Warn("request not forwarded to Oracle", "method", r.Method, "path", r.URL.EscapedPath(), "error", answer)
 	}
 
 	if answer.status == http.StatusMethodNotAllowed {

@@ -73,7 +73,7 @@ func (q *queue) waitedTooLong() error { return q.overloaded("requests have waite
 
 func (q *queue) report() {
 	q.logged.Do(func() {
-		q.log.Warn("requests are waiting for earlier ones or for a rotation", "waiting", q.waiting.Load())
+		q.log.Warn("requests are queued behind earlier requests or a rotation", "waiting", q.waiting.Load())
 	})
 }
 

@@ -62,7 +62,7 @@ func (s *Server) Ready(ctx context.Context) error {
 	if err == nil && s.connector != nil {
 		login := s.connector.get(ctx, clock.Monotonic())
 		if err = login.err; login.serverURL != "" && login.serverURL == credential.ServerURL {
-			s.log.Warn("the login to the proxy is the Oracle password, which each rotation changes: set proxy_url for the integration")
+			s.log.Warn("applications log in to the proxy with the Oracle password, which each rotation changes: set proxy_url for the integration")
 		}
 	}
 

@@ -51,7 +51,7 @@ func (s *Session) Run(ctx context.Context) {
 		}
 
 		needsLogin = true
-		s.log.Info("the Vault token is no longer used", "reason", string(reason))
+		s.log.Info("discarding the Vault token", "reason", string(reason))
 		if reason == endRevoked {
 			s.drop()
 		}

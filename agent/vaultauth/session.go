@@ -199,7 +199,7 @@ func (s *Session) RevokeToken(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), revokeTimeout)
 	defer cancel()
 	if err := s.pacer.Do(ctx, func() error { return s.client.Auth().Token().RevokeSelfWithContext(ctx, "") }); err != nil {
-		s.log.Debug("the token was not revoked", "error", s.toFailure(err))
+		s.log.Debug("failed to revoke the Vault token", "error", s.toFailure(err))
 	}
 }
 

@@ -109,7 +109,7 @@ func (w *watcher) renew(ctx context.Context) endReason {
 		w.failures++
 		isServerFailure := Unavailable(err) == nil
 		if w.failures == 1 && isServerFailure {
-			w.log.Warn("the Vault token was not renewed, and the agent tries again", "error", outage.Text)
+			w.log.Warn("failed to renew the Vault token; will retry", "error", outage.Text)
 		}
 		w.timer.Reset(min(backoff(Unreachable, w.failures, randomFraction()), current.expiry.Sub(now)))
 		return ""

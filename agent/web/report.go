@@ -51,8 +51,8 @@ type row map[string]json.RawMessage
 func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
 	before, after, err := encodeFrame(snapshot)
 	if err != nil {
-		log.Error("report cannot be shown", "error", err)
-		http.Error(w, "The report cannot be shown: see the agent's log.", http.StatusInternalServerError)
+		log.Error("failed to serve the status report", "error", err)
+		http.Error(w, "The failed to serve the status report: see the agent's log.", http.StatusInternalServerError)
 		return
 	}
 
@@ -64,7 +64,7 @@ func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
 		for i := range mount.Statuses {
 			text, err := encodeStatus(mount.Path, &mount.Statuses[i], snapshot.Taken)
 			if err != nil {
-				log.Error("report cannot be shown", "error", err)
+				log.Error("failed to serve the status report", "error", err)
 				panic(http.ErrAbortHandler) // the status 200 may have been sent, so only a broken connection can show the failure
 			}
 			if _, err := fmt.Fprintf(w, "%s%s", separator, text); err != nil {

@@ -57,7 +57,7 @@ func diskOf(dir string) notify.Disk {
 func (a *notifyingAgent) reconfigure(c config.Config) {
 	to, err := a.receivers(c)
 	if err != nil { // happens only for an unknown receiver type, which validation rejects
-		a.log.Error("the receivers were not changed", "error", err)
+		a.log.Error("failed to reload receivers; keeping the previous ones", "error", err)
 		return
 	}
 	a.notifier.SetReceivers(to)

@@ -179,7 +179,7 @@ func openProxies(
 		parts = append(parts, func(ctx context.Context) error {
 			go func() {
 				if err := untilReady(ctx, server); err != nil && ctx.Err() == nil {
-					log.Warn("a proxy has no credential yet, and responds to its clients with the reason", "error", err)
+					log.Warn("proxy has no credential yet; applications get an error response", "error", err)
 				}
 			}()
 			return server.Run(ctx)

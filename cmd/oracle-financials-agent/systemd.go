@@ -22,7 +22,7 @@ type systemd struct{ log hclog.Logger }
 
 func (s systemd) notify(state string) {
 	if _, err := daemon.SdNotify(false, state); err != nil {
-		s.log.Warn("systemd was not notified", "state", state, "error", err)
+		s.log.Warn("failed to notify systemd", "state", state, "error", err)
 	}
 }
 

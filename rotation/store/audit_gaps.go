@@ -83,14 +83,14 @@ func (s *Store) recordGap(ctx context.Context, ref Reference, username string, g
 		return
 	}
 
-	s.vault.Logger().Warn("the audit record may lack events, as after a restore", "entry", ref.Label(), "reason", string(gap.Reason))
+	s.vault.Logger().Warn("audit record may be missing events, for example after a restore", ref.Noun(), ref.Name, "reason", string(gap.Reason))
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
 	event := account.AuditEvent{Kind: account.AuditGap, Actor: account.ActorEngine, Account: username, Gap: gap}
 	s.unsaved.add(s.newEvent(ctx, ref, nil, event))
 	if err := s.saveUnsaved(ctx); err != nil {
-		s.vault.Logger().Warn("an event could not be copied to the audit record yet", "error", err)
+		s.vault.Logger().Warn("failed to write an audit event; will retry", ref.Noun(), ref.Name, "error", err)
 	}
 }
 

@@ -202,7 +202,7 @@ func (c *Cache) read(ctx context.Context) (mountData, error) {
 func readLedger(ctx context.Context, c *Cache, key string) (entry ledgerEntry, found bool, err error) {
 	found, err = c.disk.get(ctx, key, &entry)
 	if errors.Is(err, ErrDamaged) {
-		c.logError("a login ledger cannot be read, so its user is not checked; deleting the user's integration or directory removes it")
+		c.logError("a user's stored failed logins are damaged, so the user is not checked; delete its integration or directory to remove them")
 		return ledgerEntry{}, false, nil
 	}
 	return entry, found, err
@@ -213,7 +213,7 @@ func (c *Cache) readRecord(ctx context.Context, name string) (checkResults, erro
 	var entry recordEntry
 	_, err := c.disk.get(ctx, recordPrefix+name, &entry)
 	if errors.Is(err, ErrDamaged) {
-		c.logError("the record of an integration cannot be read; its next check makes a new one", "integration", name)
+		c.logError("stored check results are damaged; the next check replaces them", "integration", name)
 		return checkResults{}, nil
 	}
 	return entry.results(), err
@@ -283,7 +283,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 		found, err := c.disk.get(ctx, key, target)
 		damaged = errors.Is(err, ErrDamaged)
 		if damaged {
-			c.logError(what+" cannot be read and is left out; deleting it by name is possible", noun, name, "error", err)
+			c.logError(what+" is damaged in storage and was skipped; it can still be deleted by name", noun, name, "error", err)
 			return false, nil
 		}
 		return found, err

@@ -326,7 +326,7 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *EntryWriter, 
 
 	if err := s.recordStep(ctx, tx, name, before, stored, entry, loaded.Ledger, step); err != nil {
 		// Do not fail, because the passwords are already stored. The outdated record is ignored until the next check replaces it.
-		s.vault.Logger().Error("the result of a rotation was stored, but not its record", "integration", name, "error", err)
+		s.vault.Logger().Error("rotation stored, but failed to store its check result", "integration", name, "error", err)
 		tx.publish(setEntry)
 	}
 
@@ -359,7 +359,7 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, lo
 	// The step's login also shows the directory's health. The passwords are already stored, so a failure is only logged.
 	if v := step.Verification; v != nil {
 		if err := tx.PutHealth(ctx, name, oracle.LookupResult{Login: v.Findings.Login, Answer: v.Findings.Cause}, step.At); err != nil {
-			s.vault.Logger().Error("the health of a directory could not be stored after its rotation", "directory", name, "error", err)
+			s.vault.Logger().Error("failed to store directory health after a rotation", "directory", name, "error", err)
 		}
 	}
 

@@ -50,7 +50,7 @@ func (s *Store) PinPods(ctx context.Context, name string) error {
 // TryPinPods is like PinPods, but only logs a failure. The next check or write tries again.
 func (s *Store) TryPinPods(ctx context.Context, name string) {
 	if err := s.PinPods(ctx, name); err != nil {
-		s.vault.Logger().Error("the pods of a directory could not be stored", "directory", name, "error", err)
+		s.vault.Logger().Error("failed to store which pods the directory serves", "directory", name, "error", err)
 	}
 }
 

@@ -84,6 +84,6 @@ func (s *Store) sendEvent(ctx context.Context, kind logical.EventType, name stri
 		logical.EventMetadataPath, path, logical.EventMetadataDataPath, "status/"+name,
 		logical.EventMetadataModified, "true", "name", name, "state", string(reported.State), "reason", string(reported.Reason))
 	if err != nil && !errors.Is(err, framework.ErrNoEvents) {
-		s.vault.Logger().Debug("an event was not sent", "event", string(kind), "integration", name, "error", err)
+		s.vault.Logger().Debug("failed to send a Vault event", "event", string(kind), "integration", name, "error", err)
 	}
 }

@@ -91,7 +91,8 @@ func runLocked[R any](ctx context.Context, tx *EntryWriter, refs []Reference, ch
 	}
 
 	if err := tx.store.copyEvents(ctx, tx.audit...); err != nil {
-		tx.store.vault.Logger().Warn("an event could not be copied to the audit record yet", "error", err)
+		event := tx.audit[0]
+		tx.store.vault.Logger().Warn("failed to write an audit event; will retry", event.EntryType, event.Name, "error", err)
 	}
 	return result, err
 }

@@ -39,7 +39,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 			return nil // store no attempt, so that the import is repeated without a delay
 		}
 		failure = wording.DirectoryFailure(signer.Signer.Directory, answer)
-		m.vault.Logger().Warn("a certificate could not be imported into the identity domain",
+		m.vault.Logger().Warn("failed to import a certificate into the identity domain",
 			"signer", name, "alias", key.Alias, "error", account.AnswerText(answer))
 	}
 

@@ -79,7 +79,7 @@ func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) e
 		}
 
 		s.Keys = slices.DeleteFunc(slices.Clone(s.Keys), func(k store.SigningKey) bool { return k.Phase == account.KeyNext })
-		m.vault.Logger().Info("a signer was given its next key", "signer", name)
+		m.vault.Logger().Info("next signing key generated", "signer", name)
 		s, err := withNewKey(s, name, now)
 		if err == nil && s.Signer.LostTrust() {
 			s.Keys[len(s.Keys)-1].Unplanned = now
@@ -110,7 +110,7 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 			discarded = next.Alias
 			s = s.WithState(s.ToAccount().Discarded(next.Alias, now))
 		}
-		m.vault.Logger().Info("a signer was given its next key by a person", "signer", name, "discarded", discarded)
+		m.vault.Logger().Info("next signing key generated at an operator's request", "signer", name, "discarded", discarded)
 		return withNewKey(s, name, now)
 	})
 	return discarded, err
@@ -175,8 +175,8 @@ func (m *Manager) removeDestroyed(
 			removed = answer.Outcome == oracle.OK
 			if !removed {
 				failures[k.Alias] = wording.DirectoryFailure(signer.Signer.Directory, answer)
-				m.vault.Logger().Warn("the certificate of a retired key could not be removed from the identity domain, "+
-					"and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerText(answer))
+				m.vault.Logger().Warn("failed to remove a retired key's certificate from the identity domain; will retry",
+					"signer", name, "alias", k.Alias, "error", account.AnswerText(answer))
 			}
 		}
 

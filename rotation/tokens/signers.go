@@ -120,7 +120,7 @@ func (m *Manager) PinPod(ctx context.Context, name string) error {
 // TryPinPod is like PinPod, but only logs a failure. The next check or write tries again.
 func (m *Manager) TryPinPod(ctx context.Context, name string) {
 	if err := m.PinPod(ctx, name); err != nil {
-		m.vault.Logger().Error("the pod of a signer could not be stored", "signer", name, "error", err)
+		m.vault.Logger().Error("failed to store which pod the signer serves", "signer", name, "error", err)
 	}
 }
 
@@ -137,7 +137,7 @@ func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
 		return s, nil
 	})
 	if err != nil {
-		m.vault.Logger().Error("the pod of a signer could not be stored", "signer", name, "error", err)
+		m.vault.Logger().Error("failed to store which pod the signer serves", "signer", name, "error", err)
 	}
 }
 

@@ -218,7 +218,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	if _, changed := decide(signer.ToAccount()); changed {
 		// Only log a storage error, because it does not affect the token.
 		if err := m.saveTrial(ctx, entry.Signer, trial, decide); err != nil && !errors.Is(err, ErrSignerChanged) {
-			m.vault.Logger().Error("the health of a signer could not be stored", "signer", entry.Signer, "error", err)
+			m.vault.Logger().Error("failed to store signer health", "signer", entry.Signer, "error", err)
 		}
 	}
 	return err
@@ -281,7 +281,7 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 		promotedMeanwhile := storedKey.Alias != keyAtStart.Alias
 		switch {
 		case promotes:
-			m.vault.Logger().Info("the identity domain trusts the next key of a signer", "signer", name, "alias", nextKey.Alias)
+			m.vault.Logger().Info("identity domain trusts the next signing key", "signer", name, "alias", nextKey.Alias)
 		case !isLatest || promotedMeanwhile:
 			next.Health = s.Signer.Health
 		}

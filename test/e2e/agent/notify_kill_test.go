@@ -125,10 +125,10 @@ func TestAgentNotifiesWithoutStateDir(t *testing.T) {
 		saying := func(text string) {
 			e2etest.Await(t, "the log to say once more "+text, func() bool { return strings.Count(a.log(), text) > i })
 		}
-		saying("notifications are not stored")
+		saying("failed to save notification state")
 		e2etest.Await(t, "the metrics to say that it was not stored", func() bool { return a.unstored("slack") > i })
 		e2etest.MustDo(t, os.Remove(spoil.gone))
-		saying("notifications are stored again")
+		saying("saving of notification state recovered")
 	}
 	l.wantValid()
 }
