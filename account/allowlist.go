@@ -20,8 +20,8 @@ const askIfSameDomain = "if the pod logs in through its identity domain, " + ask
 // ErrIntegrationNotAllowed reports that a signer or directory is reserved for other integrations.
 var ErrIntegrationNotAllowed = errors.New("allowed_integrations does not match the name of this integration: " + askForWholeList)
 
-// allowsIntegration returns an error unless patterns is empty or one of them matches name. Case matters, as in Vault policies.
-func allowsIntegration(patterns []string, name string) error {
+// checkIntegrationAllowed returns an error unless patterns is empty or one of them matches name. Case matters, as in Vault policies.
+func checkIntegrationAllowed(patterns []string, name string) error {
 	if len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return glob.Glob(pattern, name) }) {
 		return nil
 	}
@@ -30,11 +30,11 @@ func allowsIntegration(patterns []string, name string) error {
 
 // servesHost reports whether hosts lists the URL's exact host and port, or has a pattern that matches its host on any port.
 func servesHost(hosts []string, serverURL string) bool {
-	return listsAddress(hosts, serverURL) || oracle.HostAllowed(hosts, serverURL)
+	return listsExactAddress(hosts, serverURL) || oracle.HostAllowed(hosts, serverURL)
 }
 
-// listsAddress reports whether hosts lists the URL's exact host and port. A URL with port 443 matches an entry without a port.
-func listsAddress(hosts []string, serverURL string) bool {
+// listsExactAddress reports whether hosts lists the URL's exact host and port. A URL with port 443 matches an entry without a port.
+func listsExactAddress(hosts []string, serverURL string) bool {
 	address := oracle.Host(serverURL)
 	return slices.ContainsFunc(hosts, func(host string) bool { return host == address || "["+host+"]" == address })
 }
@@ -46,14 +46,14 @@ type Allowlists struct {
 	Integrations []string // as a stored field, an empty list allows all
 }
 
-// lacking returns the users and the name of an integration that the lists do not match.
-func (a Allowlists) lacking(integration string, usernames []string) (lacking Allowlists) {
+// missingEntries returns the users and the name of an integration that the lists do not match.
+func (a Allowlists) missingEntries(integration string, usernames []string) (lacking Allowlists) {
 	for _, username := range usernames {
 		if !matchesAny(a.Usernames, username) {
 			lacking.Usernames = append(lacking.Usernames, username)
 		}
 	}
-	if allowsIntegration(a.Integrations, integration) != nil {
+	if checkIntegrationAllowed(a.Integrations, integration) != nil {
 		lacking.Integrations = []string{integration}
 	}
 	return lacking

@@ -42,26 +42,26 @@ const (
 
 // An AuditEvent is one row of the audit record. It holds no secret.
 type AuditEvent struct {
-	ID                string            `json:"id"` // unique; IDs sort by time
-	Time              time.Time         `json:"time"`
-	Kind              AuditKind         `json:"kind"`
-	EntryType         string            `json:"entry_type"`
-	Name              string            `json:"name"`
-	Actor             string            `json:"actor"`
-	Entity            Entity            `json:"entity,omitzero"`
-	Result            AuditResult       `json:"result,omitempty"`
-	Reason            RotationFailure   `json:"reason,omitempty"`
-	Account           string            `json:"account,omitempty"`
-	ServerURL         string            `json:"server_url,omitempty"`
-	CredentialVersion int               `json:"credential_version,omitempty"`
-	Alias             string            `json:"alias,omitempty"`  // the alias of a signer's certificate
-	Fields            []string          `json:"fields,omitempty"` // the names of the changed fields
-	Values            map[string]string `json:"values,omitempty"` // the new values of changed switches, limits and dates
-	RolesAdded        []string          `json:"roles_added,omitempty"`
-	RolesRemoved      []string          `json:"roles_removed,omitempty"`
-	Before            PasswordFacts     `json:"before,omitzero"`
+	ID                string             `json:"id"` // unique; IDs sort by time
+	Time              time.Time          `json:"time"`
+	Kind              AuditKind          `json:"kind"`
+	EntryType         string             `json:"entry_type"`
+	Name              string             `json:"name"`
+	Actor             string             `json:"actor"`
+	Entity            Entity             `json:"entity,omitzero"`
+	Result            AuditResult        `json:"result,omitempty"`
+	Reason            RotationFailure    `json:"reason,omitempty"`
+	Account           string             `json:"account,omitempty"`
+	ServerURL         string             `json:"server_url,omitempty"`
+	CredentialVersion int                `json:"credential_version,omitempty"`
+	CertificateAlias  string             `json:"alias,omitempty"`  // the alias of a signer's certificate
+	Fields            []string           `json:"fields,omitempty"` // the names of the changed fields
+	Values            map[string]string  `json:"values,omitempty"` // the new values of changed switches, limits and dates
+	RolesAdded        []string           `json:"roles_added,omitempty"`
+	RolesRemoved      []string           `json:"roles_removed,omitempty"`
+	Before            PasswordAuditFacts `json:"before,omitzero"`
 
-	Gap             Gap              `json:"gap,omitzero"`               // set for AuditGap
+	Gap             AuditRecordGap   `json:"gap,omitzero"`               // set for AuditGap
 	FormerPasswords []FormerPassword `json:"former_passwords,omitempty"` // never shown, because it would let an operator test guesses
 }
 
@@ -72,9 +72,9 @@ type Entity struct {
 	Name string `json:"name,omitempty"`
 }
 
-// PasswordFacts describe an integration's password and its policy's limits just before an event, so that compliance can still be
+// PasswordAuditFacts describe an integration's password and its policy's limits just before an event, so that compliance can still be
 // judged after the password is replaced. An event about a policy sets only the policy's name and limits.
-type PasswordFacts struct {
+type PasswordAuditFacts struct {
 	RotationSchedule
 	Policy              string    `json:"policy"`
 	MaxAgeSeconds       int64     `json:"password_max_age"`
@@ -83,8 +83,8 @@ type PasswordFacts struct {
 	SetSource           string    `json:"password_set_source,omitempty"`
 
 	// Earlier releases did not record the following fields.
-	ServerURL string      `json:"server_url,omitempty"`
-	Users     []UserFacts `json:"users,omitempty"` // the current user, and then a pair's standby
+	ServerURL string           `json:"server_url,omitempty"`
+	Users     []UserAuditFacts `json:"users,omitempty"` // the current user, and then a pair's standby
 
 	SecretMaxAgeSeconds int64 `json:"client_secret_max_age,omitempty"`
 }
@@ -96,9 +96,9 @@ type RotationSchedule struct {
 	Window int64  `json:"rotation_window,omitempty"` // in seconds
 }
 
-// AuditFacts returns PasswordFacts with only the policy's name, maximum ages and rotation schedule set.
-func (p Policy) AuditFacts(name string) PasswordFacts {
-	return PasswordFacts{
+// AuditFacts returns PasswordAuditFacts with only the policy's name, maximum ages and rotation schedule set.
+func (p Policy) AuditFacts(name string) PasswordAuditFacts {
+	return PasswordAuditFacts{
 		Policy:           name,
 		MaxAgeSeconds:    int64(p.PasswordMaxAge / time.Second),
 		RotationSchedule: RotationSchedule{int64(p.RotationPeriod / time.Second), p.RotationSchedule, int64(p.RotationWindow / time.Second)},
@@ -111,14 +111,14 @@ func (p Policy) AuditFacts(name string) PasswordFacts {
 // side argument is the account whose login was tested. The result is empty if there is no rotation to audit, as when an operator
 // merely chose which password is valid.
 func RotationResult(before, after Credential, side Side, failed bool) (result AuditResult, username string) {
-	from := before.Progress.InPhase()
-	to := after.Progress.InPhase()
+	from := before.Progress.PhaseOrIdle()
+	to := after.Progress.PhaseOrIdle()
 	username = before.AccountToRotate().Username
 	noteworthy := failed || from != to // a step that merely stays in its phase is no event
-	switch ended := before.Progress.open() && to == PhaseIdle; {
+	switch ended := before.Progress.mayHaveChangedPassword() && to == PhaseIdle; {
 	case to == PhaseUnresolved && noteworthy:
 		return ResultUnresolved, username
-	case to == PhaseUnverified && (noteworthy || after.Progress.Served != before.Progress.Served):
+	case to == PhaseUnverified && (noteworthy || after.Progress.NewPasswordServed != before.Progress.NewPasswordServed):
 		return ResultUnverified, username
 	case failed || (ended && after.LastError != NoFailure):
 		return ResultFailed, username
@@ -150,9 +150,9 @@ type Roles struct {
 	LastChange *RolesChange    `json:"last_change,omitempty"`
 }
 
-// Observed returns r updated with the roles that the directory last reported, and the changes. The first report about a user does not count
+// WithObservation returns r updated with the roles that the directory last reported, and the changes. The first report about a user does not count
 // as a change.
-func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesChange) {
+func (r Roles) WithObservation(s Snapshot, now time.Time) (next Roles, changes []RolesChange) {
 	next.LastChange = r.LastChange
 	next.Directory = cmp.Or(s.Integration.DirectoryID, r.Directory)
 	if next.Directory != r.Directory {

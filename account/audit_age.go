@@ -9,10 +9,10 @@ import (
 
 // The sources of a password's date.
 const (
-	SetByOperator  = "operator"  // an operator stated the time
-	SetAssumed     = "assumed"   // the time of the write is assumed
-	SetByEngine    = "engine"    // the engine set the password
-	SetByDirectory = "directory" // a directory reported the time
+	DateFromOperator  = "operator"  // an operator stated the time
+	DateAssumed       = "assumed"   // the time of the write is assumed
+	DateFromEngine    = "engine"    // the engine set the password
+	DateFromDirectory = "directory" // a directory reported the time
 )
 
 // CorrectionWindow is how long an operator can correct a password's date. It also is how long a mistyped password may stay stored
@@ -21,47 +21,49 @@ const CorrectionWindow = time.Hour
 
 // An AuditAge holds all that the audit knows about the age of one password of one user. Unlike password_set_time, a write cannot reset it.
 type AuditAge struct {
-	HeldSince time.Time `json:"held_since"`         // when Vault first stored the password
-	Source    string    `json:"source"`             // the best source of a date so far
-	Final     time.Time `json:"final,omitzero"`     // the earliest date that an operator cannot correct
-	Stated    time.Time `json:"stated,omitzero"`    // the last date that an operator gave
-	StatedAt  time.Time `json:"stated_at,omitzero"` // the start of the CorrectionWindow for Stated
-	Withdrawn time.Time `json:"withdrawn,omitzero"` // the earliest corrected date, unless only its year was wrong
-	// Gone is set for a user with only tokens if no password that Vault held can be valid, as after a verified invalidation.
-	Gone bool `json:"gone,omitempty"`
+	FirstStoredAt         time.Time `json:"held_since"`         // when Vault first stored the password
+	Source                string    `json:"source"`             // the best source of a date so far
+	UncorrectableSetTime  time.Time `json:"final,omitzero"`     // the earliest date that an operator cannot correct
+	StatedSetTime         time.Time `json:"stated,omitzero"`    // the last date that an operator gave
+	CorrectionWindowStart time.Time `json:"stated_at,omitzero"` // the start of the CorrectionWindow for Stated
+	Withdrawn             time.Time `json:"withdrawn,omitzero"` // the earliest corrected date, unless only its year was wrong
+	// NoValidPassword is set for a user with only tokens if no password that Vault held can be valid, as after a verified invalidation.
+	NoValidPassword bool `json:"gone,omitempty"`
 }
 
 // SetTime returns the date from which the audit counts the password's age.
-func (a AuditAge) SetTime() time.Time { return earliest(a.HeldSince, earliest(a.Final, a.Stated)) }
+func (a AuditAge) SetTime() time.Time {
+	return earliest(a.FirstStoredAt, earliest(a.UncorrectableSetTime, a.StatedSetTime))
+}
 
 // Date returns SetTime as the date of a password that is stored again.
 func (a AuditAge) Date() PasswordDate {
-	if a.Source == SetByOperator && a.SetTime().Equal(a.Stated) {
-		return PasswordDate{Set: a.Stated, Source: SetByOperator}
+	if a.Source == DateFromOperator && a.SetTime().Equal(a.StatedSetTime) {
+		return PasswordDate{SetAt: a.StatedSetTime, Source: DateFromOperator}
 	}
-	return PasswordDate{Set: a.SetTime(), Source: SetAssumed}
+	return PasswordDate{SetAt: a.SetTime(), Source: DateAssumed}
 }
 
 // WithDate returns the age after the password was stored with this password_set_time and source.
 func (a AuditAge) WithDate(set time.Time, source string, now time.Time) AuditAge {
 	switch {
-	case a.Source == SetByEngine || a.Source == SetByDirectory: // evidence goes before a statement
+	case a.Source == DateFromEngine || a.Source == DateFromDirectory: // evidence goes before a statement
 		return a
-	case source != SetByOperator:
+	case source != DateFromOperator:
 		if a.Source == "" { // a password that the engine only returns to keeps its source
 			a.Source = source
 		}
-		a.Final = earliest(a.Final, set)
+		a.UncorrectableSetTime = earliest(a.UncorrectableSetTime, set)
 		return a
-	case set.Equal(a.Stated):
-	case a.Stated.IsZero() || now.Sub(a.StatedAt) > CorrectionWindow:
-		a.Final = earliest(a.Final, a.Stated)
-		a.StatedAt = now
-	case !differsInYear(a.Stated, set):
-		a.Withdrawn = earliest(a.Withdrawn, a.Stated)
+	case set.Equal(a.StatedSetTime):
+	case a.StatedSetTime.IsZero() || now.Sub(a.CorrectionWindowStart) > CorrectionWindow:
+		a.UncorrectableSetTime = earliest(a.UncorrectableSetTime, a.StatedSetTime)
+		a.CorrectionWindowStart = now
+	case !differsOnlyInYear(a.StatedSetTime, set):
+		a.Withdrawn = earliest(a.Withdrawn, a.StatedSetTime)
 	}
 
-	a.Stated = set
+	a.StatedSetTime = set
 	a.Source = source
 	return a
 }
@@ -70,16 +72,16 @@ func (a AuditAge) WithDate(set time.Time, source string, now time.Time) AuditAge
 // ignored if Vault held the password before, because setting the same password again does not make it new.
 func (a AuditAge) WithDirectoryDate(set time.Time) AuditAge {
 	switch {
-	case set.IsZero() || set.After(a.HeldSince.Add(clock.MaxStep)) || a.Source == SetByEngine:
+	case set.IsZero() || set.After(a.FirstStoredAt.Add(clock.MaxStep)) || a.Source == DateFromEngine:
 		return a
-	case a.Source == SetByDirectory:
-		set = earliest(a.Final, set)
+	case a.Source == DateFromDirectory:
+		set = earliest(a.UncorrectableSetTime, set)
 	}
-	return AuditAge{HeldSince: a.HeldSince, Source: SetByDirectory, Final: set}
+	return AuditAge{FirstStoredAt: a.FirstStoredAt, Source: DateFromDirectory, UncorrectableSetTime: set}
 }
 
-// differsInYear reports whether two times are on the same day of different years.
-func differsInYear(a, b time.Time) bool {
+// differsOnlyInYear reports whether two times are on the same day of different years.
+func differsOnlyInYear(a, b time.Time) bool {
 	a = a.UTC()
 	b = b.UTC()
 	return a.Year() != b.Year() && a.AddDate(b.Year()-a.Year(), 0, 0).Sub(b).Abs() < Day
@@ -99,16 +101,16 @@ type FormerPassword struct {
 	Age         AuditAge            `json:"age"`
 }
 
-// UserFacts describe the password of one Oracle user for the audit. The times are zero for a user who has only tokens,
+// UserAuditFacts describe the password of one Oracle user for the audit. The times are zero for a user who has only tokens,
 // unless Retired or ClientSecret is set.
-type UserFacts struct {
+type UserAuditFacts struct {
 	Username            string    `json:"username"`
 	MaxAgeSeconds       int64     `json:"password_max_age"`
 	MaxAgeFromDirectory bool      `json:"directory_limit,omitempty"`
 	SetTime             time.Time `json:"password_set_time,omitzero"`
 	SetSource           string    `json:"password_set_source,omitempty"`
-	HeldSince           time.Time `json:"password_held_since,omitzero"`
-	Withdrawn           time.Time `json:"withdrawn_set_time,omitzero"`   // see AuditAge.Withdrawn
+	FirstStoredAt       time.Time `json:"password_held_since,omitzero"`
+	WithdrawnSetTime    time.Time `json:"withdrawn_set_time,omitzero"`   // see AuditAge.Withdrawn
 	Unverified          bool      `json:"password_unverified,omitempty"` // Oracle has never accepted the password
 	Retired             bool      `json:"password_retired,omitempty"`    // the password was removed from Vault, but not invalidated
 	ClientSecret        bool      `json:"is_client_secret,omitempty"`    // the other fields describe a client secret

@@ -21,52 +21,52 @@ const (
 	GapEventsMissing   GapReason = "events_missing"   // the export found a credential_version that no event explains
 )
 
-// A Gap is a time for which the audit record may lack events. The zero value means that there is none.
-type Gap struct {
+// An AuditRecordGap is a time for which the audit record may lack events. The zero value means that there is none.
+type AuditRecordGap struct {
 	From   time.Time `json:"from"`
 	To     time.Time `json:"to"`
 	Reason GapReason `json:"reason"`
 }
 
-// gapUntil returns a gap from the last time at which storage agreed with Oracle until a start, or none if they have agreed since.
-func gapUntil(started, agreed time.Time, reason GapReason) Gap {
+// auditGapBeforeStart returns a gap from the last time at which storage agreed with Oracle until a start, or none if they have agreed since.
+func auditGapBeforeStart(started, agreed time.Time, reason GapReason) AuditRecordGap {
 	if agreed.IsZero() || !agreed.Before(started) {
-		return Gap{}
+		return AuditRecordGap{}
 	}
-	return Gap{agreed.UTC(), started.UTC(), reason}
+	return AuditRecordGap{agreed.UTC(), started.UTC(), reason}
 }
 
-// onlyStoredValid reports whether the stored password has worked, and no rotation may have replaced it.
-func (s Snapshot) onlyStoredValid() bool {
-	return s.Integration.Rotation.LoggedIn && s.Integration.Rotation.Candidates == 0 && !s.ChecksBarred()
+// onlyStoredPasswordValid reports whether the stored password has worked, and no rotation may have replaced it.
+func (s Snapshot) onlyStoredPasswordValid() bool {
+	return s.Integration.Rotation.StoredPasswordWorked && s.Integration.Rotation.Candidates == 0 && !s.ChecksBarred()
 }
 
-// GapAfterLookup returns the gap that the first lookup of an account after a start shows.
-func (s Snapshot) GapAfterLookup(status oracle.UserStatus, started, now time.Time) Gap {
+// AuditGapFromLookup returns the gap that the first lookup of an account after a start shows.
+func (s Snapshot) AuditGapFromLookup(status oracle.UserStatus, started, now time.Time) AuditRecordGap {
 	last, observed, _ := s.UserStatus()
-	sinceStart := status.PasswordSet.After(started) && !status.PasswordSet.After(now) // this process would have recorded its own change
-	newDate := s.Ledger.PasswordDateChanged(status) && !status.PasswordSet.Equal(last.PasswordSet)
-	if !s.onlyStoredValid() || !newDate || sinceStart {
-		return Gap{}
+	sinceStart := status.PasswordSetAt.After(started) && !status.PasswordSetAt.After(now) // this process would have recorded its own change
+	newDate := s.Ledger.PasswordDateChanged(status) && !status.PasswordSetAt.Equal(last.PasswordSetAt)
+	if !s.onlyStoredPasswordValid() || !newDate || sinceStart {
+		return AuditRecordGap{}
 	}
-	return gapUntil(started, clock.Later(observed, s.EffectiveRecord().LastSuccess), GapPasswordChanged)
+	return auditGapBeforeStart(started, clock.Later(observed, s.EffectiveRecord().LastSuccess), GapPasswordChanged)
 }
 
-// GapAfterRefusal returns the gap that a refusal of the stored password shows, if that was its first login after a start. The snapshot
+// AuditGapFromRefusal returns the gap that a refusal of the stored password shows, if that was its first login after a start. The snapshot
 // must be from before the refusal, and accepted is the time of the last accepted login.
-func (s Snapshot) GapAfterRefusal(accepted, started, now time.Time) Gap {
-	ended := !s.PasswordsEnd.IsZero() && accepted.Before(s.PasswordsEnd) && !now.Before(s.PasswordsEnd)
+func (s Snapshot) AuditGapFromRefusal(accepted, started, now time.Time) AuditRecordGap {
+	ended := !s.PasswordLoginsEndAt.IsZero() && accepted.Before(s.PasswordLoginsEndAt) && !now.Before(s.PasswordLoginsEndAt)
 	expected := s.Ledger.ShowsProblem() || s.PasswordExpired(now) || ended
-	if !s.onlyStoredValid() || s.Ledger.RefusedLogins() > 0 || expected {
-		return Gap{}
+	if !s.onlyStoredPasswordValid() || s.Ledger.RefusedLogins() > 0 || expected {
+		return AuditRecordGap{}
 	}
-	return gapUntil(started, accepted, GapPasswordRefused)
+	return auditGapBeforeStart(started, accepted, GapPasswordRefused)
 }
 
-// GapAfterRefusal returns the gap that a refusal of the current key shows, if that was its first use after a start.
-func (s Signer) GapAfterRefusal(refusal oracle.TokenRefusal, started, now time.Time) Gap {
+// AuditGapFromRefusal returns the gap that a refusal of the current key shows, if that was its first use after a start.
+func (s Signer) AuditGapFromRefusal(refusal oracle.TokenRefusal, started, now time.Time) AuditRecordGap {
 	if refusal != oracle.ClientRefused || s.Health.State != SignerOK || !now.Before(s.CertificateEnds()) {
-		return Gap{}
+		return AuditRecordGap{}
 	}
-	return gapUntil(started, s.Health.LastSuccess, GapKeyRefused)
+	return auditGapBeforeStart(started, s.Health.LastSuccess, GapKeyRefused)
 }

@@ -27,7 +27,7 @@ func TestCandidateLifetime(t *testing.T) {
 	}
 
 	for name, tt := range tests {
-		p := account.Passwords{Candidates: []account.Candidate{{Deadline: accounttest.Start, Acknowledged: tt.acknowledged}}}
+		p := account.Passwords{Candidates: []account.Candidate{{SendDeadline: accounttest.Start, Acknowledged: tt.acknowledged}}}
 		for _, after := range tt.logins {
 			p = p.AfterAcceptedLogin(accounttest.Start.Add(after))
 		}
@@ -55,15 +55,15 @@ func TestFullUntil(t *testing.T) {
 	for name, tt := range tests {
 		var candidates []account.Candidate
 		for _, n := range tt.deadlines {
-			candidates = append(candidates, account.Candidate{Deadline: hour(n)})
+			candidates = append(candidates, account.Candidate{SendDeadline: hour(n)})
 		}
-		if got := account.FullUntil(candidates); !got.Equal(tt.want) {
+		if got := account.CandidatesFullUntil(candidates); !got.Equal(tt.want) {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
 		}
 	}
 
-	acknowledged := slices.Repeat([]account.Candidate{{Deadline: accounttest.Start, Acknowledged: true}}, 5)
-	if got := account.FullUntil(acknowledged); got.Before(accounttest.Start.Add(50 * 365 * account.Day)) {
+	acknowledged := slices.Repeat([]account.Candidate{{SendDeadline: accounttest.Start, Acknowledged: true}}, 5)
+	if got := account.CandidatesFullUntil(acknowledged); got.Before(accounttest.Start.Add(50 * 365 * account.Day)) {
 		t.Errorf("an acknowledged candidate expires at %v", got)
 	}
 }
@@ -92,9 +92,9 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 
 	for name, tt := range tests {
 		c := account.Credential{
-			Current:   account.Passwords{Stored: oldPassword, Previous: secret.New("older"), LoggedIn: tt.loggedIn, Generated: tt.own},
-			Progress:  account.Progress{Phase: account.PhaseSent, Password: newPassword, Lost: tt.lost, Deadline: now},
-			Rotations: account.Rotations{VerifiedBy: "idm"}, SetBy: "idm",
+			Current:       account.Passwords{Stored: oldPassword, Previous: secret.New("older"), StoredPasswordWorked: tt.loggedIn, Generated: tt.own},
+			Progress:      account.RotationProgress{Phase: account.PhaseSent, Password: newPassword, SetUnanswered: tt.lost, SendDeadline: now},
+			RotationState: account.RotationState{VerifiedPasswordServerID: "idm"}, PasswordServerID: "idm",
 		}
 
 		p := c.AfterUnverifiedChange(false, now).Current
@@ -105,8 +105,8 @@ func TestReplacingPasswordKeepsCandidates(t *testing.T) {
 		if !p.Stored.Equal(newPassword) {
 			t.Errorf("%s: stored password = %q, want %q", name, p.Stored.Reveal(), newPassword.Reveal())
 		}
-		if p.LoggedIn != tt.verified {
-			t.Errorf("%s: LoggedIn = %v, want %v", name, p.LoggedIn, tt.verified)
+		if p.StoredPasswordWorked != tt.verified {
+			t.Errorf("%s: LoggedIn = %v, want %v", name, p.StoredPasswordWorked, tt.verified)
 		}
 
 		wantPrevious := "older"
@@ -142,14 +142,14 @@ func TestRebasedCorrectsFutureTimestamps(t *testing.T) {
 	now := accounttest.Start
 	candidate := func(p *account.Passwords) *time.Time {
 		p.Candidates = append(p.Candidates, account.Candidate{})
-		return &p.Candidates[0].Deadline
+		return &p.Candidates[0].SendDeadline
 	}
 
 	tests := map[string]struct {
 		field func(*account.Credential) *time.Time
 		want  time.Time
 	}{
-		"deadline":          {func(c *account.Credential) *time.Time { return &c.Progress.Deadline }, now.Add(account.SetTimeout)},
+		"deadline":          {func(c *account.Credential) *time.Time { return &c.Progress.SendDeadline }, now.Add(account.SetTimeout)},
 		"start":             {func(c *account.Credential) *time.Time { return &c.Progress.Began }, now},
 		"refusal":           {func(c *account.Credential) *time.Time { return &c.Progress.RefusedAt }, now},
 		"candidate":         {func(c *account.Credential) *time.Time { return candidate(&c.Current) }, now},
@@ -164,7 +164,7 @@ func TestRebasedCorrectsFutureTimestamps(t *testing.T) {
 		}
 
 		*tt.field(&c) = now.Add(365 * account.Day)
-		rebased := c.Rebased(now)
+		rebased := c.WithFutureTimesClamped(now)
 		if got := *tt.field(&rebased); !c.HasFutureTimestamps(now) || !got.Equal(tt.want) {
 			t.Errorf("%s: detected %v, corrected to %v, want %v", name, c.HasFutureTimestamps(now), got, tt.want)
 		}

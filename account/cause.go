@@ -36,32 +36,32 @@ func AnswerText(answer oracle.Answer) string {
 // CauseText describes the answer that ended a survey. It names the resource if another one might have answered.
 func CauseText(f oracle.SurveyResult) string {
 	answer := f.Cause
-	collection, described := oracle.CollectionFor(f.Probe)
+	collection, described := oracle.ReplacePublicProbe(f.CauseProbe)
 	switch text := AnswerText(answer); {
-	case f.Probe == "" || answer.Delivery == oracle.NotSent:
+	case f.CauseProbe == "" || answer.Delivery == oracle.NotSent:
 		return text
-	case answer.HTTPStatus == statusOK && oracle.MayBePublic(f.Probe), answer.Outcome == oracle.NotFound && described:
-		return PublicProbePrefix + f.Probe + " may be public and proves no login, unlike the collection " + collection
+	case answer.HTTPStatus == statusOK && oracle.MayBePublic(f.CauseProbe), answer.Outcome == oracle.NotFound && described:
+		return PublicProbePrefix + f.CauseProbe + " may be public and proves no login, unlike the collection " + collection
 	case answer.HTTPStatus == statusOK && answer.Outcome != oracle.Timeout:
-		return text + ", for " + oracle.ProbePath(f.Probe) + LacksItemsSuffix
+		return text + ", for " + oracle.ProbePath(f.CauseProbe) + LacksItemsSuffix
 	case answer.Outcome == oracle.NotFound:
-		return text + ", for " + requestedPaths(f)
+		return text + ", for " + notFoundPathsText(f)
 	case answer.HTTPStatus == statusForbidden && answer.Detail == "", answer.Outcome == oracle.Blocked:
-		return text + ", for " + ResourceText(f.Probe)
+		return text + ", for " + ResourceText(f.CauseProbe)
 	case answer.Outcome == oracle.Timeout || answer.Outcome == "":
-		return text + ", for the resource " + oracle.ResourceName(f.Probe)
+		return text + ", for the resource " + oracle.ResourceName(f.CauseProbe)
 	default:
 		return text
 	}
 }
 
-// requestedPaths names the first and the last of the resources that a survey has not found.
-func requestedPaths(f oracle.SurveyResult) string {
+// notFoundPathsText names the first and the last of the resources that a survey has not found.
+func notFoundPathsText(f oracle.SurveyResult) string {
 	exists := func(module oracle.Finding) bool { return module.Result != oracle.Missing }
-	if len(f.Modules) == 0 || f.Modules[0].Probe == f.Probe || slices.ContainsFunc(f.Modules, exists) {
-		return oracle.ProbePath(f.Probe)
+	if len(f.Modules) == 0 || f.Modules[0].Probe == f.CauseProbe || slices.ContainsFunc(f.Modules, exists) {
+		return oracle.ProbePath(f.CauseProbe)
 	}
-	return oracle.ProbePath(f.Modules[0].Probe) + " and all others up to " + oracle.ProbePath(f.Probe)
+	return oracle.ProbePath(f.Modules[0].Probe) + " and all others up to " + oracle.ProbePath(f.CauseProbe)
 }
 
 // ResourceText names a probe's resource and, if it is known, the privilege that opens it.

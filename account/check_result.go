@@ -17,8 +17,8 @@ type RecordUpdate struct {
 	// Result and Account are set for a rotation: how it ended, and whose password it rotated.
 	Result  AuditResult
 	Account string
-	// Always forces a history event, even if the visible status stays the same.
-	Always bool
+	// ForceEvent forces a history event, even if the visible status stays the same.
+	ForceEvent bool
 	// AcceptedAt is the time of a successful login with the stored password, or zero if there was none.
 	AcceptedAt time.Time
 	Decide     func(Snapshot) Record
@@ -29,49 +29,49 @@ func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Rec
 	r := s.EffectiveRecord()
 	r.ForeignFailures = foreignFailuresIn(verification)
 	r.DirectorySilent = directorySilent(s, verification)
-	r = r.withoutContradicted(verification.Ledger)
-	if !s.NextSlot(now).After(now) {
-		r = r.withNextSlot(s, now)
+	r = r.withoutContradictedLogin(verification.Ledger)
+	if !s.NextCheckSlot(now).After(now) {
+		r = r.withNextCheckSlot(s, now)
 	}
 	return r
 }
 
-// withoutContradicted drops an accepted login from the record if the directory has since shown a problem or another password.
-func (r Record) withoutContradicted(l lockout.Ledger) Record {
+// withoutContradictedLogin drops an accepted login from the record if the directory has since shown a problem or another password.
+func (r Record) withoutContradictedLogin(l lockout.Ledger) Record {
 	status, fresh := l.FreshStatus()
 	contradicted := fresh && (lockout.HasProblem(status) || l.PasswordDateChanged(status))
-	if r.Login == LoginAccepted && contradicted {
-		r.Login = LoginNever
+	if r.LastLoginResult == LoginAccepted && contradicted {
+		r.LastLoginResult = LoginNever
 		r.Modules = nil
 	}
 	return r
 }
 
-// CheckDue returns s with a check due at once, because a lookup has shown a change. That ends the wait after a refused token, unless only
+// WithCheckDueNow returns s with a check due at once, because a lookup has shown a change. That ends the wait after a refused token, unless only
 // the count of failed logins has grown, to which that token may have added.
-func CheckDue(s Snapshot, change LookupChange, now time.Time) Snapshot {
-	if s.TokenRecord().Login == LoginRefused && !change.OnlyFailures() {
+func WithCheckDueNow(s Snapshot, change LookupChange, now time.Time) Snapshot {
+	if s.TokenRecord().LastLoginResult == LoginRefused && !change.OnlyFailures() {
 		token := *s.Token
-		token.Record.RetryAt = now
+		token.Record.TokenRetryAt = now
 		s.Token = &token
 	}
 
-	s.Record = s.storedRecord()
-	s.Record.Slot = now
-	s.Record.SlotKey = s.Policy.ScheduleKey()
+	s.Record = s.storedRecordForSubject()
+	s.Record.NextCheckSlot = now
+	s.Record.CheckScheduleKey = s.Policy.CheckScheduleKey()
 	return s
 }
 
-// AcceptedElsewhere returns the record after Oracle accepted the stored password outside a check. This happens when the engine logs in to
+// RecordAfterNonCheckLogin returns the record after Oracle accepted the stored password outside a check. This happens when the engine logs in to
 // verify a write, but then discards the write. A check of the modules becomes due at once. The verdict is not updated.
-func AcceptedElsewhere(s Snapshot, now time.Time) Record {
-	r := s.EffectiveRecord().withAnswer(LoginAccepted)
+func RecordAfterNonCheckLogin(s Snapshot, now time.Time) Record {
+	r := s.EffectiveRecord().withLoginResult(LoginAccepted)
 	r.LastSuccess = now
 	r.HadCheckGap = false
 
-	r.Slot = now
-	r.SlotBase = now
-	r.SlotKey = s.Policy.ScheduleKey()
+	r.NextCheckSlot = now
+	r.SlotComputedAt = now
+	r.CheckScheduleKey = s.Policy.CheckScheduleKey()
 	return r
 }
 
@@ -80,12 +80,12 @@ func directorySilent(s Snapshot, verification Verification) bool {
 	return s.Integration.Directory != "" && !verification.DirectoryAnswered
 }
 
-// withNextSlot returns the record of a check at the given time, with the time of the next one.
-func (r Record) withNextSlot(s Snapshot, now time.Time) Record {
-	r.HadCheckGap = r.interruptedAt(now)
-	r.SlotBase = now
-	r.SlotKey = s.Policy.ScheduleKey()
-	r.Slot = s.Policy.NextSlot(s.Integration.Name, now)
+// withNextCheckSlot returns the record of a check at the given time, with the time of the next one.
+func (r Record) withNextCheckSlot(s Snapshot, now time.Time) Record {
+	r.HadCheckGap = r.hasCheckGap(now)
+	r.SlotComputedAt = now
+	r.CheckScheduleKey = s.Policy.CheckScheduleKey()
+	r.NextCheckSlot = s.Policy.NextSlot(s.Integration.Name, now)
 	return r
 }
 
@@ -93,18 +93,18 @@ func (r Record) withNextSlot(s Snapshot, now time.Time) Record {
 // Oracle's count, so in that case it uses the count from before the login.
 func foreignFailuresIn(verification Verification) *int {
 	observation := verification.Ledger.Observation
-	if !verification.DirectoryAnswered || observation == nil || observation.Status.LoginAttempts == nil {
+	if !verification.DirectoryAnswered || observation == nil || observation.Status.FailedLoginCount == nil {
 		return nil
 	}
-	n := max(verification.Foreign, verification.Ledger.ForeignFailures())
+	n := max(verification.ForeignFailures, verification.Ledger.ForeignFailures())
 	return &n
 }
 
 // RecordAfterCheck returns the integration's record, updated with the results of a check. It does not update the verdict.
 func RecordAfterCheck(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
-	r := s.EffectiveRecord().withNextSlot(s, now)
+	r := s.EffectiveRecord().withNextCheckSlot(s, now)
 	r.LastCheck = now
-	r.AtDomain = false // the record may be from a time when the integration had only tokens
+	r.FailedAtDomain = false // the record may be from a time when the integration had only tokens
 	r.ForeignFailures = foreignFailuresIn(verification)
 	r.DirectorySilent = directorySilent(s, verification)
 
@@ -114,14 +114,14 @@ func RecordAfterCheck(s Snapshot, verification Verification, leastPrivilege bool
 		r.HadCheckGap = false
 
 	case oracle.LoginRefused:
-		r = r.withAnswer(LoginRefused)
-		r.UserRefused = s.tokensPointToUser()
+		r = r.withLoginResult(LoginRefused)
+		r.TokenAlsoRefused = s.tokensPointToUser()
 		r.Modules = nil
-		r.Excess = nil
+		r.ExcessModules = nil
 		r.ExcessProbed = false
 
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
-		r = r.withoutContradicted(verification.Ledger).withFailure(s.Integration, f)
+		r = r.withoutContradictedLogin(verification.Ledger).withFailure(s.Integration, f)
 	}
 	return r
 }
@@ -160,26 +160,26 @@ func accessibleModules(findings []oracle.Finding) []oracle.Module {
 	return modules
 }
 
-// neverVerified returns the record for a password stored without a login. The first check waits for the schedule, because the
+// unverifiedRecord returns the record for a password stored without a login. The first check waits for the schedule, because the
 // operator may have wanted to avoid a login now.
-func neverVerified(s Snapshot, now time.Time) Record {
+func unverifiedRecord(s Snapshot, now time.Time) Record {
 	r := s.EffectiveRecord()
 	return Record{
-		Subject:  s.Integration.Subject(),
-		Reported: r.Reported,
-		SlotBase: now,
-		SlotKey:  s.Policy.ScheduleKey(),
-		Slot:     s.Policy.NextSlot(s.Integration.Name, now),
+		Subject:          s.Integration.Subject(),
+		Reported:         r.Reported,
+		SlotComputedAt:   now,
+		CheckScheduleKey: s.Policy.CheckScheduleKey(),
+		NextCheckSlot:    s.Policy.NextSlot(s.Integration.Name, now),
 	}
 }
 
-// StoredUnverified returns the snapshot of an account after a write that needed a login but sent none. newPassword is empty if the
+// AfterUnverifiedWrite returns the snapshot of an account after a write that needed a login but sent none. newPassword is empty if the
 // password is the same as before.
-func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, now time.Time) Snapshot {
+func AfterUnverifiedWrite(before, after Snapshot, newPassword lockout.Fingerprint, now time.Time) Snapshot {
 	old := before.EffectiveRecord()
 	sameAccount := before.Integration.ID == after.Integration.ID &&
 		before.Integration.Account() == after.Integration.Account()
-	after.Record = neverVerified(after, now)
+	after.Record = unverifiedRecord(after, now)
 
 	switch {
 	case newPassword != "":
@@ -199,7 +199,7 @@ func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, n
 	case sameAccount && before.Refusal().Refused:
 		// The password is the same, so its refusal still holds, and so do the facts that explain it.
 		after.Record = after.Record.withLoginOf(old)
-		after.Record.HadCheckGap = old.interruptedAt(now)
+		after.Record.HadCheckGap = old.hasCheckGap(now)
 	}
 	return after
 }

@@ -14,7 +14,7 @@ func TestForeignFailuresAreUnknownWithoutDirectoryAnswer(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithForeign(2)(&s)
 	accounttest.WithView(accounttest.Counted(2))(&s)
-	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.AfterFailedLookup(), Asked: true},
+	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.AfterFailedLookup(), DirectoryAsked: true},
 		accounttest.Start.Add(accounttest.Shortly)); r.ForeignFailures != nil || !r.DirectorySilent {
 		t.Errorf("recorded as %+v", r)
 	}
@@ -26,10 +26,10 @@ func TestAcceptedElsewhere(t *testing.T) {
 	accounttest.WithLogin(account.LoginRefused)(&s)
 	accounttest.WithFailures(3, account.ReasonTimeout)(&s)
 	before := s.Record
-	s.Record = account.AcceptedElsewhere(s, now)
+	s.Record = account.RecordAfterNonCheckLogin(s, now)
 
-	if !s.DueAt(now).Equal(now) {
-		t.Errorf("due at %v", s.DueAt(now))
+	if !s.CheckDueAt(now).Equal(now) {
+		t.Errorf("due at %v", s.CheckDueAt(now))
 	}
 	if v := account.Judge(s, now); v.State == account.StateRejected || v.State == account.StateUnreachable {
 		t.Errorf("still %s", v.State)
@@ -43,8 +43,8 @@ func TestLookupDropsOnlyContradictedSuccess(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		view  oracle.UserStatus
-		login account.LoginKnown
-		want  account.LoginKnown
+		login account.LastLoginResult
+		want  account.LastLoginResult
 	}{
 		"accepted, and locked since":   {accounttest.LockedView(), account.LoginAccepted, account.LoginNever},
 		"accepted, and inactive since": {accounttest.Uncounted(oracle.No), account.LoginAccepted, account.LoginNever},
@@ -55,7 +55,7 @@ func TestLookupDropsOnlyContradictedSuccess(t *testing.T) {
 		accounttest.WithLogin(tt.login)(&s)
 		accounttest.WithView(tt.view)(&s)
 		r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger, DirectoryAnswered: true}, accounttest.Start.Add(3*time.Hour))
-		if r.Login != tt.want || r.DirectorySilent || !r.LastSuccess.Equal(s.Record.LastSuccess) {
+		if r.LastLoginResult != tt.want || r.DirectorySilent || !r.LastSuccess.Equal(s.Record.LastSuccess) {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}
@@ -79,12 +79,12 @@ func TestLookupMovesScheduleOnlyIfCheckWasDue(t *testing.T) {
 
 	now := accounttest.Start.Add(3 * time.Hour)
 	r := account.RecordAfterLookup(s, lookup, now)
-	if !r.SlotBase.Equal(now) || !r.Slot.After(now) || !r.LastCheck.Equal(s.Record.LastCheck) {
+	if !r.SlotComputedAt.Equal(now) || !r.NextCheckSlot.After(now) || !r.LastCheck.Equal(s.Record.LastCheck) {
 		t.Errorf("recorded as %+v", r)
 	}
 
 	s.Record = r
-	if again := account.RecordAfterLookup(s, lookup, now.Add(time.Second)); !again.Slot.Equal(r.Slot) || !again.SlotBase.Equal(now) {
+	if again := account.RecordAfterLookup(s, lookup, now.Add(time.Second)); !again.NextCheckSlot.Equal(r.NextCheckSlot) || !again.SlotComputedAt.Equal(now) {
 		t.Errorf("a lookup between two checks is recorded as %+v", again)
 	}
 }

@@ -27,17 +27,17 @@ type Checklist struct {
 func ChecklistOf(s Snapshot) Checklist {
 	r := s.EffectiveRecord()
 	list := Checklist{Unknown, Unknown, Unknown, Unknown, Unknown, Unknown}
-	switch r.Login {
+	switch r.LastLoginResult {
 	case LoginRefused:
 		list.APITested = Fail // any server can answer 401, so BaseURLConfirmed stays Unknown
 	case LoginAccepted:
 		list.AccountActive = Pass
 		list.BaseURLConfirmed = Pass
-		list.fromModules(r)
+		list.updateFromModules(r)
 	case LoginNever:
 	}
 
-	list.fromDirectory(s)
+	list.updateFromDirectory(s)
 	wrongServer := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonUnexpectedContent || r.Cause == ReasonTLSFailure
 	if r.Failures > 0 && wrongServer {
 		list.BaseURLConfirmed = Fail
@@ -49,8 +49,8 @@ func ChecklistOf(s Snapshot) Checklist {
 // Checklist.RoleAssigned. So does a user who can read every selected module, since other roles can grant the same privileges.
 const integrationRole = "financial integration specialist"
 
-// fromDirectory updates the items that a directory lookup answers more reliably than a login.
-func (list *Checklist) fromDirectory(s Snapshot) {
+// updateFromDirectory updates the items that a directory lookup answers more reliably than a login.
+func (list *Checklist) updateFromDirectory(s Snapshot) {
 	status, fresh := s.Ledger.FreshStatus()
 	if !fresh {
 		return
@@ -77,7 +77,7 @@ func isIntegrationRole(role string) bool {
 	return strings.Contains(strings.ToLower(strings.ReplaceAll(role, "_", " ")), integrationRole)
 }
 
-func (list *Checklist) fromModules(r Record) {
+func (list *Checklist) updateFromModules(r Record) {
 	accessibleModules := countResults(r, oracle.Accessible) + countResults(r, oracle.Empty)
 	forbidden := countResults(r, oracle.NoPrivilege)
 	switch {

@@ -12,22 +12,22 @@ import (
 
 // A ClientSecretInfo describes an integration's client secret, without the secret itself.
 type ClientSecretInfo struct {
-	// Revision is new with each secret, and with each change of where it is sent. A check's result applies to one revision only.
-	Revision  string
-	DomainURL string
-	SecretSet time.Time // when the secret was generated, as stated by an operator or assumed
-	HeldSince time.Time // when Vault first stored the secret
+	// ConfigRevision is new with each secret, and with each change of where it is sent. A check's result applies to one revision only.
+	ConfigRevision string
+	DomainURL      string
+	SecretSet      time.Time // when the secret was generated, as stated by an operator or assumed
+	FirstStoredAt  time.Time // when Vault first stored the secret
 }
 
 // ClientSecretExpiry returns when the client secret reaches the policy's client_secret_max_age. It is zero without a secret or without a limit.
-func (s Snapshot) ClientSecretExpiry() PasswordAge {
+func (s Snapshot) ClientSecretExpiry() ExpiryTimes {
 	limit := s.Policy.ClientSecretMaxAge
 	if s.Integration.Client == nil || limit == 0 {
-		return PasswordAge{}
+		return ExpiryTimes{}
 	}
 
 	expiry := s.Integration.Client.SecretSet.Add(limit)
-	return PasswordAge{Expiry: expiry, WarnFrom: expiry.Add(-withinLife(s.Policy.ExpiryWarning, limit))}
+	return ExpiryTimes{Expiry: expiry, WarnFrom: expiry.Add(-clampWarningPeriod(s.Policy.ExpiryWarning, limit))}
 }
 
 // secretOld returns a verdict if tokens work, but the client secret is near or past the policy's limit.
@@ -43,37 +43,37 @@ func (s Snapshot) SecretDenied() bool {
 // SecretWorked reports whether the pod has accepted a token of the stored client secret.
 func (s Snapshot) SecretWorked() bool { return !s.TokenRecord().LastSuccess.IsZero() }
 
-// SilentDomain returns the URL of the client's identity domain if the last check got no answer there, and otherwise "".
-func (s Snapshot) SilentDomain() string {
-	if r := s.TokenRecord(); s.Integration.Client == nil || !r.AtDomain || r.Failures == 0 {
+// UnreachableDomainURL returns the URL of the client's identity domain if the last check got no answer there, and otherwise "".
+func (s Snapshot) UnreachableDomainURL() string {
+	if r := s.TokenRecord(); s.Integration.Client == nil || !r.FailedAtDomain || r.Failures == 0 {
 		return ""
 	}
 	return s.Integration.Client.DomainURL
 }
 
-// SecretStillDenied returns the record after the domain gave no answer about a secret that it had refused. An outage must not hide that.
-func SecretStillDenied(s Snapshot, now time.Time) Record {
+// RecordWithSecretStillDenied returns the record after the domain gave no answer about a secret that it had refused. An outage must not hide that.
+func RecordWithSecretStillDenied(s Snapshot, now time.Time) Record {
 	r := s.TokenRecord()
-	r.RetryAt = now.Add(keyRetry)
+	r.TokenRetryAt = now.Add(keyRetryDelay)
 	return r
 }
 
-// SecretResets says for the stored client secret, and for each that has left the integration, whether a copy from before the cutoff may
+// SecretInvalidationResults says for the stored client secret, and for each that has left the integration, whether a copy from before the cutoff may
 // still work. A client has only one secret, so one that is later by both its date and its arrival in Vault, and that has worked, proves
 // the end of the earlier ones.
-func SecretResets(s Snapshot, former []FormerUser, cutoff time.Time) (resets []Reset) {
+func SecretInvalidationResults(s Snapshot, former []FormerUser, cutoff time.Time) (resets []UserResetReport) {
 	add := func(clientID string, result ResetResult, message string) {
-		resets = append(resets, Reset{Username: clientID, Result: result, Complete: result == ResetAlreadyInvalidated, Message: message, ClientSecret: true})
+		resets = append(resets, UserResetReport{Username: clientID, Result: result, Complete: result == ResetAlreadyInvalidated, Message: message, ClientSecret: true})
 	}
 
 	entry := "integrations/" + s.Integration.Name
 	regenerate := "regenerate it in the identity domain, run `" + s.Mount.Patch(entry, "client_secret=@FILE") + "`, and repeat the command"
 	switch i := s.Integration; {
 	case i.Client == nil:
-	case i.Client.HeldSince.Before(cutoff):
+	case i.Client.FirstStoredAt.Before(cutoff):
 		add(i.Username, ResetSkipped, fmt.Sprintf("the client secret of %s was already stored at %s, and the engine cannot replace it: %s; "+
 			"if it was generated after the leak was closed, repeat the command with the time of that closing instead",
-			i.Username, clock.Stamp(i.Client.HeldSince), regenerate))
+			i.Username, clock.Stamp(i.Client.FirstStoredAt), regenerate))
 	case datedBefore(i.Client.SecretSet, cutoff):
 		add(i.Username, ResetSkipped, fmt.Sprintf("the client secret of %s is dated %s, so it may have leaked before it was stored: %s; "+
 			"if that date is wrong, run `%s` instead", i.Username, clock.Stamp(i.Client.SecretSet), regenerate,
@@ -82,12 +82,12 @@ func SecretResets(s Snapshot, former []FormerUser, cutoff time.Time) (resets []R
 		add(i.Username, ResetSkipped, fmt.Sprintf("the new client secret of %s has not worked yet, so the old one may still be valid: "+
 			"run `%s`, and repeat the command", i.Username, s.Mount.Write("check/"+s.Integration.Name)))
 	default:
-		add(i.Username, ResetAlreadyInvalidated, "a new client secret was stored at "+clock.Stamp(i.Client.HeldSince)+", and has worked")
+		add(i.Username, ResetAlreadyInvalidated, "a new client secret was stored at "+clock.Stamp(i.Client.FirstStoredAt)+", and has worked")
 	}
 
 	for _, user := range former {
-		if user.Client {
-			add(user.Username, ResetSkipped, user.SecretLeft(s.Integration.Name))
+		if user.IsOAuthClient {
+			add(user.Username, ResetSkipped, user.RemovedSecretWarning(s.Integration.Name))
 		}
 	}
 	return resets
@@ -105,8 +105,8 @@ func datedBefore(set, cutoff time.Time) bool {
 	return !end.After(cutoff)
 }
 
-// SecretLeft returns the warning for a client whose secret has left the named integration.
-func (u FormerUser) SecretLeft(integration string) string {
+// RemovedSecretWarning returns the warning for a client whose secret has left the named integration.
+func (u FormerUser) RemovedSecretWarning(integration string) string {
 	return fmt.Sprintf("the client secret of %s was removed from this integration, but its copies still work: "+
 		"regenerate it in the identity domain, then %s", u.Username, forgetAdvice(integration, u.Username))
 }

@@ -19,7 +19,7 @@ func TestFutureTimestampInLedgerMakesCheckDue(t *testing.T) {
 	} {
 		s := accounttest.Snapshot()
 		s.Ledger = l
-		if due := s.DueAt(accounttest.Start); !due.Equal(accounttest.Start) {
+		if due := s.CheckDueAt(accounttest.Start); !due.Equal(accounttest.Start) {
 			t.Errorf("%s: due at %v", name, due)
 		}
 	}
@@ -30,7 +30,7 @@ func TestFutureWriteTimeMakesCheckDue(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
 	s.Integration.ID, s.Integration.Modified = "another", accounttest.Start.Add(30*account.Day)
-	if due := s.DueAt(accounttest.Start); !due.Equal(accounttest.Start) {
+	if due := s.CheckDueAt(accounttest.Start); !due.Equal(accounttest.Start) {
 		t.Errorf("due at %v", due)
 	}
 }

@@ -33,14 +33,14 @@ func (o PasswordOwner) StatusPath() string {
 	return "status/" + o.Name
 }
 
-// Method is how a rotation sets the new password in Oracle.
-type Method string
+// RotationMethod is how a rotation sets the new password in Oracle.
+type RotationMethod string
 
 // The methods.
 const (
-	MethodNone      Method = ""          // the engine cannot set the password
-	MethodDirectory Method = "directory" // a directory's administrative login sets it
-	MethodSelf      Method = "self"      // the user sets it, logging in with the old password
+	MethodNone      RotationMethod = ""          // the engine cannot set the password
+	MethodDirectory RotationMethod = "directory" // a directory's administrative login sets it
+	MethodSelf      RotationMethod = "self"      // the user sets it, logging in with the old password
 )
 
 // Side names an account of a pair.
@@ -52,46 +52,46 @@ const (
 	SideStandby Side = "standby"
 )
 
-// Rotations is the state that an integration or directory stores between rotations. It holds no passwords.
-type Rotations struct {
+// RotationState is the state that an integration or directory stores between rotations. It holds no passwords.
+type RotationState struct {
 	// Revision counts changes of passwords and phase, to detect concurrent writes.
 	Revision int64 `json:"step,omitempty"`
-	// VerifiedBy identifies the directory and URL that the last successful rotation used to set the password. It is copied from
-	// Credential.SetBy when a login verifies the new password, and is empty before the first success.
-	VerifiedBy    string `json:"proven_by,omitempty"`
-	Retry         Retry  `json:"retry,omitzero"`
-	CandidateWait Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
+	// VerifiedPasswordServerID identifies the directory and URL that the last successful rotation used to set the password. It is copied from
+	// Credential.PasswordServerID when a login verifies the new password, and is empty before the first success.
+	VerifiedPasswordServerID string `json:"proven_by,omitempty"`
+	Retry                    Retry  `json:"retry,omitzero"`
+	CandidateWait            Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
 	// LastRotation is when a rotation last replaced the password. LastError is why the last attempt failed; a success clears it.
 	LastRotation    time.Time       `json:"last,omitzero"`
 	LastError       RotationFailure `json:"error,omitempty"`
 	LastErrorDetail string          `json:"error_detail,omitempty"`
-	// LastLoginRevision is the highest LoginRevision assigned to either account so far.
-	LastLoginRevision int64 `json:"basis_made,omitempty"`
+	// HighestLoginRevision is the highest LoginRevision assigned to either account so far.
+	HighestLoginRevision int64 `json:"basis_made,omitempty"`
 }
 
 // A Credential holds the stored passwords of an integration or directory, and the context needed to rotate them.
 type Credential struct {
 	Owner    PasswordOwner
-	ID       string
+	OwnerID  string
 	Current  Passwords  // the account that applications read
 	Standby  *Passwords // the other account of a pair, or nil
-	Progress Progress
-	Rotations
+	Progress RotationProgress
+	RotationState
 
 	// The fields below are filled in on each load and never stored.
-	Method          Method
-	SetBy           string // identifies the directory and URL through which the password is set
-	Shared          bool   // another integration or directory in this mount logs in as the same user
-	Policy          Policy
-	Ledger          lockout.Ledger // the ledger of the account being rotated, as it was when the last status was computed
-	Integration     Integration    // describes the account being rotated; zero if the owner is a directory
-	Directory       Directory      // zero if the owner is an integration
-	DirectoryLogin  oracle.Directory
-	Endpoint        oracle.Endpoint
-	ServerURL       string
-	Expiry          time.Time // when the password that applications read expires; zero if it does not, or if the owner is a directory
-	ReplacesExpired bool      // see Snapshot.ReplacesExpired
-	Announce        bool      // announce a password change RotationNotice in advance, because a proxy may be using the password
+	RotationMethod           RotationMethod
+	PasswordServerID         string // identifies the directory and URL through which the password is set
+	Shared                   bool   // another integration or directory in this mount logs in as the same user
+	Policy                   Policy
+	Ledger                   lockout.Ledger // the ledger of the account being rotated, as it was when the last status was computed
+	Integration              Integration    // describes the account being rotated; zero if the owner is a directory
+	Directory                Directory      // zero if the owner is an integration
+	DirectoryLogin           oracle.Directory
+	Endpoint                 oracle.Endpoint
+	ServerURL                string
+	Expiry                   time.Time // when the password that applications read expires; zero if it does not, or if the owner is a directory
+	MayRotateExpiredPassword bool      // see Snapshot.MayRotateExpiredPassword
+	NeedsRotationNotice      bool      // announce a password change RotationNotice in advance, because a proxy may be using the password
 	// PasswordRules holds the rules that this rotation read from the directory, or nil if it has read none.
 	PasswordRules *oracle.PasswordRules
 }
@@ -112,8 +112,8 @@ func (c *Credential) Side(side Side) *Passwords {
 	return &c.Current
 }
 
-// Served returns the stored password of the standby account if it has this user name, and of the current account otherwise.
-func (c Credential) Served(username string) secret.Value {
+// StoredPassword returns the stored password of the standby account if it has this user name, and of the current account otherwise.
+func (c Credential) StoredPassword(username string) secret.Value {
 	if c.Standby != nil && c.Standby.Username == username {
 		return c.Standby.Stored
 	}
@@ -125,17 +125,17 @@ func (c Credential) Account(p Passwords) ID { return IDOf(p.Username, c.ServerUR
 
 // Subject returns the key that links a login's result to p's stored password.
 func (c Credential) Subject(p Passwords) lockout.Subject {
-	return lockout.Subject{IntegrationID: c.ID, LoginRevision: p.LoginRevision}
+	return lockout.Subject{IntegrationID: c.OwnerID, LoginRevision: p.LoginRevision}
 }
 
-// NextLoginRevision returns a revision that none of the accounts has had.
-func (c *Credential) NextLoginRevision() int64 {
-	c.LastLoginRevision = max(c.LastLoginRevision, c.Current.LoginRevision)
+// AllocateLoginRevision returns a revision that none of the accounts has had.
+func (c *Credential) AllocateLoginRevision() int64 {
+	c.HighestLoginRevision = max(c.HighestLoginRevision, c.Current.LoginRevision)
 	if c.Standby != nil {
-		c.LastLoginRevision = max(c.LastLoginRevision, c.Standby.LoginRevision)
+		c.HighestLoginRevision = max(c.HighestLoginRevision, c.Standby.LoginRevision)
 	}
-	c.LastLoginRevision++
-	return c.LastLoginRevision
+	c.HighestLoginRevision++
+	return c.HighestLoginRevision
 }
 
 // Clone returns a copy of c with its own Standby, so that setting the copy's fields does not affect c.
@@ -147,28 +147,28 @@ func (c Credential) Clone() Credential {
 	return c
 }
 
-// Prepared starts a rotation whose new password has not been sent yet.
-func (c Credential) Prepared(password secret.Value, drawn int, by lockout.Initiator, actor string, now time.Time) Credential {
-	c.Progress = Progress{Phase: PhasePrepared, Password: password, Drawn: drawn, Began: now, By: by, Actor: actor}
+// WithRotationPrepared starts a rotation whose new password has not been sent yet.
+func (c Credential) WithRotationPrepared(password secret.Value, drawn int, by lockout.Initiator, actor string, now time.Time) Credential {
+	c.Progress = RotationProgress{Phase: PhasePrepared, Password: password, GeneratedPasswordCount: drawn, Began: now, By: by, Actor: actor}
 	return c
 }
 
-// Sent returns the credential in PhaseSent. The caller must store it before sending the password change to Oracle.
-func (c Credential) Sent(status oracle.UserStatus, deadline time.Time) Credential {
-	if c.Progress.Sends == 0 {
+// WithPhaseSent returns the credential in PhaseSent. The caller must store it before sending the password change to Oracle.
+func (c Credential) WithPhaseSent(status oracle.UserStatus, deadline time.Time) Credential {
+	if c.Progress.SetRequestCount == 0 {
 		c.Progress.UserID = status.ID
-		c.Progress.SetBefore = status.PasswordSet
+		c.Progress.OldPasswordSetAt = status.PasswordSetAt
 	}
 	c.Progress.Phase = PhaseSent
-	c.Progress.Deadline = deadline
-	c.Progress.Sends++
+	c.Progress.SendDeadline = deadline
+	c.Progress.SetRequestCount++
 	return c
 }
 
 // AfterRotation returns the credential after a successful rotation, with the new password stored. In a pair, the standby becomes current.
 func (c Credential) AfterRotation(password secret.Value, verified, now time.Time) Credential {
-	served := c.Progress.Served
-	since := c.Progress.CurrentSince(now)
+	served := c.Progress.NewPasswordServed
+	since := c.Progress.NewPasswordServedSince(now)
 	c = c.AfterRotationWithoutSwap(password, verified, since)
 	if !served {
 		c.LastRotation = since
@@ -181,37 +181,39 @@ func (c Credential) AfterRotation(password secret.Value, verified, now time.Time
 func (c Credential) AfterRotationWithoutSwap(password secret.Value, verified, now time.Time) Credential {
 	c = c.Clone()
 	passwords := c.AccountToRotate()
-	if c.Progress.Served {
+	if c.Progress.NewPasswordServed {
 		*passwords = passwords.AfterAcceptedLogin(verified)
 	} else {
-		*passwords = passwords.replaced(password, verified, now, c.NextLoginRevision())
-		if c.Progress.Lost {
-			*passwords = passwords.stillSent(c.Progress.Deadline)
+		*passwords = passwords.withNewPassword(password, verified, now, c.AllocateLoginRevision())
+		if c.Progress.SetUnanswered {
+			*passwords = passwords.withStoredAsCandidate(c.Progress.SendDeadline)
 		}
 	}
 
-	c.Progress = Progress{}
+	c.Progress = RotationProgress{}
 	c.Retry = Retry{}
-	c.VerifiedBy = c.SetBy
+	c.VerifiedPasswordServerID = c.PasswordServerID
 	c.LastError = NoFailure
 	c.LastErrorDetail = ""
 	return c
 }
 
-// verifiedOnce reports whether a login has ever verified a password set by the current method.
-func (c Credential) verifiedOnce() bool { return c.VerifiedBy != "" && c.VerifiedBy == c.SetBy }
+// rotationMethodVerified reports whether a login has ever verified a password set by the current method.
+func (c Credential) rotationMethodVerified() bool {
+	return c.VerifiedPasswordServerID != "" && c.VerifiedPasswordServerID == c.PasswordServerID
+}
 
 // VerificationUrgent reports whether verifying the new password is urgent, because someone has no working password until then. A directory is always
 // unusable until then. For an integration it is urgent if there is no standby and no earlier rotation was verified, because applications
 // then still read the old password.
 func (c Credential) VerificationUrgent() bool {
-	return c.Owner.Kind == OwnerDirectory || (c.Standby == nil && !c.verifiedOnce())
+	return c.Owner.Kind == OwnerDirectory || (c.Standby == nil && !c.rotationMethodVerified())
 }
 
-// Propagating returns the credential of a single account for the wait after Oracle confirmed a password change.
-func (c Credential) Propagating(now time.Time) Credential {
+// WithPropagationWait returns the credential of a single account for the wait after Oracle confirmed a password change.
+func (c Credential) WithPropagationWait(now time.Time) Credential {
 	c.Progress.Phase = PhaseUnverified
-	c.Progress.Wait = Retry{NotBefore: now.Add(PropagationDelay)}
+	c.Progress.SettleBackoff = Retry{NotBefore: now.Add(PropagationDelay)}
 	return c
 }
 
@@ -220,13 +222,13 @@ func (c Credential) HasFutureTimestamps(now time.Time) bool {
 	return c.Progress.hasFutureTimestamps(now) || c.Current.hasFutureTimestamps(now) || (c.Standby != nil && c.Standby.hasFutureTimestamps(now))
 }
 
-// Rebased returns the credential with its future timestamps corrected.
-func (c Credential) Rebased(now time.Time) Credential {
+// WithFutureTimesClamped returns the credential with its future timestamps corrected.
+func (c Credential) WithFutureTimesClamped(now time.Time) Credential {
 	c = c.Clone()
-	c.Progress = c.Progress.rebased(now)
-	c.Current = c.Current.rebased(now)
+	c.Progress = c.Progress.withFutureTimesClamped(now)
+	c.Current = c.Current.withFutureTimesClamped(now)
 	if c.Standby != nil {
-		*c.Standby = c.Standby.rebased(now)
+		*c.Standby = c.Standby.withFutureTimesClamped(now)
 	}
 	return c
 }
@@ -242,14 +244,14 @@ func (c *Credential) swap() {
 // accounts, applications keep using the account that is not being rotated.
 func (c Credential) AfterUnverifiedChange(refused bool, now time.Time) Credential {
 	c = c.Clone()
-	if c.verifiedOnce() && c.Standby == nil && !c.Progress.Served {
-		since := c.Progress.CurrentSince(now)
-		c.Current = c.Current.replaced(c.Progress.Password, time.Time{}, since, c.NextLoginRevision())
-		if c.Progress.Lost {
-			c.Current = c.Current.stillSent(c.Progress.Deadline)
+	if c.rotationMethodVerified() && c.Standby == nil && !c.Progress.NewPasswordServed {
+		since := c.Progress.NewPasswordServedSince(now)
+		c.Current = c.Current.withNewPassword(c.Progress.Password, time.Time{}, since, c.AllocateLoginRevision())
+		if c.Progress.SetUnanswered {
+			c.Current = c.Current.withStoredAsCandidate(c.Progress.SendDeadline)
 		}
 		c.Progress.Password = secret.Value{}
-		c.Progress.Served = true
+		c.Progress.NewPasswordServed = true
 		c.LastRotation = since
 	}
 
@@ -265,16 +267,16 @@ func (c Credential) AfterUnverifiedChange(refused bool, now time.Time) Credentia
 // Oracle may still set it.
 func (c Credential) AfterAbandonedRotation() Credential {
 	c = c.Clone()
-	if passwords := c.AccountToRotate(); c.Progress.Sends > 0 {
+	if passwords := c.AccountToRotate(); c.Progress.SetRequestCount > 0 {
 		*passwords = passwords.withCandidate(Candidate{
 			Password:          c.Progress.Password,
-			Deadline:          c.Progress.Deadline,
+			SendDeadline:      c.Progress.SendDeadline,
 			GeneratedUnserved: true,
 			Acknowledged:      c.Progress.Phase == PhaseUnverified,
 		})
 	}
 
-	c.Progress = Progress{}
+	c.Progress = RotationProgress{}
 	return c
 }
 
@@ -288,23 +290,23 @@ func (c Credential) AfterFailedRotation(why RotationFailure, detail string, jitt
 	if slices.Contains([]RotationFailure{DirectoryUnanswered, PodUnanswered, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
 		c.Retry.Failures = min(c.Retry.Failures, MaxRotationRetries-1)
 		c.Retry.Stopped = false
-		c.Retry.NotBefore = firstOf(c.Retry.NotBefore, c.Policy.lastTryInWindow(now), lastTryBefore(c.Expiry, now))
+		c.Retry.NotBefore = earliestNonZero(c.Retry.NotBefore, c.Policy.lastTryInWindow(now), lastTryBefore(c.Expiry, now))
 	}
 	return c
 }
 
-// Waits schedules another attempt, with backoff, to find out which password is valid after an unfinished rotation.
-func (c Credential) Waits(jitter float64, now time.Time) Credential {
-	c.Progress.Wait = c.Progress.Wait.AfterFailure(now, jitter)
+// WithSettleBackoff schedules another attempt, with backoff, to find out which password is valid after an unfinished rotation.
+func (c Credential) WithSettleBackoff(jitter float64, now time.Time) Credential {
+	c.Progress.SettleBackoff = c.Progress.SettleBackoff.AfterFailure(now, jitter)
 	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() { // no later than the next scheduled check
-		c.Progress.Wait.NotBefore = clock.Earlier(c.Progress.Wait.NotBefore, slot)
+		c.Progress.SettleBackoff.NotBefore = clock.Earlier(c.Progress.SettleBackoff.NotBefore, slot)
 	}
 	return c
 }
 
-// CandidatesPostponed delays the next login with a Candidate, a password that an earlier rotation may have set. The delay ends no later
+// WithCandidateBackoff delays the next login with a Candidate, a password that an earlier rotation may have set. The delay ends no later
 // than the next scheduled check.
-func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credential {
+func (c Credential) WithCandidateBackoff(jitter float64, now time.Time) Credential {
 	c.CandidateWait = c.CandidateWait.AfterFailure(now, jitter)
 	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() {
 		c.CandidateWait.NotBefore = clock.Earlier(c.CandidateWait.NotBefore, slot)
@@ -324,26 +326,26 @@ func (c Credential) WithAcceptedPassword(side Side, password secret.Value, own b
 	c.CandidateWait = Retry{}
 	if passwords.Stored.Equal(password) {
 		*passwords = passwords.AfterAcceptedLogin(verified)
-		passwords.LoginRevision = c.NextLoginRevision() // invalidates earlier results for this password
+		passwords.LoginRevision = c.AllocateLoginRevision() // invalidates earlier results for this password
 		return c
 	}
 
-	*passwords = passwords.replaced(password, verified, now, c.NextLoginRevision())
-	passwords.Set = set
+	*passwords = passwords.withNewPassword(password, verified, now, c.AllocateLoginRevision())
+	passwords.SetAt = set
 	passwords.Generated = own
 	return c
 }
 
-// Watcher returns the ID of the directory in which the engine looks up this account's status.
-func (c Credential) Watcher() string {
+// LookupDirectoryID returns the ID of the directory in which the engine looks up this account's status.
+func (c Credential) LookupDirectoryID() string {
 	if c.Owner.Kind == OwnerDirectory {
-		return c.Directory.WatchedBy
+		return c.Directory.LookupDirectoryID
 	}
 	return c.Integration.DirectoryID
 }
 
-// OwnDirectoryLogin returns the settings for calling the pod's built-in directory as the user whose password is being rotated.
-func (c Credential) OwnDirectoryLogin() oracle.Directory {
+// SelfManagedLogin returns the settings for calling the pod's built-in directory as the user whose password is being rotated.
+func (c Credential) SelfManagedLogin() oracle.Directory {
 	passwords := *c.AccountToRotate()
 	return oracle.Directory{
 		Kind:     oracle.FusionDirectory,

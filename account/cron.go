@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	// maxCron is the maximum length of a cron expression in bytes. It is enough to list every minute of an hour.
-	maxCron = 256
-	// cronHorizon is how far slotAfter skips ahead to search again. It is less than the five years that the cron parser searches.
-	cronHorizon = 4 // years
+	// maxCronLength is the maximum length of a cron expression in bytes. It is enough to list every minute of an hour.
+	maxCronLength = 256
+	// cronSkipYears is how far slotAfter skips ahead to search again. It is less than the five years that the cron parser searches.
+	cronSkipYears = 4 // years
 	// longestCronGap exceeds the longest gap between two cron times, which is from 29 February 2096 to 29 February 2104.
 	longestCronGap = 9 * 366 * Day
 )
@@ -31,12 +31,12 @@ var errCronNever = errors.New("matches no date, so correct the cron expression")
 // Time zone prefixes are refused before the parser sees them: robfig/cron v3.0.1 panics on "TZ=0"
 // (TestParseCronRejectsTimeZoneWithoutPanic).
 func ParseCron(text string) (cron.Schedule, error) {
-	if len(text) > maxCron || strings.ContainsAny(text, "=@") || len(strings.Fields(text)) != 5 {
+	if len(text) > maxCronLength || strings.ContainsAny(text, "=@") || len(strings.Fields(text)) != 5 {
 		return nil, errCron
 	}
 
 	parser := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow)
-	schedule, err := parser.Parse(PlainCron(text))
+	schedule, err := parser.Parse(NormalizeCronSunday(text))
 	if err != nil {
 		return nil, errCron
 	}
@@ -74,22 +74,22 @@ func RotationCronWarnings(text string) (warnings []string) {
 // sunday is crontab's second number for Sunday, which the parser does not accept.
 const sunday = 7
 
-// PlainCron rewrites weekdays that use 7 for Sunday, such as 7, 5-7 or sat-sun, as lists that every cron parser accepts.
-func PlainCron(text string) string {
+// NormalizeCronSunday rewrites weekdays that use 7 for Sunday, such as 7, 5-7 or sat-sun, as lists that every cron parser accepts.
+func NormalizeCronSunday(text string) string {
 	fields := strings.Fields(text)
 	if len(fields) != 5 {
 		return text
 	}
 	parts := strings.Split(fields[4], ",")
 	for i, part := range parts {
-		parts[i] = plainWeekdays(part)
+		parts[i] = expandRangeEndingSunday(part)
 	}
 	fields[4] = strings.Join(parts, ",")
 	return strings.Join(fields, " ")
 }
 
-// plainWeekdays expands a weekday range that ends on Sunday, such as 5-7 or 1-7/2, into a list. Other input is returned unchanged.
-func plainWeekdays(part string) string {
+// expandRangeEndingSunday expands a weekday range that ends on Sunday, such as 5-7 or 1-7/2, into a list. Other input is returned unchanged.
+func expandRangeEndingSunday(part string) string {
 	days, stepText, hasStep := strings.Cut(part, "/")
 	step := 1
 	if hasStep {
@@ -141,7 +141,7 @@ func slotAfter(schedule cron.Schedule, at time.Time) time.Time {
 	if slot := schedule.Next(at.UTC()); !slot.IsZero() {
 		return slot
 	}
-	return schedule.Next(at.UTC().AddDate(cronHorizon, 0, 0))
+	return schedule.Next(at.UTC().AddDate(cronSkipYears, 0, 0))
 }
 
 // slotUpTo returns the latest cron time up to the given time. It uses binary search, because cron.Schedule only looks forward.

@@ -21,20 +21,20 @@ type Directory struct {
 	// ID is new each time a directory is created, so that a deleted directory's lookup results never apply to its successor.
 	ID string
 	// LoginRevision changes with every setting that affects the directory's login.
-	LoginRevision int64
-	Kind          oracle.DirectoryKind
-	URL           string
-	User          string              // the user name or OAuth client ID with which the engine logs in
-	Fingerprint   lockout.Fingerprint // hash of the password or client secret; empty if the secret was not loaded
-	Written       bool                // the secret is being written by the current request and is not stored yet
-	// WatchedBy is set only if an integration also logs in as User. It is the ID of that integration's directory. If a lookup there shows a
+	LoginRevision      int64
+	Kind               oracle.DirectoryKind
+	URL                string
+	User               string              // the user name or OAuth client ID with which the engine logs in
+	Fingerprint        lockout.Fingerprint // hash of the password or client secret; empty if the secret was not loaded
+	SecretNotYetStored bool                // the secret is being written by the current request and is not stored yet
+	// LookupDirectoryID is set only if an integration also logs in as User. It is the ID of that integration's directory. If a lookup there shows a
 	// problem with User, such as a lock, this directory's logins are blocked too.
-	WatchedBy             string
-	Phase                 Phase // the rotation phase of User's password
-	Rotating              bool  // a rotation has not yet determined which password is valid
+	LookupDirectoryID     string
+	Phase                 RotationPhase // the rotation phase of User's password
+	Rotating              bool          // a rotation has not yet determined which password is valid
 	RotatingSince         time.Time
-	Password              PasswordAge // when User's password expires; only for a fusion directory
-	PasswordsMayHaveEnded bool        // see NearEnd; or an integration on this pod found that password logins ended
+	PasswordExpiry        ExpiryTimes // when User's password expires; only for a fusion directory
+	PasswordsMayHaveEnded bool        // see NearPasswordLoginsEnd; or an integration on this pod found that password logins ended
 	ProbeUser             string      // the user to look up when verifying the directory
 	AllowedUsernames      []string    // globs
 	AllowedServerHosts    []string    // host patterns, or exact host:port values
@@ -83,10 +83,10 @@ func (d Directory) Allowlists() Allowlists {
 	return Allowlists{Usernames: d.AllowedUsernames, ServerHosts: d.AllowedServerHosts, Integrations: d.AllowedIntegrations}
 }
 
-// Lacking returns the values that the allowlists need before the directory serves these users of an integration. It returns none if
+// MissingAllowlistEntries returns the values that the allowlists need before the directory serves these users of an integration. It returns none if
 // that would not be enough, as for the directory's own user.
-func (d Directory) Lacking(integration string, usernames []string, serverURL string) Allowlists {
-	lacking := d.Allowlists().lacking(integration, usernames)
+func (d Directory) MissingAllowlistEntries(integration string, usernames []string, serverURL string) Allowlists {
+	lacking := d.Allowlists().missingEntries(integration, usernames)
 	if d.Kind == oracle.IdentityDomain && !servesHost(d.AllowedServerHosts, serverURL) {
 		lacking.ServerHosts = []string{oracle.Host(serverURL)}
 	}
@@ -101,7 +101,7 @@ func (d Directory) Lacking(integration string, usernames []string, serverURL str
 
 // Serves returns an error if this integration may not use the directory for a user.
 func (d Directory) Serves(integration, username, serverURL string) error {
-	return cmp.Or(allowsIntegration(d.AllowedIntegrations, integration), d.Permits(username, serverURL))
+	return cmp.Or(checkIntegrationAllowed(d.AllowedIntegrations, integration), d.Permits(username, serverURL))
 }
 
 // ErrNotOwnPod is wrapped by the errors of Directory.PermitsAddress.
@@ -110,7 +110,7 @@ var ErrNotOwnPod = errors.New("the directory sets passwords only for its own pod
 // PermitsAddress returns an error if the directory must not set a password for a user at serverURL. The engine logs in there with the
 // new password, which also opens the real pod. So once the directory has a pod, any other address must be listed exactly.
 func (d Directory) PermitsAddress(serverURL string) error {
-	if len(d.Pods) == 0 || listsAddress(d.Pods, serverURL) || listsAddress(d.AllowedServerHosts, serverURL) {
+	if len(d.Pods) == 0 || listsExactAddress(d.Pods, serverURL) || listsExactAddress(d.AllowedServerHosts, serverURL) {
 		return nil
 	}
 	return fmt.Errorf("%w: if %s is one of them, exactly that must be in allowed_server_hosts of the directory %s, so %s",
@@ -174,8 +174,8 @@ func (h DirectoryHealth) ShownState(d Directory, hold lockout.Hold) (state Direc
 // directoryHealthInterval is how often Health.LastSuccess is stored. The field is informational and not worth a write per lookup.
 const directoryHealthInterval = 5 * time.Minute
 
-// After returns the health after a lookup, and reports whether the change is worth storing.
-func (h DirectoryHealth) After(d Directory, l oracle.LookupResult, now time.Time) (next DirectoryHealth, worth bool) {
+// AfterLookup returns the health after a lookup, and reports whether the change is worth storing.
+func (h DirectoryHealth) AfterLookup(d Directory, l oracle.LookupResult, now time.Time) (next DirectoryHealth, worth bool) {
 	if h.LoginRevision != d.LoginRevision {
 		h = DirectoryHealth{LoginRevision: d.LoginRevision}
 	}

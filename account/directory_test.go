@@ -201,7 +201,7 @@ func TestHealthAfter(t *testing.T) {
 	}
 
 	for name, tt := range tests {
-		got, worth := tt.before.After(d, tt.answer, tt.at)
+		got, worth := tt.before.AfterLookup(d, tt.answer, tt.at)
 		tt.want.Checked = tt.at
 		if got != tt.want || worth != tt.worth {
 			t.Errorf("%s: %+v, worth storing: %v", name, got, worth)

@@ -10,13 +10,13 @@
 //	account, user    a user name on a pod, whichever entry uses it                        ID
 //	directory        a service that looks up a pod's users and sets their passwords       Directory
 //	observation      a directory's report about a user at one time                        lockout.Observation
-//	previous rules   a domain's password policy as last read, while it is unreadable      lockout.Observation.PreviousRules
+//	previous rules   a domain's password policy as last read, while it is unreadable      lockout.Observation.UsesPreviousRules
 //	ledger           an account's logins that Oracle may count towards a lock             lockout.Ledger
 //	charge           one login in the ledger                                              lockout.Charge
 //	guard            the rules that decide whether a login may be sent                    lockout.Allow
 //	refusal          a 401 for the stored password, with no accepted login since          Snapshot.Refusal
 //	hold             the time after a refusal in which the engine does not log in         lockout.HoldOf
-//	ping             a request without a password, to see whether a pod answers           lockout.Decision.Ping
+//	ping             a request without a password, to see whether a pod answers           lockout.Decision.PingFirst
 //	verification     a login that tests a password, and its result                        Verification
 //	record           the results of an integration's checks                               Record
 //	verdict          the state of an integration, with its reason and severity            Judge
@@ -36,11 +36,11 @@
 //	managed          an integration whose applications are known to follow rotations      Snapshot.ApplicationsFollowRotations
 //	method           whether a directory or the user itself sets the password             Method
 //	progress         the state of a running rotation                                      Progress
-//	settle           to find out which password is valid after an unfinished rotation     Snapshot.ResumeAt
+//	settle           to find out which password is valid after an unfinished rotation     Snapshot.RotationResumesAt
 //	abandon          to end a rotation without changing the stored password               Credential.AfterAbandonedRotation
 //	revision         a counter that detects concurrent changes and outdated results       Rotations.Revision, lockout.Subject
 //	audit record     the mount's log of changes, rotations, key renewals and roles        AuditEvent
-//	move             an administrator's approval of a pod's new URL or CA                 store.Move
+//	move             an administrator's approval of a pod's new URL or CA                 store.MoveApproval
 //	retirement       the removal of the password of an integration whose tokens work      Integration.NoPassword
 //	invalidation     a reset to a password that nobody knows, proved by one login         ResetTarget
 //	former user      a user whose password an integration no longer holds                 FormerUser
@@ -64,14 +64,14 @@
 //	a reason                          docs/contributors/recipes.md lists the steps
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
 //	                                  backend/problems_test.go, whose tests try it with the others
-//	a password's date                 DateRequest.Date in password_date.go; rotation/patch/password_date.go has the warnings
+//	a password's date                 PasswordDateInput.Date in password_date.go; rotation/patch/password_date.go has the warnings
 //	a message or an action            package wording
 //	when a login is allowed           package lockout; rotation/attempt.go adds the rules for each kind of attempt, and
 //	                                  hold.go decides on a release, and outage.go on one that spends the last attempt
 //	whether the password is refused   Snapshot.Refusal in refusal.go
 //	whether a lock has ended          Ledger.LockEnded in lockout/unlock.go
 //	when a check or rotation is due   schedule.go and next_rotation.go apply the policy; password_due.go and token_due.go add pauses,
-//	                                  holds and retries to checks; Snapshot.Due in due.go chooses the next action
+//	                                  holds and retries to checks; Snapshot.NextSweepAction in due.go chooses the next action
 //	what a write makes of an entry    package rotation/patch
 //	which logins a write sends        planWrite in rotation/write_plan.go
 //	how a check is recorded           check_result.go

@@ -17,10 +17,10 @@ const (
 	ActionSkip   Action = "skip"
 )
 
-// Due returns the sweep's next action and its time, which is zero if an operator must act first. Status and dry runs use it too.
-func (s Snapshot) Due(now time.Time) (Action, time.Time) {
+// NextSweepAction returns the sweep's next action and its time, which is zero if an operator must act first. Status and dry runs use it too.
+func (s Snapshot) NextSweepAction(now time.Time) (Action, time.Time) {
 	if phase := s.Integration.Rotation.Phase; phase != PhaseIdle && phase != "" {
-		return s.dueDuringRotation(now)
+		return s.nextActionDuringRotation(now)
 	}
 
 	// A check tries a candidate, which may be the valid password. If that is due, it precedes everything else.
@@ -29,7 +29,7 @@ func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 		return ActionCheck, candidate
 	}
 
-	check := firstOf(s.DueAt(now), candidate)
+	check := earliestNonZero(s.CheckDueAt(now), candidate)
 	rotate := s.rotationBeginsAt(now)
 	switch {
 	case rotate.IsZero():
@@ -42,30 +42,30 @@ func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	return ActionRotate, rotate
 }
 
-// dueDuringRotation is like Due while a rotation is unfinished. Checks of tokens continue meanwhile.
-func (s Snapshot) dueDuringRotation(now time.Time) (Action, time.Time) {
-	check := s.TokenDueAt(now)
+// nextActionDuringRotation is like Due while a rotation is unfinished. Checks of tokens continue meanwhile.
+func (s Snapshot) nextActionDuringRotation(now time.Time) (Action, time.Time) {
+	check := s.NextTokenCheckAt(now)
 	if s.Standby != nil { // only the standby is being rotated, so checks of the current account's password continue too
-		check = s.DueAt(now)
+		check = s.CheckDueAt(now)
 	}
 
-	resume := s.ResumeAt(now)
+	resume := s.RotationResumesAt(now)
 	if !check.IsZero() && (resume.IsZero() || check.Before(resume)) {
 		return ActionCheck, check
 	}
 	return ActionRotate, resume
 }
 
-// DueAt returns the time of the next password or token check, or zero if an operator must act first.
-func (s Snapshot) DueAt(now time.Time) time.Time {
-	return firstOf(s.PasswordDueAt(now), s.TokenDueAt(now))
+// CheckDueAt returns the time of the next password or token check, or zero if an operator must act first.
+func (s Snapshot) CheckDueAt(now time.Time) time.Time {
+	return earliestNonZero(s.NextPasswordCheckAt(now), s.NextTokenCheckAt(now))
 }
 
-// NextSlot returns the time of the next scheduled check, recomputed if the policy's schedule has changed. If the stored time came
+// NextCheckSlot returns the time of the next scheduled check, recomputed if the policy's schedule has changed. If the stored time came
 // from a clock that was ahead, the check is due at once. A module's first error brings it forward.
-func (s Snapshot) NextSlot(now time.Time) time.Time {
+func (s Snapshot) NextCheckSlot(now time.Time) time.Time {
 	r := s.EffectiveRecord()
-	base := r.SlotBase
+	base := r.SlotComputedAt
 	if base.IsZero() {
 		base = s.Integration.Modified
 	}
@@ -74,18 +74,18 @@ func (s Snapshot) NextSlot(now time.Time) time.Time {
 		return now
 	}
 
-	slot := r.Slot
-	if r.SlotKey != s.Policy.ScheduleKey() || slot.IsZero() {
+	slot := r.NextCheckSlot
+	if r.CheckScheduleKey != s.Policy.CheckScheduleKey() || slot.IsZero() {
 		slot = s.Policy.NextSlot(s.Integration.Name, base)
 	}
-	return firstOf(slot, s.moduleRetryAt(now))
+	return earliestNonZero(slot, s.moduleRetryAt(now))
 }
 
-// DirectoryDue returns when rotation of a directory's own password starts or resumes, or zero if none is scheduled.
-func (s Snapshot) DirectoryDue(now time.Time) time.Time {
+// DirectoryRotationDueAt returns when rotation of a directory's own password starts or resumes, or zero if none is scheduled.
+func (s Snapshot) DirectoryRotationDueAt(now time.Time) time.Time {
 	switch {
 	case s.Integration.Rotation.Phase != PhaseIdle:
-		return s.ResumeAt(now)
+		return s.RotationResumesAt(now)
 	case s.candidateDue(now):
 		return s.candidateDueAt(now)
 	}
@@ -100,14 +100,14 @@ func (s Snapshot) candidateDueAt(now time.Time) time.Time {
 		return time.Time{}
 	}
 
-	if wait := s.Integration.Rotation.CandidateWait.NotBefore; wait.After(now) && !fromWrongClock(wait, now) {
+	if wait := s.Integration.Rotation.CandidateWait.NotBefore; wait.After(now) && !backoffFromFastClock(wait, now) {
 		return wait
 	}
 	return now
 }
 
-// fromWrongClock reports whether a backoff ends so far in the future that a clock that was ahead must have written it.
-func fromWrongClock(backoffEnd, now time.Time) bool {
+// backoffFromFastClock reports whether a backoff ends so far in the future that a clock that was ahead must have written it.
+func backoffFromFastClock(backoffEnd, now time.Time) bool {
 	return backoffEnd.After(now.Add(2 * maxRetryDelay))
 }
 
@@ -120,14 +120,14 @@ func (s Snapshot) rotationBeginsAt(now time.Time) time.Time {
 	switch {
 	case next.IsZero():
 		return time.Time{}
-	case len(ledger.Charges) > 0 && !s.ReplacesExpired(now): // The account has failed logins on record.
+	case len(ledger.Charges) > 0 && !s.MayRotateExpiredPassword(now): // The account has failed logins on record.
 		return time.Time{}
 	case ledger.ObservedDenial() != lockout.Allowed: // The directory shows that logging in is unsafe.
 		return time.Time{}
 	case len(s.StandbyLacks()) > 0: // The standby of a pair lacks a module or its rows.
 		return time.Time{}
 	}
-	return clock.Later(next, s.Integration.Rotation.FullUntil)
+	return clock.Later(next, s.Integration.Rotation.CandidatesFullUntil)
 }
 
 // AccountToRotate returns the account that a rotation changes, which in a pair is the standby.
@@ -156,7 +156,7 @@ func (s Snapshot) candidateDue(now time.Time) bool {
 
 // rotates reports whether the policy has a rotation schedule, and the integration has a method to set its password.
 func (s Snapshot) rotates() bool {
-	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationKey() != ""
+	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationScheduleKey() != ""
 }
 
 // RotatesInPlace reports whether a schedule ends the very password that applications use, which it does unless the integration is a pair.
@@ -190,24 +190,24 @@ func (s Snapshot) RotationBasis() RotationBasis {
 	i := s.Integration
 	set, _ := s.PasswordSet()
 	basis := RotationBasis{
-		Name:    i.Name,
-		Last:    i.BecameCurrent,
-		Rotated: !i.Rotation.Last.IsZero() && i.Rotation.Last.Equal(i.BecameCurrent),
-		Set:     set,
-		Expiry:  s.Expiry(),
-		Own:     i.Rotation.Own,
+		EntryName:             i.Name,
+		CurrentSince:          i.BecameCurrent,
+		MadeCurrentByRotation: !i.Rotation.LastRotatedAt.IsZero() && i.Rotation.LastRotatedAt.Equal(i.BecameCurrent),
+		PasswordSetAt:         set,
+		Expiry:                s.Expiry(),
+		PasswordGenerated:     i.Rotation.PasswordGenerated,
 	}
 	if s.Standby != nil {
 		basis.StandbyExpiry = s.Standby.Expiry()
-		basis.StandbyOwn = s.Standby.Integration.Rotation.Own
+		basis.StandbyPasswordGenerated = s.Standby.Integration.Rotation.PasswordGenerated
 	}
 
 	return basis
 }
 
-// ResumeAt returns when a rotation in progress resumes, or zero if there is none or an operator must act first. It ignores pauses,
+// RotationResumesAt returns when a rotation in progress resumes, or zero if there is none or an operator must act first. It ignores pauses,
 // because the engine must learn which password is valid.
-func (s Snapshot) ResumeAt(now time.Time) time.Time {
+func (s Snapshot) RotationResumesAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
 	ledger := s.AccountToRotate().Ledger
 
@@ -223,9 +223,9 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	}
 
 	// The rotation needs a login, so the guard has a say.
-	at := s.rotationWaitEnds(now)
+	at := s.settleWaitEndsAt(now)
 	switch decision := lockout.Allow(ledger, s.Policy.Limits, lockout.BySettling, now); {
-	case decision.Denial == lockout.Allowed && r.Phase == PhaseUnresolved && s.retryFutile():
+	case decision.Denial == lockout.Allowed && r.Phase == PhaseUnresolved && s.settleRetryFutile():
 		return time.Time{}
 	case decision.Denial == lockout.Allowed:
 		return at
@@ -234,19 +234,19 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	case r.Phase == PhaseSent, r.Propagating(): // Resume anyway, to run the steps that need no login and record that none is allowed.
 		return at
 	case s.Integration.Directory != "": // At the time of the next check, the directory may show that logins are safe again.
-		return clock.Later(at, s.NextSlot(now))
+		return clock.Later(at, s.NextCheckSlot(now))
 	}
 	return time.Time{}
 }
 
-// rotationWaitEnds returns when a rotation that has sent its password change may next log in, if the guard allows that.
-func (s Snapshot) rotationWaitEnds(now time.Time) time.Time {
+// settleWaitEndsAt returns when a rotation that has sent its password change may next log in, if the guard allows that.
+func (s Snapshot) settleWaitEndsAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
 
-	// Wait.Stopped is ignored, because the engine never gives up on an unfinished rotation.
+	// SettleBackoff.Stopped is ignored, because the engine never gives up on an unfinished rotation.
 	at := r.Begun
-	if !fromWrongClock(r.Wait.NotBefore, now) {
-		at = clock.Later(at, r.Wait.NotBefore)
+	if !backoffFromFastClock(r.SettleBackoff.NotBefore, now) {
+		at = clock.Later(at, r.SettleBackoff.NotBefore)
 	}
 
 	switch {
@@ -258,44 +258,44 @@ func (s Snapshot) rotationWaitEnds(now time.Time) time.Time {
 	return at
 }
 
-// retryFutile reports whether another try cannot find the valid password after a rotation: Oracle has refused both the old and the new
+// settleRetryFutile reports whether another try cannot find the valid password after a rotation: Oracle has refused both the old and the new
 // password, and there is no directory to ask.
-func (s Snapshot) retryFutile() bool {
+func (s Snapshot) settleRetryFutile() bool {
 	ledger := s.AccountToRotate().Ledger
 	refusedBoth := len(ledger.RejectedPasswords) >= 2 && ledger.RefusedLogins() > 0
 	return refusedBoth && s.Integration.Directory == ""
 }
 
-// LateAfter is the delay at which a check or rotation counts as overdue. The Prometheus rules use the same value.
-const LateAfter = 15 * time.Minute
+// OverdueDelay is the delay at which a check or rotation counts as overdue. The Prometheus rules use the same value.
+const OverdueDelay = 15 * time.Minute
 
 // RotatesInTime reports whether a rotation is expected to prevent an expiry: it is scheduled before that and is not overdue, and the last
 // one did not fail. A zero time is none. The Prometheus rules repeat this, because they must work without the agent's notifications.
 func RotatesInTime(next, expiry time.Time, failed bool, now time.Time) bool {
-	return !failed && endsBefore(next, expiry) && now.Sub(next) <= LateAfter
+	return !failed && rotationEndsBefore(next, expiry) && now.Sub(next) <= OverdueDelay
 }
 
 // rotationDuration is the time that a rotation needs before an expiry. The Prometheus rules use the same value. A cron schedule can
 // repeat after exactly a password's lifetime, and then precedes the expiry only by the seconds that the last rotation took.
 const rotationDuration = time.Minute
 
-// endsBefore reports whether a rotation that begins at next ends before the expiry. A zero time is none.
-func endsBefore(next, expiry time.Time) bool {
+// rotationEndsBefore reports whether a rotation that begins at next ends before the expiry. A zero time is none.
+func rotationEndsBefore(next, expiry time.Time) bool {
 	return !next.IsZero() && next.Add(rotationDuration).Before(expiry)
 }
 
 // TimelyRotation returns when the sweep starts the next rotation, and reports whether that ends before the password expires.
 func (s Snapshot) TimelyRotation(now time.Time) (begins time.Time, timely bool) {
 	begins = s.rotationBeginsAt(now)
-	return begins, endsBefore(begins, s.Expiry())
+	return begins, rotationEndsBefore(begins, s.Expiry())
 }
 
 func (s Snapshot) rotatesInTime(now time.Time) bool {
 	return RotatesInTime(s.NextRotation(now), s.Expiry(), s.Integration.Rotation.Error != NoFailure, now)
 }
 
-// firstOf returns the earliest of the times that are not zero, or zero if there is none.
-func firstOf(times ...time.Time) time.Time {
+// earliestNonZero returns the earliest of the times that are not zero, or zero if there is none.
+func earliestNonZero(times ...time.Time) time.Time {
 	var first time.Time
 	for _, at := range times {
 		if first.IsZero() || (!at.IsZero() && at.Before(first)) {

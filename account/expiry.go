@@ -22,19 +22,19 @@ func (s Snapshot) PasswordUnusable(now time.Time) bool {
 	return s.Refusal().Charged || s.Ledger.ShowsProblem() || expiredSinceLogin
 }
 
-// ReplacesExpired reports whether a scheduled rotation may begin despite refused logins. It may if the engine's own password has
+// MayRotateExpiredPassword reports whether a scheduled rotation may begin despite refused logins. It may if the engine's own password has
 // expired, a directory can replace it, and the lockout guard still allows a login to verify the new password.
-func (s Snapshot) ReplacesExpired(now time.Time) bool {
+func (s Snapshot) MayRotateExpiredPassword(now time.Time) bool {
 	target := s.AccountToRotate()
 	status, _ := target.Ledger.FreshStatus()
-	if last, _, _ := target.UserStatus(); status.PasswordSet.IsZero() {
-		status.PasswordSet = last.PasswordSet // a date stays true while the directory does not answer
+	if last, _, _ := target.UserStatus(); status.PasswordSetAt.IsZero() {
+		status.PasswordSetAt = last.PasswordSetAt // a date stays true while the directory does not answer
 	}
 	if s.Integration.Rotation.Method != MethodDirectory || !target.PasswordExpired(now) {
 		return false
 	}
 	verifiable := status.Active != oracle.No && lockout.Allow(target.Ledger.AfterPasswordSet(), s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
-	return verifiable && target.ownsExpired(status, now)
+	return verifiable && target.expiredPasswordIsStored(status, now)
 }
 
 // WithLoginReserved returns s with automatic login retries turned off if Oracle refused an expired password that a scheduled rotation will
@@ -55,7 +55,7 @@ func (s Snapshot) PauseOutlastsPassword(now time.Time) bool {
 	}
 	next := s.NextRotation(now)
 	s.Integration.PausedUntil = time.Time{}
-	return !endsBefore(next, s.Expiry()) && next.After(s.NextRotation(now))
+	return !rotationEndsBefore(next, s.Expiry()) && next.After(s.NextRotation(now))
 }
 
 // LongestRotationGap returns the longest time between the next dozen scheduled rotations.
@@ -75,34 +75,34 @@ func (p Policy) LongestRotationGap(now time.Time) time.Duration {
 	return longest
 }
 
-// A PasswordAge holds when a password expires and when to start warning about it. Both are zero if the password never expires.
-type PasswordAge struct{ Expiry, WarnFrom time.Time }
+// An ExpiryTimes holds when a password expires and when to start warning about it. Both are zero if the password never expires.
+type ExpiryTimes struct{ Expiry, WarnFrom time.Time }
 
-// Age returns the expiry and warning times of a password that was set at the given time.
-func (p Policy) Age(set time.Time) PasswordAge {
+// ExpiryTimes returns the expiry and warning times of a password that was set at the given time.
+func (p Policy) ExpiryTimes(set time.Time) ExpiryTimes {
 	if p.PasswordMaxAge == 0 || set.IsZero() {
-		return PasswordAge{}
+		return ExpiryTimes{}
 	}
-	return PasswordAge{set.Add(p.PasswordMaxAge), set.Add(p.PasswordMaxAge - p.ExpiryWarning)}
+	return ExpiryTimes{set.Add(p.PasswordMaxAge), set.Add(p.PasswordMaxAge - p.ExpiryWarning)}
 }
 
 // Expired reports whether the password has reached its maximum age.
-func (a PasswordAge) Expired(now time.Time) bool { return reached(a.Expiry, now) }
+func (a ExpiryTimes) Expired(now time.Time) bool { return reached(a.Expiry, now) }
 
 // InWarningPeriod reports whether the time to warn about the password has begun.
-func (a PasswordAge) InWarningPeriod(now time.Time) bool {
+func (a ExpiryTimes) InWarningPeriod(now time.Time) bool {
 	return !a.WarnFrom.IsZero() && !now.Before(a.WarnFrom)
 }
 
-// ClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot be
+// NextOAuthClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot be
 // locked like a user, so daily failures are harmless. After a failure, the result is zero if the policy disables automatic retries.
-func ClientCheckAt(h DirectoryHealth, l lockout.Ledger, p Policy, modified, now time.Time) time.Time {
+func NextOAuthClientCheckAt(h DirectoryHealth, l lockout.Ledger, p Policy, modified, now time.Time) time.Time {
 	if p.HoldPeriod == 0 && len(l.Charges) > 0 {
 		return time.Time{}
 	}
 
 	var last time.Time
-	for _, used := range []time.Time{h.LastSuccess, h.Checked, l.Modified(), modified} {
+	for _, used := range []time.Time{h.LastSuccess, h.Checked, l.LastChargeOrLookupAt(), modified} {
 		if !used.After(now.Add(clock.MaxStep)) { // a later time comes from a clock that was ahead
 			last = clock.Later(last, used)
 		}

@@ -8,37 +8,37 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Rules holds the expiry and lockout rules that apply to an integration's password.
-type Rules struct {
-	MaxAge        time.Duration // zero if the password never expires
-	Warning       time.Duration
-	LockAfter     *int // the directory's lock threshold; nil if unknown, 0 if it never locks
-	FromDirectory bool // MaxAge comes from the directory, not the policy
-	Unenforced    bool // the identity domain sets no expiry, so the password keeps working after MaxAge
+// ExpiryAndLockRules holds the expiry and lockout rules that apply to an integration's password.
+type ExpiryAndLockRules struct {
+	MaxAge              time.Duration // zero if the password never expires
+	Warning             time.Duration
+	LockAfter           *int // the directory's lock threshold; nil if unknown, 0 if it never locks
+	MaxAgeFromDirectory bool // MaxAge comes from the directory, not the policy
+	MaxAgeUnenforced    bool // the identity domain sets no expiry, so the password keeps working after MaxAge
 }
 
-// Rules returns the rules in force. The directory's maximum age overrides the policy's, and the longer warning period counts.
-func (s Snapshot) Rules() Rules {
+// ExpiryAndLockRules returns the rules in force. The directory's maximum age overrides the policy's, and the longer warning period counts.
+func (s Snapshot) ExpiryAndLockRules() ExpiryAndLockRules {
 	status, _, _ := s.UserStatus()
-	rules := Rules{MaxAge: s.Policy.PasswordMaxAge, LockAfter: status.Rules.LockAfter, Unenforced: s.outlivesMaxAge()}
+	rules := ExpiryAndLockRules{MaxAge: s.Policy.PasswordMaxAge, LockAfter: status.Rules.LockAfter, MaxAgeUnenforced: s.outlivesMaxAge()}
 	if age := status.Rules.MaxAge; age != nil {
 		rules.MaxAge = *age
-		rules.FromDirectory = true
+		rules.MaxAgeFromDirectory = true
 	}
 	if status.CannotExpire == oracle.Yes {
 		rules.MaxAge = 0
-		rules.FromDirectory = true
+		rules.MaxAgeFromDirectory = true
 	}
 
-	rules.Warning = withinLife(s.Policy.ExpiryWarning, rules.MaxAge)
-	if warning := status.Rules.Warning; warning != nil {
-		rules.Warning = max(rules.Warning, withinLife(*warning, rules.MaxAge))
+	rules.Warning = clampWarningPeriod(s.Policy.ExpiryWarning, rules.MaxAge)
+	if warning := status.Rules.ExpiryWarningPeriod; warning != nil {
+		rules.Warning = max(rules.Warning, clampWarningPeriod(*warning, rules.MaxAge))
 	}
 	return rules
 }
 
-// withinLife returns a warning period, or half of the password's life if the period would cover all of it.
-func withinLife(warning, life time.Duration) time.Duration {
+// clampWarningPeriod returns a warning period, or half of the password's life if the period would cover all of it.
+func clampWarningPeriod(warning, life time.Duration) time.Duration {
 	if life > 0 && warning >= life {
 		return life / 2
 	}
@@ -48,35 +48,35 @@ func withinLife(warning, life time.Duration) time.Duration {
 // outlivesMaxAge reports whether the identity domain's policy was read and sets no expiry, and the domain shows none.
 func (s Snapshot) outlivesMaxAge() bool {
 	status, _, _ := s.UserStatus()
-	return status.Rules != oracle.Rules{} && status.Rules.MaxAge == nil && status.Expired != oracle.Yes
+	return status.Rules != oracle.PasswordAndLockRules{} && status.Rules.MaxAge == nil && status.Expired != oracle.Yes
 }
 
 // PasswordSet returns when the stored password was set in Oracle. It returns the directory's date if that date is known to refer to the
 // stored password, also while the directory does not answer, and the integration's date otherwise.
 func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 	status, _, found := s.UserStatus()
-	if !found || status.PasswordSet.IsZero() || s.Ledger.Observation.IntegrationID != s.Integration.ID || s.setElsewhere() {
+	if !found || status.PasswordSetAt.IsZero() || s.Ledger.Observation.IntegrationID != s.Integration.ID || s.setElsewhere() {
 		return s.Integration.PasswordSet, false
 	}
 
 	// A search may still show the previous password's date after a rotation.
-	if s.Integration.Rotation.Own && s.Integration.PasswordSet.Sub(status.PasswordSet) > clock.MaxStep {
+	if s.Integration.Rotation.PasswordGenerated && s.Integration.PasswordSet.Sub(status.PasswordSetAt) > clock.MaxStep {
 		return s.Integration.PasswordSet, false
 	}
 
 	_, fresh := s.Ledger.FreshStatus()
 	current := fresh && s.Ledger.Observation.CredentialVersion == s.Integration.CredentialVersion
-	if !current && !s.showsVerifiedDate() {
+	if !current && !s.directoryDateVerified() {
 		return s.Integration.PasswordSet, false
 	}
-	return status.PasswordSet, true
+	return status.PasswordSetAt, true
 }
 
-// showsVerifiedDate reports whether the directory's last date is that of a password that logged in and was not written or rotated since.
-func (s Snapshot) showsVerifiedDate() bool {
+// directoryDateVerified reports whether the directory's last date is that of a password that logged in and was not written or rotated since.
+func (s Snapshot) directoryDateVerified() bool {
 	observation := s.Ledger.Observation
-	return s.Integration.Rotation.LoggedIn && observation.Status.PasswordSet.Equal(s.Ledger.AcceptedPasswordSet) &&
-		!observation.Observed.Before(s.Integration.BecameCurrent)
+	return s.Integration.Rotation.StoredPasswordWorked && observation.Status.PasswordSetAt.Equal(s.Ledger.AcceptedPasswordSetAt) &&
+		!observation.ObservedAt.Before(s.Integration.BecameCurrent)
 }
 
 // setElsewhere reports whether someone else seems to have changed the password: Oracle refuses the stored password, and the directory shows
@@ -84,20 +84,20 @@ func (s Snapshot) showsVerifiedDate() bool {
 func (s Snapshot) setElsewhere() bool {
 	status, _, found := s.UserStatus()
 	r := s.EffectiveRecord()
-	if !found || r.Login != LoginRefused || status.PasswordSet.IsZero() {
+	if !found || r.LastLoginResult != LoginRefused || status.PasswordSetAt.IsZero() {
 		return false
 	}
 	if !r.LastSuccess.IsZero() && s.Ledger.PasswordDateChanged(status) {
 		return true
 	}
 	known := clock.Later(r.LastSuccess, s.Integration.BecameCurrent)
-	return status.PasswordSet.After(known.Add(clock.MaxStep))
+	return status.PasswordSetAt.After(known.Add(clock.MaxStep))
 }
 
 // Expiry returns when the stored password expires, or zero if it never does.
 func (s Snapshot) Expiry() time.Time {
 	set, _ := s.PasswordSet()
-	if age := s.Rules().MaxAge; age > 0 && !set.IsZero() {
+	if age := s.ExpiryAndLockRules().MaxAge; age > 0 && !set.IsZero() {
 		return set.Add(age)
 	}
 	return time.Time{}
@@ -123,19 +123,19 @@ func (s Snapshot) WarnFrom() time.Time {
 	if expiry.IsZero() {
 		return expiry
 	}
-	return expiry.Add(-s.Rules().Warning)
+	return expiry.Add(-s.ExpiryAndLockRules().Warning)
 }
 
 // PasswordRules returns the directory's rules for new passwords, or nil if it reported no policy.
 func PasswordRules(status oracle.UserStatus) *oracle.PasswordRules {
-	if status.Rules == (oracle.Rules{}) || status.Rules.Password != nil {
+	if status.Rules == (oracle.PasswordAndLockRules{}) || status.Rules.Password != nil {
 		return status.Rules.Password
 	}
 	return &oracle.PasswordRules{} // the directory has a policy, but it does not restrict new passwords
 }
 
-// ChangedRules reports whether the directory's rules for new passwords differ from the last known ones.
-func ChangedRules(before lockout.Ledger, status oracle.UserStatus) bool {
+// PasswordRulesChanged reports whether the directory's rules for new passwords differ from the last known ones.
+func PasswordRulesChanged(before lockout.Ledger, status oracle.UserStatus) bool {
 	var known oracle.PasswordRules
 	if last := before.PasswordRules(); last != nil {
 		known = *last

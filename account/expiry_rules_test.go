@@ -16,26 +16,26 @@ func TestRules(t *testing.T) {
 	t.Parallel()
 	days := func(n int) *time.Duration { return new(time.Duration(n) * account.Day) }
 	tests := map[string]struct {
-		rules           oracle.Rules
-		cannotExpire    oracle.Fact
+		rules           oracle.PasswordAndLockRules
+		cannotExpire    oracle.Tristate
 		age, warning    int // days
 		lockAfter       *int
 		expires, warned int // days after start; 0: never
 		byDirectory     bool
 	}{
-		"nothing shown":                        {oracle.Rules{}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
-		"an age":                               {oracle.Rules{MaxAge: days(30)}, oracle.No, 30, 14, nil, 30, 16, true},
-		"a life shorter than the policy warns": {oracle.Rules{MaxAge: days(10)}, oracle.No, 10, 5, nil, 10, 5, true},
-		"a shorter warning":                    {oracle.Rules{Warning: days(7)}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
-		"a longer warning":                     {oracle.Rules{Warning: days(30)}, oracle.NotKnown, 90, 30, nil, 90, 60, false},
-		"a warning longer than the life":       {oracle.Rules{MaxAge: days(40), Warning: days(50)}, oracle.No, 40, 20, nil, 40, 20, true},
-		"a policy without rules":               {oracle.Rules{Empty: true}, oracle.No, 90, 14, nil, 90, 76, false},
-		"no warning":                           {oracle.Rules{Warning: days(0)}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
-		"never expires":                        {oracle.Rules{MaxAge: days(0)}, oracle.NotKnown, 0, 14, nil, 0, 0, true},
-		"this one cannot":                      {oracle.Rules{MaxAge: days(30)}, oracle.Yes, 0, 14, nil, 0, 0, true},
-		"a threshold":                          {oracle.Rules{LockAfter: new(3)}, oracle.NotKnown, 90, 14, new(3), 90, 76, false},
-		"never locks":                          {oracle.Rules{LockAfter: new(0)}, oracle.NotKnown, 90, 14, new(0), 90, 76, false},
-		"everything is shown":                  {oracle.Rules{MaxAge: days(60), Warning: days(10), LockAfter: new(5)}, oracle.No, 60, 14, new(5), 60, 46, true},
+		"nothing shown":                        {oracle.PasswordAndLockRules{}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
+		"an age":                               {oracle.PasswordAndLockRules{MaxAge: days(30)}, oracle.No, 30, 14, nil, 30, 16, true},
+		"a life shorter than the policy warns": {oracle.PasswordAndLockRules{MaxAge: days(10)}, oracle.No, 10, 5, nil, 10, 5, true},
+		"a shorter warning":                    {oracle.PasswordAndLockRules{ExpiryWarningPeriod: days(7)}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
+		"a longer warning":                     {oracle.PasswordAndLockRules{ExpiryWarningPeriod: days(30)}, oracle.NotKnown, 90, 30, nil, 90, 60, false},
+		"a warning longer than the life":       {oracle.PasswordAndLockRules{MaxAge: days(40), ExpiryWarningPeriod: days(50)}, oracle.No, 40, 20, nil, 40, 20, true},
+		"a policy without rules":               {oracle.PasswordAndLockRules{WasReadButEmpty: true}, oracle.No, 90, 14, nil, 90, 76, false},
+		"no warning":                           {oracle.PasswordAndLockRules{ExpiryWarningPeriod: days(0)}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
+		"never expires":                        {oracle.PasswordAndLockRules{MaxAge: days(0)}, oracle.NotKnown, 0, 14, nil, 0, 0, true},
+		"this one cannot":                      {oracle.PasswordAndLockRules{MaxAge: days(30)}, oracle.Yes, 0, 14, nil, 0, 0, true},
+		"a threshold":                          {oracle.PasswordAndLockRules{LockAfter: new(3)}, oracle.NotKnown, 90, 14, new(3), 90, 76, false},
+		"never locks":                          {oracle.PasswordAndLockRules{LockAfter: new(0)}, oracle.NotKnown, 90, 14, new(0), 90, 76, false},
+		"everything is shown":                  {oracle.PasswordAndLockRules{MaxAge: days(60), ExpiryWarningPeriod: days(10), LockAfter: new(5)}, oracle.No, 60, 14, new(5), 60, 46, true},
 	}
 
 	for name, tt := range tests {
@@ -47,9 +47,9 @@ func TestRules(t *testing.T) {
 				s.Ledger = s.Ledger.AfterPasswordWrite("new", s.Policy.Limits, accounttest.Start)
 			}
 
-			got := s.Rules()
-			want := account.Rules{MaxAge: *days(tt.age), Warning: *days(tt.warning), LockAfter: tt.lockAfter, FromDirectory: tt.byDirectory}
-			if diff := cmp.Diff(want, got, cmpopts.IgnoreFields(account.Rules{}, "Unenforced")); diff != "" {
+			got := s.ExpiryAndLockRules()
+			want := account.ExpiryAndLockRules{MaxAge: *days(tt.age), Warning: *days(tt.warning), LockAfter: tt.lockAfter, MaxAgeFromDirectory: tt.byDirectory}
+			if diff := cmp.Diff(want, got, cmpopts.IgnoreFields(account.ExpiryAndLockRules{}, "Unenforced")); diff != "" {
 				t.Errorf("%s, stale %v: rules (-want +got):\n%s", name, stale, diff)
 			}
 
@@ -75,7 +75,7 @@ func TestPasswordSet(t *testing.T) {
 		want        time.Time
 	}{
 		"the directory knows":    {func(*account.Snapshot) {}, true, inDirectory},
-		"it does not say":        {func(s *account.Snapshot) { s.Ledger.Observation.Status.PasswordSet = time.Time{} }, false, accounttest.Start},
+		"it does not say":        {func(s *account.Snapshot) { s.Ledger.Observation.Status.PasswordSetAt = time.Time{} }, false, accounttest.Start},
 		"of the password before": {func(s *account.Snapshot) { s.Integration.CredentialVersion++ }, false, accounttest.Start},
 		"of another integration": {func(s *account.Snapshot) { s.Integration.ID = "other" }, false, accounttest.Start},
 		"before a login was accepted": {func(s *account.Snapshot) {
@@ -117,7 +117,7 @@ func TestPasswordSet(t *testing.T) {
 func TestDueAtWithDirectory(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(90 * time.Minute)
-	slot := accounttest.Snapshot().Record.Slot
+	slot := accounttest.Snapshot().Record.NextCheckSlot
 
 	lifted := func(at time.Duration) accounttest.Change {
 		return func(s *account.Snapshot) { s.Ledger.UnblockedAt = accounttest.Start.Add(at) }
@@ -136,7 +136,7 @@ func TestDueAtWithDirectory(t *testing.T) {
 		"one more would lock":        {[]accounttest.Change{accounttest.WithView(accounttest.Counted(4))}, slot},
 		"a login is under way": {[]accounttest.Change{func(s *account.Snapshot) {
 			c := accounttest.Login("x", now)
-			s.Record.Slot = now
+			s.Record.NextCheckSlot = now
 			s.Ledger = s.Ledger.WithCharge(c)
 		}}, now.Add(35 * time.Second)},
 		"unlocked: as soon as the delay ends":    {[]accounttest.Change{lifted(30 * time.Minute)}, accounttest.Start.Add(90 * time.Minute)},
@@ -156,7 +156,7 @@ func TestDueAtWithDirectory(t *testing.T) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
-		if due := s.DueAt(now); !due.Equal(tt.want) {
+		if due := s.CheckDueAt(now); !due.Equal(tt.want) {
 			t.Errorf("%s: due at %v, want %v", name, due, tt.want)
 		}
 	}

@@ -56,35 +56,35 @@ func (f RotationFailure) ChangedNothing() bool {
 	return false
 }
 
-// MayBegin returns the reason why a rotation cannot start, or NoFailure.
-func (c Credential) MayBegin(l lockout.Ledger, by lockout.Initiator, now time.Time) RotationFailure {
+// RotationBlocker returns the reason why a rotation cannot start, or NoFailure.
+func (c Credential) RotationBlocker(l lockout.Ledger, by lockout.Initiator, now time.Time) RotationFailure {
 	passwords := *c.AccountToRotate()
 	switch {
-	case c.Method == MethodNone:
+	case c.RotationMethod == MethodNone:
 		return NoWay
 	case c.Shared:
 		return SharedAccount
-	case c.Integration.NotOwnPod != nil:
+	case c.Integration.ForeignPodErr != nil:
 		return DirectoryForbids
-	case !passwords.KnownUser:
+	case !passwords.AnyPasswordWorked:
 		return NeverLoggedIn
-	case passwords.full(now):
+	case passwords.atCandidateLimit(now):
 		return TooManyCandidates
 	case now.Before(l.InFlightUntil(now)):
 		return LoginHeldBack
 	}
 
 	// Despite failed logins, an operator may rotate through a directory, so that the account can be repaired.
-	if by == lockout.ByOperator && c.Method == MethodDirectory {
+	if by == lockout.ByOperator && c.RotationMethod == MethodDirectory {
 		return NoFailure
 	}
 
 	// An operator may also start a self-managed rotation if no failed login used the stored password. The rotation begins by
 	// logging in with that password, which resets Oracle's failure count.
-	resetsCount := by == lockout.ByOperator && !l.TriedStored()
+	resetsCount := by == lockout.ByOperator && !l.HasStoredPasswordCharge()
 
 	// Otherwise failed logins prevent a rotation, unless it replaces the engine's own password after that has expired.
-	if len(l.Charges) > 0 && !c.ReplacesExpired && !resetsCount {
+	if len(l.Charges) > 0 && !c.MayRotateExpiredPassword && !resetsCount {
 		return LoginsCharged
 	}
 	if l.ObservedDenial() != lockout.Allowed {

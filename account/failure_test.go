@@ -22,18 +22,18 @@ func TestMayBegin(t *testing.T) {
 	)
 
 	now := accounttest.Start.Add(time.Hour)
-	known := account.Passwords{Stored: secret.New("old"), LoggedIn: true, KnownUser: true}
+	known := account.Passwords{Stored: secret.New("old"), StoredPasswordWorked: true, AnyPasswordWorked: true}
 	withCandidates := func(n int, age time.Duration) account.Passwords {
 		p := known
-		p.Candidates = slices.Repeat([]account.Candidate{{Password: secret.New("kept"), Deadline: now.Add(-age)}}, n)
+		p.Candidates = slices.Repeat([]account.Candidate{{Password: secret.New("kept"), SendDeadline: now.Add(-age)}}, n)
 		return p
 	}
 
 	single := func(p account.Passwords) account.Credential {
-		return account.Credential{Method: account.MethodDirectory, Current: p}
+		return account.Credential{RotationMethod: account.MethodDirectory, Current: p}
 	}
 	pair := func(current, standby account.Passwords) account.Credential {
-		return account.Credential{Method: account.MethodDirectory, Current: current, Standby: &standby}
+		return account.Credential{RotationMethod: account.MethodDirectory, Current: current, Standby: &standby}
 	}
 	counted := func(attempts int) lockout.Ledger {
 		return accounttest.See(lockout.Ledger{DirectorySeesLogins: true}, accounttest.Counted(attempts), now)
@@ -41,8 +41,8 @@ func TestMayBegin(t *testing.T) {
 
 	var (
 		directory = single(known)
-		self      = account.Credential{Method: account.MethodSelf, Current: known}
-		shared    = account.Credential{Method: account.MethodDirectory, Current: known, Shared: true}
+		self      = account.Credential{RotationMethod: account.MethodSelf, Current: known}
+		shared    = account.Credential{RotationMethod: account.MethodDirectory, Current: known, Shared: true}
 
 		clean     lockout.Ledger
 		inFlight  = clean.WithCharge(accounttest.Login("x", now))
@@ -60,7 +60,7 @@ func TestMayBegin(t *testing.T) {
 		"no method":                       {account.Credential{Current: known}, clean, account.NoWay, account.NoWay},
 		"shared user":                     {shared, clean, account.SharedAccount, account.SharedAccount},
 		"user never logged in":            {single(account.Passwords{}), clean, unknown, unknown},
-		"only an earlier password worked": {single(account.Passwords{KnownUser: true}), clean, allowed, allowed},
+		"only an earlier password worked": {single(account.Passwords{AnyPasswordWorked: true}), clean, allowed, allowed},
 
 		"pair":                              {pair(known, known), clean, allowed, allowed},
 		"pair, standby never logged in":     {pair(known, account.Passwords{}), clean, unknown, unknown},
@@ -88,10 +88,10 @@ func TestMayBegin(t *testing.T) {
 	}
 
 	for name, tt := range tests {
-		if got := tt.credential.MayBegin(tt.ledger, lockout.ByEngine, now); got != tt.engine {
+		if got := tt.credential.RotationBlocker(tt.ledger, lockout.ByEngine, now); got != tt.engine {
 			t.Errorf("%s: the engine gets %q, want %q", name, got, tt.engine)
 		}
-		if got := tt.credential.MayBegin(tt.ledger, lockout.ByOperator, now); got != tt.operator {
+		if got := tt.credential.RotationBlocker(tt.ledger, lockout.ByOperator, now); got != tt.operator {
 			t.Errorf("%s: an operator gets %q, want %q", name, got, tt.operator)
 		}
 	}
@@ -119,8 +119,8 @@ func TestWaitForValidPasswordBacksOff(t *testing.T) {
 	now := accounttest.Start
 	untilCheck := c.Policy.NextSlot("", now).Sub(now)
 	for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute, untilCheck} {
-		c = c.AfterUnverifiedChange(false, now).Waits(1, now).CandidatesPostponed(1, now)
-		if got := c.Progress.Wait.NotBefore.Sub(now); got != want {
+		c = c.AfterUnverifiedChange(false, now).WithSettleBackoff(1, now).WithCandidateBackoff(1, now)
+		if got := c.Progress.SettleBackoff.NotBefore.Sub(now); got != want {
 			t.Errorf("the rotation waits %v, want %v", got, want)
 		}
 		if got := c.CandidateWait.NotBefore.Sub(now); got != want {

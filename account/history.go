@@ -34,10 +34,10 @@ const ActorEngine = "engine"
 // MaxEvents limits an integration's history. Rotations and changes are also in the audit record, which is limited by age.
 const MaxEvents = 100
 
-// MaxRecent is how many recent events are stored together with an integration's status. Buffering them there means that the full history
+// MaxRecentEvents is how many recent events are stored together with an integration's status. Buffering them there means that the full history
 // needs a separate write only for every eighth event. Each buffered event adds about 200 bytes to every check's write, and 2 MB of memory
 // per 10,000 integrations.
-const MaxRecent = 8
+const MaxRecentEvents = 8
 
 // An Event records a change in an integration's status. It holds no secret.
 type Event struct {
@@ -83,29 +83,29 @@ func (h History) With(integrationID string, events ...Event) History {
 	return h
 }
 
-// Of returns an integration's events, or none if the history belongs to another integration with the same name.
-func (h History) Of(integrationID string) []Event {
+// EventsFor returns an integration's events, or none if the history belongs to another integration with the same name.
+func (h History) EventsFor(integrationID string) []Event {
 	if h.IntegrationID != integrationID {
 		return nil
 	}
 	return h.Events
 }
 
-// Recently adds events to h, the short list of recent events that is stored with the status. If the list outgrows MaxRecent, its older
+// AppendAndSplitRecent adds events to h, the short list of recent events that is stored with the status. If the list outgrows MaxRecentEvents, its older
 // events move to leaving, which the caller must write to the full history before storing the status. The added events always stay in the
 // short list, so that they never reach the full history if storing the status fails.
-func (h History) Recently(integrationID string, added ...Event) (recent History, leaving []Event) {
+func (h History) AppendAndSplitRecent(integrationID string, added ...Event) (recent History, leaving []Event) {
 	all := h.With(integrationID, added...)
-	all.order(len(added))
+	all.makeTimesMonotonic(len(added))
 	older := len(all.Events) - len(added)
-	if older <= 0 || older+max(len(added), 1) <= MaxRecent {
+	if older <= 0 || older+max(len(added), 1) <= MaxRecentEvents {
 		return all, nil
 	}
 	return History{IntegrationID: integrationID, Events: slices.Clone(all.Events[older:])}, all.Events[:older]
 }
 
-// order adjusts the times of the last n events so that none is earlier than the event before it, unless the clock was set back.
-func (h History) order(n int) {
+// makeTimesMonotonic adjusts the times of the last n events so that none is earlier than the event before it, unless the clock was set back.
+func (h History) makeTimesMonotonic(n int) {
 	for i := max(1, len(h.Events)-n); i < len(h.Events); i++ {
 		above := h.Events[i-1].Time
 		newest := h.Events[len(h.Events)-1].Time
@@ -141,17 +141,17 @@ func unrecordedEvents(s Snapshot, now time.Time) eventList {
 	byEngine := func(next ReportedState, at time.Time) Event {
 		return Event{
 			Time:              at,
-			Kind:              timeKind(list.state, next),
+			Kind:              timeDrivenEventKind(list.state, next),
 			CredentialVersion: s.Integration.CredentialVersion,
 			Actor:             ActorEngine,
 		}
 	}
 
-	walk(s, now, func(next ReportedState, at time.Time) { list.add(next, byEngine(next, at)) })
+	advanceReportedState(s, now, func(next ReportedState, at time.Time) { list.add(next, byEngine(next, at)) })
 
 	// Any remaining change follows from settings or the ledger. If a reader reported a refusal, the event names that reader.
 	current, _ := StateAt(s, now)
-	event := byEngine(current, s.factsModified(now))
+	event := byEngine(current, s.inputsModifiedAt(now))
 	if reader := s.Refusal().reporter; reader != nil && !s.refusalRecorded() {
 		event.Kind = EventHold
 		event.Actor = reader.Actor
@@ -185,8 +185,8 @@ func (l *eventList) add(next ReportedState, e Event) {
 	l.events = append(l.events, e)
 }
 
-// timeKind returns the event kind for a change caused only by the passage of time.
-func timeKind(from, to ReportedState) EventKind {
+// timeDrivenEventKind returns the event kind for a change caused only by the passage of time.
+func timeDrivenEventKind(from, to ReportedState) EventKind {
 	if from.State == StatePaused || to.State == StatePaused {
 		return EventPause
 	}

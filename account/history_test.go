@@ -33,7 +33,7 @@ func refusedNow(day int) accounttest.Change {
 		at := accounttest.Start.Add(time.Duration(day) * account.Day)
 		c := lockout.Charge{ID: "x", By: lockout.ByEngine, Subject: s.Integration.Subject(), Time: at, Deadline: at}
 		s.Ledger = s.Ledger.WithCharge(c).AfterFailedLogin(c, lockout.ChargeRefused, at)
-		s.Record.Login, s.Record.LastCheck = account.LoginRefused, at
+		s.Record.LastLoginResult, s.Record.LastCheck = account.LoginRefused, at
 	}
 }
 
@@ -182,7 +182,7 @@ func TestEventsOf(t *testing.T) {
 
 			if len(tt.before) > 0 && before.Policy.Modified.IsZero() && before.ConfigModified.IsZero() || !before.Integration.PausedUntil.IsZero() {
 				before.Record.Reported = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(time.Hour)) // the state stored at that time
-				if before.Record.Login == account.LoginRefused {
+				if before.Record.LastLoginResult == account.LoginRefused {
 					before.Record.Reported = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(account.Day))
 				}
 			}
@@ -195,7 +195,7 @@ func TestEventsOf(t *testing.T) {
 			at := accounttest.Start.Add(time.Duration(tt.day) * account.Day)
 			shown := account.StateAfter(before, after, at)
 			if tt.act {
-				shown = shown.Counted(before, at)
+				shown = shown.WithForcedEvent(before, at)
 			}
 
 			events := account.EventsOf(before, after, shown, account.RecordUpdate{At: at, Kind: tt.kind, Actor: "someone"})
@@ -308,7 +308,7 @@ func TestRecently(t *testing.T) {
 	}
 
 	none := account.History{}
-	const full = account.MaxRecent
+	const full = account.MaxRecentEvents
 	tests := map[string]struct {
 		recent        account.History
 		id            string
@@ -335,7 +335,7 @@ func TestRecently(t *testing.T) {
 
 	for name, tt := range tests {
 		before := slices.Clone(tt.recent.Events)
-		kept, leaving := tt.recent.Recently(tt.id, tt.added...)
+		kept, leaving := tt.recent.AppendAndSplitRecent(tt.id, tt.added...)
 		if !slices.Equal(kept.Events, tt.kept) || !slices.Equal(leaving, tt.leaving) || kept.IntegrationID != tt.id {
 			t.Errorf("%s: kept are %+v, and %+v leaves", name, kept, leaving)
 		}
@@ -348,7 +348,7 @@ func TestRecently(t *testing.T) {
 func TestHistoryOf(t *testing.T) {
 	t.Parallel()
 	h := account.History{IntegrationID: "id", Events: numbered(1, 3)}
-	if len(h.Of("id")) != 3 || h.Of("other") != nil || (account.History{}).Of("id") != nil {
+	if len(h.EventsFor("id")) != 3 || h.EventsFor("other") != nil || (account.History{}).EventsFor("id") != nil {
 		t.Error("the events of one integration are told of another one")
 	}
 }
@@ -366,8 +366,8 @@ func TestRecordAndHistoryKeepCommittedEvents(t *testing.T) {
 				added[i].CredentialVersion = attempt // makes the events of different attempts distinct
 			}
 
-			kept, leaving := record.Recently("id", added...)
-			if len(kept.Events) > max(account.MaxRecent, len(added)) {
+			kept, leaving := record.AppendAndSplitRecent("id", added...)
+			if len(kept.Events) > max(account.MaxRecentEvents, len(added)) {
 				t.Fatalf("%d events are stored with the record", len(kept.Events))
 			}
 
@@ -385,7 +385,7 @@ func TestRecordAndHistoryKeepCommittedEvents(t *testing.T) {
 				record, want = kept, append(want, added...)
 			}
 
-			told := history.With("id", record.Of("id")...).Events
+			told := history.With("id", record.EventsFor("id")...).Events
 			if last := want[max(0, len(want)-account.MaxEvents):]; !slices.Equal(told, last) {
 				t.Fatalf("told are %+v, not %+v", told, last)
 			}

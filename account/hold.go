@@ -11,7 +11,7 @@ import (
 // Hold returns the hold on password logins. Held is false if the integration has no password or Oracle has ended password logins.
 func (s Snapshot) Hold(now time.Time) lockout.Hold {
 	if s.Integration.NoPassword {
-		return lockout.Hold{Refused: s.Ledger.RefusedTokens()}
+		return lockout.Hold{RefusedLogins: s.Ledger.RefusedTokens()}
 	}
 	hold := lockout.HoldOf(s.Ledger, s.Policy.Limits, now)
 	if s.PasswordLoginsEnded() {
@@ -23,13 +23,13 @@ func (s Snapshot) Hold(now time.Time) lockout.Hold {
 
 // HeldIndefinitely reports whether the engine's logins stay blocked until an operator acts or a directory shows that they are safe.
 func (s Snapshot) HeldIndefinitely(now time.Time) bool {
-	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).Denial.NeedsPerson()
+	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).Denial.NeedsOperator()
 }
 
 // NeedsRelease reports whether the engine has suspended password checks or token checks. An operator can then force a check by calling
 // reconcile with action=release.
 func (s Snapshot) NeedsRelease(now time.Time) bool {
-	return s.Hold(now).Held || s.ChecksBarred() || s.TokenRecord().Login == LoginRefused
+	return s.Hold(now).Held || s.ChecksBarred() || s.TokenRecord().LastLoginResult == LoginRefused
 }
 
 // AllowRelease decides whether the login budgets allow the login of a release. It ignores denials that end by themselves or with the
@@ -40,24 +40,24 @@ func AllowRelease(s Snapshot, countReset, outageEnded bool, now time.Time) locko
 		ledger = ledger.AfterCountReset(s.Policy.Limits, now)
 	}
 
-	by := s.releaser()
+	by := s.releaseInitiator()
 	if outageEnded {
 		by = lockout.ByOperator
 	}
 	decision := lockout.Allow(ledger, s.Policy.Limits, by, now)
-	if !s.Hold(now).Held && !s.Integration.Rotation.Open() { // only a token is tested
-		decision = s.TokenKind().AllowToken(ledger, lockout.ByOperator, now)
+	if !s.Hold(now).Held && !s.Integration.Rotation.MayHaveChangedPassword() { // only a token is tested
+		decision = s.TokenLoginKind().AllowToken(ledger, lockout.ByOperator, now)
 	}
 
 	if decision.Denial != lockout.DenyOperatorBudget && decision.Denial != lockout.DenyRefusedInARow {
-		return lockout.Decision{By: lockout.ByOperator}
+		return lockout.Decision{ChargeTo: lockout.ByOperator}
 	}
 	return decision
 }
 
-// releaser returns the initiator of a release's login. One that continues a rotation counts as a release only if Oracle has refused the
+// releaseInitiator returns the initiator of a release's login. One that continues a rotation counts as a release only if Oracle has refused the
 // new password, because the engine itself would otherwise send it.
-func (s Snapshot) releaser() lockout.Initiator {
+func (s Snapshot) releaseInitiator() lockout.Initiator {
 	if r := s.Integration.Rotation; s.ChecksBarred() && (r.Phase != PhaseUnverified || r.Refusals == 0) {
 		return lockout.ByOperator
 	}
@@ -66,7 +66,7 @@ func (s Snapshot) releaser() lockout.Initiator {
 
 // ReleaseNeedsCountReset reports whether a release logs in only with count_reset.
 func (s Snapshot) ReleaseNeedsCountReset(now time.Time) bool {
-	return lockout.Allow(s.Ledger, s.Policy.Limits, s.releaser(), now).Denial == lockout.DenyRefusedInARow
+	return lockout.Allow(s.Ledger, s.Policy.Limits, s.releaseInitiator(), now).Denial == lockout.DenyRefusedInARow
 }
 
 // WithoutEndedLock returns the snapshot without a lock that has ended. The verdict, its advice, creds/ and the time of the next check start from it.
@@ -80,5 +80,5 @@ func (s Snapshot) WithoutEndedLock(now time.Time) Snapshot {
 // rotation may log in.
 func (s Snapshot) ChecksBarred() bool {
 	r := s.Integration.Rotation
-	return r.Open() && r.Pair == r.Standby
+	return r.MayHaveChangedPassword() && r.Pair == r.IsStandbyAccount
 }

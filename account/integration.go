@@ -28,8 +28,8 @@ type Integration struct {
 	AgeAssumed    bool              // nobody stated PasswordSet, so the password may be older
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
-	NotServed              error // why the directory's settings no longer allow this user, or nil
-	NotOwnPod              error // why the directory sets no password at this address, or nil
+	NotServedErr           error // why the directory's settings no longer allow this user, or nil
+	ForeignPodErr          error // why the directory sets no password at this address, or nil
 	DirectoryKind          oracle.DirectoryKind
 	DirectoryState         DirectoryState // the directory's last known state
 	PausedUntil            time.Time
@@ -49,19 +49,19 @@ func (i Integration) Subject() lockout.Subject {
 func (i Integration) Account() ID { return IDOf(i.Username, i.ServerURL) }
 
 // DirectoryForbids returns why the directory's settings do not let it set this user's password, or nil.
-func (i Integration) DirectoryForbids() error { return cmp.Or(i.NotServed, i.NotOwnPod) }
+func (i Integration) DirectoryForbids() error { return cmp.Or(i.NotServedErr, i.ForeignPodErr) }
 
 // Rotatable reports whether the engine has a way to set the password, and may use it for this user.
 func (i Integration) Rotatable() bool {
 	r := i.Rotation
-	return r.Method != MethodNone && r.KnownUser && !r.Shared && !i.NoPassword && i.DirectoryForbids() == nil
+	return r.Method != MethodNone && r.AnyPasswordWorked && !r.UserSharedWithDirectory && !i.NoPassword && i.DirectoryForbids() == nil
 }
 
-// Plans returns the requests with which a check probes the selected modules.
-func (i Integration) Plans() []oracle.ModuleProbes { return i.plansOf(i.Modules) }
+// SelectedModuleProbes returns the requests with which a check probes the selected modules.
+func (i Integration) SelectedModuleProbes() []oracle.ModuleProbes { return i.moduleProbes(i.Modules) }
 
-// ExcessPlans is like Plans for the modules that are not selected. A check uses them to find privileges that the user does not need.
-func (i Integration) ExcessPlans() []oracle.ModuleProbes {
+// UnselectedModuleProbes is like SelectedModuleProbes for the modules that are not selected. A check uses them to find privileges that the user does not need.
+func (i Integration) UnselectedModuleProbes() []oracle.ModuleProbes {
 	selected := map[oracle.Module]bool{}
 	for _, m := range i.Modules {
 		selected[m] = true
@@ -73,13 +73,13 @@ func (i Integration) ExcessPlans() []oracle.ModuleProbes {
 			others = append(others, m)
 		}
 	}
-	return i.plansOf(others)
+	return i.moduleProbes(others)
 }
 
-func (i Integration) plansOf(modules []oracle.Module) []oracle.ModuleProbes {
+func (i Integration) moduleProbes(modules []oracle.Module) []oracle.ModuleProbes {
 	var plans []oracle.ModuleProbes
 	for _, m := range modules {
-		plans = append(plans, oracle.PlanFor(m, i.Probes[m]))
+		plans = append(plans, oracle.ProbesFor(m, i.Probes[m]))
 	}
 	return plans
 }

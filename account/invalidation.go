@@ -19,16 +19,16 @@ type Invalidation struct {
 
 // A FormerUser is an Oracle user whose password an integration no longer holds. A password that applications read may still log in.
 type FormerUser struct {
-	Username string    `json:"username"`
-	Since    time.Time `json:"since"`
-	// ReplacedOn is the URL of the user's pod if a write replaced the user or the pod. The user may then belong to somebody else, so the
-	// engine never resets it. ReplacedOn is empty for a former standby.
-	ReplacedOn string `json:"replaced_on,omitempty"`
+	Username  string    `json:"username"`
+	RemovedAt time.Time `json:"since"`
+	// ReplacedOnServerURL is the URL of the user's pod if a write replaced the user or the pod. The user may then belong to somebody else, so the
+	// engine never resets it. ReplacedOnServerURL is empty for a former standby.
+	ReplacedOnServerURL string `json:"replaced_on,omitempty"`
 	// NeverLoggedIn is set for a standby whose stored password never worked. Anybody may have been named, so it is not reset either.
 	NeverLoggedIn bool         `json:"never_logged_in,omitempty"`
 	Invalidation  Invalidation `json:"invalidation,omitzero"`
-	// Client is set if a client secret has left, and no password. Username is then the client ID, and ReplacedOn the domain's URL.
-	Client bool `json:"client,omitempty"`
+	// IsOAuthClient is set if a client secret has left, and no password. Username is then the client ID, and ReplacedOnServerURL the domain's URL.
+	IsOAuthClient bool `json:"client,omitempty"`
 }
 
 // ResetResult says what an invalidation did with one user.
@@ -44,8 +44,8 @@ const (
 	ResetSkipped            ResetResult = "skipped"             // the engine may not reset the user, or does not need to
 )
 
-// A Reset is the result of an invalidation for one user.
-type Reset struct {
+// A UserResetReport is the result of an invalidation for one user.
+type UserResetReport struct {
 	Username  string
 	Result    ResetResult
 	Complete  bool // nothing is left to do for this user
@@ -56,7 +56,7 @@ type Reset struct {
 }
 
 // AuditResult returns the result for the audit record of a reset that was attempted.
-func (r Reset) AuditResult() AuditResult {
+func (r UserResetReport) AuditResult() AuditResult {
 	if r.Result == ResetInvalidated {
 		return ResultVerified
 	}
@@ -66,8 +66,8 @@ func (r Reset) AuditResult() AuditResult {
 	return ResultFailed
 }
 
-// OpenResets returns the messages about the users whose old passwords may still log in.
-func OpenResets(resets []Reset) (messages []string) {
+// IncompleteResetMessages returns the messages about the users whose old passwords may still log in.
+func IncompleteResetMessages(resets []UserResetReport) (messages []string) {
 	for _, r := range resets {
 		if !r.Complete {
 			messages = append(messages, r.Message)
@@ -77,15 +77,15 @@ func OpenResets(resets []Reset) (messages []string) {
 }
 
 // OnlyThrottled reports whether Oracle's rate limit stopped a reset, and repeating the invalidation would repeat no failed login.
-func OnlyThrottled(resets []Reset) bool {
-	return slices.ContainsFunc(resets, func(r Reset) bool { return r.Throttled }) &&
-		!slices.ContainsFunc(resets, func(r Reset) bool { return r.Result == ResetUnverified && !r.Complete })
+func OnlyThrottled(resets []UserResetReport) bool {
+	return slices.ContainsFunc(resets, func(r UserResetReport) bool { return r.Throttled }) &&
+		!slices.ContainsFunc(resets, func(r UserResetReport) bool { return r.Result == ResetUnverified && !r.Complete })
 }
 
 // AllInvalidated reports whether a login has proved the reset of the first user, which is the integration's own, and nothing is left to do
 // or unverified for the others.
-func AllInvalidated(resets []Reset) bool {
-	open := func(r Reset) bool {
+func AllInvalidated(resets []UserResetReport) bool {
+	open := func(r UserResetReport) bool {
 		return !r.Complete || r.Result == ResetUnverified || r.Result == ResetWouldInvalidate
 	}
 	return len(resets) > 0 && resets[0].Result != ResetSkipped && !slices.ContainsFunc(resets, open)
@@ -94,79 +94,79 @@ func AllInvalidated(resets []Reset) bool {
 // A ResetTarget holds the facts that decide whether to reset the password of one user.
 type ResetTarget struct {
 	FormerUser
-	Integration Integration // with Username set to this user
-	Current     bool        // the user is the integration's own, and has only tokens
-	NeverHeld   bool        // the integration never held a password of this user
-	Released    bool        // an operator has told the engine to leave the user alone
-	InUse       bool        // another integration or a directory logs in as this user
-	Ledger      lockout.Ledger
-	LoginsEnded bool // the pod seems to accept no passwords, so no login can prove the reset
+	Integration         Integration // with Username set to this user
+	Current             bool        // the user is the integration's own, and has only tokens
+	PasswordNeverStored bool        // the integration never held a password of this user
+	ForgottenByOperator bool        // an operator has told the engine to leave the user alone
+	UsedByOtherEntry    bool        // another integration or a directory logs in as this user
+	Ledger              lockout.Ledger
+	LoginsEnded         bool // the pod seems to accept no passwords, so no login can prove the reset
 }
 
-// Plan decides what to do with the user. It returns ResetWouldInvalidate unless the user must be skipped, or has been invalidated since the
+// PlanReset decides what to do with the user. It returns ResetWouldInvalidate unless the user must be skipped, or has been invalidated since the
 // given time.
-func (t ResetTarget) Plan(since time.Time) Reset {
+func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
 	const complete, incomplete = true, false // complete: nothing is left to do for this user
-	skip := func(isComplete bool, format string, args ...any) Reset {
-		return t.result(ResetSkipped, isComplete, t.Username+" "+fmt.Sprintf(format, args...))
+	skip := func(isComplete bool, format string, args ...any) UserResetReport {
+		return t.newReport(ResetSkipped, isComplete, t.Username+" "+fmt.Sprintf(format, args...))
 	}
 
 	// The user is not, or no longer, this integration's to reset.
-	replacedSinceLeaving := !t.Current && t.Ledger.ReplacedAfter(t.Since)
+	replacedSinceLeaving := !t.Current && t.Ledger.PasswordReplacedAfter(t.RemovedAt)
 	switch {
-	case t.Released:
+	case t.ForgottenByOperator:
 		return skip(complete, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
-	case replacedSinceLeaving && (t.InUse || t.ReplacedOn != ""):
+	case replacedSinceLeaving && (t.UsedByOtherEntry || t.ReplacedOnServerURL != ""):
 		return skip(complete, "was not reset, because it has got another password since it left this integration")
-	case t.InUse: // complete if this integration never held a password of the user
-		return skip(t.NeverHeld, "was not reset, because another integration or a directory uses it, so its old password may still log in: "+
-			"replace the password there and repeat the command, or %s", t.releaseAdvice())
-	case t.ReplacedOn != "":
+	case t.UsedByOtherEntry: // complete if this integration never held a password of the user
+		return skip(t.PasswordNeverStored, "was not reset, because another integration or a directory uses it, so its old password may still log in: "+
+			"replace the password there and repeat the command, or %s", t.forgetUserAdvice())
+	case t.ReplacedOnServerURL != "":
 		return skip(incomplete, "on %s was replaced by another user or pod and was not reset, so its old password may still log in: "+
-			"reset it in Fusion, then %s", oracle.Host(t.ReplacedOn), t.releaseAdvice())
+			"reset it in Fusion, then %s", oracle.Host(t.ReplacedOnServerURL), t.forgetUserAdvice())
 	case t.NeverLoggedIn:
 		return skip(incomplete, "was not reset, because its stored password never logged in: "+
-			"if the user is yours, reset it in Fusion; then %s", t.releaseAdvice())
+			"if the user is yours, reset it in Fusion; then %s", t.forgetUserAdvice())
 	}
 
 	// An earlier invalidation still holds, unless somebody has set another password since.
 	invalidated := t.Invalidation.Result == ResultVerified && !t.Invalidation.Time.Before(since)
-	if invalidated && !t.Ledger.SetSinceLogin() {
-		return t.result(ResetAlreadyInvalidated, complete,
+	if invalidated && !t.Ledger.PasswordChangedSinceLogin() {
+		return t.newReport(ResetAlreadyInvalidated, complete,
 			fmt.Sprintf("the password of %s was invalidated at %s", t.Username, clock.Stamp(t.Invalidation.Time)))
 	}
 
 	// Only a directory can reset the password.
 	switch i := t.Integration; {
-	case i.Directory == "" && t.NeverHeld:
+	case i.Directory == "" && t.PasswordNeverStored:
 		return skip(complete, "was not reset, because there is no directory: Oracle may accept a password that Vault never held")
 	case i.Directory == "":
 		return skip(incomplete, "was not reset, because there is no directory, so its old password may still log in: "+
-			"reset it in Fusion, then %s", t.releaseAdvice())
+			"reset it in Fusion, then %s", t.forgetUserAdvice())
 	case i.DirectoryForbids() != nil:
 		return skip(incomplete, "was not reset, so its old password may still log in (directory: %v)", i.DirectoryForbids())
 	case i.DirectoryState == DirectoryHeld, i.DirectoryState == DirectoryRejected:
-		return t.result(ResetWouldInvalidate, incomplete, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: "+
+		return t.newReport(ResetWouldInvalidate, incomplete, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: "+
 			"for the next step, run `vault read MOUNT/directories/%s`", t.Username, i.Directory))
 	}
 
 	// The reset is possible, but the login that proves it may not be.
 	switch {
 	case t.LoginsEnded:
-		return t.result(ResetWouldInvalidate, complete,
+		return t.newReport(ResetWouldInvalidate, complete,
 			"would reset the password of "+t.Username+" without a proof, because password logins seem to have ended")
 	case len(t.Ledger.Charges) > 0:
-		return t.result(ResetWouldInvalidate, complete,
+		return t.newReport(ResetWouldInvalidate, complete,
 			"would reset the password of "+t.Username+", but its failed logins may allow no login to prove that")
 	}
-	return t.result(ResetWouldInvalidate, complete, "would invalidate the password of "+t.Username)
+	return t.newReport(ResetWouldInvalidate, complete, "would invalidate the password of "+t.Username)
 }
 
-func (t ResetTarget) result(result ResetResult, complete bool, message string) Reset {
-	return Reset{Username: t.Username, Result: result, Complete: complete, Message: message}
+func (t ResetTarget) newReport(result ResetResult, complete bool, message string) UserResetReport {
+	return UserResetReport{Username: t.Username, Result: result, Complete: complete, Message: message}
 }
 
-func (t ResetTarget) releaseAdvice() string { return forgetAdvice(t.Integration.Name, t.Username) }
+func (t ResetTarget) forgetUserAdvice() string { return forgetAdvice(t.Integration.Name, t.Username) }
 
 // forgetAdvice returns the clause that says how to release a former user of an integration.
 func forgetAdvice(integration, username string) string {
@@ -177,51 +177,51 @@ func forgetAdvice(integration, username string) string {
 	return "run `" + shell.AnyMount.Patch("integrations/"+integration, "forget_former_users="+shell.Quote(username)) + "`"
 }
 
-// Failed returns the result for a user whose password was not set.
-func (t ResetTarget) Failed(why RotationFailure, detail string) Reset {
+// FailedReport returns the result for a user whose password was not set.
+func (t ResetTarget) FailedReport(why RotationFailure, detail string) UserResetReport {
 	if why == NoSuchUser && !t.Current {
-		return t.result(ResetSkipped, true, t.Username+" was not reset, because the directory has no such user")
+		return t.newReport(ResetSkipped, true, t.Username+" was not reset, because the directory has no such user")
 	}
 	if detail != "" {
 		detail = ", " + detail
 	}
-	return t.result(ResetFailed, false, fmt.Sprintf("the password of %s was not reset and may still log in (%s%s): "+
+	return t.newReport(ResetFailed, false, fmt.Sprintf("the password of %s was not reset and may still log in (%s%s): "+
 		"run `vault read MOUNT/directories/%s` and repair what it names, then repeat the command", t.Username, why, detail, t.Integration.Directory))
 }
 
-// Unverified returns the result for a user whose new password was sent, but is not proved for the given reason.
-func (t ResetTarget) Unverified(why string) Reset {
-	return t.result(ResetUnverified, false, fmt.Sprintf("the invalidation of %s is unverified, so the old password may still log in: %s; "+
-		"repeat the command after a repair, or reset the password in Fusion and %s", t.Username, why, t.releaseAdvice()))
+// UnverifiedReport returns the result for a user whose new password was sent, but is not proved for the given reason.
+func (t ResetTarget) UnverifiedReport(why string) UserResetReport {
+	return t.newReport(ResetUnverified, false, fmt.Sprintf("the invalidation of %s is unverified, so the old password may still log in: %s; "+
+		"repeat the command after a repair, or reset the password in Fusion and %s", t.Username, why, t.forgetUserAdvice()))
 }
 
-// Untestable returns the result for a user whose new password was set after Oracle ended password logins.
-func (t ResetTarget) Untestable() Reset {
-	return t.result(ResetUnverified, true, fmt.Sprintf("the invalidation of %s is unverified: the directory accepted a new password, "+
+// UntestableReport returns the result for a user whose new password was set after Oracle ended password logins.
+func (t ResetTarget) UntestableReport() UserResetReport {
+	return t.newReport(ResetUnverified, true, fmt.Sprintf("the invalidation of %s is unverified: the directory accepted a new password, "+
 		"but no login was sent, because password logins seem to have ended", t.Username))
 }
 
-// Proved returns the result of the login with the new password. If the guard denied that login, denial says why.
-func (t ResetTarget) Proved(v Verification, denial string) Reset {
+// ReportFromVerification returns the result of the login with the new password. If the guard denied that login, denial says why.
+func (t ResetTarget) ReportFromVerification(v Verification, denial string) UserResetReport {
 	switch {
 	case v.Accepted():
-		return t.result(ResetInvalidated, true, "invalidated the password of "+t.Username)
+		return t.newReport(ResetInvalidated, true, "invalidated the password of "+t.Username)
 	case v.Refused():
-		return t.Unverified("the pod rejected the new password; the user may be locked, the pod may check logins in another directory, " +
+		return t.UnverifiedReport("the pod rejected the new password; the user may be locked, the pod may check logins in another directory, " +
 			"or it may have ended password logins (only if every pod of the mount has, run `vault write MOUNT/config password_end_date=YYYY-MM-DD`)")
 	case v.Decision.Denial != lockout.Allowed:
-		return t.Unverified("no login was sent: " + denial)
+		return t.UnverifiedReport("no login was sent: " + denial)
 	}
-	return t.Unverified("the login with the new password had no result (" + CauseText(v.Findings) + ")")
+	return t.UnverifiedReport("the login with the new password had no result (" + CauseText(v.Findings) + ")")
 }
 
-// ProofBlocked returns the reason not to log in with a user's new password, or "". The status is the directory's report from before the
+// ProofLoginDenialText returns the reason not to log in with a user's new password, or "". The status is the directory's report from before the
 // reset. One failed login is kept in reserve, because token checks stop after lockout.MaxInARow failures.
-func ProofBlocked(l lockout.Ledger, status oracle.UserStatus) string {
+func ProofLoginDenialText(l lockout.Ledger, status oracle.UserStatus) string {
 	switch {
 	case status.Active == oracle.No:
 		return "no login was sent, because the user is inactive"
-	case l.FailureStopsTokens():
+	case l.NextFailureStopsTokens():
 		return "no login was sent, because more failed logins could lock the account"
 	}
 	return ""
@@ -233,13 +233,13 @@ func (s Snapshot) PodEndedPasswords(found bool, now time.Time) bool {
 	if s.Integration.DirectoryKind == oracle.FusionDirectory { // such a directory sets passwords by a password login
 		return false
 	}
-	past := !s.PasswordsEnd.IsZero() && !now.Before(s.PasswordsEnd)
-	return found || (past && s.PodLogin.Before(clock.Later(s.PasswordsEnd, now.Add(-UsageWindow))))
+	past := !s.PasswordLoginsEndAt.IsZero() && !now.Before(s.PasswordLoginsEndAt)
+	return found || (past && s.PodPasswordLoginAt.Before(clock.Later(s.PasswordLoginsEndAt, now.Add(-UsageWindow))))
 }
 
 // DomainShowsLoginsEnded reports whether PasswordLoginsEnded holds and an identity domain rules out that somebody changed the password.
 // Only then does the finding say anything about the pod's other users.
 func (s Snapshot) DomainShowsLoginsEnded() bool {
 	status, fresh := s.Ledger.FreshStatus()
-	return s.PasswordLoginsEnded() && fresh && !status.PasswordSet.IsZero()
+	return s.PasswordLoginsEnded() && fresh && !status.PasswordSetAt.IsZero()
 }

@@ -16,8 +16,8 @@ const (
 	LoginByClientSecret           // a token that the integration has requested with its own client secret
 )
 
-// TokenKind returns how the integration gets tokens, or LoginByPassword if it gets none.
-func (s Snapshot) TokenKind() LoginKind {
+// TokenLoginKind returns how the integration gets tokens, or LoginByPassword if it gets none.
+func (s Snapshot) TokenLoginKind() LoginKind {
 	switch {
 	case s.Integration.Client != nil:
 		return LoginByClientSecret
@@ -45,7 +45,7 @@ func (k LoginKind) AllowToken(l lockout.Ledger, by lockout.Initiator, now time.T
 	case LoginByPassword, LoginBySigner:
 	case LoginByClientSecret:
 		if by == lockout.ByOperator && decision.Denial == lockout.DenyRefusedInARow {
-			return lockout.Decision{By: by}
+			return lockout.Decision{ChargeTo: by}
 		}
 	}
 	return decision

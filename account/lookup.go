@@ -13,10 +13,10 @@ import (
 // looked up since the given time, or that a rotation has taken over. It returns none if a check or rotation is about to ask the domain.
 func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 	i := s.Integration
-	if i.DirectoryKind != oracle.IdentityDomain || i.NotServed != nil || !s.HostAllowed || now.Before(i.PausedUntil) {
+	if i.DirectoryKind != oracle.IdentityDomain || i.NotServedErr != nil || !s.HostAllowed || now.Before(i.PausedUntil) {
 		return nil
 	}
-	if _, due := s.Due(now); reached(due, now) {
+	if _, due := s.NextSweepAction(now); reached(due, now) {
 		return nil
 	}
 
@@ -28,10 +28,10 @@ func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 
 // A LookupChange identifies a difference between the directory's last stored report and a lookup. It is comparable.
 type LookupChange struct {
-	checked  time.Time // when the directory was last asked by a check
-	facts    accountFacts
-	password time.Time
-	failures int // the count of failed logins if nothing else has changed, and otherwise 0
+	lastCheckLookupAt time.Time // when the directory was last asked by a check
+	facts             accountFacts
+	passwordSetAt     time.Time
+	failures          int // the count of failed logins if nothing else has changed, and otherwise 0
 }
 
 // OnlyFailures reports whether more failed logins are the only difference.
@@ -57,10 +57,10 @@ func factsOf(status oracle.UserStatus) accountFacts {
 // failuresOf returns the directory's count of failed logins, or 0 if it has none. It is also 0 for a locked account, where further
 // failures change nothing.
 func failuresOf(status oracle.UserStatus) int {
-	if status.LoginAttempts == nil || status.Locked == oracle.Yes {
+	if status.FailedLoginCount == nil || status.Locked == oracle.Yes {
 		return 0
 	}
-	return *status.LoginAttempts
+	return *status.FailedLoginCount
 }
 
 // ChangeSinceCheck reports whether a lookup shows a reason for a check: a problem that has begun or ended, another password date, or more
@@ -68,18 +68,18 @@ func failuresOf(status oracle.UserStatus) int {
 func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (change LookupChange, changed bool) {
 	last, observed, known := s.UserStatus()
 	change = LookupChange{
-		checked:  observed.UTC(),
-		facts:    factsOf(status),
-		password: status.PasswordSet.UTC(),
+		lastCheckLookupAt: observed.UTC(),
+		facts:             factsOf(status),
+		passwordSetAt:     status.PasswordSetAt.UTC(),
 	}
 	if s.EffectiveRecord().DirectorySilent { // that check stored no report, so the same change needs another check
-		change.checked = s.EffectiveRecord().SlotBase.UTC()
+		change.lastCheckLookupAt = s.EffectiveRecord().SlotComputedAt.UTC()
 	}
 
 	// After a write without verification, which asked for no login, there is no date to compare.
-	otherDate := (known || afterStart) && !status.PasswordSet.Equal(last.PasswordSet)
+	otherDate := (known || afterStart) && !status.PasswordSetAt.Equal(last.PasswordSetAt)
 	// After a start, the last report may be from a write or rotation that was interrupted.
-	unverifiedDate := afterStart && s.Ledger.PasswordDateChanged(status) && s.EffectiveRecord().Login == LoginAccepted
+	unverifiedDate := afterStart && s.Ledger.PasswordDateChanged(status) && s.EffectiveRecord().LastLoginResult == LoginAccepted
 	// A check without the directory's answer has made the status forget a problem that still holds.
 	forgotten := s.EffectiveRecord().DirectorySilent && change.facts != accountFacts{}
 	switch {

@@ -13,7 +13,7 @@ func TestLockWithoutDateIsAChange(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
 	accounttest.WithView(accounttest.Counted(0))(&s)
-	for locked, want := range map[oracle.Fact]bool{oracle.Yes: true, oracle.No: false} {
+	for locked, want := range map[oracle.Tristate]bool{oracle.Yes: true, oracle.No: false} {
 		status := accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Locked = locked })
 		if _, changed := s.ChangeSinceCheck(status, false); changed != want {
 			t.Errorf("locked %s: changed is %t", locked, changed)

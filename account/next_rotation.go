@@ -19,19 +19,19 @@ const (
 
 // RotationBasis is what the next rotation depends on besides the policy.
 type RotationBasis struct {
-	Name string
-	// Last is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
-	Last time.Time
-	// Rotated is true if Last is the time of a rotation. The password's age then counts from Last, even if Set is earlier.
-	Rotated bool
-	// Set is when the stored password was set in Oracle. If it is zero, Last is used instead.
-	Set time.Time
+	EntryName string
+	// CurrentSince is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
+	CurrentSince time.Time
+	// MadeCurrentByRotation is true if Last is the time of a rotation. The password's age then counts from Last, even if Set is earlier.
+	MadeCurrentByRotation bool
+	// PasswordSetAt is when the stored password was set in Oracle. If it is zero, Last is used instead.
+	PasswordSetAt time.Time
 	// Expiry is when the stored password expires, or zero if it never does.
 	Expiry time.Time
 	// StandbyExpiry is when the standby password of a pair expires, or zero.
 	StandbyExpiry time.Time
-	// Own and StandbyOwn are true if the engine generated that password.
-	Own, StandbyOwn bool
+	// PasswordGenerated and StandbyPasswordGenerated are true if the engine generated that password.
+	PasswordGenerated, StandbyPasswordGenerated bool
 	// NotBefore is the end of a pause or backoff, or zero.
 	NotBefore time.Time
 }
@@ -42,21 +42,21 @@ type RotationBasis struct {
 // a manual one. A hash of the name staggers the rotations: they run early by up to a tenth of the period or of rotate_before_expiry, or
 // late by up to a tenth of the gap between cron times.
 func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
-	if p.DisableAutomatedRotation || b.Last.IsZero() {
+	if p.DisableAutomatedRotation || b.CurrentSince.IsZero() {
 		return time.Time{}
 	}
 
 	// If a wrong clock wrote Last, the password's age is unknown. Treat the password as very old, so that it is rotated at once.
-	earliest := clock.Later(b.Last, b.NotBefore)
-	if b.Last.After(now.Add(clock.MaxStep)) {
+	earliest := clock.Later(b.CurrentSince, b.NotBefore)
+	if b.CurrentSince.After(now.Add(clock.MaxStep)) {
 		earliest = clock.Later(now, b.NotBefore)
-		b.Last = now.Add(-MaxPeriod)
+		b.CurrentSince = now.Add(-MaxPeriod)
 		if !b.Expiry.IsZero() {
 			b.Expiry = now
 		}
 	}
 
-	next := firstOf(p.byPeriod(b), p.byCron(b, clock.Later(now, b.NotBefore)), p.byExpiry(b), p.byStandbyExpiry(b))
+	next := earliestNonZero(p.byPeriod(b), p.byCron(b, clock.Later(now, b.NotBefore)), p.byExpiry(b), p.byStandbyExpiry(b))
 	if next.IsZero() {
 		return next
 	}
@@ -91,18 +91,18 @@ func (p Policy) byPeriod(b RotationBasis) time.Time {
 	if p.RotationPeriod == 0 {
 		return time.Time{}
 	}
-	next := b.Last.Add(p.RotationPeriod - spreadDays(b.Name, p.RotationPeriod/spreadDivisor))
+	next := b.CurrentSince.Add(p.RotationPeriod - rotationOffset(b.EntryName, p.RotationPeriod/spreadDivisor))
 	if p.RotateBeforeExpiry != 0 {
 		return next
 	}
 
 	// A password that was stored in its last days is left to a person, because storing it must not end it at once.
-	storedInTime := func(expiry time.Time) bool { return expiry.Sub(b.Last) > firstRotationLead }
-	lead := firstRotationLead + spreadDays(b.Name, firstRotationLead/spreadDivisor)
-	if !b.Own && storedInTime(b.Expiry) {
+	storedInTime := func(expiry time.Time) bool { return expiry.Sub(b.CurrentSince) > firstRotationLead }
+	lead := firstRotationLead + rotationOffset(b.EntryName, firstRotationLead/spreadDivisor)
+	if !b.PasswordGenerated && storedInTime(b.Expiry) {
 		next = clock.Earlier(next, b.Expiry.Add(-lead))
 	}
-	if !b.StandbyOwn && storedInTime(b.StandbyExpiry) {
+	if !b.StandbyPasswordGenerated && storedInTime(b.StandbyExpiry) {
 		next = clock.Earlier(next, b.beforeStandbyExpiry(lead))
 	}
 	return next
@@ -116,7 +116,7 @@ func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 		return time.Time{}
 	}
 
-	after := b.Last
+	after := b.CurrentSince
 	if p.RotationWindow != 0 {
 		after = clock.Later(after, from.Add(-p.RotationWindow))
 	}
@@ -127,7 +127,7 @@ func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	}
 
 	gap := slotAfter(schedule, slot).Sub(slot)
-	return slot.Add(spreadDays(b.Name, min(gap/spreadDivisor, maxCronSpread)))
+	return slot.Add(rotationOffset(b.EntryName, min(gap/spreadDivisor, maxCronSpread)))
 }
 
 // lastTryInWindow returns the time of the last try in the rotation_window that is open. It returns zero if no such time lies ahead.
@@ -155,16 +155,16 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 		return time.Time{}
 	}
 
-	set := b.Set
+	set := b.PasswordSetAt
 	if set.IsZero() {
-		set = b.Last
+		set = b.CurrentSince
 	}
 	life := max(0, b.Expiry.Sub(set))
 
 	// The lifetime of a rotated password counts from the rotation, even if the directory still reports an older date.
 	expiry := b.Expiry
-	if b.Rotated && set.Before(b.Last) {
-		expiry = b.Last.Add(life)
+	if b.MadeCurrentByRotation && set.Before(b.CurrentSince) {
+		expiry = b.CurrentSince.Add(life)
 	}
 
 	// A password that lives shorter than rotate_before_expiry is rotated halfway through.
@@ -173,7 +173,7 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 		lead = life / 2
 	}
 
-	offset := spreadDays(b.Name, min(lead, life-lead)/spreadDivisor) // never reaches back to before the password was set
+	offset := rotationOffset(b.EntryName, min(lead, life-lead)/spreadDivisor) // never reaches back to before the password was set
 	return expiry.Add(-lead - offset)
 }
 
@@ -188,16 +188,16 @@ func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
 // beforeStandbyExpiry returns the standby's expiry minus lead. Applications may still be using that password after the accounts swap, so
 // it is left alone for half of its remaining lifetime, and for at least twice MaxCredentialTTL.
 func (b RotationBasis) beforeStandbyExpiry(lead time.Duration) time.Time {
-	grace := max(b.StandbyExpiry.Sub(b.Last)/2, 2*MaxCredentialTTL)
-	if !b.Rotated {
+	grace := max(b.StandbyExpiry.Sub(b.CurrentSince)/2, 2*MaxCredentialTTL)
+	if !b.MadeCurrentByRotation {
 		grace = 0
 	}
-	return clock.Later(b.StandbyExpiry.Add(-lead), b.Last.Add(grace))
+	return clock.Later(b.StandbyExpiry.Add(-lead), b.CurrentSince.Add(grace))
 }
 
-// spreadDays hashes name to an offset below width, to stagger rotations. Unlike spread it uses SHA-256, because with FNV, names that differ
+// rotationOffset hashes name to an offset below width, to stagger rotations. Unlike spread it uses SHA-256, because with FNV, names that differ
 // only in their last letter would get offsets just hours apart.
-func spreadDays(name string, width time.Duration) time.Duration {
+func rotationOffset(name string, width time.Duration) time.Duration {
 	if width <= 0 {
 		return 0
 	}

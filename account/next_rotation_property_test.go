@@ -51,14 +51,14 @@ func anyRotation(rt *rapid.T) account.Policy {
 
 // anyBasis draws a password's rotation basis and a current time, as a clock that never jumps would produce them.
 func anyBasis(rt *rapid.T) (account.RotationBasis, time.Time) {
-	b := account.RotationBasis{Name: rapid.SampledFrom(someNames()).Draw(rt, "name"), Rotated: rapid.Bool().Draw(rt, "rotated")}
-	b.Own = rapid.Bool().Draw(rt, "own")
+	b := account.RotationBasis{EntryName: rapid.SampledFrom(someNames()).Draw(rt, "name"), MadeCurrentByRotation: rapid.Bool().Draw(rt, "rotated")}
+	b.PasswordGenerated = rapid.Bool().Draw(rt, "own")
 	year := rapid.SampledFrom([]int{1970, 2026, 2027, 2095, 2099, 9800, 9999}).Draw(rt, "year")
-	b.Last = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Add(drawDuration(rt, "last", 0, 364*account.Day))
-	now := b.Last.Add(drawDuration(rt, "since", 0, rapid.SampledFrom([]time.Duration{time.Hour, account.Day, 100 * 365 * account.Day}).Draw(rt, "since when")))
+	b.CurrentSince = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Add(drawDuration(rt, "last", 0, 364*account.Day))
+	now := b.CurrentSince.Add(drawDuration(rt, "since", 0, rapid.SampledFrom([]time.Duration{time.Hour, account.Day, 100 * 365 * account.Day}).Draw(rt, "since when")))
 	if rapid.Bool().Draw(rt, "expires") {
-		b.Set = b.Last.Add(-drawDuration(rt, "set", 0, 400*account.Day))
-		b.Expiry = b.Set.Add(drawDuration(rt, "life", 0, account.MaxPeriod))
+		b.PasswordSetAt = b.CurrentSince.Add(-drawDuration(rt, "set", 0, 400*account.Day))
+		b.Expiry = b.PasswordSetAt.Add(drawDuration(rt, "life", 0, account.MaxPeriod))
 	}
 
 	if rapid.Bool().Draw(rt, "is held back") {
@@ -76,7 +76,7 @@ func TestNextRotationProperties(t *testing.T) {
 		if again := p.NextRotation(b, now); !again.Equal(next) {
 			rt.Fatalf("%v, and asked again %v", next, again)
 		}
-		if p.RotationKey() == "" && !next.IsZero() {
+		if p.RotationScheduleKey() == "" && !next.IsZero() {
 			rt.Fatalf("without a schedule it is %v", next)
 		}
 
@@ -89,8 +89,8 @@ func TestNextRotationProperties(t *testing.T) {
 		if next.IsZero() {
 			return
 		}
-		if next.Before(b.Last) {
-			rt.Fatalf("next = %v, want no earlier than the last rotation at %v", next, b.Last)
+		if next.Before(b.CurrentSince) {
+			rt.Fatalf("next = %v, want no earlier than the last rotation at %v", next, b.CurrentSince)
 		}
 		if next.Before(b.NotBefore) {
 			rt.Fatalf("next = %v, want no earlier than NotBefore, %v", next, b.NotBefore)
@@ -111,16 +111,16 @@ func TestNextRotationProperties(t *testing.T) {
 
 // checkBounds checks next against the documented limits of the policy's period, cron schedule and window.
 func checkBounds(rt *rapid.T, p account.Policy, b account.RotationBasis, now, next time.Time) {
-	from := b.Last
+	from := b.CurrentSince
 	if b.NotBefore.After(from) {
 		from = b.NotBefore
 	}
 
 	if p.RotationPeriod > 0 && p.RotateBeforeExpiry == 0 {
-		ideal := b.Last.Add(p.RotationPeriod)
+		ideal := b.CurrentSince.Add(p.RotationPeriod)
 		earliest := ideal.Add(-p.RotationPeriod / 10)
 		const lead = 3 * account.Day
-		if latest := b.Expiry.Add(-lead); !b.Own && latest.After(b.Last) {
+		if latest := b.Expiry.Add(-lead); !b.PasswordGenerated && latest.After(b.CurrentSince) {
 			ideal = clock.Earlier(ideal, latest)
 			earliest = clock.Earlier(earliest, latest.Add(-lead/10))
 		}
@@ -167,11 +167,11 @@ func nextByWalking(rt *rapid.T, p account.Policy, b account.RotationBasis, now t
 	bare := p
 	bare.RotationWindow = 0
 
-	for slot := after(b.Last); ; slot = after(slot) {
+	for slot := after(b.CurrentSince); ; slot = after(slot) {
 		if p.RotationWindow > 0 && !slot.Add(p.RotationWindow).After(from) {
 			continue
 		}
-		at := bare.NextRotation(account.RotationBasis{Name: b.Name, Last: slot.Add(-time.Second)}, slot)
+		at := bare.NextRotation(account.RotationBasis{EntryName: b.EntryName, CurrentSince: slot.Add(-time.Second)}, slot)
 		if at.Before(b.NotBefore) {
 			return b.NotBefore
 		}
@@ -184,11 +184,11 @@ func TestNextRotationMatchesSlotBySlotSearch(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		b, _ := anyBasis(rt)
-		b.Last = accounttest.Start.Add(drawDuration(rt, "last", 0, account.Day))
-		b.Set = time.Time{}
+		b.CurrentSince = accounttest.Start.Add(drawDuration(rt, "last", 0, account.Day))
+		b.PasswordSetAt = time.Time{}
 		b.Expiry = time.Time{}
 		p := rotatingBy(rapid.SampledFrom(crons[1:9]).Draw(rt, "cron"), drawDuration(rt, "window", time.Hour, 3*account.Day))
-		now := b.Last.Add(drawDuration(rt, "since", 0, 40*account.Day))
+		now := b.CurrentSince.Add(drawDuration(rt, "since", 0, 40*account.Day))
 		b.NotBefore = time.Time{}
 		if rapid.Bool().Draw(rt, "is held back") {
 			b.NotBefore = now.Add(drawDuration(rt, "not before", -account.Day, 5*account.Day))
@@ -207,7 +207,7 @@ func TestNextRotationNeverMovesBack(t *testing.T) {
 		p := anyRotation(rt)
 		b, now := anyBasis(rt)
 		if rapid.IntRange(0, 3).Draw(rt, "clock") == 0 {
-			now = b.Last.Add(-drawDuration(rt, "clock behind", 0, 30*account.Day))
+			now = b.CurrentSince.Add(-drawDuration(rt, "clock behind", 0, 30*account.Day))
 		}
 		next := p.NextRotation(b, now)
 		due := rotationDue(p, b, now)
@@ -219,7 +219,7 @@ func TestNextRotationNeverMovesBack(t *testing.T) {
 		}
 
 		// A due rotation stays due, unless its window can close or the clock is behind the last rotation.
-		if p.RotationWindow != 0 || !now.After(b.Last) {
+		if p.RotationWindow != 0 || !now.After(b.CurrentSince) {
 			return
 		}
 		if due && !rotationDue(p, b, later) {
@@ -239,10 +239,10 @@ func TestRotationsAreNeverBackToBack(t *testing.T) {
 		if next.IsZero() || p.RotationSchedule != "" {
 			return
 		}
-		b.Last, b.Rotated, b.NotBefore = next, true, time.Time{}
-		life := b.Expiry.Sub(b.Set)
-		if rapid.Bool().Draw(rt, "the directory shows it") && !b.Set.IsZero() {
-			b.Set, b.Expiry = b.Last, b.Last.Add(life)
+		b.CurrentSince, b.MadeCurrentByRotation, b.NotBefore = next, true, time.Time{}
+		life := b.Expiry.Sub(b.PasswordSetAt)
+		if rapid.Bool().Draw(rt, "the directory shows it") && !b.PasswordSetAt.IsZero() {
+			b.PasswordSetAt, b.Expiry = b.CurrentSince, b.CurrentSince.Add(life)
 		}
 
 		shortest := account.MinPeriod * 9 / 10
@@ -261,8 +261,8 @@ func TestRotationGapProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		p := anyRotation(rt)
 		b, _ := anyBasis(rt)
-		gap := p.RotationGap(b.Last)
-		if (gap == 0) != (p.RotationKey() == "") || gap != 0 && gap < account.MinPeriod {
+		gap := p.RotationGap(b.CurrentSince)
+		if (gap == 0) != (p.RotationScheduleKey() == "") || gap != 0 && gap < account.MinPeriod {
 			rt.Fatalf("the gap is %v", gap)
 		}
 
@@ -271,10 +271,10 @@ func TestRotationGapProperties(t *testing.T) {
 		}
 		after := slotsOf(rt, p.RotationSchedule)
 
-		next := after(b.Last)
+		next := after(b.CurrentSince)
 		before := next.Add(-gap)
-		if before.After(b.Last) || !after(before.Add(-time.Second)).Equal(before) || !after(before).Equal(next) {
-			rt.Fatalf("around %v the gap is %v, and the next slot %v", b.Last, gap, next)
+		if before.After(b.CurrentSince) || !after(before.Add(-time.Second)).Equal(before) || !after(before).Equal(next) {
+			rt.Fatalf("around %v the gap is %v, and the next slot %v", b.CurrentSince, gap, next)
 		}
 	})
 }
@@ -287,7 +287,7 @@ func TestRotationsSpreadEvenly(t *testing.T) {
 		for _, form := range []string{"int-%d", "%05d", "INT_%04X", "gl-%d-prod"} {
 			var counts [parts]int
 			for _, name := range names(form, n) {
-				next := rotatingEvery(period).NextRotation(account.RotationBasis{Name: name, Last: accounttest.Start}, accounttest.Start)
+				next := rotatingEvery(period).NextRotation(account.RotationBasis{EntryName: name, CurrentSince: accounttest.Start}, accounttest.Start)
 				counts[int64(accounttest.Start.Add(period).Sub(next))/(int64(period)/10/parts+1)]++
 			}
 

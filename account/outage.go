@@ -10,53 +10,53 @@ import (
 // This file decides when one user's login shows that an outage has caused another user's rejections, so that a release may spend that
 // user's last attempt. One accepted user proves nothing about the rest, so both must have begun to fail at the same time.
 
-// An Onset is the period in which Oracle began to reject a password that had worked.
-type Onset struct {
+// A RefusalOnset is the period in which Oracle began to reject a password that had worked.
+type RefusalOnset struct {
 	Password     lockout.Subject
 	LastLogin    time.Time
 	FirstRefusal time.Time
 }
 
-// Onset returns when Oracle may have begun to reject the stored password. It returns false unless that password has worked before, and
+// RefusalOnset returns when Oracle may have begun to reject the stored password. It returns false unless that password has worked before, and
 // nothing else explains the rejection.
-func (s Snapshot) Onset(now time.Time) (Onset, bool) {
+func (s Snapshot) RefusalOnset(now time.Time) (RefusalOnset, bool) {
 	refusal := s.Refusal()
 	lastLogin := s.EffectiveRecord().LastSuccess
 	explained := s.Ledger.ShowsProblem() || s.ReplacedInOracle() || s.PasswordExpired(now) || s.ChecksBarred()
 	if !refusal.Charged || lastLogin.IsZero() || explained {
-		return Onset{}, false
+		return RefusalOnset{}, false
 	}
-	return Onset{Password: s.Integration.Subject(), LastLogin: lastLogin, FirstRefusal: refusal.first}, true
+	return RefusalOnset{Password: s.Integration.Subject(), LastLogin: lastLogin, FirstRefusal: refusal.first}, true
 }
 
-func (o Onset) overlaps(other Onset) bool {
+func (o RefusalOnset) overlaps(other RefusalOnset) bool {
 	return o.LastLogin.Before(other.FirstRefusal) && other.LastLogin.Before(o.FirstRefusal)
 }
 
-// A Recovery is a series of rejections that has ended with an accepted login, although the password is the same.
-type Recovery struct {
-	Onset
+// A RefusalRecovery is a series of rejections that has ended with an accepted login, although the password is the same.
+type RefusalRecovery struct {
+	RefusalOnset
 	Accepted time.Time // zero while the rejections last
 }
 
 // OutageEnded reports whether one of the recoveries of the pod's other users shows that Oracle has probably stopped rejecting this one.
-func (s Snapshot) OutageEnded(others []Recovery, now time.Time) bool {
-	onset, known := s.Onset(now)
-	return known && slices.ContainsFunc(others, func(r Recovery) bool {
+func (s Snapshot) OutageEnded(others []RefusalRecovery, now time.Time) bool {
+	onset, known := s.RefusalOnset(now)
+	return known && slices.ContainsFunc(others, func(r RefusalRecovery) bool {
 		return !r.Accepted.IsZero() && r.overlaps(onset) && !s.Ledger.RefusedSince(r.Accepted)
 	})
 }
 
-// FirstToReset returns the one of a pod's accounts whose recovery would probably let a release test the others. It returns false if no
+// FirstAccountToRepair returns the one of a pod's accounts whose recovery would probably let a release test the others. It returns false if no
 // recovery would help another account.
-func FirstToReset(accounts []Snapshot, now time.Time) (Snapshot, bool) {
+func FirstAccountToRepair(accounts []Snapshot, now time.Time) (Snapshot, bool) {
 	type candidate struct {
-		Onset
+		RefusalOnset
 		index int
 	}
 	var all []candidate
 	for i, s := range accounts {
-		if onset, known := s.Onset(now); known {
+		if onset, known := s.RefusalOnset(now); known {
 			all = append(all, candidate{onset, i})
 		}
 	}
@@ -67,6 +67,6 @@ func FirstToReset(accounts []Snapshot, now time.Time) (Snapshot, bool) {
 	// The users that failed first or last are the likeliest to have a problem of their own.
 	slices.SortStableFunc(all, func(a, z candidate) int { return a.FirstRefusal.Compare(z.FirstRefusal) })
 	middle := all[len(all)/2]
-	helps := slices.ContainsFunc(all, func(c candidate) bool { return c.index != middle.index && c.overlaps(middle.Onset) })
+	helps := slices.ContainsFunc(all, func(c candidate) bool { return c.index != middle.index && c.overlaps(middle.RefusalOnset) })
 	return accounts[middle.index], helps
 }

@@ -25,7 +25,7 @@ func rejectedAt(lastLogin int, refusals ...int) account.Snapshot {
 
 func TestOutageEnded(t *testing.T) {
 	t.Parallel()
-	other := account.Recovery{Onset: account.Onset{LastLogin: minute(100), FirstRefusal: minute(160)}, Accepted: minute(300)}
+	other := account.RefusalRecovery{RefusalOnset: account.RefusalOnset{LastLogin: minute(100), FirstRefusal: minute(160)}, Accepted: minute(300)}
 	neverWorked := rejectedAt(90, 150)
 	neverWorked.Record.LastSuccess = time.Time{}
 	expired := rejectedAt(90, 150)
@@ -33,7 +33,7 @@ func TestOutageEnded(t *testing.T) {
 
 	for name, tt := range map[string]struct {
 		user  account.Snapshot
-		other account.Recovery
+		other account.RefusalRecovery
 		want  bool
 	}{
 		"both began together":           {rejectedAt(90, 150), other, true},
@@ -43,9 +43,9 @@ func TestOutageEnded(t *testing.T) {
 		"the user still worked later":   {rejectedAt(170, 230), other, false},
 		"the password has never worked": {neverWorked, other, false},
 		"the password has expired":      {expired, other, false},
-		"the other is still rejected":   {rejectedAt(90, 150), account.Recovery{Onset: other.Onset}, false},
+		"the other is still rejected":   {rejectedAt(90, 150), account.RefusalRecovery{RefusalOnset: other.RefusalOnset}, false},
 	} {
-		if got := tt.user.OutageEnded([]account.Recovery{tt.other}, minute(400)); got != tt.want {
+		if got := tt.user.OutageEnded([]account.RefusalRecovery{tt.other}, minute(400)); got != tt.want {
 			t.Errorf("%s: got %t, want %t", name, got, tt.want)
 		}
 	}
@@ -56,12 +56,12 @@ func TestFirstToResetIsNoUserWithAProblemOfItsOwn(t *testing.T) {
 	before := rejectedAt(0, 60)
 	after := rejectedAt(400, 460)
 
-	got, helps := account.FirstToReset([]account.Snapshot{before, after, rejectedAt(100, 160), rejectedAt(110, 170)}, minute(500))
+	got, helps := account.FirstAccountToRepair([]account.Snapshot{before, after, rejectedAt(100, 160), rejectedAt(110, 170)}, minute(500))
 	if want := minute(110); !helps || !got.Record.LastSuccess.Equal(want) {
 		t.Errorf("got the user who logged in at %s and %t, want %s and true", got.Record.LastSuccess, helps, want)
 	}
 
-	if _, helps := account.FirstToReset([]account.Snapshot{before, after}, minute(500)); helps {
+	if _, helps := account.FirstAccountToRepair([]account.Snapshot{before, after}, minute(500)); helps {
 		t.Error("got a user to reset for two unrelated rejections, want none")
 	}
 }

@@ -7,13 +7,13 @@ import "strings"
 // ApplicationsFollowRotations reports whether applications are known to follow rotations, because those are scheduled, have happened before, or swap a pair.
 func (s Snapshot) ApplicationsFollowRotations() bool {
 	r := s.Integration.Rotation
-	return !s.Integration.NoAutoRotate && (r.Pair || s.rotates() || !r.Last.IsZero())
+	return !s.Integration.NoAutoRotate && (r.Pair || s.rotates() || !r.LastRotatedAt.IsZero())
 }
 
-// SupportsChangePassword reports whether change-password accepts the integration.
-func (s Snapshot) SupportsChangePassword() bool {
+// SupportsChangePasswordCmd reports whether change-password accepts the integration.
+func (s Snapshot) SupportsChangePasswordCmd() bool {
 	r := s.Integration.Rotation
-	return !s.Integration.NoPassword && !r.Pair && !r.Standby && !r.Open()
+	return !s.Integration.NoPassword && !r.Pair && !r.IsStandbyAccount && !r.MayHaveChangedPassword()
 }
 
 // IsChangePause reports whether change-password has set the pause with the given reason.

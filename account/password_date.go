@@ -14,8 +14,8 @@ import (
 
 // A PasswordDate is when a password was set in Oracle, and the source of that knowledge.
 type PasswordDate struct {
-	Set    time.Time
-	Source string // SetByOperator, SetAssumed or SetByEngine
+	SetAt  time.Time
+	Source string // DateFromOperator, DateAssumed or DateFromEngine
 }
 
 // A PasswordChange says how the password of a request relates to the stored one.
@@ -28,17 +28,17 @@ const (
 	CorrectedPassword                // it replaces one that an operator stored, and that never worked
 )
 
-// A DateRequest holds all that decides a password's date.
-type DateRequest struct {
-	Change       PasswordChange
-	OtherAccount bool         // the password is for another user or pod than the stored one, or none is stored
-	Stored       PasswordDate // the date of the stored password; zero if there is none
-	Previous     time.Time    // the date of the password before the stored one, or zero
-	RecalledDate time.Time    // the date of a password that the engine has held before and now returns to, or zero
+// A PasswordDateInput holds all that decides a password's date.
+type PasswordDateInput struct {
+	Change         PasswordChange
+	AccountChanged bool         // the password is for another user or pod than the stored one, or none is stored
+	Stored         PasswordDate // the date of the stored password; zero if there is none
+	PreviousSetAt  time.Time    // the date of the password before the stored one, or zero
+	RecalledDate   time.Time    // the date of a password that the engine has held before and now returns to, or zero
 
-	Stated   time.Time // the password_set_time that was sent; zero if it is missing or empty
-	Reset    bool      // password_set_time is null
-	OnlyDate bool      // the request changes no other field
+	StatedSetAt time.Time // the password_set_time that was sent; zero if it is missing or empty
+	ResetToNow  bool      // password_set_time is null
+	OnlyDate    bool      // the request changes no other field
 }
 
 // A DateRemark is what a person has to know about the date that a password got.
@@ -56,29 +56,29 @@ const (
 )
 
 // Date returns the date that the password has after the request.
-func (r DateRequest) Date(now time.Time) (PasswordDate, DateRemark) {
-	stated := PasswordDate{Set: r.Stated, Source: SetByOperator}
-	repeated := sameSecond(r.Stated, r.Stored.Set)
+func (r PasswordDateInput) Date(now time.Time) (PasswordDate, DateRemark) {
+	stated := PasswordDate{SetAt: r.StatedSetAt, Source: DateFromOperator}
+	repeated := sameSecond(r.StatedSetAt, r.Stored.SetAt)
 	// A date that is sent again still holds if the request only corrects a mistyped password, user or address.
-	stillHolds := r.Change != NextPassword && (!r.OtherAccount || r.Stored.Source == SetByOperator)
-	predatesStored := r.Stated.Before(r.Stored.Set)
-	replacesStored := r.Change == NextPassword && !r.OtherAccount
+	stillHolds := r.Change != NextPassword && (!r.AccountChanged || r.Stored.Source == DateFromOperator)
+	predatesStored := r.StatedSetAt.Before(r.Stored.SetAt)
+	replacesStored := r.Change == NextPassword && !r.AccountChanged
 
 	switch {
-	case r.Reset:
-		return PasswordDate{Set: now, Source: SetAssumed}, AgeAssumed
-	case r.Stated.IsZero():
-		return r.unstated(now)
+	case r.ResetToNow:
+		return PasswordDate{SetAt: now, Source: DateAssumed}, AgeAssumed
+	case r.StatedSetAt.IsZero():
+		return r.defaultDate(now)
 	case repeated && stillHolds:
 		return r.Stored, NoRemark
-	case r.unchanged() && r.Stored.Source == SetByEngine && predatesStored: // The engine has set the password since.
+	case r.unchanged() && r.Stored.Source == DateFromEngine && predatesStored: // The engine has set the password since.
 		return r.Stored, OwnDateKept
-	case r.unchanged() && !r.OnlyDate && r.Stated.After(r.Stored.Set): // The same password gets a later date.
+	case r.unchanged() && !r.OnlyDate && r.StatedSetAt.After(r.Stored.SetAt): // The same password gets a later date.
 		return stated, MadeYounger
-	case !r.OtherAccount && now.Sub(r.Stated) < Day: // Several passwords can be set on one day.
+	case !r.AccountChanged && now.Sub(r.StatedSetAt) < Day: // Several passwords can be set on one day.
 		return stated, NoRemark
 	case repeated, r.predatesPrevious() && !r.OnlyDate: // The date belongs to an earlier password.
-		date, _ := r.unstated(now)
+		date, _ := r.defaultDate(now)
 		return date, StaleIgnored
 	case r.predatesPrevious(), replacesStored && predatesStored: // The password may really be older, as after a pod's refresh.
 		return stated, BeforePrevious
@@ -86,40 +86,40 @@ func (r DateRequest) Date(now time.Time) (PasswordDate, DateRemark) {
 	return stated, NoRemark
 }
 
-func (r DateRequest) unchanged() bool { return r.Change == SamePassword && !r.OtherAccount }
+func (r PasswordDateInput) unchanged() bool { return r.Change == SamePassword && !r.AccountChanged }
 
-// unstated returns the date of the password if the request states none.
-func (r DateRequest) unstated(now time.Time) (PasswordDate, DateRemark) {
+// defaultDate returns the date of the password if the request states none.
+func (r PasswordDateInput) defaultDate(now time.Time) (PasswordDate, DateRemark) {
 	switch {
 	case r.unchanged():
 		return r.Stored, NoRemark
 	case !r.RecalledDate.IsZero():
-		return PasswordDate{r.RecalledDate, SetAssumed}, NoRemark
+		return PasswordDate{r.RecalledDate, DateAssumed}, NoRemark
 	}
-	return PasswordDate{now, SetAssumed}, AgeAssumed
+	return PasswordDate{now, DateAssumed}, AgeAssumed
 }
 
 // predatesPrevious reports whether the stated date is that of the previous password, or earlier. Another account's password may be older.
-func (r DateRequest) predatesPrevious() bool {
-	if r.Previous.IsZero() || !r.RecalledDate.IsZero() {
+func (r PasswordDateInput) predatesPrevious() bool {
+	if r.PreviousSetAt.IsZero() || !r.RecalledDate.IsZero() {
 		return false
 	}
-	return sameSecond(r.Stated, r.Previous) || (!r.OtherAccount && r.Stated.Before(r.Previous))
+	return sameSecond(r.StatedSetAt, r.PreviousSetAt) || (!r.AccountChanged && r.StatedSetAt.Before(r.PreviousSetAt))
 }
 
 // sameSecond reports whether two times are equal at the precision with which the engine shows them.
 func sameSecond(a, b time.Time) bool { return a.Truncate(time.Second).Equal(b.Truncate(time.Second)) }
 
-// DateRequestFor returns the request, without a stated date, that stores password in place of the stored one of the same account.
-func (p Passwords) DateRequestFor(password secret.Value) DateRequest {
-	r := DateRequest{Change: NextPassword, Previous: p.PreviousSet}
+// DateInputFor returns the request, without a stated date, that stores password in place of the stored one of the same account.
+func (p Passwords) DateInputFor(password secret.Value) PasswordDateInput {
+	r := PasswordDateInput{Change: NextPassword, PreviousSetAt: p.PreviousSetAt}
 	switch {
 	case password.Equal(p.Stored):
 		r.Change = SamePassword
-	case !p.LoggedIn && !p.Generated:
+	case !p.StoredPasswordWorked && !p.Generated:
 		r.Change = CorrectedPassword
 		if password.Equal(p.Previous) { // nothing shows that Oracle ever had the stored one, so the previous one keeps its age
-			r.RecalledDate = p.PreviousSet
+			r.RecalledDate = p.PreviousSetAt
 		}
 	}
 

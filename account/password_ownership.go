@@ -14,31 +14,31 @@ import (
 // maxCheckGap is the longest time without a check after which an expired password is still taken to be the engine's own.
 const maxCheckGap = 7 * Day
 
-// interruptedAt reports whether checks have paused for longer than maxCheckGap between the last accepted login and now.
-func (r Record) interruptedAt(now time.Time) bool {
-	return r.HadCheckGap || (!r.SlotBase.IsZero() && now.Sub(r.SlotBase) > maxCheckGap)
+// hasCheckGap reports whether checks have paused for longer than maxCheckGap between the last accepted login and now.
+func (r Record) hasCheckGap(now time.Time) bool {
+	return r.HadCheckGap || (!r.SlotComputedAt.IsZero() && now.Sub(r.SlotComputedAt) > maxCheckGap)
 }
 
-// OwnsPassword reports whether a scheduled rotation may replace the password without first logging in with it. The status is the
+// OracleHasStoredPassword reports whether a scheduled rotation may replace the password without first logging in with it. The status is the
 // directory's latest report about the account that is rotated, and stored identifies that account's stored password.
-func (s Snapshot) OwnsPassword(status oracle.UserStatus, stored lockout.Fingerprint, now time.Time) bool {
+func (s Snapshot) OracleHasStoredPassword(status oracle.UserStatus, stored lockout.Fingerprint, now time.Time) bool {
 	target := s.AccountToRotate()
 	workedLast := stored != "" && target.Ledger.AcceptedPassword == stored
-	sameDate := !status.PasswordSet.IsZero() && status.PasswordSet.Equal(target.Ledger.AcceptedPasswordSet)
+	sameDate := !status.PasswordSetAt.IsZero() && status.PasswordSetAt.Equal(target.Ledger.AcceptedPasswordSetAt)
 	if workedLast && sameDate {
 		return true
 	}
-	return (status.Expired == oracle.Yes || target.PasswordExpired(now)) && target.ownsExpired(status, now)
+	return (status.Expired == oracle.Yes || target.PasswordExpired(now)) && target.expiredPasswordIsStored(status, now)
 }
 
-// ownsExpired reports whether an expired password, which no login can test, is still the stored one. A date decides if there is one to
+// expiredPasswordIsStored reports whether an expired password, which no login can test, is still the stored one. A date decides if there is one to
 // compare. Otherwise the engine must have kept checking the account, and Oracle must not have refused the password before its expiry.
-func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
+func (s Snapshot) expiredPasswordIsStored(status oracle.UserStatus, now time.Time) bool {
 	r := s.EffectiveRecord()
 	switch {
-	case !s.Ledger.AcceptedPasswordSet.IsZero() && !status.PasswordSet.IsZero():
+	case !s.Ledger.AcceptedPasswordSetAt.IsZero() && !status.PasswordSetAt.IsZero():
 		return !s.Ledger.PasswordDateChanged(status)
-	case status.PasswordSet.After(clock.Later(r.LastSuccess, s.Integration.BecameCurrent).Add(clock.MaxStep)), r.interruptedAt(now):
+	case status.PasswordSetAt.After(clock.Later(r.LastSuccess, s.Integration.BecameCurrent).Add(clock.MaxStep)), r.hasCheckGap(now):
 		return false
 	}
 	refusal := s.Refusal()
@@ -51,12 +51,12 @@ func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
 func (s Snapshot) RefusalBlocksRotation(now time.Time) bool {
 	r := s.Integration.Rotation
 	due := r.Phase == PhaseIdle && reached(s.NextRotation(now), now)
-	return due && r.Method == MethodDirectory && s.AccountToRotate().Refusal().Charged && !s.ReplacesExpired(now)
+	return due && r.Method == MethodDirectory && s.AccountToRotate().Refusal().Charged && !s.MayRotateExpiredPassword(now)
 }
 
 // ReplacedInOracle reports whether the directory shows a newer password than the stored one. A lock may have prevented the login that
 // would confirm it.
 func (s Snapshot) ReplacedInOracle() bool {
 	status, _ := s.Ledger.FreshStatus()
-	return s.setElsewhere() || (s.Ledger.PasswordDateChanged(status) && s.Integration.Rotation.LoggedIn)
+	return s.setElsewhere() || (s.Ledger.PasswordDateChanged(status) && s.Integration.Rotation.StoredPasswordWorked)
 }

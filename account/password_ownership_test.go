@@ -17,7 +17,7 @@ func TestOwnsPassword(t *testing.T) {
 	tests := map[string]struct {
 		loggedIn  lockout.Fingerprint
 		then, now time.Time // the directory's password date at the last accepted login, and now
-		expired   oracle.Fact
+		expired   oracle.Tristate
 		unchecked time.Duration
 		want      bool
 	}{
@@ -34,9 +34,9 @@ func TestOwnsPassword(t *testing.T) {
 
 	for name, test := range tests {
 		s := accounttest.Snapshot()
-		s.Ledger.AcceptedPassword, s.Ledger.AcceptedPasswordSet = test.loggedIn, test.then
-		status := oracle.UserStatus{Found: oracle.Yes, PasswordSet: test.now, Expired: test.expired}
-		if got := s.OwnsPassword(status, stored, s.Record.LastCheck.Add(test.unchecked)); got != test.want {
+		s.Ledger.AcceptedPassword, s.Ledger.AcceptedPasswordSetAt = test.loggedIn, test.then
+		status := oracle.UserStatus{Found: oracle.Yes, PasswordSetAt: test.now, Expired: test.expired}
+		if got := s.OracleHasStoredPassword(status, stored, s.Record.LastCheck.Add(test.unchecked)); got != test.want {
 			t.Errorf("%s: OwnsPassword = %v, want %v", name, got, test.want)
 		}
 	}

@@ -29,7 +29,7 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 		switch {
 		case r.Phase == PhaseSent, r.Propagating():
 			return PasswordRotating
-		case !r.Served:
+		case !r.NewPasswordServed:
 			return PasswordReplaced
 		}
 	}
@@ -41,9 +41,9 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 	return PasswordUsable
 }
 
-// ReportedLogins returns how many failed logins of readers a reader that starts must count as its own. It returns 0 if another password
+// ReaderFailureCount returns how many failed logins of readers a reader that starts must count as its own. It returns 0 if another password
 // was stored after the engine's last failure, because readers must be able to try that repair.
-func ReportedLogins(l lockout.Ledger, stored lockout.Subject) int {
+func ReaderFailureCount(l lockout.Ledger, stored lockout.Subject) int {
 	for _, c := range slices.Backward(l.Charges) {
 		if c.Subject == stored {
 			break
@@ -55,9 +55,9 @@ func ReportedLogins(l lockout.Ledger, stored lockout.Subject) int {
 	return l.ReaderFailures
 }
 
-// MayRecheck reports whether to run a check when an application reports a refused login. Such reports cause at most one check per
+// MayCheckAfterReport reports whether to run a check when an application reports a refused login. Such reports cause at most one check per
 // second, or one per minute while the pod does not answer.
-func (s Snapshot) MayRecheck(now time.Time) bool {
+func (s Snapshot) MayCheckAfterReport(now time.Time) bool {
 	record := s.EffectiveRecord()
 	gap := time.Second
 	if record.Failures > 0 {

@@ -13,23 +13,23 @@ type Passwords struct {
 	Username      string
 	LoginRevision int64        // changes with every setting that affects this user's login
 	Stored        secret.Value // the password believed to be valid
-	// LoggedIn is set once Oracle has accepted Stored. KnownUser is set once Oracle has accepted any password stored for this user and
-	// server. Rotation requires KnownUser; otherwise the author of an integration could take over any user.
-	LoggedIn  bool
-	KnownUser bool
+	// StoredPasswordWorked is set once Oracle has accepted Stored. AnyPasswordWorked is set once Oracle has accepted any password stored for this user and
+	// server. Rotation requires AnyPasswordWorked; otherwise the author of an integration could take over any user.
+	StoredPasswordWorked bool
+	AnyPasswordWorked    bool
 	// Previous is the most recent earlier password that is known to have worked.
-	Previous    secret.Value
-	PreviousSet time.Time // when Previous was set, if known
-	Candidates  []Candidate
-	Generated   bool      // the engine generated the stored password
-	Set         time.Time // when the stored password was set in Oracle, as stated by an operator or assumed
-	SetByUs     bool      // the engine set the password in Oracle
+	Previous      secret.Value
+	PreviousSetAt time.Time // when Previous was set, if known
+	Candidates    []Candidate
+	Generated     bool      // the engine generated the stored password
+	SetAt         time.Time // when the stored password was set in Oracle, as stated by an operator or assumed
+	SetByUs       bool      // the engine set the password in Oracle
 }
 
 // A Candidate is a password that Oracle was asked to set. Oracle may have set it already, or may still do so.
 type Candidate struct {
-	Password secret.Value
-	Deadline time.Time // the deadline of the password change request
+	Password     secret.Value
+	SendDeadline time.Time // the deadline of the password change request
 	// GeneratedUnserved marks a password that the engine generated and applications never got. A later rotation may reuse only such candidates, so that
 	// an operator cannot choose the password that a rotation sets.
 	GeneratedUnserved bool
@@ -44,52 +44,52 @@ const (
 	MaxCandidates = 5
 )
 
-// replaced stores a new password. The old password becomes Previous if it ever worked, and joins Candidates otherwise. The verified
+// withNewPassword stores a new password. The old password becomes Previous if it ever worked, and joins Candidates otherwise. The verified
 // argument is the time just before a successful login with the new password, or zero if there was no such login.
-func (p Passwords) replaced(password secret.Value, verified, now time.Time, revision int64) Passwords {
+func (p Passwords) withNewPassword(password secret.Value, verified, now time.Time, revision int64) Passwords {
 	old := p
 	loggedIn := !verified.IsZero()
 
 	p.Stored = password
-	p.LoggedIn = false
-	p.Set = now
+	p.StoredPasswordWorked = false
+	p.SetAt = now
 	p.SetByUs = true
 	p.Generated = true
 	p.LoginRevision = revision
-	p = p.served(password) // if it was a candidate, it stays one
+	p = p.withCandidateServed(password) // if it was a candidate, it stays one
 	if loggedIn {
 		p = p.AfterAcceptedLogin(verified)
 	}
 
 	if p.Previous.Equal(password) { // the previous password is the stored one again
 		p.Previous = secret.Value{}
-		p.PreviousSet = time.Time{}
+		p.PreviousSetAt = time.Time{}
 	}
 
 	switch {
 	case old.Stored.Equal(password): // There is no old password to keep.
-	case old.LoggedIn:
+	case old.StoredPasswordWorked:
 		p.Previous = old.Stored
-		p.PreviousSet = old.Set
+		p.PreviousSetAt = old.SetAt
 	default:
 		// Until a login proves the new password, Oracle may still have the one that the engine generated before, so that must not expire.
 		keepUntilLogin := old.Generated && !loggedIn
-		p = p.withCandidate(Candidate{Password: old.Stored, Deadline: now, GeneratedUnserved: old.Generated, Acknowledged: keepUntilLogin})
+		p = p.withCandidate(Candidate{Password: old.Stored, SendDeadline: now, GeneratedUnserved: old.Generated, Acknowledged: keepUntilLogin})
 	}
 	return p
 }
 
-// IsOwn reports whether the engine generated password. It looks only at Stored and Candidates.
-func (p Passwords) IsOwn(password secret.Value) bool {
+// IsGenerated reports whether the engine generated password. It looks only at Stored and Candidates.
+func (p Passwords) IsGenerated(password secret.Value) bool {
 	return (p.Generated && p.Stored.Equal(password)) ||
 		slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.GeneratedUnserved && c.Password.Equal(password) })
 }
 
-// full reports whether there are too many unexpired candidates to send another password.
-func (p Passwords) full(now time.Time) bool {
+// atCandidateLimit reports whether there are too many unexpired candidates to send another password.
+func (p Passwords) atCandidateLimit(now time.Time) bool {
 	open := 0
 	for _, c := range p.Candidates {
-		if !c.over(now) {
+		if !c.expired(now) {
 			open++
 		}
 	}
@@ -100,13 +100,13 @@ func (p Passwords) full(now time.Time) bool {
 // password is valid, so expired candidates can now be dropped safely. Candidates that Oracle had confirmed setting expire candidateLife
 // from now.
 func (p Passwords) AfterAcceptedLogin(now time.Time) Passwords {
-	p.LoggedIn = true
-	p.KnownUser = true
-	p.Candidates = slices.DeleteFunc(slices.Clone(p.Candidates), func(c Candidate) bool { return c.over(now) })
+	p.StoredPasswordWorked = true
+	p.AnyPasswordWorked = true
+	p.Candidates = slices.DeleteFunc(slices.Clone(p.Candidates), func(c Candidate) bool { return c.expired(now) })
 	for i, c := range p.Candidates {
 		if c.Acknowledged {
 			p.Candidates[i].Acknowledged = false
-			p.Candidates[i].Deadline = now
+			p.Candidates[i].SendDeadline = now
 		}
 	}
 	return p
@@ -114,84 +114,86 @@ func (p Passwords) AfterAcceptedLogin(now time.Time) Passwords {
 
 // withCandidate adds c to the candidates, unless its password is empty or is the stored password.
 func (p Passwords) withCandidate(c Candidate) Passwords {
-	p.Candidates = without(p.Candidates, c.Password)
+	p.Candidates = candidatesWithout(p.Candidates, c.Password)
 	if !c.Password.Equal(p.Stored) && !c.Password.IsZero() {
 		p.Candidates = append(p.Candidates, c)
 	}
 	return p
 }
 
-// stillSent adds the stored password to the candidates, because a request to set it is still unanswered. Oracle could apply that
+// withStoredAsCandidate adds the stored password to the candidates, because a request to set it is still unanswered. Oracle could apply that
 // request after the next rotation, which would bring this password back. The engine may log in with such a candidate, but never
 // asks Oracle to set it again, because applications have seen it.
-func (p Passwords) stillSent(deadline time.Time) Passwords {
+func (p Passwords) withStoredAsCandidate(deadline time.Time) Passwords {
 	for _, c := range p.Candidates {
 		if c.Password.Equal(p.Stored) {
-			deadline = clock.Later(deadline, c.Deadline)
+			deadline = clock.Later(deadline, c.SendDeadline)
 		}
 	}
-	p.Candidates = append(without(p.Candidates, p.Stored), Candidate{Password: p.Stored, Deadline: deadline})
+	p.Candidates = append(candidatesWithout(p.Candidates, p.Stored), Candidate{Password: p.Stored, SendDeadline: deadline})
 	return p
 }
 
-// served updates Candidates after password has become the stored password. If password is a candidate, it remains one, because a delayed
+// withCandidateServed updates Candidates after password has become the stored password. If password is a candidate, it remains one, because a delayed
 // request could set it again.
-func (p Passwords) served(password secret.Value) Passwords {
+func (p Passwords) withCandidateServed(password secret.Value) Passwords {
 	at := slices.IndexFunc(p.Candidates, func(c Candidate) bool { return c.Password.Equal(password) })
 	if at < 0 {
 		return p
 	}
-	return p.stillSent(p.Candidates[at].Deadline)
+	return p.withStoredAsCandidate(p.Candidates[at].SendDeadline)
 }
 
-// Others returns the candidates that are not the stored password, the newest first.
-func (p Passwords) Others() []Candidate { return newestFirst(without(p.Candidates, p.Stored)) }
+// OtherCandidates returns the candidates that are not the stored password, the newest first.
+func (p Passwords) OtherCandidates() []Candidate {
+	return newestFirst(candidatesWithout(p.Candidates, p.Stored))
+}
 
 // Resendable returns the unexpired, generated candidates that a rotation may ask Oracle to set again, newest last.
 func (p Passwords) Resendable(now time.Time) []Candidate {
-	return slices.DeleteFunc(without(p.Candidates, p.Stored), func(c Candidate) bool { return !c.GeneratedUnserved || c.over(now) })
+	return slices.DeleteFunc(candidatesWithout(p.Candidates, p.Stored), func(c Candidate) bool { return !c.GeneratedUnserved || c.expired(now) })
 }
 
-// rebased corrects deadlines written by a clock that was ahead.
-func (p Passwords) rebased(now time.Time) Passwords {
+// withFutureTimesClamped corrects deadlines written by a clock that was ahead.
+func (p Passwords) withFutureTimesClamped(now time.Time) Passwords {
 	p.Candidates = slices.Clone(p.Candidates)
 	for i, c := range p.Candidates {
-		if c.Deadline.After(now.Add(SetTimeout + clock.MaxStep)) {
-			p.Candidates[i].Deadline = now
+		if c.SendDeadline.After(now.Add(SetTimeout + clock.MaxStep)) {
+			p.Candidates[i].SendDeadline = now
 		}
 	}
 	return p
 }
 
 func (p Passwords) hasFutureTimestamps(now time.Time) bool {
-	return slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.Deadline.After(now.Add(SetTimeout + clock.MaxStep)) })
+	return slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.SendDeadline.After(now.Add(SetTimeout + clock.MaxStep)) })
 }
 
-// over reports whether the candidate has expired. An expired candidate is dropped once Oracle accepts another password.
-func (c Candidate) over(now time.Time) bool {
-	return !c.Acknowledged && now.After(c.Deadline.Add(candidateLife))
+// expired reports whether the candidate has expired. An expired candidate is dropped once Oracle accepts another password.
+func (c Candidate) expired(now time.Time) bool {
+	return !c.Acknowledged && now.After(c.SendDeadline.Add(candidateLife))
 }
 
-// forever is the lifetime of a candidate that Oracle confirmed setting. Its real expiry starts when Oracle accepts another password.
-const forever = 100 * 365 * Day
+// acknowledgedCandidateLife is the lifetime of a candidate that Oracle confirmed setting. Its real expiry starts when Oracle accepts another password.
+const acknowledgedCandidateLife = 100 * 365 * Day
 
-// FullUntil returns when a full list of candidates has room again, or zero if the list is not full.
-func FullUntil(candidates []Candidate) time.Time {
+// CandidatesFullUntil returns when a full list of candidates has room again, or zero if the list is not full.
+func CandidatesFullUntil(candidates []Candidate) time.Time {
 	extra := len(candidates) - MaxCandidates
 	if extra < 0 {
 		return time.Time{}
 	}
-	return candidates[extra].until() // the oldest come first
+	return candidates[extra].expiry() // the oldest come first
 }
 
-func (c Candidate) until() time.Time {
+func (c Candidate) expiry() time.Time {
 	if c.Acknowledged {
-		return c.Deadline.Add(forever)
+		return c.SendDeadline.Add(acknowledgedCandidateLife)
 	}
-	return c.Deadline.Add(candidateLife)
+	return c.SendDeadline.Add(candidateLife)
 }
 
-func without(candidates []Candidate, password secret.Value) []Candidate {
+func candidatesWithout(candidates []Candidate, password secret.Value) []Candidate {
 	return slices.DeleteFunc(slices.Clone(candidates), func(c Candidate) bool { return c.Password.Equal(password) })
 }
 

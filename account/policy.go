@@ -74,7 +74,7 @@ func (p Policy) Validate() error {
 
 func (p Policy) validateCheckSchedule() error {
 	if p.CheckSchedule == "" {
-		return within("check_period", p.CheckPeriod, MinPeriod)
+		return validateDuration("check_period", p.CheckPeriod, MinPeriod)
 	}
 
 	if p.CheckPeriod != 0 {
@@ -87,23 +87,23 @@ func (p Policy) validateCheckSchedule() error {
 }
 
 func (p Policy) validateWaits() error {
-	if err := within("hold_period", p.HoldPeriod, MinPeriod); err != nil && p.HoldPeriod != 0 {
-		return orZero(err, "for never")
+	if err := validateDuration("hold_period", p.HoldPeriod, MinPeriod); err != nil && p.HoldPeriod != 0 {
+		return appendZeroHint(err, "for never")
 	}
-	if err := within("unlock_delay", p.UnlockDelay, 0); err != nil {
+	if err := validateDuration("unlock_delay", p.UnlockDelay, 0); err != nil {
 		return err
 	}
-	return within("operator_login_window", p.OperatorLoginWindow, MinPeriod)
+	return validateDuration("operator_login_window", p.OperatorLoginWindow, MinPeriod)
 }
 
 func (p Policy) validateExpiry() error {
-	if err := within("password_max_age", p.PasswordMaxAge, 0); err != nil {
+	if err := validateDuration("password_max_age", p.PasswordMaxAge, 0); err != nil {
 		return err
 	}
-	if err := within("client_secret_max_age", p.ClientSecretMaxAge, 0); err != nil {
+	if err := validateDuration("client_secret_max_age", p.ClientSecretMaxAge, 0); err != nil {
 		return err
 	}
-	if err := within("expiry_warning", p.ExpiryWarning, 0); err != nil {
+	if err := validateDuration("expiry_warning", p.ExpiryWarning, 0); err != nil {
 		return err
 	}
 
@@ -129,7 +129,7 @@ func (p Policy) validateCounts() error {
 	return nil
 }
 
-func within(field string, d, lowest time.Duration) error {
+func validateDuration(field string, d, lowest time.Duration) error {
 	if d < lowest || d > MaxPeriod {
 		return fmt.Errorf("%s must be from %s to %s", field, clock.Span(lowest), clock.Span(MaxPeriod))
 	}
@@ -181,7 +181,7 @@ func (p Policy) validateRotationSchedule() error {
 		if p.RotationPeriod == 0 {
 			return nil
 		}
-		return orZero(within("rotation_period", p.RotationPeriod, MinPeriod), "for none")
+		return appendZeroHint(validateDuration("rotation_period", p.RotationPeriod, MinPeriod), "for none")
 	}
 
 	if p.RotationPeriod != 0 {
@@ -194,15 +194,15 @@ func (p Policy) validateRotationSchedule() error {
 		return nil
 	}
 
-	return orZero(within("rotation_window", p.RotationWindow, MinRotationWindow), "for none")
+	return appendZeroHint(validateDuration("rotation_window", p.RotationWindow, MinRotationWindow), "for none")
 }
 
 func (p Policy) validateBeforeExpiry() error {
 	if p.RotateBeforeExpiry == 0 {
 		return nil
 	}
-	if err := within("rotate_before_expiry", p.RotateBeforeExpiry, MinPeriod); err != nil {
-		return orZero(err, "for never")
+	if err := validateDuration("rotate_before_expiry", p.RotateBeforeExpiry, MinPeriod); err != nil {
+		return appendZeroHint(err, "for never")
 	}
 	if p.PasswordMaxAge == 0 {
 		return errors.New("rotate_before_expiry needs a password_max_age, because passwords never expire in this policy: " +
@@ -217,16 +217,16 @@ func (p Policy) validateBeforeExpiry() error {
 	return nil
 }
 
-// orZero appends a hint such as ", or 0 for never" to a range error. It returns nil if err is nil.
-func orZero(err error, meaning string) error {
+// appendZeroHint appends a hint such as ", or 0 for never" to a range error. It returns nil if err is nil.
+func appendZeroHint(err error, meaning string) error {
 	if err == nil {
 		return nil
 	}
 	return fmt.Errorf("%w, or 0 %s", err, meaning)
 }
 
-// RotationKey returns a string that identifies the rotation schedule, or "" if there is none.
-func (p Policy) RotationKey() string {
+// RotationScheduleKey returns a string that identifies the rotation schedule, or "" if there is none.
+func (p Policy) RotationScheduleKey() string {
 	if p.DisableAutomatedRotation {
 		return ""
 	}

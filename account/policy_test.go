@@ -170,15 +170,15 @@ func TestScheduleKey(t *testing.T) {
 		checkingEvery(time.Hour), checkingEvery(61 * time.Minute), checkingEvery(time.Hour + 1), checkingBy("0 * * * *"),
 		checkingBy("0 */1 * * *"), checkingBy("1h0m0s"),
 	} {
-		if seen[p.ScheduleKey()] {
-			t.Errorf("key %q is not the schedule's own", p.ScheduleKey())
+		if seen[p.CheckScheduleKey()] {
+			t.Errorf("key %q is not the schedule's own", p.CheckScheduleKey())
 		}
-		seen[p.ScheduleKey()] = true
+		seen[p.CheckScheduleKey()] = true
 	}
 
 	same := checkingEvery(time.Hour)
 	same.FailureThreshold, same.ExpiryWarning = 9, 0
-	if same.ScheduleKey() != checkingEvery(time.Hour).ScheduleKey() {
+	if same.CheckScheduleKey() != checkingEvery(time.Hour).CheckScheduleKey() {
 		t.Error("the key depends on more than the schedule")
 	}
 }
@@ -272,7 +272,7 @@ func TestPolicyWithoutRotationFieldsRotatesNothing(t *testing.T) {
 	if p.PasswordLength != 24 {
 		t.Errorf("PasswordLength = %d, want 24", p.PasswordLength)
 	}
-	if key := p.RotationKey(); key != "" {
+	if key := p.RotationScheduleKey(); key != "" {
 		t.Errorf("RotationKey() = %q, want none", key)
 	}
 	if p.CheckPeriod != 2*time.Hour {
@@ -322,10 +322,10 @@ func TestRotationKey(t *testing.T) {
 		"long before expiry":        change(func(p *account.Policy) { p.RotateBeforeExpiry = 2 * time.Hour }),
 		"before another expiry":     change(func(p *account.Policy) { p.RotateBeforeExpiry, p.PasswordMaxAge = time.Hour, 30*account.Day }),
 	} {
-		if other, found := seen[p.RotationKey()]; found {
-			t.Errorf("%s and %s have the key %q", name, other, p.RotationKey())
+		if other, found := seen[p.RotationScheduleKey()]; found {
+			t.Errorf("%s and %s have the key %q", name, other, p.RotationScheduleKey())
 		}
-		seen[p.RotationKey()] = name
+		seen[p.RotationScheduleKey()] = name
 	}
 
 	if seen[""] != "nothing" {
@@ -333,14 +333,14 @@ func TestRotationKey(t *testing.T) {
 	}
 
 	disabled := change(func(p *account.Policy) { p.RotationPeriod, p.DisableAutomatedRotation = time.Hour, true })
-	if disabled.RotationKey() != "" {
-		t.Errorf("disabled, the key is %q", disabled.RotationKey())
+	if disabled.RotationScheduleKey() != "" {
+		t.Errorf("disabled, the key is %q", disabled.RotationScheduleKey())
 	}
 
 	same := change(func(p *account.Policy) {
 		p.RotationPeriod, p.PasswordLength, p.PasswordMaxAge = time.Hour, 40, 30*account.Day
 	})
-	if seen[same.RotationKey()] != "an hour" {
-		t.Errorf("the key %q depends on more than the schedule", same.RotationKey())
+	if seen[same.RotationScheduleKey()] != "an hour" {
+		t.Errorf("the key %q depends on more than the schedule", same.RotationScheduleKey())
 	}
 }

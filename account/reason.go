@@ -209,7 +209,7 @@ func (r Reason) row() reasonRow {
 	return reasonRow{}
 }
 
-// ShownAs returns the state and the usual severity that the status shows for r. Verdict.Raised can make the severity critical.
+// ShownAs returns the state and the usual severity that the status shows for r. Verdict.RaisedToCritical can make the severity critical.
 func (r Reason) ShownAs() (State, Severity) {
 	row := r.row()
 	return row.state, row.severity

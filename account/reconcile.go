@@ -18,41 +18,41 @@ const (
 	Adopt       ReconcileAction = "adopt" // a password that was set by hand
 )
 
-// Statements lists every statement.
-func Statements() []ReconcileAction {
+// ReconcileActions lists every statement.
+func ReconcileActions() []ReconcileAction {
 	return []ReconcileAction{UseCurrent, UsePending, UsePrevious, Adopt}
 }
 
 // ReconcileOptions holds the arguments of a reconcile request.
 type ReconcileOptions struct {
-	Statement ReconcileAction
-	Side      Side
-	Password  secret.Value // used only if Statement is Adopt
-	Actor     string
+	Action   ReconcileAction
+	Side     Side
+	Password secret.Value // used only if Action is Adopt
+	Actor    string
 }
 
-// DateOf returns the best estimate of when the password that an operator chose was set. The date is zero for the stored one.
-func (c Credential) DateOf(o ReconcileOptions, password secret.Value, now time.Time) (time.Time, DateRemark) {
+// EstimatePasswordDate returns the best estimate of when the password that an operator chose was set. The date is zero for the stored one.
+func (c Credential) EstimatePasswordDate(o ReconcileOptions, password secret.Value, now time.Time) (time.Time, DateRemark) {
 	passwords := c.Side(o.Side)
-	request := passwords.DateRequestFor(password)
-	if o.Statement == UsePrevious {
-		request.RecalledDate = passwords.PreviousSet
+	request := passwords.DateInputFor(password)
+	if o.Action == UsePrevious {
+		request.RecalledDate = passwords.PreviousSetAt
 	}
 
 	for _, candidate := range passwords.Candidates {
 		if candidate.Password.Equal(password) && request.RecalledDate.IsZero() {
-			request.RecalledDate = clock.Earlier(candidate.Deadline, now)
+			request.RecalledDate = clock.Earlier(candidate.SendDeadline, now)
 		}
 	}
 
 	date, remark := request.Date(now)
-	return date.Set, remark
+	return date.SetAt, remark
 }
 
 // PasswordFor returns the password that a statement refers to, or zero if there is none.
 func (c Credential) PasswordFor(o ReconcileOptions) secret.Value {
 	passwords := c.Side(o.Side)
-	switch o.Statement {
+	switch o.Action {
 	case UseCurrent:
 		return passwords.Stored
 	case UsePrevious:
@@ -66,11 +66,11 @@ func (c Credential) PasswordFor(o ReconcileOptions) secret.Value {
 	switch {
 	case rotating && !c.Progress.Password.IsZero() && c.Progress.Phase != PhasePrepared: // a prepared password was never sent
 		return c.Progress.Password
-	case rotating && c.Progress.Served:
+	case rotating && c.Progress.NewPasswordServed:
 		return passwords.Stored
 	}
 
-	if candidates := passwords.Others(); len(candidates) > 0 {
+	if candidates := passwords.OtherCandidates(); len(candidates) > 0 {
 		return candidates[0].Password
 	}
 	return secret.Value{}

@@ -7,30 +7,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// LoginKnown is the result of the last login that Oracle accepted or refused.
-type LoginKnown string
+// LastLoginResult is the result of the last login that Oracle accepted or refused.
+type LastLoginResult string
 
 // The results of a login.
 const (
-	LoginNever    LoginKnown = ""
-	LoginAccepted LoginKnown = "accepted"
-	LoginRefused  LoginKnown = "refused"
+	LoginNever    LastLoginResult = ""
+	LoginAccepted LastLoginResult = "accepted"
+	LoginRefused  LastLoginResult = "refused"
 )
 
 // A Record holds the results of an integration's checks. It holds no secret.
 type Record struct {
 	Subject lockout.Subject `json:"of"` // the credential that the results apply to
 
-	Login       LoginKnown       `json:"login,omitempty"`
-	LastCheck   time.Time        `json:"last_check,omitzero"`   // the last check that ended, whatever it found
-	LastSuccess time.Time        `json:"last_success,omitzero"` // the last accepted login
-	Modules     []oracle.Finding `json:"modules,omitempty"`
-	// Excess lists the modules that the user can access although they are not selected. It is meaningful only if ExcessProbed is set,
+	LastLoginResult LastLoginResult  `json:"login,omitempty"`
+	LastCheck       time.Time        `json:"last_check,omitzero"`   // the last check that ended, whatever it found
+	LastSuccess     time.Time        `json:"last_success,omitzero"` // the last accepted login
+	Modules         []oracle.Finding `json:"modules,omitempty"`
+	// ExcessModules lists the modules that the user can access although they are not selected. It is meaningful only if ExcessProbed is set,
 	// which means that a least-privilege check probed those modules.
-	Excess       []oracle.Module `json:"excess,omitempty"`
-	ExcessProbed bool            `json:"excess_asked,omitempty"`
-	// UserRefused is set if the user's tokens were refused along with the password, which points to a problem with the account.
-	UserRefused bool `json:"user_refused,omitempty"`
+	ExcessModules []oracle.Module `json:"excess,omitempty"`
+	ExcessProbed  bool            `json:"excess_asked,omitempty"`
+	// TokenAlsoRefused is set if the user's tokens were refused along with the password, which points to a problem with the account.
+	TokenAlsoRefused bool `json:"user_refused,omitempty"`
 	// TokenExplanation is what the pod has said with its refusal of a token. The ledger has the same for a password, but forgets a
 	// refused token when the password logs in.
 	TokenExplanation string `json:"token_explanation,omitempty"`
@@ -42,26 +42,26 @@ type Record struct {
 	HadCheckGap bool `json:"interrupted,omitempty"`
 
 	// Failures counts consecutive checks without a usable answer. Cause is the reason for the last one.
-	Failures    int       `json:"failures,omitempty"`
-	Cause       Reason    `json:"cause,omitempty"`
-	CauseDetail string    `json:"cause_detail,omitempty"`
-	RetryAt     time.Time `json:"retry_at,omitzero"`   // when a token check is due outside the schedule
-	AtDomain    bool      `json:"at_domain,omitempty"` // the cause is the identity domain, not the pod
+	Failures       int       `json:"failures,omitempty"`
+	Cause          Reason    `json:"cause,omitempty"`
+	CauseDetail    string    `json:"cause_detail,omitempty"`
+	TokenRetryAt   time.Time `json:"retry_at,omitzero"`   // when a token check is due outside the schedule
+	FailedAtDomain bool      `json:"at_domain,omitempty"` // the cause is the identity domain, not the pod
 
-	// Slot is the time of the next scheduled check. SlotBase is when it was computed, and SlotKey identifies the schedule used.
-	Slot     time.Time `json:"slot,omitzero"`
-	SlotBase time.Time `json:"slot_base,omitzero"`
-	SlotKey  string    `json:"slot_key,omitempty"`
+	// NextCheckSlot is the time of the next scheduled check. SlotComputedAt is when it was computed, and CheckScheduleKey identifies the schedule used.
+	NextCheckSlot    time.Time `json:"slot,omitzero"`
+	SlotComputedAt   time.Time `json:"slot_base,omitzero"`
+	CheckScheduleKey string    `json:"slot_key,omitempty"`
 
 	Reported ReportedState `json:"shown"`
 }
 
 // verified reports whether Oracle accepted the last login, and a check has probed the modules.
-func (r Record) verified() bool { return r.Login == LoginAccepted && len(r.Modules) > 0 }
+func (r Record) verified() bool { return r.LastLoginResult == LoginAccepted && len(r.Modules) > 0 }
 
-// withAnswer returns the record after Oracle accepted or refused a login, which ends a series of checks without a usable answer.
-func (r Record) withAnswer(login LoginKnown) Record {
-	r.Login = login
+// withLoginResult returns the record after Oracle accepted or refused a login, which ends a series of checks without a usable answer.
+func (r Record) withLoginResult(login LastLoginResult) Record {
+	r.LastLoginResult = login
 	r.TokenExplanation = ""
 	r.Failures = 0
 	r.Cause = ""
@@ -71,10 +71,10 @@ func (r Record) withAnswer(login LoginKnown) Record {
 
 // withLoginOf returns the record with the last login of old, and the facts that explain its result.
 func (r Record) withLoginOf(old Record) Record {
-	r.Login = old.Login
+	r.LastLoginResult = old.LastLoginResult
 	r.LastCheck = old.LastCheck
 	r.LastSuccess = old.LastSuccess
-	r.UserRefused = old.UserRefused
+	r.TokenAlsoRefused = old.TokenAlsoRefused
 	r.HadCheckGap = old.HadCheckGap
 	return r
 }
@@ -84,10 +84,10 @@ func (r Record) withLoginOf(old Record) Record {
 func (r Record) withAccepted(i Integration, f oracle.SurveyResult, leastPrivilege bool, now time.Time) Record {
 	selected, excess := splitFindings(i, f.Modules)
 
-	r = r.withAnswer(LoginAccepted)
+	r = r.withLoginResult(LoginAccepted)
 	r.LastSuccess = now
 	r.Modules = selected
-	r.Excess = accessibleModules(excess)
+	r.ExcessModules = accessibleModules(excess)
 	r.ExcessProbed = leastPrivilege
 	return r
 }

@@ -79,7 +79,9 @@ func (s Snapshot) refusesStored(c lockout.Charge) bool {
 
 func refusesPassword(c lockout.Charge) bool { return c.State == lockout.ChargeRefused && !c.Token }
 
-func (s Snapshot) refusalRecorded() bool { return s.storedRecord().Login == LoginRefused }
+func (s Snapshot) refusalRecorded() bool {
+	return s.storedRecordForSubject().LastLoginResult == LoginRefused
+}
 
 // refusedBeforeEdit reports whether the stored password was refused before a write that kept it, and whose record was lost. The record must
 // be of an earlier revision. It cannot answer alone, because the write may have stored another password, or logged in.
@@ -87,12 +89,12 @@ func (s Snapshot) refusedBeforeEdit() bool {
 	// A refusal after BecameCurrent is of the stored password, unless that time precedes its storing. So it does for a standby, where it is
 	// the password's date, and during a rotation, where it is the time of Oracle's change. A write, too, takes the time before it stores.
 	i := s.Integration
-	if i.NoPassword || i.Rotation.Standby || s.ChecksBarred() || s.Ledger.NewPassword {
+	if i.NoPassword || i.Rotation.IsStandbyAccount || s.ChecksBarred() || s.Ledger.MayTryNewPassword {
 		return false
 	}
 
 	return slices.ContainsFunc(s.Ledger.Charges, func(c lockout.Charge) bool {
-		counted := c.Subject == s.Record.Subject || (s.Record.Login == LoginRefused && c.Subject.IntegrationID == i.ID)
+		counted := c.Subject == s.Record.Subject || (s.Record.LastLoginResult == LoginRefused && c.Subject.IntegrationID == i.ID)
 		return refusesPassword(c) && counted && c.Time.After(i.BecameCurrent)
 	})
 }
@@ -101,21 +103,21 @@ func (s Snapshot) refusedBeforeEdit() bool {
 // does not apply to a password that a rotation has set since, or to the verified password of another entry with the same user.
 func (s Snapshot) refusedBeforeStored() bool {
 	r := s.Integration.Rotation
-	return s.Ledger.StoredRejected && !r.Served && !r.LoggedIn
+	return s.Ledger.WroteRejectedPassword && !r.NewPasswordServed && !r.StoredPasswordWorked
 }
 
 // refusedInRotation reports whether applications already read a rotation's new password, and Oracle refused the login that should verify it.
 func (s Snapshot) refusedInRotation() bool {
 	r := s.Integration.Rotation
-	return s.ChecksBarred() && r.Served && r.Refusals > 0
+	return s.ChecksBarred() && r.NewPasswordServed && r.Refusals > 0
 }
 
-// ReleaseRefused reports whether Oracle refuses the stored password or the token, and has done so after a release too.
-func (s Snapshot) ReleaseRefused() bool {
+// StillRefusedAfterRelease reports whether Oracle refuses the stored password or the token, and has done so after a release too.
+func (s Snapshot) StillRefusedAfterRelease() bool {
 	if s.Refusal().Refused {
-		return s.Ledger.ReleaseRefused()
+		return s.Ledger.ReleaseLoginRefused()
 	}
-	return s.TokenRecord().Login == LoginRefused && s.Ledger.TokenReleaseRefused()
+	return s.TokenRecord().LastLoginResult == LoginRefused && s.Ledger.TokenRefusedAtRelease()
 }
 
 // Since returns the time of the first refusal that the ledger holds, or zero.
@@ -129,8 +131,8 @@ func (s Snapshot) LastLoginRefused(side Side) bool {
 	if side == SideStandby {
 		s = s.AccountToRotate()
 	}
-	return s.EffectiveRecord().Login == LoginRefused
+	return s.EffectiveRecord().LastLoginResult == LoginRefused
 }
 
-// Explanation returns Oracle's words for the last rejection of the stored password, or "" if it gave none.
-func (s Snapshot) Explanation() string { return s.Ledger.Explanation(s.refusesStored) }
+// OracleRefusalText returns Oracle's words for the last rejection of the stored password, or "" if it gave none.
+func (s Snapshot) OracleRefusalText() string { return s.Ledger.LastRefusalExplanation(s.refusesStored) }

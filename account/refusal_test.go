@@ -20,7 +20,7 @@ func TestRefusal(t *testing.T) {
 	}
 	storedAnyway := refused(lockout.Subject{}, stored).WithRejectedPassword("wrong", stored).AfterPasswordWrite("wrong", account.DefaultPolicy().Limits, stored)
 	for name, tt := range map[string]struct {
-		recorded         account.LoginKnown
+		recorded         account.LastLoginResult
 		ledger           lockout.Ledger
 		rotation         account.RotationStatus
 		refused, charged bool
@@ -33,12 +33,12 @@ func TestRefusal(t *testing.T) {
 		"late for an older one":   {ledger: refused(earlier, now)},
 		"mistyped and not stored": {recorded: account.LoginAccepted, ledger: refused(lockout.Subject{}, now)},
 		"stored anyway":           {ledger: storedAnyway, refused: true, charged: true},
-		"stored, then rotated":    {ledger: storedAnyway, rotation: account.RotationStatus{Phase: account.PhaseUnverified, Served: true}},
-		"stored by another entry": {recorded: account.LoginAccepted, ledger: storedAnyway, rotation: account.RotationStatus{LoggedIn: true}},
+		"stored, then rotated":    {ledger: storedAnyway, rotation: account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true}},
+		"stored by another entry": {recorded: account.LoginAccepted, ledger: storedAnyway, rotation: account.RotationStatus{StoredPasswordWorked: true}},
 	} {
 		s := account.Snapshot{
 			Integration: account.Integration{ID: "gl", LoginRevision: 2, BecameCurrent: stored, Rotation: tt.rotation},
-			Policy:      account.DefaultPolicy(), Record: account.Record{Subject: current, Login: tt.recorded}, Ledger: tt.ledger, HostAllowed: true,
+			Policy:      account.DefaultPolicy(), Record: account.Record{Subject: current, LastLoginResult: tt.recorded}, Ledger: tt.ledger, HostAllowed: true,
 		}
 		if got := s.Refusal(); got.Refused != tt.refused || got.Charged != tt.charged {
 			t.Errorf("%s: got %+v", name, got)
@@ -64,23 +64,23 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 	}{
 		"an edit":                {func(*account.Snapshot) {}, true},
 		"a second edit":          {func(s *account.Snapshot) { s.Ledger.Charges[0].Subject.LoginRevision = 1 }, true},
-		"only in the ledger":     {func(s *account.Snapshot) { s.Record.Login = account.LoginAccepted }, true},
+		"only in the ledger":     {func(s *account.Snapshot) { s.Record.LastLoginResult = account.LoginAccepted }, true},
 		"a verified edit":        {func(s *account.Snapshot) { s.Ledger = lockout.Ledger{} }, false},
 		"a new password":         {func(s *account.Snapshot) { s.Integration.BecameCurrent = now }, false},
-		"refused during a write": {func(s *account.Snapshot) { s.Ledger.NewPassword = true }, false},
-		"a standby":              {func(s *account.Snapshot) { s.Integration.Rotation.Standby = true }, false},
+		"refused during a write": {func(s *account.Snapshot) { s.Ledger.MayTryNewPassword = true }, false},
+		"a standby":              {func(s *account.Snapshot) { s.Integration.Rotation.IsStandbyAccount = true }, false},
 		"a rotation":             {func(s *account.Snapshot) { s.Integration.Rotation.Phase = account.PhaseUnverified }, false},
 		"a mistyped password":    {func(s *account.Snapshot) { s.Ledger.Charges[0].Subject = lockout.Subject{} }, false},
 		"a deleted entry":        {func(s *account.Snapshot) { s.Integration.ID = "again" }, false},
 		"late for an older one": {func(s *account.Snapshot) {
-			s.Record.Login = account.LoginNever
+			s.Record.LastLoginResult = account.LoginNever
 			s.Ledger.Charges[0].Subject.LoginRevision = 1
 		}, false},
 	} {
 		s := account.Snapshot{
 			Integration: account.Integration{ID: "gl", LoginRevision: 3, BecameCurrent: stored},
 			Policy:      account.DefaultPolicy(),
-			Record:      account.Record{Subject: recorded, Login: account.LoginRefused},
+			Record:      account.Record{Subject: recorded, LastLoginResult: account.LoginRefused},
 			Ledger:      lockout.Ledger{}.AfterFailedLogin(lockout.Charge{Subject: recorded}, lockout.ChargeRefused, now),
 		}
 		tt.change(&s)
@@ -89,7 +89,7 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 			t.Errorf("%s: refused is %t, want %t", name, got, tt.refused)
 		}
 
-		s.Record = s.Scheduled(now)
+		s.Record = s.RecordWithNextSlot(now)
 		if got := s.Refusal().Refused; got != tt.refused {
 			t.Errorf("%s: after a token check has stored the record, refused is %t, want %t", name, got, tt.refused)
 		}
@@ -99,7 +99,7 @@ func TestRefusalWithRecordOfEarlierRevision(t *testing.T) {
 func TestRefusalOfServedPasswordLeavesRotationUnverified(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Snapshot(), accounttest.Start.Add(time.Hour)
-	s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, Served: true, Refusals: 1}
+	s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true, Refusals: 1}
 	refused, reason, creds := s.Refusal().Refused, account.Judge(s, now).Reason, s.PasswordState(now)
 	if !refused || reason != account.ReasonUnverified || creds != account.PasswordRefused {
 		t.Errorf("refused is %t, the reason %s, and the password %s", refused, reason, creds)

@@ -9,11 +9,11 @@ import (
 
 // ReportedState is the verdict as it was last stored.
 type ReportedState struct {
-	State  State     `json:"state"`
-	Reason Reason    `json:"reason"`
-	Since  time.Time `json:"since"`
-	Seq    int64     `json:"seq"`
-	Raised bool      `json:"raised,omitempty"` // see Verdict.Raised
+	State            State     `json:"state"`
+	Reason           Reason    `json:"reason"`
+	Since            time.Time `json:"since"`
+	Seq              int64     `json:"seq"`
+	RaisedToCritical bool      `json:"raised,omitempty"` // see Verdict.RaisedToCritical
 	// ChangesAt is when the passage of time may next change the state, as when a password expires; zero if never.
 	ChangesAt time.Time `json:"changes_at,omitzero"`
 }
@@ -21,9 +21,9 @@ type ReportedState struct {
 // StateAt returns the stored state brought up to now, and the current verdict without its message. It first applies changes caused by time,
 // such as a password's expiry, each at the time it occurred. The result thus does not depend on when StateAt is called.
 func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
-	reported := walk(s, now, func(ReportedState, time.Time) {})
+	reported := advanceReportedState(s, now, func(ReportedState, time.Time) {})
 	verdict := judgeForHistory(s, now)
-	reported = reported.withVerdict(verdict, s.factsModified(now))
+	reported = reported.withVerdict(verdict, s.inputsModifiedAt(now))
 	if s.StorageFailing {
 		verdict = Judge(s, now)
 	}
@@ -36,21 +36,21 @@ func judgeForHistory(s Snapshot, now time.Time) Verdict {
 	return Judge(s, now)
 }
 
-// factsModified returns when the settings or ledgers last changed, capped at now.
-func (s Snapshot) factsModified(now time.Time) time.Time {
-	at := clock.Later(s.settingsModified(), s.Ledger.Modified())
+// inputsModifiedAt returns when the settings or ledgers last changed, capped at now.
+func (s Snapshot) inputsModifiedAt(now time.Time) time.Time {
+	at := clock.Later(s.settingsModifiedAt(), s.Ledger.LastChargeOrLookupAt())
 	if s.Standby != nil {
-		at = clock.Later(at, s.Standby.Ledger.Modified())
+		at = clock.Later(at, s.Standby.Ledger.LastChargeOrLookupAt())
 	}
 	return clock.Earlier(at, now)
 }
 
-func (s Snapshot) settingsModified() time.Time {
+func (s Snapshot) settingsModifiedAt() time.Time {
 	return clock.Later(clock.Later(s.Policy.Modified, s.ConfigModified), s.Integration.Modified)
 }
 
-// walk advances the stored state to now. It calls note for each change caused by the passage of time, such as a password's expiry.
-func walk(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)) ReportedState {
+// advanceReportedState advances the stored state to now. It calls note for each change caused by the passage of time, such as a password's expiry.
+func advanceReportedState(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)) ReportedState {
 	reported := s.EffectiveRecord().Reported
 	for !reported.ChangesAt.IsZero() && !reported.ChangesAt.After(now) {
 		at := reported.ChangesAt
@@ -71,9 +71,9 @@ func FirstState(s Snapshot, now time.Time) ReportedState {
 	return ReportedState{}.withVerdict(judgeForHistory(s, now), now)
 }
 
-// Counted returns r with Seq incremented, which forces a history event even if the status is unchanged. If Seq has already advanced since
+// WithForcedEvent returns r with Seq incremented, which forces a history event even if the status is unchanged. If Seq has already advanced since
 // the given snapshot, r is returned as is.
-func (r ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
+func (r ReportedState) WithForcedEvent(before Snapshot, now time.Time) ReportedState {
 	if reported, _ := StateAt(before, now); r.Seq == reported.Seq {
 		r.Seq++
 	}
@@ -82,13 +82,13 @@ func (r ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
 
 // withVerdict applies a verdict to the reported state. It increments Seq if the verdict differs, and updates Since if State differs.
 func (r ReportedState) withVerdict(v Verdict, at time.Time) ReportedState {
-	if v.State != r.State || v.Reason != r.Reason || v.Raised != r.Raised {
+	if v.State != r.State || v.Reason != r.Reason || v.RaisedToCritical != r.RaisedToCritical {
 		if v.State != r.State {
 			r.Since = clock.Later(r.Since, at)
 		}
 		r.State = v.State
 		r.Reason = v.Reason
-		r.Raised = v.Raised
+		r.RaisedToCritical = v.RaisedToCritical
 		r.Seq++
 	}
 
@@ -101,7 +101,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	_, windowCloses := s.windowAfterFailure(now)
 	instants := []time.Time{
 		windowCloses,
-		s.copyWarnFrom(),
+		s.copyExpiryWarnFrom(),
 		s.Integration.PausedUntil,
 		s.Ledger.InFlightUntil(now), // a login that a crash left pending starts to count as unanswered
 		s.Ledger.LockEnds(),
@@ -119,19 +119,19 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	// While a rotation is scheduled before the expiry, another warning may be shown in place of password_expiring. Once that rotation
 	// is overdue, the expiry no longer counts as prevented, and its warning may take over.
 	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.WarnFrom()) {
-		instants = append(instants, s.NextRotation(now).Add(LateAfter+time.Second))
+		instants = append(instants, s.NextRotation(now).Add(OverdueDelay+time.Second))
 	}
 
 	// The status says whether the password is in use or can be retired, and the severity of a credential's problem depends on that.
-	if s.Access() == AccessBoth {
-		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow), s.Usage.Since.Add(UsageWindow))
+	if s.AccessKind() == AccessBoth {
+		instants = append(instants, s.Usage.PasswordReadAt.Add(UsageWindow), s.Usage.TokenReadAt.Add(UsageWindow), s.Usage.Since.Add(UsageWindow))
 	}
 	if s.Ledger.RefusedLogins() > 0 { // the advice for a rejection changes before and at the deadline
-		instants = append(instants, s.PasswordsEnd.Add(-earlyEnd), s.PasswordsEnd)
+		instants = append(instants, s.PasswordLoginsEndAt.Add(-passwordLoginsEndMargin), s.PasswordLoginsEndAt)
 	}
 
 	future := slices.DeleteFunc(instants, func(at time.Time) bool { return !at.After(now) })
-	return firstOf(future...)
+	return earliestNonZero(future...)
 }
 
 // tokenChangesAt returns the times at which the token verdict changes without a check.
@@ -139,5 +139,5 @@ func (s Snapshot) tokenChangesAt() []time.Time {
 	if s.Token == nil {
 		return nil
 	}
-	return []time.Time{s.Token.Signer.WarnFrom(), s.Token.Signer.CertificateEnds(), s.ClientSecretExpiry().WarnFrom}
+	return []time.Time{s.Token.Signer.CertificateWarnFrom(), s.Token.Signer.CertificateEnds(), s.ClientSecretExpiry().WarnFrom}
 }

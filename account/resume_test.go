@@ -22,11 +22,11 @@ func TestResumeAt(t *testing.T) {
 	at := accounttest.Start.Add
 	now := at(day)
 	waiting := func(r rotation, until time.Duration) rotation {
-		r.Wait = account.Retry{Failures: 1, NotBefore: at(until)}
+		r.SettleBackoff = account.Retry{Failures: 1, NotBefore: at(until)}
 		return r
 	}
 	sentUntil := func(deadline time.Duration) rotation {
-		return rotation{Phase: account.PhaseSent, Deadline: at(deadline)}
+		return rotation{Phase: account.PhaseSent, SendDeadline: at(deadline)}
 	}
 
 	refusedAt := func(d time.Duration) rotation {
@@ -38,7 +38,7 @@ func TestResumeAt(t *testing.T) {
 		settles    = begun + 45*time.Second
 		unverified = rotation{Phase: account.PhaseUnverified}
 		refused    = refusedAt(day - 10*time.Minute)
-		unresolved = rotation{Phase: account.PhaseUnresolved, Deadline: sent.Deadline}
+		unresolved = rotation{Phase: account.PhaseUnresolved, SendDeadline: sent.SendDeadline}
 
 		clean       lockout.Ledger
 		locked      = accounttest.See(clean, accounttest.LockedView(), at(2*time.Hour))
@@ -48,7 +48,7 @@ func TestResumeAt(t *testing.T) {
 
 	backedOff := sent
 	for range 50 {
-		backedOff.Wait = backedOff.Wait.AfterFailure(at(day-time.Hour), 1)
+		backedOff.SettleBackoff = backedOff.SettleBackoff.AfterFailure(at(day-time.Hour), 1)
 	}
 
 	tests := map[string]struct {
@@ -102,9 +102,9 @@ func TestResumeAt(t *testing.T) {
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		s.Ledger = tt.ledger
-		s.Record.Slot = at(slot)
+		s.Record.NextCheckSlot = at(slot)
 		r := tt.rotation
-		r.Method, r.KnownUser, r.LoggedIn = account.MethodDirectory, true, true
+		r.Method, r.AnyPasswordWorked, r.StoredPasswordWorked = account.MethodDirectory, true, true
 		if r.Begun.IsZero() {
 			r.Begun = at(begun)
 		}
@@ -117,22 +117,22 @@ func TestResumeAt(t *testing.T) {
 		if tt.want == never {
 			want = time.Time{}
 		}
-		if got := s.ResumeAt(now); !got.Equal(want) {
+		if got := s.RotationResumesAt(now); !got.Equal(want) {
 			t.Errorf("%s: ResumeAt = %v, want %v", name, got, want)
 		}
 
 		if r.Phase == account.PhaseIdle {
 			continue
 		}
-		if action, got := s.Due(now); action != account.ActionRotate || !got.Equal(want) {
+		if action, got := s.NextSweepAction(now); action != account.ActionRotate || !got.Equal(want) {
 			t.Errorf("%s: Due = %s, %v, want a rotation at %v", name, action, got, want)
 		}
-		if got := s.DirectoryDue(now); !got.Equal(want) {
+		if got := s.DirectoryRotationDueAt(now); !got.Equal(want) {
 			t.Errorf("%s: DirectoryDue = %v, want %v", name, got, want)
 		}
 
 		accounttest.WithPause(3 * day)(&s)
-		if action, got := s.Due(now); r.Phase == account.PhaseSent && (action != account.ActionRotate || !got.Equal(want)) {
+		if action, got := s.NextSweepAction(now); r.Phase == account.PhaseSent && (action != account.ActionRotate || !got.Equal(want)) {
 			t.Errorf("%s: in a pause, Due = %s, %v, want a rotation at %v", name, action, got, want)
 		}
 	}
@@ -143,12 +143,12 @@ func TestResumeAtUsesStandbyLedger(t *testing.T) {
 	t.Parallel()
 	begun := accounttest.Start.Add(12 * time.Hour)
 	now := accounttest.Start.Add(account.Day)
-	pair := func(phase account.Phase, current, standby lockout.Ledger) account.Snapshot {
+	pair := func(phase account.RotationPhase, current, standby lockout.Ledger) account.Snapshot {
 		rotating := func(s *account.Snapshot) {
 			s.Integration.Rotation = account.RotationStatus{
-				Method: account.MethodDirectory, Phase: phase, Begun: begun, Deadline: begun, KnownUser: true, LoggedIn: true,
+				Method: account.MethodDirectory, Phase: phase, Begun: begun, SendDeadline: begun, AnyPasswordWorked: true, StoredPasswordWorked: true,
 			}
-			s.Record.Slot = now.Add(17 * time.Minute)
+			s.Record.NextCheckSlot = now.Add(17 * time.Minute)
 		}
 
 		s := accounttest.Snapshot()
@@ -157,25 +157,25 @@ func TestResumeAtUsesStandbyLedger(t *testing.T) {
 		accounttest.BesideStandby(rotating, accounttest.WithLedger(standby))(&s)
 		return s
 	}
-	if got := pair(account.PhaseUnresolved, accounttest.HeldTwice, lockout.Ledger{}).ResumeAt(now); !got.Equal(begun) {
+	if got := pair(account.PhaseUnresolved, accounttest.HeldTwice, lockout.Ledger{}).RotationResumesAt(now); !got.Equal(begun) {
 		t.Errorf("current account held: ResumeAt = %v, want %v", got, begun)
 	}
 
 	s := pair(account.PhaseUnresolved, lockout.Ledger{}, accounttest.HeldTwice)
-	if got := s.ResumeAt(now); !got.IsZero() {
+	if got := s.RotationResumesAt(now); !got.IsZero() {
 		t.Errorf("standby held: ResumeAt = %v, want zero", got)
 	}
-	if action, got := s.Due(now); action != account.ActionCheck || !got.Equal(s.Record.Slot) {
-		t.Errorf("standby held: Due = %s, %v, want a check at %v", action, got, s.Record.Slot)
+	if action, got := s.NextSweepAction(now); action != account.ActionCheck || !got.Equal(s.Record.NextCheckSlot) {
+		t.Errorf("standby held: Due = %s, %v, want a check at %v", action, got, s.Record.NextCheckSlot)
 	}
 
 	s = pair(account.PhaseSent, lockout.Ledger{}, lockout.Ledger{})
-	if action, got := s.Due(now); action != account.ActionRotate || !got.Equal(begun.Add(5*time.Second)) {
+	if action, got := s.NextSweepAction(now); action != account.ActionRotate || !got.Equal(begun.Add(5*time.Second)) {
 		t.Errorf("sent: Due = %s, %v", action, got)
 	}
 
 	accounttest.WithPause(3 * account.Day)(&s)
-	if action, _ := s.Due(now); action != account.ActionRotate {
+	if action, _ := s.NextSweepAction(now); action != account.ActionRotate {
 		t.Errorf("paused: Due = %s, want a rotation", action)
 	}
 }
@@ -187,7 +187,7 @@ func TestCheckIsRetriedSoonAfterRotation(t *testing.T) {
 	const slot = time.Hour
 	tests := map[string]struct {
 		loggedIn bool
-		login    account.LoginKnown
+		login    account.LastLoginResult
 		failures int
 		locked   bool
 		want     time.Duration
@@ -204,18 +204,18 @@ func TestCheckIsRetriedSoonAfterRotation(t *testing.T) {
 
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
-		s.Integration.Rotation.LoggedIn = tt.loggedIn
-		s.Record.Login = tt.login
+		s.Integration.Rotation.StoredPasswordWorked = tt.loggedIn
+		s.Record.LastLoginResult = tt.login
 		s.Record.Failures = tt.failures
 		s.Record.LastCheck = accounttest.Start
-		s.Record.SlotBase = accounttest.Start
-		s.Record.Slot = accounttest.Start.Add(slot)
+		s.Record.SlotComputedAt = accounttest.Start
+		s.Record.NextCheckSlot = accounttest.Start.Add(slot)
 		if tt.locked {
 			accounttest.WithDirectory(&s)
 			s.Ledger = accounttest.See(s.Ledger, accounttest.LockedView(), accounttest.Start)
 		}
 
-		if got := s.DueAt(accounttest.Start.Add(time.Second)).Sub(accounttest.Start); got != tt.want {
+		if got := s.CheckDueAt(accounttest.Start.Add(time.Second)).Sub(accounttest.Start); got != tt.want {
 			t.Errorf("%s: due after %v, want %v", name, got, tt.want)
 		}
 	}

@@ -6,44 +6,46 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
-// A Retirement says whether an integration can do without its password. The advice, retire/, the agent's reminders and its page follow it.
-type Retirement string
+// A RetirementReadiness says whether an integration can do without its password. The advice, retire/, the agent's reminders and its page follow it.
+type RetirementReadiness string
 
 // The answers, from the furthest from a retirement to the nearest.
 const (
-	RetirementNeedsTokens Retirement = "needs_tokens"  // no token has opened a module, or tokens fail
-	RetirementRead        Retirement = "recently_read" // an application has read the password within UsageWindow
-	RetirementTooEarly    Retirement = "too_early"     // reads have not been recorded for long enough to know of a monthly job
-	RetirementPossible    Retirement = "possible"
-	RetirementAdvised     Retirement = "advised" // it takes the place of any repair of the password
+	RetirementNeedsTokens RetirementReadiness = "needs_tokens"  // no token has opened a module, or tokens fail
+	RetirementRead        RetirementReadiness = "recently_read" // an application has read the password within UsageWindow
+	RetirementTooEarly    RetirementReadiness = "too_early"     // reads have not been recorded for long enough to know of a monthly job
+	RetirementPossible    RetirementReadiness = "possible"
+	RetirementAdvised     RetirementReadiness = "advised" // it takes the place of any repair of the password
 )
 
-// Retirement decides whether to retire the stored password. It ignores that an integration is disabled, so that a leaked password can be
+// RetirementReadiness decides whether to retire the stored password. It ignores that an integration is disabled, so that a leaked password can be
 // removed.
-func (s Snapshot) Retirement(now time.Time) Retirement {
+func (s Snapshot) RetirementReadiness(now time.Time) RetirementReadiness {
 	s = s.WithoutEndedLock(now)
 	s.Integration.Disabled = false
 	switch {
-	case !s.OpenedModule() || judgeToken(s, now).critical():
+	case !s.TokenAccessedModule() || judgeToken(s, now).critical():
 		return RetirementNeedsTokens
-	case InUse(s.Usage.Password, now):
+	case InUse(s.Usage.PasswordReadAt, now):
 		return RetirementRead
-	case WatchedBriefly(s.Usage.Since, now):
+	case UsageHistoryTooShort(s.Usage.Since, now):
 		return RetirementTooEarly
 	}
 
 	// If no token was read either, applications may keep a copy. A rotation repairs a managed password, and retire/ verifies a token first.
 	denial := lockout.AllowToken(s.Ledger, now).Denial
 	mayTest := denial == lockout.Allowed || denial == lockout.DenyInFlight
-	if s.PasswordUnused(now) && !s.ApplicationsFollowRotations() && s.SupportsChangePassword() && mayTest {
+	if s.PasswordUnused(now) && !s.ApplicationsFollowRotations() && s.SupportsChangePasswordCmd() && mayTest {
 		return RetirementAdvised
 	}
 	return RetirementPossible
 }
 
-// WatchedBriefly reports whether reads of a password have been recorded for less than UsageWindow.
-func WatchedBriefly(since, now time.Time) bool { return since.IsZero() || now.Sub(since) < UsageWindow }
+// UsageHistoryTooShort reports whether reads of a password have been recorded for less than UsageWindow.
+func UsageHistoryTooShort(since, now time.Time) bool {
+	return since.IsZero() || now.Sub(since) < UsageWindow
+}
 
-// WatchedBrieflyWarning is the warning for retiring a password whose reads were recorded only briefly.
-const WatchedBrieflyWarning = "reads of the password were watched for less than 35 days, so a monthly job may still need it, " +
+// ShortUsageHistoryWarning is the warning for retiring a password whose reads were recorded only briefly.
+const ShortUsageHistoryWarning = "reads of the password were watched for less than 35 days, so a monthly job may still need it, " +
 	"and an application with its own copy never shows up: wait, unless you know that all applications use tokens"

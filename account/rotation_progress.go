@@ -8,61 +8,61 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Phase is the stage that a rotation has reached.
-type Phase string
+// RotationPhase is the stage that a rotation has reached.
+type RotationPhase string
 
 // The phases.
 const (
-	PhaseIdle       Phase = "idle"       // no rotation is running
-	PhasePrepared   Phase = "prepared"   // the new password is stored, but was not sent to Oracle
-	PhaseSent       Phase = "sent"       // the new password was sent, or is about to be, and it is unclear whether Oracle has set it
-	PhaseUnverified Phase = "unverified" // Oracle reported that it set the new password, but no login has verified it yet
-	PhaseUnresolved Phase = "unresolved" // it is unclear which password is valid, and the engine is not allowed to try more logins
+	PhaseIdle       RotationPhase = "idle"       // no rotation is running
+	PhasePrepared   RotationPhase = "prepared"   // the new password is stored, but was not sent to Oracle
+	PhaseSent       RotationPhase = "sent"       // the new password was sent, or is about to be, and it is unclear whether Oracle has set it
+	PhaseUnverified RotationPhase = "unverified" // Oracle reported that it set the new password, but no login has verified it yet
+	PhaseUnresolved RotationPhase = "unresolved" // it is unclear which password is valid, and the engine is not allowed to try more logins
 )
 
-// Phases lists every phase.
-func Phases() []Phase {
-	return []Phase{PhaseIdle, PhasePrepared, PhaseSent, PhaseUnverified, PhaseUnresolved}
+// RotationPhases lists every phase.
+func RotationPhases() []RotationPhase {
+	return []RotationPhase{PhaseIdle, PhasePrepared, PhaseSent, PhaseUnverified, PhaseUnresolved}
 }
 
 // setMargin is the extra wait after a password change's deadline, so that Oracle can apply a request sent at the last moment.
 const setMargin = 5 * time.Second
 
-// Progress is the state of a running rotation. The zero value means that none is running. The password is encoded separately.
-type Progress struct {
-	Phase    Phase        `json:"phase"`
-	Password secret.Value `json:"-"`                 // the new password; cleared once Served is set
-	Served   bool         `json:"served,omitempty"`  // applications already read the new password, although no login has verified it
-	Deadline time.Time    `json:"deadline,omitzero"` // the latest change request must be sent by this time
-	// UserID is the user's ID in the directory, and SetBefore is when the password last changed. Both are looked up before the first
+// RotationProgress is the state of a running rotation. The zero value means that none is running. The password is encoded separately.
+type RotationProgress struct {
+	Phase             RotationPhase `json:"phase"`
+	Password          secret.Value  `json:"-"`                 // the new password; cleared once Served is set
+	NewPasswordServed bool          `json:"served,omitempty"`  // applications already read the new password, although no login has verified it
+	SendDeadline      time.Time     `json:"deadline,omitzero"` // the latest change request must be sent by this time
+	// UserID is the user's ID in the directory, and OldPasswordSetAt is when the password last changed. Both are looked up before the first
 	// request to set the password, and are zero if the directory did not report them.
-	UserID    string    `json:"user_id,omitempty"`
-	SetBefore time.Time `json:"set_before,omitzero"`
-	Sends     int       `json:"sends,omitempty"` // the number of requests sent to set this password
-	Lost      bool      `json:"lost,omitempty"`  // a request got no answer, so Oracle may still apply it
-	Drawn     int       `json:"drawn,omitempty"` // passwords generated so far, including this one
+	UserID                 string    `json:"user_id,omitempty"`
+	OldPasswordSetAt       time.Time `json:"set_before,omitzero"`
+	SetRequestCount        int       `json:"sends,omitempty"` // the number of requests sent to set this password
+	SetUnanswered          bool      `json:"lost,omitempty"`  // a request got no answer, so Oracle may still apply it
+	GeneratedPasswordCount int       `json:"drawn,omitempty"` // passwords generated so far, including this one
 	// Refusals counts refused logins with the new password after Oracle confirmed the change. RefusedAt is the time of the latest.
 	Refusals  int       `json:"refusals,omitempty"`
 	RefusedAt time.Time `json:"refused_at,omitzero"`
 	Began     time.Time `json:"begun"`
-	// Wait is the backoff after failed attempts to find out which password is valid.
-	Wait   Retry             `json:"wait,omitzero"`
-	By     lockout.Initiator `json:"by"`
-	Actor  string            `json:"actor"`
-	Entity Entity            `json:"entity,omitzero"`
+	// SettleBackoff is the backoff after failed attempts to find out which password is valid.
+	SettleBackoff Retry             `json:"wait,omitzero"`
+	By            lockout.Initiator `json:"by"`
+	Actor         string            `json:"actor"`
+	Entity        Entity            `json:"entity,omitzero"`
 }
 
-// InPhase returns the phase, which is PhaseIdle for the zero value.
-func (p Progress) InPhase() Phase {
+// PhaseOrIdle returns the phase, which is PhaseIdle for the zero value.
+func (p RotationProgress) PhaseOrIdle() RotationPhase {
 	if p.Phase == "" {
 		return PhaseIdle
 	}
 	return p.Phase
 }
 
-// open reports whether the rotation may have replaced the stored password, in which case checks must not log in with it.
-func (p Progress) open() bool {
-	switch p.InPhase() {
+// mayHaveChangedPassword reports whether the rotation may have replaced the stored password, in which case checks must not log in with it.
+func (p RotationProgress) mayHaveChangedPassword() bool {
+	switch p.PhaseOrIdle() {
 	case PhaseSent, PhaseUnverified, PhaseUnresolved:
 		return true
 	case PhaseIdle, PhasePrepared:
@@ -74,39 +74,41 @@ func (p Progress) open() bool {
 const PropagationDelay = 5 * time.Second
 
 // Propagating reports whether the engine gives the pod PropagationDelay before it verifies a confirmed password. Meanwhile creds/ serves
-// that password, except to readers with watch, which wait. See Credential.Propagating.
-func (p Progress) Propagating() bool {
-	return p.Phase == PhaseUnverified && !p.Wait.NotBefore.IsZero() && p.Wait.Failures == 0 && p.Refusals == 0
+// that password, except to readers with watch, which wait. See Credential.WithPropagationWait.
+func (p RotationProgress) Propagating() bool {
+	return p.Phase == PhaseUnverified && !p.SettleBackoff.NotBefore.IsZero() && p.SettleBackoff.Failures == 0 && p.Refusals == 0
 }
 
-// CurrentSince returns from when applications read the new password, if it is stored as the current one at now.
-func (p Progress) CurrentSince(now time.Time) time.Time {
+// NewPasswordServedSince returns from when applications read the new password, if it is stored as the current one at now.
+func (p RotationProgress) NewPasswordServedSince(now time.Time) time.Time {
 	if p.Propagating() {
-		return clock.Earlier(p.Wait.NotBefore.Add(-PropagationDelay), now)
+		return clock.Earlier(p.SettleBackoff.NotBefore.Add(-PropagationDelay), now)
 	}
 	return now
 }
 
 // RetryMayLock reports whether Oracle has refused the new password, and applications have left so few attempts that another refusal
 // would lock the account. The guard allows a rotation that last login, but only for a password that may work.
-func (p Progress) RetryMayLock(l lockout.Ledger) bool { return p.Refusals > 0 && l.SpentWithReaders() }
-
-// Stale reports whether the rotation began so long ago that it may come from a snapshot, and another Vault may have rotated since.
-func (p Progress) Stale(now time.Time) bool { return now.Sub(p.Began) > candidateLife }
-
-// SettlesAt returns the earliest time to find out the result of an unanswered password change.
-func (p Progress) SettlesAt() time.Time { return p.Deadline.Add(setMargin) }
-
-func (p Progress) hasFutureTimestamps(now time.Time) bool {
-	latest := now.Add(clock.MaxStep)
-	return p.Began.After(latest) || p.RefusedAt.After(latest) || p.Deadline.After(latest.Add(SetTimeout))
+func (p RotationProgress) RetryMayLock(l lockout.Ledger) bool {
+	return p.Refusals > 0 && l.AtMaxWithReaderFailures()
 }
 
-// rebased moves future times back to now. Deadline may stay up to SetTimeout ahead, in case a request has just been sent.
-func (p Progress) rebased(now time.Time) Progress {
+// BeganLongAgo reports whether the rotation began so long ago that it may come from a snapshot, and another Vault may have rotated since.
+func (p RotationProgress) BeganLongAgo(now time.Time) bool { return now.Sub(p.Began) > candidateLife }
+
+// SettlesAt returns the earliest time to find out the result of an unanswered password change.
+func (p RotationProgress) SettlesAt() time.Time { return p.SendDeadline.Add(setMargin) }
+
+func (p RotationProgress) hasFutureTimestamps(now time.Time) bool {
+	latest := now.Add(clock.MaxStep)
+	return p.Began.After(latest) || p.RefusedAt.After(latest) || p.SendDeadline.After(latest.Add(SetTimeout))
+}
+
+// withFutureTimesClamped moves future times back to now. Deadline may stay up to SetTimeout ahead, in case a request has just been sent.
+func (p RotationProgress) withFutureTimesClamped(now time.Time) RotationProgress {
 	p.Began = clock.Earlier(p.Began, now)
 	p.RefusedAt = clock.Earlier(p.RefusedAt, now)
-	p.Deadline = clock.Earlier(p.Deadline, now.Add(SetTimeout))
+	p.SendDeadline = clock.Earlier(p.SendDeadline, now.Add(SetTimeout))
 	return p
 }
 

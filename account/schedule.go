@@ -12,8 +12,8 @@ const (
 	maxCronSpread = 15 * time.Minute
 )
 
-// ScheduleKey identifies the check schedule. It is stored with the time of the next check, to detect a change of schedule.
-func (p Policy) ScheduleKey() string {
+// CheckScheduleKey identifies the check schedule. It is stored with the time of the next check, to detect a change of schedule.
+func (p Policy) CheckScheduleKey() string {
 	if p.CheckSchedule != "" {
 		return "cron " + p.CheckSchedule
 	}
@@ -24,7 +24,7 @@ func (p Policy) ScheduleKey() string {
 // run up to a tenth of the period early or, with a cron schedule, up to a tenth of the interval late.
 func (p Policy) NextSlot(name string, base time.Time) time.Time {
 	if p.CheckSchedule == "" {
-		return base.Add(p.CheckPeriod - spread(name, p.CheckPeriod/spreadDivisor)).UTC()
+		return base.Add(p.CheckPeriod - staggerOffset(name, p.CheckPeriod/spreadDivisor)).UTC()
 	}
 
 	schedule, err := ParseCron(p.CheckSchedule)
@@ -39,7 +39,7 @@ func (p Policy) NextSlot(name string, base time.Time) time.Time {
 		if following.IsZero() {
 			following = slot
 		}
-		offset := spread(name, min(following.Sub(slot)/spreadDivisor, maxCronSpread))
+		offset := staggerOffset(name, min(following.Sub(slot)/spreadDivisor, maxCronSpread))
 		if at := slot.Add(offset); at.After(base) {
 			return at
 		}
@@ -49,8 +49,8 @@ func (p Policy) NextSlot(name string, base time.Time) time.Time {
 	return time.Time{}
 }
 
-// spread maps a name to a duration from 0 up to, but not including, width.
-func spread(name string, width time.Duration) time.Duration {
+// staggerOffset maps a name to a duration from 0 up to, but not including, width.
+func staggerOffset(name string, width time.Duration) time.Duration {
 	if width <= 0 {
 		return 0
 	}

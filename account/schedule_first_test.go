@@ -20,20 +20,20 @@ func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
 		"an old password":                  {basis: account.RotationBasis{Expiry: day(25)}, from: 21, to: 22},
 		"stored in its last three days":    {basis: account.RotationBasis{Expiry: day(2)}, from: 54, to: 60},
 		"a password that never expires":    {from: 54, to: 60},
-		"the engine's own password":        {basis: account.RotationBasis{Expiry: day(25), Own: true}, from: 54, to: 60},
+		"the engine's own password":        {basis: account.RotationBasis{Expiry: day(25), PasswordGenerated: true}, from: 54, to: 60},
 		"with rotate_before_expiry":        {basis: account.RotationBasis{Expiry: day(25)}, lead: account.Day, from: 23, to: 24},
 		"an older standby":                 {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(10)}, from: 6, to: 7},
 		"an expired standby":               {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(-1)}, from: 21, to: 22},
-		"the engine's own standby":         {basis: account.RotationBasis{Own: true, StandbyExpiry: day(10), StandbyOwn: true}, from: 54, to: 60},
-		"a standby that was just in use":   {basis: account.RotationBasis{Own: true, Rotated: true, StandbyExpiry: day(4)}, from: 2, to: 2},
-		"a standby that has weeks to live": {basis: account.RotationBasis{Own: true, Rotated: true, StandbyExpiry: day(25)}, from: 21, to: 22},
+		"the engine's own standby":         {basis: account.RotationBasis{PasswordGenerated: true, StandbyExpiry: day(10), StandbyPasswordGenerated: true}, from: 54, to: 60},
+		"a standby that was just in use":   {basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(4)}, from: 2, to: 2},
+		"a standby that has weeks to live": {basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(25)}, from: 21, to: 22},
 	} {
 		policy := account.Policy{RotationPeriod: 60 * account.Day, RotateBeforeExpiry: test.lead}
 		basis := test.basis
-		basis.Last = day(0)
+		basis.CurrentSince = day(0)
 
 		for _, integration := range names("int-%d", 20) {
-			basis.Name = integration
+			basis.EntryName = integration
 			if next := policy.NextRotation(basis, day(0)); next.Before(day(test.from)) || next.After(day(test.to)) {
 				t.Errorf("%s: %s rotates after %v, want %d to %d days", name, integration, next.Sub(day(0)), test.from, test.to)
 			}

@@ -275,7 +275,7 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 		s.Integration.BecameCurrent = accounttest.Start.Add(-40 * day)
 	}
 
-	full := func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = accounttest.Start.Add(2 * day) }
+	full := func(s *account.Snapshot) { s.Integration.Rotation.CandidatesFullUntil = accounttest.Start.Add(2 * day) }
 	tests := map[string]struct {
 		changes []accounttest.Change
 		action  account.Action
@@ -289,18 +289,18 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.Method = account.MethodNone }},
 			account.ActionCheck,
 		},
-		"no password has logged in":       {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.KnownUser = false }}, account.ActionCheck},
-		"a directory logs in as the user": {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.Shared = true }}, account.ActionCheck},
+		"no password has logged in":       {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.AnyPasswordWorked = false }}, account.ActionCheck},
+		"a directory logs in as the user": {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.UserSharedWithDirectory = true }}, account.ActionCheck},
 		"the host is not allowed":         {[]accounttest.Change{func(s *account.Snapshot) { s.HostAllowed = false }}, account.ActionCheck},
 		"the directory does not serve it": {
-			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.NotServed = account.ErrUserNotAllowed }},
+			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.NotServedErr = account.ErrUserNotAllowed }},
 			account.ActionCheck,
 		},
 		"no rotation by schedule":         {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.RotationPeriod = 0 }}, account.ActionCheck},
 		"rotations are switched off":      {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.DisableAutomatedRotation = true }}, account.ActionCheck},
 		"five are kept":                   {[]accounttest.Change{full}, account.ActionCheck},
 		"too many failed":                 {[]accounttest.Change{accounttest.AfterTenFailures}, account.ActionCheck},
-		"a check is due, too":             {[]accounttest.Change{func(s *account.Snapshot) { s.Record.Slot = accounttest.Start }}, account.ActionRotate},
+		"a check is due, too":             {[]accounttest.Change{func(s *account.Snapshot) { s.Record.NextCheckSlot = accounttest.Start }}, account.ActionRotate},
 		"a pair":                          {[]accounttest.Change{accounttest.BesideStandby()}, account.ActionRotate},
 		"a pair whose standby is charged": {[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLedger(accounttest.HeldOnce))}, account.ActionCheck},
 		"a pair whose current is charged": {
@@ -314,14 +314,14 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
-		s.Record.Slot = accounttest.Start.Add(day + 17*time.Minute)
+		s.Record.NextCheckSlot = accounttest.Start.Add(day + 17*time.Minute)
 		scheduled(&s)
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
 
 		now := accounttest.Start.Add(day)
-		action, at := s.Due(now)
+		action, at := s.NextSweepAction(now)
 		if action != tt.action {
 			t.Errorf("%s: %s at %v after start", name, action, at.Sub(accounttest.Start))
 		}
@@ -346,21 +346,21 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 		"one failed a second ago":   {[]accounttest.Change{failed}, 59 * time.Second},
 		"one failed, in a pause":    {[]accounttest.Change{failed, accounttest.WithPause(2 * account.Day)}, account.Day},
 		"one failed, after a pause": {[]accounttest.Change{failed, accounttest.WithPause(account.Day)}, 59 * time.Second},
-		"five are kept":             {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = now.Add(time.Minute) }}, time.Minute},
-		"five were kept":            {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = now.Add(-time.Minute) }}, 0},
+		"five are kept":             {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.CandidatesFullUntil = now.Add(time.Minute) }}, time.Minute},
+		"five were kept":            {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.CandidatesFullUntil = now.Add(-time.Minute) }}, 0},
 		"one failed, and five are kept": {
-			[]accounttest.Change{failed, func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = now.Add(time.Minute) }},
+			[]accounttest.Change{failed, func(s *account.Snapshot) { s.Integration.Rotation.CandidatesFullUntil = now.Add(time.Minute) }},
 			time.Minute,
 		},
 	} {
 		s := accounttest.Snapshot()
 		accounttest.RotatesMonthly(&s)
-		s.Integration.BecameCurrent, s.Record.Slot = accounttest.Start.Add(-40*account.Day), now.Add(5*account.Day)
+		s.Integration.BecameCurrent, s.Record.NextCheckSlot = accounttest.Start.Add(-40*account.Day), now.Add(5*account.Day)
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
 
-		action, at := s.Due(now)
+		action, at := s.NextSweepAction(now)
 		if late := max(at.Sub(now), 0); action != account.ActionRotate || late != tt.want {
 			t.Errorf("%s: %s in %v", name, action, at.Sub(now))
 		}
@@ -407,22 +407,22 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
-		s.Record.Slot = now.Add(time.Hour)
+		s.Record.NextCheckSlot = now.Add(time.Hour)
 		s.Ledger, s.Policy.LoginFailureBudget, s.Integration.Rotation.Candidates = tt.ledger, tt.budget, tt.kept
 		s.Integration.Rotation.Phase = account.PhaseIdle
 
-		action, at := s.Due(now)
+		action, at := s.NextSweepAction(now)
 		if due := !at.IsZero() && !at.After(now); due != tt.due || action != account.ActionCheck {
 			t.Errorf("%s: due to %s at %v after start", name, action, at.Sub(accounttest.Start))
 		}
-		if due := !s.DirectoryDue(now).IsZero(); due != tt.due {
+		if due := !s.DirectoryRotationDueAt(now).IsZero(); due != tt.due {
 			t.Errorf("%s: of a directory: %v", name, due)
 		}
 
 		whole := accounttest.Snapshot()
-		whole.Record.Slot = now.Add(time.Hour)
+		whole.Record.NextCheckSlot = now.Add(time.Hour)
 		accounttest.BesideStandby(func(other *account.Snapshot) { *other = s })(&whole)
-		if _, at := whole.Due(now); at.After(now) == tt.due {
+		if _, at := whole.NextSweepAction(now); at.After(now) == tt.due {
 			t.Errorf("%s: of a standby: at %v after start", name, at.Sub(accounttest.Start))
 		}
 	}

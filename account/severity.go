@@ -11,7 +11,7 @@ const (
 	SeverityOK       Severity = "ok"       // nothing to do
 )
 
-// Severities returns the severities that a verdict with this reason can have, the worst first. See Verdict.Raised.
+// Severities returns the severities that a verdict with this reason can have, the worst first. See Verdict.RaisedToCritical.
 func (r Reason) Severities() []Severity {
 	if r == ReasonPasswordLoginsEnded || r == ReasonUnverified || r == ReasonNeverChecked {
 		return []Severity{SeverityCritical, r.row().severity}

@@ -9,10 +9,10 @@ import (
 )
 
 // This file tells a short fault of a module, a directory or a signer from one that lasts. The status shows both at once. The engine
-// tries once more after ShortFault, and the agent announces only a fault that lasts.
+// tries once more after LastingFaultThreshold, and the agent announces only a fault that lasts.
 
-// ShortFault is the least time between two failures that show a lasting fault.
-const ShortFault = 5 * time.Minute
+// LastingFaultThreshold is the least time between two failures that show a lasting fault.
+const LastingFaultThreshold = 5 * time.Minute
 
 // A FailureSeries is a series of failures without a success between them. The zero value is no fault.
 type FailureSeries struct {
@@ -20,24 +20,24 @@ type FailureSeries struct {
 	Last  time.Time `json:"last_time"`
 }
 
-// Lasts reports whether two of the failures were seen at least ShortFault apart.
-func (f FailureSeries) Lasts() bool { return f.Last.Sub(f.First) >= ShortFault }
+// IsLasting reports whether two of the failures were seen at least LastingFaultThreshold apart.
+func (f FailureSeries) IsLasting() bool { return f.Last.Sub(f.First) >= LastingFaultThreshold }
 
 // With returns f with another failure.
 func (f FailureSeries) With(failure time.Time) FailureSeries {
-	return FailureSeries{First: firstOf(f.First, failure), Last: clock.Later(f.Last, failure)}
+	return FailureSeries{First: earliestNonZero(f.First, failure), Last: clock.Later(f.Last, failure)}
 }
 
 // retryAt returns when another try shows whether the fault lasts. It returns zero if there is no fault, or if that is already known.
 func (f FailureSeries) retryAt() time.Time {
-	if f.First.IsZero() || f.Lasts() {
+	if f.First.IsZero() || f.IsLasting() {
 		return time.Time{}
 	}
-	return f.First.Add(ShortFault)
+	return f.First.Add(LastingFaultThreshold)
 }
 
-// faultSince returns the fault that began at first. The last try may have been before that.
-func faultSince(first, lastTry time.Time) FailureSeries {
+// failuresSince returns the fault that began at first. The last try may have been before that.
+func failuresSince(first, lastTry time.Time) FailureSeries {
 	return FailureSeries{First: first, Last: clock.Later(first, lastTry)}
 }
 
@@ -62,35 +62,35 @@ func (s Snapshot) moduleRetryAt(now time.Time) time.Time {
 	}
 
 	// The check logs in to both accounts of a pair.
-	at := faultSince(reported.Since, s.Record.SlotBase).retryAt()
+	at := failuresSince(reported.Since, s.Record.SlotComputedAt).retryAt()
 	for _, one := range s.Accounts() {
 		at = guardedRetry(at, one.Ledger, s.Policy, lockout.ByRetry, now)
 	}
 	return at
 }
 
-// Fault returns the failures of an unreachable signer. After the first, only tests of its key are recorded.
-func (s Signer) Fault() FailureSeries {
+// UnreachableFailures returns the failures of an unreachable signer. After the first, only tests of its key are recorded.
+func (s Signer) UnreachableFailures() FailureSeries {
 	if s.State() != SignerUnreachable {
 		return FailureSeries{}
 	}
 	current, _ := s.Key(KeyCurrent)
-	return faultSince(s.Health.Since, current.Tried)
+	return failuresSince(s.Health.Since, current.TrialFailedAt)
 }
 
-// FaultOf returns the failures of an unreachable directory. After a start, only the first is known.
-func (h DirectoryHealth) FaultOf(d Directory) FailureSeries {
+// UnreachableFailures returns the failures of an unreachable directory. After a start, only the first is known.
+func (h DirectoryHealth) UnreachableFailures(d Directory) FailureSeries {
 	if h.StateOf(d) != DirectoryUnreachable {
 		return FailureSeries{}
 	}
-	return faultSince(h.Since, h.Checked)
+	return failuresSince(h.Since, h.Checked)
 }
 
 // DirectoryRetry returns when to try an unreachable directory again, or zero. After an unanswered login, a second one would hold a
 // fusion directory, so it only gets a ping.
 func DirectoryRetry(d Directory, h DirectoryHealth, l lockout.Ledger, p Policy, now time.Time) (at time.Time, onlyPing bool) {
-	at = h.FaultOf(d).retryAt()
-	l = l.HeldFor(d.ID)
+	at = h.UnreachableFailures(d).retryAt()
+	l = l.WithHoldScopedTo(d.ID)
 
 	switch {
 	case d.Rotating:

@@ -28,8 +28,8 @@ type Signer struct {
 
 	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
 	Disabled            bool     `json:"disabled,omitempty"`             // applications get no tokens
-	// Pod is the URL of the first pod that accepted a token. It stays set even if the integration that sent the token is deleted.
-	Pod string `json:"pod,omitempty"`
+	// FirstPodURL is the URL of the first pod that accepted a token. It stays set even if the integration that sent the token is deleted.
+	FirstPodURL string `json:"pod,omitempty"`
 
 	Keys   []SigningKey `json:"-"` // the oldest first
 	Health SignerHealth `json:"health,omitzero"`
@@ -55,17 +55,17 @@ func (s Signer) Permits(username, serverURL string) error {
 
 // Serves returns an error if this integration may not use the signer to request tokens for the user.
 func (s Signer) Serves(integration, username, serverURL string) error {
-	return cmp.Or(allowsIntegration(s.AllowedIntegrations, integration), s.Permits(username, serverURL))
+	return cmp.Or(checkIntegrationAllowed(s.AllowedIntegrations, integration), s.Permits(username, serverURL))
 }
 
 // PermitsAddress returns an error if the signer's tokens must not be sent to serverURL. Once a pod has accepted a token, any other server
 // needs its exact host in AllowedServerHosts, because a rogue server could replay tokens against the real pod.
 func (s Signer) PermitsAddress(serverURL string) error {
-	if s.Pod == "" || s.Pod == serverURL || listsAddress(s.AllowedServerHosts, serverURL) {
+	if s.FirstPodURL == "" || s.FirstPodURL == serverURL || listsExactAddress(s.AllowedServerHosts, serverURL) {
 		return nil
 	}
 	return fmt.Errorf("the signer's tokens open %s, so %s must be listed exactly in allowed_server_hosts: %s",
-		oracle.Host(s.Pod), oracle.Host(serverURL), askIfSameDomain)
+		oracle.Host(s.FirstPodURL), oracle.Host(serverURL), askIfSameDomain)
 }
 
 // Allowlists returns the signer's allowed_* fields.
@@ -73,9 +73,9 @@ func (s Signer) Allowlists() Allowlists {
 	return Allowlists{Usernames: s.AllowedUsernames, ServerHosts: s.AllowedServerHosts, Integrations: s.AllowedIntegrations}
 }
 
-// Lacking returns the values that the allowlists need before the signer serves these users of an integration.
-func (s Signer) Lacking(integration string, usernames []string, serverURL string) Allowlists {
-	lacking := s.Allowlists().lacking(integration, usernames)
+// MissingAllowlistEntries returns the values that the allowlists need before the signer serves these users of an integration.
+func (s Signer) MissingAllowlistEntries(integration string, usernames []string, serverURL string) Allowlists {
+	lacking := s.Allowlists().missingEntries(integration, usernames)
 	if !servesHost(s.AllowedServerHosts, serverURL) || s.PermitsAddress(serverURL) != nil {
 		lacking.ServerHosts = []string{oracle.Host(serverURL)}
 	}

@@ -26,17 +26,17 @@ func SignerStates() []SignerState {
 
 // SignerHealth summarizes the domain's recent responses.
 type SignerHealth struct {
-	State       SignerState         `json:"state,omitempty"`
-	Since       time.Time           `json:"since,omitzero"`
-	LastSuccess time.Time           `json:"last_success,omitzero"`
-	Refusal     oracle.TokenRefusal `json:"refusal,omitempty"`
-	Detail      string              `json:"detail,omitempty"`
-	Named       string              `json:"named,omitempty"` // the user for whom a token was requested in the last key test
+	State          SignerState         `json:"state,omitempty"`
+	Since          time.Time           `json:"since,omitzero"`
+	LastSuccess    time.Time           `json:"last_success,omitzero"`
+	Refusal        oracle.TokenRefusal `json:"refusal,omitempty"`
+	Detail         string              `json:"detail,omitempty"`
+	TestedUsername string              `json:"named,omitempty"` // the user for whom a token was requested in the last key test
 	// Throttled is set if State is SignerUnreachable because the identity domain keeps answering 429.
 	Throttled bool `json:"throttled,omitempty"`
-	// NextTrial is when to retry a key test that could not finish. NeedsUser is set if there was no user to request a token for.
-	NextTrial time.Time `json:"next_trial,omitzero"`
-	NeedsUser bool      `json:"needs_user,omitempty"`
+	// KeyTrialRetryAt is when to retry a key test that could not finish. TrialNeedsUser is set if there was no user to request a token for.
+	KeyTrialRetryAt time.Time `json:"next_trial,omitzero"`
+	TrialNeedsUser  bool      `json:"needs_user,omitempty"`
 }
 
 // KeyPhase is the stage of a signing key's life cycle.
@@ -55,11 +55,11 @@ type SigningKey struct {
 	Phase    KeyPhase  `json:"phase"`
 	SHA256   string    `json:"sha256"` // the certificate's fingerprint
 	NotAfter time.Time `json:"not_after"`
-	// Tried is when a test request signed with this key last failed. Imported is set once the engine has imported the certificate.
+	// TrialFailedAt is when a test request signed with this key last failed. Imported is set once the engine has imported the certificate.
 	// ImportTried is the time of the last attempt to import or remove the certificate.
-	Tried       time.Time `json:"tried,omitzero"`
-	Imported    bool      `json:"imported,omitempty"`
-	ImportTried time.Time `json:"import_tried,omitzero"`
+	TrialFailedAt time.Time `json:"tried,omitzero"`
+	Imported      bool      `json:"imported,omitempty"`
+	ImportTried   time.Time `json:"import_tried,omitzero"`
 	// LastTokenExpiry is when a retired key's last token expires. Destroyed is set once the private key is deleted and only the certificate
 	// remains to be removed.
 	LastTokenExpiry time.Time `json:"over,omitzero"`
@@ -67,14 +67,14 @@ type SigningKey struct {
 	// TrialError is why the last test of the key failed. DirectoryError is why importing or removing its certificate last failed.
 	TrialError     string `json:"trial_error,omitempty"`
 	DirectoryError string `json:"directory_error,omitempty"`
-	// Unplanned is when this key was created ahead of schedule, because the domain had stopped trusting the previous key. It is zero
+	// CreatedEarlyAt is when this key was created ahead of schedule, because the domain had stopped trusting the previous key. It is zero
 	// for all other keys.
-	Unplanned time.Time `json:"unplanned,omitzero"`
+	CreatedEarlyAt time.Time `json:"unplanned,omitzero"`
 }
 
 const (
-	// keyRetry is the delay before retrying an untrusted key or a refused token.
-	keyRetry = time.Hour
+	// keyRetryDelay is the delay before retrying an untrusted key or a refused token.
+	keyRetryDelay = time.Hour
 	// longestToken is the maximum lifetime of a token, regardless of token_ttl.
 	longestToken = time.Hour
 	// confirmDelay is the wait before retesting a current key that the domain has refused. If the test fails, the key is replaced.
@@ -121,10 +121,10 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	}
 
 	// A test that could not finish delays all tests, unless a wrong clock wrote the time of its retry.
-	delaysTrials := s.Health.NextTrial.Before(now.Add(keyRetry + clock.MaxStep))
+	delaysTrials := s.Health.KeyTrialRetryAt.Before(now.Add(keyRetryDelay + clock.MaxStep))
 	for i, p := range steps {
 		if p.step == TryKey && delaysTrials {
-			p.at = clock.Later(p.at, s.Health.NextTrial)
+			p.at = clock.Later(p.at, s.Health.KeyTrialRetryAt)
 		}
 		steps[i].at = clock.Later(p.at, time.Unix(0, 0)) // to the caller, zero would mean never
 	}
@@ -149,12 +149,12 @@ func (s Signer) renewalSteps(now time.Time) []plannedStep {
 		}
 		return steps
 
-	case s.Stale(next, now): // The next key's certificate was not imported in time.
+	case s.KeyExpiresTooSoon(next, now): // The next key's certificate was not imported in time.
 		return []plannedStep{{step: MakeKey}}
 
-	case s.canImport() && (!next.Imported || !next.Tried.IsZero()):
+	case s.canImportCertificate() && (!next.Imported || !next.TrialFailedAt.IsZero()):
 		// Import again after a failed key test, in case the certificate was removed from the domain.
-		return []plannedStep{{ImportKey, afterTry(next.ImportTried, now)}}
+		return []plannedStep{{ImportKey, keyRetryAt(next.ImportTried, now)}}
 	}
 	return nil
 }
@@ -170,7 +170,7 @@ func (s Signer) trialSteps(now time.Time) []plannedStep {
 	if hasCurrent && s.Health.State == "" { // a change of settings has cleared Health, so test the key again
 		steps = append(steps, plannedStep{step: TryKey})
 	}
-	if at := s.Fault().retryAt(); !at.IsZero() {
+	if at := s.UnreachableFailures().retryAt(); !at.IsZero() {
 		steps = append(steps, plannedStep{TryKey, at})
 	}
 
@@ -178,9 +178,9 @@ func (s Signer) trialSteps(now time.Time) []plannedStep {
 	failing := s.Health.State == SignerRefused || s.Health.State == SignerUnreachable
 	switch {
 	case hasNext:
-		steps = append(steps, plannedStep{TryKey, afterTry(next.Tried, now)})
+		steps = append(steps, plannedStep{TryKey, keyRetryAt(next.TrialFailedAt, now)})
 	case hasCurrent && failing: // Keep testing, since there may be no integration whose checks would notice a recovery.
-		steps = append(steps, plannedStep{TryKey, afterTry(clock.Later(current.Tried, s.Health.Since), now)})
+		steps = append(steps, plannedStep{TryKey, keyRetryAt(clock.Later(current.TrialFailedAt, s.Health.Since), now)})
 	}
 	return steps
 }
@@ -190,7 +190,7 @@ func (s Signer) cleanupSteps() []plannedStep {
 	var steps []plannedStep
 	for _, k := range s.Keys {
 		if k.Phase == KeyRetired {
-			steps = append(steps, plannedStep{DestroyKey, s.retiredDue(k)})
+			steps = append(steps, plannedStep{DestroyKey, s.nextKeyCleanupAt(k)})
 		}
 	}
 	return steps
@@ -204,10 +204,10 @@ func (s Signer) LostTrust() bool {
 
 // regainTrust returns the next step after the domain refuses the current key: retest the key, then replace it (at most once a day).
 func (s Signer) regainTrust(current SigningKey) plannedStep {
-	if !current.Tried.After(s.Health.Since) {
+	if !current.TrialFailedAt.After(s.Health.Since) {
 		return plannedStep{TryKey, s.Health.Since.Add(confirmDelay)}
 	}
-	return plannedStep{MakeKey, current.Unplanned.Add(Day)}
+	return plannedStep{MakeKey, current.CreatedEarlyAt.Add(Day)}
 }
 
 // DomainFull reports whether the import of the next certificate must wait for the removal of an old one.
@@ -222,47 +222,49 @@ func (s Signer) DestroyAt(k SigningKey) time.Time {
 	return k.LastTokenExpiry
 }
 
-// retiredDue returns when the next cleanup step for a replaced key is due. First the private key is destroyed. Then the directory removes
+// nextKeyCleanupAt returns when the next cleanup step for a replaced key is due. First the private key is destroyed. Then the directory removes
 // the certificate or, without a directory, the key's metadata is dropped.
-func (s Signer) retiredDue(k SigningKey) time.Time {
+func (s Signer) nextKeyCleanupAt(k SigningKey) time.Time {
 	switch {
 	case !k.Destroyed:
 		return s.DestroyAt(k)
 	case s.Directory != "":
-		return k.ImportTried.Add(keyRetry)
+		return k.ImportTried.Add(keyRetryDelay)
 	}
-	return k.Forgotten()
+	return k.KeepMetadataUntil()
 }
 
-// retiredShown is how long the status asks operators to remove a destroyed key's certificate.
-const retiredShown = 30 * Day
+// removalReminderPeriod is how long the status asks operators to remove a destroyed key's certificate.
+const removalReminderPeriod = 30 * Day
 
-// Forgotten returns when a retired key's metadata may be dropped.
-func (k SigningKey) Forgotten() time.Time {
-	return clock.Earlier(k.NotAfter, k.LastTokenExpiry.Add(retiredShown))
+// KeepMetadataUntil returns when a retired key's metadata may be dropped.
+func (k SigningKey) KeepMetadataUntil() time.Time {
+	return clock.Earlier(k.NotAfter, k.LastTokenExpiry.Add(removalReminderPeriod))
 }
 
-// MayForget reports whether a destroyed key's metadata may be dropped, although its certificate may still be in the identity domain. If the
+// MayDropKeyMetadata reports whether a destroyed key's metadata may be dropped, although its certificate may still be in the identity domain. If the
 // directory imported the certificate, the metadata stays until the certificate is removed, to count towards MaxCertificates.
-func (s Signer) MayForget(k SigningKey, now time.Time) bool {
-	return (!k.Imported || s.Directory == "") && !k.Forgotten().After(now)
+func (s Signer) MayDropKeyMetadata(k SigningKey, now time.Time) bool {
+	return (!k.Imported || s.Directory == "") && !k.KeepMetadataUntil().After(now)
 }
 
-// Stale reports whether the next key expires too soon to be useful.
-func (s Signer) Stale(next SigningKey, now time.Time) bool {
+// KeyExpiresTooSoon reports whether the next key expires too soon to be useful.
+func (s Signer) KeyExpiresTooSoon(next SigningKey, now time.Time) bool {
 	return !now.Before(next.NotAfter.Add(-s.RenewBefore))
 }
 
-// afterTry returns when to retry. It returns zero, meaning at once, if the time of the last attempt is zero or in the future.
-func afterTry(tried, now time.Time) time.Time {
+// keyRetryAt returns when to retry. It returns zero, meaning at once, if the time of the last attempt is zero or in the future.
+func keyRetryAt(tried, now time.Time) time.Time {
 	if tried.IsZero() || tried.After(now.Add(clock.MaxStep)) {
 		return time.Time{}
 	}
-	return tried.Add(keyRetry)
+	return tried.Add(keyRetryDelay)
 }
 
-// canImport reports whether the engine can add a certificate to the identity domain by itself.
-func (s Signer) canImport() bool { return s.Directory != "" && s.Configured() && !s.DomainFull() }
+// canImportCertificate reports whether the engine can add a certificate to the identity domain by itself.
+func (s Signer) canImportCertificate() bool {
+	return s.Directory != "" && s.Configured() && !s.DomainFull()
+}
 
 // AfterKeyPromotion returns the signer with the given key as the current one. The old key is retired and kept until its last token expires.
 func (s Signer) AfterKeyPromotion(alias string, now time.Time) Signer {
@@ -271,7 +273,7 @@ func (s Signer) AfterKeyPromotion(alias string, now time.Time) Signer {
 		switch {
 		case k.Alias == alias:
 			s.Keys[i].Phase = KeyCurrent
-			s.Keys[i].Tried = time.Time{}
+			s.Keys[i].TrialFailedAt = time.Time{}
 			s.Keys[i].TrialError = ""
 			s.Keys[i].DirectoryError = ""
 		case k.Phase == KeyCurrent:
@@ -283,9 +285,9 @@ func (s Signer) AfterKeyPromotion(alias string, now time.Time) Signer {
 	return s
 }
 
-// Discarded marks a new key (KeyNext) as retired and destroyed, because it may have leaked. The key's certificate is marked for removal,
+// AfterKeyDiscard marks a new key (KeyNext) as retired and destroyed, because it may have leaked. The key's certificate is marked for removal,
 // because it may already have been imported into the identity domain.
-func (s Signer) Discarded(alias string, now time.Time) Signer {
+func (s Signer) AfterKeyDiscard(alias string, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {
 		if k.Alias == alias && k.Phase == KeyNext {
@@ -301,13 +303,13 @@ func (s Signer) Discarded(alias string, now time.Time) Signer {
 // signerHealthInterval is how often the time of the last success is stored, to avoid a write per token.
 const signerHealthInterval = time.Hour
 
-// After returns the health after the domain's answer, and reports whether the change is worth storing. The answer must concern
+// AfterTokenAnswer returns the health after the domain's answer, and reports whether the change is worth storing. The answer must concern
 // the signer as a whole, not just one user.
-func (h SignerHealth) After(refusal oracle.TokenRefusal, answer oracle.Answer, now time.Time) (next SignerHealth, worthStoring bool) {
+func (h SignerHealth) AfterTokenAnswer(refusal oracle.TokenRefusal, answer oracle.Answer, now time.Time) (next SignerHealth, worthStoring bool) {
 	next = h
 	next.Throttled = answer.Outcome == oracle.Throttled
-	next.NeedsUser = false
-	next.NextTrial = time.Time{}
+	next.TrialNeedsUser = false
+	next.KeyTrialRetryAt = time.Time{}
 	next.Refusal = refusal
 
 	switch {
@@ -328,7 +330,7 @@ func (h SignerHealth) After(refusal oracle.TokenRefusal, answer oracle.Answer, n
 	}
 
 	// A later LastSuccess alone is stored only once in each signerHealthInterval.
-	changed := next.State != h.State || next.Refusal != h.Refusal || next.Throttled != h.Throttled || h.NeedsUser
+	changed := next.State != h.State || next.Refusal != h.Refusal || next.Throttled != h.Throttled || h.TrialNeedsUser
 	outdated := next.LastSuccess.Sub(h.LastSuccess) >= signerHealthInterval || now.Before(h.LastSuccess)
 	return next, changed || outdated
 }
@@ -350,8 +352,8 @@ func (s Signer) CertificateEnds() time.Time {
 // certificateGrace is the time allowed to import the next certificate before the status warns. A directory needs about a minute.
 const certificateGrace = Day
 
-// WarnFrom returns when the status starts to warn that the current certificate expires.
-func (s Signer) WarnFrom() time.Time {
+// CertificateWarnFrom returns when the status starts to warn that the current certificate expires.
+func (s Signer) CertificateWarnFrom() time.Time {
 	ends := s.CertificateEnds()
 	if ends.IsZero() {
 		return ends

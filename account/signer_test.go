@@ -15,9 +15,9 @@ func TestSignerNext(t *testing.T) {
 	current := account.SigningKey{Alias: "one", Phase: account.KeyCurrent, NotAfter: year}
 	next := account.SigningKey{Alias: "two", Phase: account.KeyNext, NotAfter: year}
 	tried := next
-	tried.Tried = now.Add(-time.Minute)
+	tried.TrialFailedAt = now.Add(-time.Minute)
 	ahead := next
-	ahead.Tried = now.Add(account.Day)
+	ahead.TrialFailedAt = now.Add(account.Day)
 	retired := account.SigningKey{Alias: "zero", Phase: account.KeyRetired, LastTokenExpiry: now.Add(time.Hour)}
 
 	withDirectory := func(s *account.Signer) { s.Directory = "domain" }
@@ -68,10 +68,10 @@ func TestSignerNext(t *testing.T) {
 func TestPromotionRetiresPreviousKey(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Signer(), accounttest.Start
-	s.Keys = append(s.Keys, account.SigningKey{Alias: "two", Phase: account.KeyNext, Tried: now})
+	s.Keys = append(s.Keys, account.SigningKey{Alias: "two", Phase: account.KeyNext, TrialFailedAt: now})
 
 	after := s.AfterKeyPromotion("two", now)
-	if current, _ := after.Key(account.KeyCurrent); current.Alias != "two" || !current.Tried.IsZero() {
+	if current, _ := after.Key(account.KeyCurrent); current.Alias != "two" || !current.TrialFailedAt.IsZero() {
 		t.Errorf("current is %+v", current)
 	}
 	if retired, found := after.Key(account.KeyRetired); !found || retired.Alias != "one" || !retired.LastTokenExpiry.Equal(now.Add(time.Hour)) {
@@ -107,7 +107,7 @@ func TestSignerHealthAfter(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got, worth := tt.before.After(tt.refusal, tt.answer, tt.at); got.State != tt.state || worth != tt.worth {
+			if got, worth := tt.before.AfterTokenAnswer(tt.refusal, tt.answer, tt.at); got.State != tt.state || worth != tt.worth {
 				t.Errorf("%+v, worth storing %v", got, worth)
 			}
 		})

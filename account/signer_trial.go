@@ -9,10 +9,10 @@ import (
 
 // KeyResult is the domain's answer to a token request that was signed with one key.
 type KeyResult struct {
-	User    string
-	Refusal oracle.TokenRefusal
-	Answer  oracle.Answer
-	OfUser  bool // the user explains the refusal, which therefore says nothing against the key
+	User                string
+	Refusal             oracle.TokenRefusal
+	Answer              oracle.Answer
+	RefusalCausedByUser bool // the user explains the refusal, which therefore says nothing against the key
 }
 
 // AfterRequests returns the signer updated with the results of token requests, and reports whether the change is worth storing. The results
@@ -36,17 +36,17 @@ func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Sign
 	}
 
 	// The refusal of a user shows only that an outage is over.
-	if result.OfUser && s.Health.State == SignerUnreachable {
+	if result.RefusalCausedByUser && s.Health.State == SignerUnreachable {
 		s.Health = SignerHealth{State: SignerOK, Since: now, LastSuccess: s.Health.LastSuccess}
 		return s, true
 	}
-	if result.OfUser {
+	if result.RefusalCausedByUser {
 		return s, false
 	}
 
-	health, changed := s.Health.After(result.Refusal, result.Answer, now)
+	health, changed := s.Health.AfterTokenAnswer(result.Refusal, result.Answer, now)
 	s.Health = health
-	s.Health.Named = result.User
+	s.Health.TestedUsername = result.User
 	return s, changed || promoted
 }
 
@@ -56,17 +56,17 @@ func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {
 		if result, asked := results[k.Alias]; asked && result.Answer.Outcome != oracle.OK {
-			s.Keys[i].Tried = now
+			s.Keys[i].TrialFailedAt = now
 			s.Keys[i].TrialError = AnswerText(result.Answer)
 		}
 	}
 	return s
 }
 
-// WithoutUser postpones the test of the signer's keys, because there is no user to request a token for.
-func (s Signer) WithoutUser(now time.Time) Signer {
-	s.Health.NeedsUser = true
-	s.Health.NextTrial = now.Add(keyRetry)
+// WithTrialPostponed postpones the test of the signer's keys, because there is no user to request a token for.
+func (s Signer) WithTrialPostponed(now time.Time) Signer {
+	s.Health.TrialNeedsUser = true
+	s.Health.KeyTrialRetryAt = now.Add(keyRetryDelay)
 	return s
 }
 

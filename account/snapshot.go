@@ -21,22 +21,22 @@ type Snapshot struct {
 	Token       *TokenAccess
 	HostAllowed bool
 	// ConfigModified is when the mount's settings last changed.
-	ConfigModified time.Time
-	PasswordsEnd   time.Time // the mount's password_end_date, or zero
+	ConfigModified      time.Time
+	PasswordLoginsEndAt time.Time // the mount's password_end_date, or zero
 
-	Violations        []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it
-	StorageFailing    bool     // the last attempt to write to storage, or to store this integration's results, failed
-	Usage             Usage
-	DirectoryPassword PasswordAge // the age of a fusion directory's own password
-	// PodLogin is when any integration last logged in to this pod by password.
-	PodLogin time.Time
-	Mount    shell.Mount // for commands in advice; see WithMount
+	ValidationMessages []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it
+	StorageFailing     bool     // the last attempt to write to storage, or to store this integration's results, failed
+	Usage              Usage
+	DirectoryPassword  ExpiryTimes // the age of a fusion directory's own password
+	// PodPasswordLoginAt is when any integration last logged in to this pod by password.
+	PodPasswordLoginAt time.Time
+	Mount              shell.Mount // for commands in advice; see WithMount
 }
 
 // Usage describes the reads of an integration that has both a password and a signer.
 type Usage struct {
-	Password, Token time.Time // when applications last asked for the password and for a token
-	Since           time.Time // when the recording of reads began
+	PasswordReadAt, TokenReadAt time.Time // when applications last asked for the password and for a token
+	Since                       time.Time // when the recording of reads began
 }
 
 // UsageWindow is how long a credential counts as in use after a read. It covers monthly jobs.
@@ -45,29 +45,29 @@ const UsageWindow = 35 * Day
 func InUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
 
 // TokensInUse reports whether an application has read a token within UsageWindow.
-func (s Snapshot) TokensInUse(now time.Time) bool { return InUse(s.Usage.Token, now) }
+func (s Snapshot) TokensInUse(now time.Time) bool { return InUse(s.Usage.TokenReadAt, now) }
 
 // PasswordUnused reports whether applications have read tokens within UsageWindow, but not the stored password. Any other stored password
 // is needed, because an application may have a copy.
 func (s Snapshot) PasswordUnused(now time.Time) bool {
-	return s.Access() == AccessBoth && s.TokensInUse(now) && !InUse(s.Usage.Password, now)
+	return s.AccessKind() == AccessBoth && s.TokensInUse(now) && !InUse(s.Usage.PasswordReadAt, now)
 }
 
 // EffectiveRecord returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
 // results that belong to the previous password. It adds a Refusal that the record lacks, unless a rotation still has to decide about it.
 func (s Snapshot) EffectiveRecord() Record {
-	r := s.storedRecord()
+	r := s.storedRecordForSubject()
 	if s.Integration.NoPassword {
-		return s.tokenRecordOver(r)
+		return s.tokenOnlyRecord(r)
 	}
 
 	refusal := s.Refusal()
-	if !refusal.Refused || refusal.inRotation || r.Login == LoginRefused {
+	if !refusal.Refused || refusal.inRotation || r.LastLoginResult == LoginRefused {
 		return r
 	}
 
 	// Show the refusal as if a check had found it. An application's report is no check, and leaves the time as it is.
-	r.Login = LoginRefused
+	r.LastLoginResult = LoginRefused
 	r.Modules = nil
 	r.Failures = 0
 	r.Cause = ""
@@ -77,17 +77,17 @@ func (s Snapshot) EffectiveRecord() Record {
 	return r
 }
 
-// Scheduled returns the record to store after a token check. If a scheduled check was due, the record gets the time of the next check.
-func (s Snapshot) Scheduled(now time.Time) Record {
-	r := s.storedRecord()
-	if !s.NextSlot(now).After(now) {
-		r = r.withNextSlot(s, now)
+// RecordWithNextSlot returns the record to store after a token check. If a scheduled check was due, the record gets the time of the next check.
+func (s Snapshot) RecordWithNextSlot(now time.Time) Record {
+	r := s.storedRecordForSubject()
+	if !s.NextCheckSlot(now).After(now) {
+		r = r.withNextCheckSlot(s, now)
 	}
 	return r
 }
 
-// storedRecord returns the stored record, without its results if they belong to another revision. Only a refusal of the same password stays.
-func (s Snapshot) storedRecord() Record {
+// storedRecordForSubject returns the stored record, without its results if they belong to another revision. Only a refusal of the same password stays.
+func (s Snapshot) storedRecordForSubject() Record {
 	subject := s.Integration.Subject()
 	if s.Record.Subject == subject {
 		return s.Record
@@ -96,22 +96,22 @@ func (s Snapshot) storedRecord() Record {
 	// The schedule and the reported state belong to the integration, and outlast its credential.
 	r := Record{Subject: subject}
 	if s.Record.Subject.IntegrationID == s.Integration.ID {
-		r.Slot = s.Record.Slot
-		r.SlotBase = s.Record.SlotBase
-		r.SlotKey = s.Record.SlotKey
+		r.NextCheckSlot = s.Record.NextCheckSlot
+		r.SlotComputedAt = s.Record.SlotComputedAt
+		r.CheckScheduleKey = s.Record.CheckScheduleKey
 		r.Reported = s.Record.Reported
 
 		if s.refusedBeforeEdit() {
 			r = r.withLoginOf(s.Record)
-			r.Login = LoginRefused // the old record may lack a refusal that an application has reported
+			r.LastLoginResult = LoginRefused // the old record may lack a refusal that an application has reported
 		}
 	}
 
 	// If the new credential has logged in, a check of its modules is due at once.
-	if at := s.Integration.BecameCurrent; s.Integration.Rotation.LoggedIn && !at.IsZero() {
-		r.Slot = at
-		r.SlotBase = at
-		r.SlotKey = s.Policy.ScheduleKey()
+	if at := s.Integration.BecameCurrent; s.Integration.Rotation.StoredPasswordWorked && !at.IsZero() {
+		r.NextCheckSlot = at
+		r.SlotComputedAt = at
+		r.CheckScheduleKey = s.Policy.CheckScheduleKey()
 	}
 	return r
 }
@@ -121,7 +121,7 @@ func (s Snapshot) UserStatus() (status oracle.UserStatus, observed time.Time, fo
 	if s.Ledger.Observation == nil {
 		return oracle.UserStatus{}, time.Time{}, false
 	}
-	return s.Ledger.Observation.Status, s.Ledger.Observation.Observed, true
+	return s.Ledger.Observation.Status, s.Ledger.Observation.ObservedAt, true
 }
 
 // Accounts returns the integration's account and, for a pair, its standby.
@@ -141,11 +141,11 @@ func (s Snapshot) WithMount(mount string) Snapshot {
 	return s
 }
 
-// ExcludedAccount returns the first of the integration's accounts that the settings of its directory no longer allow.
-func (s Snapshot) ExcludedAccount() (i Integration, found bool) {
+// ExcludedByDirectory returns the first of the integration's accounts that the settings of its directory no longer allow.
+func (s Snapshot) ExcludedByDirectory() (i Integration, found bool) {
 	i = s.Integration
-	if i.NotServed == nil && s.Standby != nil {
+	if i.NotServedErr == nil && s.Standby != nil {
 		i = s.Standby.Integration
 	}
-	return i, i.NotServed != nil
+	return i, i.NotServedErr != nil
 }

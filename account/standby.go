@@ -7,8 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// copyWarning is how long before its expiry a standby that a copy may still use becomes a warning. The job for copies rotates sooner.
-const copyWarning = 2 * Day
+// copyWarningPeriod is how long before its expiry a standby that a copy may still use becomes a warning. The job for copies rotates sooner.
+const copyWarningPeriod = 2 * Day
 
 // standbyInTrouble reports whether a pair's standby needs a person.
 func (s Snapshot) standbyInTrouble(now time.Time) bool {
@@ -16,15 +16,15 @@ func (s Snapshot) standbyInTrouble(now time.Time) bool {
 }
 
 // CopyExpiresSoon reports whether it is time to warn about the expiry of a standby's password that applications may have copied.
-func (s Snapshot) CopyExpiresSoon(now time.Time) bool { return reached(s.copyWarnFrom(), now) }
+func (s Snapshot) CopyExpiresSoon(now time.Time) bool { return reached(s.copyExpiryWarnFrom(), now) }
 
-// copyWarnFrom returns when the expiry of the standby's password becomes a warning. It is zero unless auto_rotate is off, as it is for a
+// copyExpiryWarnFrom returns when the expiry of the standby's password becomes a warning. It is zero unless auto_rotate is off, as it is for a
 // pair with copies, and Oracle enforces that expiry.
-func (s Snapshot) copyWarnFrom() time.Time {
+func (s Snapshot) copyExpiryWarnFrom() time.Time {
 	if s.Standby == nil || !s.Integration.NoAutoRotate || s.Standby.Expiry().IsZero() || s.Standby.outlivesMaxAge() {
 		return time.Time{}
 	}
-	return s.Standby.Expiry().Add(-copyWarning)
+	return s.Standby.Expiry().Add(-copyWarningPeriod)
 }
 
 // StandbyStopsRotation reports whether a pair's standby has a problem that stops the next rotation.
@@ -52,7 +52,7 @@ func (s Snapshot) StandbyLacks() []oracle.Finding {
 // nothing to lose.
 func (s Snapshot) LostBySwap(standby []oracle.Finding) []oracle.Finding {
 	record := s.EffectiveRecord()
-	if record.Login == LoginRefused || s.Ledger.ShowsProblem() {
+	if record.LastLoginResult == LoginRefused || s.Ledger.ShowsProblem() {
 		return nil
 	}
 	current := map[oracle.Module]oracle.ModuleResult{}

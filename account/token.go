@@ -7,31 +7,31 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Access is the kind of credential that applications use.
-type Access string
+// AccessKind is the kind of credential that applications use.
+type AccessKind string
 
 // The kinds of access.
 const (
-	AccessPassword Access = "password"
-	AccessToken    Access = "token"
-	AccessBoth     Access = "both"
+	AccessPassword AccessKind = "password"
+	AccessToken    AccessKind = "token"
+	AccessBoth     AccessKind = "both"
 )
 
-// Accesses lists every kind.
-func Accesses() []Access { return []Access{AccessPassword, AccessToken, AccessBoth} }
+// AccessKinds lists every kind.
+func AccessKinds() []AccessKind { return []AccessKind{AccessPassword, AccessToken, AccessBoth} }
 
 // TokenAccess holds the results of an integration's token checks, and its signer. With a client secret, only Record is set.
 type TokenAccess struct {
-	Name      string // the signer's name
-	Signer    Signer
-	NotServed error  // why the signer's settings no longer allow this user, or nil
-	Record    Record // the results of token checks
+	SignerName string // the signer's name
+	Signer     Signer
+	NotServed  error  // why the signer's settings no longer allow this user, or nil
+	Record     Record // the results of token checks
 
 	StandbyNotServed error // like NotServed, for the standby account of a pair
 }
 
-// Access returns the kind of credential that the integration offers.
-func (s Snapshot) Access() Access {
+// AccessKind returns the kind of credential that the integration offers.
+func (s Snapshot) AccessKind() AccessKind {
 	switch {
 	case s.Integration.NoPassword:
 		return AccessToken
@@ -44,15 +44,15 @@ func (s Snapshot) Access() Access {
 // TokenSubject returns the key that links a token check's result to the integration's present signer or client secret, user and pod.
 func (s Snapshot) TokenSubject() lockout.Subject {
 	var source string
-	switch s.TokenKind() {
+	switch s.TokenLoginKind() {
 	case LoginByPassword:
 		return lockout.Subject{}
 	case LoginBySigner:
 		source = s.Token.Signer.ID
 	case LoginByClientSecret:
-		source = s.Integration.Client.Revision
+		source = s.Integration.Client.ConfigRevision
 	}
-	return lockout.Subject{IntegrationID: s.Integration.ID, Token: source + " " + string(s.Integration.Account())}
+	return lockout.Subject{IntegrationID: s.Integration.ID, TokenSourceAndUser: source + " " + string(s.Integration.Account())}
 }
 
 // TokenRecord returns the results of token checks, or an empty record if their subject has changed since.
@@ -73,7 +73,7 @@ func (r Record) withoutDomainFailure() Record {
 	r.Failures = 0
 	r.Cause = ""
 	r.CauseDetail = ""
-	r.AtDomain = false
+	r.FailedAtDomain = false
 	return r
 }
 
@@ -81,38 +81,38 @@ func (r Record) withoutDomainFailure() Record {
 func (s Snapshot) signerRecovered() bool {
 	r := s.Token.Record
 	health := s.Token.Signer.Health
-	gotNoToken := r.AtDomain || r.Cause == ReasonTokenDenied
+	gotNoToken := r.FailedAtDomain || r.Cause == ReasonTokenDenied
 	return gotNoToken && health.State == SignerOK && health.Since.After(r.LastCheck)
 }
 
 // TokenSharesOutage reports whether the pod has answered neither the last check of the token nor that of the password.
 func (s Snapshot) TokenSharesOutage() bool {
 	r := s.TokenRecord()
-	return r.Failures > 0 && !r.AtDomain && s.EffectiveRecord().Failures > 0
+	return r.Failures > 0 && !r.FailedAtDomain && s.EffectiveRecord().Failures > 0
 }
 
-// tokenRecordOver returns the record of a token-only integration. The results come from the token checks. The schedule and the
+// tokenOnlyRecord returns the record of a token-only integration. The results come from the token checks. The schedule and the
 // reported state are copied from the given record.
-func (s Snapshot) tokenRecordOver(own Record) Record {
+func (s Snapshot) tokenOnlyRecord(own Record) Record {
 	r := s.TokenRecord()
 	r.Subject = own.Subject
-	r.Slot = own.Slot
-	r.SlotBase = own.SlotBase
-	r.SlotKey = own.SlotKey
+	r.NextCheckSlot = own.NextCheckSlot
+	r.SlotComputedAt = own.SlotComputedAt
+	r.CheckScheduleKey = own.CheckScheduleKey
 	r.Reported = own.Reported
 	return r
 }
 
-// TokenChecked returns the record after a token check, without updating the verdict. Pass a refusal if the domain issued no token.
-func TokenChecked(s Snapshot, f oracle.SurveyResult, refusal oracle.TokenRefusal, leastPrivilege bool, now time.Time) Record {
+// RecordAfterTokenCheck returns the record after a token check, without updating the verdict. Pass a refusal if the domain issued no token.
+func RecordAfterTokenCheck(s Snapshot, f oracle.SurveyResult, refusal oracle.TokenRefusal, leastPrivilege bool, now time.Time) Record {
 	r := s.TokenRecord()
 	r.LastCheck = now
-	r.AtDomain = false
-	r.RetryAt = time.Time{}
+	r.FailedAtDomain = false
+	r.TokenRetryAt = time.Time{}
 
 	switch {
 	case refusal != oracle.NotRefused: // There was no token to send to the pod.
-		r.Login = LoginNever
+		r.LastLoginResult = LoginNever
 		r.Modules = nil
 		r.Failures = 0
 		r.Cause = ReasonTokenDenied
@@ -122,7 +122,7 @@ func TokenChecked(s Snapshot, f oracle.SurveyResult, refusal oracle.TokenRefusal
 		r = r.withAccepted(s.Integration, f, leastPrivilege, now)
 
 	case f.Login == oracle.LoginRefused:
-		r = r.withAnswer(LoginRefused)
+		r = r.withLoginResult(LoginRefused)
 		r.TokenExplanation = f.Cause.Detail
 		r.Modules = nil
 
@@ -141,45 +141,45 @@ func (r Record) withoutDenial(l lockout.Ledger) Record {
 	r.Cause = ""
 	r.CauseDetail = ""
 	if l.RefusedTokens() > 0 {
-		r.Login = LoginRefused
+		r.LastLoginResult = LoginRefused
 	}
 	return r
 }
 
-// TokenHeld returns the record after the domain issued a token but the lockout guard blocked sending it to the pod. It clears
+// RecordAfterTokenHeld returns the record after the domain issued a token but the lockout guard blocked sending it to the pod. It clears
 // ReasonTokenDenied, since the domain issues tokens for the user again.
-func TokenHeld(s Snapshot, now time.Time) Record {
+func RecordAfterTokenHeld(s Snapshot, now time.Time) Record {
 	r := s.TokenRecord().withoutDenial(s.Ledger)
-	r.RetryAt = time.Time{}
-	if s.SilentDomain() != "" {
+	r.TokenRetryAt = time.Time{}
+	if s.UnreachableDomainURL() != "" {
 		r = r.withoutDomainFailure()
 	}
 
 	// Without a password, no check can correct the record until a person acts. So it shows the refusals that have stopped the checks.
 	stopped := s.Integration.NoPassword && lockout.AllowToken(s.Ledger, now).Denial == lockout.DenyRefusedInARow
-	if stopped && s.Ledger.RefusedTokens() > 0 && r.Login != LoginRefused {
-		r = r.withAnswer(LoginRefused)
+	if stopped && s.Ledger.RefusedTokens() > 0 && r.LastLoginResult != LoginRefused {
+		r = r.withLoginResult(LoginRefused)
 		r.Modules = nil
 	}
 	return r
 }
 
-// TokenDenied returns the record after the identity domain refused a token to a reader, with a check due at once.
-func TokenDenied(s Snapshot, refusal oracle.TokenRefusal, answer oracle.Answer, now time.Time) Record {
-	r := TokenChecked(s, oracle.SurveyResult{Cause: answer}, refusal, false, now)
-	r.AtDomain = true
-	r.RetryAt = now
+// RecordAfterTokenDenied returns the record after the identity domain refused a token to a reader, with a check due at once.
+func RecordAfterTokenDenied(s Snapshot, refusal oracle.TokenRefusal, answer oracle.Answer, now time.Time) Record {
+	r := RecordAfterTokenCheck(s, oracle.SurveyResult{Cause: answer}, refusal, false, now)
+	r.FailedAtDomain = true
+	r.TokenRetryAt = now
 	return r
 }
 
-// TokenIssued returns the record after the identity domain issued a token to a reader again, with a check due at once.
-func TokenIssued(s Snapshot, now time.Time) Record {
-	r := TokenHeld(s, now)
-	r.RetryAt = now
+// RecordAfterTokenIssued returns the record after the identity domain issued a token to a reader again, with a check due at once.
+func RecordAfterTokenIssued(s Snapshot, now time.Time) Record {
+	r := RecordAfterTokenHeld(s, now)
+	r.TokenRetryAt = now
 	return r
 }
 
-// OpenedModule reports whether the user's token has accessed a module, which shows that the password is no longer needed.
-func (s Snapshot) OpenedModule() bool {
+// TokenAccessedModule reports whether the user's token has accessed a module, which shows that the password is no longer needed.
+func (s Snapshot) TokenAccessedModule() bool {
 	return len(accessibleModules(s.TokenRecord().Modules)) > 0
 }

@@ -8,71 +8,71 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// TokenYields reports whether token checks are suspended until a password login succeeds. Refused tokens and failed logins share one limit
+// TokenChecksAwaitPassword reports whether token checks are suspended until a password login succeeds. Refused tokens and failed logins share one limit
 // (lockout.MaxInARow), so sending more tokens could leave no attempts for retrying the password.
-func (s Snapshot) TokenYields() bool {
-	tokensOutlivedPassword := slices.ContainsFunc(s.Ledger.Charges, func(c lockout.Charge) bool { return c.TokenSince })
-	return s.Access() == AccessBoth && s.Ledger.RefusedTokens() > 0 && !tokensOutlivedPassword
+func (s Snapshot) TokenChecksAwaitPassword() bool {
+	tokensOutlivedPassword := slices.ContainsFunc(s.Ledger.Charges, func(c lockout.Charge) bool { return c.TokenAcceptedLater })
+	return s.AccessKind() == AccessBoth && s.Ledger.RefusedTokens() > 0 && !tokensOutlivedPassword
 }
 
-// TokenDueAt returns the time of the next token check: the scheduled time, or an hour after a failure. If the pod refuses tokens,
+// NextTokenCheckAt returns the time of the next token check: the scheduled time, or an hour after a failure. If the pod refuses tokens,
 // the delays grow, because refusals may count towards a lock.
-func (s Snapshot) TokenDueAt(now time.Time) time.Time {
+func (s Snapshot) NextTokenCheckAt(now time.Time) time.Time {
 	if s.Token == nil {
 		return time.Time{}
 	}
 
-	due := s.NextSlot(now)
+	due := s.NextCheckSlot(now)
 	switch r := s.TokenRecord(); {
 	case s.Token.Record.Subject != s.TokenSubject(): // The last check was of another user or signer.
 		swapped := s.Standby != nil && s.Token.Record.Subject.IntegrationID == s.Integration.ID
 		if swapped { // the accounts of the pair have swapped, so check the new user's token
 			due = now
 		}
-	case !r.RetryAt.IsZero(): // The last check hit the rate limit or ran out of time, or a reader's request or a lookup has made a check due.
-		due = clock.Earlier(due, r.RetryAt)
+	case !r.TokenRetryAt.IsZero(): // The last check hit the rate limit or ran out of time, or a reader's request or a lookup has made a check due.
+		due = clock.Earlier(due, r.TokenRetryAt)
 	case s.signerRecovered():
 		due = clock.Earlier(due, s.Token.Signer.Health.Since)
-	case s.TokenYields(): // The remaining attempts are kept for the password, so no check comes early.
-	case r.Login == LoginRefused:
-		due = s.afterRefusedToken(r, due, now)
-	case s.SilentDomain() != "" && r.Failures < s.Policy.FailureThreshold: // No signer's own checks show whether the outage lasts.
-		due = clock.Earlier(due, r.LastCheck.Add(ShortFault))
+	case s.TokenChecksAwaitPassword(): // The remaining attempts are kept for the password, so no check comes early.
+	case r.LastLoginResult == LoginRefused:
+		due = s.refusedTokenCheckAt(r, due, now)
+	case s.UnreachableDomainURL() != "" && r.Failures < s.Policy.FailureThreshold: // No signer's own checks show whether the outage lasts.
+		due = clock.Earlier(due, r.LastCheck.Add(LastingFaultThreshold))
 	case r.Cause == ReasonTokenDenied || r.Failures > 0:
-		due = clock.Earlier(due, r.LastCheck.Add(keyRetry))
+		due = clock.Earlier(due, r.LastCheck.Add(keyRetryDelay))
 	}
 
 	return clock.Later(due, s.Integration.PausedUntil)
 }
 
-// afterRefusedToken returns the time of the next check after the pod refused a token. The scheduled time is slot.
-func (s Snapshot) afterRefusedToken(r Record, slot, now time.Time) time.Time {
+// refusedTokenCheckAt returns the time of the next check after the pod refused a token. The scheduled time is slot.
+func (s Snapshot) refusedTokenCheckAt(r Record, slot, now time.Time) time.Time {
 	decision := lockout.AllowToken(s.Ledger, now)
 	switch {
 	case r.LastCheck.After(now.Add(clock.MaxStep)): // A clock that was ahead has written the time, so no delay can count from it.
 	case decision.Denial == lockout.Allowed, decision.Denial == lockout.DenyInFlight:
-		return clock.Later(s.freshTokenAt(r), decision.Until)
+		return clock.Later(s.tokenBackoffEndsAt(r), decision.Until)
 	case s.Integration.Directory != "": // A lookup may show that it is safe to send another token.
-		return clock.Later(slot, s.freshTokenAt(r))
+		return clock.Later(slot, s.tokenBackoffEndsAt(r))
 	}
 	return slot // Checks stay on schedule, and the guard decides whether they send a token to the pod.
 }
 
-// freshTokenAt returns when to send another token to a pod that refused the last one: after 1, 5 and then 25 hours. The delay drops
+// tokenBackoffEndsAt returns when to send another token to a pod that refused the last one: after 1, 5 and then 25 hours. The delay drops
 // to an hour if the signer has recovered since.
-func (s Snapshot) freshTokenAt(r Record) time.Time {
+func (s Snapshot) tokenBackoffEndsAt(r Record) time.Time {
 	const (
 		longer  = 5
 		longest = 3
 	)
-	pause := keyRetry
+	pause := keyRetryDelay
 	for range min(s.Ledger.RefusedTokens(), longest) - 1 {
 		pause *= longer
 	}
 
 	at := r.LastCheck.Add(pause)
 	if health := s.Token.Signer.Health; health.State == SignerOK && health.Since.After(r.LastCheck) {
-		at = clock.Earlier(at, clock.Later(health.Since, r.LastCheck.Add(keyRetry)))
+		at = clock.Earlier(at, clock.Later(health.Since, r.LastCheck.Add(keyRetryDelay)))
 	}
 	return at
 }

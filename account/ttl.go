@@ -16,8 +16,8 @@ const (
 	// rotatingTTL is the TTL of a password that is about to be replaced. The Vault Secrets Operator waits for a rotation if the TTL is
 	// at most two seconds, and Vault Agent treats zero as an error.
 	rotatingTTL = time.Second
-	// rotatingTime limits how long readers get rotatingTTL, so that a rotation that is stuck does not load Vault.
-	rotatingTime = 2 * time.Minute
+	// rotatingTTLPeriod limits how long readers get rotatingTTL, so that a rotation that is stuck does not load Vault.
+	rotatingTTLPeriod = 2 * time.Minute
 )
 
 // CredentialTTL returns how long readers may cache the password. The TTL of a single account ends with the next scheduled rotation,
@@ -29,15 +29,15 @@ func (s Snapshot) CredentialTTL(now time.Time) time.Duration {
 		return MinCredentialTTL
 	case s.Standby != nil: // A pair's password outlives the next rotation, so readers need not watch for it each second.
 		return ttlUntil(s.Policy.NextRotation(s.RotationBasis(), now), now, MinCredentialTTL)
-	case r.Phase != PhaseIdle && !r.Served && now.Sub(r.Begun) < rotatingTime: // The password is about to be replaced.
+	case r.Phase != PhaseIdle && !r.NewPasswordServed && now.Sub(r.Begun) < rotatingTTLPeriod: // The password is about to be replaced.
 		return rotatingTTL
 	case r.Phase != PhaseIdle: // The rotation is stuck, or readers have its password already.
 		return MinCredentialTTL
 	}
 
-	// A rotation that became due within rotatingTime is probably about to run. NextRotation moves an overdue retry up to the time that
+	// A rotation that became due within rotatingTTLPeriod is probably about to run. NextRotation moves an overdue retry up to the time that
 	// it is given, so if it were given now, a retry that is long overdue would look as if it had just become due.
-	recentFrom := now.Add(-rotatingTime)
+	recentFrom := now.Add(-rotatingTTLPeriod)
 	next := s.NextRotation(recentFrom)
 	noneOrLongOverdue := !next.After(recentFrom)
 	dueButBlocked := !next.After(now) && s.rotationBeginsAt(now).IsZero()
@@ -63,9 +63,9 @@ func ttlUntil(next, now time.Time, shortest time.Duration) time.Duration {
 	return min(max(next.Sub(now).Truncate(time.Second), shortest), MaxCredentialTTL)
 }
 
-// VersionEndedByRotation returns the credential version whose password the next rotation ends. A pair rotates its standby,
+// VersionNextRotationEnds returns the credential version whose password the next rotation ends. A pair rotates its standby,
 // whose password is taken to be the version before the current one. For a pair at its first version the result is 0.
-func (s Snapshot) VersionEndedByRotation() int {
+func (s Snapshot) VersionNextRotationEnds() int {
 	if s.Standby != nil {
 		return s.Integration.CredentialVersion - 1
 	}

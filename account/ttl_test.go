@@ -17,10 +17,10 @@ func TestCredentialTTL(t *testing.T) {
 	accounttest.InPhase(account.PhaseIdle)(&scheduled)
 
 	due := scheduled.NextRotation(accounttest.Start)
-	running := func(phase account.Phase, served bool) accounttest.Change {
+	running := func(phase account.RotationPhase, served bool) accounttest.Change {
 		return func(s *account.Snapshot) {
 			r := &s.Integration.Rotation
-			r.Phase, r.Served, r.Begun = phase, served, due.Add(time.Hour)
+			r.Phase, r.NewPasswordServed, r.Begun = phase, served, due.Add(time.Hour)
 		}
 	}
 

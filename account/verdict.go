@@ -21,10 +21,10 @@ type Verdict struct {
 	Reason     Reason
 	Confidence Confidence
 	Expiry     time.Time // zero if there is none or it is unknown
-	// Raised is set if the severity is critical instead of the reason's usual one, because applications read a password that does not
+	// RaisedToCritical is set if the severity is critical instead of the reason's usual one, because applications read a password that does not
 	// work or has expired.
-	Raised    bool
-	LoginKind LoginKind // the login that the verdict is about
+	RaisedToCritical bool
+	LoginKind        LoginKind // the login that the verdict is about
 	// ChangesAt is when the passage of time may next change the verdict, as when a password expires; zero if never.
 	ChangesAt time.Time
 }
@@ -33,7 +33,7 @@ type Verdict struct {
 func Judge(s Snapshot, now time.Time) Verdict {
 	s = s.WithoutEndedLock(now)
 	a := assess(s, now)
-	v := a.visible(a.problem())
+	v := a.verdictToShow(a.problem())
 	v.Expiry = s.Expiry()
 	if s.Integration.NoPassword {
 		v.Expiry = s.Token.Signer.CertificateEnds()
@@ -84,35 +84,35 @@ func (a assessment) warnings() (l warningList) {
 	l.addIf(loginWorks && ForeignFailureCount(a.EffectiveRecord()) > 0, ReasonForeignFailedLogins, Confirmed)
 	l.addIf(loginWorks && !lastAttempt && a.HeldIndefinitely(a.now), ReasonLoginsHeld, Inferred)
 	if a.password.warning() {
-		l = append(l, a.warningsWith(a.password, a.EffectiveRecord(), passwordRules())...)
+		l = append(l, a.credentialWarnings(a.password, a.EffectiveRecord(), passwordRules())...)
 	}
 	l.addIf(passwordChecked && a.rotationStopped(a.now), ReasonRotationStopped, Confirmed)
 	l.addIf(passwordChecked && a.standbyInTrouble(a.now), ReasonStandbyTrouble, Confirmed)
 
 	// A warning about tokens matters if they are in use. If they fail and are not in use, that is a warning.
 	if a.token.warning() && a.tokensUsed() && checked {
-		l = append(l, a.warningsWith(a.token, a.TokenRecord(), tokenRules())...)
+		l = append(l, a.credentialWarnings(a.token, a.TokenRecord(), tokenRules())...)
 	}
-	l.addIf(passwordChecked && a.token.critical() && !a.tokenLeftToOutage(), ReasonTokenTrouble, Confirmed)
+	l.addIf(passwordChecked && a.token.critical() && !a.tokenFailureMayBeOutage(), ReasonTokenTrouble, Confirmed)
 
 	l.addIf(checked && a.misconfigured(a.now), ReasonConfigurationTrouble, Confirmed)
 	return l
 }
 
-// warningsWith returns the verdict of a credential, and the further warnings of its rules. It omits an expiry that a rotation prevents.
-func (a assessment) warningsWith(first Verdict, r Record, rules []rule) []Verdict {
+// credentialWarnings returns the verdict of a credential, and the further warnings of its rules. It omits an expiry that a rotation prevents.
+func (a assessment) credentialWarnings(first Verdict, r Record, rules []rule) []Verdict {
 	all := []Verdict{first}
 	for _, applies := range rules {
 		if v, found := applies(a.Snapshot, r, a.now); found && v.Reason != first.Reason {
 			v.LoginKind = first.LoginKind
-			all = append(all, v.classified())
+			all = append(all, v.withStateAndSeverity())
 		}
 	}
-	return slices.DeleteFunc(all, func(v Verdict) bool { return !v.warning() || a.isPrevented(v) })
+	return slices.DeleteFunc(all, func(v Verdict) bool { return !v.warning() || a.rotationPreventsExpiry(v) })
 }
 
-// isPrevented reports whether v is the warning of an expiry that a scheduled rotation will prevent.
-func (a assessment) isPrevented(v Verdict) bool {
+// rotationPreventsExpiry reports whether v is the warning of an expiry that a scheduled rotation will prevent.
+func (a assessment) rotationPreventsExpiry(v Verdict) bool {
 	return v.Reason == ReasonExpiring && a.rotatesInTime(a.now)
 }
 
@@ -125,10 +125,10 @@ func (a assessment) engineWarnings() (l warningList) {
 
 func (a assessment) paused() bool { return a.now.Before(a.Integration.PausedUntil) }
 
-// visible returns the problem, unless there is none or a pause hides it. Then the list continues with the cases that no pause hides.
+// verdictToShow returns the problem, unless there is none or a pause hides it. Then the list continues with the cases that no pause hides.
 // An expiry that a rotation prevents comes last, because nobody is told of it.
-func (a assessment) visible(problem Verdict) Verdict {
-	if a.alerts(problem, a.now) || (problem.warning() && !a.paused() && !a.isPrevented(problem)) {
+func (a assessment) verdictToShow(problem Verdict) Verdict {
+	if a.alerts(problem, a.now) || (problem.warning() && !a.paused() && !a.rotationPreventsExpiry(problem)) {
 		return problem
 	}
 	if warnings := a.engineWarnings(); len(warnings) > 0 {
@@ -145,7 +145,7 @@ func (a assessment) visible(problem Verdict) Verdict {
 func PasswordVerdict(s Snapshot, now time.Time) Verdict {
 	r := s.EffectiveRecord()
 	if ended, found := passwordsEnded(s, now); found && s.Integration.Rotation.Phase != PhaseUnresolved {
-		return ended.classified() // it explains the refusal, which is critical only if the password is in use
+		return ended.withStateAndSeverity() // it explains the refusal, which is critical only if the password is in use
 	}
 
 	return s.worstOf(r, now, passwordRules()...)
@@ -153,17 +153,17 @@ func PasswordVerdict(s Snapshot, now time.Time) Verdict {
 
 func passwordRules() []rule {
 	return []rule{
-		unresolvedRotation, // critical: rotation_unresolved
-		observedProblem,    // critical: account_locked, then inactive, password_must_change and password_expired
-		loginRefused,       // critical: unlocked_waiting, then a known cause of a 401, then login_refused
-		unverifiedRotation, // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
-		podUnreachable,     // the state unreachable: host_not_allowed is a warning; login_unanswered, timeout and the like are critical
-		moduleForbidden,    // all_modules_forbidden is critical; module_forbidden is a warning
-		moduleMissing,      // a warning: module_not_found
-		moduleError,        // a warning: module_error
-		nearExpiry,         // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
-		expiredUnchecked,   // never_checked, raised to critical
-		loggedIn,           // ok: logged_in or no_rows
+		unresolvedRotation,  // critical: rotation_unresolved
+		observedProblem,     // critical: account_locked, then inactive, password_must_change and password_expired
+		loginRefused,        // critical: unlocked_waiting, then a known cause of a 401, then login_refused
+		unverifiedRotation,  // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
+		podUnreachable,      // the state unreachable: host_not_allowed is a warning; login_unanswered, timeout and the like are critical
+		moduleForbidden,     // all_modules_forbidden is critical; module_forbidden is a warning
+		moduleMissing,       // a warning: module_not_found
+		moduleError,         // a warning: module_error
+		nearExpiry,          // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
+		expiredUnchecked,    // never_checked, raised to critical
+		loginAndModulesWork, // ok: logged_in or no_rows
 	}
 }
 
@@ -175,7 +175,7 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 		if !found {
 			continue
 		}
-		v = v.classified()
+		v = v.withStateAndSeverity()
 		if s.alerts(v, now) {
 			return v
 		}
@@ -194,7 +194,7 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 // unless applications have reported so many failed logins that they wait for an operator.
 func (s Snapshot) alerts(v Verdict, now time.Time) bool {
 	atDomain := v.Reason == ReasonSignerTrouble || v.Reason == ReasonDomainUnreachable
-	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.SpentWithReaders()
+	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.AtMaxWithReaderFailures()
 	hidden := maintenance && now.Before(s.Integration.PausedUntil)
 	return v.critical() && !hidden
 }
@@ -217,7 +217,7 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 		return observed.Reason
 	case signerFault != "":
 		return signerFault
-	case r.Login == LoginRefused:
+	case r.LastLoginResult == LoginRefused:
 		return ReasonTokenRefused
 	case r.Cause == ReasonTokenDenied:
 		return ReasonTokenDenied
@@ -230,10 +230,10 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 func (s Snapshot) signerFault(now time.Time) Reason {
 	signer := s.Token.Signer
 	certificateEnds := signer.CertificateEnds()
-	domainUnreachable := signer.State() == SignerUnreachable && s.TokenRecord().AtDomain
+	domainUnreachable := signer.State() == SignerUnreachable && s.TokenRecord().FailedAtDomain
 
 	switch {
-	case s.TokenKind() != LoginBySigner:
+	case s.TokenLoginKind() != LoginBySigner:
 	case reached(certificateEnds, now):
 		return ReasonCertificateExpired
 	case signer.State() == SignerRefused, certificateEnds.IsZero(), domainUnreachable:
@@ -243,7 +243,7 @@ func (s Snapshot) signerFault(now time.Time) Reason {
 }
 
 func tokenRules() []rule {
-	return []rule{tokenUnreachable, moduleForbidden, moduleMissing, moduleError, certificateExpiring, secretOld, loggedIn}
+	return []rule{tokenUnreachable, moduleForbidden, moduleMissing, moduleError, certificateExpiring, secretOld, loginAndModulesWork}
 }
 
 // An assessment holds the verdict for each credential of an integration.
@@ -273,11 +273,11 @@ func (a assessment) primary() Verdict {
 // tokensUsed reports whether tokens are the only credential, or an application has read one in the last 35 days.
 func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || a.TokensInUse(a.now) }
 
-// tokenLeftToOutage reports whether the token's problem is that the pod does not answer, and the password's checks decide whether that is
+// tokenFailureMayBeOutage reports whether the token's problem is that the pod does not answer, and the password's checks decide whether that is
 // an outage. A check tries the token first, so its first failure waits for the password's result.
-func (a assessment) tokenLeftToOutage() bool {
+func (a assessment) tokenFailureMayBeOutage() bool {
 	r := a.TokenRecord()
-	awaitsPassword := r.Failures == 1 && !r.AtDomain && a.EffectiveRecord().LastCheck.Before(r.LastCheck)
+	awaitsPassword := r.Failures == 1 && !r.FailedAtDomain && a.EffectiveRecord().LastCheck.Before(r.LastCheck)
 	return a.token.Reason == r.Cause && (a.TokenSharesOutage() || awaitsPassword)
 }
 
@@ -286,17 +286,19 @@ func (a assessment) tokenLeftToOutage() bool {
 func (a assessment) tokensReplacePassword() bool {
 	passwordStates := []State{StateRejected, StateExpired, StateExpiring, StateMustChange, StateUnchecked}
 	onlyPassword := slices.Contains(passwordStates, a.password.State)
-	tokensWork := a.TokenRecord().Login == LoginAccepted && !a.token.critical()
-	return (onlyPassword || a.passwordTurnedAway()) && a.PasswordUnused(a.now) && tokensWork
+	tokensWork := a.TokenRecord().LastLoginResult == LoginAccepted && !a.token.critical()
+	return (onlyPassword || a.onlyPasswordGetsErrors()) && a.PasswordUnused(a.now) && tokensWork
 }
 
-// PasswordTurnedAway reports whether the pod answers the password with an error such as 400, 403 or 410, while the last check with a token
+// OnlyPasswordGetsErrors reports whether the pod answers the password with an error such as 400, 403 or 410, while the last check with a token
 // has opened a module. Nobody knows with which status Oracle will end password logins.
-func (s Snapshot) PasswordTurnedAway(now time.Time) bool { return assess(s, now).passwordTurnedAway() }
+func (s Snapshot) OnlyPasswordGetsErrors(now time.Time) bool {
+	return assess(s, now).onlyPasswordGetsErrors()
+}
 
-func (a assessment) passwordTurnedAway() bool {
+func (a assessment) onlyPasswordGetsErrors() bool {
 	turnedAway := []Reason{ReasonAllModulesForbidden, ReasonRequestForbidden, ReasonBlockedByFirewall, ReasonUnexpectedContent, ReasonNoOracleAPI}
-	return slices.Contains(turnedAway, a.password.Reason) && a.TokenRecord().Failures == 0 && a.OpenedModule()
+	return slices.Contains(turnedAway, a.password.Reason) && a.TokenRecord().Failures == 0 && a.TokenAccessedModule()
 }
 
 // TokenVerdict returns the verdict for token access, which uses the same states as password access.
@@ -304,7 +306,7 @@ func TokenVerdict(s Snapshot, now time.Time) Verdict { return judgeToken(s.Witho
 
 // judgeToken is like TokenVerdict, for a snapshot that WithoutEndedLock has returned.
 func judgeToken(s Snapshot, now time.Time) Verdict {
-	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, LoginKind: cmp.Or(s.TokenKind(), LoginBySigner)}
+	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, LoginKind: cmp.Or(s.TokenLoginKind(), LoginBySigner)}
 	if s.Token != nil {
 		v.Reason = tokenReason(s, now)
 		v.Expiry = s.Token.Signer.CertificateEnds()
@@ -312,18 +314,18 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 	if v.Reason != ReasonNeverChecked {
 		v.Confidence = Confirmed
 	}
-	return v.classified()
+	return v.withStateAndSeverity()
 }
 
 // verdictOf returns the verdict for a reason.
 func verdictOf(reason Reason, confidence Confidence) Verdict {
-	return Verdict{Reason: reason, Confidence: confidence}.classified()
+	return Verdict{Reason: reason, Confidence: confidence}.withStateAndSeverity()
 }
 
-// classified returns the verdict with the state and severity that follow from its reason.
-func (v Verdict) classified() Verdict {
+// withStateAndSeverity returns the verdict with the state and severity that follow from its reason.
+func (v Verdict) withStateAndSeverity() Verdict {
 	v.State, v.Severity = v.Reason.ShownAs()
-	if v.Raised {
+	if v.RaisedToCritical {
 		v.Severity = SeverityCritical
 	}
 	return v

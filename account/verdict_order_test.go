@@ -14,8 +14,8 @@ func TestPreventedExpiryGivesWayToOtherWarnings(t *testing.T) {
 	for rotateBefore, want := range map[time.Duration]account.Reason{0: "password_expiring", 2 * account.Day: "configuration_trouble"} {
 		s := accounttest.Snapshot()
 		s.Policy.RotateBeforeExpiry, s.Integration.BecameCurrent = rotateBefore, accounttest.Start
-		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, KnownUser: true}
-		s.Violations = []string{"A rule is broken."}
+		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordWorked: true}
+		s.ValidationMessages = []string{"A rule is broken."}
 		if got := account.Judge(s, accounttest.Start.Add(80*account.Day)).Reason; got != want {
 			t.Errorf("with rotate_before_expiry=%s: got %s, want %s", rotateBefore, got, want)
 		}
@@ -24,11 +24,11 @@ func TestPreventedExpiryGivesWayToOtherWarnings(t *testing.T) {
 
 func TestUncheckedPasswordPrecedesWarningOfTokens(t *testing.T) {
 	t.Parallel()
-	for login, want := range map[account.LoginKnown]account.Reason{account.LoginNever: "never_checked", account.LoginAccepted: "module_not_found"} {
+	for login, want := range map[account.LastLoginResult]account.Reason{account.LoginNever: "never_checked", account.LoginAccepted: "module_not_found"} {
 		s := accounttest.Snapshot()
 		accounttest.WithToken()(&s)
 		s.Token.Record.Modules = accounttest.Findings(oracle.Accessible, oracle.Missing)
-		s.Record.Login, s.Usage.Token = login, accounttest.Start
+		s.Record.LastLoginResult, s.Usage.TokenReadAt = login, accounttest.Start
 		if got := account.Judge(s, accounttest.Start.Add(account.Day)).Reason; got != want {
 			t.Errorf("with the login %q: got %s, want %s", login, got, want)
 		}
@@ -40,11 +40,11 @@ func TestExpiryTakesOverWhenRotationIsOverdue(t *testing.T) {
 	s := accounttest.Snapshot()
 	s.Policy.RotateBeforeExpiry = 2 * account.Day
 	s.Integration.BecameCurrent = accounttest.Start
-	s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, KnownUser: true}
-	s.Violations = []string{"A rule is broken."}
+	s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordWorked: true}
+	s.ValidationMessages = []string{"A rule is broken."}
 	due := s.NextRotation(accounttest.Start.Add(80 * account.Day))
 
-	late := account.Judge(s, due.Add(account.LateAfter))
+	late := account.Judge(s, due.Add(account.OverdueDelay))
 	overdue := account.Judge(s, late.ChangesAt)
 
 	if late.Reason != account.ReasonConfigurationTrouble || overdue.Reason != account.ReasonExpiring {

@@ -29,9 +29,9 @@ func (s Snapshot) OtherWarnings(shown Verdict, now time.Time) (others []Verdict)
 	return others
 }
 
-// OvertakenWarning returns the warning about a module or the host in the record r, if the shown verdict is an expiry or an imminent lock
+// HiddenAccessWarning returns the warning about a module or the host in the record r, if the shown verdict is an expiry or an imminent lock
 // that has taken its place.
-func (s Snapshot) OvertakenWarning(shown Verdict, r Record, now time.Time) (v Verdict, found bool) {
+func (s Snapshot) HiddenAccessWarning(shown Verdict, r Record, now time.Time) (v Verdict, found bool) {
 	if !slices.Contains([]Reason{ReasonPastExpiry, ReasonForeignFailedLogins, ReasonLoginsHeld}, shown.Reason) {
 		return Verdict{}, false
 	}

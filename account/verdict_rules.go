@@ -24,7 +24,7 @@ func passwordsEnded(s Snapshot, now time.Time) (Verdict, bool) {
 	if token := judgeToken(s, now); s.alerts(token, now) {
 		return token, true
 	}
-	return Verdict{Reason: ReasonPasswordLoginsEnded, Confidence: Inferred, Raised: InUse(s.Usage.Password, now)}, true
+	return Verdict{Reason: ReasonPasswordLoginsEnded, Confidence: Inferred, RaisedToCritical: InUse(s.Usage.PasswordReadAt, now)}, true
 }
 
 // observedProblem returns a verdict if the directory's last report is up to date and shows a problem with the account.
@@ -54,11 +54,11 @@ func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 // loginRefused returns a verdict after a 401, or during the delay after an unlock.
 func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	lastAttempt := s.Ledger.AtLastAttempt(now)
-	loginLeft := !lastAttempt && (s.Ledger.NewPassword || !s.Ledger.EngineBudgetSpent(s.Policy.Limits))
+	loginLeft := !lastAttempt && (s.Ledger.MayTryNewPassword || !s.Ledger.EngineBudgetSpent(s.Policy.Limits))
 	awaitsRetry := !s.Ledger.UnblockedAt.IsZero() && loginLeft
 
 	// No login was refused yet, but one so soon after an unlock may be.
-	if r.Login != LoginRefused {
+	if r.LastLoginResult != LoginRefused {
 		failsSinceUnlock := lastAttempt && s.Ledger.WaitsAfterUnlock(s.Policy.Limits, now)
 		if awaitsRetry || failsSinceUnlock {
 			return Verdict{Reason: ReasonUnlockedWaiting, Confidence: Inferred}, true
@@ -82,7 +82,7 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	status, fresh := s.Ledger.FreshStatus()
 	expiry := s.Expiry()
 	pastMaxAge := !expiry.IsZero() && !now.Before(expiry) && !s.outlivesMaxAge()
-	expiryRuledOut := fresh && status.Expired == oracle.No && !s.Ledger.Observation.Observed.Before(expiry)
+	expiryRuledOut := fresh && status.Expired == oracle.No && !s.Ledger.Observation.ObservedAt.Before(expiry)
 
 	switch {
 	case fresh && status.Found == oracle.No:
@@ -99,7 +99,7 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 
 // BlamesPassword reports whether the directory counted a refusal and shows no other problem, which suggests a wrong password.
 func BlamesPassword(v oracle.UserStatus) bool {
-	counted := v.LoginAttempts != nil && *v.LoginAttempts > 0
+	counted := v.FailedLoginCount != nil && *v.FailedLoginCount > 0
 	return counted && v.Found == oracle.Yes && knownHealthy(v)
 }
 
@@ -110,7 +110,7 @@ func (s Snapshot) PointsToSignOnPolicy() bool {
 	if !fresh || !knownHealthy(status) || s.Refusal().OnlyReported() {
 		return false
 	}
-	noFailures := status.LoginAttempts != nil && *status.LoginAttempts <= 0
+	noFailures := status.FailedLoginCount != nil && *status.FailedLoginCount <= 0
 	return noFailures && s.Ledger.DirectorySeesLogins && !s.Ledger.DirectoryCountedRefusal
 }
 
@@ -130,15 +130,15 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 		return v, r.Phase == PhaseUnverified && !unreachable
 	case r.Propagating(): // If that lasts, the reason is rotation_unconfirmed.
 		return Verdict{}, false
-	case r.Phase == PhaseSent && r.Wait.Failures > 0:
+	case r.Phase == PhaseSent && r.SettleBackoff.Failures > 0:
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
 	}
 
 	// The verdict is critical if applications probably cannot log in.
-	replacedOrRefused := !r.Served || r.Refusals > 0
-	readersStopped := s.Ledger.SpentWithReaders()
-	podSilent := r.Wait.Failures >= s.Policy.FailureThreshold
-	v.Raised = replacedOrRefused || readersStopped || podSilent
+	replacedOrRefused := !r.NewPasswordServed || r.Refusals > 0
+	readersStopped := s.Ledger.AtMaxWithReaderFailures()
+	podSilent := r.SettleBackoff.Failures >= s.Policy.FailureThreshold
+	v.RaisedToCritical = replacedOrRefused || readersStopped || podSilent
 	return v, r.Phase == PhaseUnverified
 }
 
@@ -146,7 +146,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 func podUnreachable(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	unreachable := Verdict{Confidence: Confirmed}
 	switch {
-	case s.Ledger.SpentUnanswered(s.Policy.Limits, now):
+	case s.Ledger.BudgetSpentByUnanswered(s.Policy.Limits, now):
 		unreachable.Reason = ReasonLoginUnanswered
 	case !s.HostAllowed:
 		unreachable.Reason = ReasonHostNotAllowed
@@ -166,7 +166,7 @@ func tokenUnreachable(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	switch {
 	case !s.HostAllowed:
 		return Verdict{Reason: ReasonHostNotAllowed}, true
-	case s.SilentDomain() != "" && r.Cause != ReasonHostNotAllowed:
+	case s.UnreachableDomainURL() != "" && r.Cause != ReasonHostNotAllowed:
 		return Verdict{Reason: ReasonDomainUnreachable}, r.Failures >= s.Policy.FailureThreshold
 	}
 	return Verdict{Reason: r.Cause}, r.unreachable(s.Policy)
@@ -181,24 +181,24 @@ func (r Record) unreachable(p Policy) bool {
 // moduleForbidden returns a verdict if the login works, but a selected module is forbidden.
 func moduleForbidden(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	if countResults(r, oracle.NoPrivilege)+countResults(r, oracle.Missing) == len(r.Modules) {
-		return r.limitedBy(oracle.NoPrivilege, ReasonAllModulesForbidden)
+		return r.moduleResultVerdict(oracle.NoPrivilege, ReasonAllModulesForbidden)
 	}
-	return r.limitedBy(oracle.NoPrivilege, ReasonModuleForbidden)
+	return r.moduleResultVerdict(oracle.NoPrivilege, ReasonModuleForbidden)
 }
 
 // moduleMissing returns a verdict if the login works, but the pod has no resource for a selected module.
 func moduleMissing(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
-	return r.limitedBy(oracle.Missing, ReasonModuleNotFound)
+	return r.moduleResultVerdict(oracle.Missing, ReasonModuleNotFound)
 }
 
 // moduleError returns a verdict if the login works, but a selected module returns an error.
 func moduleError(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
-	return r.limitedBy(oracle.ModuleInError, ReasonModuleError)
+	return r.moduleResultVerdict(oracle.ModuleInError, ReasonModuleError)
 }
 
-// limitedBy returns the verdict with the given reason, and reports whether the login works and a module has the given result.
-func (r Record) limitedBy(result oracle.ModuleResult, reason Reason) (Verdict, bool) {
-	return Verdict{Reason: reason, Confidence: Confirmed}, r.Login == LoginAccepted && countResults(r, result) > 0
+// moduleResultVerdict returns the verdict with the given reason, and reports whether the login works and a module has the given result.
+func (r Record) moduleResultVerdict(result oracle.ModuleResult, reason Reason) (Verdict, bool) {
+	return Verdict{Reason: reason, Confidence: Confirmed}, r.LastLoginResult == LoginAccepted && countResults(r, result) > 0
 }
 
 // nearExpiry returns a verdict if a verified password expires soon by its age, or is past its expiry and still works.
@@ -219,19 +219,19 @@ func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 
 // expiredUnchecked returns a critical verdict for a password that no login has verified, and that has expired by its age.
 func expiredUnchecked(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, Raised: true}
+	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, RaisedToCritical: true}
 	return v, !r.verified() && s.PasswordExpired(now)
 }
 
 // certificateExpiring returns a verdict if tokens work, but the signer's certificate expires soon.
 func certificateExpiring(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	warnFrom := s.Token.Signer.WarnFrom()
+	warnFrom := s.Token.Signer.CertificateWarnFrom()
 	expiresSoon := !warnFrom.IsZero() && !now.Before(warnFrom)
-	return Verdict{Reason: ReasonCertificateExpiring}, r.Login == LoginAccepted && expiresSoon
+	return Verdict{Reason: ReasonCertificateExpiring}, r.LastLoginResult == LoginAccepted && expiresSoon
 }
 
-// loggedIn is the only rule that yields the state ok. It needs an accepted login, and a collection from each module.
-func loggedIn(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
+// loginAndModulesWork is the only rule that yields the state ok. It needs an accepted login, and a collection from each module.
+func loginAndModulesWork(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	if !r.verified() || len(accessibleModules(r.Modules)) < len(r.Modules) {
 		return Verdict{}, false
 	}
@@ -264,6 +264,6 @@ func ForeignFailureCount(r Record) int {
 func (s Snapshot) misconfigured(now time.Time) bool {
 	directoryExpires := !s.Integration.NoPassword && s.DirectoryPassword.InWarningPeriod(now)
 	standbyUnsigned := s.Token != nil && s.Token.StandbyNotServed != nil
-	_, excluded := s.ExcludedAccount()
-	return directoryExpires || standbyUnsigned || excluded || len(s.Violations) > 0
+	_, excluded := s.ExcludedByDirectory()
+	return directoryExpires || standbyUnsigned || excluded || len(s.ValidationMessages) > 0
 }

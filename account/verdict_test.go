@@ -34,7 +34,7 @@ func TestJudge(t *testing.T) {
 			if v.Confidence != tt.Confidence {
 				t.Errorf("confidence = %q, want %q", v.Confidence, tt.Confidence)
 			}
-			if state, severity := v.Reason.ShownAs(); state != v.State || severity != v.Severity && !v.Raised {
+			if state, severity := v.Reason.ShownAs(); state != v.State || severity != v.Severity && !v.RaisedToCritical {
 				t.Errorf("%s is shown as %s %s, and said to be shown as %s %s", v.Reason, v.State, v.Severity, state, severity)
 			}
 		})
@@ -111,32 +111,32 @@ func TestDueAt(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(90 * time.Minute)
 	s := accounttest.Snapshot()
-	if due := s.DueAt(now); !due.Equal(s.Record.Slot) {
+	if due := s.CheckDueAt(now); !due.Equal(s.Record.NextCheckSlot) {
 		t.Errorf("due at %v, want the stored slot", due)
 	}
 
 	paused := accounttest.Snapshot()
 	accounttest.WithPause(2 * account.Day)(&paused)
-	if due := paused.DueAt(now); !due.Equal(paused.Integration.PausedUntil) {
+	if due := paused.CheckDueAt(now); !due.Equal(paused.Integration.PausedUntil) {
 		t.Errorf("paused: due at %v", due)
 	}
 
 	held := accounttest.Snapshot()
 	held.Ledger = accounttest.Spent(lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused})
-	if due := held.DueAt(now); !due.Equal(accounttest.Start.Add(24 * time.Hour)) {
+	if due := held.CheckDueAt(now); !due.Equal(accounttest.Start.Add(24 * time.Hour)) {
 		t.Errorf("held: due at %v", due)
 	}
 
 	waits := accounttest.Snapshot()
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	waits.Ledger = accounttest.Spent(refused, refused)
-	if due := waits.DueAt(now); !due.IsZero() {
+	if due := waits.CheckDueAt(now); !due.IsZero() {
 		t.Errorf("waiting for a person: due at %v", due)
 	}
 
 	changed := accounttest.Snapshot()
 	changed.Policy.CheckPeriod = 2 * time.Hour
-	if due := changed.DueAt(now); !due.After(changed.Record.Slot) || due.After(accounttest.Start.Add(3*time.Hour)) {
+	if due := changed.CheckDueAt(now); !due.After(changed.Record.NextCheckSlot) || due.After(accounttest.Start.Add(3*time.Hour)) {
 		t.Errorf("with a longer period: due at %v", due)
 	}
 }
@@ -150,7 +150,7 @@ func TestUnknownFactsDoNotChangeVerdict(t *testing.T) {
 		"locked":      func(v *oracle.UserStatus) { v.Locked = oracle.NotKnown },
 		"expired":     func(v *oracle.UserStatus) { v.Expired = oracle.NotKnown },
 		"must change": func(v *oracle.UserStatus) { v.MustChange = oracle.NotKnown },
-		"attempts":    func(v *oracle.UserStatus) { v.LoginAttempts = nil },
+		"attempts":    func(v *oracle.UserStatus) { v.FailedLoginCount = nil },
 		"everything":  func(v *oracle.UserStatus) { *v = oracle.UserStatus{} },
 	} {
 		refused, healthy := accounttest.Snapshot(), accounttest.Snapshot()

@@ -17,7 +17,7 @@ func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 	s, now := accounttest.Snapshot(), accounttest.Start.Add(account.Day)
 	accounttest.WithDirectory(&s)
 	s.Integration.Rotation.Method = account.MethodDirectory
-	s.Integration.Rotation.KnownUser = true
+	s.Integration.Rotation.AnyPasswordWorked = true
 	s.Integration.BecameCurrent = accounttest.Start
 	s.Policy = rotatingEvery(account.Day)
 	if s.NextRotation(now).IsZero() {
@@ -26,13 +26,13 @@ func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 
 	accounttest.WithToken()(&s)
 	accounttest.PasswordRefused(&s)
-	if at, over := s.PasswordDueAt(now), accounttest.Start.Add(25*time.Hour+5*time.Minute); !at.Equal(over) {
+	if at, over := s.NextPasswordCheckAt(now), accounttest.Start.Add(25*time.Hour+5*time.Minute); !at.Equal(over) {
 		t.Errorf("the password is tried again at %v, and a lock would be over at %v", at, over)
 	}
 
 	locked := s
 	accounttest.WithToken(accounttest.TokenDenied, func(t *account.TokenAccess) { t.Record.LastSuccess = accounttest.Start.Add(time.Hour) })(&locked)
-	if at := locked.PasswordDueAt(now); !locked.PasswordLoginsEnded() || !at.IsZero() {
+	if at := locked.NextPasswordCheckAt(now); !locked.PasswordLoginsEnded() || !at.IsZero() {
 		t.Errorf("while a lock may go on, it is tried at %v", at)
 	}
 
@@ -45,14 +45,14 @@ func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 	again := s
 	again.Integration.Directory = ""
 	again.Ledger.Charges = append(again.Ledger.Charges, again.Ledger.Charges...)
-	if at := again.PasswordDueAt(now); !at.IsZero() {
+	if at := again.NextPasswordCheckAt(now); !at.IsZero() {
 		t.Errorf("refused twice, it is tried again at %v", at)
 	}
 	if at := s.NextRotation(now); !at.IsZero() {
 		t.Errorf("it is rotated at %v", at)
 	}
-	if due := s.DueAt(now); !due.Equal(s.Record.Slot) {
-		t.Errorf("the token is checked at %v, and its slot is %v", due, s.Record.Slot)
+	if due := s.CheckDueAt(now); !due.Equal(s.Record.NextCheckSlot) {
+		t.Errorf("the token is checked at %v, and its slot is %v", due, s.Record.NextCheckSlot)
 	}
 }
 
@@ -62,9 +62,9 @@ func TestRefusedTokenIsRetriedAfterOneHour(t *testing.T) {
 	for name, trouble := range map[string]func(*account.TokenAccess){"refused": accounttest.TokenRefused, "denied": accounttest.TokenDenied} {
 		s := accounttest.Snapshot()
 		checked := s.Record.LastCheck
-		s.Record.Slot = checked.Add(account.Day)
+		s.Record.NextCheckSlot = checked.Add(account.Day)
 		accounttest.TokenOnly(trouble, func(t *account.TokenAccess) { t.Record.LastCheck = checked })(&s)
-		if due := s.DueAt(checked.Add(time.Minute)); !due.Equal(checked.Add(time.Hour)) {
+		if due := s.CheckDueAt(checked.Add(time.Minute)); !due.Equal(checked.Add(time.Hour)) {
 			t.Errorf("%s: due at %v", name, due)
 		}
 	}
@@ -140,12 +140,12 @@ func TestRecoveredSignerAdvancesTokenCheck(t *testing.T) {
 	accounttest.TokenOnly(accounttest.TokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = checked })(&s)
 	refused := lockout.Charge{Token: true, OtherPassword: true, State: lockout.ChargeRefused, Time: checked, Deadline: checked}
 	s.Ledger.Charges = []lockout.Charge{refused, refused, refused}
-	if due := s.TokenDueAt(checked.Add(time.Minute)); !due.Equal(checked.Add(25 * time.Hour)) {
+	if due := s.NextTokenCheckAt(checked.Add(time.Minute)); !due.Equal(checked.Add(25 * time.Hour)) {
 		t.Errorf("after three refusals it is due at %v", due)
 	}
 
 	s.Token.Signer.Health = account.SignerHealth{State: account.SignerOK, Since: checked.Add(2 * time.Minute)}
-	if due := s.TokenDueAt(checked.Add(3 * time.Minute)); !due.Equal(checked.Add(time.Hour)) {
+	if due := s.NextTokenCheckAt(checked.Add(3 * time.Minute)); !due.Equal(checked.Add(time.Hour)) {
 		t.Errorf("with a signer that is well again it is due at %v", due)
 	}
 }
@@ -155,11 +155,11 @@ func TestRefusedTokenIsCheckedAfterClockIsSetBack(t *testing.T) {
 	s := accounttest.Snapshot()
 	ahead := s.Record.LastCheck
 	accounttest.TokenOnly(accounttest.TokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = ahead })(&s)
-	s.Record.SlotBase = ahead
+	s.Record.SlotComputedAt = ahead
 	s.Ledger.Charges = []lockout.Charge{{Token: true, OtherPassword: true, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}
 	now := ahead.Add(-30 * account.Day)
 
-	if due := s.TokenDueAt(now); !due.Equal(now) {
+	if due := s.NextTokenCheckAt(now); !due.Equal(now) {
 		t.Errorf("got a check at %v, want one at once, at %v", due, now)
 	}
 }
@@ -170,10 +170,10 @@ func TestDirectorysClientIsCheckedAfterClockIsSetBack(t *testing.T) {
 	ahead := now.Add(30 * account.Day)
 	policy := account.DefaultPolicy()
 
-	if due := account.ClientCheckAt(account.DirectoryHealth{Checked: ahead}, lockout.Ledger{}, policy, ahead, now); due.IsZero() || due.After(now) {
+	if due := account.NextOAuthClientCheckAt(account.DirectoryHealth{Checked: ahead}, lockout.Ledger{}, policy, ahead, now); due.IsZero() || due.After(now) {
 		t.Errorf("got a check at %v, want one at once", due)
 	}
-	if due := account.ClientCheckAt(account.DirectoryHealth{Checked: now}, lockout.Ledger{}, policy, ahead, now); !due.Equal(now.Add(account.Day)) {
+	if due := account.NextOAuthClientCheckAt(account.DirectoryHealth{Checked: now}, lockout.Ledger{}, policy, ahead, now); !due.Equal(now.Add(account.Day)) {
 		t.Errorf("after that check: got the next at %v, want it a day later", due)
 	}
 }
@@ -184,15 +184,15 @@ func TestRetryAfterReleaseIsNotPostponedByDeadline(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithToken()(&s)
 	accounttest.PasswordRefused(&s)
-	s.PasswordsEnd = accounttest.Start.Add(-account.Day)
-	s.Usage.Password = accounttest.Start
+	s.PasswordLoginsEndAt = accounttest.Start.Add(-account.Day)
+	s.Usage.PasswordReadAt = accounttest.Start
 	s.Ledger.UnblockedAt = accounttest.Start
 	now := accounttest.Start.Add(accounttest.Shortly)
 
 	if v := account.Judge(s, now); v.Reason != account.ReasonUnlockedWaiting {
 		t.Errorf("got the reason %s, want %s", v.Reason, account.ReasonUnlockedWaiting)
 	}
-	if due, latest := s.PasswordDueAt(now), now.Add(s.Policy.UnlockDelay); due.IsZero() || due.After(latest) {
+	if due, latest := s.NextPasswordCheckAt(now), now.Add(s.Policy.UnlockDelay); due.IsZero() || due.After(latest) {
 		t.Errorf("the password is due at %v, want it by %v", due, latest)
 	}
 }

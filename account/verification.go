@@ -12,10 +12,10 @@ type Verification struct {
 	Decision          lockout.Decision    // the lockout guard's answer; after a denial, no login was sent and Findings is empty
 	Findings          oracle.SurveyResult // if a preliminary request without the password failed, Login is LoginUnproved and Cause says why
 	Ledger            lockout.Ledger      // the account's ledger as stored after the attempt
-	Asked             bool                // the directory was asked before the login
+	DirectoryAsked    bool                // the directory was asked before the login
 	DirectoryAnswered bool                // the directory answered
 	Began             time.Time           // just before the login was sent
-	Foreign           int                 // the directory's count of failed logins by other clients, before this login
+	ForeignFailures   int                 // the directory's count of failed logins by other clients, before this login
 }
 
 // Accepted reports whether the login was sent and Oracle accepted it. Nothing else verifies a password.

@@ -88,7 +88,7 @@ func fetch(ctx context.Context, conn Engine, t target) pollResult {
 	})
 
 	// Work that only waited for this sweep must not be announced as late.
-	if sweepErr == nil && time.Duration(backlog.Lag)*time.Second > account.LateAfter {
+	if sweepErr == nil && time.Duration(backlog.Lag)*time.Second > account.OverdueDelay {
 		pages, err = readReport(ctx, conn, t)
 	}
 	return pollResult{pages: pages, fault: err, sweep: sweepErr}

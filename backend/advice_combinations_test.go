@@ -92,7 +92,7 @@ func (a advised) String() string {
 	for _, p := range a.problems {
 		name += ", " + p.name
 	}
-	switch a.PasswordsEnd {
+	switch a.PasswordLoginsEndAt {
 	case deadlineAhead:
 		name += ", two weeks before the deadline"
 	case deadlinePassed:
@@ -162,7 +162,7 @@ func combinations(chosen, further []problem) iter.Seq[[]problem] {
 func advise(kind string, problems []problem, s account.Snapshot) advised {
 	s = s.WithMount("erp")
 	a := advised{Snapshot: s, ExplainedVerdict: wording.Explain(s, judged), kind: kind, problems: problems}
-	if blocked := wording.RotationBlocked(s, judged); blocked != "" {
+	if blocked := wording.RotationBlockedWarning(s, judged); blocked != "" {
 		a.Warnings = append(a.Warnings, blocked)
 	}
 	return a
@@ -174,7 +174,7 @@ var (
 )
 
 func withDeadline(s account.Snapshot, end time.Time) account.Snapshot {
-	s.PasswordsEnd = end
+	s.PasswordLoginsEndAt = end
 	if s.Standby != nil {
 		s.Standby = new(withDeadline(*s.Standby, end))
 	}
@@ -184,16 +184,16 @@ func withDeadline(s account.Snapshot, end time.Time) account.Snapshot {
 // adviceKinds returns kindsOfIntegration, and those that differ from them only in their advice.
 func adviceKinds() kinds {
 	loggedIn := func(s *account.Snapshot) {
-		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseIdle, KnownUser: true, LoggedIn: true}
+		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseIdle, AnyPasswordWorked: true, StoredPasswordWorked: true}
 	}
 	fusion := func(s *account.Snapshot) {
 		withDomain(s)
 		s.Ledger.Observation.Status = accounttest.Uncounted(oracle.Yes)
-		s.Ledger.Observation.Observed = accounttest.Start // before any rejection
+		s.Ledger.Observation.ObservedAt = accounttest.Start // before any rejection
 		s.Integration.DirectoryKind = oracle.FusionDirectory
 	}
 	copies := func(s *account.Snapshot) { s.Integration.NoAutoRotate = true }
-	onlyTokensRead := withReads(account.Usage{Token: judged, Since: judged.Add(-account.UsageWindow)})
+	onlyTokensRead := withReads(account.Usage{TokenReadAt: judged, Since: judged.Add(-account.UsageWindow)})
 	pair := accounttest.BesideStandby(withDomain, withSchedule)
 
 	all := kindsOfIntegration()
@@ -201,7 +201,7 @@ func adviceKinds() kinds {
 		"fusion schedule":       {fusion, withSchedule},
 		"pair with copies":      {withDomain, copies, accounttest.BesideStandby(withDomain, copies)},
 		"moved pair":            {withDomain, withSchedule, pair, accounttest.WithToken(), onlyTokensRead},
-		"both without domain":   {loggedIn, accounttest.WithToken(), withReads(account.Usage{Password: judged, Token: judged})},
+		"both without domain":   {loggedIn, accounttest.WithToken(), withReads(account.Usage{PasswordReadAt: judged, TokenReadAt: judged})},
 		"moved long ago":        {withDomain, accounttest.WithToken(), onlyTokensRead},
 		"moved without domain":  {loggedIn, accounttest.WithToken(), onlyTokensRead},
 		"tokens without domain": {accounttest.TokenOnly()},
@@ -227,7 +227,7 @@ func refusalProblems() []problem {
 		}},
 		{"refused after a release", "login", hasPassword, func(s *account.Snapshot) {
 			charged(refused, byPerson, refused)(s)
-			s.Ledger.LagsOn = true
+			s.Ledger.RefusedAfterUnlockDelay = true
 		}},
 		{"refused after a proxy's failure", "login", hasPassword, func(s *account.Snapshot) {
 			charged(refused, refused, byPerson)(s)
@@ -239,7 +239,7 @@ func refusalProblems() []problem {
 		}},
 		{"replaced", "login", hasBoth, func(s *account.Snapshot) {
 			charged(refused)(s)
-			s.Ledger.Observation.Status.PasswordSet = judged.Add(-time.Hour / 2)
+			s.Ledger.Observation.Status.PasswordSetAt = judged.Add(-time.Hour / 2)
 		}},
 		{"refused while the application was off", "login", hasPasswordAndSigner, func(s *account.Snapshot) {
 			charged(refused)(s)
@@ -248,7 +248,7 @@ func refusalProblems() []problem {
 			then.Token.Signer.Health = account.SignerHealth{State: account.SignerRefused, Refusal: oracle.ClientRefused}
 			then.Token.Record.Cause = account.ReasonTokenDenied
 			check := account.Verification{Findings: oracle.SurveyResult{Login: oracle.LoginRefused}}
-			s.Record.UserRefused = account.RecordAfterCheck(then, check, false, accounttest.Start).UserRefused
+			s.Record.TokenAlsoRefused = account.RecordAfterCheck(then, check, false, accounttest.Start).TokenAlsoRefused
 		}},
 		{"new password refused", "rotation", hasBoth, func(s *account.Snapshot) {
 			rotationIn(account.PhaseUnverified, 0)(s)
@@ -263,9 +263,9 @@ func refusalProblems() []problem {
 		{"directory rejected", "directory", isPair, func(s *account.Snapshot) { s.Integration.DirectoryState = account.DirectoryRejected }},
 		{"standby refused", "standby's login", isPair, ofStandby(charged(refused))},
 		{"others log in", "others", hasPassword, func(s *account.Snapshot) {
-			s.PodLogin = judged.Add(time.Second)
+			s.PodPasswordLoginAt = judged.Add(time.Second)
 			if s.Standby != nil {
-				s.Standby.PodLogin = s.PodLogin
+				s.Standby.PodPasswordLoginAt = s.PodPasswordLoginAt
 			}
 		}},
 		{"token untested", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record = account.Record{} }},
@@ -275,7 +275,7 @@ func refusalProblems() []problem {
 		}},
 		{"grant refused four times", "token", hasSecret, func(s *account.Snapshot) {
 			charged(token, token, token, token)(s)
-			s.Token.Record.Login = account.LoginRefused
+			s.Token.Record.LastLoginResult = account.LoginRefused
 		}},
 	}
 }

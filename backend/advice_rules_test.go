@@ -76,11 +76,11 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"change-password is advised only where it works, and named only where it is the action": func(a advised) bool {
 		r := a.Integration.Rotation
-		works := !a.Integration.NoPassword && !r.Pair && !r.Open()
+		works := !a.Integration.NoPassword && !r.Pair && !r.MayHaveChangedPassword()
 		return (works || !a.guided()) && strings.Contains(a.Message, "change-password") == a.guided()
 	},
 	"only a pair or a managed account is rotated": func(a advised) bool {
-		return !a.rotates() || a.Standby != nil || a.scheduled() || a.Integration.Rotation.Open()
+		return !a.rotates() || a.Standby != nil || a.scheduled() || a.Integration.Rotation.MayHaveChangedPassword()
 	},
 	"a disabled integration stores a changed password first": func(a advised) bool {
 		return !a.Integration.Disabled || a.Integration.NoPassword || storesFirst.in(a.Message)
@@ -91,19 +91,19 @@ var adviceRules = map[string]func(advised) bool{
 
 	"no release sends a password that Oracle will reject": func(a advised) bool {
 		status, _ := a.Ledger.FreshStatus()
-		_, lags := a.Ledger.LagsUntil(a.Policy.Limits, judged)
+		_, lags := a.Ledger.ActiveUnlockDelayEnd(a.Policy.Limits, judged)
 		ended := status.Expired == oracle.Yes || status.MustChange == oracle.Yes || a.ReplacedInOracle()
 		return !a.sendsPassword() || a.ChecksBarred() || (!lags && !ended && !a.Ledger.ShowsLockedOrInactive())
 	},
 	"no release locks the account without a warning": func(a advised) bool {
 		warns := strings.Contains(a.Message, "lock the account") || strings.Contains(a.Action, "count_reset=true")
-		return !a.sendsPassword() || !a.Ledger.SpentWithReaders() || warns
+		return !a.sendsPassword() || !a.Ledger.AtMaxWithReaderFailures() || warns
 	},
 	"no advice asks for a test of the password, which may be the fifth login": func(a advised) bool {
 		return !phrases{"test the password in fusion"}.in(a.all())
 	},
 	"after an unexplained rejection, a managed pair is not asked for its password": func(a advised) bool {
-		managedPair := a.Standby != nil && !a.Integration.NoAutoRotate && a.Integration.Rotation.KnownUser && a.Integration.Rotation.Phase == account.PhaseIdle
+		managedPair := a.Standby != nil && !a.Integration.NoAutoRotate && a.Integration.Rotation.AnyPasswordWorked && a.Integration.Rotation.Phase == account.PhaseIdle
 		unexplained := a.Reason == account.ReasonLoginRefused || a.Reason == account.ReasonLoginUnanswered
 		return !managedPair || !unexplained || !strings.Contains(a.Action, "password=-")
 	},
@@ -144,16 +144,16 @@ var adviceRules = map[string]func(advised) bool{
 	},
 	"after the deadline, a rejection is not repaired by a rotation": func(a advised) bool {
 		ended := a.pastDeadline() && (a.mayHaveEnded() || a.PasswordLoginsEnded())
-		return !ended || a.Integration.Rotation.Open() || !offersRotation.in(a.all())
+		return !ended || a.Integration.Rotation.MayHaveChangedPassword() || !offersRotation.in(a.all())
 	},
 	"before the deadline, no action changes": func(a advised) bool {
-		return !a.PasswordsEnd.Equal(deadlineAhead) || a.Action == wording.Explain(withDeadline(a.Snapshot, time.Time{}), judged).Action
+		return !a.PasswordLoginsEndAt.Equal(deadlineAhead) || a.Action == wording.Explain(withDeadline(a.Snapshot, time.Time{}), judged).Action
 	},
 	"before the deadline, an expiry by age does not name the end of password logins": func(a advised) bool {
 		return a.pastDeadline() || a.Token != nil || !a.has("past its expiry") || !strings.Contains(a.all(), "password logins")
 	},
 	"an unexplained rejection does not wait for the repair of the directory": func(a advised) bool {
-		return a.Reason != account.ReasonLoginRefused || !strings.Contains(a.Action, "/directories/") || a.Integration.Rotation.Open()
+		return a.Reason != account.ReasonLoginRefused || !strings.Contains(a.Action, "/directories/") || a.Integration.Rotation.MayHaveChangedPassword()
 	},
 	"the release of a rejected rotation waits after an unlock, if no retry follows it": func(a advised) bool {
 		waitsForPerson := a.Reason == account.ReasonUnverified && strings.Contains(a.Message, "does not log in by itself")
@@ -171,7 +171,7 @@ var adviceRules = map[string]func(advised) bool{
 		return !stuck || storesAnother.in(a.all()) || (a.Standby != nil && strings.Contains(a.Message, "request a rotation"))
 	},
 	"without a signer, nothing else names the end of password logins": func(a advised) bool {
-		return a.Token != nil || (!a.PasswordsEnd.IsZero() && !a.has("others log in")) || !strings.Contains(a.all(), "password logins")
+		return a.Token != nil || (!a.PasswordLoginsEndAt.IsZero() && !a.has("others log in")) || !strings.Contains(a.all(), "password logins")
 	},
 	"a password that is read but no longer tried can be released": func(a advised) bool {
 		givenUp := a.Reason == account.ReasonPasswordLoginsEnded && a.pastDeadline() && a.Ledger.EngineBudgetSpent(a.Policy.Limits)
@@ -232,7 +232,9 @@ func (a advised) guided() bool  { return strings.Contains(a.Action, " change-pas
 func (a advised) rotates() bool { return strings.Contains(a.Action, "/rotate/") }
 func (a advised) retires() bool { return strings.Contains(a.Action, "/retire/") }
 
-func (a advised) scheduled() bool { return a.Policy.RotationKey() != "" && !a.Integration.NoAutoRotate }
+func (a advised) scheduled() bool {
+	return a.Policy.RotationScheduleKey() != "" && !a.Integration.NoAutoRotate
+}
 
 // sendsPassword reports whether the action logs in with the stored password of the current account.
 func (a advised) sendsPassword() bool {
@@ -244,12 +246,12 @@ func (a advised) unused() bool { return strings.HasPrefix(a.kind, "moved") }
 func (a advised) mayRetire() bool {
 	a.Integration.Disabled = false // retire/ ignores it
 	token := wording.ExplainToken(a.Snapshot, judged)
-	tokensWork := a.OpenedModule() && token.Severity != account.SeverityCritical && lockout.AllowToken(a.Ledger, judged).Denial == lockout.Allowed
-	single := a.Standby == nil && !a.scheduled() && !a.Integration.Rotation.Open()
+	tokensWork := a.TokenAccessedModule() && token.Severity != account.SeverityCritical && lockout.AllowToken(a.Ledger, judged).Denial == lockout.Allowed
+	single := a.Standby == nil && !a.scheduled() && !a.Integration.Rotation.MayHaveChangedPassword()
 	return a.unused() && single && tokensWork && !a.Usage.Since.IsZero()
 }
 
-func (a advised) pastDeadline() bool { return a.PasswordsEnd.Equal(deadlinePassed) }
+func (a advised) pastDeadline() bool { return a.PasswordLoginsEndAt.Equal(deadlinePassed) }
 
 func (a advised) mayHaveEnded() bool { return a.Token == nil && a.rejectedUnexplained() }
 
@@ -260,6 +262,6 @@ func (a advised) rejectedUnexplained() bool {
 	if a.Standby != nil && a.has("new password refused") { // a rotation changes the standby
 		explained = explained || a.has("standby locked", "standby inactive")
 	}
-	near := a.pastDeadline() || (!a.PasswordsEnd.IsZero() && !a.has("past its expiry", "past its maximum age"))
+	near := a.pastDeadline() || (!a.PasswordLoginsEndAt.IsZero() && !a.has("past its expiry", "past its maximum age"))
 	return near && rejected && !explained
 }

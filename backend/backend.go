@@ -69,8 +69,8 @@ type Version struct {
 // backend handles Vault's requests for one mount.
 type backend struct {
 	*framework.Backend
-	// noStandbyCheck serves the same paths, but skips the SDK's call that asks Vault whether this node is a standby.
-	noStandbyCheck *framework.Backend
+	// anyNodeBackend serves the same paths, but skips the SDK's call that asks Vault whether this node is a standby.
+	anyNodeBackend *framework.Backend
 
 	engine  *rotation.Engine
 	writer  *rotation.Writer
@@ -119,8 +119,8 @@ func newBackend(options Options, storage logical.Storage) *backend {
 		path.DisplayAttrs = &framework.DisplayAttributes{OperationPrefix: operationPrefix}
 		path.HelpDescription += durationHelp(path.Fields)
 	}
-	b.noStandbyCheck = &framework.Backend{Paths: b.Paths}
-	b.noStandbyCheck.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
+	b.anyNodeBackend = &framework.Backend{Paths: b.Paths}
+	b.anyNodeBackend.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
 
 	b.InitializeFunc = b.engine.Start
 	b.Clean = b.engine.Stop
@@ -134,7 +134,7 @@ func newBackend(options Options, storage logical.Storage) *backend {
 }
 
 func (b *backend) paths() []*framework.Path {
-	retire := retirement{b.engine, b.writer, b.cache}
+	retire := retireHandlers{b.engine, b.writer, b.cache}
 	return []*framework.Path{
 		pathCreds(b), pathConnector(b), pathToken(b), // the busiest paths come first, because patterns are tried in order
 		pathConfig(b),

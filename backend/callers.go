@@ -10,9 +10,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// identify returns the caller's name and entity. The name is the display name of the caller's Vault token, followed by the role with which
+// identifyCaller returns the caller's name and entity. The name is the display name of the caller's Vault token, followed by the role with which
 // the caller logged in, if known. The role is needed because all Vault tokens from an AppRole mount have the display name "approle".
-func identify(system logical.SystemView, req *logical.Request) (string, account.Entity) {
+func identifyCaller(system logical.SystemView, req *logical.Request) (string, account.Entity) {
 	if req.EntityID == "" {
 		return req.DisplayName, account.Entity{}
 	}
@@ -32,8 +32,8 @@ func identify(system logical.SystemView, req *logical.Request) (string, account.
 // client's first read of the day. Vault then forwards the read to the active node, which records the reader. The standby node serves the
 // client's later reads itself, even if the forwarding failed.
 func (b *backend) recordReader(req request, entry store.IntegrationEntry) error {
-	name, first := b.readers.Name(req.name, req.EntityID, req.DisplayName, func() string {
-		name, _ := identify(b.System(), req.Request)
+	name, first := b.readers.RecordReader(req.name, req.EntityID, req.DisplayName, func() string {
+		name, _ := identifyCaller(b.System(), req.Request)
 		return name
 	})
 	if first && b.System().ReplicationState().HasState(consts.ReplicationPerformanceStandby) {

@@ -9,9 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// rotationSchema returns the schema of the response fields rotation_period and ttl. Vault Agent and consul-template need both fields to
+// ttlAndPeriodSchema returns the schema of the response fields rotation_period and ttl. Vault Agent and consul-template need both fields to
 // recognize that a secret without a lease rotates. The fields are integers, because those tools fail if ttl is a string.
-func rotationSchema() map[string]*framework.FieldSchema {
+func ttlAndPeriodSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"rotation_period": {
 			Type:        framework.TypeInt64,

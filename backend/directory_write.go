@@ -25,18 +25,18 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	cached, _ := b.cache.Directory(req.name)
 	status := b.cache.DirectoryStatus(req.MountPoint, req.name, cached, clock.Now())
 	answer := &logical.Response{Data: map[string]any{"state": string(status.State)}}
-	postponed := postponedWarnings(before, accountsOfDirectory(b.cache, req.name))
-	return withWarnings(answer, slices.Concat(result.Warnings, directoryWarnings(b.cache, req.name, result), postponed)), nil
+	postponed := postponedExpiryWarnings(before, accountsOfDirectory(b.cache, req.name))
+	return withWarnings(answer, slices.Concat(result.Warnings, directoryUnservedWarnings(b.cache, req.name, result), postponed)), nil
 }
 
-// directoryWarnings returns warnings about the integrations that a written directory no longer serves.
-func directoryWarnings(cache *store.Cache, name string, result rotation.DirectoryResult) (warnings []string) {
-	if barred := cache.NotServed(name); len(barred) > 0 {
+// directoryUnservedWarnings returns warnings about the integrations that a written directory no longer serves.
+func directoryUnservedWarnings(cache *store.Cache, name string, result rotation.DirectoryResult) (warnings []string) {
+	if barred := cache.EntriesDeniedByDirectory(name); len(barred) > 0 {
 		warnings = append(warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, "+
 			"because it does not allow their users or hosts, or their names")
 	}
 
-	if integrations, addresses := cache.OnOtherPods(name); result.OtherDomain && len(integrations) > 0 {
+	if integrations, addresses := cache.IntegrationsOnForeignPods(name); result.OtherDomain && len(integrations) > 0 {
 		listed := shell.Quote(strings.Join(slices.Concat(result.Entry.AllowedServerHosts, addresses), ","))
 		warnings = append(warnings, "the directory has another address, so it sets passwords only for pods that are listed exactly, and not for "+
 			usererror.SomeOf(integrations)+": only if their users at "+usererror.SomeOf(addresses)+" log in through the new domain, run `"+

@@ -27,14 +27,14 @@ table of the vault command adds a unit, and only to fields whose names end in pe
 	return ""
 }
 
-// durationsField describes the field that withDurations adds.
-func durationsField() *framework.FieldSchema {
+// durationsSummaryField describes the field that withDurationsSummary adds.
+func durationsSummaryField() *framework.FieldSchema {
 	return textField("Read only: the durations in this response with their units, for people. The fields themselves are in seconds.")
 }
 
-// withDurations adds the field durations to data. Programs rely on the other fields being numbers, and the vault command shows only some
+// withDurationsSummary adds the field durations to data. Programs rely on the other fields being numbers, and the vault command shows only some
 // of those with a unit.
-func withDurations(schema map[string]*framework.FieldSchema, data map[string]any) map[string]any {
+func withDurationsSummary(schema map[string]*framework.FieldSchema, data map[string]any) map[string]any {
 	var spans []string
 	for _, name := range slices.Sorted(maps.Keys(data)) {
 		if n, ok := data[name].(int64); ok && n > 0 && schema[name].Type == framework.TypeDurationSecond {
@@ -54,11 +54,11 @@ func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any,
 		if schema[name] == nil || schema[name].Type != framework.TypeDurationSecond {
 			continue
 		}
-		n := bareNumber(sent[name])
+		n := unitlessSeconds(sent[name])
 		span := get(parsed, name, time.Duration(0))
-		if units := likelyUnits(name, n); n > 0 && units != "" {
-			warnings = append(warnings, fmt.Sprintf("%s was sent without a unit, so it is %s, not %s", name, inSeconds(n), units))
-		} else if takesDays(name) && span > 0 && span < time.Hour {
+		if units := likelyUnitsAdvice(name, n); n > 0 && units != "" {
+			warnings = append(warnings, fmt.Sprintf("%s was sent without a unit, so it is %s, not %s", name, secondsText(n), units))
+		} else if isUsuallyInDays(name) && span > 0 && span < time.Hour {
 			warnings = append(warnings, fmt.Sprintf("%s is %s, which is less than an hour: m means minutes, so send 90d for three months",
 				name, clock.Span(span)))
 		}
@@ -67,23 +67,23 @@ func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any,
 	return warnings
 }
 
-// bareNumber returns a duration that was sent without a unit, or 0.
-func bareNumber(raw any) int {
+// unitlessSeconds returns a duration that was sent without a unit, or 0.
+func unitlessSeconds(raw any) int {
 	if text, isText := raw.(string); isText {
 		raw = input.Normalize(text)
 	}
-	number, _ := wholeNumber(raw)
+	number, _ := parseWholeNumber(raw)
 	n, _ := number.(int)
 	return n
 }
 
-// takesDays reports whether a field is usually set to a number of days.
-func takesDays(name string) bool {
+// isUsuallyInDays reports whether a field is usually set to a number of days.
+func isUsuallyInDays(name string) bool {
 	return slices.Contains([]string{"rotation_period", "rotate_before_expiry", "password_max_age", "client_secret_max_age", "expiry_warning"}, name)
 }
 
-// likelyUnits returns advice on the units that the operator may have meant for n, or "" if seconds are plausible.
-func likelyUnits(name string, n int) string {
+// likelyUnitsAdvice returns advice on the units that the operator may have meant for n, or "" if seconds are plausible.
+func likelyUnitsAdvice(name string, n int) string {
 	const (
 		hour = 3600
 		// Only a number below mostDays may have been meant as days. Service accounts have password lifetimes of up to 9,999 days.
@@ -93,7 +93,7 @@ func likelyUnits(name string, n int) string {
 	)
 
 	switch {
-	case takesDays(name) && n < mostDays && n%hour != 0:
+	case isUsuallyInDays(name) && n < mostDays && n%hour != 0:
 		return fmt.Sprintf("days: send %dd for days, or %ds to confirm seconds", n, n)
 	case slices.Contains([]string{"hold_period", "unlock_delay", "operator_login_window"}, name) && n < fewSeconds && n%60 != 0:
 		return fmt.Sprintf("minutes or hours: send %dm or %dh for those, or %ds to confirm seconds", n, n, n)
@@ -101,7 +101,7 @@ func likelyUnits(name string, n int) string {
 	return ""
 }
 
-func inSeconds(n int) string {
+func secondsText(n int) string {
 	if n == 1 {
 		return "1 second"
 	}

@@ -74,12 +74,12 @@ func notRotatedError(owner account.PasswordOwner, s account.Snapshot, outcome ro
 		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
 	}
 
-	words := wording.WithDetail(wording.FailureText(s, outcome.Failure, clock.Now()), outcome.Detail)
+	words := wording.WithDetail(wording.RotationFailureText(s, outcome.Failure, clock.Now()), outcome.Detail)
 	if outcome.Denial != lockout.Allowed {
-		words += "; no login was sent: " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
+		words += "; no login was sent: " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt})
 	}
 
-	words += wording.FailureAdvice(owner, outcome.Failure, s.Integration.Directory)
+	words += wording.RotationFailureAdvice(owner, outcome.Failure, s.Integration.Directory)
 	return &usererror.Error{
 		Code:      usererror.RotationFailed,
 		Text:      "nothing was rotated: " + words,

@@ -82,17 +82,17 @@ func parseValue(kind framework.FieldType, raw any) (any, error) {
 		}
 		return nil, fmt.Errorf("a string")
 	case framework.TypeInt, framework.TypeInt64:
-		return wholeNumber(raw)
+		return parseWholeNumber(raw)
 	case framework.TypeBool:
-		return trueOrFalse(raw)
+		return parseBool(raw)
 	case framework.TypeDurationSecond:
-		return duration(raw)
+		return parseDuration(raw)
 	case framework.TypeTime:
-		return instant(raw)
+		return parseTime(raw)
 	case framework.TypeCommaStringSlice:
-		return stringList(raw)
+		return parseStringList(raw)
 	case framework.TypeKVPairs:
-		return stringMap(raw)
+		return parseMapPatch(raw)
 	case framework.TypeSlice, framework.TypeStringSlice: // used only by read-only fields, which clients may write back
 		return raw, nil
 	}
@@ -100,7 +100,7 @@ func parseValue(kind framework.FieldType, raw any) (any, error) {
 	return nil, fmt.Errorf("left out")
 }
 
-func wholeNumber(raw any) (any, error) {
+func parseWholeNumber(raw any) (any, error) {
 	text := ""
 	switch number := raw.(type) {
 	case string:
@@ -108,7 +108,7 @@ func wholeNumber(raw any) (any, error) {
 	case json.Number:
 		text = number.String()
 		if float, err := number.Float64(); err == nil && strings.ContainsAny(text, ".eE") {
-			return wholeNumber(float) // some clients send 7200 as 7200.0
+			return parseWholeNumber(float) // some clients send 7200 as 7200.0
 		}
 	case int, int64:
 		text = fmt.Sprint(number)
@@ -122,7 +122,7 @@ func wholeNumber(raw any) (any, error) {
 	return nil, fmt.Errorf("a whole number")
 }
 
-func trueOrFalse(raw any) (any, error) {
+func parseBool(raw any) (any, error) {
 	switch value := raw.(type) {
 	case bool:
 		return value, nil
@@ -137,8 +137,8 @@ func trueOrFalse(raw any) (any, error) {
 // maxSeconds is the largest time.Duration in seconds, rounded down.
 const maxSeconds = 9_000_000_000
 
-// duration parses whole seconds, a Go duration or a number of days such as 30d. It refuses values that would overflow.
-func duration(raw any) (any, error) {
+// parseDuration parses whole seconds, a Go duration or a number of days such as 30d. It refuses values that would overflow.
+func parseDuration(raw any) (any, error) {
 	refused := fmt.Errorf("a number of seconds or a duration such as 90s, 24h or 30d")
 	text, isText := raw.(string)
 	if days, found := strings.CutSuffix(text, "d"); found {
@@ -148,7 +148,7 @@ func duration(raw any) (any, error) {
 		return nil, refused
 	}
 
-	if number, err := wholeNumber(raw); err == nil {
+	if number, err := parseWholeNumber(raw); err == nil {
 		if seconds, ok := number.(int); ok && seconds >= 0 && seconds <= maxSeconds {
 			return time.Duration(seconds) * time.Second, nil
 		}
@@ -161,8 +161,8 @@ func duration(raw any) (any, error) {
 	return nil, refused
 }
 
-// instant parses a time in RFC 3339, or a shorter form of it. A time without an offset is UTC. The empty string is the zero time.
-func instant(raw any) (any, error) {
+// parseTime parses a time in RFC 3339, or a shorter form of it. A time without an offset is UTC. The empty string is the zero time.
+func parseTime(raw any) (any, error) {
 	text, ok := raw.(string)
 	if ok && text == "" {
 		return time.Time{}, nil
@@ -179,7 +179,7 @@ func instant(raw any) (any, error) {
 	return nil, fmt.Errorf("a date or a time in RFC 3339, such as 2026-01-31 or 2026-01-31T06:00:00Z")
 }
 
-func stringList(raw any) (any, error) {
+func parseStringList(raw any) (any, error) {
 	refused := fmt.Errorf("a list of strings, or one string with commas")
 
 	list := []string{}
@@ -211,8 +211,8 @@ func stringList(raw any) (any, error) {
 // mapPatch is a JSON merge patch for a map (RFC 7396). A string sets its key, null removes it, and other keys are unchanged.
 type mapPatch map[string]patch.Field[string]
 
-// stringMap parses an object of strings, in which null removes a key. It also accepts the command line's "key=value" form.
-func stringMap(raw any) (any, error) {
+// parseMapPatch parses an object of strings, in which null removes a key. It also accepts the command line's "key=value" form.
+func parseMapPatch(raw any) (any, error) {
 	refused := fmt.Errorf("an object of strings, or key=value")
 
 	pairs := mapPatch{}
@@ -259,15 +259,15 @@ func field[T any](f fields, name string) patch.Field[T] {
 	return patch.Field[T]{Value: value, Sent: sent, Null: sent && !typed}
 }
 
-// set stores the named field in target, or byDefault if the field is null. If the field is omitted, target is unchanged.
-func set[T any](f fields, name string, target *T, byDefault T) {
+// applyField stores the named field in target, or byDefault if the field is null. If the field is omitted, target is unchanged.
+func applyField[T any](f fields, name string, target *T, byDefault T) {
 	field[T](f, name).Apply(target, byDefault)
 }
 
 // get returns the named field, or byDefault if it is omitted or null.
 func get[T any](f fields, name string, byDefault T) T {
 	value := byDefault
-	set(f, name, &value, byDefault)
+	applyField(f, name, &value, byDefault)
 	return value
 }
 
@@ -289,5 +289,5 @@ func (f fields) checkNoNulls() error {
 	return nil
 }
 
-// has reports whether the request has a value other than null for a field.
-func (f fields) has(name string) bool { return f[name] != nil }
+// hasValue reports whether the request has a value other than null for a field.
+func (f fields) hasValue(name string) bool { return f[name] != nil }

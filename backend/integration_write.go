@@ -39,20 +39,20 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 	w := writtenIntegration{patch: p, result: result, before: before, snapshot: snapshot, now: now}
 	_, w.verdict = account.StateAt(w.snapshot, now)
 	if result.Change.RemovesPassword {
-		w.readers = b.cache.RecentReaders(req.name, now)
+		w.removedPasswordReaders = b.cache.RecentReaders(req.name, now)
 	}
 	return withWarnings(&logical.Response{Data: w.data()}, w.warnings()), nil
 }
 
 // A writtenIntegration holds what the response to a successful write is built from.
 type writtenIntegration struct {
-	patch    patch.Integration
-	result   rotation.IntegrationResult
-	before   account.Snapshot // zero for a new integration
-	snapshot account.Snapshot // after the write
-	verdict  account.Verdict
-	readers  []string // who has recently read a password that the write has removed
-	now      time.Time
+	patch                  patch.Integration
+	result                 rotation.IntegrationResult
+	before                 account.Snapshot // zero for a new integration
+	snapshot               account.Snapshot // after the write
+	verdict                account.Verdict
+	removedPasswordReaders []string // who has recently read a password that the write has removed
+	now                    time.Time
 }
 
 func (w writtenIntegration) data() map[string]any {
@@ -83,7 +83,7 @@ func (w writtenIntegration) passwordExpiry() time.Time {
 // warnings returns the warnings of the write, followed by those about the integration's state after it.
 func (w writtenIntegration) warnings() []string {
 	s := w.snapshot
-	warnings := slices.Concat(w.result.Warnings, w.applicationWarnings(), w.ageWarnings(), w.refusedWarnings())
+	warnings := slices.Concat(w.result.Warnings, w.passwordInUseWarnings(), w.ageWarnings(), w.refusedPasswordWarnings())
 
 	// With auto_rotate=false, a problem of the schedule matters only to a write that is about rotations.
 	p := w.patch
@@ -91,11 +91,11 @@ func (w writtenIntegration) warnings() []string {
 	if warning := wording.ScheduleWarning(s, w.now); warning != "" && (aboutRotation || !w.result.Entry.NoAutoRotate) {
 		warnings = append(warnings, warning)
 	}
-	if err := s.Integration.NotOwnPod; err != nil {
+	if err := s.Integration.ForeignPodErr; err != nil {
 		warnings = append(warnings, err.Error())
 	}
 
-	for _, warning := range append([]string{wording.PolicyWarning(s), wording.LifetimeWarning(s, w.now)}, wording.ConfigurationWarnings(s, w.now)...) {
+	for _, warning := range append([]string{wording.UnreadDomainPolicyWarning(s), wording.LifetimeOverrideWarning(s, w.now)}, wording.ConfigurationWarnings(s, w.now)...) {
 		if warning != "" && !slices.Contains(warnings, warning) {
 			warnings = append(warnings, warning)
 		}
@@ -103,18 +103,18 @@ func (w writtenIntegration) warnings() []string {
 	return warnings
 }
 
-// applicationWarnings returns warnings if the write ends a password that applications use, at once or by a schedule.
-func (w writtenIntegration) applicationWarnings() (warnings []string) {
+// passwordInUseWarnings returns warnings if the write ends a password that applications use, at once or by a schedule.
+func (w writtenIntegration) passwordInUseWarnings() (warnings []string) {
 	name := w.patch.Name
 	if w.snapshot.Policy.RotationDue(w.result.NextRotation, w.now) {
 		warnings = append(warnings, "the policy rotates this password now"+ownCopyAdvice(name))
 	}
-	if w.result.StartsInPlace {
-		warnings = append(warnings, inPlaceWarning(name))
+	if w.result.EnablesInPlaceRotation {
+		warnings = append(warnings, singleAccountRotationWarning(name))
 	}
 	if w.result.Change.RemovesPassword {
-		warnings = append(warnings, readerWarnings(name, w.readers)...)
-		warnings = append(warnings, stillLogsIn(name, w.result.Entry))
+		warnings = append(warnings, readerWarnings(name, w.removedPasswordReaders)...)
+		warnings = append(warnings, passwordStillValidWarning(name, w.result.Entry))
 	}
 	return warnings
 }
@@ -122,16 +122,16 @@ func (w writtenIntegration) applicationWarnings() (warnings []string) {
 // ageWarnings returns the warnings about the dates and the expiry of the passwords.
 func (w writtenIntegration) ageWarnings() []string {
 	change := w.result.Change
-	warnings := accountDateWarnings(change.Date, w.snapshot)
+	warnings := accountDateWarnings(change.PasswordDateRemark, w.snapshot)
 	if w.snapshot.Standby != nil {
-		warnings = append(warnings, accountDateWarnings(change.StandbyDate, *w.snapshot.Standby)...)
+		warnings = append(warnings, accountDateWarnings(change.StandbyDateRemark, *w.snapshot.Standby)...)
 	}
-	if change.SecretDate == account.AgeAssumed && w.snapshot.Policy.ClientSecretMaxAge > 0 {
+	if change.SecretDateRemark == account.AgeAssumed && w.snapshot.Policy.ClientSecretMaxAge > 0 {
 		warnings = append(warnings, "the client secret's age is counted from now, because no date was given, and the audit needs that date: "+
 			"run `vault patch MOUNT/integrations/"+w.patch.Name+" client_secret_set_time=YYYY-MM-DD` with the day on which it was generated")
 	}
 	expiries := expiriesOf(slices.Values(w.before.Accounts()))
-	warnings = append(warnings, postponedWarnings(expiries, slices.Values(w.snapshot.Accounts()))...)
+	warnings = append(warnings, postponedExpiryWarnings(expiries, slices.Values(w.snapshot.Accounts()))...)
 
 	expiry := w.passwordExpiry()
 	expired := !expiry.IsZero() && !w.now.Before(expiry)
@@ -140,16 +140,16 @@ func (w writtenIntegration) ageWarnings() []string {
 			"replace it as `vault read MOUNT/status/"+w.patch.Name+"` says, or correct password_set_time or the policy's password_max_age")
 	}
 
-	samePassword := w.patch.Password.HasValue() && !change.NewPassword
-	sameDate := change.Date == account.NoRemark && w.patch.PasswordSetTime.Value.IsZero()
+	samePassword := w.patch.Password.HasValue() && !change.HasNewPassword
+	sameDate := change.PasswordDateRemark == account.NoRemark && w.patch.PasswordSetTime.Value.IsZero()
 	if samePassword && sameDate {
 		warnings = append(warnings, samePasswordWarnings(w.snapshot, w.now)...)
 	}
 	return warnings
 }
 
-// refusedWarnings returns a warning for each refused password that the write has sent again, because such a write sends no login.
-func (w writtenIntegration) refusedWarnings() (warnings []string) {
+// refusedPasswordWarnings returns a warning for each refused password that the write has sent again, because such a write sends no login.
+func (w writtenIntegration) refusedPasswordWarnings() (warnings []string) {
 	s := w.snapshot
 	plan := w.result.Plan
 	if w.patch.Password.Sent && !plan.Current.NeedsVerification() && s.Refusal().Refused {

@@ -15,7 +15,7 @@ func TestLaggingSearchDoesNotAgeARotatedPassword(t *testing.T) {
 		previous := time.Now()
 		m.AddDirectories("domain")
 		m.Advance(83 * account.Day)
-		m.Client.After(func(call *mounttest.Call) { call.LookUp.Status.PasswordSet = previous }, mounttest.CallLookUp, mounttest.CallLookUpByToken)
+		m.Client.After(func(call *mounttest.Call) { call.LookUp.Status.PasswordSetAt = previous }, mounttest.CallLookUp, mounttest.CallLookUpByToken)
 
 		m.Put("rotate/gl", nil)
 		m.Advance(20 * time.Second)

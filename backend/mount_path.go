@@ -11,8 +11,8 @@ import (
 // usualMount is the mount in the examples of help texts, from which the reference pages are generated.
 const usualMount shell.Mount = "oracle-financials"
 
-// helpAt puts the mount into the examples of a help text.
-func helpAt(mount shell.Mount, answer *logical.Response) *logical.Response {
+// withMountInHelp puts the mount into the examples of a help text.
+func withMountInHelp(mount shell.Mount, answer *logical.Response) *logical.Response {
 	if answer == nil || mount == "" {
 		return answer
 	}
@@ -22,9 +22,9 @@ func helpAt(mount shell.Mount, answer *logical.Response) *logical.Response {
 	return answer
 }
 
-// warningsAt puts the mount into the commands of an answer's warnings. It leaves the data alone, which contains passwords and the texts
+// withMountInWarnings puts the mount into the commands of an answer's warnings. It leaves the data alone, which contains passwords and the texts
 // of users. A handler that returns advice as data must call Fill itself.
-func warningsAt(mount shell.Mount, answer *logical.Response) *logical.Response {
+func withMountInWarnings(mount shell.Mount, answer *logical.Response) *logical.Response {
 	if answer == nil {
 		return nil
 	}

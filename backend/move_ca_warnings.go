@@ -11,17 +11,17 @@ import (
 
 // certAuthorityWarnings returns a warning for each directory and signer of an identity domain that does not trust a move's new certificate
 // authority. A move changes neither, but a network that inspects TLS presents the same authority for a pod and for its domain.
-func certAuthorityWarnings(cache *store.Cache, move store.Move) (warnings []string) {
+func certAuthorityWarnings(cache *store.Cache, move store.MoveApproval) (warnings []string) {
 	if move.CACert == nil {
 		return nil
 	}
 
-	domains := domainsOf(cache, move)
+	domains := domainURLsOfMove(cache, move)
 	authorities := oracle.CAFingerprints(*move.CACert)
 	for _, ref := range cache.Find(func(entry store.Entry) bool {
 		trusted := oracle.CAFingerprints(entry.Endpoint().CACert)
 		lacksOne := slices.ContainsFunc(authorities, func(authority string) bool { return !slices.Contains(trusted, authority) })
-		return atDomain(entry) && domains[entry.Endpoint().URL] && lacksOne
+		return hasIdentityDomainURL(entry) && domains[entry.Endpoint().URL] && lacksOne
 	}) {
 		fields := []string{"ca_cert=@FILE"}
 		if ref.Kind == store.KindDirectory {
@@ -34,16 +34,16 @@ func certAuthorityWarnings(cache *store.Cache, move store.Move) (warnings []stri
 	return warnings
 }
 
-// atDomain reports whether an entry's address is that of an identity domain.
-func atDomain(entry store.Entry) bool {
+// hasIdentityDomainURL reports whether an entry's address is that of an identity domain.
+func hasIdentityDomainURL(entry store.Entry) bool {
 	_, isSigner := entry.(store.SignerEntry)
 	directory, _ := entry.(store.DirectoryEntry)
 	return isSigner || directory.Kind == oracle.IdentityDomain
 }
 
-// domainsOf returns the addresses of the directories and signers that the integrations of a move's pod use. It adds the move's own
+// domainURLsOfMove returns the addresses of the directories and signers that the integrations of a move's pod use. It adds the move's own
 // address, because that may be a domain's.
-func domainsOf(cache *store.Cache, move store.Move) map[string]bool {
+func domainURLsOfMove(cache *store.Cache, move store.MoveApproval) map[string]bool {
 	domains := map[string]bool{move.From: true}
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.ServerURL == move.From || e.ServerURL == move.To }) {
 		entry, _ := cache.EntryOf(name)

@@ -10,17 +10,17 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// A node says which of Vault's nodes must run an operation. Other nodes forward the request.
-type node int
+// A requiredNode says which of Vault's nodes must run an operation. Other nodes forward the request.
+type requiredNode int
 
 const (
-	anyNode     node = iota // also a performance standby
-	activeNode              // the active node of the cluster that received the request
-	primaryNode             // the active node of the primary cluster
+	anyNode     requiredNode = iota // also a performance standby
+	activeNode                      // the active node of the cluster that received the request
+	primaryNode                     // the active node of the primary cluster
 )
 
 // newOperation returns an operation that runs do. Its ID in the OpenAPI document is made of verb and noun.
-func newOperation(do operation, on node, verb, noun, summary string, responses map[int][]framework.Response) *framework.PathOperation {
+func newOperation(do operation, on requiredNode, verb, noun, summary string, responses map[int][]framework.Response) *framework.PathOperation {
 	return &framework.PathOperation{
 		Callback:                    handle(do),
 		Summary:                     summary,
@@ -49,7 +49,7 @@ func listPath(noun, synopsis string, do operation) *framework.Path {
 	return &framework.Path{
 		Pattern: noun + "/?$",
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ListOperation: newOperation(do, anyNode, "list", noun, synopsis, listAnswer()),
+			logical.ListOperation: newOperation(do, anyNode, "list", noun, synopsis, listResponses()),
 		},
 		HelpSynopsis:    synopsis,
 		HelpDescription: fmt.Sprintf("\n    vault list oracle-financials/%s\n", noun),
@@ -112,14 +112,14 @@ func responses(description string, content map[string]*framework.FieldSchema) ma
 	return map[int][]framework.Response{http.StatusOK: {{Description: description, Fields: fields}}}
 }
 
-// noAnswer describes a 204 response for OpenAPI.
-func noAnswer() map[int][]framework.Response {
+// noContentResponses describes a 204 response for OpenAPI.
+func noContentResponses() map[int][]framework.Response {
 	return map[int][]framework.Response{http.StatusNoContent: {{Description: http.StatusText(http.StatusNoContent)}}}
 }
 
-// noAnswerOrWarnings describes a response for OpenAPI whose status is 204, or 200 if there are warnings.
-func noAnswerOrWarnings() map[int][]framework.Response {
-	responses := noAnswer()
+// emptyOrWarningResponses describes a response for OpenAPI whose status is 204, or 200 if there are warnings.
+func emptyOrWarningResponses() map[int][]framework.Response {
+	responses := noContentResponses()
 	responses[http.StatusOK] = []framework.Response{{Description: "Done, with warnings and no data."}}
 	return responses
 }
@@ -133,7 +133,7 @@ func nameField(noun string) *framework.FieldSchema {
 	}
 }
 
-func listAnswer() map[int][]framework.Response {
+func listResponses() map[int][]framework.Response {
 	return responses("The names.", map[string]*framework.FieldSchema{
 		"keys": {Type: framework.TypeStringSlice, Description: "The names."},
 	})
@@ -172,7 +172,7 @@ func signerPath(verb string, do operation, synopsis, help string) *framework.Pat
 		Fields:  map[string]*framework.FieldSchema{"name": nameField("signer")},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(do, primaryNode, verb, "signer",
-				synopsis, responses("The signer after the change.", signerContent())),
+				synopsis, responses("The signer after the change.", signerSchema())),
 		},
 		HelpSynopsis:    synopsis,
 		HelpDescription: help,
@@ -185,7 +185,7 @@ func directoryPath(verb, name string, fields map[string]*framework.FieldSchema, 
 		Fields:  fields,
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(do, primaryNode, name, "directory",
-				synopsis, responses("The directory after the change.", directoryContent())),
+				synopsis, responses("The directory after the change.", directorySchema())),
 		},
 		HelpSynopsis:    synopsis,
 		HelpDescription: help,

@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// policyDraws is the maximum number of sample passwords that are generated to find out whether a Vault password policy is usable.
-const policyDraws = 20
+// maxSamplePasswords is the maximum number of sample passwords that are generated to find out whether a Vault password policy is usable.
+const maxSamplePasswords = 20
 
 // tryPasswordPolicy generates and discards passwords from the request's Vault password policy, so that a wrong name or an unusable
 // policy is reported before the first rotation. It never quotes Vault's error text. Passwords without a digit cause only a warning,
@@ -24,7 +24,7 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 
 	// The passwords are random, so one bad sample proves nothing. One good sample is enough.
 	var lastFault error
-	for range policyDraws {
+	for range maxSamplePasswords {
 		password, err := b.System().GeneratePasswordFromPolicy(ctx, name)
 		switch {
 		case ctx.Err() != nil:

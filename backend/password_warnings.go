@@ -19,11 +19,11 @@ func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string
 	switch {
 	case remark != account.AgeAssumed && remark != account.AgeRecalled:
 		return patch.DateWarnings(remark, entry)
-	case !shown.PasswordSet.IsZero():
+	case !shown.PasswordSetAt.IsZero():
 		return nil
 	case remark == account.AgeRecalled:
-		return []string{recalledWarning(s)}
-	case s.Integration.Rotation.Standby:
+		return []string{recalledDateWarning(s)}
+	case s.Integration.Rotation.IsStandbyAccount:
 		return []string{"the age of the standby's password is counted from now, and the audit calls it unknown: " +
 			"if it is older, it can expire before a rotation replaces it, so set a new one in Fusion and store that"}
 	}
@@ -32,12 +32,12 @@ func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string
 		"run `vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD` with the day on which it was set"}
 }
 
-// recalledWarning returns the warning for a password that Vault has held before. It has the expiry, because the policy may be another one.
-func recalledWarning(s account.Snapshot) string {
+// recalledDateWarning returns the warning for a password that Vault has held before. It has the expiry, because the policy may be another one.
+func recalledDateWarning(s account.Snapshot) string {
 	i := s.Integration
 	warning := "Vault has held this password of " + i.Username + " before, so its age is counted from " + clock.Stamp(i.PasswordSet) +
 		", and it " + expiresText(s)
-	if i.Rotation.Standby {
+	if i.Rotation.IsStandbyAccount {
 		return warning
 	}
 	return warning + ": if it was set on another day, run `vault patch MOUNT/integrations/" + i.Name + " password_set_time=YYYY-MM-DD`"
@@ -62,8 +62,8 @@ func ownCopyAdvice(name string) string {
 		"to stop scheduled rotations, run `vault patch MOUNT/integrations/%[1]s auto_rotate=false`", name)
 }
 
-// inPlaceWarning returns the warning for a write that gives the named single accounts a rotation schedule.
-func inPlaceWarning(names ...string) string {
+// singleAccountRotationWarning returns the warning for a write that gives the named single accounts a rotation schedule.
+func singleAccountRotationWarning(names ...string) string {
 	return "each scheduled rotation of " + usererror.SomeOf(names) + " ends the password that applications are using, and several workers " +
 		"can lock the account before they read the new one: to prevent that, use a pair of accounts (standby_username), " +
 		"tokens (signer), or the agent's proxy"

@@ -19,13 +19,13 @@ func integrationPatch(req request) patch.Integration {
 
 		Endpoint:        endpointPatch(f, "server_url"),
 		Username:        field[string](f, "username"),
-		Password:        secretField(f, "password"),
+		Password:        secretPatchField(f, "password"),
 		PasswordSetTime: statedDate(f, "password_set_time"),
 		StandbyUsername: field[string](f, "standby_username"),
-		StandbyPassword: secretField(f, "standby_password"),
+		StandbyPassword: secretPatchField(f, "standby_password"),
 		Client: patch.Client{
 			ID:            field[string](f, "client_id"),
-			Secret:        secretField(f, "client_secret"),
+			Secret:        secretPatchField(f, "client_secret"),
 			TokenURL:      field[string](f, "token_url"),
 			Scope:         field[string](f, "scope"),
 			SecretSetTime: statedDate(f, "client_secret_set_time"),
@@ -64,9 +64,9 @@ func directoryPatch(req request) patch.Directory {
 		Options:         writeOptions(req),
 		Type:            field[string](f, "type"),
 		Endpoint:        endpointPatch(f, "url"),
-		User:            patch.DirectoryLogin{Name: field[string](f, "username"), Secret: secretField(f, "password")},
-		Client:          patch.DirectoryLogin{Name: field[string](f, "client_id"), Secret: secretField(f, "client_secret")},
-		PasswordSetTime: statedDate(f, "password_set_time", directoryReadOnly...),
+		User:            patch.DirectoryLogin{Name: field[string](f, "username"), Secret: secretPatchField(f, "password")},
+		Client:          patch.DirectoryLogin{Name: field[string](f, "client_id"), Secret: secretPatchField(f, "client_secret")},
+		PasswordSetTime: statedDate(f, "password_set_time", directoryReadOnlyFields...),
 		Allowlist:       allowlistPatch(f),
 		Policy:          field[string](f, "policy"),
 	}
@@ -92,14 +92,14 @@ func signerPatch(req request) patch.Signer {
 
 func writeOptions(req request) patch.Options {
 	return patch.Options{
-		Name:        req.name,
-		Actor:       req.actor,
-		MustExist:   req.Operation == logical.PatchOperation,
-		Verify:      get(req.fields, "verify_connection", true),
-		DryRun:      get(req.fields, "dry_run", false),
-		IfRefused:   get(req.fields, "if_refused", false),
-		Retry:       get(req.fields, "retry_refused", false),
-		ReplaceUser: get(req.fields, "replace_user", false),
+		Name:         req.name,
+		Actor:        req.actor,
+		MustExist:    req.Operation == logical.PatchOperation,
+		Verify:       get(req.fields, "verify_connection", true),
+		DryRun:       get(req.fields, "dry_run", false),
+		IfRefused:    get(req.fields, "if_refused", false),
+		RetryRefused: get(req.fields, "retry_refused", false),
+		ReplaceUser:  get(req.fields, "replace_user", false),
 	}
 }
 
@@ -130,18 +130,18 @@ func probesPatch(req request) patch.Probes {
 
 // statedDate converts the named date of a secret. The ignored fields do not count as other fields of the write.
 func statedDate(f fields, dateField string, ignored ...string) patch.StatedDate {
-	date := patch.StatedDate{Field: field[time.Time](f, dateField), Alone: true}
+	date := patch.StatedDate{Field: field[time.Time](f, dateField), IsOnlyFieldSent: true}
 	ignored = append([]string{dateField, "cas", "dry_run"}, ignored...)
 	for name := range f {
 		if !slices.Contains(ignored, name) {
-			date.Alone = false
+			date.IsOnlyFieldSent = false
 		}
 	}
 	return date
 }
 
-// secretField is like field, for a password or client secret.
-func secretField(f fields, name string) patch.Field[secret.Value] {
+// secretPatchField is like field, for a password or client secret.
+func secretPatchField(f fields, name string) patch.Field[secret.Value] {
 	text := field[string](f, name)
 	return patch.Field[secret.Value]{Value: secret.New(text.Value), Sent: text.Sent, Null: text.Null}
 }

@@ -97,7 +97,7 @@ func auditRow(e account.AuditEvent) map[string]any {
 		"reason":     string(e.Reason),
 		"account":    e.Account,
 		"server_url": e.ServerURL,
-		"alias":      e.Alias,
+		"alias":      e.CertificateAlias,
 	})
 	addLists(row, map[string][]string{"fields": e.Fields, "roles_added": e.RolesAdded, "roles_removed": e.RolesRemoved})
 	addEntity(row, e.Entity)
@@ -115,13 +115,13 @@ func auditRow(e account.AuditEvent) map[string]any {
 		row["credential_version"] = e.CredentialVersion
 	}
 	if hasEarlierFacts := e.Before.Policy != ""; hasEarlierFacts {
-		row["before"] = beforeAnswer(e)
+		row["before"] = factsBeforeEvent(e)
 	}
 	return row
 }
 
-// beforeAnswer returns the limits, users and password ages that applied before an event.
-func beforeAnswer(e account.AuditEvent) map[string]any {
+// factsBeforeEvent returns the limits, users and password ages that applied before an event.
+func factsBeforeEvent(e account.AuditEvent) map[string]any {
 	before := map[string]any{
 		"policy":            e.Before.Policy,
 		"password_max_age":  e.Before.MaxAgeSeconds,

@@ -62,8 +62,8 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 
 	// A pair rotates its standby, so its current account can be checked during a rotation. A single account cannot.
 	before, found := b.cache.Snapshot(req.name)
-	if found && before.Integration.Rotation.Open() && before.Standby == nil {
-		return b.resumeNow(ctx, req, by)
+	if found && before.Integration.Rotation.MayHaveChangedPassword() && before.Standby == nil {
+		return b.resumeRotation(ctx, req, by)
 	}
 
 	began := clock.Now()
@@ -87,13 +87,13 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 		}
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 		markNoResult(answer, "no login was sent: "+wording.DenialTextFor(owner, decision, side))
-	} else if why := wording.NoResult(snapshot, check.Side, began); why != "" {
+	} else if why := wording.InconclusiveCheckText(snapshot, check.Side, began); why != "" {
 		markNoResult(answer, why)
 	} else if by == lockout.ByOperator && snapshot.LastLoginRefused(check.Side) {
 		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
 	}
-	if warning := wording.TokenTimeWarning(snapshot, began); warning != "" {
+	if warning := wording.TokenCheckTimeoutWarning(snapshot, began); warning != "" {
 		answer.AddWarning(warning)
 	}
 
@@ -106,9 +106,9 @@ func markNoResult(answer *logical.Response, why string) {
 	answer.AddWarning(why)
 }
 
-// resumeNow continues an unfinished rotation and returns the status. It runs instead of a requested check, because the rotation verifies
+// resumeRotation continues an unfinished rotation and returns the status. It runs instead of a requested check, because the rotation verifies
 // the password anyway.
-func (b *backend) resumeNow(ctx context.Context, req request, by lockout.Initiator) (*logical.Response, error) {
+func (b *backend) resumeRotation(ctx context.Context, req request, by lockout.Initiator) (*logical.Response, error) {
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
 	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: by, Actor: req.actor})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
@@ -116,7 +116,7 @@ func (b *backend) resumeNow(ctx context.Context, req request, by lockout.Initiat
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Failure != account.NoFailure) {
-		markNoResult(answer, "no check was made: "+wording.DenialTextFor(owner, lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: outcome.Until}, ""))
+		markNoResult(answer, "no check was made: "+wording.DenialTextFor(owner, lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: outcome.RetryAt}, ""))
 	}
 	return answer, statusErr
 }

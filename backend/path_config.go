@@ -19,8 +19,8 @@ import (
 
 // Bounds of the settings.
 const (
-	// maxChecks is the upper bound for max_concurrent_checks. Without it, a typo could open a connection for every integration at once.
-	maxChecks = 256
+	// maxConcurrentChecks is the upper bound for max_concurrent_checks. Without it, a typo could open a connection for every integration at once.
+	maxConcurrentChecks = 256
 	// maxHostPatterns limits allowed_hosts, because each request to Oracle is compared with every pattern.
 	maxHostPatterns = 256
 	// minAuditRetention is the lower bound for audit_retention, so that an administrator cannot erase recent events by lowering it.
@@ -76,9 +76,9 @@ func pathConfig(b *backend) *framework.Path {
 			logical.ReadOperation: newOperation(b.configRead, anyNode, "read", "configuration",
 				"Read the settings of the mount.", responses("The current settings.", configFields())),
 			logical.UpdateOperation: newOperation(b.configWrite, activeNode, "configure", "",
-				"Change the settings of the mount. Omitted fields keep their values.", noAnswerOrWarnings()),
+				"Change the settings of the mount. Omitted fields keep their values.", emptyOrWarningResponses()),
 			logical.DeleteOperation: newOperation(b.configDelete, activeNode, "reset", "configuration",
-				"Restore the default settings, except a longer audit_retention.", noAnswerOrWarnings()),
+				"Restore the default settings, except a longer audit_retention.", emptyOrWarningResponses()),
 		},
 		HelpSynopsis: "Settings of this mount: allowed hosts, checks and look-ups, the audit record, and the deadline for tokens.",
 		HelpDescription: `
@@ -99,7 +99,7 @@ func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, e
 		"max_concurrent_checks":          config.MaxChecks,
 		"max_concurrent_checks_per_host": config.MaxChecksPerHost,
 		"disable_automated_sweep":        config.DisableSweep,
-		"password_end_date":              endDate(config),
+		"password_end_date":              passwordEndDateText(config),
 		"audit_retention":                seconds(config.Retention()),
 		"lookup_period":                  seconds(config.LookupEvery()),
 	}}, nil
@@ -113,21 +113,21 @@ func (b *backend) configWrite(ctx context.Context, req request) (*logical.Respon
 	if _, sent := req.fields["allowed_hosts"]; !sent {
 		return nil, nil
 	}
-	return cutOffAnswer(b.cache), nil
+	return disallowedHostsResponse(b.cache), nil
 }
 
-// endDate returns password_end_date as YYYY-MM-DD, or "" if there is none.
-func endDate(config store.Config) string {
+// passwordEndDateText returns password_end_date as YYYY-MM-DD, or "" if there is none.
+func passwordEndDateText(config store.Config) string {
 	if at := config.PasswordsEnd(); !at.IsZero() {
 		return at.Format(time.DateOnly)
 	}
 	return ""
 }
 
-// mergeEndDate applies password_end_date. An empty value means that password logins never end.
-func mergeEndDate(config *store.Config, f fields) error {
-	text := endDate(*config)
-	set(f, "password_end_date", &text, store.DefaultPasswordEnd)
+// mergePasswordEndDate applies password_end_date. An empty value means that password logins never end.
+func mergePasswordEndDate(config *store.Config, f fields) error {
+	text := passwordEndDateText(*config)
+	applyField(f, "password_end_date", &text, store.DefaultPasswordEnd)
 	if text == "" {
 		config.PasswordEndDate = store.PasswordsNeverEnd
 		return nil
@@ -155,10 +155,10 @@ func mergeLookupPeriod(config *store.Config, f fields) error {
 // mergeConfig applies the request's fields to the mount's settings, and validates the result.
 func mergeConfig(config store.Config, f fields) (store.Config, error) {
 	byDefault := store.DefaultSettings()
-	set(f, "allowed_hosts", &config.AllowedHosts, byDefault.AllowedHosts)
-	set(f, "max_concurrent_checks", &config.MaxChecks, byDefault.MaxChecks)
-	set(f, "max_concurrent_checks_per_host", &config.MaxChecksPerHost, byDefault.MaxChecksPerHost)
-	set(f, "disable_automated_sweep", &config.DisableSweep, byDefault.DisableSweep)
+	applyField(f, "allowed_hosts", &config.AllowedHosts, byDefault.AllowedHosts)
+	applyField(f, "max_concurrent_checks", &config.MaxChecks, byDefault.MaxChecks)
+	applyField(f, "max_concurrent_checks_per_host", &config.MaxChecksPerHost, byDefault.MaxChecksPerHost)
+	applyField(f, "disable_automated_sweep", &config.DisableSweep, byDefault.DisableSweep)
 
 	retention := get(f, "audit_retention", config.Retention())
 	if retention < minAuditRetention || retention > maxAuditRetention {
@@ -168,7 +168,7 @@ func mergeConfig(config store.Config, f fields) (store.Config, error) {
 		config.AuditRetention = retention
 	}
 
-	if err := cmp.Or(mergeEndDate(&config, f), mergeLookupPeriod(&config, f)); err != nil {
+	if err := cmp.Or(mergePasswordEndDate(&config, f), mergeLookupPeriod(&config, f)); err != nil {
 		return config, err
 	}
 
@@ -185,9 +185,9 @@ func mergeConfig(config store.Config, f fields) (store.Config, error) {
 	}
 	config.AllowedHosts = slices.Compact(patterns)
 
-	inRange := func(checks int) bool { return checks >= 1 && checks <= maxChecks }
+	inRange := func(checks int) bool { return checks >= 1 && checks <= maxConcurrentChecks }
 	if !inRange(config.MaxChecks) || !inRange(config.MaxChecksPerHost) {
-		return config, usererror.BadRequest("max_concurrent_checks and max_concurrent_checks_per_host must be from 1 to %d", maxChecks)
+		return config, usererror.BadRequest("max_concurrent_checks and max_concurrent_checks_per_host must be from 1 to %d", maxConcurrentChecks)
 	}
 	return config, nil
 }
@@ -196,13 +196,13 @@ func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Respons
 	if err := b.store.ResetSettings(ctx); err != nil {
 		return nil, err
 	}
-	return cutOffAnswer(b.cache), nil
+	return disallowedHostsResponse(b.cache), nil
 }
 
-// cutOffAnswer returns a response that warns about the integrations, directories and signers whose hosts are not in allowed_hosts. It
+// disallowedHostsResponse returns a response that warns about the integrations, directories and signers whose hosts are not in allowed_hosts. It
 // returns nil if all hosts are allowed.
-func cutOffAnswer(cache *store.Cache) *logical.Response {
-	names, hosts := cache.CutOff()
+func disallowedHostsResponse(cache *store.Cache) *logical.Response {
+	names, hosts := cache.EntriesOnDisallowedHosts()
 	var cut []string
 	for _, kind := range []string{nounIntegrations, nounDirectories, nounSigners} {
 		if len(names[kind]) > 0 {

@@ -128,7 +128,7 @@ func credsSchema() map[string]*framework.FieldSchema {
 		},
 	}
 
-	maps.Copy(content, rotationSchema())
+	maps.Copy(content, ttlAndPeriodSchema())
 	return content
 }
 
@@ -145,24 +145,24 @@ func (b *backend) credsList(_ context.Context, _ request) (*logical.Response, er
 
 // enabledEntry returns the named integration, including its passwords. It returns an error if the integration is disabled.
 func (b *backend) enabledEntry(ctx context.Context, name string) (store.IntegrationEntry, error) {
-	entry, err := b.store.Served(ctx, name)
+	entry, err := b.store.IntegrationToServe(ctx, name)
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
 }
 
 // readCredential returns an integration with its password, and records who read it. If the request has watch=true, readCredential also
 // returns the password's state, such as rotating or refused.
-func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, watch rotation.Watch, err error) {
+func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, watch rotation.PasswordStatus, err error) {
 	entry, err = b.enabledEntry(ctx, req.name)
 	if err == nil && !entry.NoPassword {
 		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
-			report := reportOf(req)
-			if report.Version > 0 { // the history attributes the report, and a check that it starts, to the reader
+			report := parseReaderReport(req)
+			if report.CredentialVersion > 0 { // the history attributes the report, and a check that it starts, to the reader
 				report.Actor = req.actor
-				_, entity := identify(b.System(), req.Request)
+				_, entity := identifyCaller(b.System(), req.Request)
 				report.Entity = lockout.ReporterEntity(entity)
 				ctx = store.WithActor(ctx, report.Actor, entity)
 			}
-			entry, watch, err = b.engine.WatchPassword(ctx, req.name, report)
+			entry, watch, err = b.engine.PollPasswordStatus(ctx, req.name, report)
 			err = cmp.Or(err, checkEnabled(store.IntegrationRef(req.name), entry.Disabled))
 		}
 	}
@@ -178,18 +178,18 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 	return entry, watch, err
 }
 
-// reportOf returns what a read of creds/ reports about the reader's logins. It ignores a test_result that this release does not know.
-func reportOf(req request) rotation.Report {
+// parseReaderReport returns what a read of creds/ reports about the reader's logins. It ignores a test_result that this release does not know.
+func parseReaderReport(req request) rotation.FailedLoginReport {
 	refused := get(req.fields, "refused_version", 0)
 	doubted := get(req.fields, "doubted_version", 0)
-	report := rotation.Report{Version: cmp.Or(refused, doubted)}
-	report.Logins = get(req.fields, "refused_logins", 0)
-	report.Age = time.Duration(min(max(get(req.fields, "refused_age", 0), 0), math.MaxInt32)) * time.Second
+	report := rotation.FailedLoginReport{CredentialVersion: cmp.Or(refused, doubted)}
+	report.FailedLogins = get(req.fields, "refused_logins", 0)
+	report.LastFailureAge = time.Duration(min(max(get(req.fields, "refused_age", 0), 0), math.MaxInt32)) * time.Second
 	switch get(req.fields, "test_result", "") {
 	case "refused":
-		report.TestRefused = true
+		report.PasswordTestRefused = true
 	case "accepted":
-		report.Cleared = true
+		report.LoginAcceptedAgain = true
 	case "inconclusive": // Oracle's answers may hide a refusal
 	default:
 		report.Unanswered = refused == 0
@@ -233,14 +233,14 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		}
 	}
 
-	b.addSchedule(ctx, req.name, entry, data)
+	b.addAndRecordTTL(ctx, req.name, entry, data)
 	return &logical.Response{Data: data}, nil
 }
 
-// addSchedule adds ttl and rotation_period to data. They tell the application when to read again. addSchedule does not wait for the mount's
+// addAndRecordTTL adds ttl and rotation_period to data. They tell the application when to read again. addAndRecordTTL does not wait for the mount's
 // cache to load. After a storage error it sets a short ttl, so that the read still succeeds.
-func (b *backend) addSchedule(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
-	snapshot, err := b.cache.PartialSnapshot(ctx, name, entry)
+func (b *backend) addAndRecordTTL(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
+	snapshot, err := b.cache.SnapshotWithoutFullLoad(ctx, name, entry)
 	if cached, found := b.cache.Integration(name); found {
 		snapshot.Record = cached.Record
 	}

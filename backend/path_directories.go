@@ -15,8 +15,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// directoryContent returns the schema of a directory read. A write accepts the same fields.
-func directoryContent() map[string]*framework.FieldSchema {
+// directorySchema returns the schema of a directory read. A write accepts the same fields.
+func directorySchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"type":      textField("fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM). Required. Cannot be changed."),
 		"url":       textField("URL of the pod (fusion) or of the identity domain (identity_domain). Required."),
@@ -64,15 +64,15 @@ func directoryContent() map[string]*framework.FieldSchema {
 	}
 }
 
-// directoryReadOnly lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
-var directoryReadOnly = []string{
+// directoryReadOnlyFields lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
+var directoryReadOnlyFields = []string{
 	"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
 	"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time", "own_pods",
 }
 
 // directoryFields returns the schema of a directory write.
 func directoryFields() map[string]*framework.FieldSchema {
-	all := directoryContent()
+	all := directorySchema()
 	all["name"] = nameField("directory")
 	for field, description := range map[string]string{
 		"password":      "fusion: the password of username. Write-only.",
@@ -119,9 +119,9 @@ func pathDirectories(b *backend) *framework.Path {
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change a directory. null restores a field's default."),
 			logical.ReadOperation: newOperation(b.directoryRead, activeNode, "read", "directory",
-				"Read a directory and its state, without its secret.", responses("The directory.", directoryContent())),
+				"Read a directory and its state, without its secret.", responses("The directory.", directorySchema())),
 			logical.DeleteOperation: newOperation(b.directoryDelete, primaryNode, "delete", "directory",
-				"Delete a directory that no integration uses.", noAnswer()),
+				"Delete a directory that no integration uses.", noContentResponses()),
 		},
 		HelpSynopsis: "A second login to Oracle that shows why a user cannot log in, and sets passwords.",
 		HelpDescription: `
@@ -166,7 +166,7 @@ func (b *backend) directoryRead(_ context.Context, req request) (*logical.Respon
 func (b *backend) readableDirectory(mount, name string, cached store.CachedDirectory, now time.Time) map[string]any {
 	entry := cached.Entry
 	status := b.cache.DirectoryStatus(mount, name, cached, now)
-	userField, _ := store.SecretOf(entry.Kind) // username or client_id
+	userField, _ := store.DirectoryLoginFieldNames(entry.Kind) // username or client_id
 
 	data := map[string]any{
 		"type":              string(entry.Kind),
@@ -182,7 +182,7 @@ func (b *backend) readableDirectory(mount, name string, cached store.CachedDirec
 	addAdvice(data, status.Advice)
 	if entry.Kind == oracle.IdentityDomain {
 		data["allowed_server_hosts"] = entry.AllowedServerHosts
-		data["own_pods"] = b.cache.OwnPods(name)
+		data["own_pods"] = b.cache.DirectoryPodAddresses(name)
 	}
 	if len(entry.AllowedIntegrations) > 0 {
 		data["allowed_integrations"] = entry.AllowedIntegrations
@@ -196,12 +196,12 @@ func (b *backend) readableDirectory(mount, name string, cached store.CachedDirec
 
 	if entry.Rotation.LastError != account.NoFailure {
 		failure := entry.Rotation.LastError
-		// RefusedToRotate takes an integration, so this one carries the directory's name and the detail of the failure.
+		// RotationNotStartedText takes an integration, so this one carries the directory's name and the detail of the failure.
 		asIntegration := account.Integration{
 			Directory: name,
 			Rotation:  account.RotationStatus{Detail: entry.Rotation.LastErrorDetail},
 		}
-		data["last_rotation_error"] = string(failure) + ": " + wording.RefusedToRotate(asIntegration, failure)
+		data["last_rotation_error"] = string(failure) + ": " + wording.RotationNotStartedText(asIntegration, failure)
 	}
 
 	ownUser := b.cache.DirectorySnapshot(name, cached)
@@ -209,7 +209,7 @@ func (b *backend) readableDirectory(mount, name string, cached store.CachedDirec
 		"last_rotation_time":   entry.Rotation.LastRotation,
 		"last_success_time":    status.LastSuccess,
 		"held_since":           status.HeldSince,
-		"password_set_time":    entry.PasswordSet(),
+		"password_set_time":    entry.EffectivePasswordSetTime(),
 		"password_expiry_time": ownUser.Expiry(),
 		"next_rotation_time":   ownUser.NextRotation(now),
 	})

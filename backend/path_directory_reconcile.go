@@ -31,7 +31,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	// The reset comes first, because the failed logins that it drops could forbid the login below.
 	if directory, found := b.cache.Directory(req.name); found && get(req.fields, "count_reset", false) {
 		policy, _ := b.cache.Policy(store.DefaultPolicyName)
-		if err := b.engine.CountReset(ctx, directory.Entry.Account(), policy); err != nil {
+		if err := b.engine.RecordCountReset(ctx, directory.Entry.Account(), policy); err != nil {
 			return nil, err
 		}
 	}
@@ -48,20 +48,20 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 
 	// During an unfinished rotation, a release continues that rotation.
 	owner := account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}
-	if isRelease && directory.Entry.OpenRotation() {
+	if isRelease && directory.Entry.HasUnsettledRotation() {
 		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByOperator, Actor: req.actor})
-		return b.directoryAfter(ctx, req, outcome, err)
+		return b.directoryRotationResponse(ctx, req, outcome, err)
 	}
 
 	// Any other release logs in with the current password, as use_current does.
-	options := account.ReconcileOptions{Statement: account.UseCurrent, Side: account.SideCurrent}
+	options := account.ReconcileOptions{Action: account.UseCurrent, Side: account.SideCurrent}
 	if !isRelease {
-		if options, err = statementOf(req.fields, owner, account.SideCurrent); err != nil {
+		if options, err = parseReconcileOptions(req.fields, owner, account.SideCurrent); err != nil {
 			return nil, err
 		}
 	}
 	options.Actor = req.actor
-	dateRemark, err := b.applyStatement(ctx, owner, options, directory.Entry.URL)
+	dateRemark, err := b.reconcilePassword(ctx, owner, options, directory.Entry.URL)
 	if err != nil {
 		return nil, err
 	}

@@ -59,11 +59,11 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 			return nil, err
 		}
 	}
-	return b.directoryAfter(ctx, req, outcome, err)
+	return b.directoryRotationResponse(ctx, req, outcome, err)
 }
 
-// directoryAfter builds the response to a directory's rotation. It warns if the rotation failed or was already running.
-func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotation.Outcome, err error) (*logical.Response, error) {
+// directoryRotationResponse builds the response to a directory's rotation. It warns if the rotation failed or was already running.
+func (b *backend) directoryRotationResponse(ctx context.Context, req request, outcome rotation.Outcome, err error) (*logical.Response, error) {
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}
@@ -78,11 +78,11 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 	case err != nil:
 		answer.AddWarning("a rotation is already running, so no second one was started")
 	case outcome.Failure != account.NoFailure:
-		words := wording.RefusedToRotate(account.Integration{Directory: req.name}, outcome.Failure)
+		words := wording.RotationNotStartedText(account.Integration{Directory: req.name}, outcome.Failure)
 		if outcome.Detail != "" {
 			words += " (" + outcome.Detail + ")"
 		}
-		answer.AddWarning("not rotated: " + words + wording.FailureAdvice(account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Failure, ""))
+		answer.AddWarning("not rotated: " + words + wording.RotationFailureAdvice(account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Failure, ""))
 	}
 
 	return answer, nil

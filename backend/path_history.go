@@ -44,7 +44,7 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 
 	id := cached.Entry.ID // keeps out the events of a deleted integration of the same name
 	events := []any{}
-	for _, event := range history.With(id, cached.Recent.Of(id)...).Events {
+	for _, event := range history.With(id, cached.Recent.EventsFor(id)...).Events {
 		row := map[string]any{
 			"seq":                event.Seq,
 			"time":               clock.Stamp(event.Time),

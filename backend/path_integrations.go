@@ -23,7 +23,7 @@ func integrationSchema() map[string]*framework.FieldSchema {
 			"A user can have only one integration per pod. Required, unless client_id is sent."),
 		"client_id": textField("ID of the OAuth client whose secret takes the place of a password or a signer. Fusion needs a user of this name."),
 		"token_url": textField("With client_id: the identity domain's address, or the URL of its token endpoint."),
-		"scope":     textField("With client_id: Fusion's scope, as the application in the identity domain shows it. " + scopeSpaces),
+		"scope":     textField("With client_id: Fusion's scope, as the application in the identity domain shows it. " + scopeSpacesHelp),
 		"client_secret_set_time": {
 			Type:        framework.TypeTime,
 			Description: "When the client secret was generated (RFC 3339 or a date, default: the time of the write).",
@@ -203,7 +203,7 @@ func pathIntegrations(b *backend) *framework.Path {
 			logical.ReadOperation: newOperation(b.integrationRead, anyNode, "read", "integration",
 				"Read an integration, without its password.", responses("The integration.", integrationSchema())),
 			logical.DeleteOperation: newOperation(b.integrationDelete, primaryNode, "delete", "integration",
-				"Delete an integration.", noAnswer()),
+				"Delete an integration.", noContentResponses()),
 		},
 		HelpSynopsis: "One Oracle integration user on one Fusion pod.",
 		HelpDescription: `

@@ -15,7 +15,7 @@ import (
 )
 
 // pathInvalidate is a path of its own, and not a field of retire/, so that no mistake in a request can remove a stored password.
-func pathInvalidate(r retirement) *framework.Path {
+func pathInvalidate(r retireHandlers) *framework.Path {
 	const synopsis = "End the passwords of an integration that Vault does not hold."
 	return &framework.Path{
 		Pattern: "retire/" + namePattern + "/invalidate$",
@@ -56,7 +56,7 @@ the integration.
 }
 
 // invalidate lets the directory end the passwords that Vault does not hold, and returns the result for each user.
-func (r retirement) invalidate(ctx context.Context, req request) (*logical.Response, error) {
+func (r retireHandlers) invalidate(ctx context.Context, req request) (*logical.Response, error) {
 	entry, found := r.cache.EntryOf(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
@@ -68,9 +68,9 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 	}
 
 	// A dry run answers with the plan. A real run first asks the identity domain about invalidations that it would not repeat.
-	resets := r.engine.PlanInvalidation(req.name, entry, options)
+	resets := r.engine.PlanPasswordResets(req.name, entry, options)
 	if !get(req.fields, "dry_run", false) {
-		err := r.engine.ReviewInvalidations(ctx, req.name, options)
+		err := r.engine.LookUpResetUsers(ctx, req.name, options)
 		if err != nil {
 			return nil, err
 		}
@@ -81,10 +81,10 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 
 	if snapshot, found := r.cache.Snapshot(req.name); found {
 		snapshot.Mount = shell.AnyMount
-		resets = append(resets, account.SecretResets(snapshot, entry.FormerUsers(), options.Before)...)
+		resets = append(resets, account.SecretInvalidationResults(snapshot, entry.FormerUsers(), options.Before)...)
 	}
 
-	incomplete := account.OpenResets(resets)
+	incomplete := account.IncompleteResetMessages(resets)
 	data := map[string]any{
 		"complete":  len(incomplete) == 0,
 		"users":     resetsAnswer(req, resets),

@@ -86,7 +86,7 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 }
 
 // moveEntry moves one integration or directory, or only checks the move in a dry run. It returns the entry's row of results.
-func moveEntry(ctx context.Context, writer *rotation.Writer, req request, move store.Move, ref store.Reference) map[string]any {
+func moveEntry(ctx context.Context, writer *rotation.Writer, req request, move store.MoveApproval, ref store.Reference) map[string]any {
 	row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
 	untested := writer.UntestedUsers(move, ref)
 
@@ -110,22 +110,22 @@ func moveEntry(ctx context.Context, writer *rotation.Writer, req request, move s
 }
 
 // permittedMove returns the move that a request may carry out.
-func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move, error) {
-	move, err := s.Move(ctx, req.name)
+func permittedMove(ctx context.Context, s *store.Store, req request) (store.MoveApproval, error) {
+	move, err := s.LoadMove(ctx, req.name)
 	if err != nil {
 		return move, err
 	}
 
-	changes, err := s.TargetChanges(ctx, move)
+	changes, err := s.DiffFormerMoveTargets(ctx, move)
 	switch {
 	case err != nil:
 		return move, err
 	case !clock.Now().Before(move.Expires):
 		return move, usererror.New(usererror.NotPermitted,
-			"the permission has expired: ask an administrator to renew it with `%s`", renewCommand(req.name, move))
+			"the permission has expired: ask an administrator to renew it with `%s`", renewMoveCommand(req.name, move))
 	case get(req.fields, "id", move.ID) != move.ID:
 		return move, usererror.New(usererror.CASMismatch, "an administrator has changed the move: to see it, run `vault read MOUNT/moves/%s`", req.name)
-	case changes.Any && !req.fields.has("id"):
+	case changes.URLOrCADiffers && !req.fields.hasValue("id"):
 		return move, usererror.New(usererror.CASMismatch, "this name permitted another address or CA in the last 7 days: "+
 			"run `vault read MOUNT/moves/%s`, check new_server_url and new_ca_fingerprint, and send its id", req.name)
 	}
@@ -133,8 +133,8 @@ func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move
 	return move, nil
 }
 
-// renewCommand returns the command that permits an expired move again.
-func renewCommand(name string, move store.Move) string {
+// renewMoveCommand returns the command that permits an expired move again.
+func renewMoveCommand(name string, move store.MoveApproval) string {
 	fields := []string{"server_url=" + shell.Pod(move.From), "new_server_url=" + shell.Pod(move.To)}
 	if move.CACert != nil && *move.CACert == "" {
 		fields = append(fields, "new_ca_cert=")

@@ -54,7 +54,7 @@ func pathMoves(b *backend) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: op("permit", "Permit a move. A write replaces all fields.", b.moveWrite, responses("The move.", content)),
 			logical.ReadOperation:   op("read", "Read a move.", b.moveRead, responses("The move.", content)),
-			logical.DeleteOperation: op("delete", "Withdraw the permission.", b.moveDelete, noAnswer()),
+			logical.DeleteOperation: op("delete", "Withdraw the permission.", b.moveDelete, noContentResponses()),
 		},
 		HelpSynopsis: "An administrator's permission to move a pod to a new URL or certificate authority (CA).",
 		HelpDescription: `
@@ -77,30 +77,30 @@ func pathMovesList(b *backend) *framework.Path {
 // moveWrite stores the permission for a move. It moves nothing, but warns of what would keep the move from working.
 func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response, error) {
 	f := req.fields
-	from, fromWarnings, fromErr := patch.PodURL("server_url", field[string](f, "server_url"), "", "the pod's stored address")
+	from, fromWarnings, fromErr := patch.ApplyPodURL("server_url", field[string](f, "server_url"), "", "the pod's stored address")
 	// new_server_url defaults to the old address, for a move that changes just the certificate authority.
-	to, toWarnings, toErr := patch.PodURL("new_server_url", field[string](f, "new_server_url"), from, "")
-	caCert, certWarnings, certErr := patch.CACert(field[string](f, "new_ca_cert"), "")
+	to, toWarnings, toErr := patch.ApplyPodURL("new_server_url", field[string](f, "new_server_url"), from, "")
+	caCert, certWarnings, certErr := patch.ApplyCACert(field[string](f, "new_ca_cert"), "")
 	if err := cmp.Or(fromErr, toErr, certErr); err != nil {
 		return nil, err
 	}
 	warnings := slices.Concat(fromWarnings, toWarnings, certWarnings)
 
-	move := store.Move{
+	move := store.MoveApproval{
 		Name:    req.name,
 		ID:      rand.Text(),
 		From:    from,
 		To:      to,
 		Expires: clock.Now().Add(store.MoveLifetime),
 	}
-	if req.fields.has("new_ca_cert") { // without it, each entry keeps its own
+	if req.fields.hasValue("new_ca_cert") { // without it, each entry keeps its own
 		move.CACert = &caCert
 	}
 	switch {
 	case move.From == move.To && move.CACert == nil:
 		return nil, usererror.BadRequest("a move needs new_server_url or new_ca_cert")
 	case !oracle.HostAllowed(b.cache.Settings().AllowedHosts, move.To):
-		return nil, store.HostNotAllowed(b.cache.Settings().AllowedHosts, "new_server_url", move.To)
+		return nil, store.NewHostNotAllowedError(b.cache.Settings().AllowedHosts, "new_server_url", move.To)
 	}
 
 	if err := b.store.SetMove(ctx, req.name, &move); err != nil {
@@ -128,7 +128,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 }
 
 func (b *backend) moveRead(ctx context.Context, req request) (*logical.Response, error) {
-	move, err := b.store.Move(ctx, req.name)
+	move, err := b.store.LoadMove(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
@@ -136,16 +136,16 @@ func (b *backend) moveRead(ctx context.Context, req request) (*logical.Response,
 	return &logical.Response{Data: data}, err
 }
 
-func readableMove(ctx context.Context, s *store.Store, move store.Move) (map[string]any, error) {
-	changes, err := s.TargetChanges(ctx, move)
+func readableMove(ctx context.Context, s *store.Store, move store.MoveApproval) (map[string]any, error) {
+	changes, err := s.DiffFormerMoveTargets(ctx, move)
 	data := map[string]any{
 		"id":                 move.ID,
 		"server_url":         move.From,
 		"new_server_url":     move.To,
 		"expiry_time":        clock.Stamp(move.Expires),
-		"new_ca_fingerprint": move.CA(),
-		"target_changed":     changes.Any,
-		"ca_changed":         changes.OnlyCA,
+		"new_ca_fingerprint": move.CAFingerprintText(),
+		"target_changed":     changes.URLOrCADiffers,
+		"ca_changed":         changes.OnlyCADiffers,
 	}
 	if move.CACert != nil {
 		data["new_ca_cert"] = *move.CACert
@@ -159,7 +159,7 @@ func (b *backend) moveDelete(ctx context.Context, req request) (*logical.Respons
 }
 
 // entriesToMove returns the entries whose URL or CA the move changes. Directories come first, because integrations depend on them.
-func entriesToMove(cache *store.Cache, move store.Move) []store.Reference {
+func entriesToMove(cache *store.Cache, move store.MoveApproval) []store.Reference {
 	return cache.Find(func(entry store.Entry) bool {
 		_, changed := move.Target(entry)
 		return changed

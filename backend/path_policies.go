@@ -16,13 +16,13 @@ import (
 // policyField describes one field of a policy.
 //
 // To add a field, declare it in account.Policy, with a default in DefaultPolicy and bounds in Validate, and add a row to policyRows.
-// Include it in ScheduleKey if it affects check times, or in RotationKey if it affects rotation times. Then run make docs and update
+// Include it in CheckScheduleKey if it affects check times, or in RotationScheduleKey if it affects rotation times. Then run make docs and update
 // the list in test/e2e/engine/openapi_test.go. Only mutually exclusive fields need code in policy_merge.go.
 type policyField struct {
-	name        string
-	at          func(*account.Policy) any // returns a pointer to the field
-	omitZero    bool                      // if true, responses omit the field when its value is zero
-	description string
+	name         string
+	valuePointer func(*account.Policy) any // returns a pointer to the field
+	omitZero     bool                      // if true, responses omit the field when its value is zero
+	description  string
 }
 
 // policyRows returns the fields of a policy. The boolean in each row is omitZero.
@@ -109,7 +109,7 @@ func policyRows() []policyField {
 
 // kind returns the field's type in Vault's framework.
 func (f policyField) kind() framework.FieldType {
-	switch f.at(&account.Policy{}).(type) {
+	switch f.valuePointer(&account.Policy{}).(type) {
 	case *time.Duration:
 		return framework.TypeDurationSecond
 	case *int:
@@ -123,7 +123,7 @@ func (f policyField) kind() framework.FieldType {
 // merge applies the request's value to p. Null restores the default, and an omitted field is unchanged.
 func (f policyField) merge(p *account.Policy, sent fields) {
 	byDefault := account.DefaultPolicy()
-	switch target := f.at(p).(type) {
+	switch target := f.valuePointer(p).(type) {
 	case *time.Duration:
 		mergeField(sent, f, target, &byDefault)
 	case *int:
@@ -136,13 +136,13 @@ func (f policyField) merge(p *account.Policy, sent fields) {
 }
 
 func mergeField[T any](sent fields, f policyField, target *T, byDefault *account.Policy) {
-	usual, _ := f.at(byDefault).(*T)
-	set(sent, f.name, target, *usual)
+	usual, _ := f.valuePointer(byDefault).(*T)
+	applyField(sent, f.name, target, *usual)
 }
 
 // read returns the field's value in p, or nil if the response should omit the field.
 func (f policyField) read(p account.Policy) any {
-	switch value := f.at(&p).(type) {
+	switch value := f.valuePointer(&p).(type) {
 	case *time.Duration:
 		if *value != 0 || !f.omitZero {
 			return seconds(*value)
@@ -161,7 +161,7 @@ func (f policyField) read(p account.Policy) any {
 }
 
 func policyFields() map[string]*framework.FieldSchema {
-	all := map[string]*framework.FieldSchema{"durations": durationsField()}
+	all := map[string]*framework.FieldSchema{"durations": durationsSummaryField()}
 	for _, f := range policyRows() {
 		all[f.name] = &framework.FieldSchema{Type: f.kind(), Description: f.description}
 	}
@@ -173,7 +173,7 @@ func pathPolicies(b *backend) *framework.Path {
 	fields := policyFields()
 	fields["name"] = nameField("policy")
 	write := func(verb, summary string) *framework.PathOperation {
-		return newOperation(b.policyWrite, activeNode, verb, "policy", summary, noAnswerOrWarnings())
+		return newOperation(b.policyWrite, activeNode, verb, "policy", summary, emptyOrWarningResponses())
 	}
 
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
@@ -189,7 +189,7 @@ func pathPolicies(b *backend) *framework.Path {
 			logical.ReadOperation: newOperation(b.policyRead, anyNode, "read", "policy",
 				"Read a policy.", responses("The policy.", content)),
 			logical.DeleteOperation: newOperation(b.policyDelete, activeNode, "delete", "policy",
-				"Delete a policy that no integration or directory uses.", noAnswerOrWarnings()),
+				"Delete a policy that no integration or directory uses.", emptyOrWarningResponses()),
 		},
 		HelpSynopsis: "Times of checks and rotations, expiry warnings, and the limits for failed logins.",
 		HelpDescription: `
@@ -237,30 +237,30 @@ func (b *backend) policyRead(_ context.Context, req request) (*logical.Response,
 			data[f.name] = value
 		}
 	}
-	return &logical.Response{Data: withDurations(policyFields(), data)}, nil
+	return &logical.Response{Data: withDurationsSummary(policyFields(), data)}, nil
 }
 
 func (b *backend) policyWrite(ctx context.Context, req request) (*logical.Response, error) {
 	before := expiriesOf(accountsOfPolicy(b.cache, req.name))
 	warnings, err := b.store.ChangePolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, []string, error) {
-		return b.nextPolicy(ctx, req, old, found)
+		return b.policyAfterWrite(ctx, req, old, found)
 	})
 	if err != nil {
 		return nil, err
 	}
-	if !req.fields.has("password_max_age") {
-		warnings = append(warnings, postponedWarnings(before, accountsOfPolicy(b.cache, req.name))...)
+	if !req.fields.hasValue("password_max_age") {
+		warnings = append(warnings, postponedExpiryWarnings(before, accountsOfPolicy(b.cache, req.name))...)
 	}
 
 	var answer *logical.Response
-	if sendsSchedule(req.fields) {
-		answer = b.syncManager(ctx, req)
+	if hasRotationScheduleField(req.fields) {
+		answer = b.syncRotationManager(ctx, req)
 	}
 	return withWarnings(answer, warnings), nil
 }
 
-// nextPolicy returns the policy that results from a write, with warnings about its effect on the integrations that use it.
-func (b *backend) nextPolicy(ctx context.Context, req request, old account.Policy, found bool) (account.Policy, []string, error) {
+// policyAfterWrite returns the policy that results from a write, with warnings about its effect on the integrations that use it.
+func (b *backend) policyAfterWrite(ctx context.Context, req request, old account.Policy, found bool) (account.Policy, []string, error) {
 	if !found && req.Operation == logical.PatchOperation {
 		return old, nil, usererror.UnknownPolicy(req.name)
 	}
@@ -275,24 +275,24 @@ func (b *backend) nextPolicy(ctx context.Context, req request, old account.Polic
 		return old, nil, err
 	}
 
-	if !found && !req.fields.has("password_max_age") {
+	if !found && !req.fields.hasValue("password_max_age") {
 		byDefault, _ := b.cache.Policy(store.DefaultPolicyName)
-		warnings = append(warnings, inheritLifetime(&next, byDefault.PasswordMaxAge)...)
+		warnings = append(warnings, inheritPasswordMaxAge(&next, byDefault.PasswordMaxAge)...)
 	}
-	if req.fields.has("rotation_schedule") {
+	if req.fields.hasValue("rotation_schedule") {
 		warnings = append(warnings, account.RotationCronWarnings(next.RotationSchedule)...)
 	}
-	if next.RotationKey() != "" && (sendsSchedule(req.fields) || req.fields.has("rotate_before_expiry")) {
+	if next.RotationScheduleKey() != "" && (hasRotationScheduleField(req.fields) || req.fields.hasValue("rotate_before_expiry")) {
 		warnings = append(warnings, unrotatedWarnings(b.cache, req.name)...)
 	}
 	if due := rotationsMadeDue(b.cache, req.name, next); len(due) > 0 {
-		warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(nameInCommand(due)))
+		warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(soleNameOrPlaceholder(due)))
 	}
 	if singleAccounts := singleAccountsGainingSchedule(b.cache, req.name, next); len(singleAccounts) > 0 {
-		warnings = append(warnings, inPlaceWarning(singleAccounts...))
+		warnings = append(warnings, singleAccountRotationWarning(singleAccounts...))
 	}
 
-	return next, slices.Concat(warnings, lifetimeWarnings(b.cache, req.name, next), scheduleWarnings(b.cache, req.name, next)), nil
+	return next, slices.Concat(warnings, lifetimeWarnings(b.cache, req.name, next), ineffectiveScheduleWarnings(b.cache, req.name, next)), nil
 }
 
 func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Response, error) {
@@ -300,5 +300,5 @@ func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Respo
 	if err := b.store.RemovePolicy(ctx, req.name); err != nil {
 		return nil, err
 	}
-	return withWarnings(b.syncManager(ctx, req), postponedWarnings(before, accountsOfPolicy(b.cache, req.name))), nil
+	return withWarnings(b.syncRotationManager(ctx, req), postponedExpiryWarnings(before, accountsOfPolicy(b.cache, req.name))), nil
 }

@@ -26,7 +26,7 @@ const actionRelease = "release"
 
 func reconcileActions() []string {
 	actions := []string{actionRelease}
-	for _, statement := range account.Statements() {
+	for _, statement := range account.ReconcileActions() {
 		actions = append(actions, string(statement))
 	}
 	return actions
@@ -133,7 +133,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 
 	// The reset comes first, because the failed logins that it drops could forbid the login below.
-	if err := b.countReset(ctx, req, snapshot, side); err != nil {
+	if err := b.applyCountReset(ctx, req, snapshot, side); err != nil {
 		return nil, err
 	}
 	if action == actionRelease {
@@ -141,7 +141,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 
 	// Every other action is a statement about which password is valid, which one login tests.
-	if snapshot.TokenKind() == account.LoginByClientSecret {
+	if snapshot.TokenLoginKind() == account.LoginByClientSecret {
 		return nil, usererror.New(usererror.NoPassword,
 			"this integration has a client secret: to store a new one, run `vault patch MOUNT/integrations/%s client_secret=@FILE`", req.name)
 	}
@@ -151,12 +151,12 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.name}
-	options, err := statementOf(req.fields, owner, side)
+	options, err := parseReconcileOptions(req.fields, owner, side)
 	if err != nil {
 		return nil, err
 	}
 	options.Actor = req.actor
-	dateRemark, err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL)
+	dateRemark, err := b.reconcilePassword(ctx, owner, options, snapshot.Integration.ServerURL)
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +168,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 
 	after, _ := b.cache.Snapshot(req.name)
 	sameVersion := after.Integration.CredentialVersion == snapshot.Integration.CredentialVersion
-	adoptedStoredPassword := options.Statement == account.Adopt && side == account.SideCurrent && sameVersion
+	adoptedStoredPassword := options.Action == account.Adopt && side == account.SideCurrent && sameVersion
 	if adoptedStoredPassword {
 		answer = withWarnings(answer, samePasswordWarnings(after, clock.Now()))
 	}
@@ -196,15 +196,15 @@ func (b *backend) planRelease(f fields, snapshot account.Snapshot, side account.
 	return nil
 }
 
-// countReset applies count_reset, with which an operator states that Oracle has reset its count of failed logins.
-func (b *backend) countReset(ctx context.Context, req request, snapshot account.Snapshot, side account.Side) error {
+// applyCountReset applies count_reset, with which an operator states that Oracle has reset its count of failed logins.
+func (b *backend) applyCountReset(ctx context.Context, req request, snapshot account.Snapshot, side account.Side) error {
 	if !get(req.fields, "count_reset", false) {
 		return nil
 	}
 	if side == account.SideStandby {
 		snapshot = *snapshot.Standby
 	}
-	return b.engine.CountReset(ctx, snapshot.Integration.Account(), snapshot.Policy)
+	return b.engine.RecordCountReset(ctx, snapshot.Integration.Account(), snapshot.Policy)
 }
 
 func reconcileSide(f fields) (account.Side, error) {
@@ -215,11 +215,11 @@ func reconcileSide(f fields) (account.Side, error) {
 	return "", usererror.BadRequest("account must be current or standby")
 }
 
-// statementOf parses the action and password fields, with which an operator tells the engine which password is valid.
-func statementOf(f fields, owner account.PasswordOwner, side account.Side) (account.ReconcileOptions, error) {
+// parseReconcileOptions parses the action and password fields, with which an operator tells the engine which password is valid.
+func parseReconcileOptions(f fields, owner account.PasswordOwner, side account.Side) (account.ReconcileOptions, error) {
 	action := get(f, "action", "")
 	sent := get(f, "password", "")
-	for _, statement := range account.Statements() {
+	for _, statement := range account.ReconcileActions() {
 		if action != string(statement) {
 			continue
 		}
@@ -234,31 +234,31 @@ func statementOf(f fields, owner account.PasswordOwner, side account.Side) (acco
 		if err := input.CheckSecret("password", sent); err != nil {
 			return account.ReconcileOptions{}, err
 		}
-		return account.ReconcileOptions{Statement: statement, Side: side, Password: secret.New(sent)}, nil
+		return account.ReconcileOptions{Action: statement, Side: side, Password: secret.New(sent)}, nil
 	}
 
 	return account.ReconcileOptions{}, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
 }
 
-// applyStatement logs in with the password that the operator named. If Oracle accepts it, it is stored, and the result is the remark
+// reconcilePassword logs in with the password that the operator named. If Oracle accepts it, it is stored, and the result is the remark
 // about its date. Otherwise the error explains why nothing changed.
-func (b *backend) applyStatement(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) (account.DateRemark, error) {
+func (b *backend) reconcilePassword(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) (account.DateRemark, error) {
 	result, err := b.engine.Reconcile(ctx, owner, o)
-	return result.Date, statementError(result, err, owner, o, serverURL)
+	return result.PasswordDateRemark, reconcileError(result, err, owner, o, serverURL)
 }
 
-// statementError returns the error for a result of Reconcile, or nil if the password was stored.
-func statementError(result rotation.Reconciled, err error, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) error {
+// reconcileError returns the error for a result of Reconcile, or nil if the password was stored.
+func reconcileError(result rotation.Reconciled, err error, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) error {
 	switch {
-	case errors.Is(err, rotation.ErrRunning), errors.Is(err, store.ErrOvertaken):
+	case errors.Is(err, rotation.ErrRunning), errors.Is(err, store.ErrConcurrentChange):
 		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running: "+
 			"try again when `vault read MOUNT/%s` shows that it has ended", owner.StatusPath())
 	case err != nil:
 		return err
-	case result.Missing:
+	case result.PasswordMissing:
 		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
-	case result.Decision.Denial != lockout.Allowed && result.Writable:
+	case result.Decision.Denial != lockout.Allowed && result.CanWritePassword:
 		// A write could store this new password without a login, and AdoptionDenialText can advise that.
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.AdoptionDenialText(owner, result.Decision, o.Side))
 	case result.Decision.Denial != lockout.Allowed:
@@ -277,12 +277,12 @@ func statementError(result rotation.Reconciled, err error, owner account.Passwor
 			"After an unlock, wait an hour, then run `vault read MOUNT/"+owner.StatusPath()+"`"))
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
-			wording.CouldNotAsk(result.Findings, serverURL))
+			wording.PodUnreachableMessage(result.Findings, serverURL))
 	case oracle.LoginUnproved: // reported below
 	}
 
 	return usererror.ThrottledIf(result.Findings.Cause.Throttled(),
-		usererror.New(usererror.Unreachable, "nothing changed: %s", wording.CouldNotAsk(result.Findings, serverURL)))
+		usererror.New(usererror.Unreachable, "nothing changed: %s", wording.PodUnreachableMessage(result.Findings, serverURL)))
 }
 
 // release handles action=release. If the account has an unfinished rotation, release continues the rotation. Otherwise it runs a check with
@@ -297,7 +297,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 	if snapshot.Standby != nil {
 		rotatingSide = account.SideStandby
 	}
-	if !snapshot.Integration.Rotation.Open() || side != rotatingSide {
+	if !snapshot.Integration.Rotation.MayHaveChangedPassword() || side != rotatingSide {
 		return b.checkNow(ctx, req, rotation.CheckRequest{Trigger: rotation.TriggerRelease, Side: side})
 	}
 
@@ -309,7 +309,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
-		b.reportRotation(answer, req.name, unknownVersion, outcome, err)
+		b.addRotationOutcome(answer, req.name, unknownVersion, outcome, err)
 	}
 	return answer, statusErr
 }

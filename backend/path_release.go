@@ -54,7 +54,7 @@ whose count has to be reset first.
 }
 
 func (b *backend) releasePod(ctx context.Context, req request) (*logical.Response, error) {
-	serverURL, warnings, err := patch.PodURL("server_url", patch.Set(get(req.fields, "server_url", "")), "", "")
+	serverURL, warnings, err := patch.ApplyPodURL("server_url", patch.Set(get(req.fields, "server_url", "")), "", "")
 	if err != nil {
 		return nil, err
 	}
@@ -76,25 +76,25 @@ func releaseWarnings(r rotation.PodRelease) (warnings []string) {
 	if len(r.Released)+len(r.Held) == 0 {
 		warnings = append(warnings, "no login was sent for an integration, because none on this pod is held, except perhaps paused ones")
 	}
-	warnings = append(warnings, denialWarnings(r)...)
+	warnings = append(warnings, deniedLoginWarnings(r)...)
 
 	if len(r.Untested) > 0 {
-		warnings = append(warnings, "there is no result yet for "+someOwners(r.Untested)+", and the release continues: "+
+		warnings = append(warnings, "there is no result yet for "+ownerListText(r.Untested)+", and the release continues: "+
 			"in a minute, run `vault read MOUNT/"+r.Untested[0].StatusPath()+"`")
 	}
 	if len(r.Refused) > 0 {
-		warnings = append(warnings, "no login was accepted for "+someOwners(r.Refused)+", and about five failed logins lock an account: "+
+		warnings = append(warnings, "no login was accepted for "+ownerListText(r.Refused)+", and about five failed logins lock an account: "+
 			"before you repeat this command, run `vault read MOUNT/"+r.Refused[0].StatusPath()+"`")
 	}
-	if len(r.Critical) > 0 {
-		warnings = append(warnings, "the hold is lifted for "+someOwners(r.Critical)+", but a critical problem remains: "+
-			"run `vault read MOUNT/"+r.Critical[0].StatusPath()+"`")
+	if len(r.ReleasedButCritical) > 0 {
+		warnings = append(warnings, "the hold is lifted for "+ownerListText(r.ReleasedButCritical)+", but a critical problem remains: "+
+			"run `vault read MOUNT/"+r.ReleasedButCritical[0].StatusPath()+"`")
 	}
 	return warnings
 }
 
-// someOwners lists the first of the owners, each as NAME or directories/NAME.
-func someOwners(owners []account.PasswordOwner) string {
+// ownerListText lists the first of the owners, each as NAME or directories/NAME.
+func ownerListText(owners []account.PasswordOwner) string {
 	var names []string
 	for _, owner := range owners {
 		names = append(names, strings.TrimPrefix(owner.StatusPath(), "status/"))
@@ -102,15 +102,15 @@ func someOwners(owners []account.PasswordOwner) string {
 	return usererror.SomeOf(names)
 }
 
-// denialWarnings returns one warning for each reason of the denials, with the time from which a release can test all its accounts.
-func denialWarnings(r rotation.PodRelease) (warnings []string) {
+// deniedLoginWarnings returns one warning for each reason of the denials, with the time from which a release can test all its accounts.
+func deniedLoginWarnings(r rotation.PodRelease) (warnings []string) {
 	denials := r.Denials
 	for len(denials) > 0 {
 		first := denials[0]
 		var owners []account.PasswordOwner
-		var others []rotation.Denial
+		var others []rotation.ReleaseDenial
 		for _, d := range denials {
-			if d.Decision.Denial != first.Decision.Denial || d.Decision.WithReaders != first.Decision.WithReaders {
+			if d.Decision.Denial != first.Decision.Denial || d.Decision.IncludesReaderFailures != first.Decision.IncludesReaderFailures {
 				others = append(others, d)
 				continue
 			}
@@ -122,14 +122,14 @@ func denialWarnings(r rotation.PodRelease) (warnings []string) {
 		namesAll := len(owners) == len(r.Denials)+len(r.Refused)+len(r.Untested)
 		why := wording.DenialTextFor(first.Owner, first.Decision, "")
 		switch {
-		case first.Decision.WithReaders && r.ResetFirst != nil:
-			why = wording.ResetFirstAdvice(*r.ResetFirst, first.Decision)
+		case first.Decision.IncludesReaderFailures && r.AccountToResetFirst != nil:
+			why = wording.ResetFirstAdvice(*r.AccountToResetFirst, first.Decision)
 		case first.Decision.Denial == lockout.DenyRefusedInARow && namesAll:
 			why = wording.DenialText(first.Decision) + "; after you have done that for each, repeat this command with count_reset=true"
 		case first.Decision.Denial == lockout.DenyRefusedInARow:
 			why += ", and send count_reset=true only for a single account"
 		}
-		warnings = append(warnings, "no login was sent for "+someOwners(owners)+": "+why)
+		warnings = append(warnings, "no login was sent for "+ownerListText(owners)+": "+why)
 		denials = others
 	}
 	return warnings

@@ -110,7 +110,7 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 
 	// Time alone can change a state, as when a password expires. Mark those changes before listing them.
 	now := clock.Now()
-	b.engine.MarkStateChanges(now)
+	b.engine.MarkChangedForReport(now)
 	changes, err := b.cache.Changed(get(req.fields, "since", ""))
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 
 	data := map[string]any{
 		"generated_time": clock.Stamp(now),
-		"revision":       changes.Token,
+		"revision":       changes.Cursor,
 		"full":           changes.Full,
 		"counts":         counts,
 		"access":         access,
@@ -153,7 +153,7 @@ func reportSigners(mount string, cache *store.Cache, now time.Time) []any {
 		if signer, found := cache.Signer(name); found {
 			row := readableSigner(mount, name, signer, now)
 			row["name"] = name
-			addFailures(row, signer.ToAccount().Fault())
+			addFailures(row, signer.ToAccount().UnreachableFailures())
 			rows = append(rows, row)
 		}
 	}
@@ -176,7 +176,7 @@ func (b *backend) reportDirectories(mount string, now time.Time) []any {
 		if directory, found := b.cache.Directory(name); found {
 			row := b.readableDirectory(mount, name, directory, now)
 			row["name"] = name
-			addFailures(row, directory.Health.FaultOf(directory.Entry.ToAccount(name)))
+			addFailures(row, directory.Health.UnreachableFailures(directory.Entry.ToAccount(name)))
 			rows = append(rows, row)
 		}
 	}
@@ -199,7 +199,7 @@ func (b *backend) sweepHealth(now time.Time) map[string]any {
 	}
 
 	health := map[string]any{"due": due, "lag_seconds": seconds(lag)}
-	times := b.sweeper.Times()
+	times := b.sweeper.LastSweepTimes()
 	addTimes(health, map[string]time.Time{"last_started_time": times.Started, "last_finished_time": times.Finished})
 	return health
 }

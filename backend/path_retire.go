@@ -22,14 +22,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// retirement handles the paths below retire/.
-type retirement struct {
+// retireHandlers handles the paths below retire/.
+type retireHandlers struct {
 	engine *rotation.Engine
 	writer *rotation.Writer
 	cache  *store.Cache
 }
 
-func pathRetire(r retirement) *framework.Path {
+func pathRetire(r retireHandlers) *framework.Path {
 	const synopsis = "Remove the passwords of an integration whose applications use tokens."
 	return &framework.Path{
 		Pattern: "retire/" + namePattern + "$",
@@ -71,7 +71,7 @@ accounts too. The request fails if an old password may still log in after it.
 
 // retire removes an integration's passwords from Vault. With invalidate, it then lets the directory end them in Oracle. It can be
 // repeated for an integration whose passwords are already removed, to finish the invalidation.
-func (r retirement) retire(ctx context.Context, req request) (*logical.Response, error) {
+func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Response, error) {
 	cached, found := r.cache.Integration(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
@@ -98,28 +98,28 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 		options.Before = now // repeat earlier invalidations
 	}
 	if invalidate && !dryRun {
-		if err := r.engine.ReviewInvalidations(ctx, req.name, options); err != nil {
+		if err := r.engine.LookUpResetUsers(ctx, req.name, options); err != nil {
 			return nil, err
 		}
 	}
-	var resets []account.Reset
+	var resets []account.UserResetReport
 	if invalidate {
-		resets = r.engine.PlanInvalidation(req.name, retired, options)
+		resets = r.engine.PlanPasswordResets(req.name, retired, options)
 	}
 
 	// Stop before the passwords are removed if there is nothing to do, or if the invalidation cannot follow.
 	if !hasPassword && !invalidationHasWork(resets, retired) {
 		return r.answer(req, "already_retired", resets, nil), nil
 	}
-	if err := r.engine.CheckInvalidate(req.name); invalidate && err != nil {
+	if err := r.engine.CheckPasswordResettable(req.name); invalidate && err != nil {
 		return nil, err
 	}
 
 	// An application that has read the password recently may still need it.
 	readers := r.cache.RecentReaders(req.name, now)
 	warnings := readerWarnings(req.name, readers)
-	if hasPassword && account.WatchedBriefly(cached.ReadsSince, now) {
-		warnings = append(warnings, account.WatchedBrieflyWarning)
+	if hasPassword && account.UsageHistoryTooShort(cached.ReadsSince, now) {
+		warnings = append(warnings, account.ShortUsageHistoryWarning)
 	}
 	if len(readers) > 0 && !force {
 		warnings = append(warnings, "the password is kept for its readers: once they all use tokens, "+
@@ -137,7 +137,7 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	case dryRun:
 		return r.answer(req, "would_retire", resets, warnings), nil
 	case !invalidate:
-		return r.answer(req, "retired", nil, append(warnings, stillLogsIn(req.name, retired))), nil
+		return r.answer(req, "retired", nil, append(warnings, passwordStillValidWarning(req.name, retired))), nil
 	}
 
 	resets, err := r.invalidateRetired(ctx, req.name, options)
@@ -160,7 +160,7 @@ func passwordRemovalPatch(req request) patch.Integration {
 }
 
 // removePasswords verifies a token and removes the stored passwords, or checks that write in a dry run.
-func (r retirement) removePasswords(ctx context.Context, req request) error {
+func (r retireHandlers) removePasswords(ctx context.Context, req request) error {
 	_, err := r.writer.WriteIntegration(ctx, passwordRemovalPatch(req))
 	if refusal, ok := errors.AsType[*usererror.Error](err); ok && strings.Contains(refusal.Text, usererror.SkipLoginHint) {
 		reworded := *refusal
@@ -171,9 +171,9 @@ func (r retirement) removePasswords(ctx context.Context, req request) error {
 }
 
 // invalidateRetired invalidates the passwords of an integration that has none stored, and fails if one may still log in.
-func (r retirement) invalidateRetired(ctx context.Context, name string, options rotation.ResetOptions) ([]account.Reset, error) {
+func (r retireHandlers) invalidateRetired(ctx context.Context, name string, options rotation.ResetOptions) ([]account.UserResetReport, error) {
 	resets, err := r.engine.ResetUnheldPasswords(ctx, name, options)
-	if open := account.OpenResets(resets); err == nil && len(open) > 0 {
+	if open := account.IncompleteResetMessages(resets); err == nil && len(open) > 0 {
 		err = usererror.New(usererror.RotationFailed, "the password is removed from Vault, but %s", strings.Join(open, "; and "))
 		return nil, usererror.ThrottledIf(account.OnlyThrottled(resets), err)
 	}
@@ -181,20 +181,20 @@ func (r retirement) invalidateRetired(ctx context.Context, name string, options 
 }
 
 // invalidationHasWork reports whether an invalidation has a user to reset or to name, or has yet to record that all users are done.
-func invalidationHasWork(resets []account.Reset, entry store.IntegrationEntry) bool {
-	return slices.ContainsFunc(resets, func(r account.Reset) bool { return r.Result == account.ResetWouldInvalidate || !r.Complete }) ||
-		(account.AllInvalidated(resets) && !entry.Invalidated)
+func invalidationHasWork(resets []account.UserResetReport, entry store.IntegrationEntry) bool {
+	return slices.ContainsFunc(resets, func(r account.UserResetReport) bool { return r.Result == account.ResetWouldInvalidate || !r.Complete }) ||
+		(account.AllInvalidated(resets) && !entry.OldPasswordsInvalidated)
 }
 
 // checkTokensWork returns an error unless applications can do without the integration's password.
-func (r retirement) checkTokensWork(name string, now time.Time) error {
+func (r retireHandlers) checkTokensWork(name string, now time.Time) error {
 	snapshot, _ := r.cache.Snapshot(name)
 	if snapshot.Token == nil {
 		return usererror.New(usererror.PasswordNeeded,
 			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`, "+
 				"or replace the password with a client secret; if its applications have moved to another integration, remove this one instead", name)
 	}
-	if snapshot.Retirement(now) != account.RetirementNeedsTokens {
+	if snapshot.RetirementReadiness(now) != account.RetirementNeedsTokens {
 		return nil
 	}
 
@@ -206,7 +206,7 @@ func (r retirement) checkTokensWork(name string, now time.Time) error {
 }
 
 // answer returns the response of retire/, with a warning for each user that is skipped or unverified.
-func (r retirement) answer(req request, result string, resets []account.Reset, warnings []string) *logical.Response {
+func (r retireHandlers) answer(req request, result string, resets []account.UserResetReport, warnings []string) *logical.Response {
 	entry, _ := r.cache.EntryOf(req.name)
 	data := map[string]any{"result": result, "invalidated": r.cache.PasswordInvalidated(entry)}
 	if len(resets) > 0 {
@@ -225,10 +225,10 @@ func (r retirement) answer(req request, result string, resets []account.Reset, w
 	return &logical.Response{Warnings: warnings, Data: data}
 }
 
-// stillLogsIn returns the warning that Oracle may still accept a password that was removed from Vault.
-func stillLogsIn(name string, entry store.IntegrationEntry) string {
+// passwordStillValidWarning returns the warning that Oracle may still accept a password that was removed from Vault.
+func passwordStillValidWarning(name string, entry store.IntegrationEntry) string {
 	const warning = "Oracle may still accept the removed password: "
-	if entry.Directory == "" || !entry.Retired() { // the engine does not reset a user whom a client has replaced
+	if entry.Directory == "" || !entry.PasswordRetired() { // the engine does not reset a user whom a client has replaced
 		return warning + "reset it in Fusion"
 	}
 	return warning + "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + name + " invalidate=true`"

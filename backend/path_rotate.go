@@ -62,13 +62,13 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if hasCAS && cas != versionBefore {
 		return nil, usererror.OtherVersion(req.name, versionBefore)
 	}
-	if snapshot.TokenKind() == account.LoginByClientSecret {
+	if snapshot.TokenLoginKind() == account.LoginByClientSecret {
 		return nil, usererror.New(usererror.NoPassword, "nothing was rotated: %s", regenerateAdvice(req.name))
 	}
 	if snapshot.Integration.NoPassword {
 		return nil, usererror.New(usererror.NoPassword,
 			"nothing was rotated, because this integration has no password: to replace its signer's key, run `vault write -f MOUNT/signers/%s/rotate`",
-			snapshot.Token.Name)
+			snapshot.Token.SignerName)
 	}
 	if snapshot.Integration.Rotation.Phase == account.PhaseUnresolved {
 		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
@@ -82,17 +82,17 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 			return nil, err
 		}
 		answer, err := b.statusOf(req)
-		return withWarnings(answer, harmWarnings(snapshot)), err
+		return withWarnings(answer, rotationRiskWarnings(snapshot)), err
 	}
 
 	// Readers may have cached the password that the rotation ends. Ask before the rotation changes the version.
-	endedVersion := snapshot.VersionEndedByRotation() // 0 for a pair at its first version
+	endedVersion := snapshot.VersionNextRotationEnds() // 0 for a pair at its first version
 	servedUntil := b.store.ServedUntil(req.name, endedVersion)
 
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By:    lockout.ByOperator,
 		Actor: req.actor,
-		Permitted: func(c account.Credential) error {
+		Precondition: func(c account.Credential) error {
 			// The version may have changed since the snapshot.
 			if hasCAS && cas != c.Integration.CredentialVersion {
 				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the same time: "+
@@ -117,12 +117,12 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if statusErr != nil {
 		return nil, statusErr
 	}
-	b.reportRotation(answer, req.name, versionBefore, outcome, err)
+	b.addRotationOutcome(answer, req.name, versionBefore, outcome, err)
 	if alreadyRunning {
 		return answer, nil
 	}
 
-	answer.Warnings = append(answer.Warnings, harmWarnings(snapshot)...)
+	answer.Warnings = append(answer.Warnings, rotationRiskWarnings(snapshot)...)
 	if endedVersion > 0 && clock.Now().Before(servedUntil) {
 		answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
 			"let applications get the new one now, as in `vault read MOUNT/creds/%s`, "+
@@ -131,10 +131,10 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	return answer, nil
 }
 
-// harmWarnings returns a warning for each way in which a requested rotation is known to endanger applications.
-func harmWarnings(s account.Snapshot) (warnings []string) {
+// rotationRiskWarnings returns a warning for each way in which a requested rotation is known to endanger applications.
+func rotationRiskWarnings(s account.Snapshot) (warnings []string) {
 	if lacking := s.StandbyLacks(); len(lacking) > 0 {
-		warnings = append(warnings, "the last check of the account that becomes current showed that it "+wording.LackText(lacking))
+		warnings = append(warnings, "the last check of the account that becomes current showed that it "+wording.MissingAccessText(lacking))
 	}
 	if s.Integration.NoAutoRotate {
 		warnings = append(warnings, "auto_rotate is false, so applications may keep a copy of the password, and lock the account with it "+
@@ -143,11 +143,11 @@ func harmWarnings(s account.Snapshot) (warnings []string) {
 	return warnings
 }
 
-// unknownVersion equals no credential version. With it, reportRotation judges a rotation by its phase and outcome alone.
+// unknownVersion equals no credential version. With it, addRotationOutcome judges a rotation by its phase and outcome alone.
 const unknownVersion = -1
 
-// reportRotation marks a finished rotation in the answer, or warns that the rotation failed, is unfinished or was already running.
-func (b *backend) reportRotation(answer *logical.Response, name string, versionBefore int, outcome rotation.Outcome, rotateErr error) {
+// addRotationOutcome marks a finished rotation in the answer, or warns that the rotation failed, is unfinished or was already running.
+func (b *backend) addRotationOutcome(answer *logical.Response, name string, versionBefore int, outcome rotation.Outcome, rotateErr error) {
 	markRotated(answer, outcome)
 
 	snapshot, _ := b.cache.Snapshot(name)
@@ -158,7 +158,7 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 	case errors.Is(rotateErr, rotation.ErrRunning):
 		answer.AddWarning("a rotation is already running, so no second one was started")
 	case outcome.Failure != account.NoFailure:
-		why := wording.FailureText(snapshot, outcome.Failure, clock.Now())
+		why := wording.RotationFailureText(snapshot, outcome.Failure, clock.Now())
 		setButUntested := phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0
 		if setButUntested {
 			why = "Oracle reported that it set the new password, but no login could test it"
@@ -166,12 +166,12 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 		why = wording.WithDetail(why, outcome.Detail)
 
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
-		answer.AddWarning("not rotated: " + why + wording.FailureAdvice(owner, outcome.Failure, snapshot.Integration.Directory))
+		answer.AddWarning("not rotated: " + why + wording.RotationFailureAdvice(owner, outcome.Failure, snapshot.Integration.Directory))
 		if outcome.Denial != lockout.Allowed {
-			answer.AddWarning("no login was sent: " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}))
+			answer.AddWarning("no login was sent: " + wording.DenialText(lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt}))
 		}
 	case phase == account.PhaseIdle && sameVersion && len(snapshot.StandbyLacks()) > 0:
-		answer.AddWarning("not rotated, because the standby account " + wording.LackText(snapshot.StandbyLacks()) +
+		answer.AddWarning("not rotated, because the standby account " + wording.MissingAccessText(snapshot.StandbyLacks()) +
 			": it keeps its new password; to make it current all the same, rotate again")
 	case phase != account.PhaseIdle || sameVersion:
 		answer.AddWarning("the rotation continues: to see its progress, run `vault read -field=rotation_phase MOUNT/status/" + name + "`")

@@ -50,7 +50,7 @@ func (b *backend) signerCertificate(_ context.Context, req request) (*logical.Re
 
 	key := signer.Keys[len(signer.Keys)-1] // the next key if there is one, otherwise the current key
 	return &logical.Response{Data: map[string]any{
-		"certificate": key.PEM(),
+		"certificate": key.CertificatePEM(),
 		"alias":       key.Alias,
 		"phase":       string(key.Phase),
 		"sha1":        key.SHA1(),

@@ -16,17 +16,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// scopeSpaces ends the description of each field that takes a scope.
-const scopeSpaces = "The engine removes white space from it, except one space between two scopes, such as offline_access or " +
+// scopeSpacesHelp ends the description of each field that takes a scope.
+const scopeSpacesHelp = "The engine removes white space from it, except one space between two scopes, such as offline_access or " +
 	patch.ExpiryScope + "SECONDS."
 
-// signerContent returns the schema of a signer read. A write accepts the same fields.
-func signerContent() map[string]*framework.FieldSchema {
+// signerSchema returns the schema of a signer read. A write accepts the same fields.
+func signerSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"url": textField("URL of the identity domain. Changing it replaces the keys, so a new certificate must be imported. Required."),
 		"client_id": textField("ID of the confidential application in that domain that requests the tokens. " +
 			"You can add it later, because the application needs the signer's certificate first."),
-		"scope":    textField("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " + scopeSpaces),
+		"scope":    textField("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " + scopeSpacesHelp),
 		"audience": textField("Audience of the assertions (default " + patch.DefaultAudience + ")."),
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,
@@ -41,7 +41,7 @@ func signerContent() map[string]*framework.FieldSchema {
 		"allowed_integrations": allowedIntegrationsField(),
 		"token_ttl":            durationField("Lifetime of a token, 2m to 1h (default 15m)."),
 		"certificate_ttl":      durationField("Lifetime of a certificate (default 365d)."),
-		"durations":            durationsField(),
+		"durations":            durationsSummaryField(),
 		"renew_before":         durationField("How long before a certificate expires the engine creates the next key (default 30d)."),
 		"directory": textField("Name of an identity_domain directory of the same domain whose client may manage certificates. " +
 			"The engine then imports the next certificate and removes the old one itself."),
@@ -64,14 +64,14 @@ func signerContent() map[string]*framework.FieldSchema {
 	}
 }
 
-// signerReadOnly lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
-var signerReadOnly = []string{"state", "state_since", "message", "action", "warnings", "last_success_time", "certificates", "durations"}
+// signerReadOnlyFields lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
+var signerReadOnlyFields = []string{"state", "state_since", "message", "action", "warnings", "last_success_time", "certificates", "durations"}
 
 func pathSigners(b *backend) *framework.Path {
-	fields := signerContent()
+	fields := signerSchema()
 	fields["name"] = nameField("signer")
 	write := func(verb, summary string) *framework.PathOperation {
-		return newOperation(b.signerWrite, primaryNode, verb, "signer", summary, responses("The signer.", signerContent()))
+		return newOperation(b.signerWrite, primaryNode, verb, "signer", summary, responses("The signer.", signerSchema()))
 	}
 
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
@@ -85,11 +85,11 @@ func pathSigners(b *backend) *framework.Path {
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change a signer. null restores a field's default."),
 			logical.ReadOperation: newOperation(b.signerRead, activeNode, "read", "signer",
-				"Read a signer, its state and the next step, without its key.", responses("The signer.", signerContent())),
+				"Read a signer, its state and the next step, without its key.", responses("The signer.", signerSchema())),
 			logical.DeleteOperation: newOperation(b.signerDelete, primaryNode, "delete", "signer",
 				"Delete a signer that no integration uses, and destroy its keys. "+
 					"Its directory removes its certificates from the identity domain; a warning names those that you have to remove.",
-				noAnswerOrWarnings()),
+				emptyOrWarningResponses()),
 		},
 		HelpSynopsis: "A key with which the engine gets access tokens for integration users, without a password.",
 		HelpDescription: `
@@ -127,7 +127,7 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	if err != nil {
 		return nil, err
 	}
-	return withWarnings(answer, append(warnings, signerWarnings(b.cache, req.name)...)), nil
+	return withWarnings(answer, append(warnings, signerUnservedWarnings(b.cache, req.name)...)), nil
 }
 
 func (b *backend) signerOf(name string) (store.SignerEntry, error) {
@@ -143,7 +143,7 @@ func (b *backend) signerRead(_ context.Context, req request) (*logical.Response,
 	if err != nil {
 		return nil, err
 	}
-	return &logical.Response{Data: withDurations(signerContent(), readableSigner(req.MountPoint, req.name, signer, clock.Now()))}, nil
+	return &logical.Response{Data: withDurationsSummary(signerSchema(), readableSigner(req.MountPoint, req.name, signer, clock.Now()))}, nil
 }
 
 // readableSigner returns the response data for a signer, without its private keys.
@@ -189,10 +189,10 @@ func readableSigner(mount, name string, entry store.SignerEntry, now time.Time) 
 
 func (b *backend) signerDelete(ctx context.Context, req request) (*logical.Response, error) {
 	distrust, err := b.tokens.DeleteSigner(ctx, req.name)
-	if err != nil || len(distrust.Left) == 0 {
+	if err != nil || len(distrust.Aliases) == 0 {
 		return nil, err
 	}
-	warning := "the identity domain may still trust certificates of this signer: remove " + strings.Join(distrust.Left, ", ") +
+	warning := "the identity domain may still trust certificates of this signer: remove " + strings.Join(distrust.Aliases, ", ") +
 		" in Oracle's console, from the trusted partner certificates and from the application"
 	if distrust.Why != "" {
 		warning += " (its directory could not: " + distrust.Why + ")"
@@ -200,10 +200,10 @@ func (b *backend) signerDelete(ctx context.Context, req request) (*logical.Respo
 	return &logical.Response{Warnings: []string{warning}}, nil
 }
 
-// signerWarnings returns warnings about integrations that use the named signer although its allowed_* fields exclude them.
-func signerWarnings(cache *store.Cache, name string) []string {
+// signerUnservedWarnings returns warnings about integrations that use the named signer although its allowed_* fields exclude them.
+func signerUnservedWarnings(cache *store.Cache, name string) []string {
 	var excluded, excludedWithPassword, standbyExcluded []string
-	for _, integration := range cache.UsersOfSigner(name) {
+	for _, integration := range cache.IntegrationsUsingSigner(name) {
 		switch s, _ := cache.Snapshot(integration); {
 		case s.Token == nil: // a concurrent write removed the signer
 		case s.Token.NotServed != nil:

@@ -70,11 +70,11 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 
 	plan := b.engine.Plan(clock.Now())
 	if get(req.fields, "dry_run", false) {
-		return sweepAnswer(planned(plan, limit)), nil
+		return sweepAnswer(progressFromPlan(plan, limit)), nil
 	}
 
 	// The sweep continues in the background if the wait ends first.
-	running := b.sweeper.Begin(plan, limit)
+	running := b.sweeper.BeginOrJoin(plan, limit)
 	select {
 	case <-running.Done():
 	case <-time.After(wait):
@@ -84,13 +84,13 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	// The sweep does not know the due work that limit left out, so a new plan counts it.
 	progress := running.Progress()
 	if limit > 0 {
-		progress.Remaining = max(progress.Remaining, planned(b.engine.Plan(clock.Now()), 0).Remaining)
+		progress.Remaining = max(progress.Remaining, progressFromPlan(b.engine.Plan(clock.Now()), 0).Remaining)
 	}
 	return sweepAnswer(progress), nil
 }
 
-// planned converts a sweep's plan to a sweep.Progress in which nothing has run yet. A positive limit caps the number of due items.
-func planned(plan []sweep.Result, limit int) sweep.Progress {
+// progressFromPlan converts a sweep's plan to a sweep.Progress in which nothing has run yet. A positive limit caps the number of due items.
+func progressFromPlan(plan []sweep.Result, limit int) sweep.Progress {
 	var p sweep.Progress
 	for _, result := range plan {
 		if result.Action == account.ActionSkip {

@@ -105,7 +105,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 
 	now := clock.Monotonic()
 	remaining := token.Left(now)
-	requestedLife := cmp.Or(b.tokens.TokenLife(entry), token.Life) // a client secret asks for none
+	requestedLife := cmp.Or(b.tokens.SignerTokenTTL(entry), token.Life) // a client secret asks for none
 	lifetime, warnings := tokenLifetime(entry.Signer, requestedLife, token.Life)
 	if remaining < minTTL {
 		advice := minTTLAdvice(entry.Signer, minTTL, lifetime)

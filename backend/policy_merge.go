@@ -21,7 +21,7 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 		p.RotationSchedule = ""
 	}
 	nextSchedule := p.RotationSchedule
-	set(f, "rotation_schedule", &nextSchedule, "")
+	applyField(f, "rotation_schedule", &nextSchedule, "")
 	if nextSchedule == "" {
 		p.RotationWindow = 0 // a window needs a schedule
 	}
@@ -52,9 +52,9 @@ func mergeCheckTimes(p account.Policy, f fields) account.Policy {
 	return p
 }
 
-// inheritLifetime gives a new policy the password_max_age of the policy default if that is shorter, and returns a warning that says so.
+// inheritPasswordMaxAge gives a new policy the password_max_age of the policy default if that is shorter, and returns a warning that says so.
 // The lifetime is a fact about the pod, and a longer one would hide an expiry.
-func inheritLifetime(p *account.Policy, lifetime time.Duration) []string {
+func inheritPasswordMaxAge(p *account.Policy, lifetime time.Duration) []string {
 	if lifetime == 0 || lifetime >= p.PasswordMaxAge {
 		return nil
 	}

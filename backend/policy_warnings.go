@@ -24,7 +24,7 @@ func unrotatedWarnings(cache *store.Cache, policy string) (warnings []string) {
 		switch i := s.Integration; {
 		case i.Rotation.Method == account.MethodNone:
 			noDirectory = append(noDirectory, name)
-		case i.Rotation.Shared || i.DirectoryForbids() != nil:
+		case i.Rotation.UserSharedWithDirectory || i.DirectoryForbids() != nil:
 			forbidden = append(forbidden, name)
 		case i.NoAutoRotate:
 			turnedOff = append(turnedOff, name)
@@ -39,17 +39,17 @@ func unrotatedWarnings(cache *store.Cache, policy string) (warnings []string) {
 		}
 	}
 	warn(noDirectory, "the engine needs a directory to set a password: when you have created one",
-		shell.AnyMount.Patch("integrations/"+nameInCommand(noDirectory), "directory=DIRECTORY"))
-	warn(forbidden, "the directory may not set the password: to see why", shell.AnyMount.Read("status/"+nameInCommand(forbidden)))
+		shell.AnyMount.Patch("integrations/"+soleNameOrPlaceholder(noDirectory), "directory=DIRECTORY"))
+	warn(forbidden, "the directory may not set the password: to see why", shell.AnyMount.Read("status/"+soleNameOrPlaceholder(forbidden)))
 	if !rotatesAny {
 		warn(turnedOff, "auto_rotate is false: when all applications read the password from Vault",
-			shell.AnyMount.Patch("integrations/"+nameInCommand(turnedOff), "auto_rotate=true"))
+			shell.AnyMount.Patch("integrations/"+soleNameOrPlaceholder(turnedOff), "auto_rotate=true"))
 	}
 	return warnings
 }
 
-// nameInCommand returns the only one of names, or else a placeholder.
-func nameInCommand(names []string) string {
+// soleNameOrPlaceholder returns the only one of names, or else a placeholder.
+func soleNameOrPlaceholder(names []string) string {
 	if len(names) == 1 {
 		return names[0]
 	}
@@ -62,15 +62,15 @@ func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []
 	next.Modified = now
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy }) {
 		s, _ := cache.Snapshot(name)
-		if warning := wording.LifetimeWarning(withPolicy(s, next), now); warning != "" {
+		if warning := wording.LifetimeOverrideWarning(withPolicy(s, next), now); warning != "" {
 			return []string{warning}
 		}
 	}
 	return nil
 }
 
-// scheduleWarnings returns one warning if the schedule of next, which replaces the named policy, would newly let a password expire.
-func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []string {
+// ineffectiveScheduleWarnings returns one warning if the schedule of next, which replaces the named policy, would newly let a password expire.
+func ineffectiveScheduleWarnings(cache *store.Cache, policy string, next account.Policy) []string {
 	now := clock.Now()
 	first := ""
 	var names []string

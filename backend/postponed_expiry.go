@@ -14,16 +14,16 @@ import (
 
 // This file warns of a request that postpones the expiry of a password as a side effect, as another policy or directory can.
 
-// A datedPassword identifies a stored password. A request that replaces it or states its date makes it another one.
-type datedPassword struct {
-	entryID string
-	user    account.ID // without the pod, whose address may change
-	set     int64      // the stored date, in Unix nanoseconds
+// A storedPasswordKey identifies a stored password. A request that replaces it or states its date makes it another one.
+type storedPasswordKey struct {
+	entryID       string
+	user          account.ID // without the pod, whose address may change
+	setAtUnixNano int64      // the stored date, in Unix nanoseconds
 }
 
-func datedPasswordOf(s account.Snapshot) datedPassword {
+func storedPasswordKeyOf(s account.Snapshot) storedPasswordKey {
 	i := s.Integration
-	return datedPassword{entryID: i.ID, user: account.IDOf(i.Username, ""), set: i.PasswordSet.UnixNano()}
+	return storedPasswordKey{entryID: i.ID, user: account.IDOf(i.Username, ""), setAtUnixNano: i.PasswordSet.UnixNano()}
 }
 
 // accountsWith returns the accounts of the integrations that match, and then those of the named directories. It yields one at a time,
@@ -61,25 +61,25 @@ func accountsOfDirectory(cache *store.Cache, name string) iter.Seq[account.Snaps
 }
 
 // expiriesOf returns when the passwords of the accounts expire.
-func expiriesOf(accounts iter.Seq[account.Snapshot]) map[datedPassword]time.Time {
-	expiries := map[datedPassword]time.Time{}
+func expiriesOf(accounts iter.Seq[account.Snapshot]) map[storedPasswordKey]time.Time {
+	expiries := map[storedPasswordKey]time.Time{}
 	for s := range accounts {
-		expiries[datedPasswordOf(s)] = s.Expiry()
+		expiries[storedPasswordKeyOf(s)] = s.Expiry()
 
 		// A write that removes an identity domain stores the date that it showed.
 		s.Integration.PasswordSet, _ = s.PasswordSet()
-		expiries[datedPasswordOf(s)] = s.Expiry()
+		expiries[storedPasswordKeyOf(s)] = s.Expiry()
 	}
 	return expiries
 }
 
-// postponedWarnings compares the expiries before a request with the accounts after it, and returns one warning if unchanged passwords
+// postponedExpiryWarnings compares the expiries before a request with the accounts after it, and returns one warning if unchanged passwords
 // expire later.
-func postponedWarnings(before map[datedPassword]time.Time, after iter.Seq[account.Snapshot]) []string {
+func postponedExpiryWarnings(before map[storedPasswordKey]time.Time, after iter.Seq[account.Snapshot]) []string {
 	var first account.Snapshot
 	var users []string
 	for s := range after {
-		was := before[datedPasswordOf(s)]
+		was := before[storedPasswordKeyOf(s)]
 		later := s.Expiry().IsZero() || s.Expiry().After(was.Add(clock.MaxStep))
 		if was.IsZero() || !later || s.Integration.NoPassword {
 			continue
@@ -95,8 +95,8 @@ func postponedWarnings(before map[datedPassword]time.Time, after iter.Seq[accoun
 	}
 
 	warning := "this postpones the expiry for " + usererror.SomeOf(users) + " without a new password: that of " + users[0] +
-		" was to expire on " + clock.Stamp(before[datedPasswordOf(first)]) + ", and now " + expiresText(first)
-	if first.Rules().FromDirectory {
+		" was to expire on " + clock.Stamp(before[storedPasswordKeyOf(first)]) + ", and now " + expiresText(first)
+	if first.ExpiryAndLockRules().MaxAgeFromDirectory {
 		return []string{warning + ", as the identity domain shows"}
 	}
 	return []string{warning + "; unless Oracle agrees, correct the policy's password_max_age, or password_set_time"}

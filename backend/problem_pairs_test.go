@@ -205,14 +205,14 @@ func (j judge) see(kind string, with []problem) sight {
 	status, err := estate.ReadStatus("m", "gl", data)
 	mounttest.Must(j.t, err)
 	if status.Reason == account.ReasonModuleError { // a sight lasts for half an hour, so the engine's retry has failed too
-		status.LastSuccess = new(status.Since.Add(account.ShortFault))
+		status.LastSuccess = new(status.Since.Add(account.LastingFaultThreshold))
 	}
 
 	mount := estate.Mount{Path: "m", Revision: "r", Up: true, Statuses: []estate.Status{status}}
 	if s.Token != nil {
 		signer := s.Token.Signer
 		mount.Signers = []estate.Signer{{
-			Mount: "m", Name: s.Token.Name, URL: signer.URL, State: signer.State(), Disabled: signer.Disabled,
+			Mount: "m", Name: s.Token.SignerName, URL: signer.URL, State: signer.State(), Disabled: signer.Disabled,
 			RenewBefore:  int64(signer.RenewBefore.Seconds()),
 			Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: new(signer.CertificateEnds())}},
 		}}

@@ -29,8 +29,8 @@ type problem struct {
 
 func hasPassword(s account.Snapshot) bool { return !s.Integration.NoPassword }
 func hasTokens(s account.Snapshot) bool   { return s.Token != nil }
-func hasSigner(s account.Snapshot) bool   { return s.TokenKind() == account.LoginBySigner }
-func hasSecret(s account.Snapshot) bool   { return s.TokenKind() == account.LoginByClientSecret }
+func hasSigner(s account.Snapshot) bool   { return s.TokenLoginKind() == account.LoginBySigner }
+func hasSecret(s account.Snapshot) bool   { return s.TokenLoginKind() == account.LoginByClientSecret }
 func hasDomain(s account.Snapshot) bool   { return s.Ledger.Observation != nil }
 func hasBoth(s account.Snapshot) bool     { return hasPassword(s) && hasDomain(s) }
 func isPair(s account.Snapshot) bool      { return s.Standby != nil }
@@ -62,7 +62,7 @@ func (k kinds) with(name string, problems ...problem) account.Snapshot {
 
 func withDomain(s *account.Snapshot) {
 	accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = new(90 * account.Day) }))(s)
-	s.Integration.Rotation = account.RotationStatus{Method: account.MethodDirectory, Phase: account.PhaseIdle, KnownUser: true, LoggedIn: true}
+	s.Integration.Rotation = account.RotationStatus{Method: account.MethodDirectory, Phase: account.PhaseIdle, AnyPasswordWorked: true, StoredPasswordWorked: true}
 	s.Integration.BecameCurrent = accounttest.Start
 }
 
@@ -78,9 +78,9 @@ func kindsOfIntegration() kinds {
 		"domain":        {withDomain},
 		"schedule":      {withDomain, withSchedule},
 		"pair":          {withDomain, withSchedule, accounttest.BesideStandby(withDomain, withSchedule)},
-		"unused tokens": {withDomain, accounttest.WithToken(), withReads(account.Usage{Password: judged})},
-		"used tokens":   {withDomain, accounttest.WithToken(), withReads(account.Usage{Password: judged, Token: judged})},
-		"moved":         {withDomain, accounttest.WithToken(), withReads(account.Usage{Token: judged})},
+		"unused tokens": {withDomain, accounttest.WithToken(), withReads(account.Usage{PasswordReadAt: judged})},
+		"used tokens":   {withDomain, accounttest.WithToken(), withReads(account.Usage{PasswordReadAt: judged, TokenReadAt: judged})},
+		"moved":         {withDomain, accounttest.WithToken(), withReads(account.Usage{TokenReadAt: judged})},
 		"tokens":        {withDomain, accounttest.TokenOnly()},
 		"client secret": {withDomain, accounttest.ClientSecret()},
 	}
@@ -142,7 +142,7 @@ func accountProblems() []problem {
 			s.Ledger.ReaderFailures = 3
 		}},
 		{"failed logins", "count", hasBoth, accounttest.WithForeign(1)},
-		{"one attempt left", "count", hasBoth, domainShows(func(v *oracle.UserStatus) { v.LoginAttempts = new(4) })},
+		{"one attempt left", "count", hasBoth, domainShows(func(v *oracle.UserStatus) { v.FailedLoginCount = new(4) })},
 		{"standby locked", "standby's account", isPair, ofStandby(lock)},
 		{"standby inactive", "standby's account", isPair, ofStandby(deactivate)},
 		{"standby past its expiry", "standby's age", isPair, ofStandby(expiresIn(-account.Day))},
@@ -179,14 +179,14 @@ func podProblems() []problem {
 	}
 }
 
-func rotationIn(phase account.Phase, failures int) accounttest.Change {
+func rotationIn(phase account.RotationPhase, failures int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		r := &s.Integration.Rotation
 		r.Phase = phase
 		r.Begun = judged.Add(-time.Hour)
-		r.Deadline = r.Begun
-		r.Wait.Failures = failures
-		r.Served = phase == account.PhaseUnverified && !r.Pair
+		r.SendDeadline = r.Begun
+		r.SettleBackoff.Failures = failures
+		r.NewPasswordServed = phase == account.PhaseUnverified && !r.Pair
 	}
 }
 
@@ -195,7 +195,7 @@ func vaultProblems() []problem {
 		{"disabled", "switch", nil, func(s *account.Snapshot) { s.Integration.Disabled = true }},
 		{"paused", "pause", nil, accounttest.WithPause(30 * account.Day)},
 		{"storage fails", "storage", nil, func(s *account.Snapshot) { s.StorageFailing = true }},
-		{"breaks a rule", "rules", nil, func(s *account.Snapshot) { s.Violations = []string{"A rule is broken."} }},
+		{"breaks a rule", "rules", nil, func(s *account.Snapshot) { s.ValidationMessages = []string{"A rule is broken."} }},
 		{"rotation unresolved", "rotation", hasBoth, rotationIn(account.PhaseUnresolved, 0)},
 		{"rotation unverified", "rotation", hasBoth, rotationIn(account.PhaseUnverified, 0)},
 		{"rotation unconfirmed", "rotation", isSingle, rotationIn(account.PhaseSent, 0)},
@@ -213,7 +213,7 @@ func tokenProblems() []problem {
 		return func(s *account.Snapshot) { s.Token.Signer.Keys[0].NotAfter = judged.Add(left) }
 	}
 	return []problem{
-		{"token refused", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.Login = account.LoginRefused }},
+		{"token refused", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.LastLoginResult = account.LoginRefused }},
 		{"token denied", "token", hasTokens, func(s *account.Snapshot) { s.Token.Record.Cause = account.ReasonTokenDenied }},
 		{"not signed", "permission", hasSigner, func(s *account.Snapshot) { s.Token.NotServed = errors.New("not allowed") }},
 		{"signer disabled", "signer's switch", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Disabled = true }},
@@ -224,7 +224,7 @@ func tokenProblems() []problem {
 		{"certificate expired", "certificate", hasSigner, certificateEndsIn(-time.Hour)},
 		{"client's domain down", "pod", hasSecret, func(s *account.Snapshot) { // no token reaches the pod
 			s.Token.Record.Failures = 3
-			s.Token.Record.AtDomain = true
+			s.Token.Record.FailedAtDomain = true
 			if s.Token.Record.Cause == "" {
 				s.Token.Record.Cause = account.ReasonTimeout
 			}

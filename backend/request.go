@@ -17,9 +17,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// requestLimit keeps every request under 45 seconds, even if Oracle hangs. By default, Vault cancels a request only after 90 seconds,
+// requestTimeout keeps every request under 45 seconds, even if Oracle hangs. By default, Vault cancels a request only after 90 seconds,
 // and a running request delays sealing Vault and handing over to another node. Also, the vault command gives up after 60 seconds.
-const requestLimit = 44 * time.Second
+const requestTimeout = 44 * time.Second
 
 // nameRule describes valid names, for errors and help texts. Two dots in a row are forbidden because Vault refuses them in storage keys.
 // The serve method enforces that part of the rule, and namePattern enforces the rest.
@@ -28,8 +28,8 @@ const nameRule = `names are letters, digits, "_", "-" and ".", beginning with a 
 // namePattern captures a name at the end of a path.
 const namePattern = `(?P<name>\w[\w.-]*)`
 
-// fileName matches a secret that may be meant as the name of a file: it begins like a path, or ends in an extension or in "file".
-var fileName = regexp.MustCompile(`^([~.a-z_-]*|[A-Za-z]:)[/\\]|(\.[a-z]{2,8}|\.TXT|file)$`)
+// fileNameRegexp matches a secret that may be meant as the name of a file: it begins like a path, or ends in an extension or in "file".
+var fileNameRegexp = regexp.MustCompile(`^([~.a-z_-]*|[A-Za-z]:)[/\\]|(\.[a-z]{2,8}|\.TXT|file)$`)
 
 // requestKey is the context key under which serve passes the parsed request to the operation.
 type requestKey struct{}
@@ -39,16 +39,16 @@ type requestKey struct{}
 //
 // It also puts the request's mount into the commands of errors, warnings and help texts.
 func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*logical.Response, error) {
-	path, checked := b.path(req)
+	path, checked := b.matchRequestPath(req)
 	mount := shell.Mount(req.MountPoint)
 	if !checked {
 		answer, err := b.Backend.HandleRequest(ctx, req)
-		return helpAt(mount, answer), err
+		return withMountInHelp(mount, answer), err
 	}
 
 	answer, err := b.serve(ctx, req, path)
 	if err == nil {
-		return warningsAt(mount, answer), nil
+		return withMountInWarnings(mount, answer), nil
 	}
 
 	if b.onError != nil {
@@ -57,7 +57,7 @@ func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*log
 	return errorResponse(mount, err)
 }
 
-// serve parses the request's fields and runs its operation within requestLimit. A nil path means that no pattern matched.
+// serve parses the request's fields and runs its operation within requestTimeout. A nil path means that no pattern matched.
 func (b *backend) serve(ctx context.Context, req *logical.Request, path *framework.Path) (*logical.Response, error) {
 	if path == nil {
 		// If the path would match with a valid name such as "a", the name is at fault.
@@ -79,13 +79,13 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	// The history and the audit record name the caller of a change. That can take a call to Vault, so reads skip it here.
 	parsed := request{fields: sent, actor: cmp.Or(req.DisplayName, req.EntityID, "unknown")}
 	if isWrite(req.Operation) || req.Operation == logical.DeleteOperation {
-		name, entity := identify(b.System(), req)
+		name, entity := identifyCaller(b.System(), req)
 		parsed.actor = cmp.Or(name, parsed.actor)
 		ctx = store.WithActor(ctx, parsed.actor, entity)
 	}
 
 	// The framework gets the request without its data, so the parsed fields reach the operation in the context.
-	ctx, cancel := context.WithTimeout(context.WithValue(ctx, requestKey{}, parsed), requestLimit)
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, requestKey{}, parsed), requestTimeout)
 	defer cancel()
 
 	if needsCache(req) {
@@ -103,10 +103,10 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		return answer, err
 	case err == nil:
 		return withWarnings(answer, unitWarnings(path.Fields, req.Data, sent)), nil
-	case slices.ContainsFunc(secretFields, sent.has):
+	case slices.ContainsFunc(secretFields, sent.hasValue):
 		// A write of the stored secret succeeds without a login, so a refusal tells that a guess was wrong. It leaves no audit event.
 		b.Logger().Info("refused a write that contains a password", "path", req.Path, "actor", parsed.actor)
-		if slices.ContainsFunc(secretFields, func(field string) bool { return fileName.MatchString(get(sent, field, "")) }) {
+		if slices.ContainsFunc(secretFields, func(field string) bool { return fileNameRegexp.MatchString(get(sent, field, "")) }) {
 			err = usererror.WithFileHint(err)
 		}
 	}
@@ -116,11 +116,11 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 
 // parseFields checks the names of a request's fields and converts their values. Only a patch may contain null.
 func (b *backend) parseFields(path *framework.Path, req *logical.Request) (fields, error) {
-	if err := b.checkNames(path, req); err != nil {
+	if err := b.checkNoIgnoredFields(path, req); err != nil {
 		return nil, err
 	}
 	if req.Operation == logical.PatchOperation {
-		return readFields(path.Fields, withNulls(req.Data))
+		return readFields(path.Fields, withNullStringsAsNil(req.Data))
 	}
 
 	sent, err := readFields(path.Fields, req.Data)
@@ -144,18 +144,18 @@ func needsCache(req *logical.Request) bool {
 
 // frameworkFor returns the framework.Backend that runs an operation. b.Backend asks Vault before each operation whether this node is a
 // standby, which costs a quarter of a read's time. It is therefore used only for operations that a standby must forward to the active node.
-// All other operations use b.noStandbyCheck, which skips that call.
+// All other operations use b.anyNodeBackend, which skips that call.
 func (b *backend) frameworkFor(path *framework.Path, operation logical.Operation) *framework.Backend {
 	if handler, found := path.Operations[operation]; found {
 		if of := handler.Properties(); !of.ForwardPerformanceStandby && !of.ForwardPerformanceSecondary {
-			return b.noStandbyCheck
+			return b.anyNodeBackend
 		}
 	}
 	return b.Backend
 }
 
-// withNulls replaces the string "null" with nil, because "vault patch field=null" sends a string.
-func withNulls(data map[string]any) map[string]any {
+// withNullStringsAsNil replaces the string "null" with nil, because "vault patch field=null" sends a string.
+func withNullStringsAsNil(data map[string]any) map[string]any {
 	read := make(map[string]any, len(data))
 	for name, value := range data {
 		if value == "null" {
@@ -171,7 +171,7 @@ func withNulls(data map[string]any) map[string]any {
 // If storage fails, it reports that the entry exists. Vault then sends the write, which hits the same failure and returns 500 with
 // the reason. An error returned from here would reach the client either as a 400 or as a 500 without the reason.
 func (b *backend) HandleExistenceCheck(ctx context.Context, req *logical.Request) (checkFound, exists bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, requestLimit)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	checkFound, exists, err = b.Backend.HandleExistenceCheck(ctx, withoutData(req))
 	if err == nil || errors.Is(err, logical.ErrUnsupportedPath) {
@@ -205,9 +205,9 @@ func existence[T any](b *backend, find func(name string) (T, bool)) framework.Ex
 	}
 }
 
-// path returns the path that matches the request, or nil. The checked result is false for operations such as help, which go straight to the
+// matchRequestPath returns the path that matches the request, or nil. The checked result is false for operations such as help, which go straight to the
 // SDK's framework.
-func (b *backend) path(req *logical.Request) (path *framework.Path, checked bool) {
+func (b *backend) matchRequestPath(req *logical.Request) (path *framework.Path, checked bool) {
 	switch req.Operation { //nolint:exhaustive // the others belong to the framework
 	case logical.CreateOperation, logical.UpdateOperation, logical.PatchOperation, logical.ReadOperation,
 		logical.ListOperation, logical.DeleteOperation:

@@ -73,7 +73,7 @@ func addLabels(data map[string]any, e store.IntegrationEntry) {
 
 // addClient adds the fields of an integration's client secret that are not secret to data.
 func addClient(data map[string]any, e store.IntegrationEntry) {
-	addTexts(data, map[string]string{"client_id": e.Username, "token_url": oracle.TokenURL(e.Client.URL), "scope": e.Client.Scope})
+	addTexts(data, map[string]string{"client_id": e.Username, "token_url": oracle.TokenURL(e.Client.DomainURL), "scope": e.Client.Scope})
 }
 
 // addEntity adds the ID and name of a caller's entity to row, if they are known.
@@ -82,14 +82,14 @@ func addEntity(row map[string]any, entity account.Entity) {
 }
 
 // userFactsAnswer returns a row for each user, with the facts about its password that an audit needs.
-func userFactsAnswer(users []account.UserFacts) []any {
+func userFactsAnswer(users []account.UserAuditFacts) []any {
 	answer := make([]any, len(users))
 	for i, u := range users {
 		row := map[string]any{"username": u.Username, "password_max_age": u.MaxAgeSeconds}
 		addTimes(row, map[string]time.Time{
 			"password_set_time":   u.SetTime,
-			"password_held_since": u.HeldSince,
-			"withdrawn_set_time":  u.Withdrawn,
+			"password_held_since": u.FirstStoredAt,
+			"withdrawn_set_time":  u.WithdrawnSetTime,
 		})
 		addTexts(row, map[string]string{"password_set_source": u.SetSource})
 
@@ -121,7 +121,7 @@ func moduleCodes(modules []oracle.Module) []string {
 }
 
 // resetsAnswer returns a row for each user of an invalidation.
-func resetsAnswer(req request, resets []account.Reset) []map[string]any {
+func resetsAnswer(req request, resets []account.UserResetReport) []map[string]any {
 	users := []map[string]any{}
 	for _, reset := range resets {
 		user := map[string]any{

@@ -44,7 +44,7 @@ func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
 
 		for _, step := range []struct {
 			do      func()
-			want    account.Retirement
+			want    account.RetirementReadiness
 			next    estate.MigrationStep
 			retires bool
 		}{

@@ -20,14 +20,14 @@ import (
 // when the plugin restarts, so the engine registers a job only when a schedule is written.
 
 const (
-	// managerLimit is how long a policy write waits for Vault's rotation manager. The policy is stored before the wait begins.
-	managerLimit = 3 * time.Second
+	// managerTimeout is how long a policy write waits for Vault's rotation manager. The policy is stored before the wait begins.
+	managerTimeout = 3 * time.Second
 	// managerLockPrefix plus a policy's name is a lock key. The lock serializes calls to the rotation manager for that policy.
 	managerLockPrefix = "rotation-manager/"
 )
 
-// sendsSchedule reports whether a policy write has a field that affects the schedule registered with Vault's rotation manager.
-func sendsSchedule(f fields) bool {
+// hasRotationScheduleField reports whether a policy write has a field that affects the schedule registered with Vault's rotation manager.
+func hasRotationScheduleField(f fields) bool {
 	for _, name := range []string{"rotation_period", "rotation_schedule", "rotation_window", "disable_automated_rotation"} {
 		if _, sent := f[name]; sent {
 			return true
@@ -36,9 +36,9 @@ func sendsSchedule(f fields) bool {
 	return false
 }
 
-// onEnterprise reports whether this edition of Vault has a rotation manager. Without this check, users of the community edition
+// runsOnEnterprise reports whether this edition of Vault has a rotation manager. Without this check, users of the community edition
 // would get a warning each time they write a schedule.
-func (b *backend) onEnterprise(ctx context.Context) bool {
+func (b *backend) runsOnEnterprise(ctx context.Context) bool {
 	environment, err := b.System().PluginEnv(ctx)
 	if err != nil {
 		b.Logger().Debug("failed to read Vault's edition", "error", err)
@@ -53,18 +53,18 @@ func isEnterprise(version, metadata string) bool {
 	return slices.Contains(strings.Split(behind+"."+metadata, "."), "ent")
 }
 
-// syncManager sends a policy's schedule to Vault's rotation manager. It returns nil on success. On failure it returns a response with a
+// syncRotationManager sends a policy's schedule to Vault's rotation manager. It returns nil on success. On failure it returns a response with a
 // warning, so that the policy write still succeeds. It runs without the lock that guards policy writes.
-func (b *backend) syncManager(ctx context.Context, req request) *logical.Response {
-	ctx, cancel := context.WithTimeout(ctx, managerLimit)
+func (b *backend) syncRotationManager(ctx context.Context, req request) *logical.Response {
+	ctx, cancel := context.WithTimeout(ctx, managerTimeout)
 	defer cancel()
 
-	if !b.onEnterprise(ctx) {
+	if !b.runsOnEnterprise(ctx) {
 		return nil
 	}
 
-	registers, err := b.syncJob(ctx, req.MountPoint, req.name)
-	warning := managerAnswerTo(err).warning(registers, err)
+	registers, err := b.syncRotationJob(ctx, req.MountPoint, req.name)
+	warning := classifyManagerError(err).warning(registers, err)
 	if warning == "" {
 		return nil
 	}
@@ -73,29 +73,29 @@ func (b *backend) syncManager(ctx context.Context, req request) *logical.Respons
 	return withWarnings(nil, []string{warning})
 }
 
-// syncJob registers a policy's schedule with Vault's rotation manager, or deregisters it if the policy has no active schedule. Calls for
+// syncRotationJob registers a policy's schedule with Vault's rotation manager, or deregisters it if the policy has no active schedule. Calls for
 // one policy run one at a time and reread the policy, so the latest schedule wins after concurrent writes.
-func (b *backend) syncJob(ctx context.Context, mountPoint, name string) (registers bool, err error) {
+func (b *backend) syncRotationJob(ctx context.Context, mountPoint, name string) (registers bool, err error) {
 	registers = true
 	err = b.engine.WithPolicyLock(ctx, managerLockPrefix+name, name, func(p account.Policy) error {
-		if job := jobOf(mountPoint, name, p); job != nil {
+		if job := rotationJobOf(mountPoint, name, p); job != nil {
 			_, err := b.System().RegisterRotationJob(ctx, job)
 			return err
 		}
 		registers = false
-		gone := &manager.RotationJobDeregisterRequest{MountPoint: mountPoint, ReqPath: jobPath(name)}
+		gone := &manager.RotationJobDeregisterRequest{MountPoint: mountPoint, ReqPath: rotationJobPath(name)}
 		return b.System().DeregisterRotationJob(ctx, gone)
 	})
 
 	return registers, err
 }
 
-// jobPath returns the path that identifies a policy's job in Vault's rotation manager. The manager passes this path to the engine.
-func jobPath(policy string) string { return nounPolicies + "/" + policy }
+// rotationJobPath returns the path that identifies a policy's job in Vault's rotation manager. The manager passes this path to the engine.
+func rotationJobPath(policy string) string { return nounPolicies + "/" + policy }
 
-// jobOf returns the job to register with Vault's rotation manager, or nil if the policy has no active schedule. The job contains no secret.
+// rotationJobOf returns the job to register with Vault's rotation manager, or nil if the policy has no active schedule. The job contains no secret.
 // It omits rotate_before_expiry, because the manager has no such setting.
-func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfigureRequest {
+func rotationJobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfigureRequest {
 	if p.DisableAutomatedRotation || (p.RotationPeriod == 0 && p.RotationSchedule == "") {
 		return nil
 	}
@@ -103,9 +103,9 @@ func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfig
 	return &manager.RotationJobConfigureRequest{
 		Name:             name,
 		MountPoint:       mountPoint,
-		ReqPath:          jobPath(name),
+		ReqPath:          rotationJobPath(name),
 		RotationPeriod:   p.RotationPeriod,
-		RotationSchedule: account.PlainCron(p.RotationSchedule),
+		RotationSchedule: account.NormalizeCronSunday(p.RotationSchedule),
 		RotationWindow:   p.RotationWindow,
 	}
 }
@@ -115,20 +115,20 @@ func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfig
 //
 // It returns an error only if the mount cannot be loaded, because the manager abandons a job after repeated errors.
 func (b *backend) rotateForManager(ctx context.Context, req *logical.Request) error {
-	ctx, cancel := context.WithTimeout(ctx, requestLimit)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
 	if err := b.cache.Load(ctx); err != nil {
 		return fmt.Errorf("see what is to be rotated: %w", err)
 	}
 
-	policy := strings.TrimPrefix(req.Path, jobPath(""))
+	policy := strings.TrimPrefix(req.Path, rotationJobPath(""))
 	due := slices.DeleteFunc(b.engine.Plan(clock.Now()), func(r sweep.Result) bool {
 		entry, found := b.cache.EntryOf(r.Name)
 		return r.Action != account.ActionRotate || !found || entry.Policy != policy
 	})
 	if len(due) > 0 {
-		b.sweeper.Begin(due, 0)
+		b.sweeper.BeginOrJoin(due, 0)
 	}
 	return nil
 }

@@ -9,39 +9,39 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// managerAnswer classifies the result of a call to Vault's rotation manager.
-type managerAnswer string
+// rotationManagerResult classifies the result of a call to Vault's rotation manager.
+type rotationManagerResult string
 
 const (
-	managerOK managerAnswer = "done"
+	managerOK rotationManagerResult = "done"
 	// managerAbsent means that Vault has no manager that is compatible with this SDK.
-	managerAbsent managerAnswer = "absent"
-	// managerSilent means that no answer came within managerLimit. The call may still have taken effect.
-	managerSilent managerAnswer = "silent"
-	// managerRefused stands for any other error.
-	managerRefused managerAnswer = "refused"
+	managerAbsent rotationManagerResult = "absent"
+	// managerUnanswered means that no answer came within managerTimeout. The call may still have taken effect.
+	managerUnanswered rotationManagerResult = "silent"
+	// managerFailed stands for any other error.
+	managerFailed rotationManagerResult = "refused"
 )
 
-// notInCommunity is part of the error with which Vault's community edition answers calls to the rotation manager (vault/sdk
+// communityEditionErrorText is part of the error with which Vault's community edition answers calls to the rotation manager (vault/sdk
 // helper/automatedrotationutil, ErrRotationManagerUnsupported).
-const notInCommunity = "not supported in Vault community edition"
+const communityEditionErrorText = "not supported in Vault community edition"
 
-// managerAnswerTo classifies an error from Vault's rotation manager. Only the gRPC code and the text of the error reach a plugin. A Vault
+// classifyManagerError classifies an error from Vault's rotation manager. Only the gRPC code and the text of the error reach a plugin. A Vault
 // with an SDK older than 0.24 returns Unimplemented. The community edition returns the generic code Internal, so its text is matched.
-func managerAnswerTo(err error) managerAnswer {
+func classifyManagerError(err error) rotationManagerResult {
 	switch code := status.Code(err); {
 	case err == nil:
 		return managerOK
-	case code == codes.Unimplemented, strings.Contains(err.Error(), notInCommunity):
+	case code == codes.Unimplemented, strings.Contains(err.Error(), communityEditionErrorText):
 		return managerAbsent
 	case code == codes.DeadlineExceeded, strings.Contains(err.Error(), context.DeadlineExceeded.Error()):
-		return managerSilent
+		return managerUnanswered
 	}
-	return managerRefused
+	return managerFailed
 }
 
 // warning returns the warning for the operator who wrote or deleted the policy, or "" if none is needed.
-func (a managerAnswer) warning(registers bool, err error) string {
+func (a rotationManagerResult) warning(registers bool, err error) string {
 	const ownSchedule = "the engine's own schedule rotates the passwords anyway"
 	const harmless = "its calls rotate only passwords that are due, so they do no harm"
 	switch {
@@ -52,12 +52,12 @@ func (a managerAnswer) warning(registers bool, err error) string {
 			ownSchedule + ", so you need not do anything"
 	case a == managerAbsent:
 		return "" // without a rotation manager, there is no job to deregister
-	case a == managerSilent && registers:
+	case a == managerUnanswered && registers:
 		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so the schedule may not be registered there: %s; "+
-			"to try again, write the schedule again", seconds(managerLimit), ownSchedule)
-	case a == managerSilent:
+			"to try again, write the schedule again", seconds(managerTimeout), ownSchedule)
+	case a == managerUnanswered:
 		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so it may still have a job for this policy: %s",
-			seconds(managerLimit), harmless)
+			seconds(managerTimeout), harmless)
 	case registers:
 		return fmt.Sprintf("Vault's rotation manager refused the schedule (%s): %s; to try again, write the schedule again",
 			status.Convert(err).Message(), ownSchedule)

@@ -17,10 +17,10 @@ import (
 func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 	t.Parallel()
 	community := automatedrotationutil.ErrRotationManagerUnsupported.Error()
-	reached := map[managerAnswer]bool{}
+	reached := map[rotationManagerResult]bool{}
 	for name, tt := range map[string]struct {
 		err     error
-		want    managerAnswer
+		want    rotationManagerResult
 		written string // part of the warning when a schedule is written; empty for no warning
 		dropped string // part of the warning when a job is dropped
 	}{
@@ -37,26 +37,26 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 			fmt.Errorf("error registering rotation job: %s", community), managerAbsent, "accepts no jobs from this plugin", "",
 		},
 		"a refusal": {
-			status.Error(codes.Internal, "rotation policy not found"), managerRefused,
+			status.Error(codes.Internal, "rotation policy not found"), managerFailed,
 			"refused the schedule (rotation policy not found)", "did not delete its job for this policy (rotation policy not found)",
 		},
-		"a refusal in one process": {errors.New("rotation policy not found"), managerRefused, "(rotation policy not found)", "(rotation policy not found)"},
+		"a refusal in one process": {errors.New("rotation policy not found"), managerFailed, "(rotation policy not found)", "(rotation policy not found)"},
 		"a connection that is broken": {
-			status.Error(codes.Unavailable, "transport is closing"), managerRefused,
+			status.Error(codes.Unavailable, "transport is closing"), managerFailed,
 			"(transport is closing)", "(transport is closing)",
 		},
 		"no response in time": {
-			status.Error(codes.DeadlineExceeded, "stream ended"), managerSilent,
+			status.Error(codes.DeadlineExceeded, "stream ended"), managerUnanswered,
 			"did not respond within 3 seconds", "may still have a job",
 		},
 		"no response in time in one process": {
-			fmt.Errorf("wait for its turn: %w", context.DeadlineExceeded), managerSilent, "did not respond within 3 seconds", "may still have a job",
+			fmt.Errorf("wait for its turn: %w", context.DeadlineExceeded), managerUnanswered, "did not respond within 3 seconds", "may still have a job",
 		},
 		"a manager that waited too long itself": {
-			status.Error(codes.Internal, context.DeadlineExceeded.Error()), managerSilent, "did not respond within 3 seconds", "may still have a job",
+			status.Error(codes.Internal, context.DeadlineExceeded.Error()), managerUnanswered, "did not respond within 3 seconds", "may still have a job",
 		},
 	} {
-		got := managerAnswerTo(tt.err)
+		got := classifyManagerError(tt.err)
 		reached[got] = true
 		if got != tt.want {
 			t.Errorf("%s: read as %q, want %q", name, got, tt.want)
@@ -76,7 +76,7 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 		}
 	}
 
-	for _, answer := range []managerAnswer{managerOK, managerAbsent, managerSilent, managerRefused} {
+	for _, answer := range []rotationManagerResult{managerOK, managerAbsent, managerUnanswered, managerFailed} {
 		if !reached[answer] {
 			t.Errorf("nothing is read as %q", answer)
 		}

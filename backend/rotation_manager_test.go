@@ -236,7 +236,7 @@ func TestManagerIsNotCalledOutsideEnterprise(t *testing.T) {
 	}
 }
 
-// A manager that hangs delays the write of a schedule by managerLimit, and other writes not at all.
+// A manager that hangs delays the write of a schedule by managerTimeout, and other writes not at all.
 func TestHangingManagerDelaysOnlyScheduleWrites(t *testing.T) {
 	t.Parallel()
 	for name, v := range map[string]*fakeVault{

@@ -9,9 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// quoted matches a secret in quotation marks, as cmd.exe's echo writes it or a document shows it. The engine sends such a secret as it is,
+// quotedSecretRegexp matches a secret in quotation marks, as cmd.exe's echo writes it or a document shows it. The engine sends such a secret as it is,
 // because the marks may be part of it.
-var quoted = regexp.MustCompile(`^\s*["'“”„‘’].+["'“”‘’]\s*$`)
+var quotedSecretRegexp = regexp.MustCompile(`^\s*["'“”„‘’].+["'“”‘’]\s*$`)
 
 // quotesHint returns the advice for a secret in quotation marks in the named field.
 func quotesHint(field string) string {
@@ -23,7 +23,7 @@ func quotesHint(field string) string {
 func withQuotesWarning(answer *logical.Response, f fields) *logical.Response {
 	tested := get(f, "verify_connection", true) && !get(f, "dry_run", false)
 	for _, field := range secretFields {
-		if answer != nil && !tested && quoted.MatchString(get(f, field, "")) {
+		if answer != nil && !tested && quotedSecretRegexp.MatchString(get(f, field, "")) {
 			answer.AddWarning(quotesHint(field))
 		}
 	}
@@ -39,7 +39,7 @@ func withQuotesHint(err error, f fields) error {
 
 	for _, field := range secretFields {
 		refused := refusal.Code == usererror.LoginRefused || (refusal.Code == usererror.TokenDenied && field == "client_secret")
-		if refused && quoted.MatchString(get(f, field, "")) {
+		if refused && quotedSecretRegexp.MatchString(get(f, field, "")) {
 			hinted := *refusal
 			hinted.Text += "; " + quotesHint(field)
 			return &hinted

@@ -18,7 +18,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	data := accountStatus(snapshot, wording.Explain(snapshot, now), entry.PasswordSetSource, now)
 	data["event_seq"] = reported.Seq
 	data["credential_version"] = snapshot.Integration.CredentialVersion
-	data["access"] = string(snapshot.Access())
+	data["access"] = string(snapshot.AccessKind())
 	data["server_url"] = entry.ServerURL
 	addTimes(data, map[string]time.Time{"state_since": reported.Since})
 
@@ -40,7 +40,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 		data["token"] = tokenStatus(snapshot, now)
 	}
 	if entry.Client != nil {
-		addTexts(data, map[string]string{"client_id": entry.Username, "failing_url": snapshot.SilentDomain()})
+		addTexts(data, map[string]string{"client_id": entry.Username, "failing_url": snapshot.UnreachableDomainURL()})
 		addTimes(data, map[string]time.Time{
 			"client_secret_set_time":    entry.Client.SetTime,
 			"client_secret_expiry_time": snapshot.ClientSecretExpiry().Expiry,
@@ -55,8 +55,8 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if !snapshot.Integration.NoPassword {
 		data["password_replaced"] = snapshot.ReplacedInOracle()
 	}
-	if snapshot.Access() == account.AccessBoth {
-		data["password_retirement"] = string(snapshot.Retirement(now))
+	if snapshot.AccessKind() == account.AccessBoth {
+		data["password_retirement"] = string(snapshot.RetirementReadiness(now))
 	}
 	if snapshot.PasswordUnused(now) {
 		data["password_unused"] = true
@@ -84,7 +84,7 @@ func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
 	verdict := wording.ExplainToken(s, now)
 	record := s.TokenRecord()
 	data := map[string]any{
-		"signer":   s.Token.Name,
+		"signer":   s.Token.SignerName,
 		"state":    string(verdict.State),
 		"severity": string(verdict.Severity),
 		"reason":   string(verdict.Reason),
@@ -119,21 +119,21 @@ func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, 
 		"modules":              modulesAnswer(checkResults.Modules),
 		"checklist":            checklistAnswer(account.ChecklistOf(snapshot)),
 		"held":                 hold.Held,
-		"refused_logins":       hold.Refused,
-		"rules":                rulesAnswer(snapshot.Rules()),
+		"refused_logins":       hold.RefusedLogins,
+		"rules":                rulesAnswer(snapshot.ExpiryAndLockRules()),
 	}
 	addAdvice(data, verdict.Advice)
 	if snapshot.Refusal().Refused {
 		data["password_refused"] = true
-		addTexts(data, map[string]string{"oracle_message": snapshot.Explanation()})
+		addTexts(data, map[string]string{"oracle_message": snapshot.OracleRefusalText()})
 	}
-	if snapshot.ReleaseRefused() {
+	if snapshot.StillRefusedAfterRelease() {
 		data["release_refused"] = true
 	}
 	if checkResults.ExcessProbed {
-		data["excess_modules"] = moduleCodes(checkResults.Excess)
+		data["excess_modules"] = moduleCodes(checkResults.ExcessModules)
 	}
-	addDirectory(data, snapshot)
+	addLookupResult(data, snapshot)
 
 	expiry := verdict.Expiry
 	if snapshot.Integration.NoPassword {
@@ -159,13 +159,13 @@ func accountStatus(snapshot account.Snapshot, verdict wording.ExplainedVerdict, 
 
 // nextCheck returns the time of the next check, or zero if the engine is waiting for an operator or an unfinished rotation.
 func nextCheck(s account.Snapshot, now time.Time) time.Time {
-	if action, at := s.Due(now); action == account.ActionCheck {
+	if action, at := s.NextSweepAction(now); action == account.ActionCheck {
 		return at
 	}
-	if s.Integration.Rotation.Open() && s.Standby == nil {
+	if s.Integration.Rotation.MayHaveChangedPassword() && s.Standby == nil {
 		return time.Time{}
 	}
-	return s.DueAt(now)
+	return s.CheckDueAt(now)
 }
 
 // addRotation adds the rotation's phase, last error, warnings and times to data.
@@ -173,7 +173,7 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	r := s.Integration.Rotation
 	data["rotation_phase"] = string(r.Phase)
 	if r.Error != account.NoFailure {
-		data["last_rotation_error"] = string(r.Error) + ": " + wording.WithDetail(wording.FailureText(s, r.Error, now), r.Detail)
+		data["last_rotation_error"] = string(r.Error) + ": " + wording.WithDetail(wording.RotationFailureText(s, r.Error, now), r.Detail)
 	}
 
 	// The rotation's warnings follow those that addAdvice has added.
@@ -182,20 +182,20 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 		warnings = append(warnings, patch.SelfManagedWarning)
 	}
 	canSetPassword := r.Method != account.MethodNone
-	if r.Shared && canSetPassword { // a directory logs in as this user, too
-		warnings = append(warnings, "not rotated: "+wording.RefusedToRotate(s.Integration, account.SharedAccount))
+	if r.UserSharedWithDirectory && canSetPassword { // a directory logs in as this user, too
+		warnings = append(warnings, "not rotated: "+wording.RotationNotStartedText(s.Integration, account.SharedAccount))
 	}
 	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {
 		warnings = append(warnings, "not rotated: "+err.Error())
 	}
-	for _, warning := range []string{wording.ScheduleWarning(s, now), wording.RotationBlocked(s, now), wording.PolicyWarning(s), wording.LifetimeWarning(s, now)} {
+	for _, warning := range []string{wording.ScheduleWarning(s, now), wording.RotationBlockedWarning(s, now), wording.UnreadDomainPolicyWarning(s), wording.LifetimeOverrideWarning(s, now)} {
 		if warning != "" {
 			warnings = append(warnings, warning)
 		}
 	}
 	addLists(data, map[string][]string{"warnings": warnings})
 
-	addTimes(data, map[string]time.Time{"last_rotation_time": r.Last, "next_rotation_time": s.NextRotation(now)})
+	addTimes(data, map[string]time.Time{"last_rotation_time": r.LastRotatedAt, "next_rotation_time": s.NextRotation(now)})
 }
 
 func modulesAnswer(findings []oracle.Finding) map[string]any {
@@ -248,8 +248,8 @@ func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any 
 	return answer
 }
 
-// addDirectory adds the result of the user's last directory lookup to data. Unknown values are omitted.
-func addDirectory(data map[string]any, s account.Snapshot) {
+// addLookupResult adds the result of the user's last directory lookup to data. Unknown values are omitted.
+func addLookupResult(data map[string]any, s account.Snapshot) {
 	if left, known := s.Ledger.AttemptsLeft(); known {
 		data["attempts_left"] = left
 	}
@@ -263,7 +263,7 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 	}
 
 	view := map[string]any{"observed_time": clock.Stamp(observed)}
-	for name, fact := range map[string]oracle.Fact{
+	for name, fact := range map[string]oracle.Tristate{
 		"found":         user.Found,
 		"active":        user.Active,
 		"locked":        user.Locked,
@@ -275,12 +275,12 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 			view[name] = fact == oracle.Yes
 		}
 	}
-	addTimes(view, map[string]time.Time{"password_set_time": user.PasswordSet, "locked_since": user.LockedSince})
+	addTimes(view, map[string]time.Time{"password_set_time": user.PasswordSetAt, "locked_since": user.LockedSince})
 	if user.LockReason != oracle.LockReasonNotKnown {
 		view["lock_reason"] = string(user.LockReason)
 	}
-	if user.LoginAttempts != nil {
-		view["login_attempts"] = *user.LoginAttempts
+	if user.FailedLoginCount != nil {
+		view["login_attempts"] = *user.FailedLoginCount
 	}
 	if user.RolesKnown {
 		view["roles"] = user.Roles
@@ -289,16 +289,16 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 	data["directory_view"] = view
 }
 
-func rulesAnswer(rules account.Rules) map[string]any {
+func rulesAnswer(rules account.ExpiryAndLockRules) map[string]any {
 	answer := map[string]any{
 		"password_max_age": seconds(rules.MaxAge),
 		"expiry_warning":   seconds(rules.Warning),
 		"source":           "policy",
 	}
-	if rules.FromDirectory {
+	if rules.MaxAgeFromDirectory {
 		answer["source"] = store.SetByDirectory
 	}
-	if rules.Unenforced {
+	if rules.MaxAgeUnenforced {
 		answer["max_age_enforced"] = false
 	}
 	if rules.LockAfter != nil {

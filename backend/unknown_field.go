@@ -32,25 +32,25 @@ var synonyms = map[string][]string{
 	"rotation_period": {"rotation_interval"},
 }
 
-// noSuchField explains the names that people expect, and for which the engine has no field.
-var noSuchField = map[string]string{
-	"api_token":       noAPIToken,
-	"api_key":         noAPIToken,
-	"token":           noAPIToken,
+// unsupportedFieldAdvice explains the names that people expect, and for which the engine has no field.
+var unsupportedFieldAdvice = map[string]string{
+	"api_token":       noAPITokenAdvice,
+	"api_key":         noAPITokenAdvice,
+	"token":           noAPITokenAdvice,
 	"name":            "the name is the last part of the path",
-	"insecure_tls":    alwaysVerified,
-	"tls_skip_verify": alwaysVerified,
+	"insecure_tls":    tlsAlwaysVerifiedAdvice,
+	"tls_skip_verify": tlsAlwaysVerifiedAdvice,
 	"grant_type":      "omit it, because a client secret always uses client_credentials, and a signer the JWT assertion grant",
 	"rotation_policy": "omit it, because the engine repeats a failed rotation by its own rules",
 }
 
 const (
-	noAPIToken     = "omit it, because Fusion's REST API takes a user name and password, and a signer gets tokens from the identity domain"
-	alwaysVerified = "the engine always verifies certificates, and takes a private CA as ca_cert"
+	noAPITokenAdvice        = "omit it, because Fusion's REST API takes a user name and password, and a signer gets tokens from the identity domain"
+	tlsAlwaysVerifiedAdvice = "the engine always verifies certificates, and takes a private CA as ca_cert"
 )
 
-// fieldShape matches a name without digits and punctuation. A password such as Password1 is one letter away from a field, but does not match.
-var fieldShape = regexp.MustCompile(`^[A-Za-z_-]+$`)
+// fieldNameRegexp matches a name without digits and punctuation. A password such as Password1 is one letter away from a field, but does not match.
+var fieldNameRegexp = regexp.MustCompile(`^[A-Za-z_-]+$`)
 
 // checkFieldNames returns an error if a write has fields that its path does not accept.
 //
@@ -69,7 +69,7 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
 		if accepts(path, name) {
 			accepted = append(accepted, name)
-		} else if text := b.explainField(path, name); text != "" {
+		} else if text := b.unknownFieldText(path, name); text != "" {
 			explanations = append(explanations, text)
 		}
 	}
@@ -109,8 +109,8 @@ func withoutRepeatedAdvice(explanations []string) []string {
 	return short
 }
 
-// checkNames returns an error if a write or a deletion has a field that it would ignore.
-func (b *backend) checkNames(path *framework.Path, req *logical.Request) error {
+// checkNoIgnoredFields returns an error if a write or a deletion has a field that it would ignore.
+func (b *backend) checkNoIgnoredFields(path *framework.Path, req *logical.Request) error {
 	if isWrite(req.Operation) {
 		return b.checkFieldNames(path, withoutRedundantFields(path, req))
 	}
@@ -134,7 +134,7 @@ func withoutRedundantFields(path *framework.Path, req *logical.Request) map[stri
 		if list, isList := value.([]any); isList {
 			return len(list) == 0 && !accepts(path, field)
 		}
-		if noSuchField[plainName(field)] == noAPIToken && accepts(path, "username") {
+		if unsupportedFieldAdvice[normalizeFieldName(field)] == noAPITokenAdvice && accepts(path, "username") {
 			return value == nil || strings.TrimSpace(fmt.Sprint(value)) == ""
 		}
 		return field == "name" && value == lastPart
@@ -142,13 +142,13 @@ func withoutRedundantFields(path *framework.Path, req *logical.Request) map[stri
 	return sent
 }
 
-// explainField returns a sentence that names and explains an unknown field, or "" if the name is not safe to repeat.
-func (b *backend) explainField(path *framework.Path, name string) string {
-	if !fieldShape.MatchString(name) {
+// unknownFieldText returns a sentence that names and explains an unknown field, or "" if the name is not safe to repeat.
+func (b *backend) unknownFieldText(path *framework.Path, name string) string {
+	if !fieldNameRegexp.MatchString(name) {
 		return ""
 	}
 
-	normalized := plainName(name)
+	normalized := normalizeFieldName(name)
 
 	// The name is another spelling of a field of this path, or a synonym.
 	for _, field := range fieldNames(path) {
@@ -158,7 +158,7 @@ func (b *backend) explainField(path *framework.Path, name string) string {
 	}
 
 	// The engine has no such field, or this path lacks an option that others have.
-	if why, found := noSuchField[normalized]; found {
+	if why, found := unsupportedFieldAdvice[normalized]; found {
 		return fmt.Sprintf("%s: %s.", name, why)
 	}
 	if normalized == "dry_run" || normalized == "retry_refused" {
@@ -166,7 +166,7 @@ func (b *backend) explainField(path *framework.Path, name string) string {
 	}
 
 	// The field can be written at another path.
-	readOnly := slices.Contains(directoryReadOnly, normalized) || slices.Contains(signerReadOnly, normalized)
+	readOnly := slices.Contains(directoryReadOnlyFields, normalized) || slices.Contains(signerReadOnlyFields, normalized)
 	for _, otherPath := range []string{"policies/NAME", "config", "integrations/NAME", "directories/NAME", "signers/NAME"} {
 		if accepts(b.Route(otherPath), normalized) && !readOnly {
 			return fmt.Sprintf("%s belongs to %s: see `vault path-help MOUNT/%[2]s`.", name, otherPath)
@@ -175,15 +175,15 @@ func (b *backend) explainField(path *framework.Path, name string) string {
 
 	// A typo is only a guess, so it comes last.
 	for _, field := range fieldNames(path) {
-		if similar(normalized, field) {
+		if isTypoOf(normalized, field) {
 			return fmt.Sprintf("%s: did you mean %s?", name, field)
 		}
 	}
 	return ""
 }
 
-// plainName returns a field's name in the engine's spelling, and without the prefix that connectors use.
-func plainName(name string) string {
+// normalizeFieldName returns a field's name in the engine's spelling, and without the prefix that connectors use.
+func normalizeFieldName(name string) string {
 	return strings.TrimPrefix(strings.ReplaceAll(strings.ToLower(name), "-", "_"), "oracle_financials_")
 }
 
@@ -197,8 +197,8 @@ func fieldNames(path *framework.Path) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(path.Fields)), func(name string) bool { return !accepts(path, name) || aliases[name] != "" })
 }
 
-// similar reports whether name may be a typo of candidate: it has at most one extra, missing or wrong letter.
-func similar(name, candidate string) bool {
+// isTypoOf reports whether name may be a typo of candidate: it has at most one extra, missing or wrong letter.
+func isTypoOf(name, candidate string) bool {
 	start := 0
 	for start < len(name) && start < len(candidate) && name[start] == candidate[start] {
 		start++

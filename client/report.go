@@ -26,7 +26,7 @@ import (
 //	failed_logins    the failed and running logins of the engine and of operators; see cachedCredential.update
 //	reported_logins  the highest count, which a Client takes over when it first reads a password; see Client.inherit
 //
-// The engine's side is reportOf in package backend, and Engine.WatchPassword in package rotation.
+// The engine's side is parseReaderReport in package backend, and Engine.PollPasswordStatus in package rotation.
 
 // The query fields of creds/ that name the reported version, and the values of test_result.
 const (

@@ -32,7 +32,7 @@ type Certificate struct {
 func (c *Client) ImportCertificate(ctx context.Context, directory Directory, certificate Certificate) (Answer, bool) {
 	return c.withCachedToken(ctx, directory, func(auth credential) Answer {
 		for _, place := range []struct{ path, schema string }{{partnerCertificates, partnerCertificateSchema}, {clientCertificates, clientCertificateSchema}} {
-			answer := c.change(ctx, directory.Endpoint, auth, http.MethodPost, place.path, map[string]any{
+			answer := c.changeSCIMResource(ctx, directory.Endpoint, auth, http.MethodPost, place.path, map[string]any{
 				"schemas":               []string{place.schema},
 				"certificateAlias":      certificate.Alias,
 				"x509Base64Certificate": certificate.DER,
@@ -65,9 +65,9 @@ func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, cer
 		}
 
 		for _, place := range []string{clientCertificates, partnerCertificates} {
-			id, removal := c.findOne(ctx, directory.Endpoint, auth, place, "certificateAlias", certificate.Alias)
+			id, removal := c.findResourceID(ctx, directory.Endpoint, auth, place, "certificateAlias", certificate.Alias)
 			if removal.Outcome == OK {
-				removal = c.change(ctx, directory.Endpoint, auth, http.MethodDelete, place+"/"+id, nil)
+				removal = c.changeSCIMResource(ctx, directory.Endpoint, auth, http.MethodDelete, place+"/"+id, nil)
 			}
 			if answer.Outcome == OK && removal.Outcome != NoRows {
 				answer = removal
@@ -85,7 +85,7 @@ func (c *Client) withCachedToken(ctx context.Context, directory Directory, work 
 		return unsent("only an identity domain has certificates"), true
 	}
 
-	token, found := c.tokens.findRecent(directory)
+	token, found := c.tokens.findUsableOrRecent(directory)
 	if !found || ctx.Err() != nil {
 		return Answer{}, false
 	}
@@ -93,13 +93,13 @@ func (c *Client) withCachedToken(ctx context.Context, directory Directory, work 
 	answer := work(credential{login: directory.Login, token: token})
 	if answer.Outcome == Refused {
 		c.tokens.drop(directory, token)
-		return deniedWithNewToken(answer), false
+		return treatRefusedAsForbidden(answer), false
 	}
 	return answer, true
 }
 
 func (c *Client) patchApplication(ctx context.Context, endpoint Endpoint, auth credential, clientID string, operation map[string]any) Answer {
-	id, answer := c.findOne(ctx, endpoint, auth, applications, "name", clientID)
+	id, answer := c.findResourceID(ctx, endpoint, auth, applications, "name", clientID)
 	if answer.Outcome == NoRows {
 		return Answer{
 			Outcome:  NotFound,
@@ -112,14 +112,14 @@ func (c *Client) patchApplication(ctx context.Context, endpoint Endpoint, auth c
 		return answer
 	}
 
-	return c.change(ctx, endpoint, auth, http.MethodPatch, applications+"/"+id, map[string]any{
+	return c.changeSCIMResource(ctx, endpoint, auth, http.MethodPatch, applications+"/"+id, map[string]any{
 		"schemas":    []string{patchSchema},
 		"Operations": []any{operation},
 	})
 }
 
-// findOne returns the ID of the resource whose attribute equals value. The outcome is NoRows if there is none.
-func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential, place, attribute, value string) (string, Answer) {
+// findResourceID returns the ID of the resource whose attribute equals value. The outcome is NoRows if there is none.
+func (c *Client) findResourceID(ctx context.Context, endpoint Endpoint, auth credential, place, attribute, value string) (string, Answer) {
 	if reason := filterProblem(value); reason != "" {
 		return "", unsent(reason)
 	}
@@ -127,10 +127,10 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential
 	// Asking for two resources shows whether the value is ambiguous. An application's default attributes would include its client secret.
 	var id string
 	answer := c.do(ctx, endpoint, request{
-		method: http.MethodGet,
-		place:  place + "?filter=" + escapeQuery(attribute+` eq "`+value+`"`) + "&count=2&attributes=id",
-		accept: acceptSCIM,
-		auth:   auth,
+		method:       http.MethodGet,
+		pathAndQuery: place + "?filter=" + escapeQuery(attribute+` eq "`+value+`"`) + "&count=2&attributes=id",
+		accept:       acceptSCIM,
+		auth:         auth,
 		parse: func(status int, body []byte) (Outcome, string) {
 			envelope := objectFrom(body)
 			resources, _ := envelope.list("Resources")
@@ -141,7 +141,7 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential
 			case total == 0:
 				return NoRows, ""
 			case len(resources) == 1:
-				id = identifier(objectFrom(resources[0]), "id", auth)
+				id = pathSafeID(objectFrom(resources[0]), "id", auth)
 			}
 
 			if id == "" {
@@ -154,14 +154,14 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential
 	return id, answer
 }
 
-// change creates, patches or deletes a resource. A 409 to a POST and a 404 to a DELETE count as success.
-func (c *Client) change(ctx context.Context, endpoint Endpoint, auth credential, method, place string, body any) Answer {
+// changeSCIMResource creates, patches or deletes a resource. A 409 to a POST and a 404 to a DELETE count as success.
+func (c *Client) changeSCIMResource(ctx context.Context, endpoint Endpoint, auth credential, method, place string, body any) Answer {
 	req := request{
-		method: method,
-		place:  place,
-		accept: acceptSCIM,
-		auth:   auth,
-		parse:  func(int, []byte) (Outcome, string) { return UnexpectedContent, "" },
+		method:       method,
+		pathAndQuery: place,
+		accept:       acceptSCIM,
+		auth:         auth,
+		parse:        func(int, []byte) (Outcome, string) { return UnexpectedContent, "" },
 	}
 	if body != nil {
 		text, err := json.Marshal(body)

@@ -30,7 +30,7 @@ func TestFiltersOwn401IsNoRefusal(t *testing.T) {
 				w.WriteHeader(http.StatusUnauthorized)
 			})
 			client, login := newClient(t), oracle.Login{Username: "API", Password: secret.New("Some-Horse-1")}
-			found := client.Survey(within(t, patience), p.endpoint, login, []oracle.ModuleProbes{oracle.PlanFor(oracle.GeneralLedger, "")})
+			found := client.Survey(within(t, patience), p.endpoint, login, []oracle.ModuleProbes{oracle.ProbesFor(oracle.GeneralLedger, "")})
 			want, pinged := oracle.LoginRefused, oracle.Answered
 			if tt.named != "" { // the login stays charged, and the failed ping keeps the next one back
 				want, pinged = oracle.LoginUnanswered, oracle.Unanswered

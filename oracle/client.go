@@ -20,7 +20,7 @@ type Endpoint struct {
 	AllowedHosts  []string      // patterns as ParseHostPattern returns them
 	Timeout       time.Duration // limit for one attempt, from the DNS lookup to the last byte
 	RetryAttempts int           // further attempts after a transient failure
-	PingUsers     bool          // a ping asks for the pod's SCIM API, which can fail while its modules work
+	PingUsesSCIM  bool          // a ping asks for the pod's SCIM API, which can fail while its modules work
 }
 
 // Login is a user name and its password, or an OAuth client's id and secret.
@@ -36,7 +36,7 @@ type Client struct {
 	NoJitter bool
 
 	transports transports
-	tokens     tokens
+	tokens     directoryTokenCache
 }
 
 // NewClient returns a new Client.
@@ -57,22 +57,22 @@ func (c *Client) Close() {
 // Ping asks for a resource of every pod without a credential. Any HTTP response shows that the address is reachable. Oracle's own
 // has the outcome Refused.
 func (c *Client) Ping(ctx context.Context, endpoint Endpoint) Answer {
-	ping := probe(credential{}, documentedProbes(GeneralLedger)[0])
-	if endpoint.PingUsers {
-		ping.place = fusionUsersPath
+	ping := probeRequest(credential{}, documentedProbes(GeneralLedger)[0])
+	if endpoint.PingUsesSCIM {
+		ping.pathAndQuery = fusionUsersPath
 		ping.accept = acceptSCIM
 	}
 	return c.doPastStray403(ctx, endpoint, ping)
 }
 
-// probe returns a request for resource, a path and query under /fscmRestApi/resources/.
-func probe(auth credential, resource string) request {
+// probeRequest returns a request for resource, a path and query under /fscmRestApi/resources/.
+func probeRequest(auth credential, resource string) request {
 	return request{
-		method: http.MethodGet,
-		place:  resourcesPath + resource,
-		accept: acceptADF,
-		auth:   auth,
-		parse:  parseCollection,
+		method:       http.MethodGet,
+		pathAndQuery: resourcesPath + resource,
+		accept:       acceptADF,
+		auth:         auth,
+		parse:        parseCollection,
 		override: func(response reply, outcome Outcome) Outcome {
 			switch {
 			case response.status != http.StatusOK || !response.whole:

@@ -28,6 +28,6 @@ func TokenURL(domainURL string) string { return domainURL + tokenPath }
 
 // ClientToken is like UserToken, for an OAuth client's own token (RFC 6749, 4.4). The pod takes it for the user who is named like the client.
 func (c *Client) ClientToken(ctx context.Context, domain Endpoint, client Login, scope string) (UserToken, TokenRefusal, Answer) {
-	token, refusal, answer, _ := c.issue(ctx, domain, clientGrant(client, scope), assumedTokenLife)
+	token, refusal, answer, _ := c.requestTokenByGrant(ctx, domain, clientGrant(client, scope), assumedTokenLife)
 	return token, refusal, answer
 }

@@ -21,18 +21,18 @@ type Directory struct {
 	Kind     DirectoryKind
 	Endpoint Endpoint // Endpoint.ServerURL is the URL of the directory itself
 	Login    Login    // for an identity domain the client's id and secret
-	// SkipPolicy saves a lookup in an identity domain its second request. UserStatus.Rules is then zero.
-	SkipPolicy bool
+	// SkipPolicyLookup saves a lookup in an identity domain its second request. UserStatus.Rules is then zero.
+	SkipPolicyLookup bool
 }
 
-// A Fact is a directory's answer to a yes-or-no question, or NotKnown if it gave none. NotKnown must never be treated as No.
-type Fact string
+// A Tristate is a directory's answer to a yes-or-no question, or NotKnown if it gave none. NotKnown must never be treated as No.
+type Tristate string
 
-// The values of a Fact.
+// The values of a Tristate.
 const (
-	NotKnown Fact = ""
-	Yes      Fact = "yes"
-	No       Fact = "no"
+	NotKnown Tristate = ""
+	Yes      Tristate = "yes"
+	No       Tristate = "no"
 )
 
 // LockReason is why an identity domain locked a user. It is always one of the constants below.
@@ -51,34 +51,34 @@ const (
 
 // UserStatus is a user's state according to a directory. A zero field means unknown.
 type UserStatus struct {
-	Found         Fact       `json:"found,omitempty"` // if No, all other fields are zero
-	ID            string     `json:"id,omitempty"`    // the user's ID in the directory
-	Active        Fact       `json:"active,omitempty"`
-	Locked        Fact       `json:"locked,omitempty"`
-	LockedSince   time.Time  `json:"locked_since,omitzero"`
-	LockReason    LockReason `json:"lock_reason,omitempty"`
-	Expired       Fact       `json:"expired,omitempty"`
-	MustChange    Fact       `json:"must_change,omitempty"`
-	CannotExpire  Fact       `json:"cannot_expire,omitempty"`
-	PasswordSet   time.Time  `json:"password_set,omitzero"`
-	LoginAttempts *int       `json:"login_attempts,omitempty"` // consecutive failed logins by any client
-	LastLogin     time.Time  `json:"last_login,omitzero"`      // last successful login by any client
-	Roles         []string   `json:"roles,omitempty"`          // display names, at most MaxRoles
-	RolesKnown    bool       `json:"roles_known,omitempty"`
-	Rules         Rules      `json:"rules,omitzero"`
+	Found            Tristate             `json:"found,omitempty"` // if No, all other fields are zero
+	ID               string               `json:"id,omitempty"`    // the user's ID in the directory
+	Active           Tristate             `json:"active,omitempty"`
+	Locked           Tristate             `json:"locked,omitempty"`
+	LockedSince      time.Time            `json:"locked_since,omitzero"`
+	LockReason       LockReason           `json:"lock_reason,omitempty"`
+	Expired          Tristate             `json:"expired,omitempty"`
+	MustChange       Tristate             `json:"must_change,omitempty"`
+	CannotExpire     Tristate             `json:"cannot_expire,omitempty"`
+	PasswordSetAt    time.Time            `json:"password_set,omitzero"`
+	FailedLoginCount *int                 `json:"login_attempts,omitempty"` // consecutive failed logins by any client
+	LastLogin        time.Time            `json:"last_login,omitzero"`      // last successful login by any client
+	Roles            []string             `json:"roles,omitempty"`          // display names, at most MaxRoles
+	RolesKnown       bool                 `json:"roles_known,omitempty"`
+	Rules            PasswordAndLockRules `json:"rules,omitzero"`
 }
 
 // MaxRoles limits the roles kept for a user. An integration user has only a few, but a user of a demonstration pod had 131.
 const MaxRoles = 1000
 
-// Rules is the password policy in force for a user, as far as the directory shows it. The zero value means that the policy was not read.
-type Rules struct {
-	Empty        bool           `json:"empty,omitempty"`         // the policy was read, and has none of the fields below
-	MaxAge       *time.Duration `json:"max_age,omitempty"`       // 0 if passwords never expire, nil if the policy does not say
-	Warning      *time.Duration `json:"warning,omitempty"`       // length of the warning period before expiry
-	LockAfter    *int           `json:"lock_after,omitempty"`    // consecutive failed logins that lock the account, or 0 for no limit
-	LockDuration *time.Duration `json:"lock_duration,omitempty"` // time until a lock ends automatically
-	Password     *PasswordRules `json:"password,omitempty"`      // nil if no rule is known
+// PasswordAndLockRules is the password policy in force for a user, as far as the directory shows it. The zero value means that the policy was not read.
+type PasswordAndLockRules struct {
+	WasReadButEmpty     bool           `json:"empty,omitempty"`         // the policy was read, and has none of the fields below
+	MaxAge              *time.Duration `json:"max_age,omitempty"`       // 0 if passwords never expire, nil if the policy does not say
+	ExpiryWarningPeriod *time.Duration `json:"warning,omitempty"`       // length of the warning period before expiry
+	LockAfter           *int           `json:"lock_after,omitempty"`    // consecutive failed logins that lock the account, or 0 for no limit
+	LockDuration        *time.Duration `json:"lock_duration,omitempty"` // time until a lock ends automatically
+	Password            *PasswordRules `json:"password,omitempty"`      // nil if no rule is known
 }
 
 // PasswordRules are a directory's requirements for a new password. A zero field imposes no constraint, and numbers count characters.

@@ -254,10 +254,10 @@ func TestUserStatusOnSimulator(t *testing.T) {
 	const day = 24 * time.Hour
 	simple := &oracle.PasswordRules{MinLength: 8, MaxLength: 500, MinDigits: 1}
 
-	rules := oracle.Rules{MaxAge: pointer(90 * day), Warning: pointer(10 * day), LockAfter: pointer(5), LockDuration: pointer(time.Hour), Password: simple}
+	rules := oracle.PasswordAndLockRules{MaxAge: pointer(90 * day), ExpiryWarningPeriod: pointer(10 * day), LockAfter: pointer(5), LockDuration: pointer(time.Hour), Password: simple}
 	healthy := oracle.UserStatus{
 		Found: oracle.Yes, Active: oracle.Yes, Locked: oracle.No, Expired: oracle.No, MustChange: oracle.No, CannotExpire: oracle.No,
-		PasswordSet: began, LoginAttempts: pointer(0), Rules: rules,
+		PasswordSetAt: began, FailedLoginCount: pointer(0), Rules: rules,
 	}
 	domain := func(change func(*oracle.UserStatus)) oracle.UserStatus {
 		view := healthy
@@ -301,7 +301,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 				t.Helper()
 				refuse(t, p, 2)
 			},
-			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.LoginAttempts = pointer(2) }),
+			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.FailedLoginCount = pointer(2) }),
 		},
 		"locked after failed logins": {
 			setUp: func(t *testing.T, p pod) {
@@ -313,7 +313,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 				v.Locked = oracle.Yes
 				v.LockReason = oracle.LockedByPassword
 				v.LockedSince = began
-				v.LoginAttempts = pointer(5)
+				v.FailedLoginCount = pointer(5)
 			}),
 		},
 		"locked, on a pod that shows it": {
@@ -357,7 +357,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 				p.sim.Pod().AdvanceClock(40 * day)
 				must(t, p.sim.Pod().SetPassword(user, "Other-1234!"))
 			},
-			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.PasswordSet = began.Add(40 * day) }),
+			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.PasswordSetAt = began.Add(40 * day) }),
 		},
 		"to be changed": {
 			setUp: func(t *testing.T, p pod) {
@@ -391,8 +391,8 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			fusion: fusion,
 			domain: domain(func(v *oracle.UserStatus) {
 				v.CannotExpire = oracle.Yes
-				v.Rules = oracle.Rules{
-					MaxAge: pointer(time.Duration(0)), Warning: pointer(7 * day), LockAfter: pointer(3),
+				v.Rules = oracle.PasswordAndLockRules{
+					MaxAge: pointer(time.Duration(0)), ExpiryWarningPeriod: pointer(7 * day), LockAfter: pointer(3),
 					LockDuration: pointer(30 * time.Minute), Password: simple,
 				}
 			}),
@@ -417,7 +417,7 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			}),
 		},
 		"a policy that cannot be read": {
-			switches: oraclesim.Switches{DomainPolicyUnreadable: true}, fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.Rules = oracle.Rules{} }),
+			switches: oraclesim.Switches{DomainPolicyUnreadable: true}, fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.Rules = oracle.PasswordAndLockRules{} }),
 		},
 		"a domain that is not the login store": {
 			switches: oraclesim.Switches{DomainNotLoginStore: true},

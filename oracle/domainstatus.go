@@ -7,8 +7,8 @@ import (
 
 // Upper limits for numbers from a directory. A larger value is a placeholder or a mistake, and is treated as unknown.
 const (
-	maxAttempts = 1_000_000
-	maxDays     = 36_500 // a hundred years; Oracle's service accounts often have 9,999 days
+	maxLoginCount = 1_000_000
+	maxDays       = 36_500 // a hundred years; Oracle's service accounts often have 9,999 days
 
 	maxPassword   = 500 // longest password that a policy may allow (OCI IAM, modify a custom password policy)
 	maxCharacters = 256 // distinct characters in a set; a keyboard has about 100
@@ -23,16 +23,16 @@ func statusFromDomain(user object, auth credential) UserStatus {
 	lock := state.object("locked")
 
 	status := UserStatus{
-		Found:         Yes,
-		ID:            identifier(user, "id", auth),
-		Active:        user.fact("active"),
-		Locked:        lock.fact("on"),
-		Expired:       expired(lock, password),
-		MustChange:    password.fact("mustChange"),
-		CannotExpire:  password.fact("cantExpire"),
-		PasswordSet:   password.instant("lastSuccessfulSetDate"),
-		LoginAttempts: count(state, "loginAttempts"),
-		LastLogin:     state.instant("lastSuccessfulLoginDate"),
+		Found:            Yes,
+		ID:               pathSafeID(user, "id", auth),
+		Active:           user.tristate("active"),
+		Locked:           lock.tristate("on"),
+		Expired:          passwordExpired(lock, password),
+		MustChange:       password.tristate("mustChange"),
+		CannotExpire:     password.tristate("cantExpire"),
+		PasswordSetAt:    password.instant("lastSuccessfulSetDate"),
+		FailedLoginCount: loginCount(state, "loginAttempts"),
+		LastLogin:        state.instant("lastSuccessfulLoginDate"),
 	}
 	if status.Locked == Yes { // otherwise the date and reason may describe an earlier lock
 		status.LockedSince = lock.instant("lockDate")
@@ -42,13 +42,13 @@ func statusFromDomain(user object, auth credential) UserStatus {
 	return status
 }
 
-// expired reports whether the password has expired. It returns Yes if the lock's "expired" attribute is true, and otherwise the password's
+// passwordExpired reports whether the password has expired. It returns Yes if the lock's "expired" attribute is true, and otherwise the password's
 // attribute. The lock's attribute is not enough, because it stays false until the user's next login (OCI SDK, ExtUserState).
-func expired(lock, password object) Fact {
-	if lock.fact("expired") == Yes {
+func passwordExpired(lock, password object) Tristate {
+	if lock.tristate("expired") == Yes {
 		return Yes
 	}
-	return password.fact("expired")
+	return password.tristate("expired")
 }
 
 // lockReason reads locked.reason (OCI SDK, ExtUserState).
@@ -78,12 +78,12 @@ func lockReason(lock object) LockReason {
 
 // rulesFrom parses a password policy (OCI SDK, identity_domains PasswordPolicy). A zero disables expiry or locking (OCI IAM,
 // Managing Password Policies).
-func rulesFrom(policy object) Rules {
-	rules := Rules{
-		MaxAge:       duration(policy, "passwordExpiresAfter", day),
-		Warning:      duration(policy, "passwordExpireWarning", day),
-		LockAfter:    count(policy, "maxIncorrectAttempts"),
-		LockDuration: duration(policy, "lockoutDuration", time.Minute),
+func rulesFrom(policy object) PasswordAndLockRules {
+	rules := PasswordAndLockRules{
+		MaxAge:              duration(policy, "passwordExpiresAfter", day),
+		ExpiryWarningPeriod: duration(policy, "passwordExpireWarning", day),
+		LockAfter:           loginCount(policy, "maxIncorrectAttempts"),
+		LockDuration:        duration(policy, "lockoutDuration", time.Minute),
 	}
 	if asked := passwordRulesFrom(policy); asked != (PasswordRules{}) {
 		rules.Password = &asked
@@ -92,7 +92,7 @@ func rulesFrom(policy object) Rules {
 		rules.LockDuration = nil
 	}
 
-	rules.Empty = rules == Rules{}
+	rules.WasReadButEmpty = rules == PasswordAndLockRules{}
 	return rules
 }
 
@@ -113,12 +113,12 @@ func passwordRulesFrom(policy object) PasswordRules {
 		MinUnique:        charCount(policy, "minUniqueChars"),
 		MaxRepeated:      charCount(policy, "maxRepeatedChars"),
 		MinNew:           charCount(policy, "distinctCharacters"),
-		StartsWithLetter: policy.fact("startsWithAlphabet") == Yes,
+		StartsWithLetter: policy.tristate("startsWithAlphabet") == Yes,
 		Allowed:          characterSet(policy, "allowedChars"),
 		Forbidden:        characterSet(policy, "disallowedChars"),
 		Required:         characterSet(policy, "requiredChars"),
-		NoUsername:       policy.fact("userNameDisallowed") == Yes,
-		NoNames:          policy.fact("firstNameDisallowed") == Yes || policy.fact("lastNameDisallowed") == Yes,
+		NoUsername:       policy.tristate("userNameDisallowed") == Yes,
+		NoNames:          policy.tristate("firstNameDisallowed") == Yes || policy.tristate("lastNameDisallowed") == Yes,
 	}
 }
 
@@ -143,10 +143,10 @@ func characterSet(o object, name string) string {
 	return string(set)
 }
 
-// count returns a number of logins, or nil if it is missing or out of range.
-func count(o object, name string) *int {
+// loginCount returns a number of logins, or nil if it is missing or out of range.
+func loginCount(o object, name string) *int {
 	value, known := o.number(name)
-	if !known || value < 0 || value > maxAttempts {
+	if !known || value < 0 || value > maxLoginCount {
 		return nil
 	}
 	n := int(value)

@@ -11,8 +11,8 @@ import (
 
 var htmlTitle = regexp.MustCompile(`(?is)<title[^>]*>(.*?)</title>`)
 
-// detail extracts the message from an error body in JSON, HTML or plain text.
-func detail(header http.Header, body []byte) string {
+// errorBodyMessage extracts the message from an error body in JSON, HTML or plain text.
+func errorBodyMessage(header http.Header, body []byte) string {
 	if looksLikeHTML(header, body) {
 		if title := htmlTitle.FindSubmatch(body); title != nil {
 			return "an HTML page with the title " + quoted(string(title[1]))
@@ -34,9 +34,9 @@ var onlyStatus = regexp.MustCompile(`(?i)^(\PL|https?|error|status|unauthori[sz]
 // markup matches the beginning of a page, or a closing tag.
 var markup = regexp.MustCompile(`^\s*<|</\w+>`)
 
-// explanation returns the message with which the body of a 401 or 403 explains it, or "" if there is none. A page is no explanation, but
+// denialMessage returns the message with which the body of a 401 or 403 explains it, or "" if there is none. A page is no explanation, but
 // some servers call any text HTML.
-func explanation(header http.Header, body []byte) string {
+func denialMessage(header http.Header, body []byte) string {
 	texts := slices.DeleteFunc(messages(body), onlyStatus.MatchString)
 	if len(texts) == 0 || (looksLikeHTML(header, body) && markup.MatchString(texts[0])) {
 		return ""

@@ -13,8 +13,8 @@ import (
 // This file exports what the tests need: limits, the parsing of a response without a network, and deadlineConn.
 
 const (
-	MaxAnswer     = maxAnswer
-	MaxToken      = maxToken
+	MaxAnswer     = maxResponseBytes
+	MaxToken      = maxTokenBytes
 	MaxTokenLife  = maxTokenLife
 	MaxTokens     = maxTokens
 	TokenMargin   = tokenMargin
@@ -34,7 +34,7 @@ func Outcomes() []Outcome {
 }
 
 func Read(response *http.Response, login Login) Answer {
-	return probe(credential{login: login}, "latest/ledgersLOV").read(response)
+	return probeRequest(credential{login: login}, "latest/ledgersLOV").read(response)
 }
 
 // A Response is a server's response.
@@ -56,7 +56,7 @@ func ReadFusionUsers(value Response, login Login, username string) LookupResult 
 	var list userList
 	auth := credential{login: login}
 	answer := value.readBy(request{auth: auth, parse: parseUsers([]string{username}, false, &list)})
-	return list.fromFusion(answer, auth)
+	return list.fusionLookupResult(answer, auth)
 }
 
 func ReadDomainUsers(value Response, login Login, token, username string) (Answer, UserStatus) {
@@ -77,11 +77,11 @@ func UserQuery(username string) (string, bool) {
 // ReadToken parses the response to a token request. The token is empty if the response has none.
 func ReadToken(value Response, login Login) (token string, life time.Duration, answer Answer) {
 	var grant issuedToken
-	answer = value.readBy(tokenRequest(clientGrant(login, tokenScope), &grant))
+	answer = value.readBy(tokenEndpointRequest(clientGrant(login, tokenScope), &grant))
 	return grant.token.Reveal(), grant.life, answer
 }
 
-func RulesFrom(body []byte) Rules { return rulesFrom(objectFrom(body)) }
+func RulesFrom(body []byte) PasswordAndLockRules { return rulesFrom(objectFrom(body)) }
 
 // KeepToken, DropToken and CachedToken access the token cache as a lookup does.
 
@@ -109,13 +109,13 @@ func IsOver(deadline, now time.Time) bool { return isOver(deadline, now) }
 // ReadFusionSetting and ReadDomainSetting parse the response to a password change.
 
 func ReadFusionSetting(value Response, login Login, userID, password string) SetResponse {
-	setting := value.set(fusionSetting(login, userID, secret.New(password)), userID)
+	setting := value.set(fusionSetPasswordRequest(login, userID, secret.New(password)), userID)
 	setting.Login = loginResultOf(setting.Answer, false)
 	return setting
 }
 
 func ReadDomainSetting(value Response, login Login, token, userID, password string) SetResponse {
-	return value.set(domainSetting(login, secret.New(token), userID, secret.New(password)), userID)
+	return value.set(domainSetPasswordRequest(login, secret.New(token), userID, secret.New(password)), userID)
 }
 
 func (s Response) set(ask request, userID string) SetResponse {
@@ -124,9 +124,9 @@ func (s Response) set(ask request, userID string) SetResponse {
 	return setting
 }
 
-// RoundTrip sends one attempt of a request through roundTrip, with next as the transport.
+// RoundTrip sends one attempt of a request through trackingRoundTripper, with next as the transport.
 func RoundTrip(request *http.Request, next func(*http.Request) (*http.Response, error)) (*http.Response, error) {
-	return (&roundTrip{next: roundTripper(next)}).RoundTrip(request)
+	return (&trackingRoundTripper{next: roundTripper(next)}).RoundTrip(request)
 }
 
 type roundTripper func(*http.Request) (*http.Response, error)

@@ -34,9 +34,9 @@ func (c *Client) doPastStray403(ctx context.Context, endpoint Endpoint, req requ
 	return c.do(ctx, endpoint, req)
 }
 
-// deniedWithNewToken returns the answer to a request whose token an identity domain has just issued. The domain answers 401, not 403,
+// treatRefusedAsForbidden returns the answer to a request whose token an identity domain has just issued. The domain answers 401, not 403,
 // if the client lacks an app role.
-func deniedWithNewToken(answer Answer) Answer {
+func treatRefusedAsForbidden(answer Answer) Answer {
 	if answer.Outcome == Refused {
 		answer.Outcome = Forbidden
 	}

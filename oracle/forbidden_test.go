@@ -42,7 +42,7 @@ func TestOnlyFusions403ProvesLogin(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := startServer(t, body(http.StatusForbidden, test.media, test.body))
-			plans := []oracle.ModuleProbes{oracle.PlanFor(oracle.Payables, "")}
+			plans := []oracle.ModuleProbes{oracle.ProbesFor(oracle.Payables, "")}
 			got := newClient(t).Survey(within(t, patience), p.endpoint, login(), plans)
 			login, requests := oracle.LoginUnproved, len(plans[0].Candidates)
 			if test.want == oracle.Forbidden {
@@ -53,8 +53,8 @@ func TestOnlyFusions403ProvesLogin(t *testing.T) {
 				t.Errorf("got %s and login %s after %d requests, want %s and %s after %d",
 					got.Cause.Outcome, got.Login, p.logins(), test.want, login, requests)
 			}
-			if got.Probe != plans[0].Candidates[0] {
-				t.Errorf("Probe = %q, want the first resource", got.Probe)
+			if got.CauseProbe != plans[0].Candidates[0] {
+				t.Errorf("Probe = %q, want the first resource", got.CauseProbe)
 			}
 		})
 	}
@@ -119,7 +119,7 @@ func TestSurveyRepeatsOnlyA403ThatMayBeStray(t *testing.T) {
 				}
 				var plans []oracle.ModuleProbes
 				for _, m := range test.modules {
-					plans = append(plans, oracle.PlanFor(m, ""))
+					plans = append(plans, oracle.ProbesFor(m, ""))
 				}
 
 				got := resultOf(newClient(t).Survey(within(t, patience), p.endpoint, login(), plans), p)

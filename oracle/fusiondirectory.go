@@ -15,17 +15,17 @@ func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username
 	var list userList
 	auth := credential{login: directory.Login}
 	answer := c.doPastStray403(ctx, directory.Endpoint, request{
-		method: http.MethodGet,
-		place:  fusionUsersPath + userQuery([]string{username}),
-		accept: acceptSCIM,
-		auth:   auth,
-		parse:  parseUsers([]string{username}, false, &list),
+		method:       http.MethodGet,
+		pathAndQuery: fusionUsersPath + userQuery([]string{username}),
+		accept:       acceptSCIM,
+		auth:         auth,
+		parse:        parseUsers([]string{username}, false, &list),
 	})
-	return list.fromFusion(answer, auth)
+	return list.fusionLookupResult(answer, auth)
 }
 
-// fromFusion builds a LookUp from a Fusion SCIM response and its parsed list.
-func (list userList) fromFusion(answer Answer, auth credential) LookupResult {
+// fusionLookupResult builds a LookUp from a Fusion SCIM response and its parsed list.
+func (list userList) fusionLookupResult(answer Answer, auth credential) LookupResult {
 	look := LookupResult{Login: loginResultOf(answer, list.valid), Answer: answer}
 	switch answer.Outcome {
 	case OK:
@@ -53,7 +53,7 @@ func loginResultOf(answer Answer, verified bool) LoginResult {
 // statusFromFusion converts a Fusion SCIM user to a UserStatus. The lock and expiry fields stay unknown, because Fusion does not report
 // them (Get all users, Common Features REST guide).
 func statusFromFusion(user object, auth credential) UserStatus {
-	status := UserStatus{Found: Yes, ID: identifier(user, "id", auth), Active: user.fact("active")}
+	status := UserStatus{Found: Yes, ID: pathSafeID(user, "id", auth), Active: user.tristate("active")}
 	if roles, known := user.list("roles"); known {
 		status.Roles = roleNames(roles, auth)
 		status.RolesKnown = len(roles) == 0 || len(status.Roles) > 0

@@ -104,7 +104,7 @@ func FuzzRules(f *testing.F) {
 			unit time.Duration
 		}{
 			"passwordExpiresAfter":  {rules.MaxAge, 24 * time.Hour},
-			"passwordExpireWarning": {rules.Warning, 24 * time.Hour},
+			"passwordExpireWarning": {rules.ExpiryWarningPeriod, 24 * time.Hour},
 			"lockoutDuration":       {rules.LockDuration, time.Minute},
 		} {
 			if rule.got == nil {
@@ -294,19 +294,19 @@ func wantResult(t *testing.T, said oracle.Response, got oracle.SetResponse) {
 
 	confirmed := (said.Status == 204 && len(said.Body) == 0) ||
 		((said.Status == 200 || said.Status == 201) && len(id) == len(guid) && strings.EqualFold(id, guid))
-	allowed := []oracle.SetResult{oracle.SetUnknown}
+	allowed := []oracle.PasswordSetResult{oracle.SetUnknown}
 	switch {
 	case confirmed:
-		allowed = []oracle.SetResult{oracle.SetAccepted}
+		allowed = []oracle.PasswordSetResult{oracle.SetAccepted}
 	case said.Status == 400:
-		allowed = []oracle.SetResult{oracle.SetInvalid, oracle.SetUnknown}
+		allowed = []oracle.PasswordSetResult{oracle.SetInvalid, oracle.SetUnknown}
 	case said.Status == 401:
-		allowed = []oracle.SetResult{oracle.SetDenied}
+		allowed = []oracle.PasswordSetResult{oracle.SetDenied}
 	case said.Status == 403:
-		allowed = []oracle.SetResult{oracle.SetDenied, oracle.SetUnknown}
+		allowed = []oracle.PasswordSetResult{oracle.SetDenied, oracle.SetUnknown}
 	case said.Status == 408:
 	case said.Status > 400 && said.Status < 500:
-		allowed = []oracle.SetResult{oracle.SetNotDone}
+		allowed = []oracle.PasswordSetResult{oracle.SetNotDone}
 	}
 
 	if !slices.Contains(allowed, got.Result) {

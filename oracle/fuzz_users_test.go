@@ -115,7 +115,7 @@ func wantFacts(t *testing.T, user map[string]any, view oracle.UserStatus) {
 	word, _ := user[extension+"passwordState:User"].(map[string]any)
 	lock, _ := state["locked"].(map[string]any)
 	for name, fact := range map[string]struct {
-		got  oracle.Fact
+		got  oracle.Tristate
 		said []any
 	}{
 		"active":  {view.Active, []any{user["active"]}},
@@ -136,8 +136,8 @@ func wantFacts(t *testing.T, user map[string]any, view oracle.UserStatus) {
 		}
 	}
 
-	if view.LoginAttempts != nil {
-		wantNumberInBody(t, state, "loginAttempts", *view.LoginAttempts, 1e6)
+	if view.FailedLoginCount != nil {
+		wantNumberInBody(t, state, "loginAttempts", *view.FailedLoginCount, 1e6)
 	}
 	if (!view.LockedSince.IsZero() || view.LockReason != "") && view.Locked != oracle.Yes {
 		t.Errorf("a lock that is none since %v for %q", view.LockedSince, view.LockReason)
@@ -163,7 +163,7 @@ func wantFacts(t *testing.T, user map[string]any, view oracle.UserStatus) {
 		wantPresentable(t, "role", role)
 	}
 
-	for _, instant := range []time.Time{view.LockedSince, view.PasswordSet, view.LastLogin} {
+	for _, instant := range []time.Time{view.LockedSince, view.PasswordSetAt, view.LastLogin} {
 		if instant.IsZero() {
 			continue
 		}

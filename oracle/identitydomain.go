@@ -48,7 +48,7 @@ func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username
 	}
 
 	look.Login = login
-	look.Answer = deniedWithNewToken(look.Answer)
+	look.Answer = treatRefusedAsForbidden(look.Answer)
 	return look
 }
 
@@ -59,9 +59,9 @@ func (c *Client) queryDomain(ctx context.Context, directory Directory, auth cred
 	switch answer.Outcome {
 	case OK:
 		look.Status = statusFromDomain(users[0], auth)
-		if !directory.SkipPolicy {
+		if !directory.SkipPolicyLookup {
 			policy := users[0].object(passwordState).object("applicablePasswordPolicy")
-			look.Status.Rules = c.queryPolicy(ctx, directory.Endpoint, auth, identifier(policy, "value", auth))
+			look.Status.Rules = c.queryPolicy(ctx, directory.Endpoint, auth, pathSafeID(policy, "value", auth))
 		}
 	case NoRows:
 		look.Status = UserStatus{Found: No}
@@ -76,11 +76,11 @@ func (c *Client) queryUsers(ctx context.Context, endpoint Endpoint, auth credent
 	var list userList
 	var header http.Header
 	answer := c.doPastStray403(ctx, endpoint, request{
-		method: http.MethodGet,
-		place:  domainUsersPath + userQuery(usernames, domainAttributes()...),
-		accept: acceptSCIM,
-		auth:   auth,
-		parse:  parseUsers(usernames, true, &list),
+		method:       http.MethodGet,
+		pathAndQuery: domainUsersPath + userQuery(usernames, domainAttributes()...),
+		accept:       acceptSCIM,
+		auth:         auth,
+		parse:        parseUsers(usernames, true, &list),
 		override: func(response reply, outcome Outcome) Outcome {
 			header = response.header
 			return outcome
@@ -95,17 +95,17 @@ func (c *Client) queryUsers(ctx context.Context, endpoint Endpoint, auth credent
 
 // queryPolicy reads a password policy. It returns zero Rules on failure, because a client that may read users can still lack the
 // privilege to read policies.
-func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth credential, id string) Rules {
-	var rules Rules
+func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth credential, id string) PasswordAndLockRules {
+	var rules PasswordAndLockRules
 	if id == "" {
 		return rules
 	}
 
 	c.doPastStray403(ctx, endpoint, request{
-		method: http.MethodGet,
-		place:  domainPoliciesPath + id,
-		accept: acceptSCIM,
-		auth:   auth,
+		method:       http.MethodGet,
+		pathAndQuery: domainPoliciesPath + id,
+		accept:       acceptSCIM,
+		auth:         auth,
 		parse: func(status int, body []byte) (Outcome, string) {
 			policy := objectFrom(body)
 			if status != http.StatusOK || policy.text("id") != id {

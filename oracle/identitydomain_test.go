@@ -43,12 +43,12 @@ func TestDomainFacts(t *testing.T) {
 			`"expired":false,"mustChange":false,"cantExpire":false,"lastSuccessfulSetDate":"2026-11-01T08:09:10.123Z"`,
 			view{
 				ID: "a1b2", Active: oracle.Yes, Locked: oracle.No, Expired: oracle.No, MustChange: oracle.No, CannotExpire: oracle.No,
-				PasswordSet: at(t, "2026-11-01T08:09:10.123Z"), LoginAttempts: pointer(0),
+				PasswordSetAt: at(t, "2026-11-01T08:09:10.123Z"), FailedLoginCount: pointer(0),
 			},
 		},
 		"a locked user": {
 			``, `"locked":{"on":true,"reason":0,"lockDate":"2026-11-22T10:00:00+02:00"},"loginAttempts":5`, ``,
-			view{Locked: oracle.Yes, LockReason: oracle.LockedByPassword, LockedSince: at(t, "2026-11-22T08:00:00Z"), LoginAttempts: pointer(5)},
+			view{Locked: oracle.Yes, LockReason: oracle.LockedByPassword, LockedSince: at(t, "2026-11-22T08:00:00Z"), FailedLoginCount: pointer(5)},
 		},
 		"a last login": {
 			``, `"lastSuccessfulLoginDate":"2026-11-21T22:23:24.5-01:00"`, ``, view{LastLogin: at(t, "2026-11-21T23:23:24.5Z")},
@@ -77,8 +77,8 @@ func TestDomainFacts(t *testing.T) {
 		"attempts in halves":           {``, `"loginAttempts":1.5`, ``, view{}},
 		"absurd attempts":              {``, `"loginAttempts":1000001`, ``, view{}},
 		"attempts that overflow":       {``, `"loginAttempts":1e400`, ``, view{}},
-		"the most attempts accepted":   {``, `"loginAttempts":1000000`, ``, view{LoginAttempts: pointer(1_000_000)}},
-		"a time without a fraction":    {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10Z"`, view{PasswordSet: at(t, "2026-11-01T08:09:10Z")}},
+		"the most attempts accepted":   {``, `"loginAttempts":1000000`, ``, view{FailedLoginCount: pointer(1_000_000)}},
+		"a time without a fraction":    {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10Z"`, view{PasswordSetAt: at(t, "2026-11-01T08:09:10Z")}},
 		"a time without a zone":        {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10"`, view{}},
 		"a time as Fusion writes it":   {``, ``, `"lastSuccessfulSetDate":"2026-11-01 08:09:10.000"`, view{}},
 		"a time as a number":           {``, ``, `"lastSuccessfulSetDate":1793520550`, view{}},
@@ -131,73 +131,73 @@ func TestDomainPolicies(t *testing.T) {
 	tests := map[string]struct {
 		state  string
 		policy http.HandlerFunc
-		want   oracle.Rules
+		want   oracle.PasswordAndLockRules
 		asked  string
 	}{
 		"a policy": {
 			inForce, policy(`,"passwordExpiresAfter":120,"passwordExpireWarning":7,"maxIncorrectAttempts":5,"lockoutDuration":30,"minLength":12`),
-			oracle.Rules{
-				MaxAge: pointer(120 * days), Warning: pointer(7 * days), LockAfter: pointer(5), LockDuration: pointer(30 * time.Minute),
+			oracle.PasswordAndLockRules{
+				MaxAge: pointer(120 * days), ExpiryWarningPeriod: pointer(7 * days), LockAfter: pointer(5), LockDuration: pointer(30 * time.Minute),
 				Password: &oracle.PasswordRules{MinLength: 12},
 			},
 			policyID,
 		},
 		"never": {
 			inForce, policy(`,"passwordExpiresAfter":0,"passwordExpireWarning":0,"maxIncorrectAttempts":0,"lockoutDuration":0`),
-			oracle.Rules{MaxAge: pointer(time.Duration(0)), Warning: pointer(time.Duration(0)), LockAfter: pointer(0)},
+			oracle.PasswordAndLockRules{MaxAge: pointer(time.Duration(0)), ExpiryWarningPeriod: pointer(time.Duration(0)), LockAfter: pointer(0)},
 			policyID,
 		},
-		"of which nothing is said": {inForce, policy(``), oracle.Rules{Empty: true}, policyID},
+		"of which nothing is said": {inForce, policy(``), oracle.PasswordAndLockRules{WasReadButEmpty: true}, policyID},
 		"null and texts": {
 			inForce,
 			policy(`,"passwordExpiresAfter":null,"passwordExpireWarning":"7","maxIncorrectAttempts":"5","lockoutDuration":true`),
-			oracle.Rules{Empty: true},
+			oracle.PasswordAndLockRules{WasReadButEmpty: true},
 			policyID,
 		},
 		"negative": {
 			inForce,
 			policy(`,"passwordExpiresAfter":-1,"passwordExpireWarning":-1,"maxIncorrectAttempts":-1,"lockoutDuration":-1`),
-			oracle.Rules{Empty: true},
+			oracle.PasswordAndLockRules{WasReadButEmpty: true},
 			policyID,
 		},
 		"absurd": {
 			inForce,
 			policy(`,"passwordExpiresAfter":36501,"passwordExpireWarning":1e9,"maxIncorrectAttempts":1000001,` +
 				`"lockoutDuration":52560001`),
-			oracle.Rules{Empty: true},
+			oracle.PasswordAndLockRules{WasReadButEmpty: true},
 			policyID,
 		},
 		"durations that overflow": {
 			inForce, policy(`,"passwordExpiresAfter":9223372036854775807,"lockoutDuration":9223372036854775807`),
-			oracle.Rules{Empty: true},
+			oracle.PasswordAndLockRules{WasReadButEmpty: true},
 			policyID,
 		},
 		"the longest durations accepted": {
 			inForce, policy(`,"passwordExpiresAfter":36500,"lockoutDuration":52560000`),
-			oracle.Rules{MaxAge: pointer(36500 * days), LockDuration: pointer(36500 * days)},
+			oracle.PasswordAndLockRules{MaxAge: pointer(36500 * days), LockDuration: pointer(36500 * days)},
 			policyID,
 		},
-		"another policy":         {inForce, okJSON(`{"id":"Other","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"a policy without an id": {inForce, okJSON(`{"passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"a list of policies":     {inForce, okJSON(counted(`{"id":"` + policyID + `","passwordExpiresAfter":120}`)), oracle.Rules{}, policyID},
-		"not permitted":          {inForce, body(403, "application/json", `{"Errors":[{"code":"403"}]}`), oracle.Rules{}, policyID},
-		"not accepted":           {inForce, body(401, "text/html", "<p>"), oracle.Rules{}, policyID},
-		"not there":              {inForce, nil, oracle.Rules{}, policyID},
-		"with another status":    {inForce, body(400, "application/json", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"a page":                 {inForce, body(200, "text/html", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
+		"another policy":         {inForce, okJSON(`{"id":"Other","passwordExpiresAfter":120}`), oracle.PasswordAndLockRules{}, policyID},
+		"a policy without an id": {inForce, okJSON(`{"passwordExpiresAfter":120}`), oracle.PasswordAndLockRules{}, policyID},
+		"a list of policies":     {inForce, okJSON(counted(`{"id":"` + policyID + `","passwordExpiresAfter":120}`)), oracle.PasswordAndLockRules{}, policyID},
+		"not permitted":          {inForce, body(403, "application/json", `{"Errors":[{"code":"403"}]}`), oracle.PasswordAndLockRules{}, policyID},
+		"not accepted":           {inForce, body(401, "text/html", "<p>"), oracle.PasswordAndLockRules{}, policyID},
+		"not there":              {inForce, nil, oracle.PasswordAndLockRules{}, policyID},
+		"with another status":    {inForce, body(400, "application/json", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.PasswordAndLockRules{}, policyID},
+		"a page":                 {inForce, body(200, "text/html", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.PasswordAndLockRules{}, policyID},
 		"too much": {
 			inForce, policy(`,"passwordExpiresAfter":120,"x":"` + strings.Repeat("x", oracle.MaxAnswer) + `"`),
-			oracle.Rules{},
+			oracle.PasswordAndLockRules{},
 			policyID,
 		},
-		"no policy named":         {``, policy(`,"passwordExpiresAfter":120`), oracle.Rules{}, ""},
-		"a name that is null":     {`"applicablePasswordPolicy":null`, policy(``), oracle.Rules{}, ""},
-		"a name of another type":  {`"applicablePasswordPolicy":{"value":7}`, policy(``), oracle.Rules{}, ""},
-		"a name as a text":        {`"applicablePasswordPolicy":"` + policyID + `"`, policy(``), oracle.Rules{}, ""},
-		"a name that leads away":  {`"applicablePasswordPolicy":{"value":"../Users"}`, policy(``), oracle.Rules{}, ""},
-		"a name that leads up":    {`"applicablePasswordPolicy":{"value":".."}`, policy(``), oracle.Rules{}, ""},
-		"a name with a query":     {`"applicablePasswordPolicy":{"value":"x?y"}`, policy(``), oracle.Rules{}, ""},
-		"a name that is too long": {`"applicablePasswordPolicy":{"value":"` + strings.Repeat("x", 129) + `"}`, policy(``), oracle.Rules{}, ""},
+		"no policy named":         {``, policy(`,"passwordExpiresAfter":120`), oracle.PasswordAndLockRules{}, ""},
+		"a name that is null":     {`"applicablePasswordPolicy":null`, policy(``), oracle.PasswordAndLockRules{}, ""},
+		"a name of another type":  {`"applicablePasswordPolicy":{"value":7}`, policy(``), oracle.PasswordAndLockRules{}, ""},
+		"a name as a text":        {`"applicablePasswordPolicy":"` + policyID + `"`, policy(``), oracle.PasswordAndLockRules{}, ""},
+		"a name that leads away":  {`"applicablePasswordPolicy":{"value":"../Users"}`, policy(``), oracle.PasswordAndLockRules{}, ""},
+		"a name that leads up":    {`"applicablePasswordPolicy":{"value":".."}`, policy(``), oracle.PasswordAndLockRules{}, ""},
+		"a name with a query":     {`"applicablePasswordPolicy":{"value":"x?y"}`, policy(``), oracle.PasswordAndLockRules{}, ""},
+		"a name that is too long": {`"applicablePasswordPolicy":{"value":"` + strings.Repeat("x", 129) + `"}`, policy(``), oracle.PasswordAndLockRules{}, ""},
 	}
 
 	for name, test := range tests {

@@ -43,7 +43,7 @@ func (o object) decimal(name string) float64 {
 	return value
 }
 
-func (o object) fact(name string) Fact {
+func (o object) tristate(name string) Tristate {
 	switch value, known := member[bool](o, name); {
 	case !known:
 		return NotKnown

@@ -55,7 +55,7 @@ func TestPasswordRules(t *testing.T) {
 	} {
 		got := oracle.RulesFrom([]byte(`{` + policy + `}`))
 		if want == (rules{}) {
-			if got != (oracle.Rules{Empty: true}) {
+			if got != (oracle.PasswordAndLockRules{WasReadButEmpty: true}) {
 				t.Errorf("%s: %+v, want nothing", policy, got.Password)
 			}
 			continue
@@ -79,14 +79,14 @@ func TestPasswordRulesInStorage(t *testing.T) {
 		}
 	}
 
-	for rules, want := range map[oracle.Rules]string{{}: `{}`, oracle.RulesFrom([]byte(`{"minLength":12}`)): `{"password":{"min_length":12}}`, whole: ""} {
+	for rules, want := range map[oracle.PasswordAndLockRules]string{{}: `{}`, oracle.RulesFrom([]byte(`{"minLength":12}`)): `{"password":{"min_length":12}}`, whole: ""} {
 		stored, err := json.Marshal(rules)
 		must(t, err)
 		if want != "" && string(stored) != want || len(stored) > 500 {
 			t.Errorf("stored %s, want %s", stored, want)
 		}
 
-		var back oracle.Rules
+		var back oracle.PasswordAndLockRules
 		must(t, json.Unmarshal(stored, &back))
 		if diff := cmp.Diff(rules, back); diff != "" {
 			t.Error(diff)

@@ -30,17 +30,17 @@ type ModuleProbes struct {
 	Candidates []string // path and query under /fscmRestApi/resources/
 }
 
-// PlanFor returns the plan for a module. If own is not empty, the plan has only that resource, which an operator configured. Otherwise the
+// ProbesFor returns the plan for a module. If own is not empty, the plan has only that resource, which an operator configured. Otherwise the
 // plan lists the resources that Oracle documents, followed by names that integrators commonly use although most pods lack them, and
 // by the requests with which connectors' set-up guides test a login.
-func PlanFor(m Module, own string) ModuleProbes {
+func ProbesFor(m Module, own string) ModuleProbes {
 	if own != "" {
 		return ModuleProbes{Module: m, Candidates: []string{own}}
 	}
-	return ModuleProbes{Module: m, Candidates: append(documentedProbes(m), guideProbes(m)...)}
+	return ModuleProbes{Module: m, Candidates: append(documentedProbes(m), connectorGuideProbes(m)...)}
 }
 
-// documentedProbes returns the built-in queries for a module. Each reads one complete row (up to maxAnswer bytes). The queries avoid the
+// documentedProbes returns the built-in queries for a module. Each reads one complete row (up to maxResponseBytes bytes). The queries avoid the
 // "fields" parameter, which would shorten the row: one pod answered it with 500, and so appeared unreachable although the login worked.
 func documentedProbes(m Module) []string {
 	var resources []string
@@ -81,8 +81,8 @@ func documentedProbes(m Module) []string {
 	return resources
 }
 
-// guideProbes returns the queries for a module as connectors' set-up guides spell them. A gateway may serve only those.
-func guideProbes(m Module) []string {
+// connectorGuideProbes returns the queries for a module as connectors' set-up guides spell them. A gateway may serve only those.
+func connectorGuideProbes(m Module) []string {
 	return map[Module][]string{
 		GeneralLedger: {"latest/chartOfAccounts?limit=1", "latest/ledgerBalances?limit=1"},
 		Payables:      {"latest/suppliers?limit=1"},
@@ -104,8 +104,8 @@ func MayBePublic(probe string) bool {
 
 var describeAction = regexp.MustCompile(`(?i)^([^/?]+/[^/?]+)/describe\b`)
 
-// CollectionFor returns the probe to use in place of a public one, and reports whether the public one describes that collection.
-func CollectionFor(public string) (probe string, described bool) {
+// ReplacePublicProbe returns the probe to use in place of a public one, and reports whether the public one describes that collection.
+func ReplacePublicProbe(public string) (probe string, described bool) {
 	if match := describeAction.FindStringSubmatch(public); match != nil {
 		return match[1] + "?limit=1", true
 	}
@@ -147,7 +147,7 @@ var basePath = regexp.MustCompile(`^(/?fscmRestApi/resources/)+`)
 // An accepted probe cannot leave /fscmRestApi/resources/ on the pod, which matters because the request carries the password.
 func ParseProbe(text string) (string, error) {
 	text = basePath.ReplaceAllString(strings.TrimSpace(text), "")
-	if len(text) > maxProbeLength || !isVisibleASCII(text) || !everyDecoding(resourcesPath+text, plainProbe) {
+	if len(text) > maxProbeLength || !isVisibleASCII(text) || !everyDecoding(resourcesPath+text, isSafeProbe) {
 		return "", errProbe
 	}
 
@@ -183,8 +183,8 @@ func isASCII(text string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII })
 }
 
-// plainProbe reports whether text is free of sequences that could change the host or escape the base path.
-func plainProbe(text string) bool {
+// isSafeProbe reports whether text is free of sequences that could change the host or escape the base path.
+func isSafeProbe(text string) bool {
 	for _, banned := range []string{"//", "..", "\\", "@", "#"} {
 		if strings.Contains(text, banned) {
 			return false

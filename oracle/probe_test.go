@@ -124,7 +124,7 @@ func TestParseProbeRejectsUnsafePath(t *testing.T) {
 func TestDocumentedProbes(t *testing.T) {
 	t.Parallel()
 	for _, m := range oracle.Modules() {
-		plan := oracle.PlanFor(m, "")
+		plan := oracle.ProbesFor(m, "")
 		if plan.Module != m || len(plan.Candidates) == 0 {
 			t.Errorf("plan of %s = %+v", m, plan)
 		}
@@ -145,7 +145,7 @@ func TestDocumentedProbes(t *testing.T) {
 		}
 	}
 
-	if diff := cmp.Diff(oracle.ModuleProbes{Module: "GL", Candidates: []string{"latest/x"}}, oracle.PlanFor("GL", "latest/x")); diff != "" {
+	if diff := cmp.Diff(oracle.ModuleProbes{Module: "GL", Candidates: []string{"latest/x"}}, oracle.ProbesFor("GL", "latest/x")); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -165,7 +165,7 @@ func TestProbesWorkOnPodThatRejectsFields(t *testing.T) {
 	endpoint.RetryAttempts = 0
 
 	for _, m := range oracle.Modules() {
-		findings := newClient(t).Survey(within(t, patience), endpoint, login(), []oracle.ModuleProbes{oracle.PlanFor(m, "")})
+		findings := newClient(t).Survey(within(t, patience), endpoint, login(), []oracle.ModuleProbes{oracle.ProbesFor(m, "")})
 		if findings.Login != oracle.LoginAccepted {
 			t.Errorf("%s: %+v", m, findings)
 		}
@@ -176,7 +176,7 @@ func TestProbesWorkOnPodThatRejectsFields(t *testing.T) {
 // repeatedly, treats \ as /, or strips path parameters.
 func FuzzParseProbe(f *testing.F) {
 	for _, m := range oracle.Modules() {
-		for _, candidate := range oracle.PlanFor(m, "").Candidates {
+		for _, candidate := range oracle.ProbesFor(m, "").Candidates {
 			f.Add(candidate)
 		}
 	}

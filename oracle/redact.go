@@ -20,9 +20,9 @@ import (
 const (
 	// maxDetail is the number of characters kept of a server's message.
 	maxDetail = 200
-	// maxEcho is how many characters of a message are searched for a credential. That is enough to find a credential that starts in
+	// maxSearchedChars is how many characters of a message are searched for a credential. That is enough to find a credential that starts in
 	// the first maxDetail characters, even if the server escaped it twice.
-	maxEcho = 20 * maxDetail
+	maxSearchedChars = 20 * maxDetail
 	// echoPrefix is how many characters from the beginning of a secret count as an echo, because servers shorten what they repeat.
 	echoPrefix = 12
 	// minEcho is the fewest characters of a secret that count as an echo if the others have changed. Fewer would match ordinary texts.
@@ -51,7 +51,7 @@ func sanitize(text string, auth credential) string {
 func quotable(text string, auth credential) string {
 	line := oneLine(text)
 	var altered []string
-	for _, form := range auth.forms() {
+	for _, form := range auth.secretEncodings() {
 		prefix := fmt.Sprintf("%.*s", echoPrefix, form)
 		if !isASCII(prefix) && containsRecoded(line, prefix) {
 			return Redacted
@@ -59,7 +59,7 @@ func quotable(text string, auth credential) string {
 		altered = append(altered, prefix, strings.ToLower(form), strings.ToUpper(form))
 	}
 
-	if containsAny(line, altered) {
+	if containsAnyUnescaped(line, altered) {
 		return Redacted
 	}
 	return strings.ReplaceAll(sanitize(text, auth), "`", "'")
@@ -70,7 +70,7 @@ func quotable(text string, auth credential) string {
 func containsRecoded(line, password string) bool {
 	latin1, _ := charmap.ISO8859_1.NewDecoder().String(password) // both decoders accept every byte
 	windows, _ := charmap.Windows1252.NewDecoder().String(password)
-	if containsAny(line, []string{latin1, windows}) {
+	if containsAnyUnescaped(line, []string{latin1, windows}) {
 		return true
 	}
 
@@ -80,10 +80,10 @@ func containsRecoded(line, password string) bool {
 		return false
 	}
 	rest := regexp.MustCompile("(?i)" + nonASCII.ReplaceAllString(regexp.QuoteMeta(bare), ".{0,12}"))
-	return slices.ContainsFunc(readings(line), rest.MatchString)
+	return slices.ContainsFunc(unescapedVariants(line), rest.MatchString)
 }
 
-// oneLine removes unprintable characters, collapses white space and truncates text to maxEcho characters.
+// oneLine removes unprintable characters, collapses white space and truncates text to maxSearchedChars characters.
 func oneLine(text string) string {
 	var b strings.Builder
 	length := 0
@@ -95,7 +95,7 @@ func oneLine(text string) string {
 			continue
 		case !unicode.IsPrint(r):
 			continue
-		case length >= maxEcho:
+		case length >= maxSearchedChars:
 			return b.String()
 		case space:
 			b.WriteByte(' ')
@@ -111,14 +111,16 @@ func oneLine(text string) string {
 }
 
 // containsSecret reports whether line contains a secret of the credential.
-func containsSecret(line string, auth credential) bool { return containsAny(line, auth.forms()) }
+func containsSecret(line string, auth credential) bool {
+	return containsAnyUnescaped(line, auth.secretEncodings())
+}
 
-// containsAny reports whether a reading of line contains one of the forms.
-func containsAny(line string, forms []string) bool {
+// containsAnyUnescaped reports whether a reading of line contains one of the forms.
+func containsAnyUnescaped(line string, forms []string) bool {
 	if len(forms) == 0 {
 		return false
 	}
-	for _, reading := range readings(line) {
+	for _, reading := range unescapedVariants(line) {
 		if slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(reading, stripSpace(form)) }) {
 			return true
 		}
@@ -127,8 +129,8 @@ func containsAny(line string, forms []string) bool {
 	return false
 }
 
-// readings returns line with up to two layers of escaping undone. They have no white space, because servers wrap long tokens.
-func readings(line string) []string {
+// unescapedVariants returns line with up to two layers of escaping undone. They have no white space, because servers wrap long tokens.
+func unescapedVariants(line string) []string {
 	all := withUnescaped(withUnescaped([]string{line}))
 	for i, reading := range all {
 		all[i] = stripSpace(reading)
@@ -136,8 +138,8 @@ func readings(line string) []string {
 	return all
 }
 
-// forms returns the credential's secrets in clear text and in the encodings in which they may be sent.
-func (c credential) forms() []string {
+// secretEncodings returns the credential's secrets in clear text and in the encodings in which they may be sent.
+func (c credential) secretEncodings() []string {
 	var forms []string
 	add := func(texts ...string) {
 		for _, text := range texts {
@@ -152,7 +154,7 @@ func (c credential) forms() []string {
 		}
 	}
 
-	for _, token := range slices.Concat(c.signed, []secret.Value{c.token}) {
+	for _, token := range slices.Concat(c.jwtsToRedact, []secret.Value{c.token}) {
 		if text := token.Reveal(); text != "" {
 			forms = append(forms, text)
 			add(text)

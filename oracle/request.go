@@ -15,8 +15,8 @@ import (
 
 // Limits of one request.
 const (
-	// maxAnswer limits the size of a response body. One row or one user is far smaller.
-	maxAnswer = 1 << 20
+	// maxResponseBytes limits the size of a response body. One row or one user is far smaller.
+	maxResponseBytes = 1 << 20
 	// retryWaitMin and retryWaitMax bound the delay between attempts if there is no Retry-After header.
 	retryWaitMin = 500 * time.Millisecond
 	retryWaitMax = 8 * time.Second
@@ -29,12 +29,12 @@ const userAgent = "vault-plugin-secrets-oracle-financials"
 
 // A request describes an HTTP request and how to interpret its response.
 type request struct {
-	method string
-	place  string // path and query, appended to Endpoint.ServerURL
-	accept string
-	form   string       // URL-encoded body, if any
-	json   secret.Value // JSON body, if any; it may contain a password
-	auth   credential
+	method       string
+	pathAndQuery string // path and query, appended to Endpoint.ServerURL
+	accept       string
+	form         string       // URL-encoded body, if any
+	json         secret.Value // JSON body, if any; it may contain a password
+	auth         credential
 	// parse classifies a complete JSON response whose status, such as 200 or 400, leaves the outcome open. If parse also returns a message,
 	// that message is shown instead of the server's text, which could mislead.
 	parse func(status int, body []byte) (Outcome, string)
@@ -49,7 +49,7 @@ type reply struct {
 	status int
 	header http.Header
 	body   []byte
-	whole  bool // false when the body broke off or was cut at maxAnswer
+	whole  bool // false when the body broke off or was cut at maxResponseBytes
 }
 
 // A credential authenticates a request. A token takes precedence over the login, and the zero value is anonymous.
@@ -57,10 +57,10 @@ type credential struct {
 	login       Login // if token is set, the login is not sent, and is kept only for redaction
 	token       secret.Value
 	newPassword secret.Value // the new password being set, kept for redaction
-	// signed holds the signed JWTs that the request's body contains, so that they can be redacted from error messages.
-	signed []secret.Value
-	// client is set if login is an OAuth client's ID and secret, which must be URL-encoded in the Authorization header.
-	client bool
+	// jwtsToRedact holds the signed JWTs that the request's body contains, so that they can be redacted from error messages.
+	jwtsToRedact []secret.Value
+	// isOAuthClient is set if login is an OAuth client's ID and secret, which must be URL-encoded in the Authorization header.
+	isOAuthClient bool
 }
 
 // isLogin reports whether the request carries a password, so that a failure counts toward locking the account.
@@ -74,7 +74,7 @@ func (c credential) header() string {
 	case c.isLogin():
 		name := c.login.Username
 		word := c.login.Password.Reveal()
-		if c.client { // OAuth requires this escaping (RFC 6749, 2.3.1), unlike plain Basic authentication (RFC 7617)
+		if c.isOAuthClient { // OAuth requires this escaping (RFC 6749, 2.3.1), unlike plain Basic authentication (RFC 7617)
 			name = url.QueryEscape(name)
 			word = url.QueryEscape(word)
 		}
@@ -98,14 +98,14 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 		return Answer{Outcome: TLSFailure, Delivery: NotSent, Detail: err.Error()}
 	}
 
-	outgoing, err := req.outgoing(ctx, endpoint.ServerURL)
+	outgoing, err := req.buildHTTPRequest(ctx, endpoint.ServerURL)
 	if err != nil {
 		return unsent("the address of the request is not a URL")
 	}
 
 	// trip records how far the last attempt got. The retries and transportFailure decide by that.
-	trip := &roundTrip{next: transport}
-	retry := &retries{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
+	trip := &trackingRoundTripper{next: transport}
+	retry := &retryState{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
 	sender := &retryablehttp.Client{
 		HTTPClient: &http.Client{
 			Transport: trip,
@@ -116,7 +116,7 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 		RetryMax:     endpoint.RetryAttempts,
 		RetryWaitMin: retryWaitMin,
 		RetryWaitMax: retryWaitMax,
-		CheckRetry:   retry.check,
+		CheckRetry:   retry.shouldRetry,
 		Backoff:      retry.backoff,
 		ErrorHandler: retryablehttp.PassthroughErrorHandler,
 	}
@@ -128,10 +128,10 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 	return req.read(response)
 }
 
-// outgoing builds the HTTP request, which all attempts share.
-func (r request) outgoing(ctx context.Context, serverURL string) (*retryablehttp.Request, error) {
+// buildHTTPRequest builds the HTTP request, which all attempts share.
+func (r request) buildHTTPRequest(ctx context.Context, serverURL string) (*retryablehttp.Request, error) {
 	body, mediaType := r.body()
-	outgoing, err := retryablehttp.NewRequestWithContext(ctx, r.method, serverURL+r.place, body)
+	outgoing, err := retryablehttp.NewRequestWithContext(ctx, r.method, serverURL+r.pathAndQuery, body)
 	if err != nil {
 		return nil, err
 	}
@@ -168,14 +168,14 @@ func (r request) read(response *http.Response) Answer {
 
 	status := response.StatusCode
 	header := response.Header
-	if challenge := ForeignChallenge(header); status == http.StatusUnauthorized && challenge != "" {
+	if challenge := GatewayChallengeMessage(header); status == http.StatusUnauthorized && challenge != "" {
 		// Oracle has refused nothing. But a gateway may have replaced Oracle's answer, so the login counts like an unanswered one.
 		return Answer{Outcome: UnexpectedContent, Delivery: Unanswered, HTTPStatus: status, Detail: challenge}
 	}
 
 	// One byte beyond the limit shows that the body is too large.
-	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
-	complete := err == nil && len(body) <= maxAnswer
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
+	complete := err == nil && len(body) <= maxResponseBytes
 	outcome, message := classify(status, header, body, complete, r.parse)
 	if r.override != nil {
 		outcome = r.override(reply{status, header, body, complete}, outcome)
@@ -188,7 +188,7 @@ func (r request) read(response *http.Response) Answer {
 	case outcome == OK || outcome == NoRows: // a success needs no detail
 	case denied && !complete: // a part of the body could end within a secret
 	case denied:
-		answer.Detail = quotable(explanation(header, body), r.auth)
+		answer.Detail = quotable(denialMessage(header, body), r.auth)
 	case status >= 300 && status < 400:
 		answer.Detail = "a redirect, which the engine does not follow"
 	case err != nil && isTimeout(err):
@@ -205,7 +205,7 @@ func (r request) read(response *http.Response) Answer {
 	case r.yieldsSecret && status < 300 && !looksLikeHTML(header, body):
 		answer.Detail = "a response of another form (not shown, because it may contain a secret)"
 	default:
-		answer.Detail = quotable(detail(header, body), r.auth)
+		answer.Detail = quotable(errorBodyMessage(header, body), r.auth)
 	}
 
 	return answer

@@ -16,20 +16,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
-type retries struct {
-	trip     *roundTrip
-	isLogin  bool // the request carries a password or a client's secret
-	noJitter bool
-	attempts int
-	wait     time.Duration
+type retryState struct {
+	trip         *trackingRoundTripper
+	isLogin      bool // the request carries a password or a client's secret
+	noJitter     bool
+	attemptsMade int
+	nextDelay    time.Duration
 }
 
-// check implements retryablehttp.CheckRetry. It declines a retry that would start after the deadline, because the current response
+// shouldRetry implements retryablehttp.CheckRetry. It declines a retry that would start after the deadline, because the current response
 // is more informative than a timeout.
-func (r *retries) check(ctx context.Context, response *http.Response, err error) (bool, error) {
-	r.wait = r.jittered(retryablehttp.DefaultBackoff(retryWaitMin, retryWaitMax, r.attempts, response))
-	r.attempts++
-	if ctx.Err() != nil || !fits(ctx, r.wait) {
+func (r *retryState) shouldRetry(ctx context.Context, response *http.Response, err error) (bool, error) {
+	r.nextDelay = r.jittered(retryablehttp.DefaultBackoff(retryWaitMin, retryWaitMax, r.attemptsMade, response))
+	r.attemptsMade++
+	if ctx.Err() != nil || !fitsBeforeDeadline(ctx, r.nextDelay) {
 		return false, nil //nolint:nilerr // the caller reports the original error
 	}
 	if err != nil {
@@ -39,21 +39,21 @@ func (r *retries) check(ctx context.Context, response *http.Response, err error)
 		(response.StatusCode >= http.StatusInternalServerError && response.StatusCode != http.StatusNotImplemented), nil
 }
 
-func (r *retries) isRetryable(err error) bool {
-	if r.isLogin && r.trip.sent() {
+func (r *retryState) isRetryable(err error) bool {
+	if r.isLogin && r.trip.mayHaveReachedServer() {
 		return false
 	}
 	return !isTLSFailure(err) && !errors.Is(err, errTooLate)
 }
 
 // backoff implements retryablehttp.Backoff. It returns the delay that r.check computed from Retry-After or by exponential backoff.
-func (r *retries) backoff(time.Duration, time.Duration, int, *http.Response) time.Duration {
-	return r.wait
+func (r *retryState) backoff(time.Duration, time.Duration, int, *http.Response) time.Duration {
+	return r.nextDelay
 }
 
 // jittered adds up to 20% to wait, so that the integrations of a pod do not retry together. A negative wait comes from an
 // overflowing Retry-After and is treated as maxRetryAfter.
-func (r *retries) jittered(wait time.Duration) time.Duration {
+func (r *retryState) jittered(wait time.Duration) time.Duration {
 	if wait < 0 || wait > maxRetryAfter {
 		wait = maxRetryAfter
 	}
@@ -63,20 +63,20 @@ func (r *retries) jittered(wait time.Duration) time.Duration {
 	return wait + rand.N(wait/5+1) //nolint:gosec // G404: spreading load needs no cryptographic randomness
 }
 
-func fits(ctx context.Context, wait time.Duration) bool {
+func fitsBeforeDeadline(ctx context.Context, wait time.Duration) bool {
 	deadline, bounded := ctx.Deadline()
 	return !bounded || clock.Monotonic().Add(wait).Before(deadline)
 }
 
 // transportFailure converts a transport error to an Answer.
-func transportFailure(err error, trip *roundTrip, auth credential) Answer {
+func transportFailure(err error, trip *trackingRoundTripper, auth credential) Answer {
 	// The delivery says whether Oracle may have counted a login.
 	answer := Answer{Outcome: NoConnection, Delivery: NotSent}
 	switch {
 	case trip.status != 0: // canceled while waiting to retry
 		outcome, _ := classify(trip.status, nil, nil, false, nil)
 		answer = Answer{Outcome: outcome, Delivery: Answered, HTTPStatus: trip.status}
-	case trip.sent() && !errors.Is(err, errTooLate): // with errTooLate there was a connection, but deadlineConn refused to write
+	case trip.mayHaveReachedServer() && !errors.Is(err, errTooLate): // with errTooLate there was a connection, but deadlineConn refused to write
 		answer.Delivery = Unanswered
 	}
 

@@ -12,8 +12,8 @@ const (
 	maxSearchBytes = 1900
 )
 
-// A Search is the result of asking an identity domain about several users in one request.
-type Search struct {
+// A UserSearchResult is the result of asking an identity domain about several users in one request.
+type UserSearchResult struct {
 	// Answer has the outcome OK if the domain returned any of the users, and NoRows if it returned none.
 	Answer Answer
 	// Users has one status for each requested name, without Rules. It is zero for a user who was not returned. Only a search for one
@@ -22,7 +22,7 @@ type Search struct {
 }
 
 // Answered reports whether the domain returned a list that holds only requested users.
-func (s Search) Answered() bool { return LookupResult{Answer: s.Answer}.Answered() }
+func (s UserSearchResult) Answered() bool { return LookupResult{Answer: s.Answer}.Answered() }
 
 // FitsSearch reports whether one search can ask for all of the names.
 func FitsSearch(usernames []string) bool {
@@ -31,8 +31,8 @@ func FitsSearch(usernames []string) bool {
 
 // SearchByToken reads one or more users of an identity domain in one request. Like LookUpByToken, it never logs in, and returns false
 // if there is no token or the domain rejects it. It sends nothing if any name could make the filter match another user.
-func (c *Client) SearchByToken(ctx context.Context, directory Directory, usernames []string) (Search, bool) {
-	search := Search{Users: make([]UserStatus, len(usernames))}
+func (c *Client) SearchByToken(ctx context.Context, directory Directory, usernames []string) (UserSearchResult, bool) {
+	search := UserSearchResult{Users: make([]UserStatus, len(usernames))}
 	for _, name := range usernames {
 		if reason := filterProblem(name); reason != "" {
 			search.Answer = unsent(reason)
@@ -40,7 +40,7 @@ func (c *Client) SearchByToken(ctx context.Context, directory Directory, usernam
 		}
 	}
 
-	token, found := c.tokens.findRecent(directory)
+	token, found := c.tokens.findUsableOrRecent(directory)
 	if !found {
 		return search, false
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // search logs in to a domain that answers with users, and searches it.
-func search(t *testing.T, users http.HandlerFunc, names ...string) (oracle.Search, pod) {
+func search(t *testing.T, users http.HandlerFunc, names ...string) (oracle.UserSearchResult, pod) {
 	t.Helper()
 	p := domain{token: okJSON(tokenAnswer), users: users}.start(t)
 	client := newClient(t)
@@ -25,7 +25,7 @@ func search(t *testing.T, users http.HandlerFunc, names ...string) (oracle.Searc
 }
 
 // foundIDs returns the ID of each user, "none" for one that does not exist, and "" for one of whom nothing is known.
-func foundIDs(found oracle.Search) []string {
+func foundIDs(found oracle.UserSearchResult) []string {
 	var ids []string
 	for _, status := range found.Users {
 		if status.Found == oracle.No {
@@ -130,7 +130,7 @@ func TestSearchOnSimulator(t *testing.T) {
 	}
 	client.LookUp(within(t, patience), domain, user)
 	found, _ := client.SearchByToken(within(t, patience), domain, names)
-	for i, want := range []oracle.Fact{oracle.No, oracle.Yes, oracle.No, oracle.No, oracle.NotKnown} {
+	for i, want := range []oracle.Tristate{oracle.No, oracle.Yes, oracle.No, oracle.No, oracle.NotKnown} {
 		if got := found.Users[i].Locked; got != want {
 			t.Errorf("%s is locked: %q, want %q", names[i], got, want)
 		}

@@ -9,23 +9,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// A SetResult tells whether a directory changed a password. It is always one of the constants below.
-type SetResult string
+// A PasswordSetResult tells whether a directory changed a password. It is always one of the constants below.
+type PasswordSetResult string
 
-// The values of a SetResult.
+// The values of a PasswordSetResult.
 const (
 	// SetAccepted means that the directory answered 204, or returned the user's ID with 200 or 201. The new password must still be
 	// verified by a login, because the pod may authenticate against a different directory.
-	SetAccepted SetResult = "accepted"
+	SetAccepted PasswordSetResult = "accepted"
 	// SetInvalid is 400: the password or the request is invalid (Reset User Password, Common Features REST guide). Nothing changed.
-	SetInvalid SetResult = "policy"
+	SetInvalid PasswordSetResult = "policy"
 	// SetDenied is 401 or Oracle's own 403: the directory's login failed or lacks the privilege. Nothing changed.
-	SetDenied SetResult = "denied"
+	SetDenied PasswordSetResult = "denied"
 	// SetNotDone means that the request was not sent, or was rejected with another 4xx such as 404, 409 or 429. Nothing changed.
-	SetNotDone SetResult = "not_done"
+	SetNotDone PasswordSetResult = "not_done"
 	// SetUnknown means that the password may have changed. The response was missing, truncated or inconclusive: 5xx, 408, a redirect, a
 	// network proxy's HTML page with 400, a 403 that is not Oracle's own, or an unrecognized 2xx.
-	SetUnknown SetResult = "unknown"
+	SetUnknown PasswordSetResult = "unknown"
 )
 
 // A SetResponse is the result of SetPassword.
@@ -34,7 +34,7 @@ type SetResponse struct {
 	Login LoginResult
 	// Answer is the response that determined Result. Its outcome is OK on success. Its Detail never contains a secret.
 	Answer Answer
-	Result SetResult
+	Result PasswordSetResult
 }
 
 // ConcernsUser reports whether the directory declined this one change: for its password rules, a missing user or a conflict.
@@ -48,7 +48,7 @@ func (s SetResponse) ConcernsUser() bool {
 // If an identity domain rejects the cached token, nothing was set, so SetPassword repeats the request with a new token. It never
 // retries otherwise, and logs in at most once.
 func (c *Client) SetPassword(ctx context.Context, directory Directory, userID, username string, password secret.Value) SetResponse {
-	if reason := settingProblem(directory, userID, username, password); reason != "" {
+	if reason := setPasswordArgsProblem(directory, userID, username, password); reason != "" {
 		return notSet(LoginUnproved, unsent(reason))
 	}
 	switch directory.Kind {
@@ -66,7 +66,7 @@ func (c *Client) SetPasswordByToken(
 	ctx context.Context, directory Directory, userID, username string, password secret.Value,
 ) (SetResponse, bool) {
 	none := notSet(LoginUnproved, Answer{})
-	if directory.Kind != IdentityDomain || settingProblem(directory, userID, username, password) != "" {
+	if directory.Kind != IdentityDomain || setPasswordArgsProblem(directory, userID, username, password) != "" {
 		return none, false
 	}
 
@@ -82,9 +82,9 @@ func (c *Client) SetPasswordByToken(
 	return setting, true
 }
 
-// settingProblem returns the reason why the arguments are invalid, or "". The user ID becomes part of a URL, so it must be a single
+// setPasswordArgsProblem returns the reason why the arguments are invalid, or "". The user ID becomes part of a URL, so it must be a single
 // path segment and must not contain a secret.
-func settingProblem(directory Directory, userID, username string, password secret.Value) string {
+func setPasswordArgsProblem(directory Directory, userID, username string, password secret.Value) string {
 	if reason := filterProblem(username); reason != "" {
 		return reason
 	}
@@ -111,50 +111,50 @@ const (
 	domainChangerSchema = "urn:ietf:params:scim:schemas:oracle:idcs:UserPasswordChanger"
 )
 
-// newPassword is the request body for both kinds of directory.
-type newPassword struct {
+// setPasswordBody is the request body for both kinds of directory.
+type setPasswordBody struct {
 	Schemas  []string `json:"schemas"`
 	Password string   `json:"password"`
 	// BypassNotification suppresses an identity domain's email to the user. Fusion SCIM sends none.
 	BypassNotification bool `json:"bypassNotification,omitempty"`
 }
 
-// text returns the body as JSON. Marshaling strings and booleans cannot fail.
-func (n newPassword) text() secret.Value {
+// encodeJSON returns the body as JSON. Marshaling strings and booleans cannot fail.
+func (n setPasswordBody) encodeJSON() secret.Value {
 	text, _ := json.Marshal(n) //nolint:gosec // G117: this request must contain the password
 	return secret.New(string(text))
 }
 
-// fusionSetting returns the Fusion SCIM request that sets a password. Its body is a partial user rather than a list of patch
+// fusionSetPasswordRequest returns the Fusion SCIM request that sets a password. Its body is a partial user rather than a list of patch
 // operations (Reset User Password, Common Features REST guide).
-func fusionSetting(login Login, userID string, password secret.Value) request {
+func fusionSetPasswordRequest(login Login, userID string, password secret.Value) request {
 	return request{
-		method: http.MethodPatch,
-		place:  fusionUsersPath + "/" + userID,
-		accept: acceptSCIM,
-		json:   newPassword{Schemas: []string{fusionUserSchema}, Password: password.Reveal()}.text(),
-		auth:   credential{login: login, newPassword: password},
+		method:       http.MethodPatch,
+		pathAndQuery: fusionUsersPath + "/" + userID,
+		accept:       acceptSCIM,
+		json:         setPasswordBody{Schemas: []string{fusionUserSchema}, Password: password.Reveal()}.encodeJSON(),
+		auth:         credential{login: login, newPassword: password},
 	}
 }
 
-// domainSetting returns the identity domain request that sets a password (OCI SDK, identity_domains UserPasswordChanger).
-func domainSetting(login Login, token secret.Value, userID string, password secret.Value) request {
+// domainSetPasswordRequest returns the identity domain request that sets a password (OCI SDK, identity_domains UserPasswordChanger).
+func domainSetPasswordRequest(login Login, token secret.Value, userID string, password secret.Value) request {
 	return request{
-		method: http.MethodPut,
-		place:  domainChangerPath + userID,
-		accept: acceptSCIM,
-		json: newPassword{
+		method:       http.MethodPut,
+		pathAndQuery: domainChangerPath + userID,
+		accept:       acceptSCIM,
+		json: setPasswordBody{
 			Schemas:            []string{domainChangerSchema},
 			Password:           password.Reveal(),
 			BypassNotification: true,
-		}.text(),
+		}.encodeJSON(),
 		auth: credential{login: login, token: token, newPassword: password},
 	}
 }
 
 // setInFusion sets a password through Fusion SCIM. The request authenticates with directory.Login, and so counts as a login.
 func (c *Client) setInFusion(ctx context.Context, directory Directory, userID string, password secret.Value) SetResponse {
-	setting := c.set(ctx, directory.Endpoint, fusionSetting(directory.Login, userID, password), userID)
+	setting := c.sendPasswordChange(ctx, directory.Endpoint, fusionSetPasswordRequest(directory.Login, userID, password), userID)
 	setting.Login = loginResultOf(setting.Answer, false)
 	return setting
 }
@@ -178,7 +178,7 @@ func (c *Client) setInDomain(
 
 	setting := c.setByToken(ctx, directory, key.token, userID, password)
 	setting.Login = login
-	setting.Answer = deniedWithNewToken(setting.Answer)
+	setting.Answer = treatRefusedAsForbidden(setting.Answer)
 	return setting
 }
 
@@ -186,7 +186,7 @@ func (c *Client) setInDomain(
 func (c *Client) setByToken(
 	ctx context.Context, directory Directory, token secret.Value, userID string, password secret.Value,
 ) SetResponse {
-	setting := c.set(ctx, directory.Endpoint, domainSetting(directory.Login, token, userID, password), userID)
+	setting := c.sendPasswordChange(ctx, directory.Endpoint, domainSetPasswordRequest(directory.Login, token, userID, password), userID)
 	if setting.Answer.Outcome == Refused {
 		c.tokens.drop(directory, token)
 	}
@@ -194,9 +194,9 @@ func (c *Client) setByToken(
 	return setting
 }
 
-// set sends a password change without retries. An attempt can change the password even if its response is lost. Oracle would then
+// sendPasswordChange sends a password change without retries. An attempt can change the password even if its response is lost. Oracle would then
 // reject the retry as password reuse, and the change would appear to have failed.
-func (c *Client) set(ctx context.Context, endpoint Endpoint, req request, userID string) SetResponse {
+func (c *Client) sendPasswordChange(ctx context.Context, endpoint Endpoint, req request, userID string) SetResponse {
 	endpoint.RetryAttempts = 0
 	setting := SetResponse{Result: SetUnknown}
 	setting.Answer = c.do(ctx, endpoint, req.withSetResult(userID, &setting.Result))
@@ -207,10 +207,10 @@ func (c *Client) set(ctx context.Context, endpoint Endpoint, req request, userID
 }
 
 // withSetResult returns the request with response handlers that store the outcome in result.
-func (r request) withSetResult(userID string, result *SetResult) request {
-	r.parse = parseSetting(userID)
+func (r request) withSetResult(userID string, result *PasswordSetResult) request {
+	r.parse = setPasswordResponseParser(userID)
 	r.override = func(response reply, outcome Outcome) Outcome {
-		*result = response.setting(outcome)
+		*result = response.passwordSetResult(outcome)
 		if *result == SetAccepted {
 			return OK
 		}
@@ -219,9 +219,9 @@ func (r request) withSetResult(userID string, result *SetResult) request {
 	return r
 }
 
-// parseSetting returns a parser that yields OK if the response contains userID. Both kinds of directory return the changed
+// setPasswordResponseParser returns a parser that yields OK if the response contains userID. Both kinds of directory return the changed
 // resource (RFC 7644, 3.5; RFC 7643, 3.1).
-func parseSetting(userID string) func(int, []byte) (Outcome, string) {
+func setPasswordResponseParser(userID string) func(int, []byte) (Outcome, string) {
 	return func(status int, body []byte) (Outcome, string) {
 		id := objectFrom(body).text("id")
 		switch {
@@ -236,12 +236,12 @@ func parseSetting(userID string) func(int, []byte) (Outcome, string) {
 	}
 }
 
-// setting returns the SetResult of a response, given its outcome from classify.
+// passwordSetResult returns the PasswordSetResult of a response, given its outcome from classify.
 //
 // A 4xx status means that the password is unchanged, with two exceptions. A 400 in HTML, or a 403 that is not Oracle's own, may come from a
 // network proxy or firewall that hides the real response. A 408 may only mean that the response was late. A 401 in HTML is trusted, because
 // identity domains always use HTML for it.
-func (r reply) setting(outcome Outcome) SetResult {
+func (r reply) passwordSetResult(outcome Outcome) PasswordSetResult {
 	switch {
 	case outcome == OK, r.status == http.StatusNoContent && len(r.body) == 0 && r.whole:
 		return SetAccepted

@@ -65,7 +65,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 	json := func(status int, text string) http.HandlerFunc { return body(status, "application/json", text) }
 	tests := map[string]struct {
 		handler http.HandlerFunc
-		result  oracle.SetResult
+		result  oracle.PasswordSetResult
 		login   oracle.LoginResult
 		answer  oracle.Answer
 	}{
@@ -216,7 +216,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 // Case folding maps the long s and the Kelvin sign to ASCII letters, but an id that contains them belongs to another user.
 func TestSetPasswordRejectsUnicodeLookalikeID(t *testing.T) {
 	t.Parallel()
-	for id, want := range map[string]oracle.SetResult{
+	for id, want := range map[string]oracle.PasswordSetResult{
 		"desk_1": oracle.SetAccepted, "DESK_1": oracle.SetAccepted, "de\u017fk_1": oracle.SetUnknown,
 		"des\u212a_1": oracle.SetUnknown, "desk_1 ": oracle.SetUnknown,
 	} {

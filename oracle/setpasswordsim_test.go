@@ -18,7 +18,7 @@ const (
 
 // A setOutcome is the part of a SetResponse that the tests compare.
 type setOutcome struct {
-	result  oracle.SetResult
+	result  oracle.PasswordSetResult
 	login   oracle.LoginResult
 	outcome oracle.Outcome
 	status  int
@@ -345,7 +345,7 @@ func TestSetWithTokens(t *testing.T) {
 	whole := func() (oracle.SetResponse, bool) {
 		return client.SetPassword(within(t, patience), directory, id, user, secret.New(fresh)), true
 	}
-	step := func(name string, set func() (oracle.SetResponse, bool), login oracle.LoginResult, result oracle.SetResult, done bool, asked string) {
+	step := func(name string, set func() (oracle.SetResponse, bool), login oracle.LoginResult, result oracle.PasswordSetResult, done bool, asked string) {
 		t.Helper()
 		p.sim.Pod().ResetLogs()
 		changes := changedBy(p)

@@ -52,9 +52,9 @@ type SurveyResult struct {
 	LastUnanswered bool
 	// Cause is the answer to the last request. If the survey stopped early, this answer is the reason. If nothing proved the login,
 	// and a request got a 403, it is the first such answer.
-	Cause   Answer
-	Probe   string    // the path and query that Cause answers
-	Modules []Finding // in the order of the plans; empty if the survey stopped without an accepted login
+	Cause      Answer
+	CauseProbe string    // the path and query that Cause answers
+	Modules    []Finding // in the order of the plans; empty if the survey stopped without an accepted login
 }
 
 // Survey reads one row of each module, one request at a time. It stops at a 401, or if a request may have reached Oracle but got no
@@ -73,12 +73,12 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential,
 	s := survey{
 		findings: SurveyResult{Login: LoginUnproved},
 		ask: func(resource string) Answer {
-			return c.do(ctx, endpoint, probe(auth, resource))
+			return c.do(ctx, endpoint, probeRequest(auth, resource))
 		},
 	}
 
 	for _, plan := range plans {
-		s.modules = append(s.modules, s.tryResources(plan))
+		s.attemptsByModule = append(s.attemptsByModule, s.tryResources(plan))
 	}
 	s.repeatStray403s()
 
@@ -87,29 +87,29 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential,
 
 // A survey holds the state of one call of Survey.
 type survey struct {
-	ask      func(resource string) Answer
-	findings SurveyResult
-	ended    bool
-	saw403   bool        // an inconclusive one
-	modules  [][]attempt // the requests for each plan
+	ask                func(resource string) Answer
+	findings           SurveyResult
+	ended              bool
+	sawInconclusive403 bool             // an inconclusive one
+	attemptsByModule   [][]probeAttempt // the requests for each plan
 }
 
-// An attempt is the request for a resource, with its latest answer.
-type attempt struct {
+// A probeAttempt is the request for a resource, with its latest answer.
+type probeAttempt struct {
 	resource string
 	answer   Answer
 }
 
 // tryResources requests the plan's resources in order until one exists on the pod.
-func (s *survey) tryResources(plan ModuleProbes) (attempts []attempt) {
+func (s *survey) tryResources(plan ModuleProbes) (attempts []probeAttempt) {
 	for _, resource := range plan.Candidates {
 		if s.ended {
 			break
 		}
 
-		answer := s.request(resource)
-		attempts = append(attempts, attempt{resource, answer})
-		if !shouldTryNext(answer) {
+		answer := s.probeAndUpdateResult(resource)
+		attempts = append(attempts, probeAttempt{resource, answer})
+		if !shouldTryNextProbe(answer) {
 			break
 		}
 	}
@@ -119,28 +119,28 @@ func (s *survey) tryResources(plan ModuleProbes) (attempts []attempt) {
 // repeatStray403s repeats each module's first request that got an inconclusive 403, because gateways send stray ones. If nothing has
 // proved the login, it does so only after a single 403: a gateway may be hiding a 401, and more requests could then lock the account.
 func (s *survey) repeatStray403s() {
-	if s.findings.Login != LoginAccepted && len(s.blocked()) > 1 {
+	if s.findings.Login != LoginAccepted && len(s.inconclusive403Attempts()) > 1 {
 		return
 	}
 
-	for _, attempts := range s.modules {
-		if i := slices.IndexFunc(attempts, attempt.blocked); i >= 0 && !s.ended {
-			attempts[i].answer = s.request(attempts[i].resource)
+	for _, attempts := range s.attemptsByModule {
+		if i := slices.IndexFunc(attempts, probeAttempt.gotInconclusive403); i >= 0 && !s.ended {
+			attempts[i].answer = s.probeAndUpdateResult(attempts[i].resource)
 		}
 	}
 }
 
-func (a attempt) blocked() bool { return isInconclusive403(a.answer) }
+func (a probeAttempt) gotInconclusive403() bool { return isInconclusive403(a.answer) }
 
-// blocked returns the attempts of all modules that got an inconclusive 403.
-func (s *survey) blocked() []attempt {
-	return slices.DeleteFunc(slices.Concat(s.modules...), func(a attempt) bool { return !a.blocked() })
+// inconclusive403Attempts returns the attempts of all modules that got an inconclusive 403.
+func (s *survey) inconclusive403Attempts() []probeAttempt {
+	return slices.DeleteFunc(slices.Concat(s.attemptsByModule...), func(a probeAttempt) bool { return !a.gotInconclusive403() })
 }
 
 // result returns the findings of a survey that has sent all its requests.
 func (s *survey) result(plans []ModuleProbes) SurveyResult {
-	if blocked := s.blocked(); s.findings.Login == LoginUnproved && len(blocked) > 0 {
-		return SurveyResult{Login: LoginUnproved, Cause: blocked[0].answer, Probe: blocked[0].resource}
+	if blocked := s.inconclusive403Attempts(); s.findings.Login == LoginUnproved && len(blocked) > 0 {
+		return SurveyResult{Login: LoginUnproved, Cause: blocked[0].answer, CauseProbe: blocked[0].resource}
 	}
 	if s.findings.Login != LoginAccepted && s.ended {
 		return s.findings
@@ -148,25 +148,25 @@ func (s *survey) result(plans []ModuleProbes) SurveyResult {
 
 	findings := s.findings
 	for i, plan := range plans {
-		findings.Modules = append(findings.Modules, findingOf(plan.Module, s.modules[i]))
+		findings.Modules = append(findings.Modules, findingOf(plan.Module, s.attemptsByModule[i]))
 	}
 	return findings
 }
 
 // findingOf returns what the attempts show about a module.
-func findingOf(module Module, attempts []attempt) Finding {
+func findingOf(module Module, attempts []probeAttempt) Finding {
 	finding := Finding{Module: module, Result: ModuleInError, Detail: "not queried, because an earlier request got no response"}
 	for _, a := range attempts {
-		finding = finding.with(a.resource, a.answer)
-		if !shouldTryNext(a.answer) { // after a stray 403, the fallbacks do not count
+		finding = finding.afterProbeAnswer(a.resource, a.answer)
+		if !shouldTryNextProbe(a.answer) { // after a stray 403, the fallbacks do not count
 			break
 		}
 	}
 	return finding
 }
 
-// with returns a module's finding after the answer for one more of its resources.
-func (f Finding) with(resource string, answer Answer) Finding {
+// afterProbeAnswer returns a module's finding after the answer for one more of its resources.
+func (f Finding) afterProbeAnswer(resource string, answer Answer) Finding {
 	rows := answer.Outcome == OK || answer.Outcome == NoRows
 	switch {
 	case f.HTTPStatus == http.StatusForbidden && rows:
@@ -186,25 +186,25 @@ func (f Finding) with(resource string, answer Answer) Finding {
 	}
 }
 
-// shouldTryNext reports whether to try the module's next resource. A 404 means that the pod lacks the resource. A 400 means that the
+// shouldTryNextProbe reports whether to try the module's next resource. A 404 means that the pod lacks the resource. A 400 means that the
 // resource requires a "finder" query parameter, as ledgerBalances does.
-func shouldTryNext(answer Answer) bool {
+func shouldTryNextProbe(answer Answer) bool {
 	return answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest || isInconclusive403(answer)
 }
 
-// request sends one request, updates the login result from its answer, and ends the survey if necessary.
-func (s *survey) request(resource string) Answer {
+// probeAndUpdateResult sends one request, updates the login result from its answer, and ends the survey if necessary.
+func (s *survey) probeAndUpdateResult(resource string) Answer {
 	answer := s.ask(resource)
 	s.findings.Cause = answer
-	s.findings.Probe = resource
-	s.saw403 = s.saw403 || isInconclusive403(answer)
+	s.findings.CauseProbe = resource
+	s.sawInconclusive403 = s.sawInconclusive403 || isInconclusive403(answer)
 
 	accepted := s.findings.Login == LoginAccepted
 	switch result := loginResultOf(answer, false); {
 	case result == LoginUnproved:
 		// A catalogue answers 200 without a login. After a 403 that must not keep the survey from the other modules.
-		catalogue := s.saw403 && answer.HTTPStatus == http.StatusOK
-		s.ended = !accepted && !shouldTryNext(answer) && !catalogue
+		catalogue := s.sawInconclusive403 && answer.HTTPStatus == http.StatusOK
+		s.ended = !accepted && !shouldTryNextProbe(answer) && !catalogue
 	case result == LoginUnanswered && accepted:
 		s.findings.LastUnanswered = true
 		s.ended = true

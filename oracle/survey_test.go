@@ -161,7 +161,7 @@ func TestSurvey(t *testing.T) {
 			}
 			plans := make([]oracle.ModuleProbes, len(test.modules))
 			for i, m := range test.modules {
-				plans[i] = oracle.PlanFor(m, test.own[m])
+				plans[i] = oracle.ProbesFor(m, test.own[m])
 			}
 
 			key := login()
@@ -235,7 +235,7 @@ func TestSimulatorServesEveryModule(t *testing.T) {
 	for _, m := range oracle.Modules() {
 		p := startSim(t)
 
-		findings := newClient(t).Survey(within(t, patience), p.endpoint, login(), []oracle.ModuleProbes{oracle.PlanFor(m, "")})
+		findings := newClient(t).Survey(within(t, patience), p.endpoint, login(), []oracle.ModuleProbes{oracle.ProbesFor(m, "")})
 
 		if got, want := resultOf(findings, p).Modules, string(m)+" accessible 200"; got != want {
 			t.Errorf("result = %q, want %q", got, want)

@@ -107,7 +107,7 @@ func TestStalledHandshakeIsRetried(t *testing.T) {
 // and the next check would spend another.
 func TestIncomplete401EndsSurvey(t *testing.T) {
 	t.Parallel()
-	plans := []oracle.ModuleProbes{oracle.PlanFor(oracle.GeneralLedger, ""), oracle.PlanFor(oracle.Payables, "")}
+	plans := []oracle.ModuleProbes{oracle.ProbesFor(oracle.GeneralLedger, ""), oracle.ProbesFor(oracle.Payables, "")}
 	for name, handler := range map[string]http.HandlerFunc{"stalls": hangInBody(401), "breaks off": breakInBody(401)} {
 		inFakeTime(t, name, func(t *testing.T) {
 			p, client := startInMemory(t, handler)
@@ -126,7 +126,7 @@ func TestSetPasswordTimeouts(t *testing.T) {
 	for name, test := range map[string]struct {
 		directory func(pod) oracle.Directory
 		handler   http.HandlerFunc
-		result    oracle.SetResult
+		result    oracle.PasswordSetResult
 		login     oracle.LoginResult
 		answer    oracle.Answer
 	}{

@@ -18,8 +18,8 @@ const (
 	tokenPath = "/oauth2/v1/token" //nolint:gosec // G101: a path
 	// tokenScope requests all of the client's privileges in the domain, as in Oracle's examples.
 	tokenScope = "urn:opc:idm:__myscopes__" //nolint:gosec // G101: a name that Oracle publishes
-	// maxToken limits a token's size, so that it fits into a header. Real tokens have 1 to 4 KiB.
-	maxToken = 16 << 10
+	// maxTokenBytes limits a token's size, so that it fits into a header. Real tokens have 1 to 4 KiB.
+	maxTokenBytes = 16 << 10
 	// maxTokenLife caps a token's reported lifetime, which is normally an hour.
 	maxTokenLife = 24 * time.Hour
 )
@@ -59,7 +59,7 @@ func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential,
 // requestToken logs in as a directory's client. The outcome is OK if a token was issued.
 func (c *Client) requestToken(ctx context.Context, directory Directory) (issuedToken, Answer) {
 	var issued issuedToken
-	r := tokenRequest(clientGrant(directory.Login, tokenScope), &issued)
+	r := tokenEndpointRequest(clientGrant(directory.Login, tokenScope), &issued)
 	r.override = func(response reply, outcome Outcome) Outcome {
 		if response.status < http.StatusInternalServerError && lacksGrant(objectFrom(response.body).text("error")) {
 			return Forbidden
@@ -78,14 +78,14 @@ func (c *Client) requestToken(ctx context.Context, directory Directory) (issuedT
 func clientGrant(client Login, scope string) request {
 	return request{
 		form: url.Values{"grant_type": {"client_credentials"}, "scope": {scope}}.Encode(),
-		auth: credential{login: client, client: true},
+		auth: credential{login: client, isOAuthClient: true},
 	}
 }
 
-// tokenRequest returns the request that sends a grant to the token endpoint, and stores the token in issued.
-func tokenRequest(grant request, issued *issuedToken) request {
+// tokenEndpointRequest returns the request that sends a grant to the token endpoint, and stores the token in issued.
+func tokenEndpointRequest(grant request, issued *issuedToken) request {
 	grant.method = http.MethodPost
-	grant.place = tokenPath
+	grant.pathAndQuery = tokenPath
 	grant.accept = acceptSCIM
 	grant.yieldsSecret = true
 	grant.parse = func(status int, body []byte) (outcome Outcome, words string) {
@@ -110,7 +110,7 @@ func parseToken(status int, body []byte) (issuedToken, Outcome) {
 
 	token := value.text("access_token")
 	kind := value.text("token_type")
-	if status != http.StatusOK || token == "" || len(token) > maxToken || !isVisibleASCII(token) {
+	if status != http.StatusOK || token == "" || len(token) > maxTokenBytes || !isVisibleASCII(token) {
 		return issuedToken{}, UnexpectedContent
 	}
 	if kind != "" && !strings.EqualFold(kind, "Bearer") { // only bearer tokens are supported
@@ -156,60 +156,60 @@ const (
 	maxTokens = 256
 )
 
-// tokens keeps the tokens of identity domains, in memory only. Its zero value is empty.
-type tokens struct {
+// directoryTokenCache keeps the tokens of identity domains, in memory only. Its zero value is empty.
+type directoryTokenCache struct {
 	mu    sync.Mutex
-	slots map[tokenOwner]*tokenSlot
+	slots map[tokenCacheKey]*tokenSlot
 }
 
-// A tokenOwner identifies an OAuth client in the token cache. It omits the client secret, because a map key could be printed.
-type tokenOwner struct{ url, clientID, caCert string }
+// A tokenCacheKey identifies an OAuth client in the token cache. It omits the client secret, because a map key could be printed.
+type tokenCacheKey struct{ url, clientID, caCert string }
 
 // A tokenSlot is the cache entry of one OAuth client.
 type tokenSlot struct {
-	turn        chan struct{} // a lock, held during a login
-	secret      secret.Value  // the client secret that obtained the token
-	token       secret.Value  // zero if no token is cached
-	usableUntil time.Time     // when to stop using the token
-	issued      time.Time
+	loginLock    chan struct{} // a lock, held during a login
+	clientSecret secret.Value  // the client secret that obtained the token
+	token        secret.Value  // zero if no token is cached
+	usableUntil  time.Time     // when to stop using the token
+	issued       time.Time
 }
 
 // find returns the cached token, unless it is about to expire or was obtained with another secret.
-func (t *tokens) find(directory Directory) (secret.Value, bool) {
+func (t *directoryTokenCache) find(directory Directory) (secret.Value, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	slot := t.slot(directory)
-	if slot.token.IsZero() || !slot.secret.Equal(directory.Login.Password) || isOver(slot.usableUntil, clock.Monotonic()) {
+	if slot.token.IsZero() || !slot.clientSecret.Equal(directory.Login.Password) || isOver(slot.usableUntil, clock.Monotonic()) {
 		return secret.Value{}, false
 	}
 	return slot.token, true
 }
 
-// findRecent is like find, but also returns a token issued within the last minute, even if its lifetime is short or unknown.
-func (t *tokens) findRecent(directory Directory) (secret.Value, bool) {
+// findUsableOrRecent is like find, but also returns a token issued within the last minute, even if its lifetime is short or unknown.
+func (t *directoryTokenCache) findUsableOrRecent(directory Directory) (secret.Value, bool) {
 	if token, found := t.find(directory); found {
 		return token, true
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	slot := t.slot(directory)
-	return slot.token, !slot.token.IsZero() && slot.secret.Equal(directory.Login.Password) && time.Since(slot.issued) < time.Minute
+	return slot.token, !slot.token.IsZero() && slot.clientSecret.Equal(directory.Login.Password) && time.Since(slot.issued) < time.Minute
 }
 
 // keep caches a token until shortly before it expires. If the lifetime is unknown, t.find treats the token as already expired, but
-// t.findRecent returns it for a minute.
-func (t *tokens) keep(directory Directory, grant issuedToken) {
+// t.findUsableOrRecent returns it for a minute.
+func (t *directoryTokenCache) keep(directory Directory, grant issuedToken) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	slot := t.slot(directory)
-	slot.secret = directory.Login.Password
+	slot.clientSecret = directory.Login.Password
 	slot.token = grant.token
 	slot.issued = clock.Monotonic()
 	slot.usableUntil = clock.Monotonic().Add(grant.life - tokenMargin)
 }
 
 // drop removes a rejected token, unless another caller has already replaced it.
-func (t *tokens) drop(directory Directory, refused secret.Value) {
+func (t *directoryTokenCache) drop(directory Directory, refused secret.Value) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if slot := t.slot(directory); slot.token.Equal(refused) {
@@ -218,9 +218,9 @@ func (t *tokens) drop(directory Directory, refused secret.Value) {
 }
 
 // lockFetch lets one caller at a time request a token for the directory. The caller must call done after caching the token.
-func (t *tokens) lockFetch(ctx context.Context, directory Directory) (done func(), err error) {
+func (t *directoryTokenCache) lockFetch(ctx context.Context, directory Directory) (done func(), err error) {
 	t.mu.Lock()
-	turn := t.slot(directory).turn
+	turn := t.slot(directory).loginLock
 	t.mu.Unlock()
 	select {
 	case turn <- struct{}{}:
@@ -230,7 +230,7 @@ func (t *tokens) lockFetch(ctx context.Context, directory Directory) (done func(
 	}
 }
 
-func (t *tokens) forget() {
+func (t *directoryTokenCache) forget() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.slots = nil
@@ -238,14 +238,14 @@ func (t *tokens) forget() {
 
 // slot returns the directory's cache entry, creating it if necessary. If the cache is full, it is cleared first, so every directory
 // has to log in again. The caller must hold t.mu.
-func (t *tokens) slot(directory Directory) *tokenSlot {
-	owner := tokenOwner{directory.Endpoint.ServerURL, directory.Login.Username, directory.Endpoint.CACert}
+func (t *directoryTokenCache) slot(directory Directory) *tokenSlot {
+	owner := tokenCacheKey{directory.Endpoint.ServerURL, directory.Login.Username, directory.Endpoint.CACert}
 	slot, found := t.slots[owner]
 	if !found {
 		if t.slots == nil || len(t.slots) >= maxTokens {
-			t.slots = map[tokenOwner]*tokenSlot{}
+			t.slots = map[tokenCacheKey]*tokenSlot{}
 		}
-		slot = &tokenSlot{turn: make(chan struct{}, 1)}
+		slot = &tokenSlot{loginLock: make(chan struct{}, 1)}
 		t.slots[owner] = slot
 	}
 	return slot

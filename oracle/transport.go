@@ -86,7 +86,7 @@ func newTransport(roots *x509.CertPool) *http.Transport {
 				return nil, err
 			}
 
-			// net/http detaches ctx from the request's deadline but keeps its values, so roundTrip passes the deadline as a value.
+			// net/http detaches ctx from the request's deadline but keeps its values, so trackingRoundTripper passes the deadline as a value.
 			deadline, bounded := ctx.Value(deadlineKey{}).(time.Time)
 			if bounded {
 				// Without a deadline, a stalled handshake would continue forever after its request has ended.
@@ -126,18 +126,18 @@ func (c *deadlineConn) Write(data []byte) (int, error) {
 // isOver reports whether the deadline has passed by the monotonic clock or by the wall clock.
 func isOver(deadline, now time.Time) bool { return clock.Left(deadline, now) <= 0 }
 
-// A roundTrip is the http.RoundTripper for one request and its retries. It records how far the latest attempt got.
-type roundTrip struct {
+// A trackingRoundTripper is the http.RoundTripper for one request and its retries. It records how far the latest attempt got.
+type trackingRoundTripper struct {
 	next      http.RoundTripper
 	connected atomic.Bool
 	status    int // 0 until a response arrives
 }
 
-// sent reports whether the latest attempt completed its TLS handshake, and so may have reached the server.
-func (r *roundTrip) sent() bool { return r.connected.Load() }
+// mayHaveReachedServer reports whether the latest attempt completed its TLS handshake, and so may have reached the server.
+func (r *trackingRoundTripper) mayHaveReachedServer() bool { return r.connected.Load() }
 
 // RoundTrip implements http.RoundTripper. It fails if the deadline has passed. An attempt in progress is stopped by deadlineConn.
-func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
+func (r *trackingRoundTripper) RoundTrip(request *http.Request) (*http.Response, error) {
 	// Forget the previous attempt.
 	r.connected.Store(false)
 	r.status = 0

@@ -86,7 +86,7 @@ func parseUsers(usernames []string, mustCount bool, list *userList) func(int, []
 		// Put each user at the index of its name in usernames.
 		users := make([]object, len(usernames))
 		for _, resource := range resources {
-			if problem := assignUser(users, usernames, objectFrom(resource)); problem != "" {
+			if problem := storeUserAtNameIndex(users, usernames, objectFrom(resource)); problem != "" {
 				return UnexpectedContent, problem
 			}
 		}
@@ -95,9 +95,9 @@ func parseUsers(usernames []string, mustCount bool, list *userList) func(int, []
 	}
 }
 
-// assignUser stores user in users at each index at which usernames has its name. It returns the reason why the user does not belong
+// storeUserAtNameIndex stores user in users at each index at which usernames has its name. It returns the reason why the user does not belong
 // in the response, or "". A name may be requested twice, because one domain can serve several pods.
-func assignUser(users []object, usernames []string, user object) (problem string) {
+func storeUserAtNameIndex(users []object, usernames []string, user object) (problem string) {
 	returned := user.text("userName")
 	problem = anotherUser
 	for i, name := range usernames {
@@ -134,8 +134,8 @@ func sameUser(a, b string) bool { return len(a) == len(b) && strings.EqualFold(a
 // plainID matches an ID that is safe as a path segment. Oracle's IDs are 32 hexadecimal digits or a word.
 var plainID = regexp.MustCompile(`^[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}$`)
 
-// identifier returns the ID in the named member of o, or "" if the ID is unsafe in a URL path or contains a secret.
-func identifier(o object, name string, auth credential) string {
+// pathSafeID returns the ID in the named member of o, or "" if the ID is unsafe in a URL path or contains a secret.
+func pathSafeID(o object, name string, auth credential) string {
 	id := o.text(name)
 	if !plainID.MatchString(id) || containsSecret(id, auth) {
 		return ""

@@ -24,8 +24,8 @@ import (
 
 // OAuth identifiers for signed assertions (RFC 7523; Client Assertion, OCI IAM).
 const (
-	assertionGrant = "urn:ietf:params:oauth:grant-type:jwt-bearer"
-	assertionProof = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
+	assertionGrant      = "urn:ietf:params:oauth:grant-type:jwt-bearer"
+	clientAssertionType = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
 )
 
 // assertionBackdate is subtracted from the issue time of an assertion, the signed JWT in a token request. If our clock runs ahead, the
@@ -106,21 +106,21 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Toke
 			"assertion":             {userAssertion.Reveal()},
 			"scope":                 {r.Scope},
 			"client_id":             {r.ClientID},
-			"client_assertion_type": {assertionProof},
+			"client_assertion_type": {clientAssertionType},
 			"client_assertion":      {clientAssertion.Reveal()},
 		}.Encode(),
-		auth: credential{signed: []secret.Value{userAssertion, clientAssertion}},
+		auth: credential{jwtsToRedact: []secret.Value{userAssertion, clientAssertion}},
 	}
-	token, refusal, answer, ahead := c.issue(ctx, r.Endpoint, grant, r.Life)
+	token, refusal, answer, ahead := c.requestTokenByGrant(ctx, r.Endpoint, grant, r.Life)
 	if refusal != NotRefused {
 		answer.Detail = strings.TrimSpace(answer.Detail + clockAdvice(ahead))
 	}
 	return token, refusal, answer
 }
 
-// issue sends the form and the credential of grant to a domain's token endpoint, once. If the domain states no lifetime, the token has
+// requestTokenByGrant sends the form and the credential of grant to a domain's token endpoint, once. If the domain states no lifetime, the token has
 // the given one. After a failure, ahead is how far our clock is ahead of the domain's.
-func (c *Client) issue(
+func (c *Client) requestTokenByGrant(
 	ctx context.Context, domain Endpoint, grant request, life time.Duration,
 ) (_ UserToken, _ TokenRefusal, _ Answer, ahead time.Duration) {
 	began := clock.Monotonic()
@@ -128,7 +128,7 @@ func (c *Client) issue(
 
 	var issued issuedToken
 	var lastReply reply // for the headers and the error code of a failure
-	grant = tokenRequest(grant, &issued)
+	grant = tokenEndpointRequest(grant, &issued)
 	grant.override = func(response reply, outcome Outcome) Outcome {
 		lastReply = response
 		return outcome

@@ -47,7 +47,7 @@ func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error
 func (s *session) survey(ctx context.Context, by credential) oracle.SurveyResult {
 	var plans []oracle.ModuleProbes
 	for _, module := range oracle.Modules() {
-		plans = append(plans, oracle.PlanFor(module, ""))
+		plans = append(plans, oracle.ProbesFor(module, ""))
 	}
 	if !by.token.IsZero() {
 		return s.engine.SurveyByToken(ctx, s.endpoint(s.pod), by.token, plans)
@@ -114,7 +114,7 @@ func lookUpResult(look oracle.LookupResult) string {
 	return "the user was not found: " + string(look.Answer.Outcome)
 }
 
-func factWord(fact oracle.Fact) string {
+func factWord(fact oracle.Tristate) string {
 	if fact == oracle.NotKnown {
 		return "not known"
 	}
@@ -139,8 +139,8 @@ func askDomainEngine(ctx context.Context, s *session) finding {
 		{"locked", status.Locked != oracle.NotKnown},
 		{"expired", status.Expired != oracle.NotKnown},
 		{"must change", status.MustChange != oracle.NotKnown},
-		{"password set", !status.PasswordSet.IsZero()},
-		{"login attempts", status.LoginAttempts != nil},
+		{"password set", !status.PasswordSetAt.IsZero()},
+		{"login attempts", status.FailedLoginCount != nil},
 	} {
 		if !fact.known {
 			unknownFacts = append(unknownFacts, fact.name)

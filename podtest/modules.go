@@ -83,7 +83,7 @@ func isAbsentName(candidate string) bool {
 
 // candidatesOf returns the engine's probes for a module, without those that repeat a resource below latest/, which has its own check.
 func candidatesOf(module oracle.Module) []string {
-	return slices.DeleteFunc(oracle.PlanFor(module, "").Candidates, func(probe string) bool { return !strings.HasPrefix(probe, apiVersion) })
+	return slices.DeleteFunc(oracle.ProbesFor(module, "").Candidates, func(probe string) bool { return !strings.HasPrefix(probe, apiVersion) })
 }
 
 func askCatalogue(ctx context.Context, s *session) finding {

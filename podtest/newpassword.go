@@ -69,7 +69,7 @@ func (s *session) logInWithNew(ctx context.Context) (login oracle.LoginResult, a
 	var plans []oracle.ModuleProbes
 	for _, f := range s.surveyed.Modules {
 		if f.Result != oracle.Missing && f.Result != oracle.ModuleInError {
-			plans = []oracle.ModuleProbes{oracle.PlanFor(f.Module, f.Probe)}
+			plans = []oracle.ModuleProbes{oracle.ProbesFor(f.Module, f.Probe)}
 			break
 		}
 	}

@@ -39,7 +39,7 @@ func (f *passwordFile) add(password secret.Value) error {
 }
 
 // keepOrRemove keeps the added password, unless the directory certainly did not take it.
-func (f *passwordFile) keepOrRemove(result oracle.SetResult) {
+func (f *passwordFile) keepOrRemove(result oracle.PasswordSetResult) {
 	if result == oracle.SetAccepted || result == oracle.SetUnknown {
 		f.size += f.added
 		f.unsure = result == oracle.SetUnknown

@@ -126,7 +126,7 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 	// Some answers end the run.
 	switch answer.status {
 	case http.StatusUnauthorized:
-		s.endReason = oracle.ForeignChallenge(answer.header) // empty if the refusal is Oracle's own
+		s.endReason = oracle.GatewayChallengeMessage(answer.header) // empty if the refusal is Oracle's own
 	case http.StatusTooManyRequests:
 		s.endReason = "the pod answered 429, too many requests"
 	case http.StatusServiceUnavailable:

@@ -18,12 +18,12 @@ type Attempt struct {
 	CredentialVersion int
 	Endpoint          oracle.Endpoint
 	Fingerprint       lockout.Fingerprint // the password's fingerprint
-	Owner             string              // ID of the entry that logs in; set if several entries may share the user
+	EntryID           string              // ID of the entry that logs in; set if several entries may share the user
 	Policy            account.Policy
 	Login             func(ctx context.Context) oracle.SurveyResult // sends the login
 	Permit            sweep.Permit                                  // optional; held while requests are sent
-	Directory         string                                        // the ID of the directory that Look queries, or empty
-	Look              Look                                          // nil without a directory
+	DirectoryID       string                                        // the ID of the directory that Look queries, or empty
+	Lookup            LookupFunc                                    // nil without a directory
 	// Release means that an operator sends a password that Oracle may have refused already, which must not spend the last attempt.
 	Release bool
 	// TokenKind selects the guard's rule for a token. Uncounted means that a refusal of the token is not charged, because it verifies a
@@ -32,8 +32,8 @@ type Attempt struct {
 	Uncounted bool
 	// DryRun means that only the guard's decision is wanted. Nothing is sent or stored.
 	DryRun bool
-	// Stored is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.
-	Stored time.Time
+	// LastStorageWriteAt is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.
+	LastStorageWriteAt time.Time
 	// BeforeSend, if not nil, is called after the login is recorded in the ledger. An error cancels the login. A rotation uses the hook to
 	// read from storage whether another process has taken over. Because each process writes before it reads, at least one of the two
 	// notices the other.
@@ -44,8 +44,8 @@ type Attempt struct {
 type AttemptKind int
 
 const (
-	// noPassword only asks a directory about the user, or sends a token.
-	noPassword AttemptKind = iota
+	// lookupOrToken only asks a directory about the user, or sends a token.
+	lookupOrToken AttemptKind = iota
 
 	// storedLogin sends a stored password or client secret: for a request to a directory, or because an operator asked for a login.
 	storedLogin
@@ -78,45 +78,45 @@ const (
 
 // attemptRules say when an attempt is skipped, and how the login ledger records it.
 type attemptRules struct {
-	skipRejected bool // skip a password that Oracle refused recently
-	skipUnable   bool // skip such a password only while the directory shows a reason for the refusal
-	skipReplaced bool // skip a password that a rotation has replaced
+	skipRejected         bool // skip a password that Oracle refused recently
+	skipPredictedRefusal bool // skip such a password only while the directory shows a reason for the refusal
+	skipReplaced         bool // skip a password that a rotation has replaced
 	// skipJustReplaced skips a password that a write is replacing. The write ends a hold with its login, and a check that is waiting for
 	// that must not log in with the old password before the write is stored.
 	skipJustReplaced bool
 
-	released       bool // a refusal may just mean that Oracle has not finished unlocking the account
-	rotated        bool // the password may have been set by a rotation
-	passwordSet    bool // the engine may just have changed the password, so the directory's earlier answers are outdated
-	passwordChange bool // the request changes the password
+	isRelease             bool // a refusal may just mean that Oracle has not finished unlocking the account
+	mayBeRotationPassword bool // the password may have been set by a rotation
+	followsPasswordSet    bool // the engine may just have changed the password, so the directory's earlier answers are outdated
+	changesPassword       bool // the request changes the password
 }
 
 // rules returns the rules for an attempt of this kind.
 func (k AttemptKind) rules() attemptRules {
 	switch k {
-	case noPassword, storedLogin:
+	case lookupOrToken, storedLogin:
 	case engineCheck:
 		return attemptRules{skipJustReplaced: true}
 	case holdRelease:
-		return attemptRules{released: true}
+		return attemptRules{isRelease: true}
 	case writtenLogin:
 		return attemptRules{skipRejected: true, skipReplaced: true}
 	case confirmedLogin:
 		return attemptRules{skipRejected: true}
 	case writtenRetry:
-		return attemptRules{skipUnable: true, skipReplaced: true}
+		return attemptRules{skipPredictedRefusal: true, skipReplaced: true}
 	case confirmedRetry:
-		return attemptRules{skipUnable: true}
+		return attemptRules{skipPredictedRefusal: true}
 	case rotationLogin:
-		return attemptRules{rotated: true}
+		return attemptRules{mayBeRotationPassword: true}
 	case rotationRelease:
-		return attemptRules{rotated: true, released: true}
+		return attemptRules{mayBeRotationPassword: true, isRelease: true}
 	case rotationProof:
-		return attemptRules{rotated: true, passwordSet: true}
+		return attemptRules{mayBeRotationPassword: true, followsPasswordSet: true}
 	case invalidationProof:
-		return attemptRules{passwordSet: true}
+		return attemptRules{followsPasswordSet: true}
 	case ownPasswordChange:
-		return attemptRules{passwordChange: true}
+		return attemptRules{changesPassword: true}
 	}
 
 	return attemptRules{}

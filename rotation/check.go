@@ -36,10 +36,10 @@ func (e *Engine) Check(ctx context.Context, req CheckRequest) (lockout.Decision,
 
 	planned := snapshot()
 	plan := planCheck(req, planned, clock.Now())
-	defer e.store.TryPinPods(ctx, planned.Integration.Directory) // this check may be the first to log in to a pod of the directory
+	defer e.store.TryBindDirectoryPods(ctx, planned.Integration.Directory) // this check may be the first to log in to a pod of the directory
 
-	tokenLimit := podLimitOf(ctx)
-	tokenLimit.sharesPassword = len(plan.passwordSides) > 0 && req.Trigger != TriggerSchedule
+	tokenLimit := tokenTimeLimitOf(ctx)
+	tokenLimit.alsoTestsPassword = len(plan.passwordSides) > 0 && req.Trigger != TriggerSchedule
 
 	if req.Permit != nil && plan.holdsPermitThroughout() {
 		if err := req.Permit.Take(ctx); err != nil {
@@ -76,7 +76,7 @@ func (e *Engine) checkPasswords(ctx context.Context, req CheckRequest, sides []a
 		return e.checkPassword(ctx, req, sides[0])
 	}
 
-	secondCtx, mergeIndex := jobs.WithOwnIndex(ctx)
+	secondCtx, mergeIndex := jobs.WithStorageIndexCopy(ctx)
 	var secondErr error
 	var running sync.WaitGroup
 	running.Go(func() { _, secondErr = e.checkPassword(secondCtx, req, sides[1]) })
@@ -135,16 +135,16 @@ func (e *Engine) verifyStored(
 		case snapshot.ChecksBarred():
 			return Attempt{}, errRotating
 		}
-		return e.checkAttempt(req, snapshot, credential), nil
+		return e.attemptForCheck(req, snapshot, credential), nil
 	})
 	return verification, checked, err
 }
 
-// checkAttempt builds the login attempt for a check.
-func (e *Engine) checkAttempt(req CheckRequest, s account.Snapshot, credential store.StoredLogin) Attempt {
-	plans := s.Integration.Plans()
+// attemptForCheck builds the login attempt for a check.
+func (e *Engine) attemptForCheck(req CheckRequest, s account.Snapshot, credential store.StoredLogin) Attempt {
+	plans := s.Integration.SelectedModuleProbes()
 	if req.LeastPrivilege {
-		plans = append(plans, s.Integration.ExcessPlans()...)
+		plans = append(plans, s.Integration.UnselectedModuleProbes()...)
 	}
 
 	noOtherPasswordMayBeValid := s.Integration.Rotation.Candidates == 0
@@ -156,9 +156,9 @@ func (e *Engine) checkAttempt(req CheckRequest, s account.Snapshot, credential s
 		kind = holdRelease
 	}
 
-	look := e.directories.Looker(s.Integration)
+	look := e.directories.LookupFuncFor(s.Integration)
 	if req.Trigger == TriggerSchedule {
-		look = e.directories.scheduledLooker(s.Integration)
+		look = e.directories.scheduledLookupFunc(s.Integration)
 	}
 
 	return Attempt{
@@ -173,16 +173,16 @@ func (e *Engine) checkAttempt(req CheckRequest, s account.Snapshot, credential s
 		Login: func(ctx context.Context) oracle.SurveyResult {
 			return e.surveyor.Survey(ctx, credential.Endpoint, credential.Login, plans)
 		},
-		Permit:    req.Permit,
-		Directory: s.Integration.DirectoryID,
-		Look:      look,
+		Permit:      req.Permit,
+		DirectoryID: s.Integration.DirectoryID,
+		Lookup:      look,
 	}
 }
 
 // saveCheck stores what the login and the directory have shown about the checked account. It stores nothing if no request was sent.
 func (e *Engine) saveCheck(ctx context.Context, req CheckRequest, checked account.Snapshot, verification account.Verification) error {
 	loginAllowed := verification.Decision.Denial == lockout.Allowed
-	if !loginAllowed && !verification.Asked {
+	if !loginAllowed && !verification.DirectoryAsked {
 		return nil
 	}
 
@@ -194,7 +194,7 @@ func (e *Engine) saveCheck(ctx context.Context, req CheckRequest, checked accoun
 		At:         now,
 		Kind:       req.Trigger.eventKind(),
 		Actor:      req.Actor,
-		Always:     loginAllowed && req.Trigger == TriggerRelease,
+		ForceEvent: loginAllowed && req.Trigger == TriggerRelease,
 		AcceptedAt: verification.AcceptedAt(),
 		Decide: func(s account.Snapshot) account.Record {
 			if !loginAllowed {
@@ -218,7 +218,7 @@ func (e *Engine) tryCandidates(ctx context.Context, req CheckRequest, side accou
 
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.Name}
 	_, err := e.rotator.TryCandidates(ctx, owner, side, needed)
-	if errors.Is(err, ErrRunning) || errors.Is(err, store.ErrOvertaken) { // somebody else is dealing with the passwords
+	if errors.Is(err, ErrRunning) || errors.Is(err, store.ErrConcurrentChange) { // somebody else is dealing with the passwords
 		return nil
 	}
 	return err

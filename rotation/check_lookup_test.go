@@ -112,7 +112,7 @@ func TestLookupIsDatedByItsAnswer(t *testing.T) {
 		answered := time.Now()
 		f.before(mounttest.CallLookUpByToken, func() { f.storage.SetHook(mounttest.On(mounttest.Get, "ledger/", delay(3*time.Second))) })
 		f.Check()
-		if got := f.ledger(mounttest.User).Observation.Observed; !got.Equal(answered) || time.Since(answered) < 3*time.Second {
+		if got := f.ledger(mounttest.User).Observation.ObservedAt; !got.Equal(answered) || time.Since(answered) < 3*time.Second {
 			t.Errorf("the answer of %v is dated %v", answered, got)
 		}
 	})

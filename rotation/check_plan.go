@@ -77,7 +77,7 @@ func planCheck(req CheckRequest, s account.Snapshot, now time.Time) checkPlan {
 
 	case req.Trigger == TriggerForce,
 		req.Trigger == TriggerRequest && !s.PasswordLoginsEnded(),
-		isDue(s.PasswordDueAt(now), now):
+		isDue(s.NextPasswordCheckAt(now), now):
 		return checkPlan{testsToken: true, passwordSides: sides}
 	}
 	return checkPlan{testsToken: true}
@@ -98,5 +98,5 @@ func (p checkPlan) endsWithToken(req CheckRequest, s account.Snapshot) bool {
 func (p checkPlan) retestsToken(req CheckRequest, before, after account.Snapshot) bool {
 	outageEnded := before.TokenSharesOutage() && after.EffectiveRecord().LastSuccess.After(before.EffectiveRecord().LastSuccess)
 	released := req.Trigger == TriggerRelease && req.Side == account.SideCurrent
-	return outageEnded || (released && !p.testsToken && after.TokenRecord().Login == account.LoginRefused)
+	return outageEnded || (released && !p.testsToken && after.TokenRecord().LastLoginResult == account.LoginRefused)
 }

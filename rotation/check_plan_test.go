@@ -28,7 +28,7 @@ func TestPlanCheck(t *testing.T) {
 	pair := accounttest.BesideStandby()
 	token := accounttest.WithToken()
 	untestedToken := accounttest.WithToken(func(access *account.TokenAccess) { access.Record = account.Record{} })
-	notDue := func(s *account.Snapshot) { s.Record.Slot = accounttest.Start.Add(account.Day) }
+	notDue := func(s *account.Snapshot) { s.Record.NextCheckSlot = accounttest.Start.Add(account.Day) }
 	loginsEnded := func(s *account.Snapshot) {
 		s.Record.LastSuccess = time.Time{}
 		s.Ledger = accounttest.Spent(lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Subject: s.Integration.Subject()})

@@ -17,7 +17,7 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 	}
 
 	return w.store.Update(ctx, store.DirectoryRef(name), func(tx *store.EntryWriter) error {
-		if err := store.CheckUnused(w.cache, store.DirectoryRef(name)); err != nil {
+		if err := store.CheckUnreferenced(w.cache, store.DirectoryRef(name)); err != nil {
 			return err
 		}
 
@@ -34,7 +34,7 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 
 		if found {
 			d := cached.Entry.ToAccount(name)
-			w.forgetAccount(ctx, d.Account(), name)
+			w.deleteUnusedLedger(ctx, d.Account(), name)
 		}
 		return nil
 	})
@@ -55,7 +55,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 				"to delete every password that may be valid, run `vault delete MOUNT/integrations/%[2]s force=true`", phase, name)
 		}
 
-		if err := w.pinPods(ctx, entry); err != nil {
+		if err := w.bindPods(ctx, entry); err != nil {
 			return err
 		}
 		if err := tx.Delete(ctx, store.IntegrationRef(name)); err != nil || !found {
@@ -63,14 +63,14 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 		}
 
 		for _, user := range append(entry.Accounts(), entry.FormerAccounts()...) {
-			w.forgetAccount(ctx, user, name)
+			w.deleteUnusedLedger(ctx, user, name)
 		}
 		return nil
 	})
 }
 
-// forgetAccount deletes an account's login ledger if no entry uses the account and the ledger lists no failed logins.
-func (w *Writer) forgetAccount(ctx context.Context, user account.ID, name string) {
+// deleteUnusedLedger deletes an account's login ledger if no entry uses the account and the ledger lists no failed logins.
+func (w *Writer) deleteUnusedLedger(ctx context.Context, user account.ID, name string) {
 	if w.cache.UsesAccount(user) {
 		return // a directory and an integration can share one account
 	}

@@ -16,17 +16,17 @@ import (
 
 // directoryDue returns a directory's next action and when it is due.
 func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.Time) {
-	action, due := e.directoryRoutine(name, now)
+	action, due := e.directoryDueWithoutRetry(name, now)
 	if retry, _ := e.directories.nextRetry(name, now); !retry.IsZero() && (due.IsZero() || retry.Before(due)) {
 		return account.ActionCheck, retry
 	}
 	return action, due
 }
 
-// directoryRoutine is like directoryDue, without the retry. A directory for an identity domain is checked only after a failed
+// directoryDueWithoutRetry is like directoryDue, without the retry. A directory for an identity domain is checked only after a failed
 // login, or if a signer uses the directory to renew certificates. Otherwise the checks of its integrations are enough, because they use the
 // directory's login.
-func (e *Engine) directoryRoutine(name string, now time.Time) (account.Action, time.Time) {
+func (e *Engine) directoryDueWithoutRetry(name string, now time.Time) (account.Action, time.Time) {
 	known, found := e.cache.Directory(name)
 	if !found {
 		return account.ActionSkip, time.Time{}
@@ -34,7 +34,7 @@ func (e *Engine) directoryRoutine(name string, now time.Time) (account.Action, t
 
 	s := e.cache.DirectorySnapshot(name, known)
 	if known.Entry.Kind == oracle.FusionDirectory {
-		return account.ActionRotate, s.DirectoryDue(now)
+		return account.ActionRotate, s.DirectoryRotationDueAt(now)
 	}
 
 	renews := slices.ContainsFunc(e.cache.SignerNames(), func(signer string) bool {
@@ -44,13 +44,13 @@ func (e *Engine) directoryRoutine(name string, now time.Time) (account.Action, t
 	if !renews && len(s.Ledger.Charges) == 0 {
 		return account.ActionSkip, time.Time{}
 	}
-	return account.ActionCheck, account.ClientCheckAt(known.Health, s.Ledger, s.Policy, known.Entry.Modified, now)
+	return account.ActionCheck, account.NextOAuthClientCheckAt(known.Health, s.Ledger, s.Policy, known.Entry.Modified, now)
 }
 
-func (e *Engine) directoryTimes(name string, now time.Time) (sweep.Times, bool) {
+func (e *Engine) directoryTimes(name string, now time.Time) (sweep.JobTimes, bool) {
 	known, found := e.cache.Directory(name)
 	_, due := e.directoryDue(name, now)
-	return sweep.Times{Host: known.Entry.URL, Due: due}, found
+	return sweep.JobTimes{Host: known.Entry.URL, DueAt: due}, found
 }
 
 // sweepDirectory runs a directory's due check or rotation.
@@ -76,7 +76,7 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	options := RotateOptions{By: lockout.ByEngine, Actor: account.ActorEngine}
 
 	var err error
-	routine, routineDue := e.directoryRoutine(name, clock.Now())
+	routine, routineDue := e.directoryDueWithoutRetry(name, clock.Now())
 	switch s := snapshot(); {
 	case routine == account.ActionCheck && isDue(routineDue, clock.Now()):
 		err = e.directories.checkClient(ctx, name)
@@ -91,7 +91,7 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	}
 
 	result.Action = action
-	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
+	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrConcurrentChange) {
 		result.Failed = true
 		result.Reason = "storage"
 		e.vault.Logger().Error("directory rotation or check stopped by an internal error", "directory", name, "error", err)

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// An unreachable directory is tried once more after account.ShortFault, which shows whether its fault lasts. Checks and rounds find
+// An unreachable directory is tried once more after account.LastingFaultThreshold, which shows whether its fault lasts. Checks and rounds find
 // the end of a fault that does.
 
 // nextRetry returns when the directory's retry is due, or zero if there is none, and reports whether that must not log in.
@@ -54,12 +54,12 @@ func (c *DirectoryClient) retry(ctx context.Context, name string) error {
 	return nil
 }
 
-// scheduledLooker is like Looker for a scheduled check. Between an unanswered login and the retry, it leaves the directory alone,
+// scheduledLookupFunc is like LookupFuncFor for a scheduled check. Between an unanswered login and the retry, it leaves the directory alone,
 // because a second unanswered login in one short fault would hold it until somebody releases it.
-func (c *DirectoryClient) scheduledLooker(i account.Integration) Look {
+func (c *DirectoryClient) scheduledLookupFunc(i account.Integration) LookupFunc {
 	at, onlyPing := c.nextRetry(i.Directory, clock.Now())
-	if wait := time.Until(at); onlyPing && wait > 0 && wait <= account.ShortFault {
+	if wait := time.Until(at); onlyPing && wait > 0 && wait <= account.LastingFaultThreshold {
 		return func(context.Context) (TimedStatus, bool) { return TimedStatus{}, false }
 	}
-	return c.Looker(i)
+	return c.LookupFuncFor(i)
 }

@@ -29,7 +29,7 @@ import (
 type LookUps interface {
 	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookupResult
 	LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookupResult, bool)
-	SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.Search, bool)
+	SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.UserSearchResult, bool)
 	// ForgetToken discards the directory's cached token, so that the next LookUp has to log in.
 	ForgetToken(directory oracle.Directory)
 }
@@ -73,10 +73,10 @@ type timedLookUp struct {
 	at time.Time
 }
 
-func (l timedLookUp) seen() TimedStatus { return TimedStatus{Status: l.Status, At: l.at} }
+func (l timedLookUp) timedStatus() TimedStatus { return TimedStatus{Status: l.Status, At: l.at} }
 
-// Looker returns a function that looks up the integration's user, or nil if the integration has no directory.
-func (c *DirectoryClient) Looker(i account.Integration) Look {
+// LookupFuncFor returns a function that looks up the integration's user, or nil if the integration has no directory.
+func (c *DirectoryClient) LookupFuncFor(i account.Integration) LookupFunc {
 	if i.Directory == "" {
 		return nil
 	}
@@ -86,7 +86,7 @@ func (c *DirectoryClient) Looker(i account.Integration) Look {
 		if err != nil && !errors.Is(err, errDirectoryHeld) {
 			c.logError("directory lookup failed", "directory", i.Directory, "integration", i.Name, "error", err)
 		}
-		return look.seen(), err == nil && look.Answered()
+		return look.timedStatus(), err == nil && look.Answered()
 	}
 }
 
@@ -104,7 +104,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 
 	at := clock.Now()
 	c.saveHealth(ctx, d.Directory, look)
-	c.store.NoteLookup(ctx, i, look.Status)
+	c.store.RecordLookupAuditGap(ctx, i, look.Status)
 	return timedLookUp{look, at}, nil
 }
 
@@ -127,7 +127,7 @@ func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirect
 		return d, err
 	}
 
-	backgroundCtx, _ := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
+	backgroundCtx, _ := jobs.WithStorageIndexCopy(ctx) // goroutines must not share Vault's storage index
 	go func() {
 		defer close(healthSaved)
 		detached, cancel := c.detach(backgroundCtx)
@@ -138,7 +138,7 @@ func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirect
 		if err == nil && held {
 			err = errDirectoryHeld
 		}
-		c.store.NoteLookup(detached, i, look.Status)
+		c.store.RecordLookupAuditGap(detached, i, look.Status)
 
 		// Hand over the answer first, so that the caller has it even if storage is slow.
 		answered <- result{look, err}
@@ -181,7 +181,7 @@ func (c *DirectoryClient) lookUpByLogin(
 			return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 		})
 		switch {
-		case d.Written:
+		case d.SecretNotYetStored:
 			attempt.Kind = writtenLogin
 		case by == lockout.ByOperator:
 			attempt.Kind = confirmedLogin
@@ -200,18 +200,18 @@ func (c *DirectoryClient) lookUpByLogin(
 // attempt returns the attempt for the directory's own login, which the function login sends.
 func (d loadedDirectory) attempt(login func(context.Context) oracle.SurveyResult) Attempt {
 	subject := lockout.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
-	if d.Written { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
+	if d.SecretNotYetStored { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
 		subject = lockout.Subject{}
 	}
 
 	return Attempt{
 		Kind:        storedLogin,
 		Subject:     subject,
-		Owner:       d.ID,
+		EntryID:     d.ID,
 		Endpoint:    d.target.Endpoint,
 		Policy:      d.policy,
 		Fingerprint: d.Fingerprint,
-		Directory:   d.WatchedBy,
+		DirectoryID: d.LookupDirectoryID,
 		Login:       login,
 	}
 }
@@ -277,7 +277,7 @@ func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 	}
 
 	// Clear the client's failed logins, so that the lockout guard allows this one.
-	err = c.verifier.update(ctx, d.Account(), func(l lockout.Ledger) lockout.Ledger {
+	err = c.verifier.lockAndUpdateLedger(ctx, d.Account(), func(l lockout.Ledger) lockout.Ledger {
 		l.Charges = nil
 		return l
 	})
@@ -337,7 +337,7 @@ func (c *DirectoryClient) saveHealthSince(ctx context.Context, d account.Directo
 	saveCtx, cancel := jobs.SaveContext(ctx) // ctx may have expired during the lookup
 	defer cancel()
 
-	if err := c.store.SaveHealthSince(saveCtx, d, look, since, clock.Now()); err != nil {
+	if err := c.store.SaveBackdatedHealth(saveCtx, d, look, since, clock.Now()); err != nil {
 		c.logError("failed to store directory health", "directory", d.Name, "error", err)
 	}
 }

@@ -50,15 +50,15 @@ type Engine struct {
 	tokenChecker *tokenChecker
 	rotator      *Rotator
 	sweeper      *sweep.Sweeper
-	locks        keylock.Locks[string] // serializes calls to recheck and calls to Vault's rotation manager
+	callLocks    keylock.Locks[string] // serializes calls to recheck and calls to Vault's rotation manager
 	close        func()
 
 	runningChecks runningChecks
 
 	directoriesChanged chan struct{} // signals a change of a directory or of the settings
 
-	scheduleMu    sync.Mutex
-	scheduledLoad int64 // the cache's load count when all entries were last scheduled
+	scheduleMu              sync.Mutex
+	scheduledCacheLoadCount int64 // the cache's load count when all entries were last scheduled
 }
 
 // A Mount holds the parts of one mount that Vault's paths call.
@@ -126,7 +126,7 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 		return nil
 	}
 
-	e.jobs.Loop(ctx, e.store.StartCaching, func(running, work context.Context) {
+	e.jobs.Loop(ctx, e.store.StartCachingPasswords, func(running, work context.Context) {
 		if !e.loadForSweep(running) {
 			return
 		}
@@ -161,16 +161,16 @@ func (e *Engine) pruneAudit(ctx context.Context) {
 
 // Stop refuses new work, waits briefly for running work, and then cancels it.
 func (e *Engine) Stop(context.Context) {
-	e.jobs.Stop(e.store.StopCaching) //nolint:contextcheck // the grace period applies even if Vault's context has ended
+	e.jobs.Stop(e.store.StopCachingPasswords) //nolint:contextcheck // the grace period applies even if Vault's context has ended
 	e.close()
 }
 
 // InvalidateKey invalidates the cached copy of a storage key that another Vault node wrote.
 func (e *Engine) InvalidateKey(_ context.Context, key string) { e.store.InvalidateKey(key) }
 
-// CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
-func (e *Engine) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
-	return e.verifier.CountReset(ctx, user, policy)
+// RecordCountReset records an operator's statement that Oracle has reset a user's count of failed logins.
+func (e *Engine) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) error {
+	return e.verifier.RecordCountReset(ctx, user, policy)
 }
 
 // Reconcile uses one login to verify the password that an operator says is valid.
@@ -205,7 +205,7 @@ func (e *Engine) runDetached(ctx context.Context, logKey, name string, work func
 		err     error
 	}
 	done := make(chan ended, 1)
-	workCtx, mergeIndex := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
+	workCtx, mergeIndex := jobs.WithStorageIndexCopy(ctx) // goroutines must not share Vault's storage index
 
 	err := e.jobs.Go(func() {
 		detached, cancel := e.jobs.RotationContext(workCtx)
@@ -235,7 +235,7 @@ func (e *Engine) runDetached(ctx context.Context, logKey, name string, work func
 
 // WithPolicyLock passes the latest version of the named policy to the callback. Calls with the same key run one at a time.
 func (e *Engine) WithPolicyLock(ctx context.Context, key, name string, do func(account.Policy) error) error {
-	unlock, err := e.locks.Lock(ctx, key)
+	unlock, err := e.callLocks.Lock(ctx, key)
 	if err != nil {
 		return err
 	}

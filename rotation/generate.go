@@ -20,9 +20,9 @@ type passwordSource struct {
 	jitter func() float64
 }
 
-// Draw generates a password with the configured Vault password policy, or else with the built-in generator. If wide is set, that uses
+// Generate generates a password with the configured Vault password policy, or else with the built-in generator. If wide is set, that uses
 // all its special characters, because Oracle may not count the plain ones.
-func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error) {
+func (p *passwordSource) Generate(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error) {
 	rules := p.passwordRules(cred, username)
 	policy := cred.Policy.PasswordPolicy
 	if policy == "" {
@@ -75,7 +75,7 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 	rules.Required = d.Required
 	if d.MinNew > 0 {
 		rules.MinNew = d.MinNew
-		rules.Previous = cred.Served(username)
+		rules.Previous = cred.StoredPassword(username)
 	}
 
 	return rules
@@ -89,12 +89,12 @@ func randomJitter() float64 {
 	return account.MinRetryJitter + rand.Float64()*(account.MaxRetryJitter-account.MinRetryJitter)
 }
 
-// draw generates a password. If no password satisfies the directory's cached password rules, draw fetches the rules again, because
+// generatePassword generates a password. If no password satisfies the directory's cached password rules, draw fetches the rules again, because
 // an administrator may have corrected them.
-func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) (secret.Value, error) {
+func (r *Rotator) generatePassword(ctx context.Context, cred account.Credential, wide bool) (secret.Value, error) {
 	username := cred.AccountToRotate().Username
-	password, err := r.source.Draw(ctx, cred, username, wide)
-	if err == nil || cred.Method != account.MethodDirectory {
+	password, err := r.source.Generate(ctx, cred, username, wide)
+	if err == nil || cred.RotationMethod != account.MethodDirectory {
 		return password, err
 	}
 
@@ -104,12 +104,12 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) 
 	}
 
 	user, outcome, otherErr := r.lookUpUser(ctx, cred)
-	if otherErr != nil || outcome.Failure != account.NoFailure || !account.ChangedRules(before, user.Status) {
+	if otherErr != nil || outcome.Failure != account.NoFailure || !account.PasswordRulesChanged(before, user.Status) {
 		return password, err
 	}
 
 	cred.PasswordRules = account.PasswordRules(user.Status)
-	return r.source.Draw(ctx, cred, username, wide)
+	return r.source.Generate(ctx, cred, username, wide)
 }
 
 // regenerateIfRulesChanged returns cred with a newly generated password if the directory's password rules have changed. If the rotation's password was
@@ -117,11 +117,11 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) 
 func (r *Rotator) regenerateIfRulesChanged(
 	ctx context.Context, cred account.Credential, before lockout.Ledger, status oracle.UserStatus,
 ) (account.Credential, error) {
-	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.AccountToRotate().IsOwn(cred.Progress.Password) {
+	if !account.PasswordRulesChanged(before, status) || cred.Progress.SetRequestCount > 0 || cred.AccountToRotate().IsGenerated(cred.Progress.Password) {
 		return cred, nil
 	}
 	cred.PasswordRules = account.PasswordRules(status)
-	password, err := r.source.Draw(ctx, cred, cred.AccountToRotate().Username, cred.Progress.Drawn > 1)
+	password, err := r.source.Generate(ctx, cred, cred.AccountToRotate().Username, cred.Progress.GeneratedPasswordCount > 1)
 	if err != nil {
 		return cred, err
 	}

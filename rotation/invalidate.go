@@ -25,11 +25,11 @@ type ResetOptions struct {
 	Force  bool      // reset the integration's own user even if an operator has released it
 }
 
-// CheckInvalidate returns an error if the integration's own user cannot be reset.
-func (e *Engine) CheckInvalidate(name string) error {
+// CheckPasswordResettable returns an error if the integration's own user cannot be reset.
+func (e *Engine) CheckPasswordResettable(name string) error {
 	entry, _ := e.cache.EntryOf(name)
 	entry.Standby = nil // a standby that another entry uses is skipped later
-	switch s := e.cache.SnapshotWith(name, entry); {
+	switch s := e.cache.SnapshotWithoutCheckResults(name, entry); {
 	case s.Integration.Directory == "" && entry.Client != nil: // a directory would not reset the user whom the client has replaced
 		return usererror.BadRequest("the engine cannot end the logins that this client secret has replaced: end them in Oracle, "+
 			"then run `vault patch MOUNT/integrations/%s forget_former_users=USER`", name)
@@ -38,35 +38,35 @@ func (e *Engine) CheckInvalidate(name string) error {
 			"or omit invalidate and reset the password in Fusion", name)
 	case s.Integration.DirectoryForbids() != nil:
 		return usererror.New(usererror.NotPermitted, "directory: %v", s.Integration.DirectoryForbids())
-	case s.Integration.Rotation.Shared:
+	case s.Integration.Rotation.UserSharedWithDirectory:
 		return usererror.New(usererror.InUse, "a directory logs in with this user's password: give it another user first")
 	}
 
 	return nil
 }
 
-// PlanInvalidation returns what ResetUnheldPasswords would do with each user if entry were stored. It changes nothing.
-func (e *Engine) PlanInvalidation(name string, entry store.IntegrationEntry, o ResetOptions) []account.Reset {
-	var resets []account.Reset
+// PlanPasswordResets returns what ResetUnheldPasswords would do with each user if entry were stored. It changes nothing.
+func (e *Engine) PlanPasswordResets(name string, entry store.IntegrationEntry, o ResetOptions) []account.UserResetReport {
+	var resets []account.UserResetReport
 	for _, target := range e.resetTargets(name, entry, o) {
-		resets = append(resets, target.Plan(o.Before))
+		resets = append(resets, target.PlanReset(o.Before))
 	}
 	return resets
 }
 
 func (e *Engine) resetTargets(name string, entry store.IntegrationEntry, o ResetOptions) []account.ResetTarget {
-	entry.Forgotten = entry.Forgotten && !o.Force
-	return e.cache.ResetTargets(name, entry)
+	entry.UserForgottenByOperator = entry.UserForgottenByOperator && !o.Force
+	return e.cache.ListResetTargets(name, entry)
 }
 
-// ReviewInvalidations asks the identity domain about each user whose invalidation would not be repeated. If the domain shows a later
+// LookUpResetUsers asks the identity domain about each user whose invalidation would not be repeated. If the domain shows a later
 // password change, the next plan resets that user again.
-func (e *Engine) ReviewInvalidations(ctx context.Context, name string, o ResetOptions) error {
+func (e *Engine) LookUpResetUsers(ctx context.Context, name string, o ResetOptions) error {
 	entry, _ := e.cache.EntryOf(name)
 	policy, _ := e.cache.Policy(entry.Policy)
 	for _, target := range e.resetTargets(name, entry, o) {
 		integration := target.Integration
-		if integration.DirectoryKind != oracle.IdentityDomain || target.Plan(o.Before).Result != account.ResetAlreadyInvalidated {
+		if integration.DirectoryKind != oracle.IdentityDomain || target.PlanReset(o.Before).Result != account.ResetAlreadyInvalidated {
 			continue
 		}
 
@@ -74,8 +74,8 @@ func (e *Engine) ReviewInvalidations(ctx context.Context, name string, o ResetOp
 			IntegrationID:     integration.ID,
 			CredentialVersion: integration.CredentialVersion,
 			Policy:            policy,
-			Directory:         integration.DirectoryID,
-			Look:              e.directories.Looker(integration),
+			DirectoryID:       integration.DirectoryID,
+			Lookup:            e.directories.LookupFuncFor(integration),
 		}
 		if err := e.verifier.Observe(ctx, integration.Account(), look); err != nil {
 			return err
@@ -91,10 +91,10 @@ var errStillInvalidating = usererror.New(usererror.RotationOpen,
 // ResetUnheldPasswords ends the passwords that Vault does not hold: that of an integration with only tokens, and those of its former users. For each
 // user it sets a random password, proves it by one login, and discards it. No application needs these passwords, so it is safe to call
 // ResetUnheldPasswords again after a crash or a lost answer.
-func (e *Engine) ResetUnheldPasswords(ctx context.Context, name string, o ResetOptions) ([]account.Reset, error) {
-	done := make(chan []account.Reset, 1) // stays empty after an error, which may come just after runDetached has stopped waiting
+func (e *Engine) ResetUnheldPasswords(ctx context.Context, name string, o ResetOptions) ([]account.UserResetReport, error) {
+	done := make(chan []account.UserResetReport, 1) // stays empty after an error, which may come just after runDetached has stopped waiting
 	_, err := e.runDetached(ctx, "integration", name, func(ctx context.Context) (Outcome, error) {
-		resets, err := e.invalidateAll(ctx, name, o)
+		resets, err := e.resetUsers(ctx, name, o)
 		if err == nil {
 			done <- resets
 		}
@@ -109,21 +109,21 @@ func (e *Engine) ResetUnheldPasswords(ctx context.Context, name string, o ResetO
 	}
 }
 
-// invalidateAll resets the users at the same time, so that a request waits only once for Oracle to apply the new passwords.
-func (e *Engine) invalidateAll(ctx context.Context, name string, o ResetOptions) ([]account.Reset, error) {
+// resetUsers resets the users at the same time, so that a request waits only once for Oracle to apply the new passwords.
+func (e *Engine) resetUsers(ctx context.Context, name string, o ResetOptions) ([]account.UserResetReport, error) {
 	before, err := e.store.Integration(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 
-	resets := e.PlanInvalidation(name, before, o)
+	resets := e.PlanPasswordResets(name, before, o)
 	errs := make([]error, len(resets))
 	var running sync.WaitGroup
 	for i, planned := range resets {
 		if planned.Result == account.ResetWouldInvalidate {
 			// Each goroutine needs its own copy of the Vault storage index in ctx, which the SDK updates without a lock.
-			userCtx, _ := jobs.WithOwnIndex(ctx)
-			running.Go(func() { resets[i], errs[i] = e.invalidateUser(userCtx, name, planned.Username, o) })
+			userCtx, _ := jobs.WithStorageIndexCopy(ctx)
+			running.Go(func() { resets[i], errs[i] = e.resetUser(userCtx, name, planned.Username, o) })
 		}
 	}
 	running.Wait()
@@ -134,46 +134,46 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o ResetOptions)
 	// An integration with only tokens counts as invalidated once all of its users are. A reset may have cleared
 	// that mark, so read it from the entry as it is after the resets.
 	after, _ := e.cache.EntryOf(name)
-	if before.ResetsOwnUser() && !after.Invalidated && account.AllInvalidated(resets) {
+	if before.InvalidationCoversOwnUser() && !after.OldPasswordsInvalidated && account.AllInvalidated(resets) {
 		err = e.store.MarkInvalidated(ctx, name, before)
 	}
 	return resets, err
 }
 
-// invalidateUser resets one user. It holds the account's lock, so no write can verify a password for that user in the meantime. A write that
+// resetUser resets one user. It holds the account's lock, so no write can verify a password for that user in the meantime. A write that
 // has verified one already is safe too: another entry has claimed the account by then, and a write of this entry fails with a conflict.
-func (e *Engine) invalidateUser(ctx context.Context, name, username string, o ResetOptions) (account.Reset, error) {
+func (e *Engine) resetUser(ctx context.Context, name, username string, o ResetOptions) (account.UserResetReport, error) {
 	cached, _ := e.cache.EntryOf(name)
-	unlock, err := e.verifier.LockAccount(ctx, account.IDOf(username, cached.ServerURL))
+	unlock, err := e.verifier.LockAccountMutex(ctx, account.IDOf(username, cached.ServerURL))
 	if err != nil {
-		return account.Reset{}, err
+		return account.UserResetReport{}, err
 	}
 	defer unlock()
 
 	entry, err := e.store.Integration(ctx, name) // reload: the entry may have changed while waiting for the lock
 	if err != nil {
-		return account.Reset{}, err
+		return account.UserResetReport{}, err
 	}
 
 	// Plan again, because the user may have been replaced, released or reset in the meantime.
 	targets := e.resetTargets(name, entry, o)
-	i := slices.IndexFunc(targets, func(t account.ResetTarget) bool { return t.Username == username && t.ReplacedOn == "" })
+	i := slices.IndexFunc(targets, func(t account.ResetTarget) bool { return t.Username == username && t.ReplacedOnServerURL == "" })
 	if i < 0 || entry.ServerURL != cached.ServerURL {
-		return account.Reset{}, store.ErrOvertaken
+		return account.UserResetReport{}, store.ErrConcurrentChange
 	}
-	if reset := targets[i].Plan(o.Before); reset.Result != account.ResetWouldInvalidate {
+	if reset := targets[i].PlanReset(o.Before); reset.Result != account.ResetWouldInvalidate {
 		return reset, nil
 	}
 
 	// Record the request first, so that the audit record has it even if this process dies during the reset.
 	step := account.Invalidation{Time: clock.Now().UTC(), Result: account.ResultRequested}
 	if err := e.store.SaveInvalidation(ctx, name, entry, username, step, account.NoFailure); err != nil {
-		return account.Reset{}, err
+		return account.UserResetReport{}, err
 	}
 
-	reset, why, err := e.reset(ctx, name, targets[i])
+	reset, why, err := e.setAndVerifyPassword(ctx, name, targets[i])
 	if err != nil {
-		return account.Reset{}, err
+		return account.UserResetReport{}, err
 	}
 
 	saveCtx, cancel := jobs.SaveContext(ctx)
@@ -183,14 +183,14 @@ func (e *Engine) invalidateUser(ctx context.Context, name, username string, o Re
 	return reset, e.store.SaveInvalidation(saveCtx, name, entry, username, step, why)
 }
 
-// reset sets a random password through the directory and logs in with it. It returns the failure for the audit record too.
-func (e *Engine) reset(ctx context.Context, name string, target account.ResetTarget) (account.Reset, account.RotationFailure, error) {
+// setAndVerifyPassword sets a random password through the directory and logs in with it. It returns the failure for the audit record too.
+func (e *Engine) setAndVerifyPassword(ctx context.Context, name string, target account.ResetTarget) (account.UserResetReport, account.RotationFailure, error) {
 	cred, err := e.store.LoadCredential(ctx, account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 	if err != nil {
-		return account.Reset{}, account.NoFailure, err
+		return account.UserResetReport{}, account.NoFailure, err
 	}
 	if cred.ServerURL != target.Integration.ServerURL { // the directory's permission is checked for the target's address
-		return account.Reset{}, account.NoFailure, store.ErrOvertaken
+		return account.UserResetReport{}, account.NoFailure, store.ErrConcurrentChange
 	}
 
 	// Borrow the steps of a rotation, with a credential that has the target as its only user. It is never stored.
@@ -210,29 +210,29 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 	}
 
 	// The reset stays unproved if no login can or may be sent.
-	switch blocked := account.ProofBlocked(target.Ledger, user.Status); {
+	switch blocked := account.ProofLoginDenialText(target.Ledger, user.Status); {
 	case target.LoginsEnded && outcome.Failure == account.AnswerLost:
-		return target.Unverified("the directory did not confirm the request (" + outcome.Detail + ")"), outcome.Failure, nil
+		return target.UnverifiedReport("the directory did not confirm the request (" + outcome.Detail + ")"), outcome.Failure, nil
 	case target.LoginsEnded:
-		return target.Untestable(), account.NoFailure, nil
+		return target.UntestableReport(), account.NoFailure, nil
 	case blocked != "":
-		return target.Unverified(blocked), account.LoginHeldBack, nil
+		return target.UnverifiedReport(blocked), account.LoginHeldBack, nil
 	}
 
 	// There is only one login, so give the pod time to accept the password.
 	if !jobs.Sleep(ctx, account.PropagationDelay) {
-		return target.Unverified("the engine stopped before the login"), account.NotProved, nil
+		return target.UnverifiedReport("the engine stopped before the login"), account.NotProved, nil
 	}
-	verification, err := e.rotator.prove(ctx, cred, password)
-	reset := target.Proved(verification, wording.DenialText(verification.Decision))
+	verification, err := e.rotator.verifyResetPassword(ctx, cred, password)
+	reset := target.ReportFromVerification(verification, wording.DenialText(verification.Decision))
 	if err != nil || verification.Accepted() {
 		return reset, account.NoFailure, err
 	}
 	return reset, account.NotProved, nil
 }
 
-func failedReset(target account.ResetTarget, outcome Outcome) account.Reset {
-	reset := target.Failed(outcome.Failure, outcome.Detail)
+func failedReset(target account.ResetTarget, outcome Outcome) account.UserResetReport {
+	reset := target.FailedReport(outcome.Failure, outcome.Detail)
 	reset.Throttled = outcome.Throttled
 	return reset
 }
@@ -241,7 +241,7 @@ func failedReset(target account.ResetTarget, outcome Outcome) account.Reset {
 func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential, status oracle.UserStatus) (secret.Value, Outcome) {
 	cred.PasswordRules = account.PasswordRules(status)
 	const wideAlphabet = true // no application gets this password
-	password, err := r.source.Draw(ctx, cred, cred.Current.Username, wideAlphabet)
+	password, err := r.source.Generate(ctx, cred, cred.Current.Username, wideAlphabet)
 	if err != nil {
 		return password, Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)}
 	}
@@ -254,7 +254,7 @@ func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential
 		return password, Outcome{Failure: account.NotDone, Detail: usererror.Cause(err)}
 	}
 
-	failures := map[oracle.SetResult]account.RotationFailure{ // SetAccepted has none
+	failures := map[oracle.PasswordSetResult]account.RotationFailure{ // SetAccepted has none
 		oracle.SetInvalid: account.PolicyRefused,
 		oracle.SetDenied:  account.DirectoryRefused,
 		oracle.SetNotDone: account.NotDone,
@@ -268,8 +268,8 @@ func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential
 	}
 }
 
-// prove logs in once with a password that is not stored, on the operator's login budget. The caller must hold the account's lock.
-func (r *Rotator) prove(ctx context.Context, cred account.Credential, password secret.Value) (account.Verification, error) {
+// verifyResetPassword logs in once with a password that is not stored, on the operator's login budget. The caller must hold the account's lock.
+func (r *Rotator) verifyResetPassword(ctx context.Context, cred account.Credential, password secret.Value) (account.Verification, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 
@@ -279,15 +279,15 @@ func (r *Rotator) prove(ctx context.Context, cred account.Credential, password s
 		return account.Verification{}, err
 	}
 
-	return r.verifier.verifyLocked(limited, user, lockout.ByOperator, Attempt{
-		IntegrationID:     cred.ID,
+	return r.verifier.verifyWithLockHeld(limited, user, lockout.ByOperator, Attempt{
+		IntegrationID:     cred.OwnerID,
 		CredentialVersion: cred.Integration.CredentialVersion,
 		Endpoint:          cred.Endpoint,
 		Fingerprint:       fingerprint,
 		Kind:              invalidationProof,
 		Policy:            cred.Policy,
-		Directory:         cred.Watcher(),
-		Look:              r.directories.Looker(cred.Integration),
+		DirectoryID:       cred.LookupDirectoryID(),
+		Lookup:            r.directories.LookupFuncFor(cred.Integration),
 		Login: func(ctx context.Context) oracle.SurveyResult {
 			return r.login(ctx, cred, oracle.Login{Username: cred.Current.Username, Password: password})
 		},

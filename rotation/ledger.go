@@ -10,14 +10,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// LockAccount takes the lock that serializes the logins and password changes of one user in this process.
-func (v *Verifier) LockAccount(ctx context.Context, user account.ID) (unlock func(), err error) {
+// LockAccountMutex takes the lock that serializes the logins and password changes of one user in this process.
+func (v *Verifier) LockAccountMutex(ctx context.Context, user account.ID) (unlock func(), err error) {
 	return v.locks.Lock(ctx, user)
 }
 
-// openLedger reads an account's ledger and corrects any timestamps that are in the future. It stores the corrected ledger. Otherwise
+// loadAndRepairLedger reads an account's ledger and corrects any timestamps that are in the future. It stores the corrected ledger. Otherwise
 // every read would reset those timestamps to the current time, which would keep extending a hold on logins.
-func (v *Verifier) openLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
+func (v *Verifier) loadAndRepairLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
@@ -25,7 +25,7 @@ func (v *Verifier) openLedger(ctx context.Context, user account.ID) (lockout.Led
 
 	now := clock.Now()
 	if ledger.HasFutureTimestamps(now) {
-		ledger = ledger.Rebased(now)
+		ledger = ledger.WithFutureTimesClamped(now)
 		if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
 			return lockout.Ledger{}, fmt.Errorf("correct the login ledger: %w", err)
 		}
@@ -33,8 +33,8 @@ func (v *Verifier) openLedger(ctx context.Context, user account.ID) (lockout.Led
 	return ledger, nil
 }
 
-// amend applies a change to the stored ledger. The caller must hold the account's lock.
-func (v *Verifier) amend(ctx context.Context, user account.ID, change func(lockout.Ledger) lockout.Ledger) error {
+// updateLedgerWithLockHeld applies a change to the stored ledger. The caller must hold the account's lock.
+func (v *Verifier) updateLedgerWithLockHeld(ctx context.Context, user account.ID, change func(lockout.Ledger) lockout.Ledger) error {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return fmt.Errorf("read the login ledger: %w", err)
@@ -45,20 +45,20 @@ func (v *Verifier) amend(ctx context.Context, user account.ID, change func(locko
 	return nil
 }
 
-// update is like amend, but takes the account's lock itself.
-func (v *Verifier) update(ctx context.Context, user account.ID, change func(lockout.Ledger) lockout.Ledger) error {
-	unlock, err := v.LockAccount(ctx, user)
+// lockAndUpdateLedger is like amend, but takes the account's lock itself.
+func (v *Verifier) lockAndUpdateLedger(ctx context.Context, user account.ID, change func(lockout.Ledger) lockout.Ledger) error {
+	unlock, err := v.LockAccountMutex(ctx, user)
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	return v.amend(ctx, user, change)
+	return v.updateLedgerWithLockHeld(ctx, user, change)
 }
 
-// PasswordWritten records that an operator stored an unchecked password, and reports whether a scheduled check may try it once. That login
+// RecordUnverifiedPassword records that an operator stored an unchecked password, and reports whether a scheduled check may try it once. That login
 // counts against the operator's login budget. The result is false if Oracle recently refused the password.
-func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint lockout.Fingerprint, policy account.Policy) (bool, error) {
-	unlock, err := v.LockAccount(ctx, user)
+func (v *Verifier) RecordUnverifiedPassword(ctx context.Context, user account.ID, fingerprint lockout.Fingerprint, policy account.Policy) (bool, error) {
+	unlock, err := v.LockAccountMutex(ctx, user)
 	if err != nil {
 		return false, err
 	}
@@ -70,7 +70,7 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 	}
 
 	now := clock.Now()
-	_, refusedRecently := ledger.KnowsRejected(fingerprint, policy.Limits, now)
+	_, refusedRecently := ledger.RecentlyRejected(fingerprint, policy.Limits, now)
 	if ledger.Empty() && ledger.Observation == nil { // the new password makes nothing in the ledger outdated
 		return true, nil
 	}
@@ -80,10 +80,10 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 	return !refusedRecently, nil
 }
 
-// CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
-func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
-	return v.update(ctx, user, func(l lockout.Ledger) lockout.Ledger {
-		v.recoveries.noteRejections(user, l)
+// RecordCountReset records an operator's statement that Oracle has reset a user's count of failed logins.
+func (v *Verifier) RecordCountReset(ctx context.Context, user account.ID, policy account.Policy) error {
+	return v.lockAndUpdateLedger(ctx, user, func(l lockout.Ledger) lockout.Ledger {
+		v.outageRecoveries.noteRejections(user, l)
 
 		v.mu.Lock()
 		defer v.mu.Unlock()
@@ -101,7 +101,7 @@ func (v *Verifier) resetSince(user account.ID, at time.Time) bool {
 
 // DeleteUnusedLedger deletes a user's ledger, unless it lists a login that Oracle may still count towards a lockout.
 func (v *Verifier) DeleteUnusedLedger(ctx context.Context, user account.ID) error {
-	unlock, err := v.LockAccount(ctx, user)
+	unlock, err := v.LockAccountMutex(ctx, user)
 	if err != nil {
 		return err
 	}

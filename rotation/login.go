@@ -31,7 +31,7 @@ type Verifier struct {
 	store  *store.Store
 	locks  keylock.Locks[account.ID]
 
-	recoveries recoveries
+	outageRecoveries outageRecoveries
 
 	mu     sync.Mutex
 	resets map[account.ID]time.Time // when an operator last confirmed that Oracle counts from 0
@@ -40,10 +40,10 @@ type Verifier struct {
 // NewVerifier returns a Verifier.
 func NewVerifier(pinger Pinger, s *store.Store) *Verifier {
 	return &Verifier{
-		pinger:     pinger,
-		store:      s,
-		recoveries: recoveries{cache: s.Cache(), byPod: map[string]map[account.ID]account.Recovery{}},
-		resets:     map[account.ID]time.Time{},
+		pinger:           pinger,
+		store:            s,
+		outageRecoveries: outageRecoveries{cache: s.Cache(), byPod: map[string]map[account.ID]account.RefusalRecovery{}},
+		resets:           map[account.ID]time.Time{},
 	}
 }
 
@@ -60,7 +60,7 @@ func (v *Verifier) Verify(
 		return account.Verification{}, errors.New("verify a login: the context has no deadline to charge it with")
 	}
 
-	unlock, err := v.LockAccount(ctx, user)
+	unlock, err := v.LockAccountMutex(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return outOfTime(), nil
 	}
@@ -77,7 +77,7 @@ func (v *Verifier) Verify(
 	if err != nil {
 		return account.Verification{}, err
 	}
-	return v.verifyLocked(ctx, user, by, a)
+	return v.verifyWithLockHeld(ctx, user, by, a)
 }
 
 // outOfTime returns the result for an attempt that timed out before it could start.
@@ -85,13 +85,13 @@ func outOfTime() account.Verification {
 	return account.Verification{Decision: lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}}
 }
 
-// verifyLocked logs in if the lockout guard allows it. The caller must hold the account's lock.
-func (v *Verifier) verifyLocked(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
+// verifyWithLockHeld logs in if the lockout guard allows it. The caller must hold the account's lock.
+func (v *Verifier) verifyWithLockHeld(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
 	if a.DryRun {
-		return v.decide(ctx, user, by, a)
+		return v.previewDecision(ctx, user, by, a)
 	}
 
-	stored, err := v.openLedger(ctx, user)
+	stored, err := v.loadAndRepairLedger(ctx, user)
 	if err != nil {
 		return account.Verification{}, err
 	}
@@ -99,10 +99,10 @@ func (v *Verifier) verifyLocked(ctx context.Context, user account.ID, by lockout
 	switch {
 	case !a.Release:
 		return v.lookUpAndLogIn(ctx, user, by, a, stored)
-	case !stored.OneAttemptLeft():
+	case !stored.LastAttemptByReaderReports():
 		return v.lookUpAndLogIn(ctx, user, lockout.ByRelease, a, stored)
 	}
-	return v.recoveries.testLastAttempt(ctx, user, func(by lockout.Initiator) (account.Verification, error) {
+	return v.outageRecoveries.testLastAttempt(ctx, user, func(by lockout.Initiator) (account.Verification, error) {
 		return v.lookUpAndLogIn(ctx, user, by, a, stored)
 	})
 }
@@ -112,26 +112,26 @@ func (v *Verifier) lookUpAndLogIn(
 	ctx context.Context, user account.ID, by lockout.Initiator, a Attempt, stored lockout.Ledger,
 ) (account.Verification, error) {
 	var err error
-	ledger := a.applicable(stored)
+	ledger := a.withoutStaleObservation(stored)
 	result := account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}
 
 	// The directory's answer can change the decision either way: it may show an unlock, or that one more refusal would lock
 	// the account. While a login is in flight, the ledger would discard the answer.
-	if a.Look != nil && result.Decision.Denial != lockout.DenyInFlight {
+	if a.Lookup != nil && result.Decision.Denial != lockout.DenyInFlight {
 		if err := a.takePermit(ctx); err != nil {
 			return outOfTime(), nil //nolint:nilerr // nothing was asked
 		}
-		result.Ledger, result.DirectoryAnswered, err = v.firstLook(ctx, user, a, stored)
+		result.Ledger, result.DirectoryAnswered, err = v.lookUpBeforeLogin(ctx, user, a, stored)
 		if err != nil {
 			return account.Verification{}, err
 		}
-		result.Asked = true
-		result.Foreign = result.Ledger.ForeignFailures()
+		result.DirectoryAsked = true
+		result.ForeignFailures = result.Ledger.ForeignFailures()
 		result.Decision = a.allow(ctx, result.Ledger, by)
 	}
 
 	if result.Decision.Denial != lockout.Allowed {
-		if result.Asked { // a login would have stored the directory's answer with its charge
+		if result.DirectoryAsked { // a login would have stored the directory's answer with its charge
 			return result, v.saveObservation(ctx, user, result.Ledger)
 		}
 		return result, nil
@@ -149,11 +149,11 @@ func (v *Verifier) lookUpAndLogIn(
 	// Comparing the user's status before and after the login shows whether the directory counts this user's logins.
 	bothAnswered := result.DirectoryAnswered && result.Findings.Cause.Delivery == oracle.Answered
 	if bothAnswered && result.Ledger.NeedsSecondLookup() {
-		v.secondLook(ctx, user, a, &result, func(l lockout.Ledger, statusAfter oracle.UserStatus) lockout.Ledger {
+		v.lookUpAfterLogin(ctx, user, a, &result, func(l lockout.Ledger, statusAfter oracle.UserStatus) lockout.Ledger {
 			if !hasStatusBefore {
 				return l
 			}
-			return l.AfterLogin(statusBefore, statusAfter, result.Findings.Login)
+			return l.WithLoginTrackingEvidence(statusBefore, statusAfter, result.Findings.Login)
 		})
 	}
 	return result, nil
@@ -166,23 +166,23 @@ func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.In
 
 	// First the rules about this password, which depend on the kind of the attempt.
 	rules := a.Kind.rules()
-	refusedUntil, refusedRecently := ledger.KnowsRejected(a.Fingerprint, a.Policy.Limits, now)
-	replacedAt, replaced := ledger.ReplacedOn(a.Fingerprint)
+	refusedUntil, refusedRecently := ledger.RecentlyRejected(a.Fingerprint, a.Policy.Limits, now)
+	replacedAt, replaced := ledger.ReplacedByRotation(a.Fingerprint)
 	refusalExpected := !a.DryRun && ledger.PredictsRefusal() // a dry run cannot ask the directory whether that still holds
 	switch {
 	case rules.skipRejected && refusedRecently:
 		return lockout.Decision{Denial: lockout.DenyPasswordRefused, Until: refusedUntil}
-	case rules.skipUnable && refusedRecently && refusalExpected:
+	case rules.skipPredictedRefusal && refusedRecently && refusalExpected:
 		return lockout.Decision{Denial: lockout.DenyAccountUnable}
 	case rules.skipJustReplaced && ledger.JustReplaced(a.Fingerprint, now):
 		return lockout.Decision{Denial: lockout.DenyInFlight, Until: now.Add(time.Second)}
 	case rules.skipReplaced && replaced:
-		return lockout.Decision{Denial: lockout.DenyPasswordReplaced, Since: replacedAt}
+		return lockout.Decision{Denial: lockout.DenyPasswordReplaced, PasswordReplacedAt: replacedAt}
 	}
 
 	// Then the guard's rules about the account.
-	if a.Owner != "" {
-		ledger = ledger.HeldFor(a.Owner)
+	if a.EntryID != "" {
+		ledger = ledger.WithHoldScopedTo(a.EntryID)
 	}
 	decision := lockout.Allow(ledger, a.Policy.Limits, by, now)
 
@@ -201,13 +201,13 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 	// Store the charge first, so that the login counts even if this process dies before the answer.
 	deadline, _ := ctx.Deadline()
 	charge := lockout.Charge{
-		ID:            rand.Text(),
-		Subject:       a.Subject,
-		OtherPassword: a.Subject == lockout.Subject{},
-		By:            verification.Decision.By,
-		Change:        a.Kind.rules().passwordChange,
-		Time:          clock.Now(),
-		Deadline:      clock.Wall(deadline),
+		ID:               rand.Text(),
+		Subject:          a.Subject,
+		OtherPassword:    a.Subject == lockout.Subject{},
+		By:               verification.Decision.ChargeTo,
+		IsPasswordChange: a.Kind.rules().changesPassword,
+		Time:             clock.Now(),
+		Deadline:         clock.Wall(deadline),
 	}
 	if err := v.store.StoreLedger(ctx, user, verification.Ledger.WithCharge(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
@@ -217,12 +217,12 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 		return cmp.Or(storeErr, err)
 	}
 
-	findings, pinged := v.send(ctx, a, verification.Decision.Ping)
+	findings, pinged := v.send(ctx, a, verification.Decision.PingFirst)
 
 	// Without a directory, no request follows an accepted login. Another job can have the permit while this one stores.
-	wasLastRequest := a.Look == nil && findings.Login == oracle.LoginAccepted
+	wasLastRequest := a.Lookup == nil && findings.Login == oracle.LoginAccepted
 	if a.Permit != nil && wasLastRequest {
-		a.Permit.Leave()
+		a.Permit.Release()
 	}
 
 	ledger, err := v.storeOutcome(ctx, user, a, charge, findings, pinged)
@@ -271,14 +271,14 @@ func (v *Verifier) storeOutcome(
 	defer cancel()
 
 	// The result may show a gap in the audit record, which can only be seen before the ledger changes.
-	v.store.NoteLogin(ctx, user, a.Fingerprint, f.Login)
+	v.store.RecordLoginAuditGap(ctx, user, a.Fingerprint, f.Login)
 	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
 		return lockout.Ledger{}, fmt.Errorf("read the login ledger to store an outcome: %w", err)
 	}
 
 	now := clock.Now()
-	withoutOtherDirectories := stored.OnlyFromDirectory(a.Directory)
+	withoutOtherDirectories := stored.OnlyFromDirectory(a.DirectoryID)
 	ledger := lockout.WithOutcome(withoutOtherDirectories, charge, f, pinged, now)
 
 	// If the charge is gone, another process has cleared it, and may since have verified a newer password.
@@ -289,37 +289,37 @@ func (v *Verifier) storeOutcome(
 		ledger = ledger.WithRejectedPassword(a.Fingerprint, now)
 
 		// Just after an unlock or an operator's release, a refusal earns one retry. The ledger from before it shows whether that applies.
-		ledger = ledger.WithUnlockDelay(stored, a.Policy.Limits, rules.released, now)
+		ledger = ledger.WithUnlockDelayAfterRefusal(stored, a.Policy.Limits, rules.isRelease, now)
 	case f.Login == oracle.LoginAccepted && !overtaken:
-		ledger = ledger.WithAcceptedPassword(a.Fingerprint, rules.rotated, now)
+		ledger = ledger.WithAcceptedPassword(a.Fingerprint, rules.mayBeRotationPassword, now)
 		ledger = ledger.WithPasswordDate(withoutOtherDirectories)
-		v.recoveries.noteAccepted(user, stored, a.Subject, now)
+		v.outageRecoveries.noteAccepted(user, stored, a.Subject, now)
 	}
 
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
 		return lockout.Ledger{}, fmt.Errorf("store the login's outcome: %w", err)
 	}
-	v.recoveries.noteRejections(user, ledger)
+	v.outageRecoveries.noteRejections(user, ledger)
 	return ledger, nil
 }
 
-// decide returns the lockout guard's decision on an attempt, from the directory's last answer. It sends and stores nothing.
-func (v *Verifier) decide(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
+// previewDecision returns the lockout guard's decision on an attempt, from the directory's last answer. It sends and stores nothing.
+func (v *Verifier) previewDecision(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
 	stored, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return account.Verification{}, fmt.Errorf("read the login ledger: %w", err)
 	}
-	ledger := a.applicable(stored.Rebased(clock.Now()))
+	ledger := a.withoutStaleObservation(stored.WithFutureTimesClamped(clock.Now()))
 	return account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}, nil
 }
 
 // errAnotherLogin prevents a password change while another process is logging in.
 var errAnotherLogin = errors.New("another process is logging in as this user: try again in a minute")
 
-// change sends a request in which a user changes its own password. It skips the lockout guard, because the caller has just
+// sendOwnPasswordChange sends a request in which a user changes its own password. It skips the lockout guard, because the caller has just
 // verified the old password and still holds the account's lock.
-func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
-	stored, err := v.openLedger(ctx, user)
+func (v *Verifier) sendOwnPasswordChange(ctx context.Context, user account.ID, a Attempt) error {
+	stored, err := v.loadAndRepairLedger(ctx, user)
 	if err != nil {
 		return err
 	}
@@ -327,7 +327,7 @@ func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 		return errAnotherLogin
 	}
 	a.Kind = ownPasswordChange
-	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: lockout.Decision{By: lockout.ByEngine}})
+	return v.login(ctx, user, a, &account.Verification{Ledger: a.withoutStaleObservation(stored), Decision: lockout.Decision{ChargeTo: lockout.ByEngine}})
 }
 
 // VerifyToken probes a pod with a token, and counts a refusal as a failed login. If several tokens were already refused, it first
@@ -335,22 +335,22 @@ func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 func (v *Verifier) VerifyToken(
 	ctx context.Context, user account.ID, by lockout.Initiator, a Attempt, survey func(context.Context) oracle.SurveyResult,
 ) (oracle.SurveyResult, lockout.Decision, error) {
-	unlock, err := v.LockAccount(ctx, user)
+	unlock, err := v.LockAccountMutex(ctx, user)
 	if err != nil {
 		return oracle.SurveyResult{}, lockout.Decision{}, err
 	}
 	defer unlock()
 
-	ledger, err := v.openLedger(ctx, user)
+	ledger, err := v.loadAndRepairLedger(ctx, user)
 	if err != nil {
 		return oracle.SurveyResult{}, lockout.Decision{}, err
 	}
 
 	// Skip the directory lookup while another login is in flight, because the ledger would discard the answer.
 	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now()))
-	ledger = a.applicable(ledger)
-	if a.Look != nil && !inFlight && ledger.TokenNeedsLookup() {
-		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
+	ledger = a.withoutStaleObservation(ledger)
+	if a.Lookup != nil && !inFlight && ledger.TokenNeedsLookup() {
+		if ledger, _, err = v.lookUpBeforeLogin(ctx, user, a, ledger); err != nil {
 			return oracle.SurveyResult{}, lockout.Decision{}, err
 		}
 		if err := v.saveObservation(ctx, user, ledger); err != nil {
@@ -381,7 +381,7 @@ func (v *Verifier) VerifyToken(
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	err = v.amend(saveCtx, user, func(l lockout.Ledger) lockout.Ledger {
+	err = v.updateLedgerWithLockHeld(saveCtx, user, func(l lockout.Ledger) lockout.Ledger {
 		if a.Uncounted && findings.Login == oracle.LoginRefused {
 			return l.WithoutCharge(charge.ID)
 		}

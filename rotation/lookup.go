@@ -18,8 +18,8 @@ const (
 	activeNodeWindow = 5 * time.Second
 )
 
-// A Look queries a directory about the attempt's user, and reports whether it answered.
-type Look func(ctx context.Context) (TimedStatus, bool)
+// A LookupFunc queries a directory about the attempt's user, and reports whether it answered.
+type LookupFunc func(ctx context.Context) (TimedStatus, bool)
 
 // TimedStatus is a user's status in a directory, with the time at which the directory answered. If the process is suspended, that time can
 // be long before the status is stored.
@@ -28,13 +28,13 @@ type TimedStatus struct {
 	At     time.Time
 }
 
-// lookOnly queries the directory and stores the answer. The caller must hold the account's lock.
-func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) error {
-	stored, err := v.openLedger(ctx, user)
+// observeWithLockHeld queries the directory and stores the answer. The caller must hold the account's lock.
+func (v *Verifier) observeWithLockHeld(ctx context.Context, user account.ID, a Attempt) error {
+	stored, err := v.loadAndRepairLedger(ctx, user)
 	if err != nil {
 		return err
 	}
-	ledger, _, err := v.firstLook(ctx, user, a, stored)
+	ledger, _, err := v.lookUpBeforeLogin(ctx, user, a, stored)
 	if err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) err
 
 // Observe queries the directory and stores the answer, unless a login is in flight, during which the ledger would discard it.
 func (v *Verifier) Observe(ctx context.Context, user account.ID, a Attempt) error {
-	unlock, err := v.LockAccount(ctx, user)
+	unlock, err := v.LockAccountMutex(ctx, user)
 	if err != nil {
 		return err
 	}
@@ -51,27 +51,27 @@ func (v *Verifier) Observe(ctx context.Context, user account.ID, a Attempt) erro
 	if now := clock.Now(); now.Before(v.store.Cache().LedgerOf(user).InFlightUntil(now)) {
 		return nil
 	}
-	return v.lookOnly(ctx, user, a)
+	return v.observeWithLockHeld(ctx, user, a)
 }
 
-// firstLook queries the directory before a login, and returns the updated ledger without storing it. Only the active Vault node may send
-// the query. So unless the caller has just written to storage, firstLook starts with a write, which fails on other nodes.
-func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored lockout.Ledger) (ledger lockout.Ledger, answered bool, err error) {
-	if clock.Now().Sub(a.Stored) > activeNodeWindow {
+// lookUpBeforeLogin queries the directory before a login, and returns the updated ledger without storing it. Only the active Vault node may send
+// the query. So unless the caller has just written to storage, lookUpBeforeLogin starts with a write, which fails on other nodes.
+func (v *Verifier) lookUpBeforeLogin(ctx context.Context, user account.ID, a Attempt, stored lockout.Ledger) (ledger lockout.Ledger, answered bool, err error) {
+	if clock.Now().Sub(a.LastStorageWriteAt) > activeNodeWindow {
 		if err := v.store.StoreLedger(ctx, user, stored); err != nil {
 			return stored, false, fmt.Errorf("note on the login ledger that the directory is asked: %w", err)
 		}
 	}
-	return v.look(ctx, user, a, a.applicable(stored), nil)
+	return v.lookUpAndReloadLedger(ctx, user, a, a.withoutStaleObservation(stored), nil)
 }
 
-// secondLook queries the directory after a login, to learn how the login affected the user's status and failure count. A failed
+// lookUpAfterLogin queries the directory after a login, to learn how the login affected the user's status and failure count. A failed
 // query does not affect the login's result.
-func (v *Verifier) secondLook(
+func (v *Verifier) lookUpAfterLogin(
 	ctx context.Context, user account.ID, a Attempt, verification *account.Verification, compare func(lockout.Ledger, oracle.UserStatus) lockout.Ledger,
 ) {
-	a.Kind = noPassword // the login has already recorded the password change in the ledger
-	after, _, err := v.look(ctx, user, a, verification.Ledger, compare)
+	a.Kind = lookupOrToken // the login has already recorded the password change in the ledger
+	after, _, err := v.lookUpAndReloadLedger(ctx, user, a, verification.Ledger, compare)
 	if err == nil && v.saveObservation(ctx, user, after) == nil {
 		verification.Ledger = after
 	}
@@ -84,21 +84,21 @@ func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger 
 	return nil
 }
 
-// look queries the directory, and returns the reloaded ledger with the answer added. If there is no answer, look marks the previous answer
+// lookUpAndReloadLedger queries the directory, and returns the reloaded ledger with the answer added. If there is no answer, look marks the previous answer
 // as outdated. The optional compare callback records whether the preceding login changed the user's status in the directory.
-func (v *Verifier) look(
+func (v *Verifier) lookUpAndReloadLedger(
 	ctx context.Context, user account.ID, a Attempt, before lockout.Ledger, compare func(lockout.Ledger, oracle.UserStatus) lockout.Ledger,
 ) (ledger lockout.Ledger, answered bool, err error) {
 	limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	answer, answered := a.Look(limited)
+	answer, answered := a.Lookup(limited)
 
 	// Another process may have changed the ledger during the query.
 	stored, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return before, false, fmt.Errorf("read the login ledger: %w", err)
 	}
-	ledger = a.applicable(stored)
+	ledger = a.withoutStaleObservation(stored)
 	if !answered {
 		return ledger.AfterFailedLookup(), false, nil
 	}
@@ -107,21 +107,21 @@ func (v *Verifier) look(
 		ledger = compare(ledger, answer.Status)
 	}
 	observation := lockout.Observation{
-		Directory:         a.Directory,
+		DirectoryID:       a.DirectoryID,
 		IntegrationID:     a.IntegrationID,
 		CredentialVersion: a.CredentialVersion,
-		Observed:          answer.At,
+		ObservedAt:        answer.At,
 		LedgerRevision:    before.Revision, // if the ledger has changed since, the answer counts as outdated
 		Status:            answer.Status,
 	}
 	return ledger.WithObservation(observation, a.Policy.Limits, answer.At), true, nil
 }
 
-// applicable returns a copy of the ledger for this attempt. It invalidates the last directory answer in the ledger if the password
+// withoutStaleObservation returns a copy of the ledger for this attempt. It invalidates the last directory answer in the ledger if the password
 // may have changed since, or if the attempt uses a different directory.
-func (a Attempt) applicable(l lockout.Ledger) lockout.Ledger {
-	if a.Kind.rules().passwordSet {
+func (a Attempt) withoutStaleObservation(l lockout.Ledger) lockout.Ledger {
+	if a.Kind.rules().followsPasswordSet {
 		l = l.AfterPasswordSet()
 	}
-	return l.OnlyFromDirectory(a.Directory)
+	return l.OnlyFromDirectory(a.DirectoryID)
 }

@@ -36,7 +36,7 @@ func newPace() *pace { return &pace{limiter: rate.NewLimiter(lookupsPerSecond, 1
 // wait blocks until a request may be sent. It returns false if ctx ends first.
 func (p *pace) wait(ctx context.Context) bool {
 	for p.limiter.Wait(ctx) == nil {
-		pause := p.pause(clock.Monotonic())
+		pause := p.remainingPause(clock.Monotonic())
 		if pause <= 0 {
 			return true
 		}
@@ -45,8 +45,8 @@ func (p *pace) wait(ctx context.Context) bool {
 	return false
 }
 
-// pause returns how long requests must still wait after a 429. It doubles the pace for each recoveryTime without one.
-func (p *pace) pause(now time.Time) time.Duration {
+// remainingPause returns how long requests must still wait after a 429. It doubles the pace for each recoveryTime without one.
+func (p *pace) remainingPause(now time.Time) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for p.slowdown > 1 && now.Sub(p.changed) >= recoveryTime {
@@ -71,8 +71,8 @@ func (p *pace) set(slowdown int, from time.Time) {
 	p.limiter.SetLimit(lookupsPerSecond / rate.Limit(slowdown))
 }
 
-// makeRoom counts requests that others will send towards the same limit, and blocks until their time has passed.
-func (p *pace) makeRoom(ctx context.Context, requests int) {
+// reserveAndWait counts requests that others will send towards the same limit, and blocks until their time has passed.
+func (p *pace) reserveAndWait(ctx context.Context, requests int) {
 	for range requests - 1 {
 		p.limiter.Reserve()
 	}

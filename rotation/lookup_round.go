@@ -28,18 +28,18 @@ const (
 	failuresCheckGap = 5 * time.Minute
 )
 
-// round is one pass over the accounts of an identity domain.
-type round struct {
+// lookupRound is one pass over the accounts of an identity domain.
+type lookupRound struct {
 	*domainWatch
-	// started is set for the round after a start, when the stored data may come from a restored snapshot. That round skips an account that a
+	// engineStartedAt is set for the round after a start, when the stored data may come from a restored snapshot. That round skips an account that a
 	// check has looked up since. Other rounds do not, because a lock just after that check would then wait for a whole further round.
-	started      time.Time
-	began, ended time.Time
-	oneByOne     atomic.Bool // the domain answers for one name, but a search for several does not work
+	engineStartedAt  time.Time
+	beganAt, endedAt time.Time
+	oneByOne         atomic.Bool // the domain answers for one name, but a search for several does not work
 
-	logins     map[string]chan struct{} // by directory, for those that have used their one login; closed when it has ended
-	unanswered map[string]bool          // the integrations for which the domain did not answer
-	results    map[string]pollResult    // by directory: an answer if it gave any, and otherwise its last failure
+	directoryLoginDone map[string]chan struct{} // by directory, for those that have used their one login; closed when it has ended
+	unanswered         map[string]bool          // the integrations for which the domain did not answer
+	results            map[string]pollResult    // by directory: an answer if it gave any, and otherwise its last failure
 }
 
 // A batch holds the accounts of one search. They have the same directory.
@@ -53,21 +53,21 @@ func (b batch) usernames() []string {
 	return names
 }
 
-// round looks up the accounts of the named integrations, and returns the finished round.
-func (w *domainWatch) round(ctx context.Context, names []string, started time.Time) *round {
-	r := &round{
-		domainWatch: w,
-		started:     started,
-		began:       clock.Monotonic(),
-		logins:      map[string]chan struct{}{},
-		unanswered:  map[string]bool{},
-		results:     map[string]pollResult{},
+// runRound looks up the accounts of the named integrations, and returns the finished round.
+func (w *domainWatch) runRound(ctx context.Context, names []string, started time.Time) *lookupRound {
+	r := &lookupRound{
+		domainWatch:        w,
+		engineStartedAt:    started,
+		beganAt:            clock.Monotonic(),
+		directoryLoginDone: map[string]chan struct{}{},
+		unanswered:         map[string]bool{},
+		results:            map[string]pollResult{},
 	}
 
 	var group errgroup.Group
 	group.SetLimit(maxSearches)
 	for b := range r.batches(names) {
-		own, _ := jobs.WithOwnIndex(ctx)
+		own, _ := jobs.WithStorageIndexCopy(ctx)
 		group.Go(func() error {
 			r.lookUpBatch(own, b)
 			return nil
@@ -75,20 +75,20 @@ func (w *domainWatch) round(ctx context.Context, names []string, started time.Ti
 	}
 	_ = group.Wait() // always nil
 
-	r.ended = clock.Monotonic()
+	r.endedAt = clock.Monotonic()
 	return r
 }
 
 // batches groups the accounts of the named integrations. It reads each account only when the round reaches it. An account is left out
 // while its check is due, because that looks it up, but the check may be over by then.
-func (r *round) batches(names []string) iter.Seq[batch] {
+func (r *lookupRound) batches(names []string) iter.Seq[batch] {
 	return func(yield func(batch) bool) {
 		// Fill one batch for each directory, and yield it when the next name does not fit.
 		unsent := map[string]batch{}
 		for _, name := range names {
 			// Only the round after the engine's start skips an account that a check has looked up since. Other rounds skip none for that.
-			skipIfLookedUpSince := cmp.Or(r.started, clock.Now())
-			for _, snapshot := range r.accountsOf(name, skipIfLookedUpSince) {
+			skipIfLookedUpSince := cmp.Or(r.engineStartedAt, clock.Now())
+			for _, snapshot := range r.accountsToLookUp(name, skipIfLookedUpSince) {
 				user := snapshot.Integration
 				b := unsent[user.Directory]
 				if len(b) > 0 && !oracle.FitsSearch(append(b.usernames(), user.Username)) {
@@ -110,11 +110,11 @@ func (r *round) batches(names []string) iter.Seq[batch] {
 	}
 }
 
-// accountsOf returns those accounts of an integration that this round should look up, unless a check has done so since the given time.
-func (r *round) accountsOf(name string, since time.Time) []account.Snapshot {
+// accountsToLookUp returns those accounts of an integration that this round should look up, unless a check has done so since the given time.
+func (r *lookupRound) accountsToLookUp(name string, since time.Time) []account.Snapshot {
 	settings := r.engine.cache.Settings()
 	s, found := r.engine.cache.Snapshot(name)
-	turnedOff := settings.DisableSweep || (settings.LookupEvery() == 0 && r.started.IsZero()) // the round after a start needs no period
+	turnedOff := settings.DisableSweep || (settings.LookupEvery() == 0 && r.engineStartedAt.IsZero()) // the round after a start needs no period
 	if !found || turnedOff {
 		return nil
 	}
@@ -122,7 +122,7 @@ func (r *round) accountsOf(name string, since time.Time) []account.Snapshot {
 }
 
 // lookUpBatch looks up a batch with one search if that works, and otherwise with one request for each account.
-func (r *round) lookUpBatch(ctx context.Context, b batch) {
+func (r *lookupRound) lookUpBatch(ctx context.Context, b batch) {
 	if len(b) == 1 || r.oneByOne.Load() {
 		r.lookUpEach(ctx, b)
 		return
@@ -130,9 +130,9 @@ func (r *round) lookUpBatch(ctx context.Context, b batch) {
 
 	// If a search fails, a request for one name tells an outage from a domain that cannot search. The name is random, so that one
 	// failing user hides no others. The search is then repeated, because an outage may have ended between the two requests.
-	search := r.lookUp(ctx, b)
-	if searchFailed(search) && r.lookUp(ctx, batch{b[rand.N(len(b))]}).Answered() { //nolint:gosec // G404: no secret
-		search = r.lookUp(ctx, b)
+	search := r.searchAndScheduleChecks(ctx, b)
+	if searchFailed(search) && r.searchAndScheduleChecks(ctx, batch{b[rand.N(len(b))]}).Answered() { //nolint:gosec // G404: no secret
+		search = r.searchAndScheduleChecks(ctx, b)
 		if searchFailed(search) {
 			r.oneByOne.Store(true)
 			r.lookUpEach(ctx, b)
@@ -157,14 +157,14 @@ func (r *round) lookUpBatch(ctx context.Context, b batch) {
 }
 
 // searchFailed reports whether a search was tried and got no usable answer. A 429 asks for fewer requests, and says nothing about the search.
-func searchFailed(search oracle.Search) bool {
+func searchFailed(search oracle.UserSearchResult) bool {
 	return search.Answer.Outcome != "" && !search.Answered() && !search.Answer.Throttled()
 }
 
 // lookUpEach looks up each account alone, and returns how many of them the domain has.
-func (r *round) lookUpEach(ctx context.Context, b batch) (found int) {
+func (r *lookupRound) lookUpEach(ctx context.Context, b batch) (found int) {
 	for _, i := range b {
-		search := r.lookUp(ctx, batch{i})
+		search := r.searchAndScheduleChecks(ctx, batch{i})
 		if !search.Answered() {
 			r.noteUnanswered(i)
 		}
@@ -175,35 +175,35 @@ func (r *round) lookUpEach(ctx context.Context, b batch) (found int) {
 	return found
 }
 
-// lookUp sends one search, and makes a check due for each account that it shows to have changed.
-func (r *round) lookUp(ctx context.Context, b batch) oracle.Search {
+// searchAndScheduleChecks sends one search, and makes a check due for each account that it shows to have changed.
+func (r *lookupRound) searchAndScheduleChecks(ctx context.Context, b batch) oracle.UserSearchResult {
 	search := r.search(ctx, b)
 	if !search.Answered() {
-		return search.Search
+		return search.UserSearchResult
 	}
 
-	since := cmp.Or(r.started, search.sent)
+	since := cmp.Or(r.engineStartedAt, search.sent)
 	for n, i := range b {
 		status := search.Users[n]
 		if status.Found == oracle.NotKnown {
 			continue
 		}
-		r.engine.store.NoteLookup(ctx, i, status)
+		r.engine.store.RecordLookupAuditGap(ctx, i, status)
 
 		// Read the account again, because a check or write may have ended during the search. A check covers both accounts of
 		// a pair, and its requests count towards the domain's limit too.
-		accounts := r.accountsOf(i.Name, since)
+		accounts := r.accountsToLookUp(i.Name, since)
 		for _, s := range accounts {
-			if s.Integration.Account() == i.Account() && r.checkIfChanged(ctx, s, status) {
-				r.pace.makeRoom(ctx, checkRequests*len(accounts))
+			if s.Integration.Account() == i.Account() && r.scheduleCheckIfChanged(ctx, s, status) {
+				r.pace.reserveAndWait(ctx, checkRequests*len(accounts))
 			}
 		}
 	}
-	return search.Search
+	return search.UserSearchResult
 }
 
-// checkIfChanged makes a check due if status shows a new change, and reports whether it did.
-func (r *round) checkIfChanged(ctx context.Context, s account.Snapshot, status oracle.UserStatus) bool {
+// scheduleCheckIfChanged makes a check due if status shows a new change, and reports whether it did.
+func (r *lookupRound) scheduleCheckIfChanged(ctx context.Context, s account.Snapshot, status oracle.UserStatus) bool {
 	i := s.Integration
 	change, isNew := r.newChange(s, status)
 	if !isNew {
@@ -216,32 +216,32 @@ func (r *round) checkIfChanged(ctx context.Context, s account.Snapshot, status o
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.triggers[i.Account()] = change
+	r.lastTriggeringChanges[i.Account()] = change
 	if change.OnlyFailures() {
-		r.failureChecks[i.Name] = clock.Monotonic()
+		r.failedLoginCheckAt[i.Name] = clock.Monotonic()
 	}
 	return true
 }
 
 // newChange returns the change that status shows, and reports whether it should make a check due. A check normally stores what the domain
 // shows, which ends the change. One that leaves an account out, as a check of only the token does, must not be repeated in every round.
-func (r *round) newChange(s account.Snapshot, status oracle.UserStatus) (change account.LookupChange, isNew bool) {
+func (r *lookupRound) newChange(s account.Snapshot, status oracle.UserStatus) (change account.LookupChange, isNew bool) {
 	i := s.Integration
-	change, changed := s.ChangeSinceCheck(status, !r.started.IsZero())
+	change, changed := s.ChangeSinceCheck(status, !r.engineStartedAt.IsZero())
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !changed {
-		delete(r.triggers, i.Account())
+		delete(r.lastTriggeringChanges, i.Account())
 		return change, false
 	}
-	last, triggered := r.triggers[i.Account()]
+	last, triggered := r.lastTriggeringChanges[i.Account()]
 	repeated := triggered && last == change
-	tooSoon := change.OnlyFailures() && time.Since(r.failureChecks[i.Name]) < failuresCheckGap
+	tooSoon := change.OnlyFailures() && time.Since(r.failedLoginCheckAt[i.Name]) < failuresCheckGap
 	return change, !repeated && !tooSoon
 }
 
-func (r *round) noteUnanswered(accounts ...account.Integration) {
+func (r *lookupRound) noteUnanswered(accounts ...account.Integration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, i := range accounts {

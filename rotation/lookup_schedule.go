@@ -33,20 +33,20 @@ type domainWatch struct {
 	rescheduled chan struct{} // signals that lookup_period may have changed
 	stop        context.CancelFunc
 
-	mu            sync.Mutex                          // guards these fields, and those that the running round changes
-	triggers      map[account.ID]account.LookupChange // the last change that made a check due
-	failureChecks map[string]time.Time                // by integration, when failed logins alone last made a check due
+	mu                    sync.Mutex                          // guards these fields, and those that the running round changes
+	lastTriggeringChanges map[account.ID]account.LookupChange // the last change that made a check due
+	failedLoginCheckAt    map[string]time.Time                // by integration, when failed logins alone last made a check due
 }
 
 func (e *Engine) newDomainWatch(url string, stop context.CancelFunc) *domainWatch {
 	return &domainWatch{
-		engine:        e,
-		url:           url,
-		pace:          newPace(),
-		rescheduled:   make(chan struct{}, 1),
-		stop:          stop,
-		triggers:      map[account.ID]account.LookupChange{},
-		failureChecks: map[string]time.Time{},
+		engine:                e,
+		url:                   url,
+		pace:                  newPace(),
+		rescheduled:           make(chan struct{}, 1),
+		stop:                  stop,
+		lastTriggeringChanges: map[account.ID]account.LookupChange{},
+		failedLoginCheckAt:    map[string]time.Time{},
 	}
 }
 
@@ -120,7 +120,7 @@ func (w *domainWatch) integrations() []string {
 // returns when ctx ends.
 func (w *domainWatch) run(ctx context.Context, first []string) {
 	started := clock.Now()
-	last := w.round(ctx, first, started)
+	last := w.runRound(ctx, first, started)
 	silentSince := last.saveHealth(ctx, nil)
 
 	// The first round is repeated for the integrations that got no answer, with a growing delay and whatever the period.
@@ -130,11 +130,11 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 	for ctx.Err() == nil {
 		select {
 		case <-w.dueAfter(last):
-			last = w.round(ctx, w.integrations(), time.Time{})
+			last = w.runRound(ctx, w.integrations(), time.Time{})
 			silentSince = last.saveHealth(ctx, silentSince)
 		case <-retry:
 			if len(unanswered) > 0 {
-				unanswered = w.round(ctx, slices.Sorted(maps.Keys(unanswered)), started).unanswered
+				unanswered = w.runRound(ctx, slices.Sorted(maps.Keys(unanswered)), started).unanswered
 				retryDelay = min(2*retryDelay, maxLookupRetry)
 				retry = time.After(retryDelay)
 			}
@@ -145,15 +145,15 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 }
 
 // dueAfter returns a channel that receives when the round after last is due, or nil if lookup_period is 0.
-func (w *domainWatch) dueAfter(last *round) <-chan time.Time {
+func (w *domainWatch) dueAfter(last *lookupRound) <-chan time.Time {
 	period := w.engine.cache.Settings().LookupEvery()
 	if period == 0 {
 		return nil
 	}
 
-	due := last.began.Add(period)
+	due := last.beganAt.Add(period)
 	if last.oneByOne.Load() {
-		due = clock.Later(due, last.ended.Add(oneByOnePause))
+		due = clock.Later(due, last.endedAt.Add(oneByOnePause))
 	}
 	return time.After(time.Until(due))
 }

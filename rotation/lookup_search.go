@@ -24,30 +24,30 @@ type pollResult struct {
 
 // A sentSearch is the result of a search, with the time at which it was sent.
 type sentSearch struct {
-	oracle.Search
+	oracle.UserSearchResult
 	sent time.Time
 }
 
 // search asks the domain for the users of a batch, after a login if the directory has no token. Without a token, the outcome is empty. A
 // held directory has no token and may not log in, so nothing is sent for it.
-func (r *round) search(ctx context.Context, b batch) sentSearch {
+func (r *lookupRound) search(ctx context.Context, b batch) sentSearch {
 	search, hasToken := r.pacedSearch(ctx, b)
 	if !hasToken {
-		r.logInOnce(ctx, b[0])
+		r.logInToDirectoryOnce(ctx, b[0])
 		search, _ = r.pacedSearch(ctx, b)
 	}
 	return search
 }
 
 // pacedSearch sends a search at the domain's pace, and tries again after a 429. It reports false if the directory must log in first.
-func (r *round) pacedSearch(ctx context.Context, b batch) (search sentSearch, hasToken bool) {
+func (r *lookupRound) pacedSearch(ctx context.Context, b batch) (search sentSearch, hasToken bool) {
 	for range maxThrottled {
 		if !r.pace.wait(ctx) {
 			return search, true
 		}
 
 		search.sent = clock.Monotonic()
-		search.Search, hasToken = r.engine.directories.pollByToken(ctx, b)
+		search.UserSearchResult, hasToken = r.engine.directories.pollByToken(ctx, b)
 		r.noteResult(b[0], search.sent, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: search.Answer})
 		if !search.Answer.Throttled() {
 			break
@@ -56,13 +56,13 @@ func (r *round) pacedSearch(ctx context.Context, b batch) (search sentSearch, ha
 	return search, hasToken
 }
 
-// logInOnce logs in to the account's directory. If the round has already begun to do so, logInOnce waits until that login has ended.
-func (r *round) logInOnce(ctx context.Context, i account.Integration) {
+// logInToDirectoryOnce logs in to the account's directory. If the round has already begun to do so, logInToDirectoryOnce waits until that login has ended.
+func (r *lookupRound) logInToDirectoryOnce(ctx context.Context, i account.Integration) {
 	r.mu.Lock()
-	ended, used := r.logins[i.Directory]
+	ended, used := r.directoryLoginDone[i.Directory]
 	if !used {
 		ended = make(chan struct{})
-		r.logins[i.Directory] = ended
+		r.directoryLoginDone[i.Directory] = ended
 	}
 	r.mu.Unlock()
 	if used {
@@ -76,7 +76,7 @@ func (r *round) logInOnce(ctx context.Context, i account.Integration) {
 }
 
 // noteResult records the result of a request to the account's directory, unless none was made. A 429 slows the domain's pace.
-func (r *round) noteResult(i account.Integration, sent time.Time, look oracle.LookupResult) {
+func (r *lookupRound) noteResult(i account.Integration, sent time.Time, look oracle.LookupResult) {
 	if look.Answer.Throttled() {
 		r.pace.slowDown(sent, look.Answer.RetryAfter)
 	}
@@ -91,22 +91,22 @@ func (r *round) noteResult(i account.Integration, sent time.Time, look oracle.Lo
 
 // saveHealth stores the health of each directory whose silence is no short fault, or that answers again. A silence counts from the
 // end of the first round without an answer. The argument has those times for the previous round, and saveHealth returns them for this one.
-func (r *round) saveHealth(ctx context.Context, silentSince map[string]time.Time) map[string]time.Time {
+func (r *lookupRound) saveHealth(ctx context.Context, silentSince map[string]time.Time) map[string]time.Time {
 	stillSilent := map[string]time.Time{}
 	for name, result := range r.results {
 		since, wasSilent := silentSince[name]
 		if !wasSilent {
-			since = r.ended
+			since = r.endedAt
 		}
 		if !result.look.Answered() {
 			stillSilent[name] = since
 		}
 
-		switch silence := (account.FailureSeries{First: since, Last: r.ended}); {
+		switch silence := (account.FailureSeries{First: since, Last: r.endedAt}); {
 		case ctx.Err() != nil:
 		case wasSilent && result.look.Answered():
 			r.engine.directories.saveHealth(ctx, result.directory, result.look)
-		case silence.Lasts():
+		case silence.IsLasting():
 			r.engine.directories.saveHealthSince(ctx, result.directory, result.look, clock.Wall(since))
 		}
 	}
@@ -115,7 +115,7 @@ func (r *round) saveHealth(ctx context.Context, silentSince map[string]time.Time
 
 // pollByToken searches for the users of a batch, unless the directory may no longer look up one of them. It reports false if the
 // directory must log in first.
-func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search oracle.Search, hasToken bool) {
+func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search oracle.UserSearchResult, hasToken bool) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 
@@ -124,7 +124,7 @@ func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search orac
 		return search, true // a login would not help
 	}
 
-	search, hasToken = c.lookUps.SearchByToken(ctx, singleRequest(d.target), b.usernames())
+	search, hasToken = c.lookUps.SearchByToken(ctx, withoutExtraRequests(d.target), b.usernames())
 	if hasToken {
 		c.notePoll(ctx, d.Directory, oracle.LookupResult{Login: oracle.LoginUnproved, Answer: search.Answer})
 	}
@@ -144,7 +144,7 @@ func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration
 	login := func(ctx context.Context) oracle.SurveyResult {
 		limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 		defer cancel()
-		look = c.lookUps.LookUp(limited, singleRequest(d.target), i.Username)
+		look = c.lookUps.LookUp(limited, withoutExtraRequests(d.target), i.Username)
 
 		// A login without an answer is not counted. Rounds are so frequent that a short outage would otherwise hold the
 		// directory, and thereby stop rotations.
@@ -164,9 +164,9 @@ func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration
 	return look
 }
 
-// singleRequest returns target without retries and without the read of the password policy, so that a round can pace its requests.
-func singleRequest(target oracle.Directory) oracle.Directory {
-	target.SkipPolicy = true
+// withoutExtraRequests returns target without retries and without the read of the password policy, so that a round can pace its requests.
+func withoutExtraRequests(target oracle.Directory) oracle.Directory {
+	target.SkipPolicyLookup = true
 	target.Endpoint.RetryAttempts = 0
 	return target
 }

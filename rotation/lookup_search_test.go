@@ -25,7 +25,7 @@ func wantState(m *mounttest.Mount, name, state string) {
 }
 
 // changeSearches lets change alter the result of each search, as a domain might.
-func changeSearches(m *mounttest.Mount, change func(names []string, search *oracle.Search)) {
+func changeSearches(m *mounttest.Mount, change func(names []string, search *oracle.UserSearchResult)) {
 	m.Client.After(func(call *mounttest.Call) { change(call.Usernames, &call.Search) }, mounttest.CallSearch)
 }
 
@@ -145,7 +145,7 @@ func TestSearchProvesNoDeletion(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addUsers(m, 9)
-		changeSearches(m, func(names []string, search *oracle.Search) {
+		changeSearches(m, func(names []string, search *oracle.UserSearchResult) {
 			if len(names) > 1 {
 				search.Users[slices.Index(names, mounttest.User)] = oracle.UserStatus{}
 			}
@@ -183,7 +183,7 @@ func TestDomainThatCannotSearchGetsSingleLookupsEveryFiveMinutes(t *testing.T) {
 		"refuses or":         func(m *mounttest.Mount) { setSwitches(m, oraclesim.Switches{DomainRefusesOr: true}) },
 		"ignores the filter": func(m *mounttest.Mount) { setSwitches(m, oraclesim.Switches{DomainIgnoresFilterWithOr: true}) },
 		"reads one term": func(m *mounttest.Mount) {
-			changeSearches(m, func(names []string, search *oracle.Search) {
+			changeSearches(m, func(names []string, search *oracle.UserSearchResult) {
 				if len(names) > 1 {
 					clear(search.Users[1:])
 				}
@@ -276,9 +276,9 @@ func TestOneFailingUserHidesNoOther(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addUsers(m, 19)
-		changeSearches(m, func(names []string, search *oracle.Search) {
+		changeSearches(m, func(names []string, search *oracle.UserSearchResult) {
 			if slices.Contains(names, "API_0") {
-				*search = oracle.Search{Answer: oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered, HTTPStatus: 500}}
+				*search = oracle.UserSearchResult{Answer: oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered, HTTPStatus: 500}}
 			}
 		})
 

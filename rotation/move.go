@@ -25,7 +25,7 @@ var errNotOnPod = usererror.New(usererror.Conflict, "somebody changed its addres
 //
 // The attempt is in the audit record before anything is sent. A password that the new URL has refused is tried again, within the
 // operator's login budget.
-func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
+func (w *Writer) Move(ctx context.Context, move store.MoveApproval, ref store.Reference, actor string) error {
 	unlock, err := w.moving.Lock(ctx, ref) // a concurrent move would not see the failed logins, which change ledgers below
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference,
 	return err
 }
 
-func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
+func (w *Writer) moveWithLedgers(ctx context.Context, move store.MoveApproval, ref store.Reference, actor string) error {
 	if err := w.pingTarget(ctx, move, ref); err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store
 	defer cancel()
 
 	for _, user := range users {
-		if err := w.leaveAddress(ctx, move, user, err == nil); err != nil {
+		if err := w.clearUnusedURLCharges(ctx, move, user, err == nil); err != nil {
 			w.vault.Logger().Error("failed to update a user's failed logins after a pod move", ref.Noun(), ref.Name, "user", user, "error", err)
 		}
 	}
@@ -73,7 +73,7 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store
 }
 
 // pingTarget returns an error if an account would move without a login to an address that does not answer, or with a wrong CA.
-func (w *Writer) pingTarget(ctx context.Context, move store.Move, ref store.Reference) error {
+func (w *Writer) pingTarget(ctx context.Context, move store.MoveApproval, ref store.Reference) error {
 	if len(w.UntestedUsers(move, ref)) == 0 {
 		return nil
 	}
@@ -93,11 +93,11 @@ func (w *Writer) pingTarget(ctx context.Context, move store.Move, ref store.Refe
 	}
 
 	return usererror.New(usererror.Unreachable, "nothing was stored: %s Then repeat the move.",
-		wording.CouldNotAsk(oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: answer}, target.URL))
+		wording.PodUnreachableMessage(oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: answer}, target.URL))
 }
 
 // UntestedUsers returns the users whose passwords Move would take to the new URL without a login.
-func (w *Writer) UntestedUsers(move store.Move, ref store.Reference) (users []string) {
+func (w *Writer) UntestedUsers(move store.MoveApproval, ref store.Reference) (users []string) {
 	if ref.Kind == store.KindDirectory {
 		old, _ := w.cache.Directory(ref.Name)
 		if change, err := w.movedDirectory(move, ref.Name, old.Entry); err == nil && !change.NeedsCheck {
@@ -124,23 +124,23 @@ func (w *Writer) UntestedUsers(move store.Move, ref store.Reference) (users []st
 }
 
 // CheckMove is the dry run of Move.
-func (w *Writer) CheckMove(ctx context.Context, move store.Move, ref store.Reference) error {
+func (w *Writer) CheckMove(ctx context.Context, move store.MoveApproval, ref store.Reference) error {
 	return w.writeMoved(ctx, move, ref, patch.Options{DryRun: true})
 }
 
 // writeMoved writes the new address to one integration or directory, and verifies it there. A dry run sends no login, so it
 // checks instead that the lockout guard would allow those that the write needs.
-func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Reference, options patch.Options) error {
+func (w *Writer) writeMoved(ctx context.Context, move store.MoveApproval, ref store.Reference, options patch.Options) error {
 	options.Name = ref.Name
 	options.Verify = true
-	options.Retry = true
+	options.RetryRefused = true
 	if ref.Kind == store.KindDirectory {
 		return w.writeMovedDirectory(ctx, move, options)
 	}
 	return w.writeMovedIntegration(ctx, move, options)
 }
 
-func (w *Writer) writeMovedDirectory(ctx context.Context, move store.Move, options patch.Options) error {
+func (w *Writer) writeMovedDirectory(ctx context.Context, move store.MoveApproval, options patch.Options) error {
 	old, err := w.storedDirectory(ctx, options.Name)
 	if err != nil {
 		return err
@@ -159,7 +159,7 @@ func (w *Writer) writeMovedDirectory(ctx context.Context, move store.Move, optio
 	return nil
 }
 
-func (w *Writer) writeMovedIntegration(ctx context.Context, move store.Move, options patch.Options) error {
+func (w *Writer) writeMovedIntegration(ctx context.Context, move store.MoveApproval, options patch.Options) error {
 	old, err := w.storedIntegration(ctx, options.Name)
 	if err != nil {
 		return err
@@ -196,7 +196,7 @@ func (w *Writer) writeMovedIntegration(ctx context.Context, move store.Move, opt
 }
 
 // checkBudget asks the lockout guard about a login at the new URL. It counts the failed logins that a real run would copy there.
-func (w *Writer) checkBudget(move store.Move, ref store.Reference, user string, policy account.Policy) error {
+func (w *Writer) checkBudget(move store.MoveApproval, ref store.Reference, user string, policy account.Policy) error {
 	ledger := w.cache.LedgerOf(account.IDOf(user, move.To)).WithChargesOf(w.cache.LedgerOf(account.IDOf(user, move.From)))
 	decision := lockout.Allow(ledger, policy.Limits, lockout.ByOperator, clock.Now())
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight { // a running login would be awaited
@@ -219,35 +219,35 @@ func (w *Writer) entryOf(ref store.Reference) store.Entry {
 }
 
 // movedIntegration returns the change that gives an integration the move's URL and certificate authority.
-func movedIntegration(move store.Move, old store.IntegrationEntry) (patch.IntegrationChange, error) {
+func movedIntegration(move store.MoveApproval, old store.IntegrationEntry) (patch.IntegrationChange, error) {
 	target, changed := move.Target(old)
 	if !changed {
 		return patch.IntegrationChange{}, errNotOnPod
 	}
-	change := patch.IntegrationChange{Entry: old.Clone(), Moves: true}
+	change := patch.IntegrationChange{Entry: old.Clone(), IsPodMove: true}
 	change.Entry.ServerURL = target.URL
 	change.Entry.CACert = target.CACert
-	change.Entry.Rotation = old.Rotation.Moved()
+	change.Entry.Rotation = old.Rotation.AfterPodMove()
 	return change, nil
 }
 
-func (w *Writer) movedDirectory(move store.Move, name string, old store.DirectoryEntry) (patch.DirectoryChange, error) {
+func (w *Writer) movedDirectory(move store.MoveApproval, name string, old store.DirectoryEntry) (patch.DirectoryChange, error) {
 	target, changed := move.Target(old)
 	if !changed {
 		return patch.DirectoryChange{}, errNotOnPod
 	}
 
 	verify := old.Rotation.Phase() == account.PhaseIdle && !w.cache.DirectorySnapshot(name, store.CachedDirectory{Entry: old}).Refusal().Charged
-	change := patch.DirectoryChange{Entry: old.Clone(), NewLogin: verify, NeedsCheck: verify}
+	change := patch.DirectoryChange{Entry: old.Clone(), ChangesLogin: verify, NeedsCheck: verify}
 	change.Entry.URL = target.URL
 	change.Entry.CACert = target.CACert
-	change.Entry.Rotation = old.Rotation.Moved()
-	change.Entry.PasswordSetTime = old.PasswordSet()
+	change.Entry.Rotation = old.Rotation.AfterPodMove()
+	change.Entry.PasswordSetTime = old.EffectivePasswordSetTime()
 	return change, nil
 }
 
 // movingUsers returns the user names of the entry being moved. It omits users that some entry already uses at the new URL.
-func (w *Writer) movingUsers(move store.Move, ref store.Reference) (users []string) {
+func (w *Writer) movingUsers(move store.MoveApproval, ref store.Reference) (users []string) {
 	entry := w.entryOf(ref)
 	for _, login := range entry.Logins() {
 		users = append(users, login.Username)
@@ -255,7 +255,7 @@ func (w *Writer) movingUsers(move store.Move, ref store.Reference) (users []stri
 
 	if integration, ok := entry.(store.IntegrationEntry); ok {
 		for _, former := range integration.FormerUsers() {
-			if former.ReplacedOn == "" { // an invalidation logs in as a former standby
+			if former.ReplacedOnServerURL == "" { // an invalidation logs in as a former standby
 				users = append(users, former.Username)
 			}
 		}
@@ -268,12 +268,12 @@ func (w *Writer) copyCharges(ctx context.Context, from, to account.ID) error {
 	if len(source.Charges) == 0 {
 		return nil
 	}
-	return w.verifier.update(ctx, to, func(l lockout.Ledger) lockout.Ledger { return l.WithChargesOf(source) })
+	return w.verifier.lockAndUpdateLedger(ctx, to, func(l lockout.Ledger) lockout.Ledger { return l.WithChargesOf(source) })
 }
 
-// leaveAddress clears a user's failed logins from the ledger of the unused URL: the old URL after a successful move, or else the new URL.
+// clearUnusedURLCharges clears a user's failed logins from the ledger of the unused URL: the old URL after a successful move, or else the new URL.
 // The ledger of the URL in use keeps a copy of those failures until a successful login or an operator clears them.
-func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string, moved bool) error {
+func (w *Writer) clearUnusedURLCharges(ctx context.Context, move store.MoveApproval, user string, moved bool) error {
 	left := account.IDOf(user, move.From)
 	if !moved {
 		if err := w.copyCharges(ctx, account.IDOf(user, move.To), left); err != nil {
@@ -288,7 +288,7 @@ func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string,
 		return nil
 	}
 
-	return w.verifier.update(ctx, left, func(l lockout.Ledger) lockout.Ledger {
+	return w.verifier.lockAndUpdateLedger(ctx, left, func(l lockout.Ledger) lockout.Ledger {
 		l.Charges = nil
 		return l.AfterFailedLookup() // no check renews the directory's report in this ledger
 	})

@@ -14,18 +14,18 @@ import (
 // recheckWait limits how long a client that reports a refused password waits for the engine to check that password.
 const recheckWait = 5 * time.Second
 
-// A Report is a client's request to check a password that Oracle has refused, or may have refused.
-type Report struct {
+// A FailedLoginReport is a client's request to check a password that Oracle has refused, or may have refused.
+type FailedLoginReport struct {
 	lockout.Report
-	Version int           // the credential version, or 0 if there is no report
-	Age     time.Duration // how long ago the client's latest login failed
+	CredentialVersion int           // the credential version, or 0 if there is no report
+	LastFailureAge    time.Duration // how long ago the client's latest login failed
 	// Unanswered means that Oracle has answered none of the logins. Pods stall far more often than passwords end, so such a report is
 	// not recorded and starts no check. It only asks whether a check has succeeded since.
 	Unanswered bool
 }
 
-// A Watch tells a client whether it may send a password.
-type Watch struct {
+// A PasswordStatus tells a client whether it may send a password.
+type PasswordStatus struct {
 	State account.PasswordState
 	// FailedLogins is the number of the engine's and operators' logins that Oracle may count towards a lock, including one that is running.
 	FailedLogins int
@@ -33,47 +33,47 @@ type Watch struct {
 	ReportedLogins int
 }
 
-// WatchPassword returns an integration and the state of its password. If the client sends a report, WatchPassword first checks the
+// PollPasswordStatus returns an integration and the state of its password. If the client sends a report, PollPasswordStatus first checks the
 // password. Other clients then learn the result without risking failed logins of their own.
-func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) (store.IntegrationEntry, Watch, error) {
-	failedAt := clock.Now().Add(-report.Age)
-	if report.Version > 0 && !report.Unanswered {
-		e.recheck(ctx, name, report, failedAt)
+func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report FailedLoginReport) (store.IntegrationEntry, PasswordStatus, error) {
+	failedAt := clock.Now().Add(-report.LastFailureAge)
+	if report.CredentialVersion > 0 && !report.Unanswered {
+		e.recordReportAndCheck(ctx, name, report, failedAt)
 	}
 
 	// Record that a client is watching before reading the entry, so that the client cannot miss a concurrent rotation. Either the rotation
 	// finds the record and delays the password change, or the entry read below already shows the rotation.
-	e.store.RecordWatch(name)
-	entry, err := e.store.Served(ctx, name)
+	e.store.RecordPasswordStateQuery(name)
+	entry, err := e.store.IntegrationToServe(ctx, name)
 	if err != nil {
-		return entry, Watch{}, err
+		return entry, PasswordStatus{}, err
 	}
 
-	snapshot, err := e.cache.PartialSnapshot(ctx, name, entry)
+	snapshot, err := e.cache.SnapshotWithoutFullLoad(ctx, name, entry)
 	if err != nil {
-		return entry, Watch{}, err
+		return entry, PasswordStatus{}, err
 	}
 
 	// After an edit, only the record shows that a refusal in the ledger is of the stored password.
 	if snapshot.Record, err = e.cache.RecordOf(ctx, name); err != nil {
-		return entry, Watch{}, err
+		return entry, PasswordStatus{}, err
 	}
 
 	state := snapshot.PasswordState(clock.Now())
 
 	// If a check has succeeded with the client's password since its login failed, the password was not at fault.
-	acceptedSince := report.Version == entry.CredentialVersion && !snapshot.EffectiveRecord().LastSuccess.Before(failedAt)
+	acceptedSince := report.CredentialVersion == entry.CredentialVersion && !snapshot.EffectiveRecord().LastSuccess.Before(failedAt)
 	if state == account.PasswordUsable && acceptedSince {
 		state = account.PasswordVerified
 	}
 
-	reported := account.ReportedLogins(snapshot.Ledger, snapshot.Integration.Subject())
-	return entry, Watch{State: state, FailedLogins: len(snapshot.Ledger.Charges), ReportedLogins: reported}, nil
+	reported := account.ReaderFailureCount(snapshot.Ledger, snapshot.Integration.Subject())
+	return entry, PasswordStatus{State: state, FailedLogins: len(snapshot.Ledger.Charges), ReportedLogins: reported}, nil
 }
 
-// recheck records a client's report and checks the password, within the engine's login budget. It does neither if Oracle has accepted the
+// recordReportAndCheck records a client's report and checks the password, within the engine's login budget. It does neither if Oracle has accepted the
 // password since the client's latest login failed.
-func (e *Engine) recheck(ctx context.Context, name string, report Report, failedAt time.Time) {
+func (e *Engine) recordReportAndCheck(ctx context.Context, name string, report FailedLoginReport, failedAt time.Time) {
 	if !e.vault.WriteSafeReplicationState() {
 		return
 	}
@@ -91,24 +91,24 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 		stillRelevant := func() (account.Snapshot, bool) {
 			s, found := e.cache.Snapshot(name)
 			// After a restore, a client may report a later version. Oracle counts those logins too.
-			return s, found && s.Integration.CredentialVersion <= report.Version && !s.EffectiveRecord().LastSuccess.After(failedAt)
+			return s, found && s.Integration.CredentialVersion <= report.CredentialVersion && !s.EffectiveRecord().LastSuccess.After(failedAt)
 		}
 
 		// Record before waiting for another client's check, because a client reports its test only once.
 		if s, ok := stillRelevant(); ok {
-			if err := e.recordReport(detached, s, report, failedAt); err != nil || report.Cleared { // Cleared: Oracle has accepted a later login of the client
+			if err := e.recordReport(detached, s, report, failedAt); err != nil || report.LoginAcceptedAgain { // Cleared: Oracle has accepted a later login of the client
 				return Outcome{}, err
 			}
 		}
 
 		// Many clients report the same failure. They wait for one check, whose result answers the others too.
-		unlock, err := e.locks.Lock(ctx, "recheck/"+name)
+		unlock, err := e.callLocks.Lock(ctx, "recheck/"+name)
 		if err != nil {
 			return Outcome{}, ErrRunning
 		}
 		defer unlock()
 
-		if s, ok := stillRelevant(); ok && s.MayRecheck(clock.Now()) {
+		if s, ok := stillRelevant(); ok && s.MayCheckAfterReport(clock.Now()) {
 			_, err = e.checkPassword(detached, CheckRequest{Name: name, Trigger: TriggerRequest, Actor: report.Actor}, account.SideCurrent)
 		}
 		return Outcome{}, err
@@ -116,16 +116,16 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 }
 
 // recordReport adds a client's failed logins to the ledger. Oracle counts them too, so a login by the engine could lock the account.
-func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Report, failedAt time.Time) error {
-	mayBeReplaced := s.ChecksBarred() && !s.Integration.Rotation.Served
-	if mayBeReplaced || report.Version != s.Integration.CredentialVersion {
-		report.TestRefused = false // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
+func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report FailedLoginReport, failedAt time.Time) error {
+	mayBeReplaced := s.ChecksBarred() && !s.Integration.Rotation.NewPasswordServed
+	if mayBeReplaced || report.CredentialVersion != s.Integration.CredentialVersion {
+		report.PasswordTestRefused = false // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
 	}
 
 	// A client repeats its report until the password works, also after Oracle has stopped counting those logins.
 	user := s.Integration.Account()
 	add := func(l lockout.Ledger) (lockout.Ledger, bool) {
-		if !report.Cleared && (l.Outdates(failedAt) || e.verifier.resetSince(user, failedAt)) {
+		if !report.LoginAcceptedAgain && (l.UnlockClearedReaderFailure(failedAt) || e.verifier.resetSince(user, failedAt)) {
 			return l, false
 		}
 		return l.WithReaderReport(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())
@@ -134,7 +134,7 @@ func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Re
 		return nil
 	}
 
-	return e.verifier.update(ctx, user, func(l lockout.Ledger) lockout.Ledger {
+	return e.verifier.lockAndUpdateLedger(ctx, user, func(l lockout.Ledger) lockout.Ledger {
 		l, _ = add(l)
 		return l
 	})

@@ -14,13 +14,13 @@ import (
 // Reconciled is the result of Reconcile.
 type Reconciled struct {
 	Outcome
-	// Missing means that the engine does not have the password that the operator chose. If false, Decision and Findings describe the login.
-	Missing bool
-	// Writable means that the operator entered another password than the stored one, and no rotation prevents a write of it.
-	Writable bool
-	Decision lockout.Decision
-	Findings oracle.SurveyResult
-	Date     account.DateRemark // about the date of the password that was stored
+	// PasswordMissing means that the engine does not have the password that the operator chose. If false, Decision and Findings describe the login.
+	PasswordMissing bool
+	// CanWritePassword means that the operator entered another password than the stored one, and no rotation prevents a write of it.
+	CanWritePassword   bool
+	Decision           lockout.Decision
+	Findings           oracle.SurveyResult
+	PasswordDateRemark account.DateRemark // about the date of the password that was stored
 }
 
 // Reconcile logs in with the password that an operator says is valid. On success, it stores that password and ends the rotation.
@@ -31,7 +31,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.PasswordOwner, o 
 		return Outcome{}, err
 	})
 	if outcome.Denial != lockout.Allowed { // the wait for the account's lock timed out
-		result.Decision = lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}
+		result.Decision = lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt}
 	}
 	return result, err
 }
@@ -40,14 +40,14 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.PasswordOwner, o 
 // The caller must hold the account's lock.
 func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o account.ReconcileOptions) (Reconciled, error) {
 	// While a change request may still arrive, no login can show which password will be valid.
-	phase := cred.Progress.InPhase()
+	phase := cred.Progress.PhaseOrIdle()
 	if at := cred.Progress.SettlesAt(); phase == account.PhaseSent && clock.Now().Before(at) {
 		return Reconciled{Decision: lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: at}}, nil
 	}
 
 	password := cred.PasswordFor(o)
 	if password.IsZero() {
-		return Reconciled{Missing: true}, nil
+		return Reconciled{PasswordMissing: true}, nil
 	}
 
 	passwords := *cred.Side(o.Side)
@@ -65,24 +65,24 @@ func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o acco
 
 	verified, err := r.verify(ctx, cred, test)
 	result := Reconciled{
-		Writable: o.Statement == account.Adopt && !isStored && phase == account.PhaseIdle,
-		Decision: verified.Decision,
-		Findings: verified.Findings,
+		CanWritePassword: o.Action == account.Adopt && !isStored && phase == account.PhaseIdle,
+		Decision:         verified.Decision,
+		Findings:         verified.Findings,
 	}
 	if err != nil || !verified.Accepted() {
 		return result, err
 	}
 
-	result.Date, err = r.saveReconciled(ctx, cred, o, password, &verified)
+	result.PasswordDateRemark, err = r.saveReconciled(ctx, cred, o, password, &verified)
 	return result, err
 }
 
 // reconcileKind returns the kind of the login with the password that an operator has chosen or entered.
 func reconcileKind(cred account.Credential, o account.ReconcileOptions, password secret.Value) AttemptKind {
 	passwords := cred.Side(o.Side)
-	entered := o.Statement == account.Adopt
-	stored := cred.Progress.InPhase() == account.PhaseIdle && password.Equal(passwords.Stored)
-	releases := stored && len(passwords.Others()) == 0 // choosing or entering the stored password counts as releasing a hold
+	entered := o.Action == account.Adopt
+	stored := cred.Progress.PhaseOrIdle() == account.PhaseIdle && password.Equal(passwords.Stored)
+	releases := stored && len(passwords.OtherCandidates()) == 0 // choosing or entering the stored password counts as releasing a hold
 	switch {
 	case entered && releases:
 		return holdRelease
@@ -103,32 +103,32 @@ func (r *Rotator) saveReconciled(
 ) (remark account.DateRemark, err error) {
 	passwordChanges := !password.Equal(cred.Side(o.Side).Stored)
 	step := store.RotationStep{
-		Kind:         account.EventReconcile,
-		Actor:        o.Actor,
-		At:           clock.Now(),
-		Side:         o.Side,
-		Verification: result,
-		Done:         passwordChanges,
+		Kind:            account.EventReconcile,
+		Actor:           o.Actor,
+		At:              clock.Now(),
+		Side:            o.Side,
+		Verification:    result,
+		PasswordRotated: passwordChanges,
 	}
 
-	phase := cred.Progress.InPhase()
+	phase := cred.Progress.PhaseOrIdle()
 	isRotatingAccount := cred.AccountToRotate() == cred.Side(o.Side)
 	changeWasSent := isRotatingAccount && phase != account.PhaseIdle && phase != account.PhasePrepared
 
 	// Once the rotation's new password is served, it is the stored one.
-	isNewPassword := password.Equal(cred.Progress.Password) || (cred.Progress.Served && password.Equal(cred.AccountToRotate().Stored))
+	isNewPassword := password.Equal(cred.Progress.Password) || (cred.Progress.NewPasswordServed && password.Equal(cred.AccountToRotate().Stored))
 	if changeWasSent && isNewPassword {
 		next, step := r.completed(cred, password, step)
-		step.Done = step.Done && passwordChanges
+		step.PasswordRotated = step.PasswordRotated && passwordChanges
 		_, err = r.save(ctx, cred, next, step)
 		return remark, err
 	}
 
 	// Oracle has accepted another password. Store it, and end any rotation of this account.
-	setAt, remark := cred.DateOf(o, password, step.At)
-	generated := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password)
+	setAt, remark := cred.EstimatePasswordDate(o, password, step.At)
+	generated := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsGenerated(password)
 	next := cred.WithAcceptedPassword(o.Side, password, generated, setAt, result.Began, step.At)
-	if o.Statement == account.Adopt || o.Statement == account.UsePrevious {
+	if o.Action == account.Adopt || o.Action == account.UsePrevious {
 		next.Side(o.Side).SetByUs = false
 	}
 

@@ -15,18 +15,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// recoveries remembers the users whose rejections have ended without another password; see account.Snapshot.OutageEnded. Nothing is
+// outageRecoveries remembers the users whose rejections have ended without another password; see account.Snapshot.OutageEnded. Nothing is
 // stored, so after a restart an operator resets one more count. It is safe for concurrent use.
-type recoveries struct {
-	cache *store.Cache
-	tests keylock.Locks[string] // by pod; held during a release that may spend a last attempt
+type outageRecoveries struct {
+	cache            *store.Cache
+	lastAttemptLocks keylock.Locks[string] // by pod; held during a release that may spend a last attempt
 
 	mu    sync.Mutex
-	byPod map[string]map[account.ID]account.Recovery
+	byPod map[string]map[account.ID]account.RefusalRecovery
 }
 
 // noteRejections remembers when the rejections in a user's stored ledger began, because a reset or an unlock drops their charges.
-func (r *recoveries) noteRejections(user account.ID, stored lockout.Ledger) {
+func (r *outageRecoveries) noteRejections(user account.ID, stored lockout.Ledger) {
 	if stored.RefusedLogins() == 0 {
 		return
 	}
@@ -34,7 +34,7 @@ func (r *recoveries) noteRejections(user account.ID, stored lockout.Ledger) {
 	if !found {
 		return
 	}
-	onset, known := s.Onset(clock.Now())
+	onset, known := s.RefusalOnset(clock.Now())
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -42,13 +42,13 @@ func (r *recoveries) noteRejections(user account.ID, stored lockout.Ledger) {
 		return
 	}
 	if r.byPod[user.Pod()] == nil {
-		r.byPod[user.Pod()] = map[account.ID]account.Recovery{}
+		r.byPod[user.Pod()] = map[account.ID]account.RefusalRecovery{}
 	}
-	r.byPod[user.Pod()][user] = account.Recovery{Onset: onset}
+	r.byPod[user.Pod()][user] = account.RefusalRecovery{RefusalOnset: onset}
 }
 
 // noteAccepted ends a user's rejections. They count as a recovery only if the password is the one that was rejected.
-func (r *recoveries) noteAccepted(user account.ID, stored lockout.Ledger, password lockout.Subject, now time.Time) {
+func (r *outageRecoveries) noteAccepted(user account.ID, stored lockout.Ledger, password lockout.Subject, now time.Time) {
 	r.noteRejections(user, stored) // they may have begun before this process
 
 	r.mu.Lock()
@@ -65,7 +65,7 @@ func (r *recoveries) noteAccepted(user account.ID, stored lockout.Ledger, passwo
 }
 
 // outageEnded reports whether a release may spend the last attempt of the account s.
-func (r *recoveries) outageEnded(s account.Snapshot) bool {
+func (r *outageRecoveries) outageEnded(s account.Snapshot) bool {
 	r.mu.Lock()
 	others := slices.Collect(maps.Values(r.byPod[s.Integration.Account().Pod()]))
 	r.mu.Unlock()
@@ -75,10 +75,10 @@ func (r *recoveries) outageEnded(s account.Snapshot) bool {
 
 // testLastAttempt calls release for a user with one attempt left, with the initiator that the guard allows to spend it if the pod's outage
 // has ended. Only one such release of a pod runs at a time, and one that fails ends the exception. So it locks at most one account.
-func (r *recoveries) testLastAttempt(
+func (r *outageRecoveries) testLastAttempt(
 	ctx context.Context, user account.ID, release func(lockout.Initiator) (account.Verification, error),
 ) (account.Verification, error) {
-	unlock, err := r.tests.Lock(ctx, user.Pod())
+	unlock, err := r.lastAttemptLocks.Lock(ctx, user.Pod())
 	if err != nil {
 		return outOfTime(), nil
 	}

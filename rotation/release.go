@@ -29,17 +29,17 @@ type PodRelease struct {
 	Released []string // the integrations that are no longer on hold
 	Held     []string // those that still are
 
-	Untested []account.PasswordOwner // those whose release had not ended in time
-	Refused  []account.PasswordOwner // those that were tested, and are still held
-	Critical []account.PasswordOwner // those that are no longer held, but have a critical problem
-	Denials  []Denial                // those for which the guard allowed no login
+	Untested            []account.PasswordOwner // those whose release had not ended in time
+	Refused             []account.PasswordOwner // those that were tested, and are still held
+	ReleasedButCritical []account.PasswordOwner // those that are no longer held, but have a critical problem
+	Denials             []ReleaseDenial         // those for which the guard allowed no login
 
-	// ResetFirst is the account whose reset and release would let the next release test others that have one attempt left, or nil.
-	ResetFirst *account.Snapshot
+	// AccountToResetFirst is the account whose reset and release would let the next release test others that have one attempt left, or nil.
+	AccountToResetFirst *account.Snapshot
 }
 
-// A Denial says why a release has sent no login for an integration or directory.
-type Denial struct {
+// A ReleaseDenial says why a release has sent no login for an integration or directory.
+type ReleaseDenial struct {
 	Owner    account.PasswordOwner
 	Decision lockout.Decision
 }
@@ -89,7 +89,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 
 		// A user whose password logins seemed to have ended is held again if another has just logged in.
 		heldCurrent := func(name string) []account.Snapshot {
-			return slices.DeleteFunc(e.heldAccounts(name), func(s account.Snapshot) bool { return s.Integration.Rotation.Standby })
+			return slices.DeleteFunc(e.heldAccounts(name), func(s account.Snapshot) bool { return s.Integration.Rotation.IsStandbyAccount })
 		}
 		return Outcome{}, e.releaseIntegrations(ctx, ended, heldCurrent, o, &decisions)
 	})
@@ -142,7 +142,7 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 		case !ended:
 			result.Untested = append(result.Untested, owner)
 		case decision.Denial != lockout.Allowed:
-			result.Denials = append(result.Denials, Denial{Owner: owner, Decision: decision})
+			result.Denials = append(result.Denials, ReleaseDenial{Owner: owner, Decision: decision})
 		default:
 			result.Refused = append(result.Refused, owner)
 		}
@@ -161,18 +161,18 @@ func (e *Engine) podRelease(serverURL string, held, others []string, decisions *
 
 		result.Released = append(result.Released, name)
 		if s, found := e.cache.Snapshot(name); found && account.Judge(s, clock.Now()).Severity == account.SeverityCritical {
-			result.Critical = append(result.Critical, account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
+			result.ReleasedButCritical = append(result.ReleasedButCritical, account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 		}
 	}
 
 	var denied []string
 	for _, d := range result.Denials {
-		if d.Decision.WithReaders && d.Owner.Kind == account.OwnerIntegration {
+		if d.Decision.IncludesReaderFailures && d.Owner.Kind == account.OwnerIntegration {
 			denied = append(denied, d.Owner.Name)
 		}
 	}
-	if first, helps := account.FirstToReset(e.withOneAttemptLeft(denied), clock.Now()); helps {
-		result.ResetFirst = &first
+	if first, helps := account.FirstAccountToRepair(e.withOneAttemptLeft(denied), clock.Now()); helps {
+		result.AccountToResetFirst = &first
 	}
 	return result
 }
@@ -182,12 +182,12 @@ func (e *Engine) withOneAttemptLeft(names []string) (accounts []account.Snapshot
 	for _, name := range names {
 		accounts = append(accounts, e.heldAccounts(name)...)
 	}
-	return slices.DeleteFunc(accounts, func(s account.Snapshot) bool { return !s.Ledger.OneAttemptLeft() })
+	return slices.DeleteFunc(accounts, func(s account.Snapshot) bool { return !s.Ledger.LastAttemptByReaderReports() })
 }
 
 // AllowRelease returns the guard's decision on a release of the account s, and sends no login.
 func (e *Engine) AllowRelease(s account.Snapshot, countReset bool) lockout.Decision {
-	return account.AllowRelease(s, countReset, e.verifier.recoveries.outageEnded(s), clock.Now())
+	return account.AllowRelease(s, countReset, e.verifier.outageRecoveries.outageEnded(s), clock.Now())
 }
 
 // heldAccounts returns the integration's accounts whose logins are on hold. It returns nil for a paused integration.
@@ -210,15 +210,15 @@ func (e *Engine) heldDirectories(serverURL string) []string {
 	})
 }
 
-// releaseIntegrations tries to release the hold on each account that accountsOf returns for one of the integrations.
+// releaseIntegrations tries to release the hold on each account that accountsToLookUp returns for one of the integrations.
 func (e *Engine) releaseIntegrations(
 	ctx context.Context, names []string, accountsOf func(name string) []account.Snapshot, o ReleaseOptions, decisions *releaseDecisions,
 ) error {
 	var group errgroup.Group
-	group.SetLimit(e.Limits().PerHost)
+	group.SetLimit(e.Limits().MaxJobsPerHost)
 	for _, name := range names {
 		owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: name}
-		releaseCtx, _ := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
+		releaseCtx, _ := jobs.WithStorageIndexCopy(ctx) // goroutines must not share Vault's storage index
 		group.Go(func() error {
 			for _, s := range accountsOf(name) {
 				decision, err := e.releaseAccount(releaseCtx, owner, s, o)
@@ -247,13 +247,13 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.PasswordOwner
 		return lockout.Decision{}, err
 	}
 	if o.CountReset {
-		if err := e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy); err != nil {
+		if err := e.verifier.RecordCountReset(ctx, s.Integration.Account(), s.Policy); err != nil {
 			return lockout.Decision{}, err
 		}
 	}
 
 	side := account.SideCurrent
-	if s.Integration.Rotation.Standby {
+	if s.Integration.Rotation.IsStandbyAccount {
 		side = account.SideStandby
 	}
 
@@ -261,7 +261,7 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.PasswordOwner
 	case s.ChecksBarred(): // While a rotation of the account is unfinished, only that rotation may log in.
 		return e.releaseRotation(ctx, owner, s, o)
 	case owner.Kind == account.OwnerDirectory: // Choosing the stored password logs in with it, and counts as a release.
-		result, err := e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{Statement: account.UseCurrent, Side: side, Actor: o.Actor})
+		result, err := e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{Action: account.UseCurrent, Side: side, Actor: o.Actor})
 		return result.Decision, err
 	}
 	return e.Check(ctx, CheckRequest{Name: owner.Name, Trigger: TriggerRelease, Side: side, Actor: o.Actor})
@@ -281,7 +281,7 @@ func (e *Engine) releaseRotation(ctx context.Context, owner account.PasswordOwne
 	case outcome.Failure == account.OutcomeUnknown && !loggedIn:
 		return lockout.Decision{Denial: lockout.DenyRotationUnderWay}, err
 	}
-	return lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}, err
+	return lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt}, err
 }
 
 // ReleaseClient tries to release the hold on an identity domain's directory. It logs in once with the stored client secret, which counts

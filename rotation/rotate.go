@@ -18,40 +18,40 @@ import (
 
 // A rotation runs down this file: Rotate, prepare, send and sendOnce. Oracle's answer then decides:
 //
-//	the password is set   verifyNew (rotate_verify.go) logs in with it, and promote makes it current
-//	it is not set         notSet tries another password or gives up; after a repeated request, it settles by login
+//	the password is set   verifyAfterPasswordSet (rotate_verify.go) logs in with it, and promote makes it current
+//	it is not set         handlePasswordNotSet tries another password or gives up; after a repeated request, it settles by login
 //	no answer             recordLostAnswer; settle.go later finds out which password is valid
 //
 // The package comment of account lists the phases that are stored on the way.
 
-// maxDrawn limits the passwords generated in one rotation. If Oracle's rules refuse three, more are unlikely to pass.
-const maxDrawn = 3
+// maxGeneratedPasswords limits the passwords generated in one rotation. If Oracle's rules refuse three, more are unlikely to pass.
+const maxGeneratedPasswords = 3
 
 // RotateOptions configure a rotation.
 type RotateOptions struct {
 	By    lockout.Initiator
 	Actor string
-	// Permitted, if not nil, is called while the account is locked. If it returns an error, Rotate stops and returns that error.
-	Permitted func(account.Credential) error
+	// Precondition, if not nil, is called while the account is locked. If it returns an error, Rotate stops and returns that error.
+	Precondition func(account.Credential) error
 }
 
 // Rotate changes the password of an integration or directory, or continues an unfinished rotation. Work that remains when ctx ends
 // is resumed later. An error means that storage failed or that the rotation did not start.
 func (r *Rotator) Rotate(ctx context.Context, owner account.PasswordOwner, o RotateOptions) (Outcome, error) {
 	return r.withCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
-		if o.Permitted != nil {
-			if err := o.Permitted(cred); err != nil {
+		if o.Precondition != nil {
+			if err := o.Precondition(cred); err != nil {
 				return Outcome{}, err
 			}
 		}
 
-		if cred.Progress.InPhase() != account.PhaseIdle {
+		if cred.Progress.PhaseOrIdle() != account.PhaseIdle {
 			return r.resume(ctx, cred, o)
 		}
 		if outcome, err := r.mayBegin(ctx, cred, o.By); err != nil || outcome.Failure != account.NoFailure {
 			return outcome, err
 		}
-		return r.prepare(ctx, cred, o, 0)
+		return r.prepareAndSendPassword(ctx, cred, o, 0)
 	})
 }
 
@@ -61,7 +61,7 @@ func (r *Rotator) mayBegin(ctx context.Context, cred account.Credential, by lock
 	if err != nil {
 		return Outcome{}, err
 	}
-	return Outcome{Failure: cred.MayBegin(ledger, by, clock.Now())}, nil
+	return Outcome{Failure: cred.RotationBlocker(ledger, by, clock.Now())}, nil
 }
 
 // loadLedger reads the ledger of the account that the rotation changes.
@@ -70,12 +70,12 @@ func (r *Rotator) loadLedger(ctx context.Context, cred account.Credential) (lock
 	if err != nil {
 		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
-	return ledger.OnlyFromDirectory(cred.Watcher()), nil
+	return ledger.OnlyFromDirectory(cred.LookupDirectoryID()), nil
 }
 
-// prepare stores the new password and then sends it. The argument refusedPasswords counts the new passwords that Oracle's
+// prepareAndSendPassword stores the new password and then sends it. The argument refusedPasswords counts the new passwords that Oracle's
 // rules have refused in this rotation.
-func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o RotateOptions, refusedPasswords int) (Outcome, error) {
+func (r *Rotator) prepareAndSendPassword(ctx context.Context, cred account.Credential, o RotateOptions, refusedPasswords int) (Outcome, error) {
 	now := clock.Now()
 	isRetry := refusedPasswords > 0
 
@@ -85,7 +85,7 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 		password = candidates[len(candidates)-1].Password
 	} else {
 		wideAlphabet := isRetry
-		generated, err := r.draw(ctx, cred, wideAlphabet)
+		generated, err := r.generatePassword(ctx, cred, wideAlphabet)
 		if err != nil {
 			return r.abandon(ctx, cred, Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)})
 		}
@@ -101,18 +101,18 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 	}
 
 	passwordsSoFar := refusedPasswords + 1 // including this one
-	next := cred.Prepared(password, passwordsSoFar, o.By, o.Actor, began)
+	next := cred.WithRotationPrepared(password, passwordsSoFar, o.By, o.Actor, began)
 	next.Progress.Entity = entity
 	prepared, err := r.save(ctx, cred, next, store.RotationStep{})
 	if err != nil {
 		return Outcome{}, err
 	}
-	return r.send(ctx, prepared)
+	return r.checkAndSendPassword(ctx, prepared)
 }
 
-// send looks up the user, checks that the password may be replaced now, and then sends the prepared one. Until that last
+// checkAndSendPassword looks up the user, checks that the password may be replaced now, and then sends the prepared one. Until that last
 // step nothing has changed in Oracle, so any failure other than one of storage abandons the rotation.
-func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, error) {
+func (r *Rotator) checkAndSendPassword(ctx context.Context, cred account.Credential) (Outcome, error) {
 	ledgerBefore, err := r.loadLedger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
@@ -134,7 +134,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	}
 
 	// A directory can replace a password without knowing it, so the lookup has not tested the stored one.
-	if cred.Method == account.MethodDirectory {
+	if cred.RotationMethod == account.MethodDirectory {
 		outcome, result, err := r.checkBeforeSend(ctx, cred, user.Status)
 		if err != nil {
 			return Outcome{}, err
@@ -151,7 +151,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	}
 
 	// A user that changes its own password has just logged in with the stored one for the lookup, which verifies it.
-	if cred.Method == account.MethodSelf {
+	if cred.RotationMethod == account.MethodSelf {
 		cred = cred.Clone()
 		*cred.AccountToRotate() = cred.AccountToRotate().AfterAcceptedLogin(cred.Progress.Began)
 	}
@@ -162,7 +162,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 // login verifies a single account's first rotation, applications keep reading the replaced one, so Oracle must answer a ping.
 func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
 	if cred.Progress.By != lockout.ByOperator {
-		return r.checkOwnPassword(ctx, cred, status)
+		return r.checkPasswordUnchanged(ctx, cred, status)
 	}
 	if !cred.VerificationUrgent() || cred.Integration.Disabled {
 		return Outcome{}, nil, nil
@@ -181,9 +181,9 @@ func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, 
 	return Outcome{}, nil, nil
 }
 
-// checkOwnPassword returns a failure unless the password in Oracle is still the stored one. A restored copy of this Vault would otherwise
+// checkPasswordUnchanged returns a failure unless the password in Oracle is still the stored one. A restored copy of this Vault would otherwise
 // replace a password that the original has set since. If the directory's status does not show that, it logs in once and returns the result.
-func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
+func (r *Rotator) checkPasswordUnchanged(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
 	passwords := *cred.AccountToRotate()
 	fingerprint, err := r.store.Fingerprint(ctx, cred.Account(passwords), passwords.Stored)
 	if err != nil {
@@ -194,7 +194,7 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 	// that a login is possible, whatever the directory shows.
 	s, found := r.store.Cache().Snapshot(cred.Owner.Name)
 	mustLogIn := cred.VerificationUrgent() && !s.PasswordUnusable(clock.Now())
-	if found && !mustLogIn && s.OwnsPassword(status, fingerprint, clock.Now()) {
+	if found && !mustLogIn && s.OracleHasStoredPassword(status, fingerprint, clock.Now()) {
 		return Outcome{}, nil, nil
 	}
 
@@ -212,14 +212,14 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 	case result.Refused():
 		return Outcome{Failure: account.PasswordNotOwn, Detail: account.CauseText(result.Findings)}, &result, nil
 	case result.Decision.Denial != lockout.Allowed:
-		return heldBack(result.Decision), nil, nil
+		return loginDeniedOutcome(result.Decision), nil, nil
 	}
 	return Outcome{Failure: account.PodUnanswered, Detail: account.CauseText(result.Findings)}, &result, nil
 }
 
-// heldBack returns the outcome of a rotation that needs a login which the lockout guard has denied.
-func heldBack(decision lockout.Decision) Outcome {
-	return Outcome{Failure: account.LoginHeldBack, Denial: decision.Denial, Until: decision.Until}
+// loginDeniedOutcome returns the outcome of a rotation that needs a login which the lockout guard has denied.
+func loginDeniedOutcome(decision lockout.Decision) Outcome {
+	return Outcome{Failure: account.LoginHeldBack, Denial: decision.Denial, RetryAt: decision.Until}
 }
 
 // blocksLogins reports whether the user is locked or inactive.
@@ -234,12 +234,12 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 		return nil
 	}
 
-	return r.verifier.amend(ctx, cred.Account(*cred.AccountToRotate()), func(l lockout.Ledger) lockout.Ledger {
-		return l.OnlyFromDirectory(cred.Watcher()).WithObservation(lockout.Observation{
-			Directory:         cred.Watcher(),
-			IntegrationID:     cred.ID,
+	return r.verifier.updateLedgerWithLockHeld(ctx, cred.Account(*cred.AccountToRotate()), func(l lockout.Ledger) lockout.Ledger {
+		return l.OnlyFromDirectory(cred.LookupDirectoryID()).WithObservation(lockout.Observation{
+			DirectoryID:       cred.LookupDirectoryID(),
+			IntegrationID:     cred.OwnerID,
 			CredentialVersion: cred.Integration.CredentialVersion,
-			Observed:          user.At,
+			ObservedAt:        user.At,
 			LedgerRevision:    before.Revision,
 			Status:            user.Status,
 		}, cred.Policy.Limits, user.At)
@@ -249,37 +249,37 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 // sendOnce asks Oracle once to set the new password, and continues the rotation according to the answer.
 func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, error) {
 	// Store the phase first, so that after a crash the engine knows that the password may have changed.
-	sent, err := r.save(ctx, cred, cred.Sent(status, clock.Now().Add(account.SetTimeout)), store.RotationStep{})
+	sent, err := r.save(ctx, cred, cred.WithPhaseSent(status, clock.Now().Add(account.SetTimeout)), store.RotationStep{})
 	if err != nil {
 		return Outcome{}, err
 	}
 	sentAt := clock.Now()
 
 	// Give proxies time to see the phase before their password ends.
-	isFirstRequest := sent.Progress.Sends == 1
-	if sent.Announce && isFirstRequest && !jobs.Sleep(ctx, account.RotationNotice) {
-		return r.notSet(ctx, sent, Outcome{Failure: account.NotDone, Detail: "the engine stopped before it sent the password"})
+	isFirstRequest := sent.Progress.SetRequestCount == 1
+	if sent.NeedsRotationNotice && isFirstRequest && !jobs.Sleep(ctx, account.RotationNotice) {
+		return r.handlePasswordNotSet(ctx, sent, Outcome{Failure: account.NotDone, Detail: "the engine stopped before it sent the password"})
 	}
 
-	setting, err := r.set(ctx, sent)
+	setting, err := r.setNewPassword(ctx, sent)
 	if isNotPermitted(err) {
-		return r.notSet(ctx, sent, Outcome{Failure: account.DirectoryForbids, Detail: usererror.Cause(err)})
+		return r.handlePasswordNotSet(ctx, sent, Outcome{Failure: account.DirectoryForbids, Detail: usererror.Cause(err)})
 	}
 	if err != nil {
-		return r.notSet(ctx, sent, Outcome{Failure: account.NotDone, Detail: usererror.Cause(err), Err: err})
+		return r.handlePasswordNotSet(ctx, sent, Outcome{Failure: account.NotDone, Detail: usererror.Cause(err), Err: err})
 	}
 
 	outcome := Outcome{Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
 	switch setting.Result {
 	case oracle.SetAccepted:
-		return r.verifyNew(ctx, sent, sentAt)
+		return r.verifyAfterPasswordSet(ctx, sent, sentAt)
 	case oracle.SetUnknown:
 		return r.recordLostAnswer(ctx, sent, setting, outcome.Detail)
 	case oracle.SetInvalid:
 		outcome.Failure = account.PolicyRefused
 	case oracle.SetDenied:
 		outcome.Failure = account.DirectoryRefused
-		if cred.Method == account.MethodSelf && setting.Login == oracle.LoginRefused {
+		if cred.RotationMethod == account.MethodSelf && setting.Login == oracle.LoginRefused {
 			outcome.Failure = account.CurrentRefused
 		}
 	case oracle.SetNotDone:
@@ -288,20 +288,20 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 			outcome.Failure = account.DirectoryUnanswered
 		}
 	}
-	return r.notSet(ctx, sent, outcome)
+	return r.handlePasswordNotSet(ctx, sent, outcome)
 }
 
-// notSet handles a request that definitely did not set the password. If the request was a retry, the earlier unanswered request
-// may have set the password, so notSet logs in to find out.
-func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
-	if cred.Progress.Sends > 1 {
+// handlePasswordNotSet handles a request that definitely did not set the password. If the request was a retry, the earlier unanswered request
+// may have set the password, so handlePasswordNotSet logs in to find out.
+func (r *Rotator) handlePasswordNotSet(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
+	if cred.Progress.SetRequestCount > 1 {
 		return r.settleByLogin(ctx, cred)
 	}
 
-	cred.Progress.Sends = 0 // Oracle never set the new password, so do not keep it as possibly valid
-	if outcome.Failure == account.PolicyRefused && cred.Progress.Drawn < maxDrawn {
+	cred.Progress.SetRequestCount = 0 // Oracle never set the new password, so do not keep it as possibly valid
+	if outcome.Failure == account.PolicyRefused && cred.Progress.GeneratedPasswordCount < maxGeneratedPasswords {
 		o := RotateOptions{By: cred.Progress.By, Actor: cred.Progress.Actor}
-		return r.prepare(ctx, cred, o, cred.Progress.Drawn)
+		return r.prepareAndSendPassword(ctx, cred, o, cred.Progress.GeneratedPasswordCount)
 	}
 	return r.abandon(ctx, cred, outcome)
 }
@@ -313,15 +313,15 @@ func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential,
 	defer cancel()
 
 	// The directory's last report may be outdated. If the request got no answer at all, the next login begins with a ping.
-	ledgerErr := r.verifier.amend(saveCtx, cred.Account(*cred.AccountToRotate()), func(l lockout.Ledger) lockout.Ledger {
+	ledgerErr := r.verifier.updateLedgerWithLockHeld(saveCtx, cred.Account(*cred.AccountToRotate()), func(l lockout.Ledger) lockout.Ledger {
 		l.PingFirst = l.PingFirst || setting.Answer.Delivery == oracle.Unanswered
 		return l.AfterPasswordSet()
 	})
 
 	// The request has ended, so the wait for Oracle counts from now. Store that even if the ledger could not be updated.
 	next := cred
-	next.Progress.Deadline = clock.Earlier(cred.Progress.Deadline, clock.Now())
-	next.Progress.Lost = true
+	next.Progress.SendDeadline = clock.Earlier(cred.Progress.SendDeadline, clock.Now())
+	next.Progress.SetUnanswered = true
 	next.LastError = account.AnswerLost
 	next.LastErrorDetail = detail
 	next, saveErr := r.save(ctx, cred, next, store.RotationStep{})
@@ -329,7 +329,7 @@ func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential,
 		return Outcome{}, err
 	}
 
-	return Outcome{Failure: account.AnswerLost, Until: next.Progress.SettlesAt(), Detail: detail}, nil
+	return Outcome{Failure: account.AnswerLost, RetryAt: next.Progress.SettlesAt(), Detail: detail}, nil
 }
 
 // rotationStep returns a step that the history records as an event of the rotation. The result is the login to store as
@@ -355,7 +355,7 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 	step.At = clock.Now()
 	next, step := r.completed(cred, password, step)
 	_, err := r.save(ctx, cred, next, step)
-	return Outcome{Rotated: err == nil && step.Done}, err
+	return Outcome{Rotated: err == nil && step.PasswordRotated}, err
 }
 
 // completed returns the credential and the step that end a rotation whose new password has logged in. If that login shows that the
@@ -364,17 +364,17 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.RotationStep) (account.Credential, store.RotationStep) {
 	if cred.Standby != nil {
 		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)
-		justRequested := cred.Progress.By == lockout.ByOperator && cred.Progress.InPhase() != account.PhaseUnverified
+		justRequested := cred.Progress.By == lockout.ByOperator && cred.Progress.PhaseOrIdle() != account.PhaseUnverified
 		overruled := justRequested && len(s.StandbyLacks()) > 0
 		if !overruled && len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
 			step.Side = account.SideStandby
-			step.Done = false
+			step.PasswordRotated = false
 			return cred.AfterRotationWithoutSwap(password, step.Verification.Began, step.At), step
 		}
 	}
 
 	step.Side = account.SideCurrent
-	step.Done = true
+	step.PasswordRotated = true
 	return cred.AfterRotation(password, step.Verification.Began, step.At), step
 }
 

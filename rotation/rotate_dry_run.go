@@ -14,11 +14,11 @@ import (
 func (e *Engine) PlanRotation(ctx context.Context, owner account.PasswordOwner) (Outcome, error) {
 	r := e.rotator
 	cred, err := r.store.LoadCredential(ctx, owner)
-	if err != nil || cred.Progress.InPhase() != account.PhaseIdle {
+	if err != nil || cred.Progress.PhaseOrIdle() != account.PhaseIdle {
 		return Outcome{}, err
 	}
 
-	unlock, err := r.verifier.LockAccount(ctx, cred.Account(*cred.AccountToRotate())) // wait for a running login, as a rotation does
+	unlock, err := r.verifier.LockAccountMutex(ctx, cred.Account(*cred.AccountToRotate())) // wait for a running login, as a rotation does
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -27,41 +27,41 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.PasswordOwner) 
 	if outcome, err := r.mayBegin(ctx, cred, lockout.ByOperator); err != nil || outcome.Failure != account.NoFailure {
 		return outcome, err
 	}
-	if _, err := r.source.Draw(ctx, cred, cred.AccountToRotate().Username, false); err != nil {
+	if _, err := r.source.Generate(ctx, cred, cred.AccountToRotate().Username, false); err != nil {
 		return Outcome{Failure: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil
 	}
-	return r.planLookUp(ctx, cred)
+	return r.previewUserLookup(ctx, cred)
 }
 
-// planLookUp is the dry run of lookUpUser. It tests whether the directory, or the user itself, may log in for the look-up.
-func (r *Rotator) planLookUp(ctx context.Context, cred account.Credential) (Outcome, error) {
+// previewUserLookup is the dry run of lookUpUser. It tests whether the directory, or the user itself, may log in for the look-up.
+func (r *Rotator) previewUserLookup(ctx context.Context, cred account.Credential) (Outcome, error) {
 	integration := rotatingUser(cred)
 
 	// The login is the user's own, unless a directory sets the password.
 	user := cred.Account(*cred.AccountToRotate())
 	a := Attempt{Kind: storedLogin, Endpoint: cred.Endpoint, Policy: cred.Policy}
-	if cred.Method == account.MethodDirectory {
+	if cred.RotationMethod == account.MethodDirectory {
 		d, err := r.directories.loadPermitted(ctx, integration)
 		if err != nil {
 			return lookUpFailed(integration, err), nil
 		}
 		user = d.Account()
-		a = Attempt{Kind: storedLogin, Owner: d.ID, Endpoint: d.target.Endpoint, Policy: d.policy, Directory: d.WatchedBy}
+		a = Attempt{Kind: storedLogin, EntryID: d.ID, Endpoint: d.target.Endpoint, Policy: d.policy, DirectoryID: d.LookupDirectoryID}
 	}
 
 	if !oracle.HostAllowed(a.Endpoint.AllowedHosts, a.Endpoint.ServerURL) {
 		return Outcome{Failure: account.DirectoryUnanswered, Detail: "allowed_hosts does not allow " + oracle.Host(a.Endpoint.ServerURL)}, nil
 	}
 
-	verification, err := r.verifier.decide(ctx, user, lockout.ByEngine, a)
+	verification, err := r.verifier.previewDecision(ctx, user, lockout.ByEngine, a)
 	switch decision := verification.Decision; {
 	case err != nil:
 		return Outcome{}, err
 	case decision.Denial == lockout.Allowed, decision.Denial == lockout.DenyInFlight: // a login in flight ends by itself
 		return Outcome{}, nil
-	case cred.Method == account.MethodDirectory:
+	case cred.RotationMethod == account.MethodDirectory:
 		return lookUpFailed(integration, errDirectoryHeld), nil
 	default:
-		return heldBack(decision), nil
+		return loginDeniedOutcome(decision), nil
 	}
 }

@@ -11,27 +11,27 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// verifyNew logs in with the new password after Oracle has confirmed the change, at once or after a wait.
-func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, sentAt time.Time) (Outcome, error) {
+// verifyAfterPasswordSet logs in with the new password after Oracle has confirmed the change, at once or after a wait.
+func (r *Rotator) verifyAfterPasswordSet(ctx context.Context, cred account.Credential, sentAt time.Time) (Outcome, error) {
 	test := firstTest(cred, clock.Now())
-	test.sentAt = sentAt
+	test.lastStorageWriteAt = sentAt
 
 	// Log in at once if a pair's other account is being served, or if a refusal would be retried after the wait anyway.
 	if cred.Standby != nil || test.retryRefusal {
-		return r.verifySet(ctx, cred, test)
+		return r.verifyAndSaveRotation(ctx, cred, test)
 	}
 
 	// A refusal now would stop the proxies of a single account for UnlockDelay, so give the pod time to accept the password.
 	if !cred.VerificationUrgent() { // store Oracle's confirmation first, so that applications read the new password meanwhile
 		var err error
-		if cred, err = r.save(ctx, cred, cred.Propagating(clock.Now()), store.RotationStep{}); err != nil {
+		if cred, err = r.save(ctx, cred, cred.WithPropagationWait(clock.Now()), store.RotationStep{}); err != nil {
 			return Outcome{}, err
 		}
 	}
 	if !jobs.Sleep(ctx, account.PropagationDelay) {
-		return r.stillUnverified(ctx, cred, Outcome{})
+		return r.recordUnverifiedChange(ctx, cred, Outcome{})
 	}
-	return r.verifySet(ctx, cred, test)
+	return r.verifyAndSaveRotation(ctx, cred, test)
 }
 
 // firstTest decides whose login budget the first login with a new password uses, and whether a refusal is retried.
@@ -52,9 +52,9 @@ func firstTest(cred account.Credential, now time.Time) passwordTest {
 	return passwordTest{by: lockout.ByOperator, retryRefusal: cred.VerificationUrgent() && noFailures}
 }
 
-// verifyNow tests a password that was just set. If test.retryRefusal is set and the guard allows it, a refusal is retried after
+// verifyWithRetry tests a password that was just set. If test.retryRefusal is set and the guard allows it, a refusal is retried after
 // account.PropagationDelay.
-func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, test passwordTest) (account.Verification, error) {
+func (r *Rotator) verifyWithRetry(ctx context.Context, cred account.Credential, test passwordTest) (account.Verification, error) {
 	result, err := r.verify(ctx, cred, test)
 	if err != nil || !test.retryRefusal || !result.Refused() {
 		return result, err
@@ -73,8 +73,8 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, test p
 	return again, err
 }
 
-// verifySet logs in with the new password, which Oracle has confirmed as set, and stores the result.
-func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test passwordTest) (Outcome, error) {
+// verifyAndSaveRotation logs in with the new password, which Oracle has confirmed as set, and stores the result.
+func (r *Rotator) verifyAndSaveRotation(ctx context.Context, cred account.Credential, test passwordTest) (Outcome, error) {
 	passwords := *cred.AccountToRotate()
 	test.kind = rotationProof
 	test.passwords = passwords
@@ -89,11 +89,11 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 	tooEarlyToTell := refusedBefore && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay))
 
 	// If the new password is already served to applications, count its second refusal like that of any stored password.
-	if cred.Progress.Served && refusedBefore && !tooEarlyToTell {
+	if cred.Progress.NewPasswordServed && refusedBefore && !tooEarlyToTell {
 		test.subject = cred.Subject(passwords)
 	}
 
-	result, err := r.verifyNow(ctx, cred, test)
+	result, err := r.verifyWithRetry(ctx, cred, test)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -103,15 +103,15 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 		Failure: account.NotProved,
 		Detail:  account.CauseText(result.Findings),
 		Denial:  result.Decision.Denial,
-		Until:   result.Decision.Until,
+		RetryAt: result.Decision.Until,
 	}
 	switch {
 	case result.Accepted():
 		return r.promote(ctx, cred, test.password, &result)
 	case !result.Refused(): // the guard denied the login, or its answer proves nothing
-		return r.stillUnverified(ctx, cred, outcome)
+		return r.recordUnverifiedChange(ctx, cred, outcome)
 	case tooEarlyToTell:
-		return r.stillUnverified(ctx, cred, outcome)
+		return r.recordUnverifiedChange(ctx, cred, outcome)
 	case refusedBefore: // the second refusal is final
 		return r.fail(ctx, cred, cred.AfterAbandonedRotation(), outcome, &result)
 	}
@@ -125,15 +125,15 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 	return outcome, err
 }
 
-// stillUnverified records that Oracle confirmed the change, but that no login has verified it yet.
-func (r *Rotator) stillUnverified(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
+// recordUnverifiedChange records that Oracle confirmed the change, but that no login has verified it yet.
+func (r *Rotator) recordUnverifiedChange(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	outcome.Failure = account.NotProved
 	now := clock.Now()
-	next := cred.AfterUnverifiedChange(false, now).Waits(r.source.Jitter(), now)
+	next := cred.AfterUnverifiedChange(false, now).WithSettleBackoff(r.source.Jitter(), now)
 
 	// Only a change of the phase or of the served password is an event. Another fruitless attempt is none.
 	step := store.RotationStep{}
-	if cred.Progress.InPhase() != account.PhaseUnverified || next.Progress.Served != cred.Progress.Served {
+	if cred.Progress.PhaseOrIdle() != account.PhaseUnverified || next.Progress.NewPasswordServed != cred.Progress.NewPasswordServed {
 		step = r.rotationStep(cred, nil, false)
 	}
 	step.At = now

@@ -22,8 +22,8 @@ var ErrRunning = usererror.New(usererror.RotationOpen, "a rotation of this name 
 
 // PasswordSource supplies a rotation with passwords and jitter.
 type PasswordSource interface {
-	// Draw generates a password according to cred.Policy.
-	Draw(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error)
+	// Generate generates a password according to cred.Policy.
+	Generate(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error)
 	// Jitter returns a factor from 0.75 to 1.25 for the delay before a retry.
 	Jitter() float64
 }
@@ -58,7 +58,7 @@ func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directori
 type Outcome struct {
 	Failure account.RotationFailure // why the rotation failed or did not start
 	Denial  lockout.Denial          // why the guard denied the login
-	Until   time.Time               // when to retry, if known
+	RetryAt time.Time               // when to retry, if known
 	Detail  string
 	// Rotated is set if a login has verified the new password, and it is stored as the current one.
 	Rotated bool
@@ -91,9 +91,9 @@ func (r *Rotator) withCredential(
 		return Outcome{}, err
 	}
 	user := cred.Account(*cred.Side(side))
-	unlock, err := r.verifier.LockAccount(ctx, user)
+	unlock, err := r.verifier.LockAccountMutex(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return Outcome{Failure: account.LoginHeldBack, Denial: lockout.DenyInFlight, Until: clock.Now()}, nil
+		return Outcome{Failure: account.LoginHeldBack, Denial: lockout.DenyInFlight, RetryAt: clock.Now()}, nil
 	}
 	if err != nil {
 		return Outcome{}, err
@@ -109,7 +109,7 @@ func (r *Rotator) withCredential(
 		return Outcome{}, ErrOtherAccount
 	}
 
-	cred, err = r.repair(ctx, cred)
+	cred, err = r.repairAndSaveCredential(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -141,10 +141,10 @@ func (r *Rotator) load(ctx context.Context, owner account.PasswordOwner) (accoun
 	return cred, nil
 }
 
-// repair corrects what a wrong clock or an interrupted process has left in a credential, and stores each correction.
-func (r *Rotator) repair(ctx context.Context, cred account.Credential) (_ account.Credential, err error) {
+// repairAndSaveCredential corrects what a wrong clock or an interrupted process has left in a credential, and stores each correction.
+func (r *Rotator) repairAndSaveCredential(ctx context.Context, cred account.Credential) (_ account.Credential, err error) {
 	if now := clock.Now(); cred.HasFutureTimestamps(now) {
-		if cred, err = r.save(ctx, cred, cred.Rebased(now), store.RotationStep{}); err != nil {
+		if cred, err = r.save(ctx, cred, cred.WithFutureTimesClamped(now), store.RotationStep{}); err != nil {
 			return cred, err
 		}
 	}
@@ -154,7 +154,7 @@ func (r *Rotator) repair(ctx context.Context, cred account.Credential) (_ accoun
 
 	// A rotation was interrupted while applications read its password, so make that the stored one.
 	next := cred.AfterUnverifiedChange(false, clock.Now())
-	next.Progress.Wait = account.Retry{} // no login has failed, so the next one needs no backoff
+	next.Progress.SettleBackoff = account.Retry{} // no login has failed, so the next one needs no backoff
 	return r.save(ctx, cred, next, r.rotationStep(cred, nil, false))
 }
 
@@ -181,14 +181,14 @@ func (r *Rotator) save(ctx context.Context, loaded, next account.Credential, ste
 
 // A passwordTest holds the parameters of one login during a rotation.
 type passwordTest struct {
-	kind         AttemptKind
-	passwords    account.Passwords
-	password     secret.Value
-	by           lockout.Initiator
-	subject      lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
-	sentAt       time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
-	release      bool            // see Attempt.Release
-	retryRefusal bool            // if Oracle refuses the login, retry once after account.PropagationDelay
+	kind               AttemptKind
+	passwords          account.Passwords
+	password           secret.Value
+	by                 lockout.Initiator
+	subject            lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
+	lastStorageWriteAt time.Time       // when PhaseSent was written to storage, or zero; see Attempt.LastStorageWriteAt
+	release            bool            // see Attempt.Release
+	retryRefusal       bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 
 // verify sends one login if the lockout guard allows it. The caller must hold the account's lock.
@@ -203,17 +203,17 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test pass
 	}
 
 	a := Attempt{
-		Subject:           test.subject,
-		IntegrationID:     cred.ID,
-		CredentialVersion: cred.Integration.CredentialVersion,
-		Endpoint:          cred.Endpoint,
-		Kind:              test.kind,
-		Release:           test.release,
-		Fingerprint:       fingerprint,
-		Policy:            cred.Policy,
-		Directory:         cred.Watcher(),
-		Stored:            test.sentAt, // a recent write to storage proves that this node is still active
-		BeforeSend:        func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
+		Subject:            test.subject,
+		IntegrationID:      cred.OwnerID,
+		CredentialVersion:  cred.Integration.CredentialVersion,
+		Endpoint:           cred.Endpoint,
+		Kind:               test.kind,
+		Release:            test.release,
+		Fingerprint:        fingerprint,
+		Policy:             cred.Policy,
+		DirectoryID:        cred.LookupDirectoryID(),
+		LastStorageWriteAt: test.lastStorageWriteAt, // a recent write to storage proves that this node is still active
+		BeforeSend:         func(ctx context.Context) error { return r.checkCredentialUnchanged(ctx, cred) },
 		Login: func(ctx context.Context) oracle.SurveyResult {
 			return r.login(ctx, cred, oracle.Login{Username: test.passwords.Username, Password: test.password})
 		},
@@ -223,19 +223,19 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test pass
 	if cred.Owner.Kind == account.OwnerIntegration {
 		integration := cred.Integration
 		integration.Username = test.passwords.Username
-		a.Look = r.directories.Looker(integration)
+		a.Lookup = r.directories.LookupFuncFor(integration)
 	}
-	return r.verifier.verifyLocked(limited, user, test.by, a)
+	return r.verifier.verifyWithLockHeld(limited, user, test.by, a)
 }
 
-// checkNotOvertaken returns ErrOvertaken if another process has continued the rotation.
-func (r *Rotator) checkNotOvertaken(ctx context.Context, cred account.Credential) error {
+// checkCredentialUnchanged returns ErrConcurrentChange if another process has continued the rotation.
+func (r *Rotator) checkCredentialUnchanged(ctx context.Context, cred account.Credential) error {
 	stored, err := r.load(ctx, cred.Owner)
 	if err != nil {
 		return err
 	}
-	if stored.ID != cred.ID || stored.Revision != cred.Revision {
-		return store.ErrOvertaken
+	if stored.OwnerID != cred.OwnerID || stored.Revision != cred.Revision {
+		return store.ErrConcurrentChange
 	}
 	return nil
 }
@@ -243,7 +243,7 @@ func (r *Rotator) checkNotOvertaken(ctx context.Context, cred account.Credential
 // login tests a password by probing an integration's modules or, for a directory, by looking up a user.
 func (r *Rotator) login(ctx context.Context, cred account.Credential, login oracle.Login) oracle.SurveyResult {
 	if cred.Owner.Kind == account.OwnerIntegration {
-		return r.surveyor.Survey(ctx, cred.Endpoint, login, cred.Integration.Plans())
+		return r.surveyor.Survey(ctx, cred.Endpoint, login, cred.Integration.SelectedModuleProbes())
 	}
 	target := cred.DirectoryLogin
 	target.Login = login

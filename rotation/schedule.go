@@ -24,8 +24,8 @@ const (
 // isDue reports whether the time for some work has come. A zero time means that there is no such work.
 func isDue(at, now time.Time) bool { return !at.IsZero() && !at.After(now) }
 
-// Do implements sweep.Work. It runs the check or rotation that is due, or else stores a state change such as an expiry.
-func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
+// RunJob implements sweep.JobRunner. It runs the check or rotation that is due, or else stores a state change such as an expiry.
+func (e *Engine) RunJob(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
 	result := sweep.Result{Name: name, Action: account.ActionSkip}
 	if err := e.cache.Load(ctx); err != nil {
 		e.vault.Logger().Error("sweep failed to load the mount from storage", "integration", name, "error", err)
@@ -51,7 +51,7 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 
 	now := clock.Now()
 	var err error
-	switch action, due := snapshot.Due(now); {
+	switch action, due := snapshot.NextSweepAction(now); {
 	case !isDue(due, now):
 		err = e.saveReportedState(ctx, name, now)
 	case action == account.ActionRotate:
@@ -92,16 +92,16 @@ func (e *Engine) loadForSweep(ctx context.Context) bool {
 // due returns the entries that may have work or a state change due. If the cache was reloaded, it reschedules all entries first.
 func (e *Engine) due(now time.Time) []string {
 	e.scheduleMu.Lock()
-	if load := e.cache.LoadCount(); e.scheduledLoad != load {
+	if load := e.cache.LoadCount(); e.scheduledCacheLoadCount != load {
 		e.sweeper.RescheduleAll(store.Labels(e.cache.Find(func(store.Entry) bool { return true })))
-		e.scheduledLoad = load
+		e.scheduledCacheLoadCount = load
 	}
 	e.scheduleMu.Unlock()
 	return e.sweeper.Due(now)
 }
 
-// TimesOf implements sweep.Work. It returns the upcoming times of a directory, signer or integration, and reports whether that exists.
-func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
+// TimesOf implements sweep.JobRunner. It returns the upcoming times of a directory, signer or integration, and reports whether that exists.
+func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobTimes, bool) {
 	ref := store.ParseLabel(name)
 	if ref.Kind == store.KindDirectory {
 		return e.directoryTimes(ref.Name, now)
@@ -112,7 +112,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 
 	snapshot, found := e.cache.Snapshot(name)
 	if !found {
-		return sweep.Times{}, false
+		return sweep.JobTimes{}, false
 	}
 
 	// Wake when time alone changes the state, or at once if a change or a read of the password is not stored yet.
@@ -126,8 +126,8 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 		}
 	}
 
-	_, due := snapshot.Due(now)
-	return sweep.Times{Host: snapshot.Integration.ServerURL, Due: due, Wake: wake, Slot: snapshot.NextSlot(now)}, true
+	_, due := snapshot.NextSweepAction(now)
+	return sweep.JobTimes{Host: snapshot.Integration.ServerURL, DueAt: due, StatusChangeAt: wake, NextCheckSlotAt: snapshot.NextCheckSlot(now)}, true
 }
 
 // busy reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that temporary states stay
@@ -136,10 +136,10 @@ func (e *Engine) busy(name string) bool {
 	return e.runningChecks.has(name) || e.rotator.Running(account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 }
 
-// Limits implements sweep.Work.
+// Limits implements sweep.JobRunner.
 func (e *Engine) Limits() sweep.Limits {
 	config := e.cache.Settings()
-	return sweep.Limits{Total: config.MaxChecks, PerHost: config.MaxChecksPerHost, Automated: !config.DisableSweep}
+	return sweep.Limits{MaxJobs: config.MaxChecks, MaxJobsPerHost: config.MaxChecksPerHost, AutoStartJobs: !config.DisableSweep}
 }
 
 // checkResult returns how a sweep lists a check that has just ended with the lockout guard's decision.
@@ -216,12 +216,12 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: result.Name}
 	outcome, err := e.rotator.Rotate(ctx, owner, RotateOptions{
-		By:        lockout.ByEngine,
-		Actor:     account.ActorEngine,
-		Permitted: e.stillDue,
+		By:           lockout.ByEngine,
+		Actor:        account.ActorEngine,
+		Precondition: e.stillDue,
 	})
 	switch {
-	case errors.Is(err, ErrRunning), errors.Is(err, store.ErrOvertaken), errors.Is(err, errNotDue):
+	case errors.Is(err, ErrRunning), errors.Is(err, store.ErrConcurrentChange), errors.Is(err, errNotDue):
 		result.Action = account.ActionSkip
 		result.Reason = "rotation_under_way"
 		err = nil
@@ -245,20 +245,20 @@ func (e *Engine) stillDue(cred account.Credential) error {
 	if !found {
 		return errNotDue
 	}
-	if action, at := snapshot.Due(now); action != account.ActionRotate || !isDue(at, now) {
+	if action, at := snapshot.NextSweepAction(now); action != account.ActionRotate || !isDue(at, now) {
 		return errNotDue
 	}
 	return nil
 }
 
 // signerTimes returns when the next step of a signer's key renewal is due, and reports whether the signer exists.
-func (e *Engine) signerTimes(name string, now time.Time) (sweep.Times, bool) {
+func (e *Engine) signerTimes(name string, now time.Time) (sweep.JobTimes, bool) {
 	signer, found := e.cache.Signer(name)
 	if !found {
-		return sweep.Times{}, false
+		return sweep.JobTimes{}, false
 	}
 	_, at := signer.ToAccount().Next(now)
-	return sweep.Times{Host: signer.Signer.URL, Due: at}, true
+	return sweep.JobTimes{Host: signer.Signer.URL, DueAt: at}, true
 }
 
 // sweepSigner runs the due steps of a signer's key renewal.
@@ -270,7 +270,7 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 		return result
 	}
 
-	if err := e.tokens.StepSigner(ctx, name); err != nil && !errors.Is(err, tokens.ErrSignerChanged) {
+	if err := e.tokens.AdvanceKeyRenewal(ctx, name); err != nil && !errors.Is(err, tokens.ErrSignerChanged) {
 		result.Failed = true
 		result.Reason = "storage"
 		e.vault.Logger().Error("signer key renewal failed", "signer", name, "error", err)
@@ -278,8 +278,8 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 	return result
 }
 
-// MarkStateChanges adds integrations to the next incremental report if time alone has changed their state, as when a password expires.
-func (e *Engine) MarkStateChanges(now time.Time) {
+// MarkChangedForReport adds integrations to the next incremental report if time alone has changed their state, as when a password expires.
+func (e *Engine) MarkChangedForReport(now time.Time) {
 	var changed []string
 	for _, name := range e.due(now) {
 		k, found := e.cache.Integration(name)
@@ -316,7 +316,7 @@ func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, li
 	}
 	if ref.Kind == store.KindSigner {
 		times, found := e.signerTimes(ref.Name, now)
-		return sweep.Result{Name: label, Action: account.ActionCheck, DueSince: times.Due}, found && isDue(times.Due, now)
+		return sweep.Result{Name: label, Action: account.ActionCheck, DueSince: times.DueAt}, found && isDue(times.DueAt, now)
 	}
 
 	snapshot, found := e.cache.Snapshot(label)
@@ -329,8 +329,8 @@ func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, li
 // Plan returns the action that a sweep would take for an integration, and reports whether the sweep lists it. A sweep lists
 // work that can run now. Unless a rotation comes next, it also lists a check that is due but cannot run, as skipped and with the reason.
 func Plan(s account.Snapshot, now time.Time) (result sweep.Result, listed bool) {
-	action, runsAt := s.Due(now) // allows for pauses and holds
-	scheduledAt := s.NextSlot(now)
+	action, runsAt := s.NextSweepAction(now) // allows for pauses and holds
+	scheduledAt := s.NextCheckSlot(now)
 	if action == account.ActionRotate { // NextSlot is the time of the next check, and says nothing about a rotation
 		scheduledAt = runsAt
 	}

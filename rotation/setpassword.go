@@ -23,7 +23,7 @@ type Setter interface {
 // lookUpUser looks up the user's ID and the time at which the password was set. A user that changes its own password (MethodSelf) makes the
 // lookup itself, which also verifies its current password.
 func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (TimedStatus, Outcome, error) {
-	if cred.Method == account.MethodSelf {
+	if cred.RotationMethod == account.MethodSelf {
 		return r.lookUpSelf(ctx, cred)
 	}
 
@@ -60,7 +60,7 @@ func userOrFailure(look timedLookUp) (TimedStatus, Outcome, error) {
 		return TimedStatus{}, Outcome{Failure: account.NoSuchUser}, nil
 	}
 
-	return look.seen(), Outcome{}, nil
+	return look.timedStatus(), Outcome{}, nil
 }
 
 // directoryError returns DirectoryForbids if err means that the directory may not manage the user, and DirectoryUnanswered otherwise.
@@ -85,16 +85,16 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Time
 	}
 
 	var look timedLookUp
-	verification, err := r.verifier.verifyLocked(limited, user, lockout.ByEngine, Attempt{
+	verification, err := r.verifier.verifyWithLockHeld(limited, user, lockout.ByEngine, Attempt{
 		Subject:       cred.Subject(passwords),
-		IntegrationID: cred.ID,
+		IntegrationID: cred.OwnerID,
 		Endpoint:      cred.Endpoint,
 		Fingerprint:   fingerprint,
 		Policy:        cred.Policy,
 		Kind:          storedLogin,
-		BeforeSend:    func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
+		BeforeSend:    func(ctx context.Context) error { return r.checkCredentialUnchanged(ctx, cred) },
 		Login: func(ctx context.Context) oracle.SurveyResult {
-			look.LookupResult = r.directories.lookUps.LookUp(ctx, cred.OwnDirectoryLogin(), passwords.Username)
+			look.LookupResult = r.directories.lookUps.LookUp(ctx, cred.SelfManagedLogin(), passwords.Username)
 			look.at = clock.Now()
 			return oracle.SurveyResult{Login: look.Login, Cause: look.Answer}
 		},
@@ -104,7 +104,7 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Time
 	case err != nil:
 		return TimedStatus{}, Outcome{}, err
 	case verification.Decision.Denial != lockout.Allowed:
-		return TimedStatus{}, heldBack(verification.Decision), nil
+		return TimedStatus{}, loginDeniedOutcome(verification.Decision), nil
 	case look.Login == oracle.LoginRefused:
 		return TimedStatus{}, Outcome{Failure: account.CurrentRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome.MayLackPrivilege():
@@ -116,11 +116,11 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Time
 	return userOrFailure(look)
 }
 
-// set sends the new password once. The result is oracle.SetUnknown if it is unclear whether Oracle applied the change.
-func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.SetResponse, error) {
-	limited, cancel := context.WithDeadline(ctx, cred.Progress.Deadline)
+// setNewPassword sends the new password once. The result is oracle.SetUnknown if it is unclear whether Oracle applied the change.
+func (r *Rotator) setNewPassword(ctx context.Context, cred account.Credential) (oracle.SetResponse, error) {
+	limited, cancel := context.WithDeadline(ctx, cred.Progress.SendDeadline)
 	defer cancel()
-	if cred.Method == account.MethodSelf {
+	if cred.RotationMethod == account.MethodSelf {
 		return r.setSelf(limited, cred)
 	}
 	return r.directories.setPassword(limited, r.setter, rotatingUser(cred), cred.Progress.UserID, cred.Progress.Password)
@@ -136,14 +136,14 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 	}
 
 	setting := oracle.SetResponse{Result: oracle.SetNotDone}
-	err = r.verifier.change(ctx, user, Attempt{
+	err = r.verifier.sendOwnPasswordChange(ctx, user, Attempt{
 		Subject:       cred.Subject(passwords),
-		IntegrationID: cred.ID,
+		IntegrationID: cred.OwnerID,
 		Endpoint:      cred.Endpoint,
 		Fingerprint:   fingerprint,
 		Policy:        cred.Policy,
 		Login: func(ctx context.Context) oracle.SurveyResult {
-			setting = r.setter.SetPassword(ctx, cred.OwnDirectoryLogin(), cred.Progress.UserID, passwords.Username, cred.Progress.Password)
+			setting = r.setter.SetPassword(ctx, cred.SelfManagedLogin(), cred.Progress.UserID, passwords.Username, cred.Progress.Password)
 			return oracle.SurveyResult{Login: setting.Login, Cause: setting.Answer}
 		},
 	})

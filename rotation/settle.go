@@ -22,13 +22,13 @@ func (r *Rotator) Resume(ctx context.Context, owner account.PasswordOwner, o Rot
 // resume takes the next step of a rotation, according to its stored phase.
 func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateOptions) (Outcome, error) {
 	now := clock.Now()
-	switch phase := cred.Progress.InPhase(); phase {
+	switch phase := cred.Progress.PhaseOrIdle(); phase {
 	case account.PhaseIdle:
 	case account.PhasePrepared:
 		return r.resumePrepared(ctx, cred, now)
 	case account.PhaseSent, account.PhaseUnresolved:
 		if at := cred.Progress.SettlesAt(); now.Before(at) { // another process may still be sending the password change
-			return Outcome{Failure: account.AnswerLost, Until: at}, nil
+			return Outcome{Failure: account.AnswerLost, RetryAt: at}, nil
 		}
 		if phase == account.PhaseSent {
 			return r.settle(ctx, cred)
@@ -50,12 +50,12 @@ func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential,
 
 		retryAt := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay)
 		if cred.Progress.Refusals > 0 && now.Before(retryAt) {
-			return Outcome{Failure: account.NotProved, Denial: lockout.DenyRotationUnderWay, Until: retryAt}, nil
+			return Outcome{Failure: account.NotProved, Denial: lockout.DenyRotationUnderWay, RetryAt: retryAt}, nil
 		}
 	}
 
 	repeatsRefusal := by == lockout.ByOperator && cred.Progress.Refusals > 0
-	return r.verifySet(ctx, cred, passwordTest{by: settlingInitiator(by), release: repeatsRefusal})
+	return r.verifyAndSaveRotation(ctx, cred, passwordTest{by: settlingInitiator(by), release: repeatsRefusal})
 }
 
 // settlingInitiator returns the initiator of a login that finishes a rotation. The engine may send those during a hold.
@@ -73,24 +73,24 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 		return Outcome{}, err
 	}
 
-	if cred.Progress.Stale(now) {
+	if cred.Progress.BeganLongAgo(now) {
 		cred.Progress.By = lockout.ByEngine // the request may come from a snapshot, so the rules of a scheduled rotation apply
 	}
 
-	why := cred.MayBegin(ledger, cred.Progress.By, now)
+	why := cred.RotationBlocker(ledger, cred.Progress.By, now)
 	if cred.Progress.By != lockout.ByOperator && now.Before(cred.Integration.PausedUntil) {
 		why = account.RotationPaused
 	}
 	if why != account.NoFailure {
 		return r.abandon(ctx, cred, Outcome{Failure: why})
 	}
-	return r.send(ctx, cred)
+	return r.checkAndSendPassword(ctx, cred)
 }
 
 // settle finds out whether an unanswered request set the password, with as few logins as possible.
 func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome, error) {
-	cred.Progress.Lost = true // the phase is still "sent", so Oracle's answer was never stored
-	if cred.Method != account.MethodDirectory {
+	cred.Progress.SetUnanswered = true // the phase is still "sent", so Oracle's answer was never stored
+	if cred.RotationMethod != account.MethodDirectory {
 		return r.settleByLogin(ctx, cred)
 	}
 
@@ -112,12 +112,12 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 
 	// Through a fusion directory, send the same password once more: if Oracle confirms that, it is the valid one.
 	progress := cred.Progress
-	if cred.Integration.DirectoryKind == oracle.FusionDirectory && progress.Sends == 1 && !progress.Stale(clock.Now()) {
+	if cred.Integration.DirectoryKind == oracle.FusionDirectory && progress.SetRequestCount == 1 && !progress.BeganLongAgo(clock.Now()) {
 		return r.sendOnce(ctx, cred, user.Status)
 	}
 
 	// An unchanged date proves that the password was not set. A new date proves nothing, because anybody may have set one.
-	if !progress.SetBefore.IsZero() && user.Status.PasswordSet.Equal(progress.SetBefore) {
+	if !progress.OldPasswordSetAt.IsZero() && user.Status.PasswordSetAt.Equal(progress.OldPasswordSetAt) {
 		return r.abandon(ctx, cred, notApplied(cred))
 	}
 	return r.settleByLogin(ctx, cred)
@@ -141,7 +141,7 @@ func (r *Rotator) settleByLogin(ctx context.Context, cred account.Credential) (O
 func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
 	// A user's own change request that got no answer must not use up the budget for these logins.
 	passwords := *cred.AccountToRotate()
-	if err := r.verifier.amend(ctx, cred.Account(passwords), lockout.Ledger.ChangesRefunded); err != nil {
+	if err := r.verifier.updateLedgerWithLockHeld(ctx, cred.Account(passwords), lockout.Ledger.WithoutPasswordChangeCharges); err != nil {
 		return Outcome{}, err
 	}
 
@@ -191,7 +191,7 @@ func (r *Rotator) saveSettlingResult(
 	case result.Accepted() && isOldPassword:
 		next := cred.AfterAbandonedRotation()
 		*next.AccountToRotate() = next.AccountToRotate().AfterAcceptedLogin(result.Began)
-		next.AccountToRotate().LoginRevision = next.NextLoginRevision() // a new revision invalidates earlier check results
+		next.AccountToRotate().LoginRevision = next.AllocateLoginRevision() // a new revision invalidates earlier check results
 		return r.fail(ctx, cred, next, notApplied(cred), &result)
 	case result.Accepted():
 		return r.promote(ctx, cred, test.password, &result)
@@ -202,13 +202,13 @@ func (r *Rotator) saveSettlingResult(
 	nextLogin := result.Decision
 	if result.Decision.Denial != lockout.Allowed {
 		outcome.Denial = result.Decision.Denial
-		outcome.Until = result.Decision.Until
+		outcome.RetryAt = result.Decision.Until
 	} else {
 		outcome.Detail = account.AnswerText(result.Findings.Cause)
 		nextLogin = lockout.Allow(result.Ledger, cred.Policy.Limits, test.by, clock.Now())
 	}
 
-	if nextLogin.Denial.NeedsPerson() {
+	if nextLogin.Denial.NeedsOperator() {
 		return r.markUnresolved(ctx, cred, outcome)
 	}
 	return r.postpone(ctx, cred, outcome)
@@ -221,23 +221,23 @@ func (r *Rotator) observe(ctx context.Context, cred account.Credential) error {
 	}
 
 	integration := rotatingUser(cred)
-	return r.verifier.lookOnly(ctx, cred.Account(*cred.AccountToRotate()), Attempt{
-		IntegrationID:     cred.ID,
+	return r.verifier.observeWithLockHeld(ctx, cred.Account(*cred.AccountToRotate()), Attempt{
+		IntegrationID:     cred.OwnerID,
 		CredentialVersion: integration.CredentialVersion,
 		Policy:            cred.Policy,
-		Directory:         integration.DirectoryID,
-		Look:              r.directories.Looker(integration),
+		DirectoryID:       integration.DirectoryID,
+		Lookup:            r.directories.LookupFuncFor(integration),
 	})
 }
 
 // postpone schedules another attempt to find out which password is valid.
 func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	now := clock.Now()
-	next := cred.Waits(r.source.Jitter(), now)
+	next := cred.WithSettleBackoff(r.source.Jitter(), now)
 	next.LastError = outcome.Failure
 	next.LastErrorDetail = outcome.Detail
-	if outcome.Until.IsZero() {
-		outcome.Until = next.Progress.Wait.NotBefore
+	if outcome.RetryAt.IsZero() {
+		outcome.RetryAt = next.Progress.SettleBackoff.NotBefore
 	}
 	_, err := r.save(ctx, cred, next, store.RotationStep{})
 	return outcome, err
@@ -245,10 +245,10 @@ func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome
 
 // markUnresolved marks the rotation as needing an operator to say which password is valid. All passwords stay stored.
 func (r *Rotator) markUnresolved(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
-	if cred.Progress.InPhase() == account.PhaseUnresolved {
+	if cred.Progress.PhaseOrIdle() == account.PhaseUnresolved {
 		return r.postpone(ctx, cred, outcome)
 	}
-	next := cred.Waits(r.source.Jitter(), clock.Now())
+	next := cred.WithSettleBackoff(r.source.Jitter(), clock.Now())
 	next.Progress.Phase = account.PhaseUnresolved
 	next.LastError = outcome.Failure
 	next.LastErrorDetail = outcome.Detail
@@ -262,11 +262,11 @@ func (r *Rotator) markUnresolved(ctx context.Context, cred account.Credential, o
 func (r *Rotator) TryCandidates(ctx context.Context, owner account.PasswordOwner, side account.Side, stillRefused func() bool) (Outcome, error) {
 	return r.withCredential(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
 		passwords := *cred.Side(side)
-		if cred.Progress.InPhase() != account.PhaseIdle || !stillRefused() {
+		if cred.Progress.PhaseOrIdle() != account.PhaseIdle || !stillRefused() {
 			return Outcome{}, nil
 		}
 
-		for _, candidate := range passwords.Others() {
+		for _, candidate := range passwords.OtherCandidates() {
 			outcome, refused, err := r.tryCandidate(ctx, cred, side, candidate)
 			if err != nil || !refused {
 				return outcome, err
@@ -290,7 +290,7 @@ func (r *Rotator) tryCandidate(
 	test := passwordTest{kind: rotationLogin, passwords: passwords, password: candidate.Password, by: lockout.BySettling}
 	result, err := r.verify(ctx, cred, test)
 	if err != nil || result.Decision.Denial != lockout.Allowed {
-		return Outcome{Denial: result.Decision.Denial, Until: result.Decision.Until}, false, err
+		return Outcome{Denial: result.Decision.Denial, RetryAt: result.Decision.Until}, false, err
 	}
 
 	now := clock.Now()
@@ -299,20 +299,20 @@ func (r *Rotator) tryCandidate(
 	case oracle.LoginRefused:
 		return Outcome{}, true, nil
 	case oracle.LoginUnanswered, oracle.LoginUnproved: // the answer proves nothing, so try again later
-		_, err = r.save(ctx, cred, cred.CandidatesPostponed(r.source.Jitter(), now), store.RotationStep{})
+		_, err = r.save(ctx, cred, cred.WithCandidateBackoff(r.source.Jitter(), now), store.RotationStep{})
 		return Outcome{}, false, err
 	}
 
 	// Oracle has applied the candidate's request after all. That completes its rotation, dated by the request's deadline.
-	setAt := clock.Earlier(candidate.Deadline, now)
+	setAt := clock.Earlier(candidate.SendDeadline, now)
 	next := cred.WithAcceptedPassword(side, candidate.Password, candidate.GeneratedUnserved, setAt, result.Began, now)
 	_, err = r.save(ctx, cred, next, store.RotationStep{
-		Kind:         account.EventRotation,
-		Actor:        account.ActorEngine,
-		At:           now,
-		Side:         side,
-		Verification: &result,
-		Done:         true,
+		Kind:            account.EventRotation,
+		Actor:           account.ActorEngine,
+		At:              now,
+		Side:            side,
+		Verification:    &result,
+		PasswordRotated: true,
 	})
 	return Outcome{}, false, err
 }

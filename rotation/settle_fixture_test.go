@@ -130,7 +130,7 @@ func (f *tracer) assertLivePasswordStored() {
 	if entry.Standby != nil && entry.Standby.Username == f.user {
 		passwords = *entry.Standby
 	}
-	known := []string{foreignPassword, passwords.Password.Reveal(), passwords.Previous.Reveal()}
+	known := []string{foreignPassword, passwords.Password.Reveal(), passwords.PreviousPassword.Reveal()}
 	for _, candidate := range passwords.Candidates {
 		known = append(known, candidate.Password.Reveal())
 	}

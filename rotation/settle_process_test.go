@@ -171,7 +171,7 @@ func (f *tracer) sendChange(call *mounttest.Call) {
 		f.t.Errorf("a password was sent in the stored phase %q, want %q", progress.Phase, account.PhaseSent)
 	case progress.Password.Reveal() != password:
 		f.t.Errorf("sent the password %s, want the stored one, %s", f.name(password), f.name(progress.Password.Reveal()))
-	case started.After(progress.Deadline):
-		f.t.Errorf("a password was sent at %v, want no later than %v", started, progress.Deadline)
+	case started.After(progress.SendDeadline):
+		f.t.Errorf("a password was sent at %v, want no later than %v", started, progress.SendDeadline)
 	}
 }

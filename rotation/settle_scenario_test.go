@@ -71,8 +71,8 @@ func (s scenario) play(t *testing.T, f *tracer) {
 	if failed := strings.HasPrefix(s.state, "idle") && code != ""; failed != (retry.Failures == 1 && time.Until(retry.NotBefore) == time.Minute) {
 		t.Errorf("the retry is %+v; want one in a minute, and only after a failure", retry)
 	}
-	if progress := f.entry().Rotation.Progress; progress != nil && !progress.Wait.NotBefore.After(time.Now()) {
-		t.Errorf("the unfinished rotation continues without a wait: %+v", progress.Wait)
+	if progress := f.entry().Rotation.Progress; progress != nil && !progress.SettleBackoff.NotBefore.After(time.Now()) {
+		t.Errorf("the unfinished rotation continues without a wait: %+v", progress.SettleBackoff)
 	}
 }
 
@@ -125,7 +125,7 @@ func editStatus(edit func(*oracle.UserStatus)) action {
 }
 
 func hideDates(f *tracer) {
-	editStatus(func(status *oracle.UserStatus) { status.PasswordSet = time.Time{} })(f)
+	editStatus(func(status *oracle.UserStatus) { status.PasswordSetAt = time.Time{} })(f)
 }
 
 func setForeignPassword(f *tracer) { mounttest.Must(f.t, f.pod.SetPassword(f.user, foreignPassword)) }

@@ -110,7 +110,7 @@ func TestSuccessorWaitsForDeadlineOfChange(t *testing.T) {
 	inModes(t, modes, func(t *testing.T, m mounttest.RotationMode) {
 		runTraced(t, m, func(t *testing.T, f *tracer) {
 			resume := f.suspendAt("before set")
-			settlesAt := f.entry().Rotation.Progress.Deadline.Add(5 * time.Second)
+			settlesAt := f.entry().Rotation.Progress.SendDeadline.Add(5 * time.Second)
 			f.startProcess()
 			for _, wait := range []time.Duration{0, time.Until(settlesAt) - 1} {
 				time.Sleep(wait)
@@ -127,7 +127,7 @@ func TestSuccessorWaitsForDeadlineOfChange(t *testing.T) {
 					}
 				}
 
-				for _, statement := range account.Statements() {
+				for _, statement := range account.ReconcileActions() {
 					data := fields{"action": string(statement)}
 					if isPair(m) {
 						data["account"] = "standby"

@@ -354,7 +354,7 @@ func TestSettlingBacksOffDuringLock(t *testing.T) {
 
 		for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute} {
 			synctest.Wait()
-			if wait := time.Until(f.entry().Rotation.Progress.Wait.NotBefore); wait != want {
+			if wait := time.Until(f.entry().Rotation.Progress.SettleBackoff.NotBefore); wait != want {
 				t.Errorf("the next attempt is in %v, want %v", wait, want)
 			}
 			time.Sleep(want)

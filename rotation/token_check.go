@@ -22,7 +22,7 @@ type tokenChecker struct{ services }
 
 // checkToken checks token access, stores the result, and schedules the next check. It returns the lockout guard's denial if an operator
 // has asked for a token that was not sent.
-func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit podLimit) (denial lockout.Decision, err error) {
+func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit tokenTimeLimit) (denial lockout.Decision, err error) {
 	limited, cancel := c.jobs.Detach(ctx, domainTimeout+jobs.LoginTimeout)
 	defer cancel()
 
@@ -33,16 +33,16 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit p
 
 	entry := cached.Entry
 	snapshot := c.cache.SnapshotOfCached(req.Name, cached)
-	plans := snapshot.Integration.Plans()
+	plans := snapshot.Integration.SelectedModuleProbes()
 	if req.LeastPrivilege {
-		plans = append(plans, snapshot.Integration.ExcessPlans()...)
+		plans = append(plans, snapshot.Integration.UnselectedModuleProbes()...)
 	}
 
 	// Refused tokens and refused passwords share one limit, so the engine leaves the remaining attempts to the password.
 	by := req.Trigger.Initiator()
-	verified := unasked(errTokenYields)
-	if by == lockout.ByOperator || !snapshot.TokenYields() {
-		verified = c.verifyByToken(limited, entry, req.Name, tokenTest{by: by, plans: plans, limit: limit})
+	verified := unsentTokenVerification(errPasswordGoesFirst)
+	if by == lockout.ByOperator || !snapshot.TokenChecksAwaitPassword() {
+		verified = c.verifyByToken(limited, entry, req.Name, tokenTest{by: by, plans: plans, timeLimit: limit})
 	}
 	if by == lockout.ByOperator && !verified.retried {
 		denial = verified.decision
@@ -50,7 +50,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit p
 
 	saveCtx, cancelLate := jobs.SaveContext(limited)
 	defer cancelLate()
-	defer c.tokens.TryPinPod(saveCtx, entry.Signer)
+	defer c.tokens.TryBindSignerPod(saveCtx, entry.Signer)
 
 	return denial, c.saveTokenRecord(saveCtx, req.Name, snapshot.TokenSubject(), account.RecordUpdate{
 		At:    clock.Now(),
@@ -65,17 +65,17 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit p
 // recordAfterTokenCheck returns the token's record with the result of a check.
 func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, leastPrivilege bool, now time.Time) account.Record {
 	if verified.decision.Denial != lockout.Allowed {
-		record := account.TokenHeld(s, now)
-		if retry := s.TokenRecord().RetryAt; !retry.IsZero() && verified.decision.Denial == lockout.DenyInFlight { // the retry only waits
-			record.RetryAt = clock.Later(retry, verified.decision.Until)
+		record := account.RecordAfterTokenHeld(s, now)
+		if retry := s.TokenRecord().TokenRetryAt; !retry.IsZero() && verified.decision.Denial == lockout.DenyInFlight { // the retry only waits
+			record.TokenRetryAt = clock.Later(retry, verified.decision.Until)
 		}
 		return record
 	}
 
 	// A token that got less than its time shows no outage. The scheduler repeats the test, and gives it the whole time.
-	if verified.cutShort && verified.findings.Login != oracle.LoginAccepted {
+	if verified.timedOutEarly && verified.findings.Login != oracle.LoginAccepted {
 		record := s.TokenRecord()
-		record.RetryAt = now.Add(retestDelay)
+		record.TokenRetryAt = now.Add(retestDelay)
 		return record
 	}
 
@@ -84,18 +84,18 @@ func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, least
 		var paced tokens.PacedError
 		errors.As(verified.err, &paced)
 		record := s.TokenRecord()
-		record.RetryAt = clock.Wall(paced.RetryAt)
+		record.TokenRetryAt = clock.Wall(paced.RetryAt)
 		return record
 	}
 
-	if verified.atDomain && verified.refusal == oracle.NotRefused && s.SecretDenied() {
-		return account.SecretStillDenied(s, now)
+	if verified.failedAtDomain && verified.refusal == oracle.NotRefused && s.SecretDenied() {
+		return account.RecordWithSecretStillDenied(s, now)
 	}
 
-	record := account.TokenChecked(s, verified.findings, verified.refusal, leastPrivilege, now)
-	record.AtDomain = verified.atDomain
-	if verified.cutShort { // some modules have no result yet
-		record.RetryAt = now.Add(retestDelay)
+	record := account.RecordAfterTokenCheck(s, verified.findings, verified.refusal, leastPrivilege, now)
+	record.FailedAtDomain = verified.failedAtDomain
+	if verified.timedOutEarly { // some modules have no result yet
+		record.TokenRetryAt = now.Add(retestDelay)
 	}
 
 	// Without a password there is no other check that could report a silent directory.
@@ -120,8 +120,8 @@ func (c *tokenChecker) attempt(s account.Snapshot) Attempt {
 		IntegrationID:     s.Integration.ID,
 		CredentialVersion: s.Integration.CredentialVersion,
 		Policy:            s.Policy,
-		Directory:         s.Integration.DirectoryID,
-		Look:              c.directories.Looker(s.Integration),
+		DirectoryID:       s.Integration.DirectoryID,
+		Lookup:            c.directories.LookupFuncFor(s.Integration),
 	}
 }
 
@@ -130,7 +130,7 @@ func (c *tokenChecker) attempt(s account.Snapshot) Attempt {
 func (e *Engine) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
 	token, err := e.tokens.ReadToken(ctx, name, entry, atLeast)
 	cached, _ := e.cache.Integration(name)
-	if cached.Token == nil || cached.Entry.ClientRevision() != entry.ClientRevision() {
+	if cached.TokenRecord == nil || cached.Entry.ClientRevision() != entry.ClientRevision() {
 		return token, err
 	}
 
@@ -138,8 +138,8 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 	// contradicts it.
 	last, requestedAt := e.tokens.LastRequest(entry)
 	refused := last.Refusal != oracle.NotRefused
-	recordedAsRefused := cached.Token.Cause == account.ReasonTokenDenied
-	outdated := refused != recordedAsRefused && requestedAt.After(cached.Token.LastCheck)
+	recordedAsRefused := cached.TokenRecord.Cause == account.ReasonTokenDenied
+	outdated := refused != recordedAsRefused && requestedAt.After(cached.TokenRecord.LastCheck)
 	if !outdated || !e.vault.WriteSafeReplicationState() {
 		return token, err
 	}
@@ -148,7 +148,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 	defer cancel()
 
 	now := clock.Now()
-	saveErr := e.tokenChecker.saveTokenRecord(saveCtx, name, cached.Token.Subject, account.RecordUpdate{
+	saveErr := e.tokenChecker.saveTokenRecord(saveCtx, name, cached.TokenRecord.Subject, account.RecordUpdate{
 		At:    now,
 		Kind:  account.EventCheck,
 		Actor: account.ActorEngine,
@@ -157,9 +157,9 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 			case (r.Cause == account.ReasonTokenDenied) == refused: // another reader was faster
 				return r
 			case refused:
-				return account.TokenDenied(s, last.Refusal, last.Answer, now)
+				return account.RecordAfterTokenDenied(s, last.Refusal, last.Answer, now)
 			}
-			return account.TokenIssued(s, now)
+			return account.RecordAfterTokenIssued(s, now)
 		},
 	})
 	if saveErr != nil {
@@ -174,29 +174,29 @@ type TokenSurveyor interface {
 	SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.ModuleProbes) oracle.SurveyResult
 }
 
-var errTokenYields = errors.New("no token is tested before the password")
+var errPasswordGoesFirst = errors.New("no token is tested before the password")
 
 // A tokenTest says who sends a token to the pod, for which probes, and how long the pod may take.
 type tokenTest struct {
 	by        lockout.Initiator
 	plans     []oracle.ModuleProbes
-	limit     podLimit
+	timeLimit tokenTimeLimit
 	uncounted bool // see Attempt.Uncounted
 }
 
 // tokenVerification is the result of a token check.
 type tokenVerification struct {
-	findings oracle.SurveyResult
-	refusal  oracle.TokenRefusal // why the domain refused to issue a token
-	err      error               // why no request was sent
-	atDomain bool                // the check failed at the identity domain, which issued no token
-	decision lockout.Decision    // a denial if the lockout guard held the token back, so that it was not sent to the pod
-	cutShort bool                // the pod needed more than the short time of podLimit.sharesPassword
-	retried  bool                // the pod has refused a cached token before
+	findings       oracle.SurveyResult
+	refusal        oracle.TokenRefusal // why the domain refused to issue a token
+	err            error               // why no request was sent
+	failedAtDomain bool                // the check failed at the identity domain, which issued no token
+	decision       lockout.Decision    // a denial if the lockout guard held the token back, so that it was not sent to the pod
+	timedOutEarly  bool                // the pod needed more than the short time of tokenTimeLimit.alsoTestsPassword
+	retried        bool                // the pod has refused a cached token before
 }
 
-// unasked returns the result of a check that sent no request.
-func unasked(err error) tokenVerification {
+// unsentTokenVerification returns the result of a check that sent no request.
+func unsentTokenVerification(err error) tokenVerification {
 	return tokenVerification{
 		err: err,
 		findings: oracle.SurveyResult{
@@ -216,7 +216,7 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 	getToken := func() (oracle.UserToken, error) {
 		limited, cancel := context.WithTimeout(ctx, domainTimeout)
 		defer cancel()
-		return c.tokens.CheckedToken(limited, name, entry)
+		return c.tokens.TokenForCheck(limited, name, entry)
 	}
 
 	cached := c.tokens.CachedToken(entry)
@@ -249,12 +249,12 @@ func withoutToken(err error) tokenVerification {
 	var none tokens.NoTokenError
 	if errors.As(err, &none) {
 		return tokenVerification{
-			findings: oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: none.Answer},
-			refusal:  none.Refusal,
-			atDomain: true,
+			findings:       oracle.SurveyResult{Login: oracle.LoginUnproved, Cause: none.Answer},
+			refusal:        none.Refusal,
+			failedAtDomain: true,
 		}
 	}
-	return unasked(err)
+	return unsentTokenVerification(err)
 }
 
 // surveyByToken probes the modules with a token, if the lockout guard allows it.
@@ -262,28 +262,28 @@ func (c *tokenChecker) surveyByToken(
 	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, test tokenTest,
 ) tokenVerification {
 	now := clock.Monotonic()
-	end := now.Add(test.limit.timeoutAt(now))
+	end := now.Add(test.timeLimit.timeoutAt(now))
 	ctx, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
 
-	snapshot := c.cache.SnapshotWith(name, entry)
+	snapshot := c.cache.SnapshotWithoutCheckResults(name, entry)
 	attempt := c.attempt(snapshot)
-	attempt.TokenKind = snapshot.TokenKind()
+	attempt.TokenKind = snapshot.TokenLoginKind()
 	attempt.Uncounted = test.uncounted
 	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), test.by, attempt, func(ctx context.Context) oracle.SurveyResult {
 		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, test.plans)
 	})
 	switch {
 	case err != nil:
-		return unasked(err)
+		return unsentTokenVerification(err)
 	case decision.Denial != lockout.Allowed:
-		held := unasked(errors.New(wording.DenialText(decision)))
+		held := unsentTokenVerification(errors.New(wording.DenialText(decision)))
 		held.decision = decision
 		return held
 	}
 
 	outOfTime := findings.Cause.Outcome == oracle.Timeout && time.Until(end) <= 0
-	return tokenVerification{findings: findings, cutShort: outOfTime && test.limit.sharesPassword}
+	return tokenVerification{findings: findings, timedOutEarly: outOfTime && test.timeLimit.alsoTestsPassword}
 }
 
 // saveTokenRecord stores the result of a token check, unless the user, the signer or the client secret has changed.
@@ -303,7 +303,7 @@ func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lock
 		access := *before.Token
 		access.Record = change.Decide(before)
 		after.Token = &access
-		after.Record = before.Scheduled(change.At)
+		after.Record = before.RecordWithNextSlot(change.At)
 		after.Record.Reported = account.StateAfter(before, after, change.At)
 		return tx.PutRecords(ctx, before, after, change)
 	})

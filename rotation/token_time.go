@@ -20,22 +20,22 @@ const (
 	commitTime = time.Second / 2
 )
 
-// A podLimit says how long the pod may take for a token. The zero value gives it the time of a password.
-type podLimit struct {
-	requestEnd     time.Time // the deadline of the request that waits for the result, or zero
-	sharesPassword bool      // the request is a check that tests a password too
+// A tokenTimeLimit says how long the pod may take for a token. The zero value gives it the time of a password.
+type tokenTimeLimit struct {
+	requestEnd        time.Time // the deadline of the request that waits for the result, or zero
+	alsoTestsPassword bool      // the request is a check that tests a password too
 }
 
-// podLimitOf returns the limit for a token whose result must be stored by the deadline of ctx, if that has one.
-func podLimitOf(ctx context.Context) podLimit {
+// tokenTimeLimitOf returns the limit for a token whose result must be stored by the deadline of ctx, if that has one.
+func tokenTimeLimitOf(ctx context.Context) tokenTimeLimit {
 	deadline, _ := ctx.Deadline()
-	return podLimit{requestEnd: deadline}
+	return tokenTimeLimit{requestEnd: deadline}
 }
 
 // timeoutAt returns the time that the pod gets for a token that is sent now.
-func (l podLimit) timeoutAt(now time.Time) time.Duration {
+func (l tokenTimeLimit) timeoutAt(now time.Time) time.Duration {
 	switch {
-	case l.sharesPassword:
+	case l.alsoTestsPassword:
 		return minPodTime
 	case l.requestEnd.IsZero():
 		return jobs.LoginTimeout

@@ -25,22 +25,22 @@ type Writer struct {
 
 // An IntegrationResult describes a successful write. For a dry run, it describes the write as if Oracle had accepted every login.
 type IntegrationResult struct {
-	Change        patch.IntegrationChange // what the write asked for, before its logins
-	Plan          WritePlan
-	Entry         store.IntegrationEntry
-	Snapshot      account.Snapshot
-	NextRotation  time.Time // when the next rotation is due; that rotation may start before the write returns
-	StartsInPlace bool      // the write gives a single account with a password a schedule
-	Warnings      []string  // those of Change, followed by those of the logins and of storing
+	Change                 patch.IntegrationChange // what the write asked for, before its logins
+	Plan                   WritePlan
+	Entry                  store.IntegrationEntry
+	Snapshot               account.Snapshot
+	NextRotation           time.Time // when the next rotation is due; that rotation may start before the write returns
+	EnablesInPlaceRotation bool      // the write gives a single account with a password a schedule
+	Warnings               []string  // those of Change, followed by those of the logins and of storing
 }
 
 // A plannedWrite is a valid change with its plan. The steps of the write get it by value, and change nothing in it.
 type plannedWrite struct {
 	patch.Options
 	patch.IntegrationChange
-	old      store.IntegrationEntry // zero for a new integration
-	plan     WritePlan
-	restores []string // the users who get an earlier password
+	old                      store.IntegrationEntry // zero for a new integration
+	plan                     WritePlan
+	usersWithEarlierPassword []string // the users who get an earlier password
 }
 
 // WriteIntegration applies p to the stored integration, verifies the result, and stores it. A failed verification is recorded in the
@@ -59,27 +59,27 @@ func (w *Writer) WriteIntegration(ctx context.Context, p patch.Integration) (Int
 
 	// A dry run must not confirm a guess of a password that Vault has held.
 	if !p.DryRun && !p.PasswordSetTime.Null {
-		if err := w.recallDates(ctx, p.Name, old, &change); err != nil {
+		if err := w.applyKnownPasswordDates(ctx, p.Name, old, &change); err != nil {
 			return IntegrationResult{}, err
 		}
 	}
-	if err := w.recallSecret(ctx, p, old, &change); err != nil {
+	if err := w.applyClientSecretHistory(ctx, p, old, &change); err != nil {
 		return IntegrationResult{}, err
 	}
 	return w.writeIntegration(ctx, p.Options, old, change)
 }
 
-// recallDates gives the undated password of a new integration or a new standby the age that the audit knows, so that a rename does not
+// applyKnownPasswordDates gives the undated password of a new integration or a new standby the age that the audit knows, so that a rename does not
 // make it young again.
-func (w *Writer) recallDates(ctx context.Context, name string, old store.IntegrationEntry, change *patch.IntegrationChange) error {
+func (w *Writer) applyKnownPasswordDates(ctx context.Context, name string, old store.IntegrationEntry, change *patch.IntegrationChange) error {
 	recall := func(isNew bool, password *store.PasswordsEntry, remark *account.DateRemark) error {
 		if !isNew || *remark != account.AgeAssumed {
 			return nil
 		}
 
 		age, err := w.store.KnownAge(ctx, name, old, *password)
-		if date := age.Date(); !date.Set.IsZero() {
-			password.PasswordSetTime = date.Set
+		if date := age.Date(); !date.SetAt.IsZero() {
+			password.PasswordSetTime = date.SetAt
 			password.PasswordSetSource = date.Source
 			*remark = account.AgeRecalled
 		}
@@ -87,8 +87,8 @@ func (w *Writer) recallDates(ctx context.Context, name string, old store.Integra
 	}
 
 	return cmp.Or(
-		recall(old.ID == "", &change.Entry.PasswordsEntry, &change.Date),
-		recall(old.Standby == nil, change.Entry.Standby, &change.StandbyDate),
+		recall(old.ID == "", &change.Entry.PasswordsEntry, &change.PasswordDateRemark),
+		recall(old.Standby == nil, change.Entry.Standby, &change.StandbyDateRemark),
 	)
 }
 
@@ -107,20 +107,20 @@ func (w *Writer) writeIntegration(
 	ctx context.Context, options patch.Options, old store.IntegrationEntry, change patch.IntegrationChange,
 ) (IntegrationResult, error) {
 	if !options.DryRun {
-		if err := cmp.Or(w.pinPods(ctx, old), w.pinPods(ctx, change.Entry)); err != nil {
+		if err := cmp.Or(w.bindPods(ctx, old), w.bindPods(ctx, change.Entry)); err != nil {
 			return IntegrationResult{}, err
 		}
 	}
 
 	// Ask for a confirmation only if the write is otherwise valid.
-	change.Entry.StrictAddress = needsStrictAddress(old, change.Entry)
-	if err := cmp.Or(store.CheckIntegration(w.cache, options.Name, old, change.Entry), change.ConfirmationErr); err != nil {
+	change.Entry.EnforcesSignerPod = mustEnforceSignerPod(old, change.Entry)
+	if err := cmp.Or(store.CheckIntegration(w.cache, options.Name, old, change.Entry), change.MissingConfirmationErr); err != nil {
 		return IntegrationResult{}, err
 	}
 
 	// Reserve the accounts for this write. Release frees those that the stored entry does not use when the write ends.
 	if !options.DryRun {
-		defer w.cache.Release(options.Name, old, change.Entry)
+		defer w.cache.ReleaseClaims(options.Name, old, change.Entry)
 	}
 	if err := w.claimAccounts(options, change.Entry); err != nil {
 		return IntegrationResult{}, err
@@ -130,7 +130,7 @@ func (w *Writer) writeIntegration(
 		change.Entry.ID = rand.Text()
 	}
 	stored, _ := w.cache.Snapshot(options.Name)
-	p, err := w.checkEarlier(ctx, plannedWrite{
+	p, err := w.planEarlierPasswordLogins(ctx, plannedWrite{
 		Options:           options,
 		IntegrationChange: change,
 		old:               old,
@@ -159,18 +159,18 @@ func (w *Writer) writeIntegration(
 	return w.commit(ctx, p, logins)
 }
 
-// needsStrictAddress returns the StrictAddress of next. An entry from an earlier release gets it when a write has its signer sign for
+// mustEnforceSignerPod returns the EnforcesSignerPod of next. An entry from an earlier release gets it when a write has its signer sign for
 // another user or pod.
-func needsStrictAddress(old, next store.IntegrationEntry) bool {
-	if next.Signer != "" && old.StrictAddress {
+func mustEnforceSignerPod(old, next store.IntegrationEntry) bool {
+	if next.Signer != "" && old.EnforcesSignerPod {
 		return true
 	}
-	return slices.ContainsFunc(next.Logins(), func(l store.Login) bool { return store.AddsSignedUser(old, next, l.Username) })
+	return slices.ContainsFunc(next.Logins(), func(l store.LoginWithFieldNames) bool { return store.AddsSignedUser(old, next, l.Username) })
 }
 
-// pinPods makes an integration's signer and directory store their own pods, which a write or deletion could otherwise change.
-func (w *Writer) pinPods(ctx context.Context, entry store.IntegrationEntry) error {
-	return cmp.Or(w.tokens.PinPod(ctx, entry.Signer), w.store.PinPods(ctx, entry.Directory))
+// bindPods makes an integration's signer and directory store their own pods, which a write or deletion could otherwise change.
+func (w *Writer) bindPods(ctx context.Context, entry store.IntegrationEntry) error {
+	return cmp.Or(w.tokens.BindSignerPod(ctx, entry.Signer), w.store.BindDirectoryPods(ctx, entry.Directory))
 }
 
 // claimAccounts reserves an integration's accounts during a write, so that no other integration can take them. A dry run reserves none.

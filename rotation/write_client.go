@@ -15,26 +15,26 @@ import (
 
 // This file has the steps and the errors that only the write of a client secret needs.
 
-// recallSecret notes whether Vault has held the write's new client secret before. If so, an undated secret gets the age that it had.
-func (w *Writer) recallSecret(ctx context.Context, p patch.Integration, old store.IntegrationEntry, change *patch.IntegrationChange) error {
-	if !change.NewSecret || p.DryRun { // a dry run must not confirm a guess
+// applyClientSecretHistory notes whether Vault has held the write's new client secret before. If so, an undated secret gets the age that it had.
+func (w *Writer) applyClientSecretHistory(ctx context.Context, p patch.Integration, old store.IntegrationEntry, change *patch.IntegrationChange) error {
+	if !change.HasNewClientSecret || p.DryRun { // a dry run must not confirm a guess
 		return nil
 	}
 
 	age, err := w.store.KnownAge(ctx, p.Name, old, change.Entry.ClientLogin().PasswordsEntry)
-	if err != nil || age.HeldSince.IsZero() {
+	if err != nil || age.FirstStoredAt.IsZero() {
 		return err
 	}
 
-	if change.SecretDate == account.AgeAssumed && !p.Client.SecretSetTime.Null {
-		change.Entry.Client.SetTime = age.Date().Set
+	if change.SecretDateRemark == account.AgeAssumed && !p.Client.SecretSetTime.Null {
+		change.Entry.Client.SetTime = age.Date().SetAt
 		change.Entry.Client.SetSource = age.Date().Source
-		change.SecretDate = account.AgeRecalled
+		change.SecretDateRemark = account.AgeRecalled
 	}
 
 	// A playbook that runs again may send a secret that has been regenerated since.
-	change.EarlierSecret = old.ID != ""
-	if change.EarlierSecret && !p.Verify && change.Entry.Disabled {
+	change.RestoresEarlierSecret = old.ID != ""
+	if change.RestoresEarlierSecret && !p.Verify && change.Entry.Disabled {
 		change.Warnings = append(change.Warnings, "this is an earlier client secret: unless it is valid, store the valid one before you enable the integration")
 	}
 	return nil
@@ -53,7 +53,7 @@ func (p plannedWrite) withClientRevision() store.IntegrationEntry {
 // It does not repeat a client ID or a scope that the domain has not accepted, because either may be a misplaced secret.
 func (p plannedWrite) clientError(verified tokenVerification) error {
 	f := verified.findings
-	if verified.atDomain {
+	if verified.failedAtDomain {
 		f.Cause.Detail = strings.NewReplacer(p.Entry.Username, "CLIENT_ID", p.Entry.Client.Scope, "SCOPE").Replace(f.Cause.Detail)
 	}
 	answer := account.AnswerText(f.Cause)
@@ -62,16 +62,16 @@ func (p plannedWrite) clientError(verified tokenVerification) error {
 	case verified.refusal == oracle.ScopeRefused:
 		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain refused the scope (%s): "+
 			"add Fusion's scope to the application's resources, and copy it from there", answer)
-	case verified.refusal != oracle.NotRefused && p.EarlierSecret:
+	case verified.refusal != oracle.NotRefused && p.RestoresEarlierSecret:
 		return usererror.New(usererror.TokenDenied, "nothing was stored, because this is an earlier client secret, "+
 			"and the identity domain refused it (%s): omit client_secret, or send the current one", answer)
 	case verified.refusal != oracle.NotRefused:
 		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain refused the client (%s): "+
 			"check client_id and client_secret, and that the application is active and allows client credentials", answer)
-	case verified.atDomain:
+	case verified.failedAtDomain:
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 			"nothing was stored, because the identity domain %s could not be queried for a token (%s): %s. %s",
-			oracle.Host(p.Entry.Client.URL), answer, wording.DomainAdvice, p.skipHint()))
+			oracle.Host(p.Entry.Client.DomainURL), answer, wording.DomainAdvice, p.skipHint()))
 	default:
 		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token, but %s rejected it (%s): "+
 			"create an active Fusion user whose name is the client ID, %s. If it exists and the scope is this pod's, "+
@@ -83,9 +83,9 @@ func (p plannedWrite) clientError(verified tokenVerification) error {
 // skipHint returns the sentence that ends the error for a token that could not be tested.
 func (p plannedWrite) skipHint() string {
 	switch {
-	case p.EarlierSecret:
+	case p.RestoresEarlierSecret:
 		return "This is an earlier client secret, which is stored only after it has worked."
-	case p.NewSecret && p.RemovesPassword:
+	case p.HasNewClientSecret && p.RemovesPassword:
 		return "Then repeat the write."
 	}
 	return usererror.SkipLoginHint

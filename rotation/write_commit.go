@@ -17,9 +17,9 @@ import (
 func (w *Writer) commit(ctx context.Context, p plannedWrite, logins loginResults) (IntegrationResult, error) {
 	put := func(tx *store.EntryWriter) (IntegrationResult, error) { return w.putIntegration(ctx, tx, p, logins) }
 	afterUnlock := func(result IntegrationResult) IntegrationResult {
-		w.tokens.TryPinPod(ctx, p.Entry.Signer)
-		w.store.TryPinPods(ctx, p.Entry.Directory)
-		result.Warnings = append(result.Warnings, w.permitUntried(ctx, p, logins)...)
+		w.tokens.TryBindSignerPod(ctx, p.Entry.Signer)
+		w.store.TryBindDirectoryPods(ctx, p.Entry.Directory)
+		result.Warnings = append(result.Warnings, w.allowUntriedPasswordLogins(ctx, p, logins)...)
 		return result
 	}
 
@@ -33,8 +33,8 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 		return IntegrationResult{}, err
 	}
 
-	if p.Moves && p.Entry.ServerURL != p.old.ServerURL { // a move that only changes the CA says nothing about the pod
-		if err := tx.AddPod(ctx, p.Entry.Directory, p.old.ServerURL, p.Entry.ServerURL); err != nil {
+	if p.IsPodMove && p.Entry.ServerURL != p.old.ServerURL { // a move that only changes the CA says nothing about the pod
+		if err := tx.AddPodToDirectory(ctx, p.Entry.Directory, p.old.ServerURL, p.Entry.ServerURL); err != nil {
 			return IntegrationResult{}, err
 		}
 	}
@@ -45,12 +45,12 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 	entry.Modified = now
 	entry.Revision = p.old.Revision + 1
 	if p.RemovesPassword && before.DomainShowsLoginsEnded() {
-		entry.LoginsEnded = now
+		entry.RetiredAfterLoginsEndedAt = now
 	}
 
 	after := w.snapshotAfter(p, entry, before, logins, now)
 	if p.old.ID != "" && !store.Unchanged(p.old, entry) { // a change gets a history event, even if the state stays the same
-		after.Record.Reported = after.Record.Reported.Counted(before, now)
+		after.Record.Reported = after.Record.Reported.WithForcedEvent(before, now)
 	}
 
 	result := p.result(entry, before, after, logins, now)
@@ -99,7 +99,7 @@ func (p plannedWrite) verifiedEntry(logins loginResults) store.IntegrationEntry 
 	entry := p.Entry.Clone()
 
 	// Both accounts take their revisions from one counter, because a rotation exchanges them.
-	revision := max(entry.LoginRevision, entry.Rotation.LastLoginRevision)
+	revision := max(entry.LoginRevision, entry.Rotation.HighestLoginRevision)
 	if entry.Standby != nil {
 		revision = max(revision, entry.Standby.LoginRevision)
 	}
@@ -111,15 +111,15 @@ func (p plannedWrite) verifiedEntry(logins loginResults) store.IntegrationEntry 
 		revision++
 		entry.Standby.LoginRevision = revision
 	}
-	entry.Rotation.LastLoginRevision = revision
+	entry.Rotation.HighestLoginRevision = revision
 
 	if logins.current != nil {
-		entry.LoggedIn = true
-		entry.KnownUser = true
+		entry.StoredPasswordWorked = true
+		entry.AnyPasswordWorked = true
 	}
 	if logins.standby != nil && logins.standby.Accepted() {
-		entry.Standby.LoggedIn = true
-		entry.Standby.KnownUser = true
+		entry.Standby.StoredPasswordWorked = true
+		entry.Standby.AnyPasswordWorked = true
 	}
 
 	return entry
@@ -147,12 +147,12 @@ func (w *Writer) snapshotAfter(
 		const leastPrivilege = false // a write probes only the selected modules
 		after.Record = account.RecordAfterCheck(after, *logins.current, leastPrivilege, now)
 	case p.plan.Current.NeedsVerification():
-		after = account.StoredUnverified(before, after, logins.untried, now)
+		after = account.AfterUnverifiedWrite(before, after, logins.untried, now)
 	}
 	p.updateStandby(before.Standby, after.Standby, logins, now)
 	if after.Token != nil {
 		access := *after.Token
-		access.Record = logins.token.after(after, now)
+		access.Record = logins.token.updatedRecord(after, now)
 		after.Token = &access
 	}
 
@@ -173,7 +173,7 @@ func (p plannedWrite) updateStandby(before, after *account.Snapshot, logins logi
 		after.Record = account.RecordAfterCheck(*after, *logins.standby, false, now)
 	case p.plan.Standby.NeedsVerification():
 		before = cmp.Or(before, &account.Snapshot{})
-		*after = account.StoredUnverified(*before, *after, logins.untriedStandby, now)
+		*after = account.AfterUnverifiedWrite(*before, *after, logins.untriedStandby, now)
 	default:
 		after.Record = after.EffectiveRecord()
 	}
@@ -182,35 +182,35 @@ func (p plannedWrite) updateStandby(before, after *account.Snapshot, logins logi
 // result returns the result of a write that stores entry, and so changes the integration from before to after.
 func (p plannedWrite) result(entry store.IntegrationEntry, before, after account.Snapshot, logins loginResults, now time.Time) IntegrationResult {
 	return IntegrationResult{
-		Change:        p.IntegrationChange,
-		Plan:          p.plan,
-		Entry:         entry,
-		Snapshot:      after,
-		Warnings:      slices.Concat(p.Warnings, logins.warnings),
-		NextRotation:  after.NextRotation(now),
-		StartsInPlace: after.RotatesInPlace() && !before.RotatesInPlace(),
+		Change:                 p.IntegrationChange,
+		Plan:                   p.plan,
+		Entry:                  entry,
+		Snapshot:               after,
+		Warnings:               slices.Concat(p.Warnings, logins.warnings),
+		NextRotation:           after.NextRotation(now),
+		EnablesInPlaceRotation: after.RotatesInPlace() && !before.RotatesInPlace(),
 	}
 }
 
-// permitUntried calls permitTry for each password that the write has stored without a login, and returns the warnings.
-func (w *Writer) permitUntried(ctx context.Context, p plannedWrite, logins loginResults) (warnings []string) {
+// allowUntriedPasswordLogins calls allowOnePasswordLogin for each password that the write has stored without a login, and returns the warnings.
+func (w *Writer) allowUntriedPasswordLogins(ctx context.Context, p plannedWrite, logins loginResults) (warnings []string) {
 	if logins.untried != "" {
-		warnings = w.permitTry(ctx, p.Entry, p.Entry.Username, logins.untried, p.Name)
+		warnings = w.allowOnePasswordLogin(ctx, p.Entry, p.Entry.Username, logins.untried, p.Name)
 	}
 	if logins.untriedStandby != "" {
 		target := p.Name + " account=standby"
-		warnings = append(warnings, w.permitTry(ctx, p.Entry, p.Entry.Standby.Username, logins.untriedStandby, target)...)
+		warnings = append(warnings, w.allowOnePasswordLogin(ctx, p.Entry, p.Entry.Standby.Username, logins.untriedStandby, target)...)
 	}
 	return warnings
 }
 
-// permitTry lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
+// allowOnePasswordLogin lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
 // operator's login budget. It returns a warning if no check will try the password. In that, target selects the account after reconcile/.
-func (w *Writer) permitTry(ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string) []string {
+func (w *Writer) allowOnePasswordLogin(ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string) []string {
 	release := "`vault write MOUNT/reconcile/" + target + " action=release`"
 	policy, _ := w.cache.Policy(entry.Policy)
 	user := account.IDOf(username, entry.ServerURL)
-	permitted, err := w.verifier.PasswordWritten(ctx, user, password, policy)
+	permitted, err := w.verifier.RecordUnverifiedPassword(ctx, user, password, policy)
 	switch {
 	case err != nil:
 		w.vault.Logger().Error("failed to permit a check of the new password during a hold", "user", string(user), "error", err)

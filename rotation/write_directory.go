@@ -36,10 +36,10 @@ func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (Directo
 	}
 
 	ref := store.DirectoryRef(p.Name)
-	if err := store.CheckNotRepurposed(w.cache, ref, old, change.Entry); err != nil {
+	if err := store.CheckCrossPodOverwrite(w.cache, ref, old, change.Entry); err != nil {
 		return DirectoryResult{}, err
 	}
-	change.Warnings = append(change.Warnings, w.cache.RestoreWarnings(ref, old, change.Entry)...)
+	change.Warnings = append(change.Warnings, w.cache.AllowlistExclusionWarnings(ref, old, change.Entry)...)
 	return w.writeDirectory(ctx, p.Options, old, change)
 }
 
@@ -57,7 +57,7 @@ func (w *Writer) writeDirectory(
 	ctx context.Context, options patch.Options, old store.DirectoryEntry, change patch.DirectoryChange,
 ) (DirectoryResult, error) {
 	// Ask for a confirmation only if the write is otherwise valid.
-	if err := cmp.Or(w.checkDirectory(old, change.Entry), change.ConfirmationErr); err != nil {
+	if err := cmp.Or(w.checkDirectory(old, change.Entry), change.MissingConfirmationErr); err != nil {
 		return DirectoryResult{}, err
 	}
 	if options.DryRun {
@@ -67,11 +67,11 @@ func (w *Writer) writeDirectory(
 	if change.Entry.ID == "" {
 		change.Entry.ID = rand.Text()
 	}
-	if change.NewLogin {
+	if change.ChangesLogin {
 		change.Entry.LoginRevision = old.LoginRevision + 1
 	}
 
-	restores, err := w.checkEarlierSecret(ctx, options, old, change.Entry)
+	restores, err := w.checkDirectorySecretReuse(ctx, options, old, change.Entry)
 	if err != nil {
 		return DirectoryResult{}, err
 	}
@@ -90,13 +90,13 @@ func (w *Writer) writeDirectory(
 
 		// A rotation of a fusion directory's own password needs to know that the password has worked. Client secrets are not rotated.
 		if look.Login == oracle.LoginAccepted && change.Entry.Kind == oracle.FusionDirectory {
-			change.Entry.LoggedIn = true
-			change.Entry.KnownUser = true
+			change.Entry.StoredPasswordWorked = true
+			change.Entry.AnyPasswordWorked = true
 		}
 		if !look.Answered() { // only the login was required, as for a client that just renews certificates
 			look = nil
 		}
-	case change.NewLogin: // the operator has asked for no test
+	case change.ChangesLogin: // the operator has asked for no test
 		change.Warnings = append(change.Warnings,
 			"stored without a login: the state is unchecked until the next check of an integration with this directory")
 	}
@@ -123,15 +123,15 @@ func (w *Writer) verifyDirectory(
 
 	// Verify uses the fingerprint to recognize and skip a recently refused secret. Omit the fingerprint if the login is unchanged, so
 	// that an operator can resend the same secret to retest it and lift a hold. With retry_refused, omit it for a refused secret too.
-	if change.NewLogin {
+	if change.ChangesLogin {
 		var err error
-		if directory, err = w.store.Fingerprinted(ctx, options.Name, next); err != nil {
+		if directory, err = w.store.DirectoryWithFingerprint(ctx, options.Name, next); err != nil {
 			return oracle.LookupResult{}, err
 		}
 
 		// Written means that the secret to test is not the one that is stored for this account.
-		directory.Written = !next.Secret.Equal(old.Secret) || next.Account() != old.Account()
-		if options.Retry && w.cache.LedgerOf(next.Account()).RejectedSince(directory.Fingerprint, time.Time{}) {
+		directory.SecretNotYetStored = !next.Secret.Equal(old.Secret) || next.Account() != old.Account()
+		if options.RetryRefused && w.cache.LedgerOf(next.Account()).RejectedSince(directory.Fingerprint, time.Time{}) {
 			directory.Fingerprint = ""
 		}
 	}
@@ -142,12 +142,12 @@ func (w *Writer) verifyDirectory(
 	}
 
 	if restores && look.Login == oracle.LoginRefused && directory.Fingerprint != "" {
-		w.noteRefusal(ctx, next.Account(), directory.Fingerprint)
+		w.noteEarlierPasswordRefused(ctx, next.Account(), directory.Fingerprint)
 	}
 	switch {
 	case restores && look.Login != oracle.LoginAccepted:
 		const otherwise = "write it with retry_refused=true when Oracle accepts logins, or set a new one and write that"
-		return look, errNotRestored(decision, oracle.SurveyResult{Login: look.Login, Cause: look.Answer}, next.URL, otherwise)
+		return look, errEarlierPasswordUnverified(decision, oracle.SurveyResult{Login: look.Login, Cause: look.Answer}, next.URL, otherwise)
 	case decision.Denial != lockout.Allowed:
 		return look, w.errDirectoryDenied(options.Name, next, decision)
 	case !options.Verify:
@@ -174,7 +174,7 @@ func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, deci
 
 // directoryRefusal returns an error if the look-up's result prevents the write.
 func directoryRefusal(entry store.DirectoryEntry, look oracle.LookupResult) error {
-	userField, secretField := store.SecretOf(entry.Kind)
+	userField, secretField := store.DirectoryLoginFieldNames(entry.Kind)
 	switch {
 	case look.Answered():
 		return nil
@@ -195,7 +195,7 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookupResult) erro
 	}
 
 	return usererror.New(usererror.Unreachable, "nothing was stored: %s "+usererror.SkipLoginHint,
-		wording.DirectoryCouldNotAsk(look.Answer, entry.URL))
+		wording.DirectoryUnreachableMessage(look.Answer, entry.URL))
 }
 
 // commitDirectory locks the directory and stores it with look, the result of its login, which is nil if none was sent.
@@ -206,8 +206,8 @@ func (w *Writer) commitDirectory(
 		return w.putDirectory(ctx, tx, name, old, change, look)
 	}
 	afterUnlock := func(result DirectoryResult) DirectoryResult {
-		if look == nil && change.NewLogin {
-			result.Warnings = append(result.Warnings, w.permitDirectory(ctx, name, result.Entry)...)
+		if look == nil && change.ChangesLogin {
+			result.Warnings = append(result.Warnings, w.allowOneDirectoryLogin(ctx, name, result.Entry)...)
 		}
 		return result
 	}
@@ -262,14 +262,14 @@ func (w *Writer) putDirectory(
 	return result, nil
 }
 
-// permitDirectory lets the next check try an untested secret once, even if the directory's logins are on hold. It returns a warning if no
+// allowOneDirectoryLogin lets the next check try an untested secret once, even if the directory's logins are on hold. It returns a warning if no
 // check will try the secret.
-func (w *Writer) permitDirectory(ctx context.Context, name string, entry store.DirectoryEntry) []string {
+func (w *Writer) allowOneDirectoryLogin(ctx context.Context, name string, entry store.DirectoryEntry) []string {
 	policy := w.cache.DirectoryPolicy(entry)
 	permitted := false
-	directory, err := w.store.Fingerprinted(ctx, name, entry)
+	directory, err := w.store.DirectoryWithFingerprint(ctx, name, entry)
 	if err == nil {
-		permitted, err = w.verifier.PasswordWritten(ctx, directory.Account(), directory.Fingerprint, policy)
+		permitted, err = w.verifier.RecordUnverifiedPassword(ctx, directory.Account(), directory.Fingerprint, policy)
 	}
 
 	switch {

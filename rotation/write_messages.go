@@ -35,7 +35,7 @@ func (w *Writer) denialText(name string, i account.Integration, d lockout.Decisi
 	side := account.SideCurrent
 	stored, _ := w.cache.EntryOf(name)
 	user := stored.Username
-	if i.Rotation.Standby {
+	if i.Rotation.IsStandbyAccount {
 		side = account.SideStandby
 		user = ""
 		if stored.Standby != nil {
@@ -60,10 +60,10 @@ func loginError(verification account.Verification, s account.Snapshot) error {
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered,
 			"nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
-				usererror.SkipLoginHint, wording.CouldNotAsk(f, serverURL))
+				usererror.SkipLoginHint, wording.PodUnreachableMessage(f, serverURL))
 	case oracle.LoginUnproved:
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored: "+
-			"%s "+usererror.SkipLoginHint, wording.CouldNotAsk(f, serverURL)))
+			"%s "+usererror.SkipLoginHint, wording.PodUnreachableMessage(f, serverURL)))
 	}
 
 	return nil
@@ -74,17 +74,17 @@ func errRejected(verification account.Verification, s account.Snapshot) error {
 	now := clock.Now()
 	policy := s.Policy
 	ledger := verification.Ledger
-	failures := lockout.HoldOf(ledger, policy.Limits, now).Refused + ledger.ReaderFailures // Oracle counts those of applications too
+	failures := lockout.HoldOf(ledger, policy.Limits, now).RefusedLogins + ledger.ReaderFailures // Oracle counts those of applications too
 	risk := fmt.Sprintf("about five failed logins lock it (%d so far)", failures)
 	quote := wording.Quote(verification.Findings.Cause.Detail)
 
-	cause := wording.Paragraph(quote, wording.DirectoryText(ledger))
+	cause := wording.Paragraph(quote, wording.ObservedRefusalCauseText(ledger))
 	step := "Check the account in Fusion before you try again, because " + risk
-	switch until, lags := ledger.LagsUntil(policy.Limits, now); {
+	switch until, lags := ledger.ActiveUnlockDelayEnd(policy.Limits, now); {
 	case lags:
 		cause = wording.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
 		step = "If the password is right, store it with verify_connection=false, which spares the account: " + risk
-	case s.NearPasswordsEnd(now) && !ledger.ShowsProblem():
+	case s.NearPasswordLoginsEnd(now) && !ledger.ShowsProblem():
 		ended := wording.DeadlineAdvice
 		if s.Token != nil {
 			ended = "Oracle may also have ended password logins."
@@ -116,7 +116,7 @@ func withSignerHint(err error, entry store.IntegrationEntry, newPassword bool) e
 
 // errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.
 func errNoPrivilege(proof string, f oracle.SurveyResult, modulesAssumed bool) error {
-	text := wording.MissingPrivileges(f.Modules)
+	text := wording.MissingPrivilegesAdvice(f.Modules)
 	switch {
 	case modulesAssumed:
 		text = wording.Paragraph(wording.ForbiddenModules(f.Modules)+".", wording.QuoteForbidden(f.Modules),
@@ -140,7 +140,7 @@ func modulesWith(f oracle.SurveyResult, result oracle.ModuleResult) []string {
 func moduleWarnings(f oracle.SurveyResult) []string {
 	var warnings []string
 	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
-		warnings = append(warnings, "the login works, but Oracle returns 403 for "+wording.MissingPrivileges(f.Modules))
+		warnings = append(warnings, "the login works, but Oracle returns 403 for "+wording.MissingPrivilegesAdvice(f.Modules))
 	}
 	if missing := wording.MissingModules(f.Modules); missing != "" {
 		warnings = append(warnings, "this pod has no REST resource for "+missing+": deselect the module, or set probes to a resource that the pod has")
@@ -149,7 +149,7 @@ func moduleWarnings(f oracle.SurveyResult) []string {
 		warnings = append(warnings, fmt.Sprintf("%s returned no row: "+
 			"if applications miss data, give the user data access in Fusion", strings.Join(names, ", ")))
 	}
-	if text := wording.ModuleErrors(f.Modules); text != "" {
+	if text := wording.ModuleErrorsAdvice(f.Modules); text != "" {
 		warnings = append(warnings, text)
 	}
 

@@ -16,16 +16,16 @@ import (
 // the cached token or requests one, and a signer whose key is not trusted yet first requests one more, to test the key.
 //
 // A write sends fewer logins than planned in these cases:
-//   - It restores a password that a rotation has replaced, as a playbook does that runs again, and has no cas. Writer.checkEarlier
+//   - It restores a password that a rotation has replaced, as a playbook does that runs again, and has no cas. Writer.planEarlierPasswordLogins
 //     refuses it before the first login. Any other earlier password gets one try, and is then refused in the same way.
 //   - A required login fails, or the lockout guard denies it. The write ends there, and leaves the integration as it was.
 //     plannedWrite.attemptKind selects the guard's rules, such as not to send a password that Oracle has just refused.
 //   - It is a dry run. That asks the guard about each planned login, and sends none.
 type WritePlan struct {
-	Current      LoginStep // the password of the account that applications use
-	Standby      LoginStep // the password of a pair's other account
-	Token        LoginStep // a token for the current account
-	StandbyToken LoginStep // a token for the standby account
+	Current      LoginRequirement // the password of the account that applications use
+	Standby      LoginRequirement // the password of a pair's other account
+	Token        LoginRequirement // a token for the current account
+	StandbyToken LoginRequirement // a token for the standby account
 	// AskDirectory means that the write names a new directory, and looks up there each account whose password it has not sent. For
 	// any lookup, the directory may log in as its own user.
 	AskDirectory bool
@@ -33,7 +33,7 @@ type WritePlan struct {
 
 // loginCount returns how many passwords and tokens the write sends to the pod at most.
 func (p WritePlan) loginCount() (count int) {
-	for _, step := range []LoginStep{p.Current, p.Standby, p.Token, p.StandbyToken} {
+	for _, step := range []LoginRequirement{p.Current, p.Standby, p.Token, p.StandbyToken} {
 		if step == LoginRequired || step == LoginOptional {
 			count++
 		}
@@ -41,16 +41,16 @@ func (p WritePlan) loginCount() (count int) {
 	return count
 }
 
-// A LoginStep says what a write does about one password or token.
-type LoginStep int
+// A LoginRequirement says what a write does about one password or token.
+type LoginRequirement int
 
 const (
 	// NoLogin sends nothing, and keeps the results of earlier checks.
-	NoLogin LoginStep = iota
+	NoLogin LoginRequirement = iota
 	// LoginAfterRotation is like NoLogin, for new modules or probes that are left to the first check after an unfinished rotation.
 	LoginAfterRotation
 	// LoginDeferred sends nothing, because the operator asked for no verification. The account is unverified until a check logs in.
-	// For an earlier password, Writer.checkEarlier changes it to LoginRequired.
+	// For an earlier password, Writer.planEarlierPasswordLogins changes it to LoginRequired.
 	LoginDeferred
 	// LoginRequired sends one login, and the write fails unless Oracle accepts it.
 	LoginRequired
@@ -59,7 +59,7 @@ const (
 )
 
 // NeedsVerification reports whether the step replaces the results of earlier checks, by a login that is required or deferred.
-func (s LoginStep) NeedsVerification() bool { return s == LoginRequired || s == LoginDeferred }
+func (s LoginRequirement) NeedsVerification() bool { return s == LoginRequired || s == LoginDeferred }
 
 // planWrite returns the plan for replacing old with change.Entry. The snapshot is that of old. For a new integration, both are zero. In each
 // switch the first case that matches decides, and an empty case leaves NoLogin.
@@ -79,24 +79,24 @@ func planWrite(
 
 	var plan WritePlan
 	switch {
-	case change.Retried == account.SideCurrent:
+	case change.SideToRetry == account.SideCurrent:
 		plan.Current = requiredOrDeferred
 	case next.NoPassword:
-	case !change.NewPassword && !newTarget: // for example another description, or the stored password again
-	case change.Moves && stored.PasswordUnusable(now): // the account needs the new address before it can be repaired
-	case change.Moves && rotating && next.Standby == nil: // a pair rotates only its standby
-	case !change.Moves && rotating: // only modules and probes can differ, because package patch refuses the other changes
+	case !change.HasNewPassword && !newTarget: // for example another description, or the stored password again
+	case change.IsPodMove && stored.PasswordUnusable(now): // the account needs the new address before it can be repaired
+	case change.IsPodMove && rotating && next.Standby == nil: // a pair rotates only its standby
+	case !change.IsPodMove && rotating: // only modules and probes can differ, because package patch refuses the other changes
 		plan.Current = LoginAfterRotation
 	default:
 		plan.Current = requiredOrDeferred
 	}
 
 	switch {
-	case change.Retried == account.SideStandby:
+	case change.SideToRetry == account.SideStandby:
 		plan.Standby = requiredOrDeferred
 	case next.Standby == nil:
-	case change.Moves && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)): // it cannot log in yet
-	case change.NewStandby || newEndpoint:
+	case change.IsPodMove && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)): // it cannot log in yet
+	case change.HasNewStandbyLogin || newEndpoint:
 		plan.Standby = requiredOrDeferred
 	case newProbes && plan.Current == LoginRequired:
 		// Applications do not use the standby, and no schedule makes it current while it lacks a module.
@@ -105,13 +105,13 @@ func planWrite(
 
 	switch {
 	case !next.HasTokens():
-	case change.EarlierSecret && !next.Disabled:
+	case change.RestoresEarlierSecret && !next.Disabled:
 		plan.Token = LoginRequired
 	case next.Signer != old.Signer || newTarget, next.Client != nil && next.Client.Revision == "":
 		plan.Token = requiredOrDeferred
 	case change.RepeatsSecret && options.Verify && stored.SecretDenied(): // Somebody may have repaired the application.
 		plan.Token = LoginRequired
-	case change.RemovesPassword && options.Verify && stored.OpenedModule():
+	case change.RemovesPassword && options.Verify && stored.TokenAccessedModule():
 		// Removing a password cannot be undone, so a token that worked before is verified again.
 		plan.Token = LoginRequired
 	}

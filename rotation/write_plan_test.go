@@ -35,12 +35,12 @@ func TestPlanWrite(t *testing.T) {
 		state       accounttest.Change // how the stored integration differs from a healthy one
 		want        WritePlan          // for a write with verification
 	}{
-		"new integration":                  {change: single, req: request{NewPassword: true}, want: WritePlan{Current: required}},
+		"new integration":                  {change: single, req: request{HasNewPassword: true}, want: WritePlan{Current: required}},
 		"new integration with only tokens": {change: single + tokenOnly, want: WritePlan{Token: required}},
 		"description or same password":     {old: single + standby + signer + directory, change: `"description": "x",`},
 		"modules in another order":         {old: single + standby + signer, change: `"modules": ["AP", "GL"],`},
-		"new password":                     {old: single + standby + signer, req: request{NewPassword: true}, want: WritePlan{Current: required}},
-		"new standby password":             {old: single + standby + signer, req: request{NewStandby: true}, want: WritePlan{Standby: required}},
+		"new password":                     {old: single + standby + signer, req: request{HasNewPassword: true}, want: WritePlan{Current: required}},
+		"new standby password":             {old: single + standby + signer, req: request{HasNewStandbyLogin: true}, want: WritePlan{Standby: required}},
 		"new user":                         {old: single + standby + signer, change: `"username": "B",`, want: WritePlan{Current: required, Token: required}},
 		"new probe":                        {old: single, change: `"probes": {"GL": "x"},`, want: WritePlan{Current: required}},
 		"new directory":                    {old: single, change: directory, want: WritePlan{AskDirectory: true}},
@@ -59,8 +59,8 @@ func TestPlanWrite(t *testing.T) {
 			want: WritePlan{Current: required, Standby: required},
 		},
 
-		"refused password retried": {old: single + standby, req: request{Retried: account.SideCurrent}, want: WritePlan{Current: required}},
-		"refused standby retried":  {old: single + standby, req: request{Retried: account.SideStandby}, want: WritePlan{Standby: required}},
+		"refused password retried": {old: single + standby, req: request{SideToRetry: account.SideCurrent}, want: WritePlan{Current: required}},
+		"refused standby retried":  {old: single + standby, req: request{SideToRetry: account.SideStandby}, want: WritePlan{Standby: required}},
 
 		"password removed, no token has worked": {old: single + signer, change: tokenOnly, req: request{RemovesPassword: true}},
 		"password removed, a token has worked": {
@@ -69,12 +69,12 @@ func TestPlanWrite(t *testing.T) {
 		},
 		"password kept, a token has worked": {old: single + signer, state: accounttest.WithToken()},
 
-		"move":                 {old: single + standby, change: url, req: request{Moves: true}, want: WritePlan{Current: required, Standby: required}},
-		"move, rotating":       {old: single + rotating, change: url, req: request{Moves: true}},
-		"move, rotating pair":  {old: single + standby + rotating, change: url, req: request{Moves: true}, want: WritePlan{Current: required}},
-		"move, current locked": {old: single + standby, change: url, req: request{Moves: true}, state: locked, want: WritePlan{Standby: required}},
+		"move":                 {old: single + standby, change: url, req: request{IsPodMove: true}, want: WritePlan{Current: required, Standby: required}},
+		"move, rotating":       {old: single + rotating, change: url, req: request{IsPodMove: true}},
+		"move, rotating pair":  {old: single + standby + rotating, change: url, req: request{IsPodMove: true}, want: WritePlan{Current: required}},
+		"move, current locked": {old: single + standby, change: url, req: request{IsPodMove: true}, state: locked, want: WritePlan{Standby: required}},
 		"move, standby locked": {
-			old: single + standby, change: url, req: request{Moves: true}, state: accounttest.BesideStandby(locked), want: WritePlan{Current: required},
+			old: single + standby, change: url, req: request{IsPodMove: true}, state: accounttest.BesideStandby(locked), want: WritePlan{Current: required},
 		},
 	}
 
@@ -90,7 +90,7 @@ func TestPlanWrite(t *testing.T) {
 		}
 
 		// Without verification, a write defers the logins that its changes require, and omits the others.
-		without := map[LoginStep]LoginStep{later: later, required: deferred}
+		without := map[LoginRequirement]LoginRequirement{later: later, required: deferred}
 		unverified := WritePlan{Current: without[tt.want.Current], Standby: without[tt.want.Standby]}
 		if !tt.req.RemovesPassword {
 			unverified.Token = without[tt.want.Token]

@@ -17,27 +17,29 @@ import (
 
 // A passwordChange is a write of a password for one account of an integration, or for a directory.
 type passwordChange struct {
-	old, next       store.PasswordsEntry
-	oldURL, nextURL string
-	refusal         account.Refusal        // of the password in old
-	integration     store.IntegrationEntry // as it is stored; zero for a directory
+	old, next          store.PasswordsEntry
+	oldURL, nextURL    string
+	oldPasswordRefusal account.Refusal        // of the password in old
+	integration        store.IntegrationEntry // as it is stored; zero for a directory
 }
 
 // A passwordHistory is what the engine knows about a written password. It is zero for the stored one.
 type passwordHistory struct {
-	rotated      time.Time // when a rotation replaced it, or zero
-	worked       bool      // Oracle accepted it before another one took its place
-	earlier      bool      // it has worked, or was stored for the account or its pair
-	lastAccepted bool      // Oracle has accepted no other one since, although another one is stored
-	ofOther      bool      // the other account of its pair has it
+	rotated            time.Time // when a rotation replaced it, or zero
+	worked             bool      // Oracle accepted it before another one took its place
+	earlier            bool      // it has worked, or was stored for the account or its pair
+	lastAccepted       bool      // Oracle has accepted no other one since, although another one is stored
+	heldByOtherAccount bool      // the other account of its pair has it
 
-	storedWorks bool // the user has a stored password, which Oracle has not refused
-	tried       bool // a write has tried it as an earlier password, and Oracle refused it
-	triedLately bool // that happened since the stored password was first refused
+	storedWorks              bool // the user has a stored password, which Oracle has not refused
+	refusedAsEarlier         bool // a write has tried it as an earlier password, and Oracle refused it
+	refusedSinceStoredFailed bool // that happened since the stored password was first refused
 }
 
 // needsLogin reports whether applications may get the password only after Oracle has accepted it.
-func (h passwordHistory) needsLogin() bool { return h.earlier || h.lastAccepted || h.ofOther }
+func (h passwordHistory) needsLogin() bool {
+	return h.earlier || h.lastAccepted || h.heldByOtherAccount
+}
 
 // denies reports whether a write may neither store nor try the password. Set confirmed if it has cas, and disabled if no application will
 // get the password.
@@ -51,19 +53,19 @@ func (h passwordHistory) denies(options patch.Options, confirmed, disabled bool)
 		return true
 	case !options.Verify && !confirmed && h.storedWorks:
 		return true
-	case !options.Verify && disabled, options.Retry:
+	case !options.Verify && disabled, options.RetryRefused:
 		return false
 	case h.storedWorks: // Somebody may have changed back to it in Oracle, so it gets one try.
-		return h.tried
+		return h.refusedAsEarlier
 	}
 
 	// A playbook that asked for no login must not use up the attempts of a user who is only locked.
-	return !options.Verify && h.triedLately
+	return !options.Verify && h.refusedSinceStoredFailed
 }
 
-// checkEarlier returns p with the logins that its earlier passwords need, or an error if it may not try one. It sends no login.
-func (w *Writer) checkEarlier(ctx context.Context, p plannedWrite) (plannedWrite, error) {
-	check := func(side account.Side, next *store.PasswordsEntry, step *LoginStep) error {
+// planEarlierPasswordLogins returns p with the logins that its earlier passwords need, or an error if it may not try one. It sends no login.
+func (w *Writer) planEarlierPasswordLogins(ctx context.Context, p plannedWrite) (plannedWrite, error) {
+	check := func(side account.Side, next *store.PasswordsEntry, step *LoginRequirement) error {
 		if !step.NeedsVerification() {
 			return nil
 		}
@@ -72,13 +74,13 @@ func (w *Writer) checkEarlier(ctx context.Context, p plannedWrite) (plannedWrite
 		switch {
 		case err != nil || !history.needsLogin():
 			return err
-		case history.denies(p.Options, p.MayRestore, p.Entry.Disabled):
+		case history.denies(p.Options, p.MayTryReplacedPassword, p.Entry.Disabled):
 			return p.errReplaced(history, side)
 		case !p.Entry.Disabled: // change-password stores without a login after an unlock
 			*step = LoginRequired
 		}
 
-		p.restores = append(p.restores, next.Username)
+		p.usersWithEarlierPassword = append(p.usersWithEarlierPassword, next.Username)
 		return nil
 	}
 
@@ -94,16 +96,16 @@ func (w *Writer) checkEarlier(ctx context.Context, p plannedWrite) (plannedWrite
 func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordChange {
 	stored, _ := w.cache.Snapshot(p.Name)
 	c := passwordChange{
-		old:         p.old.PasswordsEntry,
-		oldURL:      p.old.ServerURL,
-		next:        next,
-		nextURL:     p.Entry.ServerURL,
-		refusal:     stored.Refusal(),
-		integration: p.old,
+		old:                p.old.PasswordsEntry,
+		oldURL:             p.old.ServerURL,
+		next:               next,
+		nextURL:            p.Entry.ServerURL,
+		oldPasswordRefusal: stored.Refusal(),
+		integration:        p.old,
 	}
 	if standby := p.old.Standby; standby != nil && stored.Standby != nil && standby.SameUser(next) {
 		c.old = *standby
-		c.refusal = stored.Standby.Refusal()
+		c.oldPasswordRefusal = stored.Standby.Refusal()
 	}
 
 	// A dry run must not confirm a guess of the password of a pair's other account. The cached entry has no passwords.
@@ -113,14 +115,14 @@ func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordCha
 	return c
 }
 
-// checkEarlierSecret is like checkEarlier, for a directory. It reports whether the secret needs a login.
-func (w *Writer) checkEarlierSecret(ctx context.Context, options patch.Options, old, next store.DirectoryEntry) (bool, error) {
+// checkDirectorySecretReuse is like planEarlierPasswordLogins, for a directory. It reports whether the secret needs a login.
+func (w *Writer) checkDirectorySecretReuse(ctx context.Context, options patch.Options, old, next store.DirectoryEntry) (bool, error) {
 	change := passwordChange{
-		old:     old.Passwords(),
-		oldURL:  old.URL,
-		next:    next.Passwords(),
-		nextURL: next.URL,
-		refusal: w.cache.DirectorySnapshot(options.Name, store.CachedDirectory{Entry: old}).Refusal(),
+		old:                old.Passwords(),
+		oldURL:             old.URL,
+		next:               next.Passwords(),
+		nextURL:            next.URL,
+		oldPasswordRefusal: w.cache.DirectorySnapshot(options.Name, store.CachedDirectory{Entry: old}).Refusal(),
 	}
 	change.old.PasswordSetTime = old.Rotation.LastRotation
 
@@ -152,19 +154,19 @@ func (w *Writer) historyOf(ctx context.Context, options patch.Options, c passwor
 		return passwordHistory{}, err
 	}
 
-	isPrevious := sameUser && c.next.Password.Equal(c.old.Previous)
+	isPrevious := sameUser && c.next.Password.Equal(c.old.PreviousPassword)
 	other, _ := c.integration.OtherAccount(c.next.Username)
 	h := passwordHistory{
-		worked:       isPrevious || ledger.WorkedEarlier(fingerprint),
-		lastAccepted: sameUser && !c.old.LoggedIn && ledger.AcceptedPassword == fingerprint,
-		ofOther:      c.next.Password.Equal(other.Password),
-		storedWorks:  sameUser && !c.refusal.Refused,
-		tried:        ledger.RefusedAsEarlier(fingerprint),
+		worked:             isPrevious || ledger.WorkedEarlier(fingerprint),
+		lastAccepted:       sameUser && !c.old.StoredPasswordWorked && ledger.AcceptedPassword == fingerprint,
+		heldByOtherAccount: c.next.Password.Equal(other.Password),
+		storedWorks:        sameUser && !c.oldPasswordRefusal.Refused,
+		refusedAsEarlier:   ledger.OldPasswordRefused(fingerprint),
 	}
-	h.triedLately = h.tried && ledger.RejectedSince(fingerprint, c.refusal.Since())
+	h.refusedSinceStoredFailed = h.refusedAsEarlier && ledger.RejectedSince(fingerprint, c.oldPasswordRefusal.Since())
 
-	h.rotated, _ = ledger.ReplacedOn(fingerprint)
-	storedByRotation := c.old.Own && c.old.LoggedIn && account.IDOf(c.old.Username, c.oldURL) == user
+	h.rotated, _ = ledger.ReplacedByRotation(fingerprint)
+	storedByRotation := c.old.PasswordGenerated && c.old.StoredPasswordWorked && account.IDOf(c.old.Username, c.oldURL) == user
 	if h.rotated.IsZero() && isPrevious && storedByRotation {
 		h.rotated = c.old.PasswordSetTime
 	}
@@ -172,15 +174,15 @@ func (w *Writer) historyOf(ctx context.Context, options patch.Options, c passwor
 	// An integration that is created again has stored its valid password before, so only the ledger counts for it.
 	h.earlier = h.worked
 	if !h.earlier && hasStored {
-		h.earlier, err = w.isEarlier(ctx, c.integration, c.next, c.nextURL)
+		h.earlier, err = w.isEarlierPassword(ctx, c.integration, c.next, c.nextURL)
 	}
 	return h, err
 }
 
-// isEarlier reports whether a password that is being written for a user at serverURL is an earlier one. Rotations exchange the accounts of
+// isEarlierPassword reports whether a password that is being written for a user at serverURL is an earlier one. Rotations exchange the accounts of
 // a pair, so that a repeated write sends the password of the other account. If stored is a pair, that account's passwords count too.
-func (w *Writer) isEarlier(ctx context.Context, stored store.IntegrationEntry, written store.PasswordsEntry, serverURL string) (bool, error) {
-	earlier, err := w.userHad(ctx, written, serverURL)
+func (w *Writer) isEarlierPassword(ctx context.Context, stored store.IntegrationEntry, written store.PasswordsEntry, serverURL string) (bool, error) {
+	earlier, err := w.userHadPassword(ctx, written, serverURL)
 	other, paired := stored.OtherAccount(written.Username)
 	if earlier || err != nil || !paired {
 		return earlier, err
@@ -188,14 +190,14 @@ func (w *Writer) isEarlier(ctx context.Context, stored store.IntegrationEntry, w
 
 	// A person may give both accounts the same password, so the other's present one counts only if a rotation has set or outlasted it.
 	if other.Password.Equal(written.Password) {
-		return other.Own || other.Age.HeldSince.Before(stored.Rotation.LastRotation), nil
+		return other.PasswordGenerated || other.Age.FirstStoredAt.Before(stored.Rotation.LastRotation), nil
 	}
 	other.Password = written.Password
-	return w.userHad(ctx, other, stored.ServerURL)
+	return w.userHadPassword(ctx, other, stored.ServerURL)
 }
 
-// userHad reports whether the password of login has worked or was stored for its user before.
-func (w *Writer) userHad(ctx context.Context, login store.PasswordsEntry, serverURL string) (bool, error) {
+// userHadPassword reports whether the password of login has worked or was stored for its user before.
+func (w *Writer) userHadPassword(ctx context.Context, login store.PasswordsEntry, serverURL string) (bool, error) {
 	user := account.IDOf(login.Username, serverURL)
 	fingerprint, err := w.store.Fingerprint(ctx, user, login.Password.Value)
 	if err != nil {
@@ -204,15 +206,15 @@ func (w *Writer) userHad(ctx context.Context, login store.PasswordsEntry, server
 	if w.cache.LedgerOf(user).WorkedEarlier(fingerprint) {
 		return true, nil
 	}
-	return w.store.WasStored(ctx, login)
+	return w.store.IsFormerPassword(ctx, login)
 }
 
-// noteRefusal records that an earlier password has had its try.
-func (w *Writer) noteRefusal(ctx context.Context, user account.ID, fingerprint lockout.Fingerprint) {
+// noteEarlierPasswordRefused records that an earlier password has had its try.
+func (w *Writer) noteEarlierPasswordRefused(ctx context.Context, user account.ID, fingerprint lockout.Fingerprint) {
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	err := w.verifier.update(ctx, user, func(l lockout.Ledger) lockout.Ledger { return l.WithEarlierRefused(fingerprint, clock.Now()) })
+	err := w.verifier.lockAndUpdateLedger(ctx, user, func(l lockout.Ledger) lockout.Ledger { return l.WithOldPasswordRefused(fingerprint, clock.Now()) })
 	if err != nil {
 		w.vault.Logger().Error("failed to store that Oracle rejected an earlier password; the next write may try it again",
 			"user", string(user), "error", err)

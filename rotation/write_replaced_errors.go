@@ -18,8 +18,8 @@ import (
 // loginAnywayWarning is for a successful write that has asked for no login.
 const loginAnywayWarning = "an earlier password needs a login, so verify_connection=false does not apply to it"
 
-// untestedWarning is for an earlier password that a disabled integration stores without a login.
-const untestedWarning = "this is an earlier password: unless somebody set it again in Oracle, store the valid one before you enable the integration"
+// earlierPasswordWarning is for an earlier password that a disabled integration stores without a login.
+const earlierPasswordWarning = "this is an earlier password: unless somebody set it again in Oracle, store the valid one before you enable the integration"
 
 // denialText returns why a write of the password is denied.
 func (h passwordHistory) denialText(pair bool) string {
@@ -30,8 +30,8 @@ func (h passwordHistory) denialText(pair bool) string {
 
 	switch {
 	case !h.rotated.IsZero():
-		return wording.DenialText(lockout.Decision{Denial: lockout.DenyPasswordReplaced, Since: h.rotated})
-	case h.tried:
+		return wording.DenialText(lockout.Decision{Denial: lockout.DenyPasswordReplaced, PasswordReplacedAt: h.rotated})
+	case h.refusedAsEarlier:
 		return earlier + ", and Oracle rejected it when it was written again"
 	}
 	return earlier + ", and Oracle has not rejected the stored one"
@@ -48,10 +48,10 @@ func (p plannedWrite) errReplaced(h passwordHistory, side account.Side) error {
 	adopt := "`vault write MOUNT/reconcile/" + target + " action=adopt password=@FILE`"
 
 	var override []string
-	if !p.MayRestore && (!h.rotated.IsZero() || !p.Verify) {
+	if !p.MayTryReplacedPassword && (!h.rotated.IsZero() || !p.Verify) {
 		override = append(override, fmt.Sprint("cas=", p.old.CredentialVersion))
 	}
-	if h.tried && !p.Retry {
+	if h.refusedAsEarlier && !p.RetryRefused {
 		override = append(override, "retry_refused=true")
 	}
 
@@ -89,9 +89,9 @@ func errSecretReplaced(options patch.Options, h passwordHistory, old store.Direc
 		h.denialText(false), override, options.Name)
 }
 
-// errNotRestored returns the error for an earlier password that Oracle has not accepted. It takes the place of the usual errors, which
+// errEarlierPasswordUnverified returns the error for an earlier password that Oracle has not accepted. It takes the place of the usual errors, which
 // advise verify_connection=false. The clause otherwise says what to do if the password is valid.
-func errNotRestored(d lockout.Decision, f oracle.SurveyResult, url, otherwise string) error {
+func errEarlierPasswordUnverified(d lockout.Decision, f oracle.SurveyResult, url, otherwise string) error {
 	const needsLogin = "nothing was stored, because this is an earlier password, which needs a login, and none is possible: "
 	advice := "Omit it, unless somebody set it again in Oracle; then " + otherwise
 
@@ -106,18 +106,18 @@ func errNotRestored(d lockout.Decision, f oracle.SurveyResult, url, otherwise st
 			"nothing was stored, because Oracle rejected the login (HTTP 401).", wording.Quote(f.Cause.Detail),
 			"This is an earlier password, so omit it. Only if somebody set it again in Oracle and the user is locked,", otherwise))
 	case f.Login == oracle.LoginUnanswered:
-		return usererror.New(usererror.LoginUnanswered, needsLogin+"%s %s", wording.CouldNotAsk(f, url), advice)
+		return usererror.New(usererror.LoginUnanswered, needsLogin+"%s %s", wording.PodUnreachableMessage(f, url), advice)
 	}
-	return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, needsLogin+"%s %s", wording.CouldNotAsk(f, url), advice))
+	return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, needsLogin+"%s %s", wording.PodUnreachableMessage(f, url), advice))
 }
 
-// whileDisabled returns a clause with the fields that make the write store an earlier password without a login.
-func (p plannedWrite) whileDisabled() string {
+// storeAsDisabledAdvice returns a clause with the fields that make the write store an earlier password without a login.
+func (p plannedWrite) storeAsDisabledAdvice() string {
 	fields := "disabled=true"
 	if p.Verify {
 		fields += " verify_connection=false"
 	}
-	if !p.MayRestore {
+	if !p.MayTryReplacedPassword {
 		fields += fmt.Sprint(" cas=", p.old.CredentialVersion)
 	}
 	return "add " + fields + ", which stores it without a login, but stops all applications until you enable the integration"

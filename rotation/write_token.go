@@ -23,7 +23,7 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 	if p.plan.Token == LoginDeferred {
 		logins.warnings = append(logins.warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
 	}
-	if p.plan.Token == LoginRequired && p.EarlierSecret && !p.Verify {
+	if p.plan.Token == LoginRequired && p.RestoresEarlierSecret && !p.Verify {
 		logins.warnings = append(logins.warnings, "an earlier client secret needs a token, so verify_connection=false does not apply to it")
 	}
 	if p.DryRun {
@@ -47,7 +47,7 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *login
 
 // verifyToken gets a token for the current account of entry, and probes the selected modules with it.
 func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.IntegrationEntry) (*tokenVerification, error) {
-	test := tokenTest{by: lockout.ByEngine, plans: entry.ToAccount(p.Name).Plans(), limit: podLimitOf(ctx)}
+	test := tokenTest{by: lockout.ByEngine, plans: entry.ToAccount(p.Name).SelectedModuleProbes(), timeLimit: tokenTimeLimitOf(ctx)}
 	available := timeBeforeCommit(ctx, domainTimeout+jobs.LoginTimeout)
 	if available < time.Second {
 		return nil, usererror.New(usererror.Unreachable, "nothing was stored, because no time was left to test the user's token. %s%s",
@@ -59,8 +59,8 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 
 	if entry.Client != nil {
 		test.by = lockout.ByOperator
-		test.uncounted = p.NewSecret
-	} else if err := w.establishTrust(ctx, entry); err != nil {
+		test.uncounted = p.HasNewClientSecret
+	} else if err := w.verifySignerKey(ctx, entry); err != nil {
 		return nil, err
 	}
 
@@ -84,8 +84,8 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 	return &verified, nil
 }
 
-// establishTrust tests the key of the entry's signer, if the domain has not accepted it yet.
-func (w *Writer) establishTrust(ctx context.Context, entry store.IntegrationEntry) error {
+// verifySignerKey tests the key of the entry's signer, if the domain has not accepted it yet.
+func (w *Writer) verifySignerKey(ctx context.Context, entry store.IntegrationEntry) error {
 	ctx, cancel := context.WithTimeout(ctx, domainTimeout)
 	defer cancel()
 	return w.tokens.EstablishTrust(ctx, entry)
@@ -100,7 +100,7 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 	refused := verified.refusal != oracle.NotRefused || f.Login == oracle.LoginRefused
 
 	switch {
-	case entry.Client != nil && (refused || verified.atDomain):
+	case entry.Client != nil && (refused || verified.failedAtDomain):
 		return p.clientError(verified)
 	case verified.refusal != oracle.NotRefused:
 		return usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): "+
@@ -110,12 +110,12 @@ func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVer
 		return usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+
 			"but %s rejected it (%s): check that the signer %s has the domain and the scope of this pod",
 			entry.Username, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
-	case f.Probe != "" && f.Cause.Outcome == oracle.Timeout && p.plan.loginCount() > 1:
+	case f.CauseProbe != "" && f.Cause.Outcome == oracle.Timeout && p.plan.loginCount() > 1:
 		return usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s did not respond "+
 			"in time (%s). %s%s", oracle.Host(entry.ServerURL), account.CauseText(f), sharedTimeAdvice, p.skipHint())
-	case f.Probe != "":
+	case f.CauseProbe != "":
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
-			"nothing was stored, because the user's token could not be tested: %s %s", wording.CouldNotAsk(f, entry.ServerURL), p.skipHint()))
+			"nothing was stored, because the user's token could not be tested: %s %s", wording.PodUnreachableMessage(f, entry.ServerURL), p.skipHint()))
 	}
 	return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 		"nothing was stored, because the user's token could not be tested (%s). %s", account.AnswerText(f.Cause), p.skipHint()))
@@ -145,12 +145,12 @@ func tokensProven(c *store.Cache, p plannedWrite, verified *tokenVerification) b
 
 	// Editing a signer resets Health.Since. A token that worked before that time may have used the signer's old settings.
 	outdated := p.plan.Token == LoginDeferred || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
-	snapshot.Token.Record = verified.after(snapshot, clock.Now())
+	snapshot.Token.Record = verified.updatedRecord(snapshot, clock.Now())
 	if outdated && verified == nil {
 		return false
 	}
 	signerWorks := !signer.Disabled && signer.State() == account.SignerOK
-	return (p.Entry.Client != nil || signerWorks) && snapshot.OpenedModule()
+	return (p.Entry.Client != nil || signerWorks) && snapshot.TokenAccessedModule()
 }
 
 // previewTokens is the dry run of verifyTokens.
@@ -174,12 +174,12 @@ func (w *Writer) previewTokens(ctx context.Context, p plannedWrite) error {
 }
 
 // checkTokenAllowed returns an error if verifyToken would be refused before it sends anything. The step is that for the account's password.
-func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store.IntegrationEntry, password LoginStep) error {
+func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store.IntegrationEntry, password LoginRequirement) error {
 	if err := w.tokens.CheckConfigured(ctx, name, entry); err != nil {
 		return err
 	}
-	s := w.cache.SnapshotWith(name, entry)
-	decision := s.TokenKind().AllowToken(s.Ledger, lockout.ByOperator, clock.Now())
+	s := w.cache.SnapshotWithoutCheckResults(name, entry)
+	decision := s.TokenLoginKind().AllowToken(s.Ledger, lockout.ByOperator, clock.Now())
 	// An accepted login with the password would come first, and clear the failed logins. A running login would be awaited.
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight || password == LoginRequired {
 		return nil
@@ -200,10 +200,10 @@ func (w *Writer) errTokenHeld(code usererror.Code, name string, entry store.Inte
 		wording.TokenDenialText(owner, d, side, slices.Contains(stored.Accounts(), entry.Account())))
 }
 
-// after returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old results stay.
-func (verified *tokenVerification) after(s account.Snapshot, now time.Time) account.Record {
+// updatedRecord returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old results stay.
+func (verified *tokenVerification) updatedRecord(s account.Snapshot, now time.Time) account.Record {
 	if verified == nil {
 		return s.TokenRecord()
 	}
-	return account.TokenChecked(s, verified.findings, verified.refusal, false, now)
+	return account.RecordAfterTokenCheck(s, verified.findings, verified.refusal, false, now)
 }

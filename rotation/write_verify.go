@@ -55,7 +55,7 @@ func (w *Writer) verifyPasswords(ctx context.Context, p plannedWrite, logins *lo
 	case LoginRequired:
 		return w.verifyStandby(ctx, p, lockout.Subject{}, logins)
 	case LoginOptional:
-		return w.probeStandby(ctx, p, logins)
+		return w.verifyStandbyOrWarn(ctx, p, logins)
 	default:
 		return nil
 	}
@@ -64,14 +64,14 @@ func (w *Writer) verifyPasswords(ctx context.Context, p plannedWrite, logins *lo
 // deferLogins notes the new passwords that a write stores without a login.
 func (w *Writer) deferLogins(ctx context.Context, p plannedWrite, logins *loginResults) (err error) {
 	logins.warnings = append(logins.warnings, "stored without a login: the password is not verified until a check logs in with it")
-	if p.Entry.Disabled && len(p.restores) > 0 {
-		logins.warnings = append(logins.warnings, untestedWarning)
+	if p.Entry.Disabled && len(p.usersWithEarlierPassword) > 0 {
+		logins.warnings = append(logins.warnings, earlierPasswordWarning)
 	}
 
-	if p.NewPassword && p.plan.Current == LoginDeferred {
+	if p.HasNewPassword && p.plan.Current == LoginDeferred {
 		logins.untried, err = w.fingerprint(ctx, p.Options, p.Entry.Account(), p.Entry.Password)
 	}
-	if p.NewStandby && p.plan.Standby == LoginDeferred && err == nil {
+	if p.HasNewStandbyLogin && p.plan.Standby == LoginDeferred && err == nil {
 		standby := p.Entry.Standby
 		logins.untriedStandby, err = w.fingerprint(ctx, p.Options, account.IDOf(standby.Username, p.Entry.ServerURL), standby.Password)
 	}
@@ -81,7 +81,7 @@ func (w *Writer) deferLogins(ctx context.Context, p plannedWrite, logins *loginR
 // fingerprint returns the fingerprint of a password in a write. A dry run does not create the mount's key for fingerprints.
 func (w *Writer) fingerprint(ctx context.Context, options patch.Options, user account.ID, password secret.Stored) (lockout.Fingerprint, error) {
 	if options.DryRun {
-		if found, err := w.store.HasFingerprints(ctx); !found {
+		if found, err := w.store.HasFingerprintKey(ctx); !found {
 			return "", err
 		}
 	}
@@ -90,11 +90,11 @@ func (w *Writer) fingerprint(ctx context.Context, options patch.Options, user ac
 
 // verifyCurrent logs in as the account that applications use.
 func (w *Writer) verifyCurrent(ctx context.Context, p plannedWrite, logins *loginResults) (err error) {
-	integration := w.cache.SnapshotWith(p.Name, w.withFormerDirectory(p.old, p.Entry)).Integration
+	integration := w.cache.SnapshotWithoutCheckResults(p.Name, w.withOldDirectoryIfRemoved(p.old, p.Entry)).Integration
 
 	// If the login uses the stored password, a refusal is recorded as that password's failure.
 	subject := lockout.Subject{}
-	if stored := p.old.ToAccount(p.Name); !p.NewPassword && stored.Account() == integration.Account() {
+	if stored := p.old.ToAccount(p.Name); !p.HasNewPassword && stored.Account() == integration.Account() {
 		subject = stored.Subject()
 	}
 
@@ -114,7 +114,7 @@ func (w *Writer) verifyCurrent(ctx context.Context, p plannedWrite, logins *logi
 
 // verifyStandby logs in as the standby account. A refusal is recorded as a failure of subject, unless that is zero.
 func (w *Writer) verifyStandby(ctx context.Context, p plannedWrite, subject lockout.Subject, logins *loginResults) (err error) {
-	standby := w.cache.SnapshotWith(p.Name, p.Entry).Standby
+	standby := w.cache.SnapshotWithoutCheckResults(p.Name, p.Entry).Standby
 	logins.standby, err = w.verifyAccount(ctx, p, standby.Integration, subject, *p.Entry.Standby)
 	if err != nil {
 		return standbyError(err)
@@ -125,9 +125,9 @@ func (w *Writer) verifyStandby(ctx context.Context, p plannedWrite, subject lock
 	return nil
 }
 
-// probeStandby verifies an unchanged standby account for new modules or probes, and turns a failure into a warning. It reads the standby's
+// verifyStandbyOrWarn verifies an unchanged standby account for new modules or probes, and turns a failure into a warning. It reads the standby's
 // state again, because a check may have found the password refused while the current account logged in.
-func (w *Writer) probeStandby(ctx context.Context, p plannedWrite, logins *loginResults) error {
+func (w *Writer) verifyStandbyOrWarn(ctx context.Context, p plannedWrite, logins *loginResults) error {
 	if s, _ := w.cache.Snapshot(p.Name); s.Standby != nil && !s.Standby.PasswordUnusable(clock.Now()) {
 		if err := w.verifyStandby(ctx, p, s.Standby.Integration.Subject(), logins); !usererror.Is(err) {
 			return err
@@ -136,7 +136,7 @@ func (w *Writer) probeStandby(ctx context.Context, p plannedWrite, logins *login
 
 	problem := "it could not log in, so it is not verified for these modules"
 	if logins.standby != nil && logins.standby.Accepted() {
-		problem = "it has no privilege for " + wording.MissingPrivileges(logins.standby.Findings.Modules)
+		problem = "it has no privilege for " + wording.MissingPrivilegesAdvice(logins.standby.Findings.Modules)
 	}
 
 	logins.warnings = append(logins.warnings, standbyPrefix+problem+"; for the next step, run `vault read MOUNT/status/"+p.Name+"`")
@@ -158,7 +158,7 @@ func (w *Writer) askDirectory(ctx context.Context, p plannedWrite, logins loginR
 		}
 	}
 
-	s := w.cache.SnapshotWith(p.Name, p.Entry)
+	s := w.cache.SnapshotWithoutCheckResults(p.Name, p.Entry)
 	observe(&s, logins.current)
 	observe(s.Standby, logins.standby)
 }
@@ -176,7 +176,7 @@ func (w *Writer) verifyAccount(
 	}
 
 	// An import may be repeated for months, so it never tries a refused password again by itself.
-	if p.Import && !p.Retry && w.cache.LedgerOf(user).RejectedSince(fingerprint, time.Time{}) {
+	if p.Import && !p.RetryRefused && w.cache.LedgerOf(user).RejectedSince(fingerprint, time.Time{}) {
 		return nil, patch.ErrRefusedBefore
 	}
 
@@ -196,11 +196,11 @@ func (w *Writer) verifyAccount(
 			Fingerprint:       fingerprint,
 			Policy:            policy,
 			Login: func(ctx context.Context) oracle.SurveyResult {
-				return w.oracle.Survey(ctx, endpoint, login, integration.Plans())
+				return w.oracle.Survey(ctx, endpoint, login, integration.SelectedModuleProbes())
 			},
-			Directory: integration.DirectoryID,
-			Look:      w.directories.Looker(integration),
-			DryRun:    p.DryRun,
+			DirectoryID: integration.DirectoryID,
+			Lookup:      w.directories.LookupFuncFor(integration),
+			DryRun:      p.DryRun,
 		}, store.CheckIntegration(w.cache, p.Name, stored, p.Entry)
 	})
 	if err != nil {
@@ -215,12 +215,12 @@ func (w *Writer) verifyAccount(
 		return &verification, nil
 	}
 
-	restores := slices.Contains(p.restores, passwords.Username)
+	restores := slices.Contains(p.usersWithEarlierPassword, passwords.Username)
 	if restores && verification.Refused() {
-		w.noteRefusal(ctx, user, fingerprint)
+		w.noteEarlierPasswordRefused(ctx, user, fingerprint)
 	}
 	if restores && !verification.Accepted() && !p.Entry.Disabled {
-		return nil, errNotRestored(verification.Decision, verification.Findings, p.Entry.ServerURL, p.whileDisabled())
+		return nil, errEarlierPasswordUnverified(verification.Decision, verification.Findings, p.Entry.ServerURL, p.storeAsDisabledAdvice())
 	}
 	if !allowed {
 		// The denial may also mean that a concurrent rotation replaced the password.
@@ -232,7 +232,7 @@ func (w *Writer) verifyAccount(
 		return nil, err
 	}
 
-	if err := loginError(verification, w.cache.SnapshotWith(p.Name, p.Entry)); err != nil {
+	if err := loginError(verification, w.cache.SnapshotWithoutCheckResults(p.Name, p.Entry)); err != nil {
 		if verification.Refused() {
 			err = withSignerHint(err, p.Entry, newPassword)
 		}
@@ -256,11 +256,11 @@ func (p plannedWrite) hadModule(user account.ID, module string) bool {
 // attemptKind returns the kind of the password logins of a write to an integration.
 func (p plannedWrite) attemptKind() AttemptKind {
 	switch {
-	case p.Retry && p.MayRestore:
+	case p.RetryRefused && p.MayTryReplacedPassword:
 		return confirmedRetry
-	case p.Retry:
+	case p.RetryRefused:
 		return writtenRetry
-	case p.MayRestore:
+	case p.MayTryReplacedPassword:
 		return confirmedLogin
 	}
 	return writtenLogin
@@ -279,16 +279,16 @@ func (w *Writer) checkSoon(ctx context.Context, name string, ledger lockout.Ledg
 		At:     now,
 		Kind:   account.EventCheck,
 		Actor:  account.ActorEngine,
-		Decide: func(s account.Snapshot) account.Record { return account.AcceptedElsewhere(s, now) },
+		Decide: func(s account.Snapshot) account.Record { return account.RecordAfterNonCheckLogin(s, now) },
 	})
 	if err != nil {
 		w.vault.Logger().Error("failed to schedule a check", "integration", name, "error", err)
 	}
 }
 
-// withFormerDirectory returns the entry with which to verify a write. If the write removes the directory, the result still has the old
+// withOldDirectoryIfRemoved returns the entry with which to verify a write. If the write removes the directory, the result still has the old
 // directory. Without it, the engine could log in to an account that the directory reports as locked.
-func (w *Writer) withFormerDirectory(old, next store.IntegrationEntry) store.IntegrationEntry {
+func (w *Writer) withOldDirectoryIfRemoved(old, next store.IntegrationEntry) store.IntegrationEntry {
 	if next.Directory == "" && old.Account() == next.Account() {
 		next.Directory = old.Directory
 	}

@@ -74,7 +74,7 @@ func BesideStandby(changes ...Change) Change {
 		for _, alter := range changes {
 			alter(&other)
 		}
-		other.Integration.Rotation.Pair, other.Integration.Rotation.Standby = true, true
+		other.Integration.Rotation.Pair, other.Integration.Rotation.IsStandbyAccount = true, true
 		s.Standby = &other
 		s.Integration.Rotation.Pair = true
 	}
@@ -91,8 +91,8 @@ func Snapshot() account.Snapshot {
 		},
 		Policy: p, HostAllowed: true,
 		Record: account.Record{
-			Subject: lockout.Subject{IntegrationID: "id", LoginRevision: 1}, Login: account.LoginAccepted, LastCheck: checked, LastSuccess: checked,
-			Modules: Findings(oracle.Accessible, oracle.Accessible), SlotBase: checked, SlotKey: p.ScheduleKey(), Slot: checked.Add(time.Hour),
+			Subject: lockout.Subject{IntegrationID: "id", LoginRevision: 1}, LastLoginResult: account.LoginAccepted, LastCheck: checked, LastSuccess: checked,
+			Modules: Findings(oracle.Accessible, oracle.Accessible), SlotComputedAt: checked, CheckScheduleKey: p.CheckScheduleKey(), NextCheckSlot: checked.Add(time.Hour),
 		},
 	}
 
@@ -109,8 +109,8 @@ func Findings(gl, ap oracle.ModuleResult) []oracle.Finding {
 type Change func(*account.Snapshot)
 
 // WithLogin sets the result of the last login.
-func WithLogin(l account.LoginKnown) Change {
-	return func(s *account.Snapshot) { s.Record.Login = l }
+func WithLogin(l account.LastLoginResult) Change {
+	return func(s *account.Snapshot) { s.Record.LastLoginResult = l }
 }
 
 // WithFailures records n checks in a row that failed for the given cause.
@@ -132,12 +132,12 @@ const DirectoryID = "dir"
 func Counted(attempts int) oracle.UserStatus {
 	return oracle.UserStatus{
 		Found: oracle.Yes, Active: oracle.Yes, Locked: oracle.No, Expired: oracle.No, MustChange: oracle.No,
-		LoginAttempts: &attempts, Rules: oracle.Rules{LockAfter: new(5)},
+		FailedLoginCount: &attempts, Rules: oracle.PasswordAndLockRules{LockAfter: new(5)},
 	}
 }
 
 // Uncounted returns Fusion SCIM's status of a user, which shows only that the user exists and whether it is active.
-func Uncounted(active oracle.Fact) oracle.UserStatus {
+func Uncounted(active oracle.Tristate) oracle.UserStatus {
 	return oracle.UserStatus{Found: oracle.Yes, Active: active}
 }
 
@@ -199,8 +199,8 @@ func LookUpOf(v oracle.UserStatus) oracle.LookupResult {
 // SeeUnder is like See, but under the limits p.
 func SeeUnder(l lockout.Ledger, v oracle.UserStatus, p lockout.Limits, at time.Time) lockout.Ledger {
 	return l.WithObservation(lockout.Observation{
-		Directory: DirectoryID, IntegrationID: "id", CredentialVersion: 1,
-		Observed: at, LedgerRevision: l.Revision, Status: v,
+		DirectoryID: DirectoryID, IntegrationID: "id", CredentialVersion: 1,
+		ObservedAt: at, LedgerRevision: l.Revision, Status: v,
 	}, p, at)
 }
 
@@ -215,5 +215,5 @@ func LockEndingAfter(d time.Duration) oracle.UserStatus {
 
 // PasswordSetAt returns the status of a user with one failed login, whose password was set d after Start.
 func PasswordSetAt(d time.Duration) oracle.UserStatus {
-	return With(Counted(1), func(v *oracle.UserStatus) { v.PasswordSet = Start.Add(d) })
+	return With(Counted(1), func(v *oracle.UserStatus) { v.PasswordSetAt = Start.Add(d) })
 }

@@ -20,9 +20,9 @@ func Signer() account.Signer {
 // WithToken adds token access to the integration's password. The last check with a token had the same module results.
 func WithToken(changes ...func(*account.TokenAccess)) Change {
 	return func(s *account.Snapshot) {
-		s.Token = &account.TokenAccess{Name: "fin", Signer: Signer()}
+		s.Token = &account.TokenAccess{SignerName: "fin", Signer: Signer()}
 		s.Token.Record = account.Record{
-			Subject: s.TokenSubject(), Login: account.LoginAccepted, LastCheck: Start, LastSuccess: Start, Modules: s.Record.Modules,
+			Subject: s.TokenSubject(), LastLoginResult: account.LoginAccepted, LastCheck: Start, LastSuccess: Start, Modules: s.Record.Modules,
 		}
 		for _, change := range changes {
 			change(s.Token)
@@ -33,7 +33,7 @@ func WithToken(changes ...func(*account.TokenAccess)) Change {
 // ClientSecret is like TokenOnly, but the tokens come from a client secret that was generated at Start.
 func ClientSecret(changes ...func(*account.TokenAccess)) Change {
 	return func(s *account.Snapshot) {
-		s.Integration.Client = &account.ClientSecretInfo{Revision: "one", DomainURL: "https://idcs.example", SecretSet: Start, HeldSince: Start}
+		s.Integration.Client = &account.ClientSecretInfo{ConfigRevision: "one", DomainURL: "https://idcs.example", SecretSet: Start, FirstStoredAt: Start}
 		s.Integration.PasswordSet = time.Time{}
 		TokenOnly(changes...)(s)
 		s.Token = &account.TokenAccess{Record: s.Token.Record}

@@ -238,7 +238,7 @@ func UnderWay(since time.Duration) Change {
 // WithRefusals adds n refused logins with the stored password, an hour apart, the last an hour after Start.
 func WithRefusals(n int) Change {
 	return func(s *account.Snapshot) {
-		s.Record.Login, s.Record.LastSuccess, s.Record.Modules = account.LoginRefused, time.Time{}, nil
+		s.Record.LastLoginResult, s.Record.LastSuccess, s.Record.Modules = account.LoginRefused, time.Time{}, nil
 		s.Integration.BecameCurrent, s.Ledger.DirectorySeesLogins = Start, true
 		for i := range n {
 			at := Start.Add(time.Duration(i-n+2) * time.Hour)

@@ -387,14 +387,14 @@ func agesIn(d time.Duration) oracle.UserStatus {
 // warnsFor adds a directory whose passwords live 30 days, and that warns for the given number of days.
 func warnsFor(days time.Duration) Change {
 	view := agesIn(30 * account.Day)
-	view.Rules.Warning = new(days * account.Day)
+	view.Rules.ExpiryWarningPeriod = new(days * account.Day)
 	return WithView(view)
 }
 
 // WithoutPolicy adds a directory that shows a healthy user, but no password policy.
 func WithoutPolicy(s *account.Snapshot) {
 	view := Counted(0)
-	view.Rules = oracle.Rules{}
+	view.Rules = oracle.PasswordAndLockRules{}
 	WithView(view)(s)
 }
 
@@ -405,7 +405,7 @@ func WithAcceptance(s *account.Snapshot) { s.Ledger = s.Ledger.AfterAcceptedLogi
 func seenAt(age time.Duration) Change {
 	return func(s *account.Snapshot) {
 		again := *s.Ledger.Observation
-		again.Observed = Start.Add(age)
+		again.ObservedAt = Start.Add(age)
 		s.Ledger.Observation = &again
 	}
 }

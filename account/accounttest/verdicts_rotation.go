@@ -51,11 +51,11 @@ var rotationVerdicts = map[string]VerdictCase{
 		"critical", "rotation_unverified", "inferred",
 	},
 	"not verified, but served and never refused": {
-		[]Change{InPhase(account.PhaseUnverified), func(s *account.Snapshot) { s.Integration.Rotation.Served = true }},
+		[]Change{InPhase(account.PhaseUnverified), func(s *account.Snapshot) { s.Integration.Rotation.NewPasswordServed = true }},
 		account.Day, "unverified", "warning", "rotation_unverified", "inferred",
 	},
 	"a lost answer that no login settled": {
-		[]Change{InPhase(account.PhaseSent), func(s *account.Snapshot) { s.Integration.Rotation.Wait.Failures = 1 }},
+		[]Change{InPhase(account.PhaseSent), func(s *account.Snapshot) { s.Integration.Rotation.SettleBackoff.Failures = 1 }},
 		account.Day, "unverified", "critical", "rotation_unsettled", "inferred",
 	},
 	"a prepared rotation is ok":    {[]Change{InPhase(account.PhasePrepared)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
@@ -128,7 +128,7 @@ var rotationVerdicts = map[string]VerdictCase{
 }
 
 // InPhase adds a rotation in the given phase that began an hour after Start.
-func InPhase(phase account.Phase) Change {
+func InPhase(phase account.RotationPhase) Change {
 	return func(s *account.Snapshot) {
 		s.Integration.Rotation.Method, s.Integration.Rotation.Phase = account.MethodDirectory, phase
 		s.Integration.Rotation.Begun = Start.Add(time.Hour)
@@ -138,12 +138,12 @@ func InPhase(phase account.Phase) Change {
 // justSent adds a rotation that began an hour after Start and whose request has not been answered yet.
 func justSent(s *account.Snapshot) {
 	InPhase(account.PhaseSent)(s)
-	s.Integration.Rotation.Deadline = s.Integration.Rotation.Begun.Add(account.SetTimeout)
+	s.Integration.Rotation.SendDeadline = s.Integration.Rotation.Begun.Add(account.SetTimeout)
 }
 
 // RotatesMonthly gives the integration a rotation period of 30 days and a method to set its password.
 func RotatesMonthly(s *account.Snapshot) {
-	s.Integration.Rotation.Method, s.Integration.Rotation.KnownUser = account.MethodDirectory, true
+	s.Integration.Rotation.Method, s.Integration.Rotation.AnyPasswordWorked = account.MethodDirectory, true
 	s.Integration.BecameCurrent, s.Policy.RotationPeriod = Start, 30*account.Day
 }
 
@@ -157,11 +157,11 @@ func AfterTenFailures(s *account.Snapshot) {
 
 // otherAccount makes the snapshot that of a standby.
 func otherAccount(s *account.Snapshot) {
-	s.Integration.Rotation.Pair, s.Integration.Rotation.Standby = true, true
+	s.Integration.Rotation.Pair, s.Integration.Rotation.IsStandbyAccount = true, true
 }
 
 // PairInPhase makes the integration a pair whose accounts both show the given phase.
-func PairInPhase(phase account.Phase) Change {
+func PairInPhase(phase account.RotationPhase) Change {
 	return func(s *account.Snapshot) {
 		InPhase(phase)(s)
 		BesideStandby(InPhase(phase))(s)

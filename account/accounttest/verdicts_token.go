@@ -120,12 +120,12 @@ var verdictsOnTokens = map[string]VerdictCase{
 
 // TokenRefused records that the pod rejected the last token.
 func TokenRefused(t *account.TokenAccess) {
-	t.Record.Login, t.Record.Modules = account.LoginRefused, nil
+	t.Record.LastLoginResult, t.Record.Modules = account.LoginRefused, nil
 }
 
 // TokenDenied records that the identity domain issued no token for the user.
 func TokenDenied(t *account.TokenAccess) {
-	t.Record.Login, t.Record.Modules, t.Record.Cause = account.LoginNever, nil, account.ReasonTokenDenied
+	t.Record.LastLoginResult, t.Record.Modules, t.Record.Cause = account.LoginNever, nil, account.ReasonTokenDenied
 }
 
 func signerRefused(t *account.TokenAccess) { t.Signer.Health.State = account.SignerRefused }
@@ -133,7 +133,7 @@ func signerRefused(t *account.TokenAccess) { t.Signer.Health.State = account.Sig
 func domainSilent(t *account.TokenAccess) {
 	t.Record.Failures = 3
 	t.Record.Cause = account.ReasonTimeout
-	t.Record.AtDomain = true
+	t.Record.FailedAtDomain = true
 }
 
 func yearlySecrets(s *account.Snapshot) { s.Policy.ClientSecretMaxAge = 365 * account.Day }
@@ -146,4 +146,4 @@ func PasswordRefused(s *account.Snapshot) {
 }
 
 // TokensRead records that an application read a token at Start.
-func TokensRead(s *account.Snapshot) { s.Usage.Token = Start }
+func TokensRead(s *account.Snapshot) { s.Usage.TokenReadAt = Start }

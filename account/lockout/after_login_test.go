@@ -38,7 +38,7 @@ func TestAfterLogin(t *testing.T) {
 		"not sent":                   {oracle.LoginUnproved, count(0), count(1), false, false},
 	} {
 		for _, known := range []bool{false, true} {
-			l := lockout.Ledger{DirectorySeesLogins: known}.AfterLogin(tt.before, tt.after, tt.login)
+			l := lockout.Ledger{DirectorySeesLogins: known}.WithLoginTrackingEvidence(tt.before, tt.after, tt.login)
 			if l.DirectorySeesLogins != (known || tt.sees) || l.DirectoryCountedRefusal != tt.counted {
 				t.Errorf("%s, known before %t: got %+v", name, known, l)
 			}

@@ -18,12 +18,12 @@ type Charge struct {
 	// Token marks a request with a fresh access token. Oracle may count its refusal towards a lock, but the refusal does not use up the
 	// policy's login budgets.
 	Token bool `json:"token,omitempty"`
-	// TokenSince is set if the pod has accepted a token for the user since this login failed. The failure then still counts when
+	// TokenAcceptedLater is set if the pod has accepted a token for the user since this login failed. The failure then still counts when
 	// deciding whether to send a password, but not when deciding whether to send a token.
-	TokenSince bool `json:"token_since,omitempty"`
-	// Change marks a request in which the user changes its own password. The old password logged in just before, so a lost response
+	TokenAcceptedLater bool `json:"token_since,omitempty"`
+	// IsPasswordChange marks a request in which the user changes its own password. The old password logged in just before, so a lost response
 	// does not count as a failed login. The rotation finds out later whether the change was applied.
-	Change bool `json:"change,omitempty"`
+	IsPasswordChange bool `json:"change,omitempty"`
 	// Reporter is set if an application says that it sent this login in place of the engine's check. The engine has not seen it.
 	Reporter *Reporter `json:"reporter,omitempty"`
 	// Explanation is what Oracle has said with its refusal, if anything. Only messages use it.
@@ -57,9 +57,9 @@ const (
 
 // A Subject identifies the revision of an integration's credential that a login tested.
 type Subject struct {
-	IntegrationID string `json:"integration_id,omitempty"`
-	LoginRevision int64  `json:"basis,omitempty"`
-	Token         string `json:"token,omitempty"` // the signer and user, for token access
+	IntegrationID      string `json:"integration_id,omitempty"`
+	LoginRevision      int64  `json:"basis,omitempty"`
+	TokenSourceAndUser string `json:"token,omitempty"` // the signer and user, for token access
 }
 
 // countCharges returns the number of charges for which match is true.
@@ -88,8 +88,8 @@ func (l Ledger) RefusedSince(at time.Time) bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.State == ChargeRefused && !c.Time.Before(at) })
 }
 
-// Explanation returns Oracle's words for the last matching refusal that the engine has seen. An unlock makes them outdated.
-func (l Ledger) Explanation(match func(Charge) bool) string {
+// LastRefusalExplanation returns Oracle's words for the last matching refusal that the engine has seen. An unlock makes them outdated.
+func (l Ledger) LastRefusalExplanation(match func(Charge) bool) string {
 	for _, c := range slices.Backward(l.Charges) {
 		if c.State == ChargeRefused && c.Reporter == nil && !c.Time.Before(l.UnblockedAt) && match(c) {
 			return c.Explanation
@@ -98,8 +98,8 @@ func (l Ledger) Explanation(match func(Charge) bool) string {
 	return ""
 }
 
-// TriedStored reports whether any failed or pending login used the stored password.
-func (l Ledger) TriedStored() bool {
+// HasStoredPasswordCharge reports whether any failed or pending login used the stored password.
+func (l Ledger) HasStoredPasswordCharge() bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return !c.OtherPassword })
 }
 

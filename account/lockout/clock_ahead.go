@@ -15,9 +15,9 @@ func (l Ledger) HasFutureTimestamps(now time.Time) bool {
 		slices.ContainsFunc(l.RejectedPasswords, func(r RejectedPassword) bool { return r.Time.After(latest) })
 }
 
-// Rebased moves future times back to now, so that a wrong clock cannot block logins for years. This errs on the safe side:
+// WithFutureTimesClamped moves future times back to now, so that a wrong clock cannot block logins for years. This errs on the safe side:
 // HoldPeriod and OperatorLoginWindow start again from now.
-func (l Ledger) Rebased(now time.Time) Ledger {
+func (l Ledger) WithFutureTimesClamped(now time.Time) Ledger {
 	latest := now.Add(clock.MaxStep)
 
 	l.Charges = slices.Clone(l.Charges)

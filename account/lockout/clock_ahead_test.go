@@ -39,7 +39,7 @@ func TestRebased(t *testing.T) {
 		},
 		"a pending login blocks nothing": {
 			at(lockout.ChargePending, lockout.ByEngine, ahead), lockout.ByEngine,
-			lockout.Decision{By: lockout.ByEngine, Ping: true},
+			lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true},
 		},
 		"an unlock: the wait starts again": {
 			lockout.Ledger{UnblockedAt: ahead}, lockout.ByEngine, lockout.Decision{Denial: lockout.DenyUnlockedWaiting, Until: accounttest.Start.Add(time.Hour)},
@@ -56,7 +56,7 @@ func TestRebased(t *testing.T) {
 
 	for name, tt := range tests {
 		before := len(tt.ledger.Charges) > 0 && tt.ledger.Charges[0].Time.Equal(ahead)
-		if got := lockout.Allow(tt.ledger.Rebased(accounttest.Start), p, tt.by, accounttest.Start); got != tt.want {
+		if got := lockout.Allow(tt.ledger.WithFutureTimesClamped(accounttest.Start), p, tt.by, accounttest.Start); got != tt.want {
 			t.Errorf("%s: %+v, want %+v", name, got, tt.want)
 		}
 		if before && !tt.ledger.Charges[0].Time.Equal(ahead) {
@@ -65,7 +65,7 @@ func TestRebased(t *testing.T) {
 	}
 
 	l := lockout.Ledger{}.WithRejectedPassword("p", ahead).WithRejectedPassword("q", accounttest.Start)
-	if until, known := l.Rebased(accounttest.Start).KnowsRejected("p", p, accounttest.Start); !known || !until.Equal(accounttest.Start.Add(time.Hour)) {
+	if until, known := l.WithFutureTimesClamped(accounttest.Start).RecentlyRejected("p", p, accounttest.Start); !known || !until.Equal(accounttest.Start.Add(time.Hour)) {
 		t.Errorf("a password that was refused in the future is known until %v", until)
 	}
 	if !l.RejectedPasswords[0].Time.Equal(ahead) {

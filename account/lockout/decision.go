@@ -4,13 +4,13 @@ import "time"
 
 // A Decision is the lockout guard's answer to whether a login may be sent.
 type Decision struct {
-	Denial Denial
-	Until  time.Time // when to ask again, or zero to wait for an operator or the directory
-	By     Initiator // whose budget the login uses
-	Ping   bool      // send a request without the password first
-	Since  time.Time // for DenyPasswordReplaced, when the password was replaced
-	// WithReaders is set for DenyRefusedInARow if some of the failed logins were an application's, so that only a release is denied.
-	WithReaders bool
+	Denial             Denial
+	Until              time.Time // when to ask again, or zero to wait for an operator or the directory
+	ChargeTo           Initiator // whose budget the login uses
+	PingFirst          bool      // send a request without the password first
+	PasswordReplacedAt time.Time // for DenyPasswordReplaced, when the password was replaced
+	// IncludesReaderFailures is set for DenyRefusedInARow if some of the failed logins were an application's, so that only a release is denied.
+	IncludesReaderFailures bool
 }
 
 // Denial is the reason why the guard allows no login now.
@@ -34,7 +34,7 @@ const (
 	DenyPasswordReplaced   Denial = "password_replaced"    // a rotation has replaced this password
 )
 
-// NeedsPerson reports whether the denial has no end time, and usually lasts until an operator acts.
-func (d Denial) NeedsPerson() bool {
+// NeedsOperator reports whether the denial has no end time, and usually lasts until an operator acts.
+func (d Denial) NeedsOperator() bool {
 	return d == DenyHeldForPerson || d == DenyUnansweredTooOften || d == DenyRefusedInARow
 }

@@ -11,10 +11,10 @@
 //	initiator    who wants a login: the engine, an operator, or a rotation that is settling   Initiator
 //	budget       the charges that the engine, or operators, may cause                         Limits
 //	hold         the time after a refusal in which the engine does not log in                 HoldOf
-//	release      an operator's request to log in despite a hold                               Ledger.WithUnlockDelay
+//	release      an operator's request to log in despite a hold                               Ledger.WithUnlockDelayAfterRefusal
 //	directory    a service that reports whether a user is locked, and may count failures      Observation
 //	reader       an application that reads the password, and reports its own failed logins    Report
-//	ping         a request without a password, to see whether the pod answers                 Decision.Ping
+//	ping         a request without a password, to see whether the pod answers                 Decision.PingFirst
 //
 // # When a login is allowed
 //
@@ -30,7 +30,7 @@
 //
 //  4. Operators have caused OperatorLoginBudget charges within the last OperatorLoginWindow (DenyOperatorBudget).
 //
-// A release is also denied if a refusal and the failed logins of readers leave at most one attempt ([Ledger.OneAttemptLeft], DenyRefusedInARow),
+// A release is also denied if a refusal and the failed logins of readers leave at most one attempt ([Ledger.LastAttemptByReaderReports], DenyRefusedInARow),
 // and the retry of case 8 is then cancelled. Package rotation lets a release pass as any operator's login if another user of the pod shows
 // that an outage is over.
 //

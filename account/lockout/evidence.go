@@ -37,22 +37,22 @@ func (l Ledger) AtLastAttempt(now time.Time) bool {
 func (l Ledger) AttemptsLeft() (left int, known bool) {
 	status, fresh := l.FreshStatus()
 	threshold := status.Rules.LockAfter
-	if !fresh || status.LoginAttempts == nil || threshold == nil || *threshold == 0 {
+	if !fresh || status.FailedLoginCount == nil || threshold == nil || *threshold == 0 {
 		return 0, false
 	}
 
-	sinceLookup := max(0, len(l.Charges)-l.Observation.ChargesBefore)
-	failures := *status.LoginAttempts + sinceLookup
+	sinceLookup := max(0, len(l.Charges)-l.Observation.PriorChargeCount)
+	failures := *status.FailedLoginCount + sinceLookup
 	return max(0, *threshold-failures), true
 }
 
 // ForeignFailures returns how many of the failed logins that the directory counts must have come from other clients.
 func (l Ledger) ForeignFailures() int {
 	status, fresh := l.FreshStatus()
-	if !fresh || status.LoginAttempts == nil {
+	if !fresh || status.FailedLoginCount == nil {
 		return 0
 	}
-	return max(0, *status.LoginAttempts-l.Observation.ChargesBefore)
+	return max(0, *status.FailedLoginCount-l.Observation.PriorChargeCount)
 }
 
 // PredictsRefusal reports whether the directory shows that the next login would be refused. That is always so for an inactive user.

@@ -14,37 +14,37 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 	}
 
 	byOperator := by == ByOperator || by == ByRelease
-	if spent := l.InARowSpent(); spent || (by == ByRelease && l.OneAttemptLeft()) {
-		denied := Decision{Denial: DenyRefusedInARow, WithReaders: !spent}
+	if spent := l.ConsecutiveFailuresAtMax(); spent || (by == ByRelease && l.LastAttemptByReaderReports()) {
+		denied := Decision{Denial: DenyRefusedInARow, IncludesReaderFailures: !spent}
 		if byOperator { // AfterCountReset keeps the charges of the operators' budget, so it helps no sooner
-			denied.Until = l.allowPerson(limits, now).Until
+			denied.Until = l.allowOperator(limits, now).Until
 		}
 		return denied
 	}
 
 	if byOperator {
-		return l.allowPerson(limits, now)
+		return l.allowOperator(limits, now)
 	}
 	if by == ByRetry {
 		return l.allowRetry(limits, now)
 	}
 
 	engine := l.allowEngine(limits, by, now)
-	hasNewPassword := l.NewPassword && by != BySettling && !l.PredictsRefusal()
+	hasNewPassword := l.MayTryNewPassword && by != BySettling && !l.PredictsRefusal()
 	if engine.Denial != Allowed && hasNewPassword {
 		return l.allowNewPassword(limits, engine, now)
 	}
 	return engine
 }
 
-// allowPerson decides on a login that uses the operators' budget.
-func (l Ledger) allowPerson(limits Limits, now time.Time) Decision {
+// allowOperator decides on a login that uses the operators' budget.
+func (l Ledger) allowOperator(limits Limits, now time.Time) Decision {
 	windowStart := now.Add(-limits.OperatorLoginWindow)
 	if l.budgetUsed(ByOperator, windowStart) >= limits.OperatorLoginBudget {
-		oldest := l.oldestCharge(ByOperator, windowStart)
+		oldest := l.oldestChargeTime(ByOperator, windowStart)
 		return Decision{Denial: DenyOperatorBudget, Until: oldest.Add(limits.OperatorLoginWindow)}
 	}
-	return Decision{By: ByOperator, Ping: l.needsPing()}
+	return Decision{ChargeTo: ByOperator, PingFirst: l.needsPing()}
 }
 
 // allowEngine decides on a login that uses the engine's budget.
@@ -52,11 +52,11 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 	switch {
 	case l.PredictsRefusal():
 		return Decision{Denial: DenyAccountUnable}
-	case l.SpentUnanswered(limits, now):
+	case l.BudgetSpentByUnanswered(limits, now):
 		return Decision{Denial: DenyUnansweredTooOften}
 	case l.EngineBudgetSpent(limits):
 		return Decision{Denial: DenyHeldForPerson}
-	case l.overspentWithReaders():
+	case l.overMaxWithReaderFailures():
 		return Decision{Denial: DenyHeldForPerson}
 	case l.WaitsAfterUnlock(limits, now):
 		return Decision{Denial: DenyUnlockedWaiting, Until: l.UnlockDelayEnds(limits)}
@@ -65,7 +65,7 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 	end, held := l.hold(limits, now)
 	switch {
 	case !held, by == BySettling:
-		return Decision{By: ByEngine, Ping: l.needsPing()}
+		return Decision{ChargeTo: ByEngine, PingFirst: l.needsPing()}
 	case end.IsZero():
 		return Decision{Denial: DenyHeldForPerson}
 	default:
@@ -88,7 +88,7 @@ func (l Ledger) allowNewPassword(limits Limits, engine Decision, now time.Time) 
 		return Decision{Denial: DenyUnlockedWaiting, Until: l.UnlockDelayEnds(limits)}
 	}
 
-	person := l.allowPerson(limits, now)
+	person := l.allowOperator(limits, now)
 	endsFirst := engine.Until.IsZero() || person.Until.Before(engine.Until)
 	if person.Denial == Allowed || endsFirst {
 		return person

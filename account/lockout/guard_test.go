@@ -40,7 +40,7 @@ func TestAllow(t *testing.T) {
 		want   lockout.Decision
 	}{
 		"a clean ledger lets the engine log in": {
-			policy: byDefault, by: lockout.ByEngine, want: lockout.Decision{By: lockout.ByEngine},
+			policy: byDefault, by: lockout.ByEngine, want: lockout.Decision{ChargeTo: lockout.ByEngine},
 		},
 		"one refusal starts the hold": {
 			ledger: accounttest.Spent(engineRefused), policy: byDefault, by: lockout.ByEngine, after: time.Minute,
@@ -48,7 +48,7 @@ func TestAllow(t *testing.T) {
 		},
 		"the hold ends with one second try": {
 			ledger: accounttest.Spent(engineRefused), policy: byDefault, by: lockout.ByEngine, after: 24 * time.Hour,
-			want: lockout.Decision{By: lockout.ByEngine},
+			want: lockout.Decision{ChargeTo: lockout.ByEngine},
 		},
 		"a hold period of 0 has no second try": {
 			ledger: accounttest.Spent(engineRefused), policy: noSecondTry, by: lockout.ByEngine, after: 1000 * time.Hour,
@@ -64,7 +64,7 @@ func TestAllow(t *testing.T) {
 		},
 		"a person may go past the hold": {
 			ledger: accounttest.Spent(engineRefused), policy: byDefault, by: lockout.ByOperator, after: time.Minute,
-			want: lockout.Decision{By: lockout.ByOperator},
+			want: lockout.Decision{ChargeTo: lockout.ByOperator},
 		},
 		"a person's refusal holds the engine too": {
 			ledger: accounttest.Spent(personRefused), policy: byDefault, by: lockout.ByEngine, after: time.Minute,
@@ -76,11 +76,11 @@ func TestAllow(t *testing.T) {
 		},
 		"the window slides: the oldest leaves first": {
 			ledger: accounttest.Spent(personRefused, personRefused), policy: longWindow, by: lockout.ByOperator, after: 2 * time.Hour,
-			want: lockout.Decision{By: lockout.ByOperator},
+			want: lockout.Decision{ChargeTo: lockout.ByOperator},
 		},
 		"an unanswered login is followed by a ping": {
 			ledger: accounttest.Spent(engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: time.Minute,
-			want: lockout.Decision{By: lockout.ByEngine, Ping: true},
+			want: lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true},
 		},
 		"unanswered logins spend the budget and wait for a person": {
 			ledger: accounttest.Spent(engineUnanswered, engineUnanswered), policy: byDefault, by: lockout.ByEngine, after: 10000 * time.Hour,
@@ -96,7 +96,7 @@ func TestAllow(t *testing.T) {
 		},
 		"a login whose process died counts as unanswered": {
 			ledger: accounttest.Spent(enginePending), policy: byDefault, by: lockout.ByEngine, after: 35 * time.Second,
-			want: lockout.Decision{By: lockout.ByEngine, Ping: true},
+			want: lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true},
 		},
 		"two crashes close the guard": {
 			ledger: accounttest.Spent(enginePending, enginePending), policy: byDefault, by: lockout.ByEngine, after: time.Hour,
@@ -105,7 +105,7 @@ func TestAllow(t *testing.T) {
 		"a new password may be tried once, on a person's budget": {
 			ledger: accounttest.Spent(engineRefused, engineRefused).AfterPasswordWrite("", byDefault, accounttest.Start),
 			policy: byDefault, by: lockout.ByEngine, after: time.Minute,
-			want: lockout.Decision{By: lockout.ByOperator},
+			want: lockout.Decision{ChargeTo: lockout.ByOperator},
 		},
 		"a new password is not tried beyond that budget": {
 			ledger: accounttest.Spent(engineRefused, personRefused, personRefused).
@@ -115,7 +115,7 @@ func TestAllow(t *testing.T) {
 		},
 		"a refusal of another password does not hold the stored one": {
 			ledger: accounttest.Spent(otherRefused), policy: byDefault, by: lockout.ByEngine, after: time.Minute,
-			want: lockout.Decision{By: lockout.ByEngine},
+			want: lockout.Decision{ChargeTo: lockout.ByEngine},
 		},
 		"a refusal of another password does not end the stored one's hold": {
 			ledger: accounttest.Spent(engineRefused, otherRefused), policy: byDefault, by: lockout.ByEngine, after: 22 * time.Hour,
@@ -123,7 +123,7 @@ func TestAllow(t *testing.T) {
 		},
 		"people's budget is restored after a window": {
 			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused), policy: byDefault, by: lockout.ByOperator, after: time.Hour,
-			want: lockout.Decision{By: lockout.ByOperator},
+			want: lockout.Decision{ChargeTo: lockout.ByOperator},
 		},
 		"four refusals in a row deny a person": {
 			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused, otherRefused), policy: byDefault, by: lockout.ByOperator, after: 1000 * time.Hour,
@@ -139,7 +139,7 @@ func TestAllow(t *testing.T) {
 				By: lockout.ByEngine, State: lockout.ChargePending, Time: accounttest.Start.Add(5 * 8760 * time.Hour),
 				Deadline: accounttest.Start.Add(5*8760*time.Hour + time.Minute),
 			}}},
-			policy: byDefault, by: lockout.ByOperator, want: lockout.Decision{By: lockout.ByOperator, Ping: true},
+			policy: byDefault, by: lockout.ByOperator, want: lockout.Decision{ChargeTo: lockout.ByOperator, PingFirst: true},
 		},
 	}
 	for name, tt := range tests {
@@ -168,13 +168,13 @@ func TestOnlyAcceptedLoginClearsCharges(t *testing.T) {
 	t.Parallel()
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	l := accounttest.Spent(refused, refused)
-	if hold := lockout.HoldOf(l, defaultLimits, accounttest.Start.Add(100000*time.Hour)); !hold.Held || hold.Refused != 2 || !hold.Until.IsZero() {
+	if hold := lockout.HoldOf(l, defaultLimits, accounttest.Start.Add(100000*time.Hour)); !hold.Held || hold.RefusedLogins != 2 || !hold.Until.IsZero() {
 		t.Errorf("years later the hold is %+v", hold)
 	}
 	if hold := lockout.HoldOf(l.AfterAcceptedLogin(), defaultLimits, accounttest.Start); hold != (lockout.Hold{}) {
 		t.Errorf("after an accepted login the hold is %+v", hold)
 	}
-	if got := l.AfterAcceptedLogin(); len(got.Charges) != 0 || got.PingFirst || got.NewPassword {
+	if got := l.AfterAcceptedLogin(); len(got.Charges) != 0 || got.PingFirst || got.MayTryNewPassword {
 		t.Errorf("an accepted login leaves %+v", got)
 	}
 }
@@ -237,13 +237,13 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 				}
 
 				for i, outcome := range steps {
-					c := lockout.Charge{ID: at.String(), By: decision.By, Time: at, Deadline: at.Add(30 * time.Second)}
+					c := lockout.Charge{ID: at.String(), By: decision.ChargeTo, Time: at, Deadline: at.Add(30 * time.Second)}
 					next := outcome(l.WithCharge(c), c)
 					spentByEngine, spentByPeople := engine, people
-					if i < 3 && decision.By == lockout.ByEngine {
+					if i < 3 && decision.ChargeTo == lockout.ByEngine {
 						spentByEngine++
 					}
-					if i < 3 && decision.By == lockout.ByOperator {
+					if i < 3 && decision.ChargeTo == lockout.ByOperator {
 						spentByPeople = append(append([]time.Time{}, people...), at)
 					}
 
@@ -283,8 +283,8 @@ func TestAllowByEvidence(t *testing.T) {
 		return l.AfterPasswordWrite("new", byDefault, accounttest.Start)
 	}
 	nobody := func(d lockout.Denial) [2]lockout.Decision { return [2]lockout.Decision{{Denial: d}, {Denial: d}} }
-	byPerson := lockout.Decision{By: lockout.ByOperator}
-	both := [2]lockout.Decision{{By: lockout.ByEngine}, byPerson}
+	byPerson := lockout.Decision{ChargeTo: lockout.ByOperator}
+	both := [2]lockout.Decision{{ChargeTo: lockout.ByEngine}, byPerson}
 	onlyPeople := func(d lockout.Denial, until time.Duration) [2]lockout.Decision {
 		denied := lockout.Decision{Denial: d}
 		if until > 0 {
@@ -302,7 +302,7 @@ func TestAllowByEvidence(t *testing.T) {
 		"nothing wrong": {after(accounttest.Counted(0)), byDefault, time.Minute, both},
 		"locked":        {after(accounttest.LockedView()), byDefault, time.Minute, nobody(lockout.DenyLocked)},
 		"locked, whatever it counts": {
-			after(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.LoginAttempts = nil })), byDefault,
+			after(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.FailedLoginCount = nil })), byDefault,
 			time.Minute, nobody(lockout.DenyLocked),
 		},
 		"locked, and another password was written": {
@@ -342,7 +342,7 @@ func TestAllowByEvidence(t *testing.T) {
 		"no such user, and nothing refused": {after(accounttest.NoUserView), byDefault, time.Minute, both},
 		"no such user, and not answered": {
 			after(accounttest.NoUserView, accounttest.EngineUnanswered), byDefault, time.Minute,
-			[2]lockout.Decision{{By: lockout.ByEngine, Ping: true}, {By: lockout.ByOperator, Ping: true}},
+			[2]lockout.Decision{{ChargeTo: lockout.ByEngine, PingFirst: true}, {ChargeTo: lockout.ByOperator, PingFirst: true}},
 		},
 		"unlocked": {
 			unlocked(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2*time.Hour - 1,
@@ -361,7 +361,7 @@ func TestAllowByEvidence(t *testing.T) {
 		},
 		"active again, spent on no answer": {
 			active(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault, 2 * time.Hour,
-			[2]lockout.Decision{{Denial: lockout.DenyUnansweredTooOften}, {By: lockout.ByOperator, Ping: true}},
+			[2]lockout.Decision{{Denial: lockout.DenyUnansweredTooOften}, {ChargeTo: lockout.ByOperator, PingFirst: true}},
 		},
 		"no evidence: the hold runs": {
 			after(accounttest.Counted(1), accounttest.EngineRefused), byDefault, time.Minute,
@@ -440,7 +440,7 @@ func TestHoldOfLockedAndUnlockedAccount(t *testing.T) {
 
 	locked := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start)
 	l := accounttest.See(locked, accounttest.Counted(1), now)
-	want := lockout.Hold{Held: true, Since: accounttest.Start, Until: now.Add(p.UnlockDelay), Refused: 1}
+	want := lockout.Hold{Held: true, Since: accounttest.Start, Until: now.Add(p.UnlockDelay), RefusedLogins: 1}
 	if diff := cmp.Diff(want, lockout.HoldOf(l, p, now)); diff != "" {
 		t.Errorf("hold after an unlock (-want +got):\n%s", diff)
 	}

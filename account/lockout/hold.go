@@ -9,17 +9,17 @@ import (
 
 // A Hold describes the guard's restrictions on an account, for its status.
 type Hold struct {
-	Held    bool
-	Since   time.Time // the first refusal since the last accepted login, even if Held is false
-	Until   time.Time // the engine's next try; zero while it waits for a person
-	Refused int       // logins in a row that Oracle refused
+	Held          bool
+	Since         time.Time // the first refusal since the last accepted login, even if Held is false
+	Until         time.Time // the engine's next try; zero while it waits for a person
+	RefusedLogins int       // logins in a row that Oracle refused
 }
 
 // HoldOf returns the account's current hold. Each denial of the engine's login counts as one, except a password in flight.
 func HoldOf(l Ledger, limits Limits, now time.Time) Hold {
-	hold := Hold{Since: l.firstRefusal(), Refused: l.RefusedLogins()}
+	hold := Hold{Since: l.firstRefusal(), RefusedLogins: l.RefusedLogins()}
 
-	decision := Allow(l.withoutRunningToken(now), limits, ByEngine, now)
+	decision := Allow(l.withoutInFlightToken(now), limits, ByEngine, now)
 	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
 		return hold
 	}
@@ -44,9 +44,9 @@ func (l Ledger) firstRefusal() time.Time {
 }
 
 // hold reports whether the engine must still wait after Oracle refused the stored password, and until when. A zero end means
-// indefinitely. It is fullHold, shortened if an outage may have caused the refusal and a retry is safe.
+// indefinitely. It is holdWithoutEarlyRetry, shortened if an outage may have caused the refusal and a retry is safe.
 func (l Ledger) hold(limits Limits, now time.Time) (end time.Time, held bool) {
-	end, held = l.fullHold(limits, now)
+	end, held = l.holdWithoutEarlyRetry(limits, now)
 	retry := l.OutageRetryAt()
 	if !held || end.IsZero() || retry.IsZero() {
 		return end, held
@@ -56,15 +56,15 @@ func (l Ledger) hold(limits Limits, now time.Time) (end time.Time, held bool) {
 	return end, now.Before(end)
 }
 
-// fullHold is like hold, without the early retry after an outage.
-func (l Ledger) fullHold(limits Limits, now time.Time) (end time.Time, held bool) {
+// holdWithoutEarlyRetry is like hold, without the early retry after an outage.
+func (l Ledger) holdWithoutEarlyRetry(limits Limits, now time.Time) (end time.Time, held bool) {
 	start := l.holdStart()
 	switch {
 	case start.IsZero():
 		return time.Time{}, false
 	case start.Before(l.UnlockDelayEnds(limits)): // the refusal preceded an unlock, or Oracle's API had not caught up with it
 		return time.Time{}, false
-	case limits.HoldPeriod == 0, l.SpentWithReaders():
+	case limits.HoldPeriod == 0, l.AtMaxWithReaderFailures():
 		return time.Time{}, true
 	}
 
@@ -74,13 +74,13 @@ func (l Ledger) fullHold(limits Limits, now time.Time) (end time.Time, held bool
 
 // InHoldPeriod reports whether a refusal of the stored password has started a hold that has not run its full length.
 func (l Ledger) InHoldPeriod(limits Limits, now time.Time) bool {
-	_, held := l.fullHold(limits, now)
+	_, held := l.holdWithoutEarlyRetry(limits, now)
 	return held
 }
 
 // HoldPeriodEnds returns when the last hold has run its full length, which may have passed. It is zero if there is none, or it has no end.
 func (l Ledger) HoldPeriodEnds(limits Limits, now time.Time) time.Time {
-	end, _ := l.fullHold(limits, now)
+	end, _ := l.holdWithoutEarlyRetry(limits, now)
 	return end
 }
 
@@ -89,7 +89,7 @@ func (l Ledger) HoldPeriodEnds(limits Limits, now time.Time) time.Time {
 func (l Ledger) holdStart() time.Time {
 	var last time.Time
 	for _, c := range l.Charges {
-		wasStored := !c.OtherPassword || l.StoredRejected
+		wasStored := !c.OtherPassword || l.WroteRejectedPassword
 		if c.State == ChargeRefused && wasStored && c.Time.After(last) {
 			last = c.Time
 		}
@@ -108,7 +108,7 @@ func (l Ledger) OutageRetryAt() time.Time {
 	switch {
 	case !fresh, !l.DirectoryCountedRefusal, status.Rules.LockAfter == nil: // the distance to a lock is not known
 		return time.Time{}
-	case l.LagsOn: // Oracle's API may still be refusing logins after an unlock
+	case l.RefusedAfterUnlockDelay: // Oracle's API may still be refusing logins after an unlock
 		return time.Time{}
 	case limited && left <= 1+reservedAttempts: // a failed retry and other clients' failures would lock the account
 		return time.Time{}
@@ -116,9 +116,9 @@ func (l Ledger) OutageRetryAt() time.Time {
 	return l.holdStart().Add(outageDelay)
 }
 
-// HeldFor returns a copy of the ledger in which other entries' logins cannot start a hold for the integration or directory with this ID.
+// WithHoldScopedTo returns a copy of the ledger in which other entries' logins cannot start a hold for the integration or directory with this ID.
 // Several entries can share an Oracle user, and one entry's wrong password must not put the others on hold.
-func (l Ledger) HeldFor(id string) Ledger {
+func (l Ledger) WithHoldScopedTo(id string) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {
 		if c.Subject != (Subject{}) && c.Subject.IntegrationID != id {

@@ -15,19 +15,19 @@ type Ledger struct {
 	// PingFirst is set after an unanswered request. The next attempt then starts with a request without the password.
 	PingFirst bool `json:"knock,omitempty"`
 
-	// NewPassword is set if an operator wrote a password during a hold. One scheduled check may try that password, and the login counts
+	// MayTryNewPassword is set if an operator wrote a password during a hold. One scheduled check may try that password, and the login counts
 	// against OperatorLoginBudget.
-	NewPassword bool `json:"new_password,omitempty"`
+	MayTryNewPassword bool `json:"new_password,omitempty"`
 	// RejectedPasswords are the passwords that were refused since the last accepted login or unlock.
 	RejectedPasswords []RejectedPassword `json:"rejections,omitempty"`
-	// StoredRejected is set if an unverified write stored a password that Oracle had already refused.
-	StoredRejected bool `json:"stored_rejected,omitempty"`
+	// WroteRejectedPassword is set if an unverified write stored a password that Oracle had already refused.
+	WroteRejectedPassword bool `json:"stored_rejected,omitempty"`
 
 	// AcceptedPassword identifies the password of the last accepted login. Replaced lists the passwords that worked earlier.
-	AcceptedPassword Fingerprint   `json:"logged_in,omitempty"`
-	Replaced         []Replacement `json:"replaced,omitempty"`
-	// AcceptedPasswordSet is the identity domain's password date at the last accepted login, or zero if it is not known.
-	AcceptedPasswordSet time.Time `json:"logged_in_set,omitzero"`
+	AcceptedPassword  Fingerprint        `json:"logged_in,omitempty"`
+	ReplacedPasswords []ReplacedPassword `json:"replaced,omitempty"`
+	// AcceptedPasswordSetAt is the identity domain's password date at the last accepted login, or zero if it is not known.
+	AcceptedPasswordSetAt time.Time `json:"logged_in_set,omitzero"`
 
 	// Revision increases with each accepted login or new password. A directory's report (Observation) from an earlier revision is outdated.
 	// Comparing timestamps would not work, because clocks can jump.
@@ -47,8 +47,8 @@ type Ledger struct {
 	// UnblockedAt is when a block on logins last ended: the user was unlocked or reactivated, or an operator released the hold. The next
 	// login with the stored password resets UnblockedAt to zero.
 	UnblockedAt time.Time `json:"lifted,omitzero"`
-	// LagsOn is set if Oracle still refused a login UnlockDelay after an unlock, which suggests that its API needs longer to catch up.
-	LagsOn bool `json:"lags_on,omitempty"`
+	// RefusedAfterUnlockDelay is set if Oracle still refused a login UnlockDelay after an unlock, which suggests that its API needs longer to catch up.
+	RefusedAfterUnlockDelay bool `json:"lags_on,omitempty"`
 
 	// ReaderFailures is the highest number of failed logins in a row that an application has reported.
 	ReaderFailures int `json:"reader_failures,omitempty"`
@@ -79,7 +79,7 @@ func WithOutcome(l Ledger, charge Charge, f oracle.SurveyResult, pinged bool, no
 
 	switch f.Login {
 	case oracle.LoginAccepted:
-		l = l.acceptedAt(charge.ID)
+		l = l.afterChargeAccepted(charge.ID)
 		if f.LastUnanswered { // a later request of the same check got no answer, and Oracle may have counted it
 			l = l.AfterFailedLogin(charge, ChargeUnanswered, now)
 		}
@@ -90,7 +90,7 @@ func WithOutcome(l Ledger, charge Charge, f oracle.SurveyResult, pinged bool, no
 		return l.AfterFailedLogin(charge, ChargeRefused, now)
 
 	case oracle.LoginUnanswered:
-		if charge.Change { // the password worked just before, so Oracle cannot have counted a failed login
+		if charge.IsPasswordChange { // the password worked just before, so Oracle cannot have counted a failed login
 			l.PingFirst = true
 			return l.WithoutCharge(charge.ID)
 		}
@@ -104,21 +104,21 @@ func WithOutcome(l Ledger, charge Charge, f oracle.SurveyResult, pinged bool, no
 // AfterFailedLogin records that a login was refused or unanswered. The request must have ended. If an accepted login cleared the ledger
 // meanwhile, the failed login is added again, because Oracle may have counted it after the accepted login.
 func (l Ledger) AfterFailedLogin(charge Charge, state ChargeState, now time.Time) Ledger {
-	l = l.withEnded(charge, state, now)
+	l = l.withFinishedCharge(charge, state, now)
 	if state == ChargeUnanswered {
 		l.PingFirst = true
 	}
 
 	// A login with the stored password uses up the extra login that a new password or an unlock allows.
 	if !charge.OtherPassword {
-		l.NewPassword = false
+		l.MayTryNewPassword = false
 		l.UnblockedAt = time.Time{}
 	}
 	return l
 }
 
-// withEnded returns the ledger with charge as its newest entry, for a request that ended now in the given state.
-func (l Ledger) withEnded(charge Charge, state ChargeState, now time.Time) Ledger {
+// withFinishedCharge returns the ledger with charge as its newest entry, for a request that ended now in the given state.
+func (l Ledger) withFinishedCharge(charge Charge, state ChargeState, now time.Time) Ledger {
 	charge.State = state
 	charge.Time = now
 	charge.Deadline = clock.Earlier(charge.Deadline, now)
@@ -131,18 +131,18 @@ func (l Ledger) withEnded(charge Charge, state ChargeState, now time.Time) Ledge
 // AfterAcceptedLogin clears the failed logins, because an accepted login resets Oracle's failure count.
 func (l Ledger) AfterAcceptedLogin() Ledger {
 	return Ledger{
-		Revision:            l.Revision + 1,
-		Observation:         l.observationAfterAcceptance(),
-		DirectorySeesLogins: l.DirectorySeesLogins,
-		AcceptedPassword:    l.AcceptedPassword,
-		AcceptedPasswordSet: l.AcceptedPasswordSet,
-		Replaced:            l.Replaced,
+		Revision:              l.Revision + 1,
+		Observation:           l.observationAfterAcceptance(),
+		DirectorySeesLogins:   l.DirectorySeesLogins,
+		AcceptedPassword:      l.AcceptedPassword,
+		AcceptedPasswordSetAt: l.AcceptedPasswordSetAt,
+		ReplacedPasswords:     l.ReplacedPasswords,
 	}
 }
 
-// acceptedAt is like AfterAcceptedLogin, but keeps any logins that other processes recorded after the login with this ID. Logins never
+// afterChargeAccepted is like AfterAcceptedLogin, but keeps any logins that other processes recorded after the login with this ID. Logins never
 // overlap, so Oracle counted the later logins after it had reset its failure count.
-func (l Ledger) acceptedAt(id string) Ledger {
+func (l Ledger) afterChargeAccepted(id string) Ledger {
 	i := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.ID == id })
 	if i < 0 { // a later login has already removed this login from the ledger
 		return l
@@ -161,13 +161,13 @@ func (l Ledger) WithoutCharge(id string) Ledger {
 	return l
 }
 
-// ChangesRefunded removes unanswered password changes from the ledger. Call it after their deadline. Oracle cannot have counted
+// WithoutPasswordChangeCharges removes unanswered password changes from the ledger. Call it after their deadline. Oracle cannot have counted
 // them as failed logins, because they were authenticated with a password that had just worked.
-func (l Ledger) ChangesRefunded() Ledger {
-	if slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Change && c.State == ChargePending }) {
+func (l Ledger) WithoutPasswordChangeCharges() Ledger {
+	if slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.IsPasswordChange && c.State == ChargePending }) {
 		l.PingFirst = true
 	}
-	l.Charges = without(l.Charges, func(c Charge) bool { return c.Change && c.State != ChargeRefused })
+	l.Charges = without(l.Charges, func(c Charge) bool { return c.IsPasswordChange && c.State != ChargeRefused })
 	return l
 }
 
@@ -199,14 +199,14 @@ func (l Ledger) WithChargesOf(other Ledger) Ledger {
 func (l Ledger) Empty() bool {
 	hasFailures := len(l.Charges) > 0 || len(l.RejectedPasswords) > 0 || l.PingFirst
 	needsUnlockDelay := l.SeenLocked || l.SeenInactive || !l.UnblockedAt.IsZero()
-	return !hasFailures && !needsUnlockDelay && len(l.Replaced) == 0
+	return !hasFailures && !needsUnlockDelay && len(l.ReplacedPasswords) == 0
 }
 
-// Modified returns the time of the newest charge or directory report, or zero if there is none.
-func (l Ledger) Modified() time.Time {
+// LastChargeOrLookupAt returns the time of the newest charge or directory report, or zero if there is none.
+func (l Ledger) LastChargeOrLookupAt() time.Time {
 	var at time.Time
 	if l.Observation != nil {
-		at = l.Observation.Observed
+		at = l.Observation.ObservedAt
 	}
 	for _, c := range l.Charges {
 		at = clock.Later(at, c.Time)

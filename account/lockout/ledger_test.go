@@ -97,7 +97,7 @@ func TestKnowsRejected(t *testing.T) {
 	}
 
 	for name, tt := range tests {
-		until, known := tt.ledger.KnowsRejected(tt.print, tt.policy, accounttest.Start.Add(tt.after))
+		until, known := tt.ledger.RecentlyRejected(tt.print, tt.policy, accounttest.Start.Add(tt.after))
 		if known != (tt.until > 0) || known && !until.Equal(accounttest.Start.Add(tt.until)) {
 			t.Errorf("%s: known is %v, until %v", name, known, until)
 		}
@@ -110,7 +110,7 @@ func TestEmptyFingerprintIsNeverRejected(t *testing.T) {
 		t.Errorf("noted %+v", l.RejectedPasswords)
 	}
 	l := lockout.Ledger{RejectedPasswords: []lockout.RejectedPassword{{Time: accounttest.Start}}}
-	if _, known := l.KnowsRejected("", defaultLimits, accounttest.Start); known {
+	if _, known := l.RecentlyRejected("", defaultLimits, accounttest.Start); known {
 		t.Error("no password at all is known as refused")
 	}
 }
@@ -146,11 +146,11 @@ func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 		at     time.Time
 		want   lockout.Decision
 	}{
-		"another password":              {held, "new", now, lockout.Decision{By: lockout.ByOperator}},
+		"another password":              {held, "new", now, lockout.Decision{ChargeTo: lockout.ByOperator}},
 		"the refused one":               {held, "bad", now, lockout.Decision{Denial: lockout.DenyHeldForPerson}},
-		"the refused one, hours later":  {held, "bad", accounttest.Start.Add(2 * time.Hour), lockout.Decision{By: lockout.ByOperator}},
+		"the refused one, hours later":  {held, "bad", accounttest.Start.Add(2 * time.Hour), lockout.Decision{ChargeTo: lockout.ByOperator}},
 		"the refused one after another": {held.AfterPasswordWrite("new", p, now), "bad", now, lockout.Decision{Denial: lockout.DenyHeldForPerson}},
-		"on a clean ledger":             {lockout.Ledger{}, "new", now, lockout.Decision{By: lockout.ByEngine}},
+		"on a clean ledger":             {lockout.Ledger{}, "new", now, lockout.Decision{ChargeTo: lockout.ByEngine}},
 	}
 
 	for name, tt := range tests {
@@ -158,7 +158,7 @@ func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 		if got := lockout.Allow(l, p, lockout.ByEngine, tt.at); got != tt.want {
 			t.Errorf("%s: %+v", name, got)
 		}
-		if l.NewPassword && len(tt.ledger.Charges) == 0 {
+		if l.MayTryNewPassword && len(tt.ledger.Charges) == 0 {
 			t.Errorf("%s: a person's login is kept ready although nothing is held", name)
 		}
 		if l.Revision != tt.ledger.Revision+1 {
@@ -268,7 +268,7 @@ func TestWithOutcome(t *testing.T) {
 		"not sent":                  {oracle.SurveyResult{Login: oracle.LoginUnproved}, false, "a", false},
 	} {
 		c := accounttest.Login("x", accounttest.Start)
-		c.Change = tt.change
+		c.IsPasswordChange = tt.change
 		before := accounttest.Spent(accounttest.EngineUnanswered).WithCharge(c)
 		l := lockout.WithOutcome(before, c, tt.findings, true, accounttest.Start)
 		if ids := accounttest.ChargeIDs(l); ids != tt.charges || l.PingFirst != tt.ping {

@@ -11,18 +11,18 @@ import (
 
 // An Observation is a directory's report about a user at one time.
 type Observation struct {
-	Directory      string    `json:"directory"` // the directory's ID
-	Observed       time.Time `json:"observed"`
-	LedgerRevision int64     `json:"generation"`     // the ledger's revision before the lookup
-	ChargesBefore  int       `json:"charges_before"` // the number of charges when the report was recorded
+	DirectoryID      string    `json:"directory"` // the directory's ID
+	ObservedAt       time.Time `json:"observed"`
+	LedgerRevision   int64     `json:"generation"`     // the ledger's revision before the lookup
+	PriorChargeCount int       `json:"charges_before"` // the number of charges when the report was recorded
 	// IntegrationID and CredentialVersion identify the stored password that Status.PasswordSet refers to.
 	IntegrationID     string            `json:"integration_id,omitempty"`
 	CredentialVersion int               `json:"credential_version,omitempty"`
 	Status            oracle.UserStatus `json:"view"`
-	// PreviousRules is set if the password policy could not be read, so that Status.Rules comes from an earlier report.
-	PreviousRules bool `json:"rules_kept,omitempty"`
+	// UsesPreviousRules is set if the password policy could not be read, so that Status.Rules comes from an earlier report.
+	UsesPreviousRules bool `json:"rules_kept,omitempty"`
 
-	lockCleared bool // the directory showed a lock, which Ledger.AsOf has cleared from Status; not stored
+	lockExpired bool // the directory showed a lock, which Ledger.AsOf has cleared from Status; not stored
 }
 
 // WithObservation records a directory's report about the user. If the directory is known to count this user's failed logins, WithObservation may drop
@@ -41,19 +41,19 @@ func (l Ledger) WithObservation(report Observation, limits Limits, now time.Time
 	}
 
 	// If the password policy could not be read this time, its last known rules still apply.
-	if report.Status.Rules == (oracle.Rules{}) && l.Observation != nil {
+	if report.Status.Rules == (oracle.PasswordAndLockRules{}) && l.Observation != nil {
 		report.Status.Rules = l.Observation.Status.Rules
-		report.PreviousRules = report.Status.Rules != oracle.Rules{}
+		report.UsesPreviousRules = report.Status.Rules != oracle.PasswordAndLockRules{}
 	}
 
-	report.ChargesBefore = len(l.Charges)
+	report.PriorChargeCount = len(l.Charges)
 	l.Observation = &report
 	return l
 }
 
 // withLockStatus notes a lock or an unlock that a new report shows, and drops the charges that Oracle no longer counts.
 func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time.Time) Ledger {
-	hasCount := status.LoginAttempts != nil && l.DirectorySeesLogins
+	hasCount := status.FailedLoginCount != nil && l.DirectorySeesLogins
 
 	switch {
 	case status.Locked == oracle.Yes:
@@ -62,10 +62,10 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 
 	case status.Locked != oracle.No: // The directory does not say.
 
-	case l.SeenLocked && l.refusedAfterLock(limits): // The lock ended by time, and its one retry has failed already.
+	case l.SeenLocked && l.refusedAfterLockExpiry(limits): // The lock ended by time, and its one retry has failed already.
 		l.SeenLocked = false
 		if hasCount {
-			keep := *status.LoginAttempts
+			keep := *status.FailedLoginCount
 			if !l.DirectoryCountedRefusal { // the count may omit the engine's failed logins, so keep all since the lock ended
 				keep = max(keep, l.chargesSince(l.LockEnds()))
 			}
@@ -78,10 +78,10 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 		l.RejectedPasswords = nil
 		l.ReaderFailures = 0
 		if hasCount {
-			l.Charges = newest(l.Charges, *status.LoginAttempts)
+			l.Charges = newest(l.Charges, *status.FailedLoginCount)
 		}
 
-	case hasCount && *status.LoginAttempts == 0:
+	case hasCount && *status.FailedLoginCount == 0:
 		// A count of 0 says nothing about a refusal that the directory never counted.
 		uncountedRefusal := l.RefusedLogins() > 0 && !l.DirectoryCountedRefusal
 		if !uncountedRefusal && !l.InHoldPeriod(limits, now) {
@@ -100,7 +100,7 @@ func newest(charges []Charge, n int) []Charge {
 }
 
 // withActiveStatus notes a deactivation or a reactivation that a new report shows.
-func (l Ledger) withActiveStatus(active oracle.Fact, now time.Time) Ledger {
+func (l Ledger) withActiveStatus(active oracle.Tristate, now time.Time) Ledger {
 	switch {
 	case active == oracle.No:
 		l.SeenInactive = true
@@ -133,7 +133,7 @@ func (l Ledger) AfterPasswordSet() Ledger {
 
 // OnlyFromDirectory returns the ledger without anything learned from a directory other than the one with the given ID.
 func (l Ledger) OnlyFromDirectory(directory string) Ledger {
-	if l.Observation == nil || l.Observation.Directory == directory {
+	if l.Observation == nil || l.Observation.DirectoryID == directory {
 		return l
 	}
 
@@ -143,7 +143,7 @@ func (l Ledger) OnlyFromDirectory(directory string) Ledger {
 	l.UnblockedAt = time.Time{}
 	l.DirectorySeesLogins = false
 	l.DirectoryCountedRefusal = false
-	l.AcceptedPasswordSet = time.Time{}
+	l.AcceptedPasswordSetAt = time.Time{}
 	return l
 }
 
@@ -151,24 +151,24 @@ func (l Ledger) OnlyFromDirectory(directory string) Ledger {
 // login has failed, or to learn whether the directory's failure count covers this user's logins.
 func (l Ledger) NeedsSecondLookup() bool {
 	status, fresh := l.FreshStatus()
-	countUnproved := status.LoginAttempts != nil && !l.DirectorySeesLogins
+	countUnproved := status.FailedLoginCount != nil && !l.DirectorySeesLogins
 	return !fresh || len(l.Charges) > 0 || countUnproved
 }
 
-// AfterLogin records whether a login changed the user's last login time or failure count in the directory. Such a change proves that the
+// WithLoginTrackingEvidence records whether a login changed the user's last login time or failure count in the directory. Such a change proves that the
 // directory tracks this user's logins.
-func (l Ledger) AfterLogin(before, after oracle.UserStatus, login oracle.LoginResult) Ledger {
-	hasCounts := before.LoginAttempts != nil && after.LoginAttempts != nil
+func (l Ledger) WithLoginTrackingEvidence(before, after oracle.UserStatus, login oracle.LoginResult) Ledger {
+	hasCounts := before.FailedLoginCount != nil && after.FailedLoginCount != nil
 
 	switch login {
 	case oracle.LoginAccepted:
-		countReset := hasCounts && *before.LoginAttempts > 0 && *after.LoginAttempts == 0
+		countReset := hasCounts && *before.FailedLoginCount > 0 && *after.FailedLoginCount == 0
 		if countReset || after.LastLogin.After(before.LastLogin) {
 			l.DirectorySeesLogins = true
 		}
 
 	case oracle.LoginRefused:
-		if hasCounts && *after.LoginAttempts > *before.LoginAttempts {
+		if hasCounts && *after.FailedLoginCount > *before.FailedLoginCount {
 			l.DirectorySeesLogins = true
 			l.DirectoryCountedRefusal = true
 		}
@@ -183,14 +183,14 @@ func (l Ledger) AfterLogin(before, after oracle.UserStatus, login oracle.LoginRe
 // and no other problem therefore stays up to date. Any other report becomes outdated.
 func (l Ledger) observationAfterAcceptance() *Observation {
 	status, fresh := l.FreshStatus()
-	hasFailures := status.LoginAttempts != nil && *status.LoginAttempts != 0
+	hasFailures := status.FailedLoginCount != nil && *status.FailedLoginCount != 0
 	if !fresh || hasFailures || HasProblem(status) {
 		return l.Observation
 	}
 
 	report := *l.Observation
 	report.LedgerRevision = l.Revision + 1
-	report.ChargesBefore = 0
+	report.PriorChargeCount = 0
 	return &report
 }
 

@@ -35,7 +35,7 @@ func TestObserved(t *testing.T) {
 		l.DirectoryCountedRefusal = true // as lookups before and after a login would show
 		return l
 	}
-	noCount := accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.LoginAttempts = nil })
+	noCount := accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.FailedLoginCount = nil })
 	lockUnknown := accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Locked = oracle.NotKnown })
 	inactive := accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Active = oracle.No })
 	lockedInactive := accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.Active = oracle.No })
@@ -201,7 +201,7 @@ func TestObserved(t *testing.T) {
 				t.Errorf("Lifted = %v, want %v", l.UnblockedAt, wantLifted)
 			}
 
-			if l.Observation == nil || !l.Observation.Observed.Equal(tt.at) || l.Observation.ChargesBefore != len(tt.kept) {
+			if l.Observation == nil || !l.Observation.ObservedAt.Equal(tt.at) || l.Observation.PriorChargeCount != len(tt.kept) {
 				t.Errorf("noted as %+v", l.Observation)
 			}
 			if !slices.Equal(before, tt.before.Charges) {
@@ -238,7 +238,7 @@ func TestObservedDiscardsStaleLookup(t *testing.T) {
 
 	for name, tt := range tests {
 		l := tt.before.WithObservation(lockout.Observation{
-			Directory: accounttest.DirectoryID, Observed: tt.at, LedgerRevision: tt.before.Revision - tt.behind, Status: accounttest.LockedView(),
+			DirectoryID: accounttest.DirectoryID, ObservedAt: tt.at, LedgerRevision: tt.before.Revision - tt.behind, Status: accounttest.LockedView(),
 		}, byDefault, tt.at)
 		if dropped := l.Observation == nil && !l.SeenLocked; dropped != tt.drops {
 			t.Errorf("%s: dropped is %v", name, dropped)
@@ -333,7 +333,7 @@ func TestDroppedPendingChargeStillRequiresPing(t *testing.T) {
 			accounttest.LockedView(), later),
 	} {
 		got := accounttest.See(l, accounttest.Counted(0), later)
-		if decision := lockout.Allow(got, defaultLimits, lockout.ByEngine, later.Add(24*time.Hour)); len(got.Charges) != 0 || !decision.Ping {
+		if decision := lockout.Allow(got, defaultLimits, lockout.ByEngine, later.Add(24*time.Hour)); len(got.Charges) != 0 || !decision.PingFirst {
 			t.Errorf("%s: left is %q, and the guard says %+v", name, accounttest.ChargeIDs(got), decision)
 		}
 	}
@@ -347,7 +347,7 @@ func TestDroppedPendingChargeStillRequiresPing(t *testing.T) {
 func TestRulesSurviveLookupWithoutPolicy(t *testing.T) {
 	t.Parallel()
 	bare := func(v oracle.UserStatus) oracle.UserStatus {
-		return accounttest.With(v, func(v *oracle.UserStatus) { v.Rules = oracle.Rules{} })
+		return accounttest.With(v, func(v *oracle.UserStatus) { v.Rules = oracle.PasswordAndLockRules{} })
 	}
 	l := accounttest.See(accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start),
 		bare(accounttest.Counted(4)), accounttest.Start.Add(time.Hour))

@@ -5,18 +5,18 @@ import "vault-plugin-secrets-oracle-financials/oracle"
 // WithPasswordDate returns the ledger after an accepted login, with the password date that the directory showed just before that login.
 func (l Ledger) WithPasswordDate(before Ledger) Ledger {
 	if status, fresh := before.FreshStatus(); fresh {
-		l.AcceptedPasswordSet = status.PasswordSet
+		l.AcceptedPasswordSetAt = status.PasswordSetAt
 	}
 	return l
 }
 
 // PasswordDateChanged reports whether status shows another password date than the directory did at the last accepted login.
 func (l Ledger) PasswordDateChanged(status oracle.UserStatus) bool {
-	bothKnown := !l.AcceptedPasswordSet.IsZero() && !status.PasswordSet.IsZero()
-	return bothKnown && !status.PasswordSet.Equal(l.AcceptedPasswordSet)
+	bothKnown := !l.AcceptedPasswordSetAt.IsZero() && !status.PasswordSetAt.IsZero()
+	return bothKnown && !status.PasswordSetAt.Equal(l.AcceptedPasswordSetAt)
 }
 
-// SetSinceLogin is like PasswordDateChanged for the directory's last report, even if that is outdated.
-func (l Ledger) SetSinceLogin() bool {
+// PasswordChangedSinceLogin is like PasswordDateChanged for the directory's last report, even if that is outdated.
+func (l Ledger) PasswordChangedSinceLogin() bool {
 	return l.Observation != nil && l.PasswordDateChanged(l.Observation.Status)
 }

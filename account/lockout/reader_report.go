@@ -5,12 +5,12 @@ import "time"
 // A Report is an application's count of its own logins that Oracle may have counted as failed.
 type Report struct {
 	Reporter
-	Logins int // those that have failed in a row, or still wait for an answer
-	// TestRefused means that Oracle refused the application's own test of the password, and that this test used the login that is kept for
+	FailedLogins int // those that have failed in a row, or still wait for an answer
+	// PasswordTestRefused means that Oracle refused the application's own test of the password, and that this test used the login that is kept for
 	// the engine's check. Logins includes the test.
-	TestRefused bool
-	// Cleared means that Oracle has accepted a login of the application since the failures that it reported earlier.
-	Cleared bool
+	PasswordTestRefused bool
+	// LoginAcceptedAgain means that Oracle has accepted a login of the application since the failures that it reported earlier.
+	LoginAcceptedAgain bool
 }
 
 // A Reporter is the reader of creds/ that sent a Report.
@@ -31,15 +31,15 @@ const maxChargesByReports = MaxLoginBudget
 
 // WithReaderReport records an application's report about a credential, and reports whether the ledger has changed.
 func (l Ledger) WithReaderReport(r Report, credential Subject, chargeID string, now time.Time) (next Ledger, changed bool) {
-	if r.Cleared {
+	if r.LoginAcceptedAgain {
 		changed = l.ReaderFailures > 0
 		l.ReaderFailures = 0
 		return l, changed
 	}
 
 	// A refused test uses the engine's budget, because the engine's own check could then be the login that locks the account.
-	failures := r.Logins
-	if r.TestRefused && len(l.Charges) < maxChargesByReports {
+	failures := r.FailedLogins
+	if r.PasswordTestRefused && len(l.Charges) < maxChargesByReports {
 		test := Charge{ID: chargeID, Subject: credential, By: ByEngine, Deadline: now, Reporter: &r.Reporter}
 		l = l.AfterFailedLogin(test, ChargeRefused, now)
 		failures-- // the charge already counts the test
@@ -54,29 +54,29 @@ func (l Ledger) WithReaderReport(r Report, credential Subject, chargeID string, 
 	return l, changed
 }
 
-// SpentWithReaders reports whether the failed logins that applications reported leave no room for another check by the engine.
+// AtMaxWithReaderFailures reports whether the failed logins that applications reported leave no room for another check by the engine.
 // The reports are not needed once the directory has counted a refusal.
-func (l Ledger) SpentWithReaders() bool {
+func (l Ledger) AtMaxWithReaderFailures() bool {
 	if l.ReaderFailures <= 0 || l.DirectoryCountedRefusal {
 		return false
 	}
 	return l.ReaderFailures+len(l.Charges) >= MaxInARow
 }
 
-// OneAttemptLeft reports whether a refusal and the failed logins of applications add up to MaxInARow or more, so that the next failure may
+// LastAttemptByReaderReports reports whether a refusal and the failed logins of applications add up to MaxInARow or more, so that the next failure may
 // lock the account. A higher sum proves no lock, because Oracle may not have counted each of them.
-func (l Ledger) OneAttemptLeft() bool {
-	return l.ReaderFailures > 0 && l.RefusedLogins() > 0 && l.ReaderFailures+len(l.Charges) >= MaxInARow && !l.directoryCounts()
+func (l Ledger) LastAttemptByReaderReports() bool {
+	return l.ReaderFailures > 0 && l.RefusedLogins() > 0 && l.ReaderFailures+len(l.Charges) >= MaxInARow && !l.hasTrustedDirectoryCount()
 }
 
-// Outdates reports whether an unlock has dropped the failed logins that an application had at the given time. Applications repeat their
+// UnlockClearedReaderFailure reports whether an unlock has dropped the failed logins that an application had at the given time. Applications repeat their
 // report until the password works.
-func (l Ledger) Outdates(failedAt time.Time) bool {
+func (l Ledger) UnlockClearedReaderFailure(failedAt time.Time) bool {
 	return l.ReaderFailures == 0 && failedAt.Before(l.UnblockedAt)
 }
 
-// overspentWithReaders reports whether not even a rotation may log in before an unlock or a release. A rotation may verify a new
+// overMaxWithReaderFailures reports whether not even a rotation may log in before an unlock or a release. A rotation may verify a new
 // password after MaxInARow failures, but only once.
-func (l Ledger) overspentWithReaders() bool {
-	return l.SpentWithReaders() && l.UnblockedAt.IsZero() && l.ReaderFailures+len(l.Charges) > MaxInARow
+func (l Ledger) overMaxWithReaderFailures() bool {
+	return l.AtMaxWithReaderFailures() && l.UnblockedAt.IsZero() && l.ReaderFailures+len(l.Charges) > MaxInARow
 }

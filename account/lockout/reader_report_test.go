@@ -11,7 +11,7 @@ import (
 func TestReported(t *testing.T) {
 	t.Parallel()
 	two := lockout.Ledger{ReaderFailures: 2}
-	test := lockout.Report{Logins: 3, TestRefused: true}
+	test := lockout.Report{FailedLogins: 3, PasswordTestRefused: true}
 
 	for name, tt := range map[string]struct {
 		before   lockout.Ledger
@@ -20,10 +20,10 @@ func TestReported(t *testing.T) {
 		charges  string
 		changed  bool
 	}{
-		"a lower count":          {two, lockout.Report{Logins: 1}, 2, "", false},
-		"a very high count":      {two, lockout.Report{Logins: 50}, 3, "", true},
-		"cleared":                {two, lockout.Report{Cleared: true}, 0, "", true},
-		"nothing to clear":       {lockout.Ledger{}, lockout.Report{Cleared: true}, 0, "", false},
+		"a lower count":          {two, lockout.Report{FailedLogins: 1}, 2, "", false},
+		"a very high count":      {two, lockout.Report{FailedLogins: 50}, 3, "", true},
+		"cleared":                {two, lockout.Report{LoginAcceptedAgain: true}, 0, "", true},
+		"nothing to clear":       {lockout.Ledger{}, lockout.Report{LoginAcceptedAgain: true}, 0, "", false},
 		"a refused test":         {two, test, 2, "x", true},
 		"a test after two fails": {accounttest.HeldTwice, test, 3, "ab", true},
 	} {

@@ -17,8 +17,8 @@ type RejectedPassword struct {
 const (
 	// maxRejections limits Ledger.RejectedPasswords. The policy's login budgets allow fewer refusals than this within one OperatorLoginWindow.
 	maxRejections = 8
-	// minRejectionTime is the minimum time for which a refused password is remembered.
-	minRejectionTime = time.Hour
+	// minRejectionRetention is the minimum time for which a refused password is remembered.
+	minRejectionRetention = time.Hour
 )
 
 // WithRejectedPassword notes a password that Oracle refused.
@@ -35,15 +35,15 @@ func (l Ledger) WithRejectedPassword(fingerprint Fingerprint, now time.Time) Led
 	return l
 }
 
-// KnowsRejected reports whether Oracle refused this password recently, and returns when it may be tried again. The refusal expires
+// RecentlyRejected reports whether Oracle refused this password recently, and returns when it may be tried again. The refusal expires
 // because Oracle also refuses the right password for a while after an unlock.
-func (l Ledger) KnowsRejected(fingerprint Fingerprint, limits Limits, now time.Time) (until time.Time, known bool) {
+func (l Ledger) RecentlyRejected(fingerprint Fingerprint, limits Limits, now time.Time) (until time.Time, known bool) {
 	if fingerprint == "" {
 		return time.Time{}, false
 	}
 
 	for _, r := range l.RejectedPasswords {
-		end := r.Time.Add(max(limits.OperatorLoginWindow, minRejectionTime))
+		end := r.Time.Add(max(limits.OperatorLoginWindow, minRejectionRetention))
 		if r.Fingerprint == fingerprint && now.Before(end) {
 			return end, true
 		}
@@ -61,10 +61,10 @@ func (l Ledger) RejectedSince(fingerprint Fingerprint, since time.Time) bool {
 // AfterPasswordWrite records that an operator wrote another password. The engine may try that password once even during a hold, unless Oracle
 // has already refused it. The login counts against OperatorLoginBudget.
 func (l Ledger) AfterPasswordWrite(fingerprint Fingerprint, limits Limits, now time.Time) Ledger {
-	_, rejected := l.KnowsRejected(fingerprint, limits, now)
-	l.NewPassword = len(l.Charges) > 0 && !rejected
-	l.StoredRejected = rejected
-	l.Replaced = withoutReplaced(l.Replaced, fingerprint) // an operator may deliberately restore a replaced password
+	_, rejected := l.RecentlyRejected(fingerprint, limits, now)
+	l.MayTryNewPassword = len(l.Charges) > 0 && !rejected
+	l.WroteRejectedPassword = rejected
+	l.ReplacedPasswords = withoutReplaced(l.ReplacedPasswords, fingerprint) // an operator may deliberately restore a replaced password
 
 	l.Observation = l.observationAfterWrite()
 	l.Revision++

@@ -35,17 +35,17 @@ func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 		}
 
 		for _, password := range tt.replaced {
-			if _, replaced := l.ReplacedOn(lockout.Fingerprint(password)); !replaced {
-				t.Errorf("%s: %q is not known as replaced: %+v", name, password, l.Replaced)
+			if _, replaced := l.ReplacedByRotation(lockout.Fingerprint(password)); !replaced {
+				t.Errorf("%s: %q is not known as replaced: %+v", name, password, l.ReplacedPasswords)
 			}
 		}
 		for _, password := range tt.not {
-			if at, replaced := l.ReplacedOn(lockout.Fingerprint(password)); replaced {
+			if at, replaced := l.ReplacedByRotation(lockout.Fingerprint(password)); replaced {
 				t.Errorf("%s: %q is replaced on %v", name, password, at)
 			}
 		}
-		if len(l.Replaced) > 16 {
-			t.Errorf("%s: %d are kept", name, len(l.Replaced))
+		if len(l.ReplacedPasswords) > 16 {
+			t.Errorf("%s: %d are kept", name, len(l.ReplacedPasswords))
 		}
 	}
 }

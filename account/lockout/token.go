@@ -19,7 +19,7 @@ func AllowToken(l Ledger, now time.Time) Decision {
 	case l.chargesSinceToken() >= MaxInARow && !l.farFromLock():
 		return Decision{Denial: DenyRefusedInARow}
 	}
-	return Decision{By: ByEngine}
+	return Decision{ChargeTo: ByEngine}
 }
 
 // TokenNeedsLookup reports whether the account may be so close to a lock that the directory must be asked before sending a token.
@@ -27,15 +27,15 @@ func (l Ledger) TokenNeedsLookup() bool {
 	return l.ObservedDenial() == DenyLastAttempt || l.chargesSinceToken() >= MaxInARow
 }
 
-// FailureStopsTokens reports whether one more failed login would reach MaxInARow, and no directory shows attempts to spare.
-func (l Ledger) FailureStopsTokens() bool {
+// NextFailureStopsTokens reports whether one more failed login would reach MaxInARow, and no directory shows attempts to spare.
+func (l Ledger) NextFailureStopsTokens() bool {
 	return l.chargesSinceToken()+1 >= MaxInARow && !l.farFromLock()
 }
 
 // chargesSinceToken counts refused or unanswered logins and tokens since the pod last accepted a token or the last lock ended.
 func (l Ledger) chargesSinceToken() int {
 	lockEnd := l.LockEnds()
-	return l.countCharges(func(c Charge) bool { return !c.TokenSince && !c.Time.Before(lockEnd) })
+	return l.countCharges(func(c Charge) bool { return !c.TokenAcceptedLater && !c.Time.Before(lockEnd) })
 }
 
 // farFromLock reports whether the account has enough attempts left to risk a refused token. It trusts the directory's failure count
@@ -53,7 +53,7 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 
 	switch login {
 	case oracle.LoginRefused:
-		l = l.withEnded(charge, ChargeRefused, now)
+		l = l.withFinishedCharge(charge, ChargeRefused, now)
 
 		// A directory that shows attempts left allows more than MaxInARow tokens. Drop the oldest, so that the ledger stays small.
 		if l.RefusedTokens() > MaxInARow {
@@ -64,7 +64,7 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 	case oracle.LoginAccepted:
 		l.Charges = without(l.Charges, isToken)
 		for i := range l.Charges {
-			l.Charges[i].TokenSince = true
+			l.Charges[i].TokenAcceptedLater = true
 		}
 
 	case oracle.LoginUnanswered, oracle.LoginUnproved: // a token stays charged only if the pod refuses it
@@ -72,9 +72,9 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 	return l
 }
 
-// withoutRunningToken returns the ledger without the charge of a token that awaits its answer. A token does not test the
+// withoutInFlightToken returns the ledger without the charge of a token that awaits its answer. A token does not test the
 // password, so a hold on that must still show meanwhile.
-func (l Ledger) withoutRunningToken(now time.Time) Ledger {
+func (l Ledger) withoutInFlightToken(now time.Time) Ledger {
 	isRunning := func(c Charge) bool {
 		return c.Token && c.State == ChargePending && now.Before(c.Deadline.Add(loginMargin))
 	}
@@ -89,7 +89,7 @@ func (l Ledger) RefusedTokens() int {
 	return l.countCharges(func(c Charge) bool { return c.Token && c.State == ChargeRefused })
 }
 
-// TokenReleaseRefused reports whether the pod has refused a token that an operator's release sent, and has accepted none since.
-func (l Ledger) TokenReleaseRefused() bool {
+// TokenRefusedAtRelease reports whether the pod has refused a token that an operator's release sent, and has accepted none since.
+func (l Ledger) TokenRefusedAtRelease() bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Token && c.By == ByOperator && c.State == ChargeRefused })
 }

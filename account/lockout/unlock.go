@@ -26,7 +26,7 @@ func (l Ledger) LockEnds() time.Time {
 		return time.Time{}
 	}
 
-	locked := status.Locked == oracle.Yes || l.Observation.lockCleared
+	locked := status.Locked == oracle.Yes || l.Observation.lockExpired
 	duration := lockDuration(status)
 	if !locked || status.LockedSince.IsZero() || duration == 0 {
 		return time.Time{}
@@ -39,7 +39,7 @@ func lockDuration(status oracle.UserStatus) time.Duration {
 	switch {
 	case !LockedByLogins(status): // Oracle defines lockoutDuration only for failed logins
 		return 0
-	case status.Rules == oracle.Rules{}: // the policy could not be read
+	case status.Rules == oracle.PasswordAndLockRules{}: // the policy could not be read
 		return LongestLock
 	case status.Rules.LockDuration == nil: // the policy has no automatic unlock
 		return 0
@@ -51,12 +51,12 @@ func lockDuration(status oracle.UserStatus) time.Duration {
 // an expired lock until the next login.
 func (l Ledger) LockEnded(limits Limits, now time.Time) bool {
 	end := l.LockEnds()
-	return !end.IsZero() && !now.Before(end) && !l.refusedAfterLock(limits)
+	return !end.IsZero() && !now.Before(end) && !l.refusedAfterLockExpiry(limits)
 }
 
-// refusedAfterLock reports whether the one retry allowed after a lock has failed: Oracle refused a login at least UnlockDelay after
+// refusedAfterLockExpiry reports whether the one retry allowed after a lock has failed: Oracle refused a login at least UnlockDelay after
 // the lock expired.
-func (l Ledger) refusedAfterLock(limits Limits) bool {
+func (l Ledger) refusedAfterLockExpiry(limits Limits) bool {
 	end := l.LockEnds()
 	return !end.IsZero() && l.RefusedSince(end.Add(limits.UnlockDelay))
 }
@@ -66,13 +66,13 @@ func (l Ledger) refusedAfterLock(limits Limits) bool {
 // LockEnds, LockEnded and Allow give the same answers for the result as for l. The result must not be stored.
 func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	if !l.LockEnded(limits, now) {
-		return l.withoutLastRetry(now)
+		return l.withoutRetryAtLastAttempt(now)
 	}
 
 	unlocked := *l.Observation
 	unlocked.Status.Locked = oracle.No
-	unlocked.Status.LoginAttempts = nil
-	unlocked.lockCleared = true
+	unlocked.Status.FailedLoginCount = nil
+	unlocked.lockExpired = true
 
 	l.UnblockedAt = l.LockEnds()
 	l.Observation = &unlocked
@@ -81,9 +81,9 @@ func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	return l
 }
 
-// withoutLastRetry returns the ledger without a retry that would spend the last attempt. A login in flight may be that retry itself.
-func (l Ledger) withoutLastRetry(now time.Time) Ledger {
-	if l.OneAttemptLeft() && !l.inFlight(now) {
+// withoutRetryAtLastAttempt returns the ledger without a retry that would spend the last attempt. A login in flight may be that retry itself.
+func (l Ledger) withoutRetryAtLastAttempt(now time.Time) Ledger {
+	if l.LastAttemptByReaderReports() && !l.inFlight(now) {
 		l.UnblockedAt = time.Time{}
 	}
 	return l
@@ -99,52 +99,52 @@ func (l Ledger) WaitsAfterUnlock(limits Limits, now time.Time) bool {
 	return !l.UnblockedAt.IsZero() && now.Before(l.UnlockDelayEnds(limits))
 }
 
-// LagsUntil returns the time until which Oracle's API may refuse logins after an unlock, and reports whether that time is still ahead.
+// ActiveUnlockDelayEnd returns the time until which Oracle's API may refuse logins after an unlock, and reports whether that time is still ahead.
 // Unlike WaitsAfterUnlock, it also notices a lock that has ended by time.
-func (l Ledger) LagsUntil(limits Limits, now time.Time) (until time.Time, lags bool) {
+func (l Ledger) ActiveUnlockDelayEnd(limits Limits, now time.Time) (until time.Time, lags bool) {
 	l = l.AsOf(limits, now)
 	return l.UnlockDelayEnds(limits), l.WaitsAfterUnlock(limits, now)
 }
 
-// WithUnlockDelay updates the ledger after a refused login. Just after an unlock or an operator's release of the hold, Oracle's API may
+// WithUnlockDelayAfterRefusal updates the ledger after a refused login. Just after an unlock or an operator's release of the hold, Oracle's API may
 // still treat the account as locked. In that case the engine retries once after UnlockDelay instead of waiting for HoldPeriod,
 // unless only one attempt is left.
 // The argument before is the ledger without that refusal, and released is set if the login was a release.
-func (l Ledger) WithUnlockDelay(before Ledger, limits Limits, released bool, now time.Time) Ledger {
+func (l Ledger) WithUnlockDelayAfterRefusal(before Ledger, limits Limits, released bool, now time.Time) Ledger {
 	before = before.AsOf(limits, now)
 	switch {
 	case before.WaitsAfterUnlock(limits, now): // the login came too early, so it does not use up the retry
 		l.UnblockedAt = before.UnblockedAt
 	case !before.UnblockedAt.IsZero(): // the login was the retry
-		l.LagsOn = true
+		l.RefusedAfterUnlockDelay = true
 	}
 
 	// The delay starts again each time an operator releases the hold.
 	if released && limits.UnlockDelay > 0 {
 		l.UnblockedAt = now
 	}
-	return l.withoutLastRetry(now)
+	return l.withoutRetryAtLastAttempt(now)
 }
 
-// AwaitsRetry reports whether the account was unlocked or released, and the engine has a login left to try it again.
-func (l Ledger) AwaitsRetry(limits Limits) bool {
-	return !l.UnblockedAt.IsZero() && !l.EngineBudgetSpent(limits) && !l.InARowSpent() && !l.OneAttemptLeft()
+// AwaitsRetryAfterUnlock reports whether the account was unlocked or released, and the engine has a login left to try it again.
+func (l Ledger) AwaitsRetryAfterUnlock(limits Limits) bool {
+	return !l.UnblockedAt.IsZero() && !l.EngineBudgetSpent(limits) && !l.ConsecutiveFailuresAtMax() && !l.LastAttemptByReaderReports()
 }
 
-// RefusedAfterRelease reports whether Oracle still refused the stored password UnlockDelay after an unlock or an operator's login.
-func (l Ledger) RefusedAfterRelease(limits Limits) bool {
+// StillRefusedAfterRelease reports whether Oracle still refused the stored password UnlockDelay after an unlock or an operator's login.
+func (l Ledger) StillRefusedAfterRelease(limits Limits) bool {
 	lastRefusal := l.holdStart()
-	return l.LagsOn || slices.ContainsFunc(l.Charges, func(c Charge) bool {
-		return c.refusedRelease() && !lastRefusal.Before(c.Time.Add(limits.UnlockDelay))
+	return l.RefusedAfterUnlockDelay || slices.ContainsFunc(l.Charges, func(c Charge) bool {
+		return c.isRefusedReleaseLogin() && !lastRefusal.Before(c.Time.Add(limits.UnlockDelay))
 	})
 }
 
-// ReleaseRefused is like RefusedAfterRelease, but does not wait for UnlockDelay.
-func (l Ledger) ReleaseRefused() bool {
-	return l.LagsOn || slices.ContainsFunc(l.Charges, Charge.refusedRelease)
+// ReleaseLoginRefused is like StillRefusedAfterRelease, but does not wait for UnlockDelay.
+func (l Ledger) ReleaseLoginRefused() bool {
+	return l.RefusedAfterUnlockDelay || slices.ContainsFunc(l.Charges, Charge.isRefusedReleaseLogin)
 }
 
-// refusedRelease reports whether c is an operator's login with the stored password, and Oracle refused it.
-func (c Charge) refusedRelease() bool {
+// isRefusedReleaseLogin reports whether c is an operator's login with the stored password, and Oracle refused it.
+func (c Charge) isRefusedReleaseLogin() bool {
 	return c.By == ByOperator && c.State == ChargeRefused && !c.OtherPassword
 }

@@ -14,20 +14,20 @@ import (
 // A domain may still show a lock that has expired under its own rules. Its clock may be five minutes behind.
 func TestLockExpiresByDomainRules(t *testing.T) {
 	t.Parallel()
-	halfHour := oracle.Rules{LockDuration: new(30 * time.Minute)}
+	halfHour := oracle.PasswordAndLockRules{LockDuration: new(30 * time.Minute)}
 	tests := map[string]struct {
-		rules  oracle.Rules
+		rules  oracle.PasswordAndLockRules
 		reason oracle.LockReason
 		over   time.Duration // when the lock ends, after it began; zero if it never expires
 	}{
 		"the policy says how long":           {halfHour, oracle.LockedByPassword, 35 * time.Minute},
 		"the domain names no cause":          {halfHour, oracle.LockReasonNotKnown, 35 * time.Minute},
-		"the policy cannot be read":          {oracle.Rules{}, oracle.LockedByPassword, 24*time.Hour + 5*time.Minute},
-		"the policy gives no duration":       {oracle.Rules{LockDuration: new(time.Duration(0))}, oracle.LockedByPassword, 0},
-		"the policy has no automatic unlock": {oracle.Rules{LockAfter: new(5)}, oracle.LockedByPassword, 0},
-		"the policy is empty":                {oracle.Rules{Empty: true}, oracle.LockedByPassword, 0},
+		"the policy cannot be read":          {oracle.PasswordAndLockRules{}, oracle.LockedByPassword, 24*time.Hour + 5*time.Minute},
+		"the policy gives no duration":       {oracle.PasswordAndLockRules{LockDuration: new(time.Duration(0))}, oracle.LockedByPassword, 0},
+		"the policy has no automatic unlock": {oracle.PasswordAndLockRules{LockAfter: new(5)}, oracle.LockedByPassword, 0},
+		"the policy is empty":                {oracle.PasswordAndLockRules{WasReadButEmpty: true}, oracle.LockedByPassword, 0},
 		"an administrator's lock":            {halfHour, oracle.LockedByAdministrator, 0},
-		"the same, with an unread policy":    {oracle.Rules{}, oracle.LockedByAdministrator, 0},
+		"the same, with an unread policy":    {oracle.PasswordAndLockRules{}, oracle.LockedByAdministrator, 0},
 		"a lock after failed resets":         {halfHour, oracle.LockedByReset, 0},
 		"a lock after failed second factors": {halfHour, oracle.LockedByMFA, 0},
 	}
@@ -104,7 +104,7 @@ func TestRefusalAfterReleaseIsHeldWithoutUnlockDelay(t *testing.T) {
 	p.UnlockDelay, p.HoldPeriod = time.Hour, 10*time.Minute
 	ledger := accounttest.Spent(accounttest.EngineRefused)
 
-	ledger = ledger.WithUnlockDelay(lockout.Ledger{}, p, true, accounttest.Start)
+	ledger = ledger.WithUnlockDelayAfterRefusal(lockout.Ledger{}, p, true, accounttest.Start)
 	now := accounttest.Start.Add(time.Second)
 	if got := lockout.Allow(ledger, p, lockout.ByEngine, now); got.Denial != lockout.DenyUnlockedWaiting {
 		t.Errorf("while it may lag: %q", got.Denial)
@@ -127,7 +127,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		return accounttest.See(l, status, at(time.Minute))
 	}
 	noDuration := accounttest.LockEndingAfter(lasts)
-	noDuration.Rules = oracle.Rules{}
+	noDuration.Rules = oracle.PasswordAndLockRules{}
 
 	charge := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: at(2 * time.Hour), Deadline: at(2 * time.Hour)}
 	var (
@@ -139,8 +139,8 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		spent      = observe(accounttest.HeldTwice, accounttest.LockEndingAfter(lasts))
 
 		locked   = lockout.Decision{Denial: lockout.DenyLocked}
-		engine   = lockout.Decision{By: lockout.ByEngine}
-		operator = lockout.Decision{By: lockout.ByOperator}
+		engine   = lockout.Decision{ChargeTo: lockout.ByEngine}
+		operator = lockout.Decision{ChargeTo: lockout.ByOperator}
 		longest  = 25*time.Hour + clock.MaxStep // a lock of unknown duration, plus unlock_delay
 	)
 
@@ -154,7 +154,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		"after unlock_delay": {shown, 90 * time.Minute, engine, operator},
 		"login refused":      {refused, 300 * time.Hour, locked, locked},
 		"login unanswered": {
-			unanswered, 3 * time.Hour, lockout.Decision{By: lockout.ByEngine, Ping: true}, lockout.Decision{By: lockout.ByOperator, Ping: true},
+			unanswered, 3 * time.Hour, lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true}, lockout.Decision{ChargeTo: lockout.ByOperator, PingFirst: true},
 		},
 		"unknown duration":        {unreadable, longest - 1, lockout.Decision{Denial: lockout.DenyUnlockedWaiting, Until: at(longest)}, operator},
 		"unknown duration, later": {unreadable, longest, engine, operator},
@@ -186,7 +186,7 @@ func TestNewPasswordWaitsForUnlockDelay(t *testing.T) {
 	end := accounttest.Start.Add(defaultLimits.UnlockDelay)
 	for at, want := range map[time.Time]lockout.Decision{
 		end.Add(-1): {Denial: lockout.DenyUnlockedWaiting, Until: end},
-		end:         {By: lockout.ByOperator},
+		end:         {ChargeTo: lockout.ByOperator},
 	} {
 		if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, at); got != want {
 			t.Errorf("at %v: got %+v, want %+v", at, got, want)

@@ -80,7 +80,7 @@ func TestEveryProblemHasShortMessageAndAction(t *testing.T) {
 
 		v := wording.Explain(s.WithMount("erp/"), accounttest.Start.Add(tt.Age))
 		checkAdvice(t, v)
-		if v.Severity != account.SeverityOK && !s.Integration.Rotation.Standby && !effect.MatchString(v.Message) {
+		if v.Severity != account.SeverityOK && !s.Integration.Rotation.IsStandbyAccount && !effect.MatchString(v.Message) {
 			t.Errorf("%s: the message does not begin with the effect on applications: %q", name, v.Message)
 		}
 		if v.Action == "" && v.Severity != account.SeverityOK && !slices.Contains(withoutAction, v.Reason) {
@@ -113,8 +113,8 @@ func TestVaultCommandStaysWhereChangePasswordWouldDeclineOrHarm(t *testing.T) {
 		"an expiry":                     {changes{expired}, true},
 		"a refusal":                     {changes{accounttest.WithRefusals(1)}, true},
 		"a fusion directory's refusal":  {changes{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, true},
-		"passwords and tokens are read": {changes{expired, accounttest.WithToken(), reads(account.Usage{Password: now, Token: now})}, true},
-		"only tokens are read":          {changes{expired, accounttest.WithToken(), reads(account.Usage{Token: now})}, false},
+		"passwords and tokens are read": {changes{expired, accounttest.WithToken(), reads(account.Usage{PasswordReadAt: now, TokenReadAt: now})}, true},
+		"only tokens are read":          {changes{expired, accounttest.WithToken(), reads(account.Usage{TokenReadAt: now})}, false},
 		"a domain shows no cause":       {changes{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Counted(0))}, false},
 		"a pair":                        {changes{expired, accounttest.BesideStandby()}, false},
 		"a standby":                     {changes{expired, asStandby}, false},

@@ -14,76 +14,76 @@ import (
 // expected to refuse.
 
 const (
-	setAndStore = "set a new password in Fusion, and store it"
-	enterValid  = "enter the valid password, or nothing if it is unknown"               // the error for an empty one names the release
-	resetCount  = "lock and unlock the account or sign in once with the right password" // an unlock alone needs a locked user
+	setAndStore      = "set a new password in Fusion, and store it"
+	enterValid       = "enter the valid password, or nothing if it is unknown"               // the error for an empty one names the release
+	resetCountClause = "lock and unlock the account or sign in once with the right password" // an unlock alone needs a locked user
 )
 
-// whileStopped returns d with steps between stopping and starting the programs. No program uses a standby account.
-func (t messageInput) whileStopped(d diagnosis, steps string, a action) diagnosis {
-	if t.Integration.Rotation.Standby {
+// withStepsWhileAppsStopped returns d with steps between stopping and starting the programs. No program uses a standby account.
+func (t messageInput) withStepsWhileAppsStopped(d diagnosis, steps string, a action) diagnosis {
+	if t.Integration.Rotation.IsStandbyAccount {
 		return d.do(sentence(steps), a)
 	}
-	return d.do(sentence(t.stopPrograms()+", "+steps), a).then(t.startStep())
+	return d.do(sentence(t.stopApplicationsClause()+", "+steps), a).withFollowUpStep(t.startApplicationsStep())
 }
 
-func (t messageInput) startStep() string {
-	return "Start them when the engine has logged in" + t.unlockLag() + "."
+func (t messageInput) startApplicationsStep() string {
+	return "Start them when the engine has logged in" + t.unlockDelayClause() + "."
 }
 
-// byHand is like whileStopped, for steps that end in storing a password.
-func (t messageInput) byHand(d diagnosis, steps string, a action) diagnosis {
-	if t.Integration.Rotation.Standby {
+// withManualPasswordRepair is like withStepsWhileAppsStopped, for steps that end in storing a password.
+func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a action) diagnosis {
+	if t.Integration.Rotation.IsStandbyAccount {
 		return d.do(sentence(steps), a)
 	}
 
-	step := sentence(t.stopPrograms() + ", " + steps)
+	step := sentence(t.stopApplicationsClause() + ", " + steps)
 	switch {
 	case a.kind == storeUnverifiedAction: // no login shows when Oracle accepts the password, so the wait belongs to the step
-		d = d.do(Paragraph(step, t.startStep()), a).then("Before that, update applications that keep a copy.")
+		d = d.do(Paragraph(step, t.startApplicationsStep()), a).withFollowUpStep("Before that, update applications that keep a copy.")
 	case t.domainShowsNoCause():
-		d = d.do(step, a).then("Start them when the engine has logged in.")
+		d = d.do(step, a).withFollowUpStep("Start them when the engine has logged in.")
 	default:
-		d = d.do(Paragraph(step, unlockWait(t.Snapshot)), a).
-			then("Update any copies, and start them when the engine has logged in.")
+		d = d.do(Paragraph(step, unlockWaitText(t.Snapshot)), a).
+			withFollowUpStep("Update any copies, and start them when the engine has logged in.")
 	}
 
-	d.mayBeLock = t.record.Login == account.LoginRefused && !t.passwordEnded()
-	return t.orGuided(d)
+	d.mayBeLock = t.record.LastLoginResult == account.LoginRefused && !t.isPasswordObsolete()
+	return t.withChangePasswordCommand(d)
 }
 
-// withChangeByHandInTime is like byHand, for a password that still works, so that nobody has to unlock the user.
-func (t messageInput) withChangeByHandInTime(d diagnosis) diagnosis {
-	if t.Integration.Rotation.Standby {
+// withManualChangeBeforeExpiry is like withManualPasswordRepair, for a password that still works, so that nobody has to unlock the user.
+func (t messageInput) withManualChangeBeforeExpiry(d diagnosis) diagnosis {
+	if t.Integration.Rotation.IsStandbyAccount {
 		return d.do(sentence(setAndStore), t.target().store())
 	}
-	steps := t.stopPrograms() + ", set a new password in Fusion, store it, also in applications that keep a copy, and start them again"
-	return t.orGuided(d.do(sentence(steps), t.target().store()))
+	steps := t.stopApplicationsClause() + ", set a new password in Fusion, store it, also in applications that keep a copy, and start them again"
+	return t.withChangePasswordCommand(d.do(sentence(steps), t.target().store()))
 }
 
-// orGuided returns d with change-password in place of its step, if that command helps.
-func (t messageInput) orGuided(d diagnosis) diagnosis {
-	if t.guides() {
-		d.guided = t.Mount.ChangePassword(t.Integration.Name)
+// withChangePasswordCommand returns d with change-password in place of its step, if that command helps.
+func (t messageInput) withChangePasswordCommand(d diagnosis) diagnosis {
+	if t.changePasswordCommandHelps() {
+		d.changePasswordCommand = t.Mount.ChangePassword(t.Integration.Name)
 	}
 	return d
 }
 
-// guides reports whether change-password would neither decline, nor stop applications that may work.
-func (t messageInput) guides() bool {
-	return t.SupportsChangePassword() && !t.unused && !t.domainShowsNoCause()
+// changePasswordCommandHelps reports whether change-password would neither decline, nor stop applications that may work.
+func (t messageInput) changePasswordCommandHelps() bool {
+	return t.SupportsChangePasswordCmd() && !t.passwordUnused && !t.domainShowsNoCause()
 }
 
-// unlockLag returns the end of a sentence that says how long Oracle may refuse the right password, or "" if the policy expects no delay.
-func (t messageInput) unlockLag() string {
+// unlockDelayClause returns the end of a sentence that says how long Oracle may refuse the right password, or "" if the policy expects no delay.
+func (t messageInput) unlockDelayClause() string {
 	if t.Policy.UnlockDelay == 0 {
 		return ""
 	}
 	return ": Oracle can reject logins for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock"
 }
 
-// unlockWait is like unlockLag, but returns a sentence that has a person wait.
-func unlockWait(s account.Snapshot) string {
+// unlockWaitText is like unlockDelayClause, but returns a sentence that has a person wait.
+func unlockWaitText(s account.Snapshot) string {
 	if s.Policy.UnlockDelay == 0 {
 		return ""
 	}
@@ -92,7 +92,7 @@ func unlockWait(s account.Snapshot) string {
 
 // refusalUnexplained reports whether Oracle refuses the password for no known cause. It may then be refusing only Vault.
 func (t messageInput) refusalUnexplained() bool {
-	return t.record.Login == account.LoginRefused && !t.Ledger.ShowsProblem() && !t.passwordEnded() && !t.ChecksBarred()
+	return t.record.LastLoginResult == account.LoginRefused && !t.Ledger.ShowsProblem() && !t.isPasswordObsolete() && !t.ChecksBarred()
 }
 
 // domainShowsNoCause is like refusalUnexplained, if an identity domain rules out a lock, an expiry and another password.
@@ -101,17 +101,17 @@ func (t messageInput) domainShowsNoCause() bool {
 	return t.refusalUnexplained() && fresh && status.Locked == oracle.No
 }
 
-// stopPrograms returns the clause with which a repair begins.
-func (t messageInput) stopPrograms() string {
-	if t.unused || t.refusalUnexplained() {
-		return t.stopFailing()
+// stopApplicationsClause returns the clause with which a repair begins.
+func (t messageInput) stopApplicationsClause() string {
+	if t.passwordUnused || t.refusalUnexplained() {
+		return t.stopFailingAppsClause()
 	}
 	return "stop all applications that use " + t.Integration.Username
 }
 
-// stopFailing is like stopPrograms, if some applications may still work. Those that read tokens cause no lock.
-func (t messageInput) stopFailing() string {
-	if t.unused {
+// stopFailingAppsClause is like stopApplicationsClause, if some applications may still work. Those that read tokens cause no lock.
+func (t messageInput) stopFailingAppsClause() string {
+	if t.passwordUnused {
 		return "stop applications that still send the password"
 	}
 	return "stop all applications whose logins fail"
@@ -133,14 +133,14 @@ func (t messageInput) unlockStep() string {
 
 // storeCommand returns the command that stores a password, without a login if even the right one would fail or be denied.
 func (t messageInput) storeCommand() action {
-	if t.Ledger.ShowsLockedOrInactive() || t.Ledger.AtLastAttempt(t.now) || t.Ledger.InARowSpent() || t.Ledger.WaitsAfterUnlock(t.Policy.Limits, t.now) {
+	if t.Ledger.ShowsLockedOrInactive() || t.Ledger.AtLastAttempt(t.now) || t.Ledger.ConsecutiveFailuresAtMax() || t.Ledger.WaitsAfterUnlock(t.Policy.Limits, t.now) {
 		return t.target().storeUnverified()
 	}
 	return t.target().store()
 }
 
-// howPasswordEnded returns a clause that says why no unlock or release can make the stored password work, or "" if one may.
-func (t messageInput) howPasswordEnded() string {
+// obsoletePasswordCause returns a clause that says why no unlock or release can make the stored password work, or "" if one may.
+func (t messageInput) obsoletePasswordCause() string {
 	status, _ := t.Ledger.FreshStatus()
 	switch {
 	case t.verdict.AboutTokens() || t.Integration.NoPassword || t.ChecksBarred():
@@ -151,24 +151,24 @@ func (t messageInput) howPasswordEnded() string {
 		return "the password has expired"
 	case t.ReplacedInOracle():
 		return "somebody has set another password"
-	case status.Expired != oracle.No && t.PasswordExpired(t.now) && t.record.Login != account.LoginAccepted:
+	case status.Expired != oracle.No && t.PasswordExpired(t.now) && t.record.LastLoginResult != account.LoginAccepted:
 		return "by its age the password has expired"
 	}
 
 	return ""
 }
 
-func (t messageInput) passwordEnded() bool { return t.howPasswordEnded() != "" }
+func (t messageInput) isPasswordObsolete() bool { return t.obsoletePasswordCause() != "" }
 
-// withEndedPasswordRepair returns d with the repair for a password that has ended.
-func (t messageInput) withEndedPasswordRepair(d diagnosis) diagnosis {
+// withObsoletePasswordRepair returns d with the repair for a password that has ended.
+func (t messageInput) withObsoletePasswordRepair(d diagnosis) diagnosis {
 	switch status, _ := t.Ledger.FreshStatus(); {
 	case status.MustChange == oracle.Yes:
-		return t.changedAtSignIn(d)
+		return t.withMustChangeRepair(d)
 	case status.Expired != oracle.Yes && t.ReplacedInOracle():
-		return t.changedElsewhere(d)
+		return t.withChangedElsewhereRepair(d)
 	}
-	return t.renewedNow(d)
+	return t.withExpiredPasswordRepair(d)
 }
 
 // withoutFutileLogin returns d, with another repair if Oracle is expected to refuse the login that its action sends.
@@ -178,37 +178,37 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	}
 
 	// A release cannot help a password that has ended.
-	if ended := t.howPasswordEnded(); ended != "" && t.does(d, releaseAction) {
-		d = t.withEndedPasswordRepair(d).after(sentence(ended))
+	if ended := t.obsoletePasswordCause(); ended != "" && t.hasOwnActionOfKind(d, releaseAction) {
+		d = t.withObsoletePasswordRepair(d).withLeadingCause(sentence(ended))
 	}
 
 	// Only a release, an adoption and a rotation are replaced. The rotation of a pair uses the other account.
 	rotates := d.action.kind == rotateAction && t.Standby == nil
-	if !rotates && !t.does(d, releaseAction, releaseFromZeroAction, adoptAction) {
+	if !rotates && !t.hasOwnActionOfKind(d, releaseAction, releaseWithCountResetAction, adoptAction) {
 		return d
 	}
 
 	if rotates && t.Ledger.ShowsLockedOrInactive() {
-		return t.whileStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
+		return t.withStepsWhileAppsStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
 	}
-	if t.does(d, releaseFromZeroAction) && t.Ledger.ShowsLockedOrInactive() {
-		return t.whileStopped(d, t.unlockStep()+"and run a check, which shows the next step", t.checkCommand())
+	if t.hasOwnActionOfKind(d, releaseWithCountResetAction) && t.Ledger.ShowsLockedOrInactive() {
+		return t.withStepsWhileAppsStopped(d, t.unlockStep()+"and run a check, which shows the next step", t.checkCommand())
 	}
-	if until, lags := t.Ledger.LagsUntil(t.Policy.Limits, t.now); lags {
-		return t.whileStopped(d, t.unlockAfterRelease()+"wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
+	if until, lags := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now); lags {
+		return t.withStepsWhileAppsStopped(d, t.unlockClauseIfReleaseFailed()+"wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
 	}
 	return d
 }
 
-// does reports whether the action of d has one of the kinds, and addresses this account and not the other one of a pair.
-func (t messageInput) does(d diagnosis, kinds ...actionKind) bool {
-	return slices.Contains(kinds, d.action.kind) && d.action.standby == t.Integration.Rotation.Standby
+// hasOwnActionOfKind reports whether the action of d has one of the kinds, and addresses this account and not the other one of a pair.
+func (t messageInput) hasOwnActionOfKind(d diagnosis, kinds ...actionKind) bool {
+	return slices.Contains(kinds, d.action.kind) && d.action.standby == t.Integration.Rotation.IsStandbyAccount
 }
 
-// changeBegun reports whether change-password has disabled the integration. The reason of its pause stays stored until the integration
+// changePasswordUnfinished reports whether change-password has disabled the integration. The reason of its pause stays stored until the integration
 // is enabled.
-func (t messageInput) changeBegun() bool {
-	return t.SupportsChangePassword() && account.IsChangePause(t.Integration.PauseReason)
+func (t messageInput) changePasswordUnfinished() bool {
+	return t.SupportsChangePasswordCmd() && account.IsChangePause(t.Integration.PauseReason)
 }
 
 // disabled returns the diagnosis for an integration that an operator has disabled. Enabling it is the action only if applications
@@ -217,30 +217,30 @@ func (t messageInput) disabled() diagnosis {
 	const cause = "The integration is disabled in Vault"
 	const storeFirst = cause + "; store any changed password before you enable it."
 	enable := t.target().patch("disabled=false")
-	change := run(t.Mount.ChangePassword(t.Integration.Name))
+	change := plainAction(t.Mount.ChangePassword(t.Integration.Name))
 
 	switch {
 	case t.Integration.NoPassword:
 		return because(cause+".").do("When that is safe, enable it again.", enable)
-	case t.changeBegun() && t.now.Before(t.Integration.PausedUntil):
+	case t.changePasswordUnfinished() && t.now.Before(t.Integration.PausedUntil):
 		return because(storeFirst+" "+t.pauseText()).do("If nobody is at work on it, run change-password to continue.", change)
-	case t.changeBegun():
+	case t.changePasswordUnfinished():
 		return because("The integration is still disabled in Vault, because somebody began to change its password and did not finish.").
 			do("Run change-password to continue, which stores any changed password before it enables the integration.", change)
 	}
 
 	t.Integration.Disabled = false
 	password := inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now)
-	if password.record.Login != account.LoginAccepted || t.PasswordState(t.now) != account.PasswordUsable {
-		return t.whileDisabled(password.repair(), storeFirst).note(orRun("To enable it when the login works", enable))
+	if password.record.LastLoginResult != account.LoginAccepted || t.PasswordState(t.now) != account.PasswordUsable {
+		return t.withDisabledCause(password.diagnoseWithSafeRepair(), storeFirst).note(offerCommandText("To enable it when the login works", enable))
 	}
 	return because(cause+".").do("If the password was changed in Fusion, store the new one first; when it is safe, enable the integration.", enable)
 }
 
-// whileDisabled returns the repair d of a disabled integration's password, after a cause that the message must keep.
-func (t messageInput) whileDisabled(d diagnosis, cause string) diagnosis {
-	d = d.after(cause).keeping(cause).note(d.ifEnded)
-	d.ifEnded = ""
+// withDisabledCause returns the repair d of a disabled integration's password, after a cause that the message must keep.
+func (t messageInput) withDisabledCause(d diagnosis, cause string) diagnosis {
+	d = d.withLeadingCause(cause).withRequiredCause(cause).note(d.passwordLoginsEndedStep)
+	d.passwordLoginsEndedStep = ""
 	d.action = cmp.Or(d.action, t.checkCommand())
 	return d
 }

@@ -14,11 +14,11 @@ import (
 // DomainAdvice is the next step after a client's identity domain gave no usable answer.
 const DomainAdvice = "check token_url, ca_cert and the network between Vault and the domain"
 
-// ofClientReason is like ofAccountReason, for the reasons of a client secret.
-func (t messageInput) ofClientReason() diagnosis {
+// diagnoseClientSecretReason is like diagnoseAccountReason, for the reasons of a client secret.
+func (t messageInput) diagnoseClientSecretReason() diagnosis {
 	switch t.verdict.Reason {
 	case account.ReasonTokenDenied:
-		return t.secretDenied()
+		return t.clientTokenNotIssued()
 	case account.ReasonTokenRefused:
 		return t.clientTokenRefused()
 	case account.ReasonDomainUnreachable:
@@ -38,20 +38,20 @@ func (t messageInput) domainUnreachable() diagnosis {
 	if t.now.Before(t.Integration.PausedUntil) {
 		retry = "Checks are paused, so run one after the outage."
 	}
-	return because(sentence(silentDomainText(t.Snapshot, t.record))).do(retry+" If the domain is up, "+DomainAdvice+".", t.checkCommand())
+	return because(sentence(domainUnreachableText(t.Snapshot, t.record))).do(retry+" If the domain is up, "+DomainAdvice+".", t.checkCommand())
 }
 
-// silentDomainText returns the clause that says that the check in r got no answer from the client's identity domain.
-func silentDomainText(s account.Snapshot, r account.Record) string {
+// domainUnreachableText returns the clause that says that the check in r got no answer from the client's identity domain.
+func domainUnreachableText(s account.Snapshot, r account.Record) string {
 	return fmt.Sprintf("the identity domain %s could not be queried for a token (%s)", oracle.Host(s.Integration.Client.DomainURL), r.CauseDetail)
 }
 
-// secretDenied returns the diagnosis for a client that gets no token. Only Oracle's words tell its causes apart.
-func (t messageInput) secretDenied() diagnosis {
+// clientTokenNotIssued returns the diagnosis for a client that gets no token. Only Oracle's words tell its causes apart.
+func (t messageInput) clientTokenNotIssued() diagnosis {
 	return because(fmt.Sprintf("The identity domain issues no token for the client %s (%s).", t.Integration.Username, t.record.CauseDetail)).
 		do("If somebody has regenerated its secret, store the new one here and in each connector. "+
 			"Otherwise, check that the application is active and has the scope.", t.target().store()).
-		note(orRun("To test the stored secret after a repair", t.checkCommand()), "The engine tries again at each check, and at least every hour.")
+		note(offerCommandText("To test the stored secret after a repair", t.checkCommand()), "The engine tries again at each check, and at least every hour.")
 }
 
 // clientTokenRefused returns the diagnosis for a client's token that the pod has refused. Its action works after any number of refusals.
@@ -61,14 +61,14 @@ func (t messageInput) clientTokenRefused() diagnosis {
 	next := "The engine tries again after an hour, then at longer intervals."
 	switch lockout.AllowToken(t.Ledger, t.now).Denial {
 	case lockout.DenyRefusedInARow:
-		next = tokensHeld + "."
+		next = tokensHeldClause + "."
 	case lockout.DenyLastAttempt:
 		step = "Stop the client whose logins fail, then lock and unlock the user. " + step
-		next = tokensHeld + "."
+		next = tokensHeldClause + "."
 	default:
 	}
 
 	return because("The pod rejects the tokens of the client "+t.Integration.Username+".").
 		do(step, t.target().release()).
-		note(next, orRun("To move to a signer", t.target().patch("signer=SIGNER", "client_secret=null")))
+		note(next, offerCommandText("To move to a signer", t.target().patch("signer=SIGNER", "client_secret=null")))
 }

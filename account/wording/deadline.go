@@ -11,17 +11,17 @@ import (
 // one, so the advice leads to tokens.
 
 // DeadlineAdvice precedes the usual repair for a user without a signer, if Snapshot.PasswordLoginsMayHaveEnded holds.
-const DeadlineAdvice = mayHaveEnded + "use a signer or client secret."
+const DeadlineAdvice = passwordLoginsEndedPrefix + "use a signer or client secret."
 
 // SignerDeadlineAdvice is like DeadlineAdvice, for a user with a signer.
-const SignerDeadlineAdvice = mayHaveEnded + "use tokens and retire the password."
+const SignerDeadlineAdvice = passwordLoginsEndedPrefix + "use tokens and retire the password."
 
-const mayHaveEnded = "Oracle may have ended password logins; if so, "
+const passwordLoginsEndedPrefix = "Oracle may have ended password logins; if so, "
 
-// withDeadline returns d with the repair for the end of password logins before its own, if that may be the cause of the verdict.
-func (t messageInput) withDeadline(d diagnosis) diagnosis {
-	if t.verdict.Reason == account.ReasonPasswordTrouble && t.PasswordTurnedAway(t.now) {
-		d.ifEnded = mayHaveEnded + "retire the password."
+// withPasswordLoginsEndAdvice returns d with the repair for the end of password logins before its own, if that may be the cause of the verdict.
+func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
+	if t.verdict.Reason == account.ReasonPasswordTrouble && t.OnlyPasswordGetsErrors(t.now) {
+		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "retire the password."
 		return d
 	}
 
@@ -32,77 +32,77 @@ func (t messageInput) withDeadline(d diagnosis) diagnosis {
 	}
 
 	switch {
-	case t.Integration.Rotation.Standby: // its snapshot does not show whether the pair has a signer
-		d.ifEnded = mayHaveEnded + "only tokens help."
+	case t.Integration.Rotation.IsStandbyAccount: // its snapshot does not show whether the pair has a signer
+		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "only tokens help."
 	case t.Token == nil:
-		d.ifEnded = DeadlineAdvice
+		d.passwordLoginsEndedStep = DeadlineAdvice
 		d = d.note("No other user has logged in by password since the rejection.")
 	case d.action.kind != retireAction:
-		d.ifEnded = SignerDeadlineAdvice
+		d.passwordLoginsEndedStep = SignerDeadlineAdvice
 	}
 	return d
 }
 
-// passwordsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, it has the
+// passwordLoginsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, it has the
 // repair of a changed password.
-func (t messageInput) passwordsEnded() diagnosis {
-	due := t.PasswordDueAt(t.now)
+func (t messageInput) passwordLoginsEnded() diagnosis {
+	due := t.NextPasswordCheckAt(t.now)
 	triesAgain := !due.IsZero() && !t.Ledger.EngineBudgetSpent(t.Policy.Limits)
 
-	cause := t.rejects() + ", but accepts its token"
-	d := t.changedElsewhere(because(cause + t.earlyGuess()).note(t.moveNote()))
-	if t.PastPasswordsEnd(t.now) || t.newPasswordRefused() {
+	cause := t.loginRejectedClause() + ", but accepts its token"
+	d := t.withChangedElsewhereRepair(because(cause + t.passwordRefusalCauseClause()).note(t.migrationNote()))
+	if t.PastPasswordLoginsEnd(t.now) || t.newPasswordRefused() {
 		d = because(cause+", so Oracle has probably ended password logins here.").
 			do("Let applications read "+t.tokenPath()+", then retire the password. "+
 				"If other passwords still work, follow the runbook instead.", t.retireCommand())
-		if !triesAgain && account.InUse(t.Usage.Password, t.now) {
-			d = t.orReleased(d)
+		if !triesAgain && account.InUse(t.Usage.PasswordReadAt, t.now) {
+			d = t.withReleaseAlternative(d)
 		}
-		d = t.orRotated(d.note(t.onlyThisUserNote()))
+		d = t.withRotationAlternative(d.note(t.singleUserRepairNote()))
 	}
 
 	if triesAgain {
 		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
-	return d.note(t.otherPasswordsNote(false))
+	return d.note(t.tryKnownPasswordsNote(false))
 }
 
-// earlyGuess returns the end of a sentence that says why Oracle may refuse only the password before password_end_date.
-func (t messageInput) earlyGuess() string {
+// passwordRefusalCauseClause returns the end of a sentence that says why Oracle may refuse only the password before password_end_date.
+func (t messageInput) passwordRefusalCauseClause() string {
 	switch {
 	case !t.SuspectsPasswordLoginsEnded(t.now):
 		return ", so probably somebody set another password."
 	case t.prefersRetirement():
 		return ", so Oracle may have ended password logins."
 	}
-	return "." // withDeadline names that cause, with its repair
+	return "." // withPasswordLoginsEndAdvice names that cause, with its repair
 }
 
-// orReleased returns d with the release that tests a password which the engine no longer tries, because Oracle may accept it again.
-func (t messageInput) orReleased(d diagnosis) diagnosis {
+// withReleaseAlternative returns d with the release that tests a password which the engine no longer tries, because Oracle may accept it again.
+func (t messageInput) withReleaseAlternative(d diagnosis) diagnosis {
 	d.step += " If Oracle accepts passwords again, release the account instead."
 
 	release := diagnosis{action: t.target().release()}
 	switch {
 	case t.ReleaseNeedsCountReset(t.now):
-		release = t.whileStopped(release, resetCount+", and confirm that to the engine", t.target().releaseFromZero())
-	case t.Ledger.SpentWithReaders():
+		release = t.withStepsWhileAppsStopped(release, resetCountClause+", and confirm that to the engine", t.target().releaseWithCountReset())
+	case t.Ledger.AtMaxWithReaderFailures():
 		release.step = mayLockCause
 	}
-	return d.note(release.offer("To release the account"))
+	return d.note(release.alternativeRepairText("To release the account"))
 }
 
-// onlyThisUserNote returns the repair for a password that is rejected although the pod still has password logins.
-func (t messageInput) onlyThisUserNote() string {
-	repair := t.byHand(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFile())
-	return "If other users still log in by password, only this one needs a repair. " + repair.offer("To store the password")
+// singleUserRepairNote returns the repair for a password that is rejected although the pod still has password logins.
+func (t messageInput) singleUserRepairNote() string {
+	repair := t.withManualPasswordRepair(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFile())
+	return "If other users still log in by password, only this one needs a repair. " + repair.alternativeRepairText("To store the password")
 }
 
 func (t messageInput) tokenPath() string { return t.Mount.Path("token/" + t.Integration.Name) }
 
-// moveNote returns the advice to use tokens in place of the password.
-func (t messageInput) moveNote() string {
-	return orRun("If Oracle has ended password logins, let applications read "+t.tokenPath()+"; when they do", t.retireCommand())
+// migrationNote returns the advice to use tokens in place of the password.
+func (t messageInput) migrationNote() string {
+	return offerCommandText("If Oracle has ended password logins, let applications read "+t.tokenPath()+"; when they do", t.retireCommand())
 }
 
 // newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.
@@ -111,12 +111,12 @@ func (t messageInput) newPasswordRefused() bool {
 	return len(t.Ledger.RejectedPasswords) > 1 || r.Refusals > 0 || r.Error == account.NotProved
 }
 
-// tokenNote returns moveNote if tokens work and Oracle refused even a new password, whatever the apparent cause.
-func (t messageInput) tokenNote() string {
+// migrationNoteIfTokensWork returns migrationNote if tokens work and Oracle refused even a new password, whatever the apparent cause.
+func (t messageInput) migrationNoteIfTokensWork() string {
 	v := t.verdict
 	otherPasswordProblem := v.Severity == account.SeverityCritical && !v.AboutTokens() && v.Reason != account.ReasonPasswordLoginsEnded
-	if !otherPasswordProblem || !t.newPasswordRefused() || t.TokenRecord().Login != account.LoginAccepted {
+	if !otherPasswordProblem || !t.newPasswordRefused() || t.TokenRecord().LastLoginResult != account.LoginAccepted {
 		return ""
 	}
-	return t.moveNote()
+	return t.migrationNote()
 }

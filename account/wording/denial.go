@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// stopSenders precedes an unlock. Applications that read tokens cause no lock, and can keep running.
-const stopSenders = "stop all applications that send its password"
+// stopPasswordSendersClause precedes an unlock. Applications that read tokens cause no lock, and can keep running.
+const stopPasswordSendersClause = "stop all applications that send its password"
 
 // DenialText says why the guard does not allow a login, and what to do in Oracle. It contains no command, so it can be stored.
 func DenialText(d lockout.Decision) string {
@@ -28,10 +28,10 @@ func DenialText(d lockout.Decision) string {
 	case lockout.DenyPasswordRefused:
 		return fmt.Sprintf("Oracle rejected this password before, so it is held until %s: write the right one", clock.Stamp(d.Until))
 	case lockout.DenyLocked:
-		return "the directory shows that the account is locked: " + stopSenders + ", and unlock it in Fusion or in the identity " +
+		return "the directory shows that the account is locked: " + stopPasswordSendersClause + ", and unlock it in Fusion or in the identity " +
 			"domain, after which Oracle can reject the right password for about an hour"
 	case lockout.DenyLastAttempt:
-		return "the directory shows that one more failed login locks the account: " + stopSenders + ", then " + resetCount
+		return "the directory shows that one more failed login locks the account: " + stopPasswordSendersClause + ", then " + resetCountClause
 	case lockout.DenyAccountUnable:
 		return "the directory shows a reason why the login would fail"
 	case lockout.DenyUnlockedWaiting:
@@ -45,9 +45,9 @@ func DenialText(d lockout.Decision) string {
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
 	case lockout.DenyRefusedInARow:
 		return fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
-			"%s, then %s, so that Oracle counts from 0 again%s", lockout.MaxInARow, stopSenders, resetCount, budgetWait(d))
+			"%s, then %s, so that Oracle counts from 0 again%s", lockout.MaxInARow, stopPasswordSendersClause, resetCountClause, operatorBudgetWaitClause(d))
 	case lockout.DenyPasswordReplaced:
-		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.Since))
+		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.PasswordReplacedAt))
 	case lockout.DenyOperatorBudget:
 		return fmt.Sprintf("operator_login_budget is used up: try again after %s", clock.Stamp(d.Until))
 	case lockout.Allowed:
@@ -56,8 +56,8 @@ func DenialText(d lockout.Decision) string {
 	return ""
 }
 
-// budgetWait returns the step that follows a reset of the count while operators may not log in, or "".
-func budgetWait(d lockout.Decision) string {
+// operatorBudgetWaitClause returns the step that follows a reset of the count while operators may not log in, or "".
+func operatorBudgetWaitClause(d lockout.Decision) string {
 	if d.Until.IsZero() {
 		return ""
 	}
@@ -73,8 +73,8 @@ func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Sid
 	case lockout.DenyHeldForPerson, lockout.DenyUnansweredTooOften:
 		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release().command + "`"
 	case lockout.DenyRefusedInARow:
-		remedy = "; if the stored password is right, then run `" + t.releaseFromZero().command + "`, and otherwise send count_reset=true with action=adopt"
-		if d.WithReaders {
+		remedy = "; if the stored password is right, then run `" + t.releaseWithCountReset().command + "`, and otherwise send count_reset=true with action=adopt"
+		if d.IncludesReaderFailures {
 			remedy += "; after an outage of the whole pod, that is needed for only one user, and then a plain release tests the others"
 		}
 	case lockout.DenyLastAttempt:
@@ -94,12 +94,12 @@ func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Sid
 
 // NewPasswordDenialText is like DenialTextFor, for a write with a password that is not stored yet. It names a way to store that password.
 func NewPasswordDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side) string {
-	return deniedPassword(o, d, side, func(field string) string { return "repeat the write with " + field })
+	return passwordWriteDenialText(o, d, side, func(field string) string { return "repeat the write with " + field })
 }
 
 // AdoptionDenialText is like NewPasswordDenialText, for action=adopt, which cannot store a password without a login.
 func AdoptionDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side) string {
-	return deniedPassword(o, d, side, func(field string) string {
+	return passwordWriteDenialText(o, d, side, func(field string) string {
 		return "run `" + ownerTarget(o, side).storeFile().command + " " + field + "`"
 	})
 }
@@ -107,20 +107,20 @@ func AdoptionDenialText(o account.PasswordOwner, d lockout.Decision, side accoun
 // TokenDenialText is like DenialTextFor, for a write whose token was not tested. If the integration does not have that user yet, no release
 // can reach it before the write has stored it.
 func TokenDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side, stored bool) string {
-	release := "run `" + ownerTarget(o, side).releaseFromZero().command + "`"
+	release := "run `" + ownerTarget(o, side).releaseWithCountReset().command + "`"
 	switch {
 	case d.Denial != lockout.DenyRefusedInARow:
 		return DenialText(d) + "; then repeat the write"
 	case stored:
 		return DenialText(d) + "; then " + release + ", and repeat the write"
 	}
-	return DenialText(d) + "; then repeat the write with " + withoutLogin + ", and " + release
+	return DenialText(d) + "; then repeat the write with " + skipVerifyField + ", and " + release
 }
 
-// deniedPassword explains the denial of a new password. writeWith returns a clause that says how to write it with a further field.
-func deniedPassword(o account.PasswordOwner, d lockout.Decision, side account.Side, writeWith func(field string) string) string {
+// passwordWriteDenialText explains the denial of a new password. writeWith returns a clause that says how to write it with a further field.
+func passwordWriteDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side, writeWith func(field string) string) string {
 	t := ownerTarget(o, side)
-	store := "; if you are sure of this password, " + writeWith(withoutLogin) + ", which stores it without a login"
+	store := "; if you are sure of this password, " + writeWith(skipVerifyField) + ", which stores it without a login"
 	switch d.Denial { //nolint:exhaustive // after the others, the engine verifies the password by itself
 	case lockout.DenyRotationUnderWay, lockout.DenyPasswordReplaced:
 		return DenialTextFor(o, d, side)
@@ -130,7 +130,7 @@ func deniedPassword(o account.PasswordOwner, d lockout.Decision, side account.Si
 		}
 		store += ", then run `" + t.release().command + "`"
 	case lockout.DenyRefusedInARow:
-		store += ", then run `" + t.releaseFromZero().command + "`"
+		store += ", then run `" + t.releaseWithCountReset().command + "`"
 	}
 
 	return DenialText(d) + store
@@ -143,7 +143,7 @@ func ResetFirstAdvice(s account.Snapshot, d lockout.Decision) string {
 	return fmt.Sprintf("after the failed logins of applications, one more may lock each account. If the pod had an outage that is over, "+
 		"reset Oracle's count only for %s (user %s): %s, then %s%s, and run `%s`. When that user has logged in, repeat this command "+
 		"without count_reset. If the pod had no outage, follow the status of each, as with `%s`",
-		s.Integration.Name, s.Integration.Username, stopSenders, resetCount, budgetWait(d), targetOf(s).releaseFromZero().command,
+		s.Integration.Name, s.Integration.Username, stopPasswordSendersClause, resetCountClause, operatorBudgetWaitClause(d), targetOf(s).releaseWithCountReset().command,
 		s.Mount.Read("status/"+s.Integration.Name))
 }
 
@@ -158,9 +158,9 @@ func statusAdvice(o account.PasswordOwner) string {
 }
 
 // ownerTarget returns one of the owner's accounts, at shell.AnyMount.
-func ownerTarget(o account.PasswordOwner, side account.Side) target {
+func ownerTarget(o account.PasswordOwner, side account.Side) commandTarget {
 	if o.Kind == account.OwnerDirectory {
 		return directoryTarget(account.Directory{Name: o.Name, Mount: shell.AnyMount})
 	}
-	return targetOf(account.Snapshot{Mount: shell.AnyMount, Integration: account.Integration{Name: o.Name, Rotation: account.RotationStatus{Standby: side == account.SideStandby}}})
+	return targetOf(account.Snapshot{Mount: shell.AnyMount, Integration: account.Integration{Name: o.Name, Rotation: account.RotationStatus{IsStandbyAccount: side == account.SideStandby}}})
 }

@@ -19,29 +19,29 @@ type Advice struct {
 }
 
 const (
-	// usualWords limits what is added to the effect, the first cause and the step of a message.
-	usualWords = 50
-	// longWords is the length above which even the first cause moves to the warnings. Steps and risks never do.
-	longWords = 60
+	// softWordLimit limits what is added to the effect, the first cause and the step of a message.
+	softWordLimit = 50
+	// hardWordLimit is the length above which even the first cause moves to the warnings. Steps and risks never do.
+	hardWordLimit = 60
 )
 
 // A diagnosis holds the parts of an Advice. Each text consists of whole sentences, or is empty.
 type diagnosis struct {
-	effect string   // what applications notice
-	causes []string // what is wrong, the most general first
-	kept   []string // the causes that stay in a message of any length, because they name a risk or a step
-	quote  string   // Oracle's own words
-	step   string   // what a person has to do
-	action action   // the command that carries out or completes step
-	guided string   // the change-password command, if it leads through step; step and action then become a warning
-	notes  []string // other repairs and other problems, the most important first
-	others []string // a sentence for each further warning; they end the message
+	effect                string   // what applications notice
+	causes                []string // what is wrong, the most general first
+	requiredCauses        []string // the causes that stay in a message of any length, because they name a risk or a step
+	quote                 string   // Oracle's own words
+	step                  string   // what a person has to do
+	action                action   // the command that carries out or completes step
+	changePasswordCommand string   // the change-password command, if it leads through step; step and action then become a warning
+	notes                 []string // other repairs and other problems, the most important first
+	otherWarnings         []string // a sentence for each further warning; they end the message
 
-	guidedStep string // what a person has to do with guided, unless that is repairStep
-	mayBeLock  bool   // an unlock alone may be the repair
-	shortCause string // takes the place of the causes if none of them fits
-	afterStep  string // what remains to do when step is done
-	ifEnded    string // what to do in place of step if Oracle has ended password logins
+	changePasswordStep      string // what a person has to do with guided, unless that is repairStep
+	mayBeLock               bool   // an unlock alone may be the repair
+	shortCause              string // takes the place of the causes if none of them fits
+	followUpStep            string // what remains to do when step is done
+	passwordLoginsEndedStep string // what to do in place of step if Oracle has ended password logins
 }
 
 // because returns a diagnosis with a cause, and nothing to do yet.
@@ -51,60 +51,60 @@ func because(cause string) diagnosis { return diagnosis{causes: []string{cause}}
 func (d diagnosis) do(step string, a action) diagnosis {
 	d.step = step
 	d.action = a
-	d.guided = ""
-	d.guidedStep = ""
-	d.afterStep = ""
+	d.changePasswordCommand = ""
+	d.changePasswordStep = ""
+	d.followUpStep = ""
 	return d
 }
 
-// then returns d with what remains to do after its step.
-func (d diagnosis) then(afterStep string) diagnosis {
-	d.afterStep = afterStep
+// withFollowUpStep returns d with what remains to do after its step.
+func (d diagnosis) withFollowUpStep(afterStep string) diagnosis {
+	d.followUpStep = afterStep
 	return d
 }
 
-// offer returns the step and the command of d as one warning. The purpose of the command is a condition for orRun.
-func (d diagnosis) offer(purpose string) string {
-	return Paragraph(d.step, d.afterStep, orRun(purpose, d.action))
+// alternativeRepairText returns the step and the command of d as one warning. The purpose of the command is a condition for offerCommandText.
+func (d diagnosis) alternativeRepairText(purpose string) string {
+	return Paragraph(d.step, d.followUpStep, offerCommandText(purpose, d.action))
 }
 
-// guidedBy returns d with the step that it has if change-password leads through it.
-func (d diagnosis) guidedBy(step string) diagnosis {
-	d.guidedStep = step
+// withChangePasswordStep returns d with the step that it has if change-password leads through it.
+func (d diagnosis) withChangePasswordStep(step string) diagnosis {
+	d.changePasswordStep = step
 	return d
 }
 
-// affecting returns d with the given effect on applications.
-func (d diagnosis) affecting(effect string) diagnosis {
+// withEffect returns d with the given effect on applications.
+func (d diagnosis) withEffect(effect string) diagnosis {
 	d.effect = effect
 	return d
 }
 
-// quoting returns d with the given quotation, unless it has one.
-func (d diagnosis) quoting(quote string) diagnosis {
+// withDefaultQuote returns d with the given quotation, unless it has one.
+func (d diagnosis) withDefaultQuote(quote string) diagnosis {
 	d.quote = cmp.Or(d.quote, quote)
 	return d
 }
 
-// after returns d with a more general cause in front.
-func (d diagnosis) after(cause string) diagnosis {
+// withLeadingCause returns d with a more general cause in front.
+func (d diagnosis) withLeadingCause(cause string) diagnosis {
 	d.causes = slices.Concat([]string{cause}, slices.DeleteFunc(slices.Clone(d.causes), func(c string) bool { return c == cause }))
 	return d
 }
 
-// keeping returns d with a cause that stays in the message, however long that is.
-func (d diagnosis) keeping(cause string) diagnosis {
-	d.kept = append(slices.Clip(d.kept), cause)
+// withRequiredCause returns d with a cause that stays in the message, however long that is.
+func (d diagnosis) withRequiredCause(cause string) diagnosis {
+	d.requiredCauses = append(slices.Clip(d.requiredCauses), cause)
 	return d
 }
 
 // caution returns d with a risk that a person has to know before the step. The step of change-password leaves room for a cause before it.
 func (d diagnosis) caution(risk string) diagnosis {
-	if d.guided == "" {
-		return d.after(risk).keeping(risk)
+	if d.changePasswordCommand == "" {
+		return d.withLeadingCause(risk).withRequiredCause(risk)
 	}
 	d.causes = slices.Insert(slices.Clone(d.causes), min(1, len(d.causes)), risk)
-	return d.keeping(risk)
+	return d.withRequiredCause(risk)
 }
 
 // note returns d with more notes at the end.
@@ -113,8 +113,8 @@ func (d diagnosis) note(notes ...string) diagnosis {
 	return d
 }
 
-// withRole returns d with a step that names the administrator, if an operator may not run the action.
-func (d diagnosis) withRole(mount shell.Mount) diagnosis {
+// withAdminRequiredNotice returns d with a step that names the administrator, if an operator may not run the action.
+func (d diagnosis) withAdminRequiredNotice(mount shell.Mount) diagnosis {
 	if mount.NeedsAdministrator(d.action.command) && d.step != "" && d.action.kind != enableSignerAction {
 		d.step += " The command needs a Vault administrator."
 	}
@@ -128,15 +128,15 @@ const (
 	reminderStep = "Change it with this command, before you do anything in Fusion."
 )
 
-// unlockToo follows the step of change-password if an unlock alone may be the repair.
-const unlockToo = "It also leads through an unlock."
+// unlockIncludedNote follows the step of change-password if an unlock alone may be the repair.
+const unlockIncludedNote = "It also leads through an unlock."
 
-// withoutAgent begins the warning that has the repair for people who cannot run change-password.
-const withoutAgent = "Without the agent: "
+// withoutAgentPrefix begins the warning that has the repair for people who cannot run change-password.
+const withoutAgentPrefix = "Without the agent: "
 
 // WarningsForAgent returns the warnings of a status that concern people who have the agent.
 func WarningsForAgent(warnings []string) []string {
-	return slices.DeleteFunc(slices.Clone(warnings), func(warning string) bool { return strings.HasPrefix(warning, withoutAgent) })
+	return slices.DeleteFunc(slices.Clone(warnings), func(warning string) bool { return strings.HasPrefix(warning, withoutAgentPrefix) })
 }
 
 // advice returns d as an Advice. The message has the effect, the risks, the quotation, the steps and the other warnings, and as many
@@ -144,27 +144,27 @@ func WarningsForAgent(warnings []string) []string {
 func (d diagnosis) advice() Advice {
 	// If change-password leads through the repair, it becomes the action, and the manual repair a warning.
 	var warnings []string
-	offersUnlock := d.guided != "" && d.guidedStep == "" && d.mayBeLock
-	if d.guided != "" {
+	offersUnlock := d.changePasswordCommand != "" && d.changePasswordStep == "" && d.mayBeLock
+	if d.changePasswordCommand != "" {
 		if d.action.kind != noAction {
-			warnings = append(warnings, withoutAgent+d.offer("To store the password"))
+			warnings = append(warnings, withoutAgentPrefix+d.alternativeRepairText("To store the password"))
 		}
-		d = d.do(cmp.Or(d.guidedStep, repairStep), run(d.guided))
+		d = d.do(cmp.Or(d.changePasswordStep, repairStep), plainAction(d.changePasswordCommand))
 	}
-	if d.ifEnded != "" && d.step != "" {
-		d.step = "Otherwise, " + clause(d.step)
+	if d.passwordLoginsEndedStep != "" && d.step != "" {
+		d.step = "Otherwise, " + lowerFirst(d.step)
 	}
 
 	// Fill the message with causes and then notes. What does not fit becomes a warning.
 	var causes, notes, others []string
 	var quote string
 	message := func(more ...string) string {
-		return Paragraph(slices.Concat([]string{d.effect}, causes, []string{quote, d.ifEnded, d.step, d.afterStep}, notes, more, others)...)
+		return Paragraph(slices.Concat([]string{d.effect}, causes, []string{quote, d.passwordLoginsEndedStep, d.step, d.followUpStep}, notes, more, others)...)
 	}
-	fits := func(text string) bool { return words(message(text)) <= usualWords }
+	fits := func(text string) bool { return wordCount(message(text)) <= softWordLimit }
 
-	for i, cause := range sentences(d.causes) {
-		if i == 0 || slices.Contains(d.kept, cause) || fits(cause) {
+	for i, cause := range nonEmptyTexts(d.causes) {
+		if i == 0 || slices.Contains(d.requiredCauses, cause) || fits(cause) {
 			causes = append(causes, cause)
 		} else {
 			warnings = append(warnings, cause)
@@ -172,14 +172,14 @@ func (d diagnosis) advice() Advice {
 	}
 
 	// The unlock, the other warnings and the quotation are counted only from here, so that they displace no caution.
-	others = d.others
+	others = d.otherWarnings
 	if offersUnlock {
-		notes = append(notes, unlockToo)
+		notes = append(notes, unlockIncludedNote)
 	}
 
 	// A long message loses its causes, the least general first. The reason of the status still names one.
-	for i := len(causes) - 1; i >= 0 && ownWords(message()) > longWords; i-- {
-		if !slices.Contains(d.kept, causes[i]) {
+	for i := len(causes) - 1; i >= 0 && wordCountOutsideBrackets(message()) > hardWordLimit; i-- {
+		if !slices.Contains(d.requiredCauses, causes[i]) {
 			warnings = append(warnings, causes[i])
 			causes = slices.Delete(causes, i, i+1)
 		}
@@ -189,26 +189,26 @@ func (d diagnosis) advice() Advice {
 	}
 
 	quote = d.quote
-	for _, note := range sentences(d.notes) {
-		hasCommand := strings.Contains(note, runs)
+	for _, note := range nonEmptyTexts(d.notes) {
+		hasCommand := strings.Contains(note, commandPrefix)
 		if fits(note) && !hasCommand {
 			notes = append(notes, note)
 		} else {
 			warnings = append(warnings, note)
 		}
 	}
-	return Advice{Message: message(), Action: d.action.command, Warnings: sentences(warnings)}
+	return Advice{Message: message(), Action: d.action.command, Warnings: nonEmptyTexts(warnings)}
 }
 
-func words(text string) int { return strings.Count(text, " ") + 1 }
+func wordCount(text string) int { return strings.Count(text, " ") + 1 }
 
-// ownWords is like words, but leaves out brackets. They quote a response of any length, which must not push its cause out of a message.
-func ownWords(text string) int { return words(brackets.ReplaceAllString(text, "")) }
+// wordCountOutsideBrackets is like words, but leaves out brackets. They quote a response of any length, which must not push its cause out of a message.
+func wordCountOutsideBrackets(text string) int { return wordCount(brackets.ReplaceAllString(text, "")) }
 
 var brackets = regexp.MustCompile(` \([^)]*\)`)
 
-// sentences returns the texts that are not empty.
-func sentences(texts []string) []string {
+// nonEmptyTexts returns the texts that are not empty.
+func nonEmptyTexts(texts []string) []string {
 	return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return text == "" })
 }
 
@@ -218,8 +218,8 @@ func sentence(clause string) string {
 	return string(unicode.ToUpper(first)) + clause[size:] + "."
 }
 
-// clause returns sentences without the capital letter at their beginning.
-func clause(sentences string) string {
+// lowerFirst returns sentences without the capital letter at their beginning.
+func lowerFirst(sentences string) string {
 	first, size := utf8.DecodeRuneInString(sentences)
 	return string(unicode.ToLower(first)) + sentences[size:]
 }

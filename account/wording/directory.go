@@ -22,9 +22,9 @@ func RightsAdvice(kind oracle.DirectoryKind) string {
 }
 
 // directoryTarget returns the directory's own user or client.
-func directoryTarget(d account.Directory) target {
+func directoryTarget(d account.Directory) commandTarget {
 	entry := "directories/" + d.Name
-	t := target{mount: d.Mount, entry: entry, reconcilePath: entry + "/reconcile", secretField: "password"}
+	t := commandTarget{mount: d.Mount, entryPath: entry, reconcilePath: entry + "/reconcile", secretField: "password"}
 	if d.Kind == oracle.IdentityDomain {
 		t.secretField = "client_secret"
 	}
@@ -42,7 +42,7 @@ type DirectoryStatus struct {
 // DirectoryStatusOf returns the status of a directory.
 func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout.Ledger, p account.Policy, now time.Time) DirectoryStatus {
 	var status DirectoryStatus
-	hold := lockout.HoldOf(l.HeldFor(d.ID), p.Limits, now)
+	hold := lockout.HoldOf(l.WithHoldScopedTo(d.ID), p.Limits, now)
 	status.State, status.HeldSince = h.ShownState(d, hold)
 	if h.StateOf(d) != account.DirectoryUnchecked {
 		status.LastSuccess = h.LastSuccess
@@ -50,11 +50,11 @@ func DirectoryStatusOf(d account.Directory, h account.DirectoryHealth, l lockout
 
 	diagnosed := diagnoseDirectory(d, h, status.State, hold, now)
 	if lockout.Allow(l, p.Limits, lockout.ByOperator, now).Denial == lockout.DenyRefusedInARow {
-		diagnosed = directoryInARow(diagnosed, d, h)
+		diagnosed = withDirectoryCountReset(diagnosed, d, h)
 	}
-	diagnosed = orDirectoryRemoved(diagnosed, d, status.State)
+	diagnosed = withDirectoryRemovalAdvice(diagnosed, d, status.State)
 	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(status.State))
-	status.Advice = diagnosed.withRole(d.Mount).advice()
+	status.Advice = diagnosed.withAdminRequiredNotice(d.Mount).advice()
 	return status
 }
 
@@ -67,8 +67,8 @@ func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, state acc
 
 	switch state {
 	case account.DirectoryOK:
-		if d.Password.InWarningPeriod(now) {
-			return directoryExpiring(d.Mount, d.Name, d.Password.Expiry, now)
+		if d.PasswordExpiry.InWarningPeriod(now) {
+			return directoryExpiring(d.Mount, d.Name, d.PasswordExpiry.Expiry, now)
 		}
 		return because("The directory works.")
 	case account.DirectoryUnchecked:
@@ -105,7 +105,7 @@ func directoryEffect(state account.DirectoryState) string {
 
 // DirectoryExpiryAdvice returns the advice for the own password of the named directory. The agent gives it before the status does.
 func DirectoryExpiryAdvice(mount shell.Mount, name string, expiry, now time.Time) Advice {
-	return directoryExpiring(mount, name, expiry, now).withRole(mount).advice()
+	return directoryExpiring(mount, name, expiry, now).withAdminRequiredNotice(mount).advice()
 }
 
 // directoryExpiring returns the diagnosis for a directory whose own password expires soon, or is past its date.
@@ -115,8 +115,8 @@ func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) di
 		verb = "expired"
 	}
 	return because(fmt.Sprintf("Rotations need the own password of the directory %s, which by its age %s on %s.", name, verb, clock.Stamp(expiry))).
-		affecting("Applications are not affected yet.").
-		do("Rotate it, or give the directory a policy that rotates it.", run(mount.Write("directories/"+name+"/rotate")))
+		withEffect("Applications are not affected yet.").
+		do("Rotate it, or give the directory a policy that rotates it.", plainAction(mount.Write("directories/"+name+"/rotate")))
 }
 
 // directoryRotating returns the diagnosis for a directory whose own password is being rotated.
@@ -124,7 +124,7 @@ func directoryRotating(d account.Directory) diagnosis {
 	open := because(fmt.Sprintf("A rotation of the password of %s is not finished (rotation_phase %s), so the engine does not use this directory.",
 		d.User, d.Phase))
 	if d.Phase == account.PhaseUnresolved {
-		return directoryTarget(d).resolved(open, true)
+		return directoryTarget(d).withUnresolvedRotationRepair(open, true)
 	}
 	return open.do("The engine finishes it by itself, or at once after a release.", directoryTarget(d).release())
 }
@@ -140,7 +140,7 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 	}
 
 	release := directoryTarget(d).release()
-	another := orRun("To store another one", directoryTarget(d).storeFile())
+	another := offerCommandText("To store another one", directoryTarget(d).storeFile())
 	if h.StateOf(d) != account.DirectoryRejected {
 		return because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.User, consequence)).
 			do("If the stored secret is right, release the hold.", release).
@@ -151,34 +151,34 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 	rejected := because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.User, detail, consequence))
 	step := "Store the right secret."
 	switch {
-	case d.Kind != oracle.FusionDirectory, d.Password.Expired(now), d.PasswordsMayHaveEnded:
-	case hold.Refused <= 1:
+	case d.Kind != oracle.FusionDirectory, d.PasswordExpiry.Expired(now), d.PasswordsMayHaveEnded:
+	case hold.RefusedLogins <= 1:
 		return rejected.do("Unless somebody has changed that password, release the hold.", release).note(another)
 	default:
 		step = "If the whole pod was failing, release the hold when it works. Otherwise, store the right secret."
 	}
-	return rejected.do(step, directoryTarget(d).store()).note(orRun("If the stored one is right", release))
+	return rejected.do(step, directoryTarget(d).store()).note(offerCommandText("If the stored one is right", release))
 }
 
-// orDirectoryRemoved returns diagnosed with the repair for a pod without password logins, if the directory's
+// withDirectoryRemovalAdvice returns diagnosed with the repair for a pod without password logins, if the directory's
 // own logins may fail for that reason.
-func orDirectoryRemoved(diagnosed diagnosis, d account.Directory, state account.DirectoryState) diagnosis {
+func withDirectoryRemovalAdvice(diagnosed diagnosis, d account.Directory, state account.DirectoryState) diagnosis {
 	loginsFail := (state == account.DirectoryHeld || state == account.DirectoryRejected) && !d.Rotating
 	if loginsFail && d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
-		diagnosed.ifEnded = "If Oracle has ended password logins, remove this directory from its integrations, and delete it."
+		diagnosed.passwordLoginsEndedStep = "If Oracle has ended password logins, remove this directory from its integrations, and delete it."
 		return diagnosed.note("A directory of the type identity_domain needs no password.")
 	}
 	return diagnosed
 }
 
-// directoryInARow returns diagnosed with the repair for a directory whose last lockout.MaxInARow logins have failed.
-func directoryInARow(diagnosed diagnosis, d account.Directory, h account.DirectoryHealth) diagnosis {
-	release := directoryTarget(d).releaseFromZero()
+// withDirectoryCountReset returns diagnosed with the repair for a directory whose last lockout.MaxInARow logins have failed.
+func withDirectoryCountReset(diagnosed diagnosis, d account.Directory, h account.DirectoryHealth) diagnosis {
+	release := directoryTarget(d).releaseWithCountReset()
 	passwordMayBeWrong := d.Kind == oracle.FusionDirectory && h.StateOf(d) == account.DirectoryRejected && !d.Rotating
 	if !passwordMayBeWrong {
-		return diagnosed.do(inARowStep, release)
+		return diagnosed.do(countResetStep, release)
 	}
 
-	return diagnosed.do(sentence(resetCount+", then enter that password"), directoryTarget(d).adopt(countReset)).
-		note(orRun("If the stored password is right after all", release))
+	return diagnosed.do(sentence(resetCountClause+", then enter that password"), directoryTarget(d).adopt(countResetField)).
+		note(offerCommandText("If the stored password is right after all", release))
 }

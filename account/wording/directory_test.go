@@ -42,7 +42,7 @@ func TestActionForRejectedDirectory(t *testing.T) {
 	}{
 		"the first rejection": {account.Directory{Kind: oracle.FusionDirectory}, 1, release},
 		"the second":          {account.Directory{Kind: oracle.FusionDirectory}, 2, store},
-		"an expired password": {account.Directory{Kind: oracle.FusionDirectory, Password: account.PasswordAge{Expiry: now}}, 1, store},
+		"an expired password": {account.Directory{Kind: oracle.FusionDirectory, PasswordExpiry: account.ExpiryTimes{Expiry: now}}, 1, store},
 		"near the deadline":   {account.Directory{Kind: oracle.FusionDirectory, PasswordsMayHaveEnded: true}, 1, store},
 		"an identity domain":  {account.Directory{Kind: oracle.IdentityDomain}, 1, store},
 	} {

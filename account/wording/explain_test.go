@@ -225,7 +225,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 func aged(s *account.Snapshot) { s.Policy.PasswordMaxAge = time.Minute }
 
 // asStandby makes the account the standby of a pair.
-func asStandby(s *account.Snapshot) { s.Integration.Rotation.Standby = true }
+func asStandby(s *account.Snapshot) { s.Integration.Rotation.IsStandbyAccount = true }
 
 // refusalsOfOtherPassword attributes all charges to a password that was never stored.
 func refusalsOfOtherPassword(s *account.Snapshot) {
@@ -268,7 +268,7 @@ func TestDenied(t *testing.T) {
 		lockout.DenyRefusedInARow:      "`vault write MOUNT/reconcile/gl action=release count_reset=true`",
 		lockout.DenyPasswordReplaced:   "a rotation replaced this password on 2026-03-02T07:00:00Z",
 	} {
-		decision := lockout.Decision{Denial: denial, Until: until, Since: until}
+		decision := lockout.Decision{Denial: denial, Until: until, PasswordReplacedAt: until}
 		if got := wording.DenialTextFor((account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}), decision, account.SideCurrent); !strings.Contains(got, says) {
 			t.Errorf("%s: %q", denial, got)
 		}
@@ -295,14 +295,16 @@ func stoppedBy(why account.RotationFailure, detail string) []accounttest.Change 
 	}
 }
 
-func standbyHasPrevious(s *account.Snapshot) { s.Standby.Integration.Rotation.Previous = true }
+func standbyHasPrevious(s *account.Snapshot) {
+	s.Standby.Integration.Rotation.HasPreviousPassword = true
+}
 
 func TestRotationMessages(t *testing.T) {
 	t.Parallel()
 	unresolved, unverified := accounttest.InPhase(account.PhaseUnresolved), accounttest.InPhase(account.PhaseUnverified)
-	previous := withRotation(func(r *account.RotationStatus) { r.Previous = true })
+	previous := withRotation(func(r *account.RotationStatus) { r.HasPreviousPassword = true })
 	kept := withRotation(func(r *account.RotationStatus) { r.Candidates = 1 })
-	served := withRotation(func(r *account.RotationStatus) { r.Served = true })
+	served := withRotation(func(r *account.RotationStatus) { r.NewPasswordServed = true })
 	refusedOnce := withRotation(func(r *account.RotationStatus) { r.Refusals, r.RefusedAt = 1, accounttest.Start.Add(150*time.Minute) })
 
 	refused := accounttest.WithLogin(account.LoginRefused)
@@ -409,7 +411,9 @@ func TestRotationMessages(t *testing.T) {
 		"refused, and being replaced": {
 			[]accounttest.Change{
 				accounttest.WithRefusals(1), accounttest.WithView(accounttest.Counted(0)), accounttest.InPhase(account.PhaseSent),
-				withRotation(func(r *account.RotationStatus) { r.Deadline = accounttest.Start.Add(accounttest.Shortly + time.Second) }),
+				withRotation(func(r *account.RotationStatus) {
+					r.SendDeadline = accounttest.Start.Add(accounttest.Shortly + time.Second)
+				}),
 			},
 			[]string{"wait for its result. <>"},
 			"MFA",
@@ -437,7 +441,7 @@ func TestRotationMessages(t *testing.T) {
 // The message says whether an operator or the engine renews the password.
 func TestExpiringPasswordMessages(t *testing.T) {
 	t.Parallel()
-	way := withRotation(func(r *account.RotationStatus) { r.Method, r.KnownUser = account.MethodDirectory, true })
+	way := withRotation(func(r *account.RotationStatus) { r.Method, r.AnyPasswordWorked = account.MethodDirectory, true })
 	monthly := func(s *account.Snapshot) {
 		accounttest.RotatesMonthly(s)
 		s.Integration.BecameCurrent = accounttest.Start.Add(55 * account.Day)
@@ -453,7 +457,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 		"the engine, but only after it": {
 			[]accounttest.Change{monthly, func(s *account.Snapshot) {
 				s.Policy.RotationPeriod = 300 * account.Day
-				s.Integration.Rotation.Own = true
+				s.Integration.Rotation.PasswordGenerated = true
 			}},
 			"<vault write -f erp/rotate/gl>",
 		},
@@ -496,7 +500,7 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 				continue // this failure cannot occur without a directory
 			}
 
-			words := wording.RefusedToRotate(account.Integration{Name: "gl", Directory: directory}, why)
+			words := wording.RotationNotStartedText(account.Integration{Name: "gl", Directory: directory}, why)
 			first := []rune(words + " ")[0]
 			switch {
 			case words == "":
@@ -511,7 +515,7 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 			}
 
 			seen[words] = why
-			words += wording.FailureAdvice(account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}, why, directory)
+			words += wording.RotationFailureAdvice(account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}, why, directory)
 			if directory != "" && !strings.Contains(words, expectedAdvice[why]) {
 				t.Errorf("%s does not name %q: %q", why, expectedAdvice[why], words)
 			}
@@ -545,7 +549,7 @@ func TestUnverifiedRotationPromisesNoLoginThatTheGuardDenies(t *testing.T) {
 	stopped := func(s *account.Snapshot) {
 		s.Ledger = accounttest.Spent(accounttest.EngineUnanswered)
 		s.Ledger.ReaderFailures = 3
-		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, Served: true, Begun: accounttest.Start}
+		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, NewPasswordServed: true, Begun: accounttest.Start}
 	}
 	checkMessages(t, map[string]messageCase{
 		"a fusion directory": {[]accounttest.Change{accounttest.WithDirectory, stopped}, []string{"action=release>"}, "The engine logs in"},

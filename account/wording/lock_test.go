@@ -16,7 +16,7 @@ func TestAdviceDoesNotNameLockThatHasEnded(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.EndedLock(lockout.Ledger{})
 	accounttest.WithToken()(&s)
-	s.Usage.Token = now
+	s.Usage.TokenReadAt = now
 	if v := wording.Explain(s, now); v.Reason != account.ReasonPasswordTrouble || strings.Contains(v.Message, "is locked") {
 		t.Errorf("got %s: %s", v.Reason, v.Message)
 	}
@@ -42,7 +42,7 @@ func TestVerdictChangesWhenLockExpires(t *testing.T) {
 func TestAssumedEndOfLockIsNotPromised(t *testing.T) {
 	t.Parallel()
 	view, s := accounttest.LockEndingAfter(time.Hour), accounttest.Snapshot()
-	view.Rules = oracle.Rules{}
+	view.Rules = oracle.PasswordAndLockRules{}
 	accounttest.WithView(view)(&s)
 	for _, after := range []time.Duration{3 * time.Hour, 25 * time.Hour} {
 		v := wording.Explain(s, accounttest.Start.Add(after))

@@ -14,7 +14,7 @@ const (
 	FileTransferAdvice = "If the user only imports and exports files, send modules=GL probes='GL=11.13.18.05/erpintegrations?limit=1'."
 )
 
-func modulesIn(findings []oracle.Finding, result oracle.ModuleResult) string {
+func moduleNamesWithResult(findings []oracle.Finding, result oracle.ModuleResult) string {
 	var names []string
 	for _, f := range findings {
 		if f.Result == result {
@@ -40,16 +40,16 @@ func ForbiddenModules(findings []oracle.Finding) string {
 	return strings.Join(missing, "; ")
 }
 
-// MissingPrivileges lists the modules that answer 403, followed by Oracle's words and the repair. It returns "" if there are none.
-func MissingPrivileges(findings []oracle.Finding) string {
+// MissingPrivilegesAdvice lists the modules that answer 403, followed by Oracle's words and the repair. It returns "" if there are none.
+func MissingPrivilegesAdvice(findings []oracle.Finding) string {
 	if missing := ForbiddenModules(findings); missing != "" {
 		return Paragraph(missing+".", QuoteForbidden(findings), strings.TrimSuffix(sentence(privilegeAdvice), "."))
 	}
 	return ""
 }
 
-// LackText describes what an account lacks, as in "gets no rows from GL (General Ledger)".
-func LackText(findings []oracle.Finding) string {
+// MissingAccessText describes what an account lacks, as in "gets no rows from GL (General Ledger)".
+func MissingAccessText(findings []oracle.Finding) string {
 	var parts []string
 	add := func(lack, modules string) {
 		if modules != "" {
@@ -58,26 +58,26 @@ func LackText(findings []oracle.Finding) string {
 	}
 
 	add("has no privilege for ", ForbiddenModules(findings))
-	add("gets no rows from ", modulesIn(findings, oracle.Empty))
-	add("finds no resource for ", modulesIn(findings, oracle.Missing))
-	add("gets no usable response from ", modulesIn(findings, oracle.ModuleInError))
+	add("gets no rows from ", moduleNamesWithResult(findings, oracle.Empty))
+	add("finds no resource for ", moduleNamesWithResult(findings, oracle.Missing))
+	add("gets no usable response from ", moduleNamesWithResult(findings, oracle.ModuleInError))
 	return strings.Join(parts, ", and ")
 }
 
 func (t messageInput) moduleForbidden() diagnosis {
 	return because(fmt.Sprintf("%s has no privilege for %s.", t.Integration.Username, ForbiddenModules(t.record.Modules))).
-		quoting(QuoteForbidden(t.record.Modules)).
+		withDefaultQuote(QuoteForbidden(t.record.Modules)).
 		do(sentence(privilegeAdvice), t.checkCommand())
 }
 
 func (t messageInput) allModulesForbidden() diagnosis {
 	answers := "Every selected module returns 403"
-	if missing := modulesIn(t.record.Modules, oracle.Missing); missing != "" {
+	if missing := moduleNamesWithResult(t.record.Modules, oracle.Missing); missing != "" {
 		answers = "This pod has no REST resource for " + missing + ", and every other selected module returns 403"
 	}
 	return because(fmt.Sprintf("%s: %s has no privilege for %s.",
 		answers, t.Integration.Username, ForbiddenModules(t.record.Modules))).
-		quoting(QuoteForbidden(t.record.Modules)).
+		withDefaultQuote(QuoteForbidden(t.record.Modules)).
 		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
 }
 
@@ -109,15 +109,15 @@ func failedModules(findings []oracle.Finding) string {
 	var failed []string
 	for _, f := range findings {
 		if f.Result == oracle.ModuleInError {
-			cause := oracle.SurveyResult{Cause: oracle.Answer{HTTPStatus: f.HTTPStatus, Detail: f.Detail}, Probe: f.Probe}
+			cause := oracle.SurveyResult{Cause: oracle.Answer{HTTPStatus: f.HTTPStatus, Detail: f.Detail}, CauseProbe: f.Probe}
 			failed = append(failed, fmt.Sprintf("%s gave no usable response (%s)", moduleName(f.Module), account.CauseText(cause)))
 		}
 	}
 	return strings.Join(failed, ", and ")
 }
 
-// ModuleErrors describes the modules that gave no usable answer, followed by the next step. It returns "" if there are none.
-func ModuleErrors(findings []oracle.Finding) string {
+// ModuleErrorsAdvice describes the modules that gave no usable answer, followed by the next step. It returns "" if there are none.
+func ModuleErrorsAdvice(findings []oracle.Finding) string {
 	if failed := failedModules(findings); failed != "" {
 		return failed + ": " + moduleErrorAdvice
 	}

@@ -10,28 +10,28 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// shown returns a sentence about the user from the directory's last report.
-func shown(clause string) string { return "The directory shows that " + clause + "." }
+// directoryShowsText returns a sentence about the user from the directory's last report.
+func directoryShowsText(clause string) string { return "The directory shows that " + clause + "." }
 
 func (t messageInput) locked() diagnosis {
 	status, _, _ := t.UserStatus()
-	lock := t.Integration.Username + " is locked" + lockText(t.Snapshot, status)
+	lock := t.Integration.Username + " is locked" + lockCauseClause(t.Snapshot, status)
 	if !lockout.LockedByLogins(status) {
-		return t.reopened(lock, "find out why it was locked, unlock the user")
+		return t.diagnoseLockedOrInactive(lock, "find out why it was locked, unlock the user")
 	}
-	if ended := t.howPasswordEnded(); ended != "" {
-		return t.withEndedPasswordRepair(because(lock + ", probably because " + ended + "."))
+	if ended := t.obsoletePasswordCause(); ended != "" {
+		return t.withObsoletePasswordRepair(because(lock + ", probably because " + ended + "."))
 	}
 
 	var ending string
 	switch end := t.Ledger.LockEnds(); {
-	case end.IsZero(), status.Rules == oracle.Rules{}: // without the rules, the end is only assumed
+	case end.IsZero(), status.Rules == oracle.PasswordAndLockRules{}: // without the rules, the end is only assumed
 	case t.now.Before(end):
 		ending = "By the domain's rules, the lock ends on " + clock.Stamp(end) + "."
 	case !t.verdict.AboutTokens():
 		ending = "By the domain's rules, the lock ended on " + clock.Stamp(end) + ", but Oracle rejected a later login."
 	}
-	return t.reopened(lock, "correct the application with a wrong password, unlock the user").note(ending)
+	return t.diagnoseLockedOrInactive(lock, "correct the application with a wrong password, unlock the user").note(ending)
 }
 
 func (t messageInput) inactive() diagnosis {
@@ -39,14 +39,14 @@ func (t messageInput) inactive() diagnosis {
 	if t.Ledger.ReaderFailures > 0 { // the engine drops those after an activation, but Oracle's count stays
 		steps = "activate the user, lock and unlock it"
 	}
-	return t.reopened(t.Integration.Username+" is not active: suspended or, on some pods, locked", steps)
+	return t.diagnoseLockedOrInactive(t.Integration.Username+" is not active: suspended or, on some pods, locked", steps)
 }
 
-// reopened returns the diagnosis for a problem that the directory reports, with steps that open the account in Oracle. Its action is a
+// diagnoseLockedOrInactive returns the diagnosis for a problem that the directory reports, with steps that open the account in Oracle. Its action is a
 // check, which asks the directory, and sends no login before unlock_delay is over.
-func (t messageInput) reopened(problem, steps string) diagnosis {
-	if ended := t.howPasswordEnded(); ended != "" {
-		return t.withEndedPasswordRepair(because(problem + ", and " + ended + "."))
+func (t messageInput) diagnoseLockedOrInactive(problem, steps string) diagnosis {
+	if ended := t.obsoletePasswordCause(); ended != "" {
+		return t.withObsoletePasswordRepair(because(problem + ", and " + ended + "."))
 	}
 
 	d := because(problem + ".")
@@ -59,24 +59,24 @@ func (t messageInput) reopened(problem, steps string) diagnosis {
 	} else {
 		steps += ", and run a check"
 	}
-	return t.whileStopped(d, steps, t.checkCommand()).note(t.earlyReleaseNote())
+	return t.withStepsWhileAppsStopped(d, steps, t.checkCommand()).note(t.earlyReleaseNote())
 }
 
 func (t messageInput) mustChange() diagnosis {
-	return t.changedAtSignIn(because(t.Integration.Username + " must change the password by signing in to Fusion."))
+	return t.withMustChangeRepair(because(t.Integration.Username + " must change the password by signing in to Fusion."))
 }
 
-// changedAtSignIn returns d with the repair for a password that Oracle wants changed.
-func (t messageInput) changedAtSignIn(d diagnosis) diagnosis {
+// withMustChangeRepair returns d with the repair for a password that Oracle wants changed.
+func (t messageInput) withMustChangeRepair(d diagnosis) diagnosis {
 	// Some domains demand a change of each password that a directory has set, which shows as a rotation that no login verifies.
 	if r := t.Integration.Rotation; t.prefersRotation() && r.Phase != account.PhaseUnverified && r.Error != account.NotProved {
-		return t.renewedNow(d)
+		return t.withExpiredPasswordRepair(d)
 	}
-	return t.orRotated(t.byHand(d, t.unlockStep()+"sign in as that user, "+setAndStore, t.storeCommand()))
+	return t.withRotationAlternative(t.withManualPasswordRepair(d, t.unlockStep()+"sign in as that user, "+setAndStore, t.storeCommand()))
 }
 
 func (t messageInput) reportedExpired() diagnosis {
-	return t.renewedNow(because("The password of " + t.Integration.Username + " has expired."))
+	return t.withExpiredPasswordRepair(because("The password of " + t.Integration.Username + " has expired."))
 }
 
 // usernameAdvice is the repair for a user that the directory does not know. A write of another user name needs the password.
@@ -84,10 +84,10 @@ const usernameAdvice = "write username as Fusion spells it, with replace_user=tr
 
 // noSuchUser returns the diagnosis for a user that the directory does not know. A name that has logged in before is not misspelt.
 func (t messageInput) noSuchUser() diagnosis {
-	if i := t.Integration; i.Rotation.KnownUser && t.record.Login == account.LoginRefused {
+	if i := t.Integration; i.Rotation.AnyPasswordWorked && t.record.LastLoginResult == account.LoginRefused {
 		d := because(fmt.Sprintf("The directory %s does not know the user %s, which was probably deleted, or else renamed.", i.Directory, i.Username))
-		return t.byHand(d, "create the user again in Fusion with its roles, and store its password", t.target().adopt()).
-			guidedBy(repairStep + " When it says to set the password, create the user again, with its roles.").
+		return t.withManualPasswordRepair(d, "create the user again in Fusion with its roles, and store its password", t.target().adopt()).
+			withChangePasswordStep(repairStep + " When it says to set the password, create the user again, with its roles.").
 			note("If the user was renamed, " + usernameAdvice + ".")
 	}
 
@@ -97,8 +97,8 @@ func (t messageInput) noSuchUser() diagnosis {
 
 func (t messageInput) setBySomebodyElse() diagnosis {
 	status, _, _ := t.UserStatus()
-	d := because(fmt.Sprintf("%s set another password for %s on %s.", setBy(t.Snapshot), t.Integration.Username, clock.Stamp(status.PasswordSet)))
-	return t.changedElsewhere(d).note(t.otherPasswordsNote(true))
+	d := because(fmt.Sprintf("%s set another password for %s on %s.", passwordSetterText(t.Snapshot), t.Integration.Username, clock.Stamp(status.PasswordSetAt)))
+	return t.withChangedElsewhereRepair(d).note(t.tryKnownPasswordsNote(true))
 }
 
 func (t messageInput) wrongPassword() diagnosis {
@@ -106,8 +106,8 @@ func (t messageInput) wrongPassword() diagnosis {
 		return t.refused()
 	}
 
-	d := because(t.rejects() + ", and the directory shows no other problem, so the password is probably wrong.")
-	return t.unexplained(d).note(t.otherPasswordsNote(false), lookAlikeNote)
+	d := because(t.loginRejectedClause() + ", and the directory shows no other problem, so the password is probably wrong.")
+	return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false), otherRefusalCausesNote)
 }
 
 func (t messageInput) foreignLogins() diagnosis {
@@ -115,12 +115,12 @@ func (t messageInput) foreignLogins() diagnosis {
 		return because("The engine sends no login.") // unblocked adds the repair
 	}
 	return because(fmt.Sprintf("Oracle rejected %s of %s that the engine did not send.",
-		refusedLogins(account.ForeignFailureCount(t.record)), t.Integration.Username)).
+		loginCountText(account.ForeignFailureCount(t.record)), t.Integration.Username)).
 		do("Find the application that sends an old or wrong password before it locks the account.", action{})
 }
 
-// setBy returns the subject of a sentence that says who may have changed the password in Oracle.
-func setBy(s account.Snapshot) string {
+// passwordSetterText returns the subject of a sentence that says who may have changed the password in Oracle.
+func passwordSetterText(s account.Snapshot) string {
 	switch r := s.Integration.Rotation; {
 	case r.Candidates > 0:
 		return "Somebody, or a rotation whose result was lost,"
@@ -130,9 +130,9 @@ func setBy(s account.Snapshot) string {
 	return "Somebody"
 }
 
-// withDirectory returns d with a note if the integration's directory is of no use at present. If d has no action, it becomes reading the
+// withDirectoryProblemNote returns d with a note if the integration's directory is of no use at present. If d has no action, it becomes reading the
 // directory's own advice.
-func (t messageInput) withDirectory(d diagnosis) diagnosis {
+func (t messageInput) withDirectoryProblemNote(d diagnosis) diagnosis {
 	directory := t.Integration.Directory
 	if directory == "" || t.verdict.State == account.StatePaused {
 		return d
@@ -140,17 +140,17 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 
 	status, fresh := t.Ledger.FreshStatus()
 	switch {
-	case t.Integration.NotServed != nil && t.verdict.Reason == account.ReasonConfigurationTrouble: // d has that cause
+	case t.Integration.NotServedErr != nil && t.verdict.Reason == account.ReasonConfigurationTrouble: // d has that cause
 		return d
-	case t.Integration.NotServed != nil:
-		return d.note(excludedByDirectory(t.Snapshot))
+	case t.Integration.NotServedErr != nil:
+		return d.note(excludedAccountText(t.Snapshot))
 	case t.Integration.DirectoryState == account.DirectoryRejected:
 		d = d.note(fmt.Sprintf("Oracle rejects the login of the directory %s.", directory))
 	case t.record.DirectorySilent && t.Integration.DirectoryState == account.DirectoryForbidden:
 		d = d.note(fmt.Sprintf("The directory %s lacks the rights to look users up.", directory))
 	case t.record.DirectorySilent:
 		d = d.note(fmt.Sprintf("The directory %s did not respond at the last check.", directory))
-	case fresh && status.Found == oracle.No && t.record.Login == account.LoginAccepted:
+	case fresh && status.Found == oracle.No && t.record.LastLoginResult == account.LoginAccepted:
 		return d.note(fmt.Sprintf("The directory %s does not know this user, so it does not help here: name the directory that does.", directory))
 	default:
 		return d
@@ -162,13 +162,13 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 	case d.action.kind == noAction && d.step == "":
 		d.action = read
 	case d.action.kind != readDirectoryAction:
-		d = d.note(orRun("To see what the directory needs", read))
+		d = d.note(offerCommandText("To see what the directory needs", read))
 	}
 	return d
 }
 
-// DirectoryText returns the directory's explanation of a failed or denied login as a sentence, or "" if it has none.
-func DirectoryText(l lockout.Ledger) string {
+// ObservedRefusalCauseText returns the directory's explanation of a failed or denied login as a sentence, or "" if it has none.
+func ObservedRefusalCauseText(l lockout.Ledger) string {
 	status, fresh := l.FreshStatus()
 	if !fresh {
 		return ""
@@ -178,13 +178,13 @@ func DirectoryText(l lockout.Ledger) string {
 	case status.Found == oracle.No:
 		return "The directory does not know this user."
 	case status.Locked == oracle.Yes:
-		return shown("the account is locked")
+		return directoryShowsText("the account is locked")
 	case status.Active == oracle.No:
-		return shown("the account is not active")
+		return directoryShowsText("the account is not active")
 	case status.MustChange == oracle.Yes:
-		return shown("the password must be changed first")
+		return directoryShowsText("the password must be changed first")
 	case status.Expired == oracle.Yes:
-		return shown("the password has expired")
+		return directoryShowsText("the password has expired")
 	case account.BlamesPassword(status):
 		return "The directory shows no other problem, so the password is probably wrong."
 	}
@@ -192,8 +192,8 @@ func DirectoryText(l lockout.Ledger) string {
 	return ""
 }
 
-// lockText returns the words after "is locked" that name the cause of a lock, or "" if the directory names none.
-func lockText(s account.Snapshot, status oracle.UserStatus) string {
+// lockCauseClause returns the words after "is locked" that name the cause of a lock, or "" if the directory names none.
+func lockCauseClause(s account.Snapshot, status oracle.UserStatus) string {
 	switch status.LockReason {
 	case oracle.LockedByPassword:
 		if own := s.Ledger.RefusedLogins(); own > 0 {
@@ -210,7 +210,7 @@ func lockText(s account.Snapshot, status oracle.UserStatus) string {
 	return ""
 }
 
-func refusedLogins(n int) string {
+func loginCountText(n int) string {
 	if n == 1 {
 		return "1 login"
 	}

@@ -14,13 +14,13 @@ import (
 // otherWarnings returns a sentence for each further warning, if the verdict is a warning.
 func (t messageInput) otherWarnings() (sentences []string) {
 	for _, v := range t.OtherWarnings(t.verdict, t.now) {
-		sentences = append(sentences, inputFor(t.Snapshot, v, t.now).inBrief()+" too.")
+		sentences = append(sentences, inputFor(t.Snapshot, v, t.now).shortWarningText()+" too.")
 	}
 	return sentences
 }
 
-// inBrief returns a clause without a full stop that names the verdict's warning.
-func (t messageInput) inBrief() string {
+// shortWarningText returns a clause without a full stop that names the verdict's warning.
+func (t messageInput) shortWarningText() string {
 	switch t.verdict.Reason { //nolint:exhaustive // the others are critical, or always come first
 	case account.ReasonForeignFailedLogins:
 		return "Logins of another application fail"
@@ -31,11 +31,11 @@ func (t messageInput) inBrief() string {
 	case account.ReasonHostNotAllowed:
 		return "The host is missing from allowed_hosts"
 	case account.ReasonModuleForbidden:
-		return "A privilege is missing for the module " + modulesIn(t.record.Modules, oracle.NoPrivilege)
+		return "A privilege is missing for the module " + moduleNamesWithResult(t.record.Modules, oracle.NoPrivilege)
 	case account.ReasonModuleNotFound:
-		return "The pod lacks the module " + modulesIn(t.record.Modules, oracle.Missing)
+		return "The pod lacks the module " + moduleNamesWithResult(t.record.Modules, oracle.Missing)
 	case account.ReasonModuleError:
-		return "The module " + modulesIn(t.record.Modules, oracle.ModuleInError) + " returns errors"
+		return "The module " + moduleNamesWithResult(t.record.Modules, oracle.ModuleInError) + " returns errors"
 	case account.ReasonExpiring:
 		return "The password expires soon"
 	case account.ReasonPastMaxAge:
@@ -51,7 +51,7 @@ func (t messageInput) inBrief() string {
 	case account.ReasonTokenTrouble:
 		return "Tokens fail"
 	case account.ReasonConfigurationTrouble:
-		if len(t.Violations) == 0 && t.DirectoryPassword.InWarningPeriod(t.now) {
+		if len(t.ValidationMessages) == 0 && t.DirectoryPassword.InWarningPeriod(t.now) {
 			return "The directory's password expires soon"
 		}
 		return "The configuration has a problem"

@@ -22,7 +22,7 @@ func TestMessageNamesEveryWarningOfThePassword(t *testing.T) {
 	rotatesInTime := func(s *account.Snapshot) {
 		s.Policy.RotateBeforeExpiry = 2 * account.Day
 		s.Integration.BecameCurrent = accounttest.Start
-		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, KnownUser: true}
+		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, AnyPasswordWorked: true}
 	}
 	paused := func(s *account.Snapshot) {
 		s.Integration.PausedUntil = now.Add(account.Day)
@@ -54,12 +54,12 @@ func TestEarlierOfTwoProblemsIsShownAndNamesLaterWarning(t *testing.T) {
 	now := accounttest.Start.Add(account.Day)
 	tokens := func(read time.Time, change func(*account.Record)) accounttest.Change {
 		return func(s *account.Snapshot) {
-			s.Usage.Token = read
+			s.Usage.TokenReadAt = read
 			change(&s.Token.Record)
 		}
 	}
 
-	refuse := func(r *account.Record) { r.Login = account.LoginRefused }
+	refuse := func(r *account.Record) { r.LastLoginResult = account.LoginRefused }
 	problems := []struct {
 		reason account.Reason
 		change accounttest.Change
@@ -77,9 +77,9 @@ func TestEarlierOfTwoProblemsIsShownAndNamesLaterWarning(t *testing.T) {
 		}},
 		{"standby_trouble", accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))},
 		{"token_trouble", tokens(time.Time{}, refuse)},
-		{"configuration_trouble", func(s *account.Snapshot) { s.Violations = []string{"A rule is broken."} }},
+		{"configuration_trouble", func(s *account.Snapshot) { s.ValidationMessages = []string{"A rule is broken."} }},
 		{"rotation_unconfirmed", func(s *account.Snapshot) {
-			s.Integration.Rotation.Phase, s.Integration.Rotation.Deadline = account.PhaseSent, now
+			s.Integration.Rotation.Phase, s.Integration.Rotation.SendDeadline = account.PhaseSent, now
 		}},
 		{"storage_failing", accounttest.WithFailingStorage},
 	}

@@ -29,7 +29,7 @@ func (t messageInput) canRotate() bool {
 	if t.RotationFutile(t.now) && r.Phase != account.PhaseUnverified { // a rotation that has begun must still be finished
 		return false
 	}
-	return t.Integration.Rotatable() && (r.Method == account.MethodDirectory || t.EffectiveRecord().Login == account.LoginAccepted)
+	return t.Integration.Rotatable() && (r.Method == account.MethodDirectory || t.EffectiveRecord().LastLoginResult == account.LoginAccepted)
 }
 
 // prefersRotation reports whether a rotation is the repair for a password that has to be replaced.
@@ -41,8 +41,8 @@ func (t messageInput) prefersRotation() bool {
 	return t.canRotate() && t.ApplicationsFollowRotations() && r.Error != account.PolicyRefused
 }
 
-// rotated returns d with a rotation as its action, or with the repair that must precede one.
-func (t messageInput) rotated(d diagnosis, step string) diagnosis {
+// withRotationRepair returns d with a rotation as its action, or with the repair that must precede one.
+func (t messageInput) withRotationRepair(d diagnosis, step string) diagnosis {
 	i := t.Integration
 	record := t.EffectiveRecord()
 	switch lacking := t.StandbyLacks(); {
@@ -51,12 +51,12 @@ func (t messageInput) rotated(d diagnosis, step string) diagnosis {
 	case t.Standby != nil && i.Rotation.Phase == account.PhaseUnverified:
 		step = "Finish the rotation that has begun, because no password can be stored before it ends."
 	case len(lacking) > 0:
-		return t.standbyLacking(d, lacking)
-	case record.Login == account.LoginAccepted && record.Failures > 0:
+		return t.withStandbyAccessRepair(d, lacking)
+	case record.LastLoginResult == account.LoginAccepted && record.Failures > 0:
 		return d.do("Check it again when the pod responds, because no login could verify a rotation now.", t.checkCommand())
 	}
 
-	return t.standbyRepaired(d.do(step, rotateCommand(t.Snapshot)))
+	return t.withStandbyRepairFirst(d.do(step, rotateCommand(t.Snapshot)))
 }
 
 // directoryNeedsRepair reports whether Oracle turns the directory away. An outage rejects a fusion directory along with its users.
@@ -64,13 +64,13 @@ func (t messageInput) directoryNeedsRepair() bool {
 	return t.Integration.DirectoryState == account.DirectoryRejected || t.Integration.DirectoryState == account.DirectoryForbidden
 }
 
-// orRotated returns d with a rotation as another repair, if one is possible.
-func (t messageInput) orRotated(d diagnosis) diagnosis {
-	return t.orRotatedIf(d, "To let the engine set a new password")
+// withRotationAlternative returns d with a rotation as another repair, if one is possible.
+func (t messageInput) withRotationAlternative(d diagnosis) diagnosis {
+	return t.withRotationAlternativeIf(d, "To let the engine set a new password")
 }
 
-// orRotatedIf is like orRotated, and offers the rotation under the given condition.
-func (t messageInput) orRotatedIf(d diagnosis, condition string) diagnosis {
+// withRotationAlternativeIf is like withRotationAlternative, and offers the rotation under the given condition.
+func (t messageInput) withRotationAlternativeIf(d diagnosis, condition string) diagnosis {
 	if !t.canRotate() {
 		return d
 	}
@@ -79,30 +79,30 @@ func (t messageInput) orRotatedIf(d diagnosis, condition string) diagnosis {
 	if t.Integration.Rotation.Pair {
 		ended = "the standby's password"
 	}
-	return d.note(orRun(condition+", after which applications with a copy of "+ended+" fail", rotateCommand(t.Snapshot)))
+	return d.note(offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotateCommand(t.Snapshot)))
 }
 
-// ifUnknown is the condition for rotating a password that somebody else may have set.
-const ifUnknown = "If nobody knows it, as after a refresh, the repair is a rotation; to let the engine set a new password"
+// ifPasswordUnknownClause is the condition for rotating a password that somebody else may have set.
+const ifPasswordUnknownClause = "If nobody knows it, as after a refresh, the repair is a rotation; to let the engine set a new password"
 
-func (t messageInput) byHandNote() string {
+func (t messageInput) storeManualPasswordNote() string {
 	if t.Integration.Rotation.Phase != account.PhaseIdle { // the write would be refused
 		return ""
 	}
-	return orRun("To store a password that was set by hand", t.target().storeFile())
+	return offerCommandText("To store a password that was set by hand", t.target().storeFile())
 }
 
-// renewed returns d with the way to replace a password that expires or has expired. The step describes a rotation.
-func (t messageInput) renewed(d diagnosis, step string) diagnosis {
+// withNewPasswordRepair returns d with the way to replace a password that expires or has expired. The step describes a rotation.
+func (t messageInput) withNewPasswordRepair(d diagnosis, step string) diagnosis {
 	switch r := t.Integration.Rotation; {
 	case t.prefersRotation():
-		return t.rotated(d, step).note(t.byHandNote())
+		return t.withRotationRepair(d, step).note(t.storeManualPasswordNote())
 	case r.Pair && t.canRotate() && r.Error != account.PolicyRefused:
-		return t.rotated(d, copiesStep(t.pairUsers())).note(t.byHandNote())
-	case t.record.Login == account.LoginAccepted && !t.Ledger.ShowsProblem():
-		return t.orRotated(t.withChangeByHandInTime(d).guidedBy(expiryStep))
+		return t.withRotationRepair(d, pairRotationWithCopiesStep(t.pairUsers())).note(t.storeManualPasswordNote())
+	case t.record.LastLoginResult == account.LoginAccepted && !t.Ledger.ShowsProblem():
+		return t.withRotationAlternative(t.withManualChangeBeforeExpiry(d).withChangePasswordStep(expiryStep))
 	}
-	return t.orRotated(t.byHand(d, t.unlockStep()+setAndStore, t.storeCommand()))
+	return t.withRotationAlternative(t.withManualPasswordRepair(d, t.unlockStep()+setAndStore, t.storeCommand()))
 }
 
 // pairUsers returns the users of the pair that has the account of t.
@@ -110,83 +110,83 @@ func (t messageInput) pairUsers() (current, standby string) {
 	if t.Standby != nil {
 		return t.Integration.Username, t.Standby.Integration.Username
 	}
-	return cmp.Or(t.current, "the current account"), t.Integration.Username
+	return cmp.Or(t.currentUsername, "the current account"), t.Integration.Username
 }
 
-// copiesStep returns the step for the rotation of a pair whose login programs may have copied.
-func copiesStep(current, standby string) string {
+// pairRotationWithCopiesStep returns the step for the rotation of a pair whose login programs may have copied.
+func pairRotationWithCopiesStep(current, standby string) string {
 	return "A rotation ends the password of " + standby + ", so first make sure that applications with a copy use " + current +
 		". Then rotate, and update their copies."
 }
 
-// renewedNow is like renewed, for a password that has expired.
-func (t messageInput) renewedNow(d diagnosis) diagnosis {
-	return t.renewed(d, "Let the engine set a new password.")
+// withExpiredPasswordRepair is like renewed, for a password that has expired.
+func (t messageInput) withExpiredPasswordRepair(d diagnosis) diagnosis {
+	return t.withNewPasswordRepair(d, "Let the engine set a new password.")
 }
 
-// changedElsewhere returns d with the repair for a password that somebody else has replaced.
-func (t messageInput) changedElsewhere(d diagnosis) diagnosis {
+// withChangedElsewhereRepair returns d with the repair for a password that somebody else has replaced.
+func (t messageInput) withChangedElsewhereRepair(d diagnosis) diagnosis {
 	if t.Integration.Rotation.Pair && t.prefersRotation() {
-		return t.renewedNow(d)
+		return t.withExpiredPasswordRepair(d)
 	}
-	return t.orRotatedIf(t.byHand(d, t.unlockStep()+"and store the new password"+t.orSetOne(), t.storeCommand()), ifUnknown)
+	return t.withRotationAlternativeIf(t.withManualPasswordRepair(d, t.unlockStep()+"and store the new password"+t.unknownPasswordClause(), t.storeCommand()), ifPasswordUnknownClause)
 }
 
-// unexplained returns d with the repair for a 401 that an unlock, a firewall rule or an outage may have caused.
+// withUnexplainedRefusalRepair returns d with the repair for a 401 that an unlock, a firewall rule or an outage may have caused.
 // A release with a wrong password costs two of the account's attempts, so it is the action only if nobody else should set passwords.
-func (t messageInput) unexplained(d diagnosis) diagnosis {
+func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 	first := "unlock or activate the user if necessary, and "
-	switch standby := t.Integration.Rotation.Standby; {
+	switch standby := t.Integration.Rotation.IsStandbyAccount; {
 	case t.domainShowsNoCause() && standby: // no application has to be stopped either
 		first = ""
 	case t.domainShowsNoCause():
 		first = "and "
-	case standby && t.Policy.UnlockDelay > 0: // the steps for a standby do not end in unlockLag
+	case standby && t.Policy.UnlockDelay > 0: // the steps for a standby do not end in unlockDelayClause
 		first = "unlock or activate the user if necessary, wait " + formatDuration(t.Policy.UnlockDelay) + " after an unlock, and "
 	}
 
 	release := t.target().release()
-	right := orRun("If the stored password is right", release)
+	right := offerCommandText("If the stored password is right", release)
 	switch {
-	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.swapMayHarm() && !t.directoryNeedsRepair():
-		stopped := t.whileStopped(d, first+"rotate the password", rotateCommand(t.Snapshot))
-		return t.rotated(d, Paragraph(stopped.step, stopped.afterStep)).note(right, t.byHandNote())
-	case !t.ApplicationsFollowRotations() || !t.Integration.Rotation.KnownUser:
-		return t.orRotated(t.byHand(d, first+enterValid, t.target().adopt()).note(right))
-	case t.guidesAfterRelease(), t.guides() && t.Ledger.SpentWithReaders(): // change-password can keep the password, which nobody may know
-		return t.insteadOfRelease(t.askForPassword(d, first))
+	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.pairRotationMayBreakApps() && !t.directoryNeedsRepair():
+		stopped := t.withStepsWhileAppsStopped(d, first+"rotate the password", rotateCommand(t.Snapshot))
+		return t.withRotationRepair(d, Paragraph(stopped.step, stopped.followUpStep)).note(right, t.storeManualPasswordNote())
+	case !t.ApplicationsFollowRotations() || !t.Integration.Rotation.AnyPasswordWorked:
+		return t.withRotationAlternative(t.withManualPasswordRepair(d, first+enterValid, t.target().adopt()).note(right))
+	case t.changePasswordReplacesRelease(), t.changePasswordCommandHelps() && t.Ledger.AtMaxWithReaderFailures(): // change-password can keep the password, which nobody may know
+		return t.withFailedReleaseConditions(t.withEnterPasswordRepair(d, first))
 	}
-	return t.orRotated(t.afterRelease(t.whileStopped(d, first+"release the hold", release)).note(t.byHandNote()))
+	return t.withRotationAlternative(t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+"release the hold", release)).note(t.storeManualPasswordNote()))
 }
 
-// guidesAfterRelease reports whether change-password takes the place of a release, because Oracle has rejected one and no retry is ahead.
-func (t messageInput) guidesAfterRelease() bool {
-	return t.Ledger.ReleaseRefused() && !t.Ledger.AwaitsRetry(t.Policy.Limits) && t.guides()
+// changePasswordReplacesRelease reports whether change-password takes the place of a release, because Oracle has rejected one and no retry is ahead.
+func (t messageInput) changePasswordReplacesRelease() bool {
+	return t.Ledger.ReleaseLoginRefused() && !t.Ledger.AwaitsRetryAfterUnlock(t.Policy.Limits) && t.changePasswordCommandHelps()
 }
 
-// insteadOfRelease returns d, which asks for a password, as the repair of a managed integration after a rejected release. Oracle may be
+// withFailedReleaseConditions returns d, which asks for a password, as the repair of a managed integration after a rejected release. Oracle may be
 // rejecting only Vault, so each further repair has its condition. change-password names that condition itself.
-func (t messageInput) insteadOfRelease(d diagnosis) diagnosis {
-	if !t.ApplicationsFollowRotations() || !t.guidesAfterRelease() {
+func (t messageInput) withFailedReleaseConditions(d diagnosis) diagnosis {
+	if !t.ApplicationsFollowRotations() || !t.changePasswordReplacesRelease() {
 		return d
 	}
 
-	d.step = "If applications still work, change nothing. Otherwise, " + clause(d.step)
+	d.step = "If applications still work, change nothing. Otherwise, " + lowerFirst(d.step)
 	if !t.canRotate() {
 		return d
 	}
-	return d.guidedBy(Paragraph(repairStep, unlockToo, "If applications fail too and nobody knows the password, request a rotation instead."))
+	return d.withChangePasswordStep(Paragraph(repairStep, unlockIncludedNote, "If applications fail too and nobody knows the password, request a rotation instead."))
 }
 
-// askForPassword returns d with the repair for an account that a release may lock, or has not helped. The steps begin with first.
-func (t messageInput) askForPassword(d diagnosis, first string) diagnosis {
-	d = t.byHand(d, first+"enter the valid password"+t.orSetOne(), t.target().adopt())
-	return t.orRotatedIf(d.note(orRun("If the stored password is right", t.target().release())), ifUnknown)
+// withEnterPasswordRepair returns d with the repair for an account that a release may lock, or has not helped. The steps begin with first.
+func (t messageInput) withEnterPasswordRepair(d diagnosis, first string) diagnosis {
+	d = t.withManualPasswordRepair(d, first+"enter the valid password"+t.unknownPasswordClause(), t.target().adopt())
+	return t.withRotationAlternativeIf(d.note(offerCommandText("If the stored password is right", t.target().release())), ifPasswordUnknownClause)
 }
 
-// afterRelease returns d with the next repair in place of its guessed causes, if a release has not helped a managed integration.
-func (t messageInput) afterRelease(d diagnosis) diagnosis {
-	stillRefused := t.record.Login == account.LoginRefused && t.Ledger.RefusedAfterRelease(t.Policy.Limits)
+// withAdviceIfReleaseFailed returns d with the next repair in place of its guessed causes, if a release has not helped a managed integration.
+func (t messageInput) withAdviceIfReleaseFailed(d diagnosis) diagnosis {
+	stillRefused := t.record.LastLoginResult == account.LoginRefused && t.Ledger.StillRefusedAfterRelease(t.Policy.Limits)
 	if !t.ApplicationsFollowRotations() || !stillRefused {
 		return d
 	}
@@ -202,36 +202,36 @@ func (t messageInput) afterRelease(d diagnosis) diagnosis {
 	}
 	if !t.SuspectsPasswordLoginsEnded(t.now) {
 		cause += " " + next
-		return d.after(cause).keeping(cause)
+		return d.withLeadingCause(cause).withRequiredCause(cause)
 	}
 
 	// The move to tokens has to come first, because it ends no valid password.
 	d.step = Paragraph(d.step, next)
-	return d.after(cause)
+	return d.withLeadingCause(cause)
 }
 
-// swapMayHarm reports whether a rotation of a pair can harm applications for which this account's password still works. They may hold
+// pairRotationMayBreakApps reports whether a rotation of a pair can harm applications for which this account's password still works. They may hold
 // the standby's password since the last rotation, or get less from the standby than from the current account. A password that Oracle
 // rejected before that rotation is of no use to them, and its release would only spend attempts.
-func (t messageInput) swapMayHarm() bool {
+func (t messageInput) pairRotationMayBreakApps() bool {
 	if r := t.Integration.Rotation; t.Standby == nil {
 		refusal := t.Refusal()
-		useless := refusal.Charged && refusal.Since().Before(r.Last) && !t.PastPasswordsEnd(t.now)
-		return r.Phase == account.PhaseIdle && t.now.Before(r.Last.Add(account.MaxCredentialTTL)) && !useless
+		useless := refusal.Charged && refusal.Since().Before(r.LastRotatedAt) && !t.PastPasswordLoginsEnd(t.now)
+		return r.Phase == account.PhaseIdle && t.now.Before(r.LastRotatedAt.Add(account.MaxCredentialTTL)) && !useless
 	}
 	return slices.ContainsFunc(t.Standby.EffectiveRecord().Modules, func(f oracle.Finding) bool { return f.Result != oracle.Accessible })
 }
 
-// orSetOne returns the end of a step that asks for a password which nobody may know. It returns "" if a warning offers a rotation.
-func (t messageInput) orSetOne() string {
+// unknownPasswordClause returns the end of a step that asks for a password which nobody may know. It returns "" if a warning offers a rotation.
+func (t messageInput) unknownPasswordClause() string {
 	if t.canRotate() {
 		return ""
 	}
 	return "; if nobody knows it, set one in Fusion first"
 }
 
-// standbyRepaired returns d, or the repair that must precede a rotation if no login could verify the standby's new password.
-func (t messageInput) standbyRepaired(d diagnosis) diagnosis {
+// withStandbyRepairFirst returns d, or the repair that must precede a rotation if no login could verify the standby's new password.
+func (t messageInput) withStandbyRepairFirst(d diagnosis) diagnosis {
 	if t.Standby == nil {
 		return d
 	}
@@ -239,7 +239,7 @@ func (t messageInput) standbyRepaired(d diagnosis) diagnosis {
 	l := t.Standby.Ledger
 	status, _ := l.FreshStatus()
 	must := "A rotation needs the standby account " + t.Standby.Integration.Username + ", but "
-	wait := unlockWait(t.Snapshot)
+	wait := unlockWaitText(t.Snapshot)
 	signIn := Paragraph("lock and unlock it or sign in once with its password first.", wait)
 	switch denial := l.ObservedDenial(); {
 	case denial == lockout.DenyLocked:
@@ -248,22 +248,22 @@ func (t messageInput) standbyRepaired(d diagnosis) diagnosis {
 		d.step = must + "one more failed login locks it: " + signIn
 	case status.Active == oracle.No:
 		d.step = Paragraph(must+"it is not active: activate or unlock the user first.", wait)
-	case l.InARowSpent():
-		return d.do(must+"its last four logins failed: "+signIn, targetOf(*t.Standby).releaseFromZero())
+	case l.ConsecutiveFailuresAtMax():
+		return d.do(must+"its last four logins failed: "+signIn, targetOf(*t.Standby).releaseWithCountReset())
 	}
 
 	return d
 }
 
-// otherPasswordsNote names the commands for a refused account whose valid password Vault has after all. It offers the stored password only if
+// tryKnownPasswordsNote names the commands for a refused account whose valid password Vault has after all. It offers the stored password only if
 // withStored is set, and returns "" if there is nothing to offer.
-func (t messageInput) otherPasswordsNote(withStored bool) string {
+func (t messageInput) tryKnownPasswordsNote(withStored bool) string {
 	r := t.Integration.Rotation
 	var offers []string
 	offer := func(applies bool, action, password string) {
 		switch {
 		case applies && offers == nil:
-			offers = append(offers, "If "+password+" is valid"+runs+t.target().reconcile(otherAction, "action="+action).command+"`")
+			offers = append(offers, "If "+password+" is valid"+commandPrefix+t.target().reconcile(otherAction, "action="+action).command+"`")
 		case applies:
 			offers = append(offers, "for "+password+", use action="+action)
 		}
@@ -271,7 +271,7 @@ func (t messageInput) otherPasswordsNote(withStored bool) string {
 
 	offer(withStored, "release", "the stored password")
 	offer(r.Candidates > 0, string(account.UsePending), "the last password that was sent to Oracle")
-	offer(r.Previous, string(account.UsePrevious), "the last other password that worked")
+	offer(r.HasPreviousPassword, string(account.UsePrevious), "the last other password that worked")
 	if offers == nil {
 		return ""
 	}
@@ -279,7 +279,7 @@ func (t messageInput) otherPasswordsNote(withStored bool) string {
 }
 
 func (t messageInput) expiring() diagnosis {
-	return t.renewedInTime(because(expiryCause(t.Integration.Username, t.ExpiryText(), t.Rules().Unenforced)))
+	return t.withExpiringPasswordRepair(because(expiryCause(t.Integration.Username, t.ExpiryText(), t.ExpiryAndLockRules().MaxAgeUnenforced)))
 }
 
 // expiryCause returns the sentence about a password that expires, or that only reaches the policy's maximum age.
@@ -293,7 +293,7 @@ func expiryCause(user, expiry string, onlyMaxAge bool) string {
 func (t messageInput) pastExpiry() diagnosis {
 	d := because(fmt.Sprintf("By its age, the password of %s expired on %s, and Oracle may reject it any day.",
 		t.Integration.Username, clock.Stamp(t.Expiry())))
-	return t.renewedNow(d).note(wrongDateNote)
+	return t.withExpiredPasswordRepair(d).note(wrongDateNote)
 }
 
 const wrongDateNote = "If the date is wrong, correct password_set_time or the policy's password_max_age."
@@ -302,24 +302,24 @@ const wrongDateNote = "If the date is wrong, correct password_set_time or the po
 func (t messageInput) pastMaxAge() diagnosis {
 	d := because(fmt.Sprintf("Oracle does not expire the password of %s, but it passed password_max_age on %s.",
 		t.Integration.Username, clock.Stamp(t.Expiry())))
-	return t.renewedInTime(d).note("To accept older passwords, raise password_max_age, or set it to 0.")
+	return t.withExpiringPasswordRepair(d).note("To accept older passwords, raise password_max_age, or set it to 0.")
 }
 
-// renewedInTime returns d with the way to replace a password that still works.
-func (t messageInput) renewedInTime(d diagnosis) diagnosis {
+// withExpiringPasswordRepair returns d with the way to replace a password that still works.
+func (t messageInput) withExpiringPasswordRepair(d diagnosis) diagnosis {
 	r := t.Integration.Rotation
 	lastFailed := r.Error != account.NoFailure && r.Retry.Failures > 0
 	switch next, timely := t.TimelyRotation(t.now); {
 	case lastFailed && t.canRotate() && !t.Integration.NoAutoRotate:
-		return t.retried(d)
+		return t.withFailedRotationRepair(d)
 	case timely:
 		return d.do(fmt.Sprintf("The engine rotates it at %s, so there is nothing to do.", clock.Stamp(next)), action{})
 	}
-	return t.renewed(d, "Rotate it, or set rotate_before_expiry in the policy.")
+	return t.withNewPasswordRepair(d, "Rotate it, or set rotate_before_expiry in the policy.")
 }
 
-// retried returns d with the reason why the last rotation failed, and the way to repeat it.
-func (t messageInput) retried(d diagnosis) diagnosis {
+// withFailedRotationRepair returns d with the reason why the last rotation failed, and the way to repeat it.
+func (t messageInput) withFailedRotationRepair(d diagnosis) diagnosis {
 	d.causes = []string{strings.Join(d.causes, " ") + " The last rotation failed, because " + RotationErrorText(t.Integration) + "."}
-	return t.rotated(d, "Solve that, then rotate the password.")
+	return t.withRotationRepair(d, "Solve that, then rotate the password.")
 }

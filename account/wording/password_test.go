@@ -13,11 +13,11 @@ import (
 
 type changes = []accounttest.Change
 
-func rotatedBefore(s *account.Snapshot) { s.Integration.Rotation.Last = accounttest.Start }
+func rotatedBefore(s *account.Snapshot) { s.Integration.Rotation.LastRotatedAt = accounttest.Start }
 
 func withSetter(s *account.Snapshot) {
 	accounttest.WithDirectory(s)
-	s.Integration.Rotation.Method, s.Integration.Rotation.KnownUser = account.MethodDirectory, true
+	s.Integration.Rotation.Method, s.Integration.Rotation.AnyPasswordWorked = account.MethodDirectory, true
 }
 
 func imported(s *account.Snapshot) {

@@ -22,11 +22,11 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 		return ""
 	case s.Integration.NoAutoRotate && hasMethod:
 		return "no schedule rotates this password: when all applications read it from Vault, run `" +
-			s.Mount.Patch(targetOf(s).entry, "auto_rotate=true") + "`"
-	case p.RotationKey() == "": // The policy has no schedule, or it is disabled.
+			s.Mount.Patch(targetOf(s).entryPath, "auto_rotate=true") + "`"
+	case p.RotationScheduleKey() == "": // The policy has no schedule, or it is disabled.
 		return ""
 	case !hasMethod:
-		return "the policy has a rotation schedule, but " + RefusedToRotate(s.Integration, account.NoWay)
+		return "the policy has a rotation schedule, but " + RotationNotStartedText(s.Integration, account.NoWay)
 	case s.PauseOutlastsPassword(now):
 		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: "+
 			"shorten the pause, or rotate before it with `%s`",
@@ -41,7 +41,7 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 func rareRotationsWarning(s account.Snapshot, now time.Time) string {
 	const advice = ": rotate more often, or add rotate_before_expiry to the policy"
 	next := s.NextRotation(now)
-	life := s.Rules().MaxAge
+	life := s.ExpiryAndLockRules().MaxAge
 	gap := s.Policy.LongestRotationGap(now)
 
 	switch {
@@ -63,20 +63,20 @@ func rareRotationsWarning(s account.Snapshot, now time.Time) string {
 	return ""
 }
 
-// RotationBlocked returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
+// RotationBlockedWarning returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
 // replace. Otherwise it returns "".
-func RotationBlocked(s account.Snapshot, now time.Time) string {
+func RotationBlockedWarning(s account.Snapshot, now time.Time) string {
 	if !s.RefusalBlocksRotation(now) {
 		return ""
 	}
 	if s.RotationFutile(now) {
-		return "not rotated: " + FailureText(s, account.PasswordNotOwn, now)
+		return "not rotated: " + RotationFailureText(s, account.PasswordNotOwn, now)
 	}
-	return "not rotated: " + RefusedToRotate(s.Integration, account.PasswordNotOwn) + " with `" + rotateCommand(s).command + "`"
+	return "not rotated: " + RotationNotStartedText(s.Integration, account.PasswordNotOwn) + " with `" + rotateCommand(s).command + "`"
 }
 
-// PolicyWarning returns a warning if the identity domain knows the user but its password policy could not be read, or "".
-func PolicyWarning(s account.Snapshot) string {
+// UnreadDomainPolicyWarning returns a warning if the identity domain knows the user but its password policy could not be read, or "".
+func UnreadDomainPolicyWarning(s account.Snapshot) string {
 	status, _, _ := s.UserStatus()
 	if s.Integration.DirectoryKind != oracle.IdentityDomain || s.Integration.NoPassword || status.Found != oracle.Yes {
 		return ""
@@ -86,10 +86,10 @@ func PolicyWarning(s account.Snapshot) string {
 	advice := fmt.Sprintf("let the client of the directory %s read PasswordPolicies, for example with the app role %s (untested)",
 		s.Integration.Directory, policyRole)
 	switch {
-	case status.Rules == oracle.Rules{}:
+	case status.Rules == oracle.PasswordAndLockRules{}:
 		return unread + "password_max_age: " + advice + ", or set password_max_age in the integration's policy to Oracle's value, as in `" +
 			s.Mount.Patch("policies/POLICY", "password_max_age=90d") + "`"
-	case s.Ledger.Observation.PreviousRules:
+	case s.Ledger.Observation.UsesPreviousRules:
 		return unread + "the rules that were last read: " + advice
 	}
 
@@ -99,23 +99,23 @@ func PolicyWarning(s account.Snapshot) string {
 // policyRole is a small app role that may read an identity domain's password policies (OCI IAM, AppRole Permissions).
 const policyRole = "Reset Password"
 
-// LifetimeWarning returns a warning if the identity domain's lifetime of the password cancels a limit of a written policy, or "".
-func LifetimeWarning(s account.Snapshot, now time.Time) string {
+// LifetimeOverrideWarning returns a warning if the identity domain's lifetime of the password cancels a limit of a written policy, or "".
+func LifetimeOverrideWarning(s account.Snapshot, now time.Time) string {
 	if s.Integration.NoPassword || s.Policy.Modified.IsZero() {
 		return ""
 	}
 
-	warning := ownLifetimeWarning(s, now)
+	warning := singleAccountLifetimeWarning(s, now)
 	if warning == "" && s.Standby != nil {
-		return LifetimeWarning(*s.Standby, now)
+		return LifetimeOverrideWarning(*s.Standby, now)
 	}
 	return warning
 }
 
-// ownLifetimeWarning is like LifetimeWarning, without the standby of a pair.
-func ownLifetimeWarning(s account.Snapshot, now time.Time) string {
+// singleAccountLifetimeWarning is like LifetimeOverrideWarning, without the standby of a pair.
+func singleAccountLifetimeWarning(s account.Snapshot, now time.Time) string {
 	p := s.Policy
-	rules := s.Rules()
+	rules := s.ExpiryAndLockRules()
 
 	// The domain's lifetime does not matter if rotations replace the password within the policy's.
 	rotatedAfter := p.LongestRotationGap(now) // zero without a period or a cron schedule
@@ -123,7 +123,7 @@ func ownLifetimeWarning(s account.Snapshot, now time.Time) string {
 		rotatedAfter *= 2 // each account gets every second rotation
 	}
 	rotatedInTime := rotatedAfter > 0 && (p.PasswordMaxAge == 0 || rotatedAfter <= p.PasswordMaxAge)
-	if !rules.FromDirectory || rotatedInTime {
+	if !rules.MaxAgeFromDirectory || rotatedInTime {
 		return ""
 	}
 
@@ -144,7 +144,7 @@ func ownLifetimeWarning(s account.Snapshot, now time.Time) string {
 func ConfigurationWarnings(s account.Snapshot, now time.Time) []string {
 	d := configurationTrouble(s, now)
 	if d.action.kind != noAction { // the step belongs to the first cause
-		d.causes[0] += " " + orRun("To rotate it", d.action)
+		d.causes[0] += " " + offerCommandText("To rotate it", d.action)
 	}
 	return append(d.causes, d.notes...)
 }
@@ -156,11 +156,11 @@ func configurationTrouble(s account.Snapshot, now time.Time) diagnosis {
 		d = directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPassword.Expiry, now)
 	}
 
-	if cause := excludedByDirectory(s); cause != "" {
+	if cause := excludedAccountText(s); cause != "" {
 		d.causes = append(d.causes, cause)
 	}
-	for _, violation := range s.Violations {
-		if strings.Contains(violation, runs) {
+	for _, violation := range s.ValidationMessages {
+		if strings.Contains(violation, commandPrefix) {
 			d = d.note(s.Mount.Fill(violation))
 		} else {
 			d.causes = append(d.causes, violation)
@@ -173,11 +173,11 @@ func configurationTrouble(s account.Snapshot, now time.Time) diagnosis {
 	return d
 }
 
-// excludedByDirectory returns a sentence if the integration's directory no longer allows one of its accounts, and otherwise "".
-func excludedByDirectory(s account.Snapshot) string {
-	i, found := s.ExcludedAccount()
+// excludedAccountText returns a sentence if the integration's directory no longer allows one of its accounts, and otherwise "".
+func excludedAccountText(s account.Snapshot) string {
+	i, found := s.ExcludedByDirectory()
 	if !found {
 		return ""
 	}
-	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.", i.Directory, i.Username, i.NotServed)
+	return fmt.Sprintf("The engine does not query the directory %s for %s, and cannot set that user's password: %v.", i.Directory, i.Username, i.NotServedErr)
 }

@@ -33,7 +33,7 @@ func TestPolicyWarning(t *testing.T) {
 		for _, see := range test.views {
 			see(&s)
 		}
-		if got := wording.PolicyWarning(s); strings.Contains(got, "password policy") != test.want {
+		if got := wording.UnreadDomainPolicyWarning(s); strings.Contains(got, "password policy") != test.want {
 			t.Errorf("%s: PolicyWarning = %q, want a warning: %v", name, got, test.want)
 		}
 	}
@@ -78,7 +78,7 @@ func TestLifetimeWarning(t *testing.T) {
 		for _, change := range row.changes {
 			change(&s)
 		}
-		if got := wording.LifetimeWarning(s, accounttest.Start); strings.Contains(got, "rotation_period") != row.warns {
+		if got := wording.LifetimeOverrideWarning(s, accounttest.Start); strings.Contains(got, "rotation_period") != row.warns {
 			t.Errorf("%s: got %q", name, got)
 		}
 	}

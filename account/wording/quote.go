@@ -13,8 +13,8 @@ import (
 // This file quotes the words with which Oracle has explained a 401 or 403. No decision reads them, because a text such as "2 attempts
 // remain until the account is locked" cannot be classified safely.
 
-// opensQuote precedes Oracle's words in a message. They end at the next quotation mark.
-const opensQuote = `Oracle says: "`
+// quotePrefix precedes Oracle's words in a message. They end at the next quotation mark.
+const quotePrefix = `Oracle says: "`
 
 // Quote returns the sentence that quotes Oracle's explanation, or "" if there is none.
 func Quote(explanation string) string {
@@ -24,12 +24,12 @@ func Quote(explanation string) string {
 	case oracle.Redacted:
 		return "Oracle's explanation is not shown, because it repeats a credential."
 	}
-	return opensQuote + strings.TrimSuffix(strings.ReplaceAll(explanation, `"`, "'"), ".") + `".`
+	return quotePrefix + strings.TrimSuffix(strings.ReplaceAll(explanation, `"`, "'"), ".") + `".`
 }
 
 // QuotedIn returns the words of the first Quote in a message, or "" if it has none.
 func QuotedIn(message string) string {
-	_, rest, _ := strings.Cut(message, opensQuote)
+	_, rest, _ := strings.Cut(message, quotePrefix)
 	words, _, _ := strings.Cut(rest, `"`)
 	return words
 }
@@ -62,18 +62,18 @@ func QuoteForbidden(findings []oracle.Finding) string {
 }
 
 // Paragraph joins the sentences that are not empty.
-func Paragraph(texts ...string) string { return strings.Join(sentences(texts), " ") }
+func Paragraph(texts ...string) string { return strings.Join(nonEmptyTexts(texts), " ") }
 
-// quote returns the sentence that quotes why Oracle rejects the credential of the verdict, or "".
-func (t messageInput) quote() string {
+// oracleRefusalQuote returns the sentence that quotes why Oracle rejects the credential of the verdict, or "".
+func (t messageInput) oracleRefusalQuote() string {
 	switch {
 	case t.verdict.Reason == account.ReasonUnverified || t.verdict.Reason == account.ReasonUnresolved: // the password need not be the stored one
 		begun := t.Integration.Rotation.Begun
-		return Quote(t.AccountToRotate().Ledger.Explanation(func(c lockout.Charge) bool { return !c.Token && !c.Time.Before(begun) }))
-	case t.record.Login != account.LoginRefused:
+		return Quote(t.AccountToRotate().Ledger.LastRefusalExplanation(func(c lockout.Charge) bool { return !c.Token && !c.Time.Before(begun) }))
+	case t.record.LastLoginResult != account.LoginRefused:
 		return ""
 	case t.verdict.AboutTokens():
 		return Quote(t.record.TokenExplanation)
 	}
-	return Quote(t.Explanation())
+	return Quote(t.OracleRefusalText())
 }

@@ -11,14 +11,14 @@ import (
 
 // Effects on applications that several messages share.
 const (
-	stillWork = "Applications still work."
-	tokensEnd = "Applications that read tokens lose access when theirs expires."
+	stillWorkEffect = "Applications still work."
+	tokensEndEffect = "Applications that read tokens lose access when theirs expires."
 )
 
 // effect returns the sentence with which a message begins, or "" if nothing is wrong or no application uses the account.
 func (t messageInput) effect() string {
 	v := t.verdict
-	if v.Severity == account.SeverityOK || t.Integration.Rotation.Standby {
+	if v.Severity == account.SeverityOK || t.Integration.Rotation.IsStandbyAccount {
 		return ""
 	}
 
@@ -30,7 +30,7 @@ func (t messageInput) effect() string {
 	case account.ReasonUnlockedWaiting, account.ReasonUnresolved, account.ReasonUnsettled:
 		return "Applications may be unable to log in."
 	case account.ReasonUnverified, account.ReasonUnconfirmed:
-		return t.unverifiedEffect()
+		return t.unverifiedRotationEffect()
 	case account.ReasonNeverChecked, account.ReasonStorageFailing, account.ReasonHostNotAllowed, account.ReasonBlockedByFirewall, account.ReasonRequestForbidden, account.ReasonNoOracleAPI, account.ReasonTLSFailure:
 		return "It is not known whether applications work."
 	case account.ReasonAllModulesForbidden:
@@ -44,7 +44,7 @@ func (t messageInput) effect() string {
 	case account.ReasonTokenTrouble:
 		return "Applications still work by password, but tokens fail."
 	case account.ReasonSignerTrouble, account.ReasonSignerDisabled:
-		return tokensEnd
+		return tokensEndEffect
 	case account.ReasonDomainUnreachable:
 		return "Applications probably get no new tokens."
 	}
@@ -54,7 +54,7 @@ func (t messageInput) effect() string {
 	case v.Reason == account.ReasonStandbyTrouble && t.CopyExpiresSoon(t.now):
 		return "Applications with an outdated copy lose access."
 	case v.State.LoginWorks():
-		return stillWork
+		return stillWorkEffect
 	case v.State == account.StateUnreachable:
 		return "Applications probably cannot reach Oracle."
 	}
@@ -74,11 +74,13 @@ func (t messageInput) effect() string {
 	return "Applications cannot log in."
 }
 
-// ofReason returns the diagnosis that follows from the verdict's reason alone, without its effect.
-func (t messageInput) ofReason() diagnosis { return t.ofAccountReason().quoting(t.quote()) }
+// diagnoseReason returns the diagnosis that follows from the verdict's reason alone, without its effect.
+func (t messageInput) diagnoseReason() diagnosis {
+	return t.diagnoseAccountReason().withDefaultQuote(t.oracleRefusalQuote())
+}
 
-// ofAccountReason is like ofReason, without the quotation of a rejection.
-func (t messageInput) ofAccountReason() diagnosis {
+// diagnoseAccountReason is like diagnoseReason, without the quotation of a rejection.
+func (t messageInput) diagnoseAccountReason() diagnosis {
 	switch t.verdict.Reason {
 	case account.ReasonLoggedIn:
 		return because("The login works, and every selected module responds.")
@@ -118,12 +120,12 @@ func (t messageInput) ofAccountReason() diagnosis {
 	case account.ReasonForeignFailedLogins:
 		return t.foreignLogins()
 	default:
-		return t.ofEngineReason()
+		return t.diagnosePodOrEngineReason()
 	}
 }
 
-// ofEngineReason is like ofAccountReason, for the reasons that concern the pod, Vault or a rotation.
-func (t messageInput) ofEngineReason() diagnosis {
+// diagnosePodOrEngineReason is like diagnoseAccountReason, for the reasons that concern the pod, Vault or a rotation.
+func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	switch t.verdict.Reason {
 	case account.ReasonModuleForbidden:
 		return t.moduleForbidden()
@@ -146,16 +148,16 @@ func (t messageInput) ofEngineReason() diagnosis {
 	case account.ReasonPaused:
 		return because(t.pauseText()).do("Checks resume then, or when you end the pause.", t.target().patch("paused_until=null"))
 	case account.ReasonUnresolved:
-		return t.unresolved()
+		return t.rotationUnresolved()
 	case account.ReasonUnverified:
-		return t.unverified()
+		return t.rotationUnverified()
 	case account.ReasonUnsettled:
-		return t.unsettled()
+		return t.rotationUnsettled()
 	case account.ReasonUnconfirmed:
-		return t.unconfirmed()
+		return t.rotationUnconfirmed()
 	case account.ReasonRotationStopped:
 		d := t.stoppedRotating()
-		d.shortCause = sentence(t.inBrief())
+		d.shortCause = sentence(t.shortWarningText())
 		return d
 	case account.ReasonStandbyTrouble:
 		return t.standbyTrouble()
@@ -166,18 +168,18 @@ func (t messageInput) ofEngineReason() diagnosis {
 			"password had worked.", len(t.Ledger.Charges))).
 			do("Release the hold, which logs in with the stored password.", t.target().release())
 	default:
-		return t.ofKind()
+		return t.diagnoseByTokenKind()
 	}
 }
 
-// ofKind is like ofAccountReason, for the reasons that depend on how the integration gets tokens.
-func (t messageInput) ofKind() diagnosis {
-	switch t.TokenKind() {
+// diagnoseByTokenKind is like diagnoseAccountReason, for the reasons that depend on how the integration gets tokens.
+func (t messageInput) diagnoseByTokenKind() diagnosis {
+	switch t.TokenLoginKind() {
 	case account.LoginByPassword:
 	case account.LoginBySigner:
-		return t.ofTokenReason()
+		return t.diagnoseSignerTokenReason()
 	case account.LoginByClientSecret:
-		return t.ofClientReason()
+		return t.diagnoseClientSecretReason()
 	}
 	return diagnosis{}
 }

@@ -15,18 +15,18 @@ type ReminderFacts struct {
 	Username        string
 	StandbyUsername string // empty unless the integration is a pair
 
-	Expiry     time.Time // zero if the password is replaced for another reason
-	OKUntil    time.Time // when the status begins to warn; zero if it has a problem already
-	OnlyMaxAge bool      // Oracle does not expire the password
-	AgeAssumed bool      // the password may expire before Expiry
-	LoginWorks bool
+	Expiry        time.Time // zero if the password is replaced for another reason
+	StatusOKUntil time.Time // when the status begins to warn; zero if it has a problem already
+	OnlyMaxAge    bool      // Oracle does not expire the password
+	AgeAssumed    bool      // the password may expire before Expiry
+	LoginWorks    bool
 
-	CanRotate bool
-	Managed   bool
-	Unused    bool // see Snapshot.PasswordUnused
-	Retirable bool // see RetirementAdvised
-	// Unguided is set if change-password does not help, because a rotation is unfinished or applications read only tokens.
-	Unguided bool
+	CanRotate                   bool
+	ApplicationsFollowRotations bool
+	PasswordUnused              bool // see Snapshot.PasswordUnused
+	Retirable                   bool // see RetirementAdvised
+	// OmitChangePasswordCommand is set if change-password does not help, because a rotation is unfinished or applications read only tokens.
+	OmitChangePasswordCommand bool
 }
 
 // Cause returns the sentence about the expiry, or "" if there is none.
@@ -42,7 +42,7 @@ func (r ReminderFacts) Advice() Advice {
 	pair := r.StandbyUsername != ""
 
 	// The steps and commands below need only these fields of a snapshot.
-	t := messageInput{Snapshot: account.Snapshot{Mount: r.Mount}, unused: r.Unused}
+	t := messageInput{Snapshot: account.Snapshot{Mount: r.Mount}, passwordUnused: r.PasswordUnused}
 	t.Integration = account.Integration{
 		Name:     r.Name,
 		Username: r.Username,
@@ -50,31 +50,31 @@ func (r ReminderFacts) Advice() Advice {
 	}
 
 	d := because(r.Cause())
-	if !r.OKUntil.IsZero() {
-		d = because("The status stays ok until " + r.OKUntil.UTC().Format(clock.DateLayout) + ". " + r.Cause())
+	if !r.StatusOKUntil.IsZero() {
+		d = because("The status stays ok until " + r.StatusOKUntil.UTC().Format(clock.DateLayout) + ". " + r.Cause())
 	}
 	if r.LoginWorks {
-		d = d.affecting(stillWork)
+		d = d.withEffect(stillWorkEffect)
 	}
 
 	switch {
 	case r.Retirable:
-		d = t.retired(d)
-	case r.CanRotate && r.Managed:
+		d = t.withRetirementRepair(d)
+	case r.CanRotate && r.ApplicationsFollowRotations:
 		d = d.do("Rotate it before that date.", rotateCommand(t.Snapshot))
 	case r.CanRotate && pair: // No schedule rotates it, so programs may have their own copies of the login.
-		d = d.do(copiesStep(r.Username, r.StandbyUsername), rotateCommand(t.Snapshot))
+		d = d.do(pairRotationWithCopiesStep(r.Username, r.StandbyUsername), rotateCommand(t.Snapshot))
 	default:
-		d = t.withChangeByHandInTime(d)
+		d = t.withManualChangeBeforeExpiry(d)
 	}
 
 	if !r.Expiry.IsZero() {
-		d = d.guidedBy(reminderStep)
+		d = d.withChangePasswordStep(reminderStep)
 	}
 
 	// Leave out the agent's command change-password where it cannot help.
-	if r.Unguided {
-		d.guided = ""
+	if r.OmitChangePasswordCommand {
+		d.changePasswordCommand = ""
 	}
 	return d.advice()
 }

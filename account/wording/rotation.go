@@ -10,25 +10,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func (t messageInput) unresolved() diagnosis {
+func (t messageInput) rotationUnresolved() diagnosis {
 	rotating := t.AccountToRotate()
-	d := because(settleText(t.Snapshot, t.now)).
-		after(fmt.Sprintf("It is unclear which password of %s is valid after a rotation.", rotating.Integration.Username))
-	d = targetOf(rotating).resolved(d, rotating.Integration.Rotation.Previous)
+	d := because(cannotSettleText(t.Snapshot, t.now)).
+		withLeadingCause(fmt.Sprintf("It is unclear which password of %s is valid after a rotation.", rotating.Integration.Username))
+	d = targetOf(rotating).withUnresolvedRotationRepair(d, rotating.Integration.Rotation.HasPreviousPassword)
 	if t.Standby == nil {
-		return t.byHand(d, t.unlockStep()+setAndStore, d.action)
+		return t.withManualPasswordRepair(d, t.unlockStep()+setAndStore, d.action)
 	}
 	if lockout.Allow(t.Standby.Ledger, t.Policy.Limits, lockout.ByOperator, t.now).Denial == lockout.DenyRefusedInARow {
-		return d.do(inARowStep, targetOf(*t.Standby).releaseFromZero()).caution(mayLockCause)
+		return d.do(countResetStep, targetOf(*t.Standby).releaseWithCountReset()).caution(mayLockCause)
 	}
 
 	return d
 }
 
-// resolved returns d with the way to end an unresolved rotation. Naming a password is a guess that costs a failed login if it is wrong,
+// withUnresolvedRotationRepair returns d with the way to end an unresolved rotation. Naming a password is a guess that costs a failed login if it is wrong,
 // so the action stores a password that a person has set.
-func (t target) resolved(d diagnosis, hasPrevious bool) diagnosis {
-	named := "If you know that the new password is valid" + runs + t.use(account.UsePending).command + "`; " +
+func (t commandTarget) withUnresolvedRotationRepair(d diagnosis, hasPrevious bool) diagnosis {
+	named := "If you know that the new password is valid" + commandPrefix + t.choosePassword(account.UsePending).command + "`; " +
 		"use action=use_current for the one before"
 	if hasPrevious {
 		named += ", action=use_previous for the one before that"
@@ -37,55 +37,55 @@ func (t target) resolved(d diagnosis, hasPrevious bool) diagnosis {
 	return d.do("Look at the account in Fusion, unlock it if necessary, set a new password, then enter that.", t.adopt()).note(named)
 }
 
-// unverifiedEffect returns the sentence that says which password applications read while a rotation is not verified.
-func (t messageInput) unverifiedEffect() string {
+// unverifiedRotationEffect returns the sentence that says which password applications read while a rotation is not verified.
+func (t messageInput) unverifiedRotationEffect() string {
 	switch r := t.Integration.Rotation; {
-	case r.Served || r.Propagating():
+	case r.NewPasswordServed || r.Propagating():
 		return "Applications already read the new password."
 	case r.Pair:
-		return stillWork
+		return stillWorkEffect
 	}
 	return "Applications still read the previous password, which Oracle may reject by now."
 }
 
-func (t messageInput) unverified() diagnosis {
+func (t messageInput) rotationUnverified() diagnosis {
 	rotating := t.AccountToRotate()
 	d := because(fmt.Sprintf("Oracle reported a new password for %s, but no login has verified it.", rotating.Integration.Username))
 
-	step := tryText(t.Snapshot, t.now)
-	if r := t.Integration.Rotation; !r.Served && !r.Propagating() && !r.Pair {
-		step = Paragraph(sentence(t.stopFailing()+" until the engine has logged in"), step)
-		d = d.note(orRun("If applications still get in after some minutes, which shows that Oracle changed nothing",
-			t.target().use(account.UseCurrent)))
+	step := nextRotationLoginText(t.Snapshot, t.now)
+	if r := t.Integration.Rotation; !r.NewPasswordServed && !r.Propagating() && !r.Pair {
+		step = Paragraph(sentence(t.stopFailingAppsClause()+" until the engine has logged in"), step)
+		d = d.note(offerCommandText("If applications still get in after some minutes, which shows that Oracle changed nothing",
+			t.target().choosePassword(account.UseCurrent)))
 	}
-	return t.standbyRepaired(d.do(step, targetOf(rotating).release()))
+	return t.withStandbyRepairFirst(d.do(step, targetOf(rotating).release()))
 }
 
-func (t messageInput) unsettled() diagnosis {
+func (t messageInput) rotationUnsettled() diagnosis {
 	return because(fmt.Sprintf("The request to set a new password for %s was not confirmed, and no login could tell yet which one is valid.",
 		t.Integration.Username)).
 		do("Check whether the pod is up and the account is unlocked.", t.target().release()).
-		note(tryText(t.Snapshot, t.now))
+		note(nextRotationLoginText(t.Snapshot, t.now))
 }
 
-func (t messageInput) unconfirmed() diagnosis {
+func (t messageInput) rotationUnconfirmed() diagnosis {
 	if t.Integration.Rotation.Propagating() {
-		return t.unverified()
+		return t.rotationUnverified()
 	}
 	return because(fmt.Sprintf("A rotation of %s has begun, and it is not known yet whether Oracle has set the new password.",
 		t.AccountToRotate().Integration.Username)).
-		do(fmt.Sprintf("The engine finds out by itself, after %s at the latest.", clock.Stamp(t.ResumeAt(t.now))), action{})
+		do(fmt.Sprintf("The engine finds out by itself, after %s at the latest.", clock.Stamp(t.RotationResumesAt(t.now))), action{})
 }
 
 // stoppedRotating returns the diagnosis for scheduled rotations that have failed, with the time of the next one if there is any.
 func (t messageInput) stoppedRotating() diagnosis {
 	next := t.NextRotation(t.now)
 	if next.IsZero() {
-		return t.retried(because(fmt.Sprintf("The engine stopped rotating after %d failures in a row.", t.Integration.Rotation.Retry.Failures)))
+		return t.withFailedRotationRepair(because(fmt.Sprintf("The engine stopped rotating after %d failures in a row.", t.Integration.Rotation.Retry.Failures)))
 	}
 
 	d := because("The scheduled rotation failed, because " + RotationErrorText(t.Integration) + ". The next try is on " + clock.Stamp(next) + ".")
-	return t.rotated(d, "Solve that, then rotate.")
+	return t.withRotationRepair(d, "Solve that, then rotate.")
 }
 
 // standbyExpiryText returns a sentence about a standby's password that a copy may still use, and that is about to expire. Otherwise it
@@ -108,28 +108,28 @@ func (t messageInput) standbyExpiryNote() string {
 // standbyTrouble returns the diagnosis for a pair whose current account works, with the cause and the repair of its standby account.
 func (t messageInput) standbyTrouble() diagnosis {
 	if !t.StandbyStopsRotation(t.now) {
-		return t.rotated(because(t.standbyExpiryText()), copiesStep(t.pairUsers()))
+		return t.withRotationRepair(because(t.standbyExpiryText()), pairRotationWithCopiesStep(t.pairUsers()))
 	}
 
 	standby := *t.Standby
 	if lacking := t.StandbyLacks(); len(lacking) > 0 {
-		return t.standbyLacking(diagnosis{}, lacking)
+		return t.withStandbyAccessRepair(diagnosis{}, lacking)
 	}
 	other := inputFor(standby, account.Judge(standby, t.now), t.now)
-	other.current = t.Integration.Username
-	d := other.repair()
+	other.currentUsername = t.Integration.Username
+	d := other.diagnoseWithSafeRepair()
 	d.notes = nil // the standby's own status has them
-	return d.after(fmt.Sprintf("The standby account %s stops the next rotation.", standby.Integration.Username))
+	return d.withLeadingCause(fmt.Sprintf("The standby account %s stops the next rotation.", standby.Integration.Username))
 }
 
-// standbyLacking returns d with the repair for a standby account that would give applications less than they have.
-func (t messageInput) standbyLacking(d diagnosis, lacking []oracle.Finding) diagnosis {
-	lack := fmt.Sprintf("Rotations wait, because the standby account %s %s.", t.Standby.Integration.Username, LackText(lacking))
+// withStandbyAccessRepair returns d with the repair for a standby account that would give applications less than they have.
+func (t messageInput) withStandbyAccessRepair(d diagnosis, lacking []oracle.Finding) diagnosis {
+	lack := fmt.Sprintf("Rotations wait, because the standby account %s %s.", t.Standby.Integration.Username, MissingAccessText(lacking))
 	return d.do(Paragraph(lack, QuoteForbidden(lacking))+" Give it the roles and the data access of "+t.Integration.Username+" in Fusion.", t.checkCommand())
 }
 
-// settleText returns a sentence that says why the engine cannot find the valid password by itself.
-func settleText(s account.Snapshot, now time.Time) string {
+// cannotSettleText returns a sentence that says why the engine cannot find the valid password by itself.
+func cannotSettleText(s account.Snapshot, now time.Time) string {
 	switch lockout.Allow(s.AccountToRotate().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial {
 	case lockout.DenyHeldForPerson, lockout.DenyUnansweredTooOften:
 		return "The policy's login_failure_budget is used up, so the engine does not log in again."
@@ -146,20 +146,20 @@ func settleText(s account.Snapshot, now time.Time) string {
 	}
 }
 
-// lagWait is like unlockWait, if Oracle has rejected a rotation's new password. No retry follows a release that comes too early.
-func lagWait(s account.Snapshot) string {
+// unlockWaitTextIfRefused is like unlockWaitText, if Oracle has rejected a rotation's new password. No retry follows a release that comes too early.
+func unlockWaitTextIfRefused(s account.Snapshot) string {
 	if s.Integration.Rotation.Refusals == 0 {
 		return ""
 	}
-	return unlockWait(s)
+	return unlockWaitText(s)
 }
 
-// tryText returns a sentence that says when the engine logs in next to finish a rotation.
-func tryText(s account.Snapshot, now time.Time) string {
-	at := s.ResumeAt(now)
+// nextRotationLoginText returns a sentence that says when the engine logs in next to finish a rotation.
+func nextRotationLoginText(s account.Snapshot, now time.Time) string {
+	at := s.RotationResumesAt(now)
 	switch {
-	case at.IsZero(), lockout.Allow(s.AccountToRotate().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial.NeedsPerson():
-		return Paragraph("The engine does not log in by itself, so release the hold.", lagWait(s))
+	case at.IsZero(), lockout.Allow(s.AccountToRotate().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial.NeedsOperator():
+		return Paragraph("The engine does not log in by itself, so release the hold.", unlockWaitTextIfRefused(s))
 	case at.After(now):
 		return "The engine logs in at " + clock.Stamp(at) + ", or at once if you release the hold."
 	}

@@ -13,7 +13,7 @@ import (
 
 // RotationErrorText describes why the last rotation failed, or returns "" if it did not fail.
 func RotationErrorText(i account.Integration) string {
-	return WithDetail(errorText(i.Rotation.Error, i), i.Rotation.Detail)
+	return WithDetail(rotationFailureClause(i.Rotation.Error, i), i.Rotation.Detail)
 }
 
 // WithDetail returns a clause followed by the detail in brackets, unless either is empty.
@@ -24,15 +24,15 @@ func WithDetail(clause, detail string) string {
 	return clause + " (" + strings.TrimRight(detail, ".") + ")"
 }
 
-// RefusedToRotate returns the message for a requested rotation that did not start.
-func RefusedToRotate(i account.Integration, why account.RotationFailure) string {
-	return errorText(why, i)
+// RotationNotStartedText returns the message for a requested rotation that did not start.
+func RotationNotStartedText(i account.Integration, why account.RotationFailure) string {
+	return rotationFailureClause(why, i)
 }
 
-// FailureText is like RefusedToRotate. If the end of password logins may explain the failure, it says so. From password_end_date on,
+// RotationFailureText is like RotationNotStartedText. If the end of password logins may explain the failure, it says so. From password_end_date on,
 // it advises no other rotation.
-func FailureText(s account.Snapshot, why account.RotationFailure, now time.Time) string {
-	text := errorText(why, s.Integration)
+func RotationFailureText(s account.Snapshot, why account.RotationFailure, now time.Time) string {
+	text := rotationFailureClause(why, s.Integration)
 	switch {
 	case (why == account.PasswordNotOwn || why == account.LoginsCharged) && s.RotationFutile(now):
 		return "Oracle rejects the stored password, and may have ended password logins"
@@ -42,9 +42,9 @@ func FailureText(s account.Snapshot, why account.RotationFailure, now time.Time)
 	return text
 }
 
-// FailureAdvice returns the end of an error or warning about a rotation that failed: the command for the next step, with shell.AnyMount for
+// RotationFailureAdvice returns the end of an error or warning about a rotation that failed: the command for the next step, with shell.AnyMount for
 // the mount. It returns "" if no command helps. The directory is the one that sets the password, if any.
-func FailureAdvice(o account.PasswordOwner, why account.RotationFailure, directory string) string {
+func RotationFailureAdvice(o account.PasswordOwner, why account.RotationFailure, directory string) string {
 	switch why { //nolint:exhaustive // the text of the others names the repair
 	case account.NoWay:
 		if o.Kind == account.OwnerIntegration {
@@ -68,8 +68,8 @@ func FailureAdvice(o account.PasswordOwner, why account.RotationFailure, directo
 
 var minimumAge = regexp.MustCompile(`(?i)min\w*[ _]?(password[ _]?)?age|too (soon|recent)|young|changed again`)
 
-// errorText returns a clause that says why a rotation failed or cannot start, and what to do about it.
-func errorText(why account.RotationFailure, i account.Integration) string {
+// rotationFailureClause returns a clause that says why a rotation failed or cannot start, and what to do about it.
+func rotationFailureClause(why account.RotationFailure, i account.Integration) string {
 	directory := i.Directory
 	switch why {
 	case account.NoWay:
@@ -100,8 +100,8 @@ func errorText(why account.RotationFailure, i account.Integration) string {
 	case account.DirectoryRefused:
 		return directoryRefusedText(i)
 	case account.DirectoryForbids:
-		if i.NotOwnPod != nil {
-			return i.NotOwnPod.Error()
+		if i.ForeignPodErr != nil {
+			return i.ForeignPodErr.Error()
 		}
 		return fmt.Sprintf("the directory %s does not allow this user or host: "+
 			"write the whole list allowed_usernames or allowed_server_hosts with it", directory)
@@ -136,7 +136,7 @@ func errorText(why account.RotationFailure, i account.Integration) string {
 	return ""
 }
 
-// directoryRefusedText returns the errorText for a request to set the password that Oracle did not allow.
+// directoryRefusedText returns the rotationFailureClause for a request to set the password that Oracle did not allow.
 func directoryRefusedText(i account.Integration) string {
 	switch {
 	case i.DirectoryState == account.DirectoryRejected:

@@ -24,11 +24,13 @@ func SignerAdvice(mount shell.Mount, name string, s account.Signer, now time.Tim
 	return signerInput{Signer: s, mount: mount, name: name, now: now}.diagnose().advice()
 }
 
-func (s signerInput) checkCommand() action { return run(s.mount.Write("signers/" + s.name + "/check")) }
+func (s signerInput) checkCommand() action {
+	return plainAction(s.mount.Write("signers/" + s.name + "/check"))
+}
 
 // certificateCommand returns the command that shows the certificate, and the steps to import it.
 func (s signerInput) certificateCommand() action {
-	return run(s.mount.Read("signers/" + s.name + "/certificate"))
+	return plainAction(s.mount.Read("signers/" + s.name + "/certificate"))
 }
 
 // importStep goes with certificateCommand.
@@ -45,31 +47,31 @@ func (s signerInput) diagnose() diagnosis {
 		return s.untrusted()
 	}
 
-	d := s.ofState()
-	next := s.renewal()
+	d := s.diagnoseState()
+	next := s.diagnoseNextKey()
 	switch {
 	case s.State() != account.SignerOK:
-		d = d.affecting(s.effect()).note(next.causes...).note(next.step)
+		d = d.withEffect(s.effect()).note(next.causes...).note(next.step)
 	case len(next.causes) > 0 && s.now.Before(s.CertificateEnds()):
-		d = next.affecting("Applications get tokens until " + clock.Stamp(s.CertificateEnds()) + ", when the signer's certificate expires.")
+		d = next.withEffect("Applications get tokens until " + clock.Stamp(s.CertificateEnds()) + ", when the signer's certificate expires.")
 	case len(next.causes) > 0:
-		d = next.affecting(tokensEnd)
+		d = next.withEffect(tokensEndEffect)
 	}
 
-	return d.note(s.retiredNotes()...)
+	return d.note(s.retiredKeyNotes()...)
 }
 
 // effect returns the sentence with which the message of a signer with a trusted key begins, or "" if none of its requests has failed.
 func (s signerInput) effect() string {
 	if state := s.State(); state == account.SignerRefused || state == account.SignerUnreachable {
-		return tokensEnd
+		return tokensEndEffect
 	}
 	return ""
 }
 
 func (s signerInput) disabled() diagnosis {
 	enable := action{kind: enableSignerAction, command: s.mount.Patch("signers/"+s.name, "disabled=false")}
-	return because(fmt.Sprintf("The signer %s is disabled.", s.name)).affecting(tokensEnd).
+	return because(fmt.Sprintf("The signer %s is disabled.", s.name)).withEffect(tokensEndEffect).
 		do("When that is safe, an administrator can enable it again.", enable)
 }
 
@@ -81,25 +83,25 @@ func (s signerInput) untrusted() diagnosis {
 		return because("The identity domain must trust its certificate.").
 			do("Read the certificate and follow its steps, then write client_id and scope.", s.certificateCommand())
 	case s.Directory != "" && next.DirectoryError != "":
-		return s.renewal().after("The identity domain does not trust it yet.")
-	case s.Health.NeedsUser && s.State() != account.SignerOK:
+		return s.diagnoseNextKey().withLeadingCause("The identity domain does not trust it yet.")
+	case s.Health.TrialNeedsUser && s.State() != account.SignerOK:
 		return s.untestable()
 	case s.Health.State == account.SignerUnreachable:
 		return s.unreachable()
-	case next.Tried.IsZero():
+	case next.TrialFailedAt.IsZero():
 		return because("The identity domain has not been queried yet.").do("Check the signer.", s.checkCommand())
 	}
 
-	return s.refusal("The identity domain rejected it on " + clock.Stamp(next.Tried))
+	return s.refusal("The identity domain rejected it on " + clock.Stamp(next.TrialFailedAt))
 }
 
-// ofState returns the diagnosis for the state of a signer that has a trusted key.
-func (s signerInput) ofState() diagnosis {
+// diagnoseState returns the diagnosis for the state of a signer that has a trusted key.
+func (s signerInput) diagnoseState() diagnosis {
 	switch state := s.State(); {
 	case state == account.SignerOK:
 		return because(fmt.Sprintf("The signer works; its certificate expires on %s, and the engine creates the next one %s before.",
 			clock.Stamp(s.CertificateEnds()), formatDuration(s.RenewBefore)))
-	case s.Health.NeedsUser:
+	case s.Health.TrialNeedsUser:
 		return s.untestable()
 	case state == account.SignerRefused:
 		return s.refusal("The identity domain issues none")
@@ -111,7 +113,7 @@ func (s signerInput) ofState() diagnosis {
 }
 
 func (s signerInput) untestable() diagnosis {
-	return because("It cannot be tested, because " + NoTrialUser(s.name) + ".")
+	return because("It cannot be tested, because " + NoTrialUserAdvice(s.name) + ".")
 }
 
 func (s signerInput) unreachable() diagnosis {
@@ -125,23 +127,23 @@ func (s signerInput) unreachable() diagnosis {
 		do(step, s.checkCommand())
 }
 
-// NoTrialUser returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
-func NoTrialUser(name string) string {
+// NoTrialUserAdvice returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
+func NoTrialUserAdvice(name string) string {
 	return fmt.Sprintf("the signer needs a user to request a token for: write an integration with signer=%s, "+
 		"which verifies the key, or write the whole list allowed_usernames with a full name",
 		name)
 }
 
-// KeyWarning describes a failed token request. The phase tells the reader which key signed the request.
-func KeyWarning(r account.KeyResult, phase account.KeyPhase) string {
+// TokenRequestFailureWarning describes a failed token request. The phase tells the reader which key signed the request.
+func TokenRequestFailureWarning(r account.KeyResult, phase account.KeyPhase) string {
 	if r.Refusal == oracle.NotRefused {
 		return "the identity domain could not be queried: " + account.AnswerText(r.Answer)
 	}
 	return fmt.Sprintf("the identity domain issued no token for the user %s with the %s key (%s)", r.User, phase, account.AnswerText(r.Answer))
 }
 
-// DirectoryFailure formats the domain's answer to a failed import or removal of a certificate, with advice on how to fix the cause.
-func DirectoryFailure(directory string, answer oracle.Answer) string {
+// CertificateUpdateFailureText formats the domain's answer to a failed import or removal of a certificate, with advice on how to fix the cause.
+func CertificateUpdateFailureText(directory string, answer oracle.Answer) string {
 	advice := "look at the state of the directory " + directory
 	switch {
 	case answer.Outcome.MayLackPrivilege():
@@ -164,7 +166,7 @@ func (s signerInput) refusal(opening string) diagnosis {
 		key, _ = s.Key(account.KeyCurrent)
 	}
 
-	user := strings.TrimSpace("the user " + s.Health.Named) // Named is the user for whom a token was requested, or empty
+	user := strings.TrimSpace("the user " + s.Health.TestedUsername) // Named is the user for whom a token was requested, or empty
 	cause := "it gives no reason"
 	step := ""
 	switch s.Health.Refusal {
@@ -193,11 +195,11 @@ func (s signerInput) refusal(opening string) diagnosis {
 	if s.Health.Refusal == oracle.ScopeRefused { // the only refusal whose step does not name the certificate
 		return d
 	}
-	return d.note(orRun("To see the certificate", s.certificateCommand()))
+	return d.note(offerCommandText("To see the certificate", s.certificateCommand()))
 }
 
-// renewal returns the diagnosis for the signer's next key, or an empty one if it has none.
-func (s signerInput) renewal() diagnosis {
+// diagnoseNextKey returns the diagnosis for the signer's next key, or an empty one if it has none.
+func (s signerInput) diagnoseNextKey() diagnosis {
 	next, waits := s.Key(account.KeyNext)
 	is := func(rest string) diagnosis { return because("The next certificate, " + next.Alias + ", " + rest + ".") }
 	switch {
@@ -222,16 +224,16 @@ func (s signerInput) renewal() diagnosis {
 // trialNote returns a sentence that explains why the signer's new key is not in use yet, or "".
 func (s signerInput) trialNote(next account.SigningKey) string {
 	switch {
-	case s.Health.NeedsUser:
-		return "To test it, " + NoTrialUser(s.name) + "."
+	case s.Health.TrialNeedsUser:
+		return "To test it, " + NoTrialUserAdvice(s.name) + "."
 	case next.TrialError != "":
 		return fmt.Sprintf("Its last trial got no token (%s).", next.TrialError)
 	}
 	return ""
 }
 
-// retiredNotes ask the operator to remove the certificates of retired keys.
-func (s signerInput) retiredNotes() []string {
+// retiredKeyNotes ask the operator to remove the certificates of retired keys.
+func (s signerInput) retiredKeyNotes() []string {
 	var notes []string
 	for _, k := range s.Keys {
 		switch {

@@ -16,7 +16,7 @@ func TestMessageOfRefusedSignerKeepsTheDomainsResponse(t *testing.T) {
 	for _, refusal := range []oracle.TokenRefusal{oracle.ClientRefused, oracle.AssertionRefused, oracle.ScopeRefused, oracle.OtherRefusal} {
 		signer := account.Signer{
 			Keys:   []account.SigningKey{{Alias: "one", Phase: account.KeyCurrent, NotAfter: accounttest.Start.Add(365 * account.Day)}},
-			Health: account.SignerHealth{State: account.SignerRefused, Refusal: refusal, Detail: detail, Named: "API_GL"},
+			Health: account.SignerHealth{State: account.SignerRefused, Refusal: refusal, Detail: detail, TestedUsername: "API_GL"},
 		}
 
 		message := wording.SignerAdvice("erp", "fin", signer, accounttest.Start).Message

@@ -8,33 +8,33 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// ofTokenReason is like ofAccountReason, for the reasons of an integration that has a signer.
-func (t messageInput) ofTokenReason() diagnosis {
+// diagnoseSignerTokenReason is like diagnoseAccountReason, for the reasons of an integration that has a signer.
+func (t messageInput) diagnoseSignerTokenReason() diagnosis {
 	switch t.verdict.Reason {
 	case account.ReasonPasswordLoginsEnded:
-		return t.passwordsEnded()
+		return t.passwordLoginsEnded()
 	case account.ReasonTokenTrouble:
-		return inputFor(t.Snapshot, account.TokenVerdict(t.Snapshot, t.now), t.now).ofReason()
+		return inputFor(t.Snapshot, account.TokenVerdict(t.Snapshot, t.now), t.now).diagnoseReason()
 	case account.ReasonPasswordTrouble:
 		return t.unusedPassword()
 	case account.ReasonTokenRefused:
 		return t.tokenRefused()
 	case account.ReasonTokenDenied:
-		return t.tokenDenied()
+		return t.tokenNotIssued()
 	case account.ReasonNotSigned:
-		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed))
+		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.SignerName, t.Token.NotServed))
 	case account.ReasonSignerDisabled:
 		return t.signer().disabled()
 	case account.ReasonSignerTrouble:
 		d := t.signer().diagnose()
 		d.notes = nil // the signer's own status has them
-		return d.note(fmt.Sprintf("This concerns all integrations of the signer %s.", t.Token.Name))
+		return d.note(fmt.Sprintf("This concerns all integrations of the signer %s.", t.Token.SignerName))
 	case account.ReasonCertificateExpiring:
 		return because(fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet.",
-			t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
+			t.Token.SignerName, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
 	case account.ReasonCertificateExpired:
 		return because(fmt.Sprintf("The certificate of the signer %s expired on %s, so the identity domain issues no tokens.",
-			t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
+			t.Token.SignerName, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
 	default:
 		return diagnosis{}
 	}
@@ -42,14 +42,14 @@ func (t messageInput) ofTokenReason() diagnosis {
 
 // signer returns the facts about the integration's signer.
 func (t messageInput) signer() signerInput {
-	return signerInput{Signer: t.Token.Signer, mount: t.Mount, name: t.Token.Name, now: t.now}
+	return signerInput{Signer: t.Token.Signer, mount: t.Mount, name: t.Token.SignerName, now: t.now}
 }
 
-// tokenDenied returns the diagnosis for a user who gets no token. An application may have locked that user with a wrong password.
-func (t messageInput) tokenDenied() diagnosis {
+// tokenNotIssued returns the diagnosis for a user who gets no token. An application may have locked that user with a wrong password.
+func (t messageInput) tokenNotIssued() diagnosis {
 	step := "Check that the user is in that domain with the same spelling, active and not locked. If so, check the signer."
 	if !t.Integration.NoPassword {
-		step += " Before an unlock, " + t.stopFailing() + " until the engine has logged in."
+		step += " Before an unlock, " + t.stopFailingAppsClause() + " until the engine has logged in."
 	}
 	return because(fmt.Sprintf("The identity domain issues no token for %s (%s).", t.Integration.Username, t.record.CauseDetail)).
 		do(step, t.checkCommand()).
@@ -60,41 +60,41 @@ func (t messageInput) tokenDenied() diagnosis {
 func (t messageInput) tokenNeverChecked() diagnosis {
 	d := because("Access by tokens has not been verified yet.")
 	switch {
-	case !t.tokenAwaitsTest():
+	case !t.firstTokenNeedsCountReset():
 		return d.do(scheduledStep, t.checkCommand())
-	case t.TokenKind() == account.LoginByClientSecret:
-		return d.do("Check that Fusion has an active user of this name, and then test a token.", t.target().release()).note(tokensHeld + ".")
+	case t.TokenLoginKind() == account.LoginByClientSecret:
+		return d.do("Check that Fusion has an active user of this name, and then test a token.", t.target().release()).note(tokensHeldClause + ".")
 	}
-	return d.caution(mayLockCause).do(t.resetForToken(), t.target().releaseFromZero())
+	return d.caution(mayLockCause).do(t.countResetStepForToken(), t.target().releaseWithCountReset())
 }
 
-// tokenAwaitsTest reports whether no token has reached the pod, and the guard allows none before Oracle's count of failed logins is reset.
-func (t messageInput) tokenAwaitsTest() bool {
-	return t.Token != nil && t.TokenRecord().Login == account.LoginNever && lockout.AllowToken(t.Ledger, t.now).Denial == lockout.DenyRefusedInARow
+// firstTokenNeedsCountReset reports whether no token has reached the pod, and the guard allows none before Oracle's count of failed logins is reset.
+func (t messageInput) firstTokenNeedsCountReset() bool {
+	return t.Token != nil && t.TokenRecord().LastLoginResult == account.LoginNever && lockout.AllowToken(t.Ledger, t.now).Denial == lockout.DenyRefusedInARow
 }
 
-// resetForToken returns the step that lets the engine send a token after lockout.MaxInARow failures.
-func (t messageInput) resetForToken() string {
+// countResetStepForToken returns the step that lets the engine send a token after lockout.MaxInARow failures.
+func (t messageInput) countResetStepForToken() string {
 	if t.Integration.NoPassword {
 		return "Unlock the user in Fusion if necessary, and confirm that to the engine."
 	}
-	return sentence(t.stopFailing() + ", " + resetCount + ", and confirm that to the engine")
+	return sentence(t.stopFailingAppsClause() + ", " + resetCountClause + ", and confirm that to the engine")
 }
 
-// tokensHeld is the clause for a user whose tokens the guard does not let the engine send.
-const tokensHeld = "The engine stopped testing tokens, because rejected ones may count towards a lock"
+// tokensHeldClause is the clause for a user whose tokens the guard does not let the engine send.
+const tokensHeldClause = "The engine stopped testing tokens, because rejected ones may count towards a lock"
 
 // tokenRefused returns the diagnosis for a token that the pod refused, with the way to resume token checks.
 func (t messageInput) tokenRefused() diagnosis {
 	d := because("The identity domain issues tokens for " + t.Integration.Username + ", but the pod rejects them.")
 	step := fmt.Sprintf("Check that the signer %s has the domain and the scope of this pod, "+
-		"and that the user is active in Fusion with the same spelling.", t.Token.Name)
+		"and that the user is active in Fusion with the same spelling.", t.Token.SignerName)
 	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
 	case denial == lockout.DenyRefusedInARow:
-		return d.do(step+" Only then release the hold.", t.target().releaseFromZero()).note(tokensHeld + ".")
+		return d.do(step+" Only then release the hold.", t.target().releaseWithCountReset()).note(tokensHeldClause + ".")
 	case denial == lockout.DenyLastAttempt:
-		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(tokensHeld + ".")
-	case t.TokenYields():
+		return d.do(step+" Stop the client whose logins fail, then lock and unlock the user.", t.checkCommand()).note(tokensHeldClause + ".")
+	case t.TokenChecksAwaitPassword():
 		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")
 	}
 

@@ -13,7 +13,7 @@ import (
 func TestStoringPasswordAfterDeadlineBeginsWithStoppingApplications(t *testing.T) {
 	t.Parallel()
 	s := snapshotWith(changes{accounttest.WithToken(), accounttest.PasswordRefused})
-	s.PasswordsEnd = accounttest.Start
+	s.PasswordLoginsEndAt = accounttest.Start
 
 	v := wording.Explain(s, accounttest.Start.Add(account.Day))
 	before, _, offered := strings.Cut(strings.Join(v.Warnings, " "), "password=@FILE")

@@ -13,13 +13,13 @@ import (
 
 // noAnswer returns the diagnosis for a pod that gives no usable answer.
 func (t messageInput) noAnswer() diagnosis {
-	cause, next := unanswered(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail)
+	cause, next := podUnreachableClauses(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail)
 	d := because(cause+".").do(sentence(next), t.checkCommand())
 	mayHaveNewCA := t.verdict.Reason == account.ReasonTLSFailure && unknownAuthority(t.record.CauseDetail)
 	if name := t.Integration.Name; mayHaveNewCA && !t.Integration.NoPassword { // a write of ca_cert needs the password
 		permit := t.Mount.Write("moves/"+name, "server_url="+shell.Pod(t.Integration.ServerURL), "new_ca_cert=@FILE")
 		d = d.do("Check server_url; if the pod has a new CA, make a move with new_ca_cert.", d.action).
-			note(orRun("To permit that move as an administrator", run(permit)), orRun("To carry it out", run(t.Mount.Write("move/"+name))))
+			note(offerCommandText("To permit that move as an administrator", plainAction(permit)), offerCommandText("To carry it out", plainAction(t.Mount.Write("move/"+name))))
 	}
 
 	// Checks of a token resume without a release, which would send the password.
@@ -32,7 +32,7 @@ func (t messageInput) noAnswer() diagnosis {
 
 // hostNotAllowed returns the diagnosis for an integration that allowed_hosts has cut off.
 func (t messageInput) hostNotAllowed() diagnosis {
-	if t.TokenKind() == account.LoginByClientSecret {
+	if t.TokenLoginKind() == account.LoginByClientSecret {
 		return because("The mount's allowed_hosts no longer allows the host of server_url or token_url, so the engine sends nothing to it.").
 			do("Write the whole list again in the mount's config, with that host.", action{})
 	}
@@ -42,19 +42,19 @@ func (t messageInput) hostNotAllowed() diagnosis {
 
 // loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
 func (t messageInput) loginUnanswered() diagnosis {
-	if t.Ledger.SpentWithReaders() {
+	if t.Ledger.AtMaxWithReaderFailures() {
 		d := because("An application reported failed logins, so the password may be wrong, which can be tested only when the pod is up.")
-		if t.ApplicationsFollowRotations() && !t.guides() { // nobody may know the password
-			return t.whileStopped(d, "wait until the pod is up, "+resetCount+", and confirm that to the engine", t.target().releaseFromZero())
+		if t.ApplicationsFollowRotations() && !t.changePasswordCommandHelps() { // nobody may know the password
+			return t.withStepsWhileAppsStopped(d, "wait until the pod is up, "+resetCountClause+", and confirm that to the engine", t.target().releaseWithCountReset())
 		}
-		return t.askForPassword(d, "wait until the pod is up, and ")
+		return t.withEnterPasswordRepair(d, "wait until the pod is up, and ")
 	}
 	return because("Oracle did not respond to the last logins and may have counted them as failed, so the engine waits for a person.").
 		do("When the pod is up, release the hold, which logs in once.", t.target().release())
 }
 
-// unanswered returns two clauses: why a pod gave no usable answer, and what to do about it.
-func unanswered(reason account.Reason, serverURL, detail string) (cause, next string) {
+// podUnreachableClauses returns two clauses: why a pod gave no usable answer, and what to do about it.
+func podUnreachableClauses(reason account.Reason, serverURL, detail string) (cause, next string) {
 	cause, next = unreachableText(reason, detail)
 	if detail != "" {
 		cause += " (" + detail + ")"
@@ -62,15 +62,15 @@ func unanswered(reason account.Reason, serverURL, detail string) (cause, next st
 	return oracle.Host(serverURL) + " " + cause, next
 }
 
-// notAsked is like unanswered, but returns one sentence for an error or a warning.
-func notAsked(reason account.Reason, serverURL, detail string) string {
-	cause, next := unanswered(reason, serverURL, detail)
+// podUnreachableSentence is like unanswered, but returns one sentence for an error or a warning.
+func podUnreachableSentence(reason account.Reason, serverURL, detail string) string {
+	cause, next := podUnreachableClauses(reason, serverURL, detail)
 	return cause + ": " + next + "."
 }
 
-// failedCheckText returns the opening of a message if the last check got no usable answer but the status still shows the earlier
+// staleStateText returns the opening of a message if the last check got no usable answer but the status still shows the earlier
 // state. That happens until failure_threshold checks have failed. Otherwise it returns "".
-func failedCheckText(s account.Snapshot, r account.Record, v account.Verdict) string {
+func staleStateText(s account.Snapshot, r account.Record, v account.Verdict) string {
 	if v.State == account.StateUnreachable || v.State == account.StatePaused || v.Severity == account.SeverityCritical {
 		return ""
 	}
@@ -84,7 +84,7 @@ func failedCheckText(s account.Snapshot, r account.Record, v account.Verdict) st
 
 	cause, _ := unreachableText(r.Cause, r.CauseDetail)
 	cause = oracle.Host(s.Integration.ServerURL) + " " + cause
-	if r.AtDomain {
+	if r.FailedAtDomain {
 		cause = "the identity domain could not be queried for a token"
 	}
 	if r.CauseDetail != "" {
@@ -93,20 +93,20 @@ func failedCheckText(s account.Snapshot, r account.Record, v account.Verdict) st
 	return "The last check had no result, so the state is from before: " + cause + "."
 }
 
-// failureText explains why the check in r got no usable answer.
-func failureText(s account.Snapshot, r account.Record) string {
-	if s.SilentDomain() != "" {
-		return silentDomainText(s, r) + ": " + DomainAdvice + "."
+// checkFailureText explains why the check in r got no usable answer.
+func checkFailureText(s account.Snapshot, r account.Record) string {
+	if s.UnreachableDomainURL() != "" {
+		return domainUnreachableText(s, r) + ": " + DomainAdvice + "."
 	}
-	if r.AtDomain {
-		return fmt.Sprintf("the identity domain could not be queried for a token (%s): look at the signer %s.", r.CauseDetail, s.Token.Name)
+	if r.FailedAtDomain {
+		return fmt.Sprintf("the identity domain could not be queried for a token (%s): look at the signer %s.", r.CauseDetail, s.Token.SignerName)
 	}
-	return notAsked(r.Cause, s.Integration.ServerURL, r.CauseDetail)
+	return podUnreachableSentence(r.Cause, s.Integration.ServerURL, r.CauseDetail)
 }
 
-// NoResult explains why a check that was requested at the given time left a password or the token unverified. It returns "" if
+// InconclusiveCheckText explains why a check that was requested at the given time left a password or the token unverified. It returns "" if
 // Oracle accepted or refused each of them since then. If the check was requested for one side, only that account's password counts.
-func NoResult(s account.Snapshot, side account.Side, since time.Time) string {
+func InconclusiveCheckText(s account.Snapshot, side account.Side, since time.Time) string {
 	type part struct {
 		name   string
 		record account.Record
@@ -126,13 +126,13 @@ func NoResult(s account.Snapshot, side account.Side, since time.Time) string {
 
 	for _, p := range parts {
 		switch r := p.record; {
-		case r.LastCheck.Before(since) && r.RetryAt.After(since): // only the record of a token has a retry
+		case r.LastCheck.Before(since) && r.TokenRetryAt.After(since): // only the record of a token has a retry
 			return fmt.Sprintf("the check had no result for %s: %s", p.name, postponedTokenText(s))
 		case r.LastCheck.Before(since):
 			return fmt.Sprintf("the check had no result for %s, which could not be sent now: to see why, run `%s`",
 				p.name, shell.AnyMount.Read("status/"+s.Integration.Name))
 		case r.Failures > 0:
-			return fmt.Sprintf("the check had no result for %s: %s", p.name, failureText(s, r))
+			return fmt.Sprintf("the check had no result for %s: %s", p.name, checkFailureText(s, r))
 		}
 	}
 
@@ -144,16 +144,16 @@ const shortTokenTime = "a requested check gives the token only 15 seconds, becau
 
 // postponedTokenText returns why a requested check has left the token to the engine's retry. The record does not say which cause it was.
 func postponedTokenText(s account.Snapshot) string {
-	if s.Access() == account.AccessBoth {
+	if s.AccessKind() == account.AccessBoth {
 		return "the pod is slow, or the identity domain throttles requests; " + shortTokenTime + ", so wait for the engine's retry, which gives it 36"
 	}
 	return "the identity domain throttles requests or does not respond, and the engine tries again by itself"
 }
 
-// TokenTimeWarning returns a warning if a check that was requested at the given time had too little time to test every module with the
+// TokenCheckTimeoutWarning returns a warning if a check that was requested at the given time had too little time to test every module with the
 // token. Otherwise it returns "".
-func TokenTimeWarning(s account.Snapshot, since time.Time) string {
-	if r := s.TokenRecord(); r.Login != account.LoginAccepted || r.LastCheck.Before(since) || !r.RetryAt.After(r.LastCheck) {
+func TokenCheckTimeoutWarning(s account.Snapshot, since time.Time) string {
+	if r := s.TokenRecord(); r.LastLoginResult != account.LoginAccepted || r.LastCheck.Before(since) || !r.TokenRetryAt.After(r.LastCheck) {
 		return ""
 	}
 	return shortTokenTime + ", and that was not enough for every module: the engine tests it again in a minute, and gives it 36"
@@ -244,13 +244,13 @@ func OutageMessage(reason account.Reason, serverURL string) string {
 	return Paragraph("Applications may be unable to reach Oracle.", oracle.Host(serverURL)+" "+cause+".", sentence(next))
 }
 
-// CouldNotAsk returns the message for a check that could not verify the login.
-func CouldNotAsk(f oracle.SurveyResult, serverURL string) string {
-	return notAsked(account.ReasonOf(f.Cause.Outcome), serverURL, account.CauseText(f))
+// PodUnreachableMessage returns the message for a check that could not verify the login.
+func PodUnreachableMessage(f oracle.SurveyResult, serverURL string) string {
+	return podUnreachableSentence(account.ReasonOf(f.Cause.Outcome), serverURL, account.CauseText(f))
 }
 
-// DirectoryCouldNotAsk returns the message for a directory whose login could not be verified.
-func DirectoryCouldNotAsk(answer oracle.Answer, url string) string {
+// DirectoryUnreachableMessage returns the message for a directory whose login could not be verified.
+func DirectoryUnreachableMessage(answer oracle.Answer, url string) string {
 	cause, _ := unreachableText(account.ReasonOf(answer.Outcome), account.AnswerText(answer))
 	if text := account.AnswerText(answer); text != "" {
 		cause += " (" + text + ")"

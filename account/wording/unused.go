@@ -7,30 +7,30 @@ import (
 )
 
 // This file words the advice for a password that no application reads, because they read tokens. Its repair stops only applications
-// that send it; see stopPrograms. Where that is safe, the password is retired instead.
+// that send it; see stopApplicationsClause. Where that is safe, the password is retired instead.
 
 // unusedPassword returns the diagnosis for a password that does not work, but that applications no longer read.
 func (t messageInput) unusedPassword() diagnosis {
-	return inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now).ofReason().
-		note(orRun("If no application needs the password any more", t.retireCommand()))
+	return inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now).diagnoseReason().
+		note(offerCommandText("If no application needs the password any more", t.retireCommand()))
 }
 
 // prefersRetirement reports whether removing the password is the repair.
 func (t messageInput) prefersRetirement() bool {
 	endsWithPassword := []account.Reason{account.ReasonExpiring, account.ReasonPastMaxAge, account.ReasonPasswordTrouble, account.ReasonPasswordLoginsEnded}
-	return slices.Contains(endsWithPassword, t.verdict.Reason) && t.Retirement(t.now) == account.RetirementAdvised
+	return slices.Contains(endsWithPassword, t.verdict.Reason) && t.RetirementReadiness(t.now) == account.RetirementAdvised
 }
 
-// retired returns d with the removal of the password in place of every other repair.
-func (t messageInput) retired(d diagnosis) diagnosis {
+// withRetirementRepair returns d with the removal of the password in place of every other repair.
+func (t messageInput) withRetirementRepair(d diagnosis) diagnosis {
 	d.notes = nil
 	return d.do("Retire the unused password, unless an application keeps a copy or reads it less than monthly.", t.retireCommand())
 }
 
-// keepNote offers the repair of a password that is not retired. It returns "" if the repair is a removal too.
-func (t messageInput) keepNote(repair diagnosis) string {
+// keepPasswordNote offers the repair of a password that is not retired. It returns "" if the repair is a removal too.
+func (t messageInput) keepPasswordNote(repair diagnosis) string {
 	if repair.action.kind == noAction || repair.action.kind == retireAction {
 		return ""
 	}
-	return "If an application still needs the password, " + clause(repair.offer("For that repair"))
+	return "If an application still needs the password, " + lowerFirst(repair.alternativeRepairText("For that repair"))
 }

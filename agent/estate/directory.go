@@ -21,7 +21,7 @@ type Directory struct {
 	Message       string                 `json:"message"`
 	Action        string                 `json:"action"` // the repair as a shell command, or ""
 	Warnings      []string               `json:"warnings,omitempty"`
-	Phase         account.Phase          `json:"rotation_phase"`
+	Phase         account.RotationPhase  `json:"rotation_phase"`
 	RotationError string                 `json:"last_rotation_error"`
 	LastSuccess   *time.Time             `json:"last_success_time"`
 	Failures      *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable; nil with older engines

@@ -23,7 +23,7 @@ func (s Status) PastMaxAge(now time.Time) bool { return s.OutlivesMaxAge() && s.
 
 // ExpiryAssumed reports whether Expiry lies ahead, and rests on the assumption that the password was new when it was stored.
 func (s Status) ExpiryAssumed(now time.Time) bool {
-	return s.SetSource == account.SetAssumed && s.Expiry != nil && s.Expiry.After(now)
+	return s.SetSource == account.DateAssumed && s.Expiry != nil && s.Expiry.After(now)
 }
 
 // A PasswordFault is the reason why a password does not last until its expiry date.
@@ -73,24 +73,24 @@ func (s Status) ExpiryMisleads(now time.Time) bool {
 func (s Status) Renewal(now time.Time) wording.ReminderFacts {
 	onlyTokensRead := s.Token != nil && len(s.Usage.RecentReaders(now)) == 0
 	r := wording.ReminderFacts{
-		Mount:      shell.Mount(s.Mount),
-		Name:       s.Name,
-		Username:   s.Username,
-		OnlyMaxAge: s.OutlivesMaxAge(),
-		AgeAssumed: s.ExpiryAssumed(now),
-		LoginWorks: s.State.LoginWorks() && s.Failures == 0,
-		CanRotate:  s.Directory != "" || s.NextRotation != nil,
-		Managed:    s.Managed(),
-		Unused:     s.PasswordUnused,
-		Retirable:  s.Retirement == account.RetirementAdvised,
-		Unguided:   s.RotationOpen() || onlyTokensRead,
+		Mount:                       shell.Mount(s.Mount),
+		Name:                        s.Name,
+		Username:                    s.Username,
+		OnlyMaxAge:                  s.OutlivesMaxAge(),
+		AgeAssumed:                  s.ExpiryAssumed(now),
+		LoginWorks:                  s.State.LoginWorks() && s.Failures == 0,
+		CanRotate:                   s.Directory != "" || s.NextRotation != nil,
+		ApplicationsFollowRotations: s.Managed(),
+		PasswordUnused:              s.PasswordUnused,
+		Retirable:                   s.Retirement == account.RetirementAdvised,
+		OmitChangePasswordCommand:   s.RotationOpen() || onlyTokensRead,
 	}
 	if s.Expiry != nil {
 		r.Expiry = *s.Expiry
 	}
 	if s.State == account.StateOK && s.OK() && s.Rules.Warning != nil {
 		if warns := r.Expiry.Add(-time.Duration(*s.Rules.Warning) * time.Second); now.Before(warns) {
-			r.OKUntil = warns
+			r.StatusOKUntil = warns
 		}
 	}
 	if s.Standby != nil {

@@ -18,8 +18,8 @@ type Mount struct {
 	Directories []Directory
 	Signers     []Signer
 	Counts      map[account.State]int
-	Access      map[account.Access]int // integrations per kind of access; nil if the engine does not support tokens
-	PasswordEnd *time.Time             // the deadline for password logins, or nil if none is set
+	Access      map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
+	PasswordEnd *time.Time                 // the deadline for password logins, or nil if none is set
 	Sweep       Sweep
 	Revision    string // identifies the state that was last read; empty until a complete report has been read
 	Version     string

@@ -90,7 +90,7 @@ func TestLastPageSetsMountWideFields(t *testing.T) {
 	last := estate.Report{
 		Revision: "p-2", Full: true, Version: "v2", Counts: map[account.State]int{account.StateLocked: 1},
 		Directories: []estate.Directory{{Name: "idm"}}, Sweep: estate.Sweep{Lag: 7}, Generated: time.Unix(9, 0),
-		Signers: []estate.Signer{{Name: "fin"}}, Access: map[account.Access]int{account.AccessBoth: 1}, PasswordEnd: at("2027-03-31T00:00:00Z"),
+		Signers: []estate.Signer{{Name: "fin"}}, Access: map[account.AccessKind]int{account.AccessBoth: 1}, PasswordEnd: at("2027-03-31T00:00:00Z"),
 	}
 
 	got := estate.Mount{Path: "m", Fault: "sealed", Directories: []estate.Directory{{Name: "old"}}}.With(first, last)

@@ -18,8 +18,8 @@ type Report struct {
 	More        bool     // the page is full, so another page may follow
 	Directories []Directory
 	Signers     []Signer
-	Access      map[account.Access]int // integrations per kind of access; nil if the engine does not support tokens
-	PasswordEnd *time.Time             // the deadline for password logins, or nil if none is set
+	Access      map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
+	PasswordEnd *time.Time                 // the deadline for password logins, or nil if none is set
 	Deleted     []string
 	Sweep       Sweep
 	Version     string // the engine's version
@@ -38,18 +38,18 @@ type Sweep struct {
 func ReadReport(mount string, data []byte) (Report, error) {
 	// The rows are parsed one by one, because each keeps its JSON.
 	var raw struct {
-		Generated    time.Time              `json:"generated_time"`
-		Revision     string                 `json:"revision"`
-		Full         bool                   `json:"full"`
-		Counts       map[account.State]int  `json:"counts"`
-		Integrations []json.RawMessage      `json:"integrations"`
-		Directories  []json.RawMessage      `json:"directories"`
-		Signers      []json.RawMessage      `json:"signers"`
-		Access       map[account.Access]int `json:"access"`
-		PasswordEnd  *time.Time             `json:"password_end_time"`
-		Deleted      []string               `json:"deleted"`
-		Sweep        Sweep                  `json:"sweep"`
-		Version      string                 `json:"version"`
+		Generated    time.Time                  `json:"generated_time"`
+		Revision     string                     `json:"revision"`
+		Full         bool                       `json:"full"`
+		Counts       map[account.State]int      `json:"counts"`
+		Integrations []json.RawMessage          `json:"integrations"`
+		Directories  []json.RawMessage          `json:"directories"`
+		Signers      []json.RawMessage          `json:"signers"`
+		Access       map[account.AccessKind]int `json:"access"`
+		PasswordEnd  *time.Time                 `json:"password_end_time"`
+		Deleted      []string                   `json:"deleted"`
+		Sweep        Sweep                      `json:"sweep"`
+		Version      string                     `json:"version"`
 	}
 	if err := json.Unmarshal(data, &raw); err != nil {
 		return Report{}, fmt.Errorf("read the report of %s: %w", mount, err)

@@ -8,12 +8,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// This file finds the faults that are not announced yet, because they may be short; see account.ShortFault.
+// This file finds the faults that are not announced yet, because they may be short; see account.LastingFaultThreshold.
 
 // mayBeShort reports whether there is a fault that is not known to last. A first failure in the future comes from a clock that was
 // ahead, and must not hide the fault until that time.
 func mayBeShort(f *account.FailureSeries, now time.Time) bool {
-	return f != nil && !f.Lasts() && f.First.Before(now.Add(CauseWindow))
+	return f != nil && !f.IsLasting() && f.First.Before(now.Add(CauseWindow))
 }
 
 // InShortFault reports whether the directory is unreachable, and that is not known to last.
@@ -37,7 +37,7 @@ func (m Mount) ShortModuleFaults(now time.Time) map[string]bool {
 	for _, s := range m.Statuses {
 		short[s.Name] = isShort(s)
 		for code, module := range s.Modules {
-			if !module.Accessible() && faults[podModule{s.Pod(), code}].Lasts() {
+			if !module.Accessible() && faults[podModule{s.Pod(), code}].IsLasting() {
 				delete(short, s.Name)
 			}
 		}

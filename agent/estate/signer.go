@@ -54,7 +54,7 @@ func (m Mount) SignersFor(status *Status) (signers []Signer) {
 		}
 
 		// A signer that one pod uses serves another only if that is listed exactly.
-		settings.Pod = m.podOfSigner(s.Name, status.ServerURL)
+		settings.FirstPodURL = m.podOfSigner(s.Name, status.ServerURL)
 		if settings.PermitsAddress(status.ServerURL) == nil {
 			signers = append(signers, s)
 		}
@@ -92,7 +92,7 @@ func (s Signer) CertificateDue() *time.Time {
 	due := account.Signer{
 		RenewBefore: time.Duration(s.RenewBefore) * time.Second,
 		Keys:        []account.SigningKey{{Phase: account.KeyCurrent, NotAfter: *ends}},
-	}.WarnFrom()
+	}.CertificateWarnFrom()
 	return &due
 }
 

@@ -48,27 +48,27 @@ type Status struct {
 	LastRotation *time.Time `json:"last_rotation_time"`
 	NextRotation *time.Time `json:"next_rotation_time"`
 
-	Held          bool              `json:"held"` // see HeldAt
-	HeldUntil     *time.Time        `json:"held_until"`
-	RefusedLogins int               `json:"refused_logins"`
-	AttemptsLeft  *int              `json:"attempts_left"`
-	Foreign       *int              `json:"foreign_failed_logins"`
-	Failures      int               `json:"consecutive_failures"`
-	Phase         account.Phase     `json:"rotation_phase"`
-	RotationError string            `json:"last_rotation_error"`
-	Modules       map[string]Module `json:"modules"`
-	Warnings      []string          `json:"warnings"`
+	Held          bool                  `json:"held"` // see HeldAt
+	HeldUntil     *time.Time            `json:"held_until"`
+	RefusedLogins int                   `json:"refused_logins"`
+	AttemptsLeft  *int                  `json:"attempts_left"`
+	Foreign       *int                  `json:"foreign_failed_logins"`
+	Failures      int                   `json:"consecutive_failures"`
+	Phase         account.RotationPhase `json:"rotation_phase"`
+	RotationError string                `json:"last_rotation_error"`
+	Modules       map[string]Module     `json:"modules"`
+	Warnings      []string              `json:"warnings"`
 
-	PasswordRefused  bool                `json:"password_refused"`  // Oracle refused the last login with the stored password, whatever the state
-	ReleaseRefused   bool                `json:"release_refused"`   // Oracle refused it, or the token, after a release too
-	OracleMessage    string              `json:"oracle_message"`    // Oracle's words for that refusal, or ""
-	PasswordReplaced *bool               `json:"password_replaced"` // nil with older engines; see PasswordEnded
-	View             View                `json:"directory_view"`
-	Users            []account.UserFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
+	PasswordRefused  bool                     `json:"password_refused"`  // Oracle refused the last login with the stored password, whatever the state
+	ReleaseRefused   bool                     `json:"release_refused"`   // Oracle refused it, or the token, after a release too
+	OracleMessage    string                   `json:"oracle_message"`    // Oracle's words for that refusal, or ""
+	PasswordReplaced *bool                    `json:"password_replaced"` // nil with older engines; see PasswordEnded
+	View             View                     `json:"directory_view"`
+	Users            []account.UserAuditFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
 
-	Access account.Access `json:"access"` // empty if the engine does not support tokens
-	Token  *Token         `json:"token"`  // nil if the integration has neither a signer nor a client secret
-	Usage  Usage          `json:"usage"`
+	Access account.AccessKind `json:"access"` // empty if the engine does not support tokens
+	Token  *Token             `json:"token"`  // nil if the integration has neither a signer nor a client secret
+	Usage  Usage              `json:"usage"`
 
 	ClientID     string     `json:"client_id"` // empty without a client secret; see TokenKind
 	SecretSet    *time.Time `json:"client_secret_set_time"`
@@ -78,7 +78,7 @@ type Status struct {
 	PasswordUnused     bool `json:"password_unused"`                // see NeedsPassword
 	LoginsMayHaveEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
 
-	Retirement account.Retirement `json:"password_retirement"` // empty with older engines, and without both a password and a signer
+	Retirement account.RetirementReadiness `json:"password_retirement"` // empty with older engines, and without both a password and a signer
 
 	Standby *Status `json:"standby"` // the other account of a pair, or nil; only the fields about one account are set
 

@@ -50,7 +50,7 @@ func (u Usage) RecentReaders(now time.Time) []Reader {
 // Brief reports whether reads were recorded for less than account.UsageWindow.
 func (u Usage) Brief(now time.Time) bool {
 	since := cmp.Or(u.ReadsSince, u.Since)
-	return since == nil || account.WatchedBriefly(*since, now)
+	return since == nil || account.UsageHistoryTooShort(*since, now)
 }
 
 // NeedsPassword reports whether applications may depend on the integration's password. One that is not read from Vault may have copies,
@@ -59,7 +59,7 @@ func (s Status) NeedsPassword() bool { return s.Access != account.AccessToken &&
 
 // retirement returns the engine's decision on retiring the password of an integration whose token works. For an older engine, which sends
 // none, the reads decide.
-func (s Status) retirement(now time.Time) account.Retirement {
+func (s Status) retirement(now time.Time) account.RetirementReadiness {
 	switch {
 	case s.Retirement != "":
 		return s.Retirement

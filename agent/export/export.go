@@ -33,27 +33,27 @@ type Engine interface {
 
 // Event is an entry of the audit record. Add fields at the end to keep the CSV column order.
 type Event struct {
-	Time         time.Time              `json:"time"`
-	Mount        string                 `json:"mount"`
-	Kind         account.AuditKind      `json:"kind"`
-	EntryType    string                 `json:"entry_type"`
-	Name         string                 `json:"name"`
-	Actor        string                 `json:"actor"`
-	Result       account.AuditResult    `json:"result,omitempty"`
-	Reason       string                 `json:"reason,omitempty"`
-	Account      string                 `json:"account,omitempty"`
-	ServerURL    string                 `json:"server_url,omitempty"`
-	Version      json.Number            `json:"credential_version,omitempty"`
-	Fields       []string               `json:"fields,omitempty"`
-	RolesAdded   []string               `json:"roles_added,omitempty"`
-	RolesRemoved []string               `json:"roles_removed,omitempty"`
-	Alias        string                 `json:"alias,omitempty"`
-	Before       *account.PasswordFacts `json:"before,omitempty"`
-	EntityID     string                 `json:"entity_id,omitempty"`
-	EntityName   string                 `json:"entity_name,omitempty"`
-	Values       map[string]string      `json:"values,omitempty"`
-	GapFrom      time.Time              `json:"gap_from,omitzero"`
-	GapTo        time.Time              `json:"gap_to,omitzero"`
+	Time         time.Time                   `json:"time"`
+	Mount        string                      `json:"mount"`
+	Kind         account.AuditKind           `json:"kind"`
+	EntryType    string                      `json:"entry_type"`
+	Name         string                      `json:"name"`
+	Actor        string                      `json:"actor"`
+	Result       account.AuditResult         `json:"result,omitempty"`
+	Reason       string                      `json:"reason,omitempty"`
+	Account      string                      `json:"account,omitempty"`
+	ServerURL    string                      `json:"server_url,omitempty"`
+	Version      json.Number                 `json:"credential_version,omitempty"`
+	Fields       []string                    `json:"fields,omitempty"`
+	RolesAdded   []string                    `json:"roles_added,omitempty"`
+	RolesRemoved []string                    `json:"roles_removed,omitempty"`
+	Alias        string                      `json:"alias,omitempty"`
+	Before       *account.PasswordAuditFacts `json:"before,omitempty"`
+	EntityID     string                      `json:"entity_id,omitempty"`
+	EntityName   string                      `json:"entity_name,omitempty"`
+	Values       map[string]string           `json:"values,omitempty"`
+	GapFrom      time.Time                   `json:"gap_from,omitzero"`
+	GapTo        time.Time                   `json:"gap_to,omitzero"`
 }
 
 func (e Event) changes(fields ...string) bool {

@@ -93,7 +93,7 @@ func write(t *testing.T, x Export) (d document, files map[string]*bytes.Buffer) 
 // event returns an event of "gl" on the day on. Before the event, the password was one from the day set.
 func event(kind account.AuditKind, on, set int, fields ...string) Event {
 	e := Event{Time: day(on), Kind: kind, EntryType: "integration", Name: "gl", Fields: fields}
-	e.Before = &account.PasswordFacts{Policy: "p", MaxAgeSeconds: 90 * daySeconds, SetTime: day(set)}
+	e.Before = &account.PasswordAuditFacts{Policy: "p", MaxAgeSeconds: 90 * daySeconds, SetTime: day(set)}
 	if kind == account.AuditRotation {
 		e.Result = account.ResultRotated
 	}
@@ -103,7 +103,7 @@ func event(kind account.AuditKind, on, set int, fields ...string) Event {
 func TestCompliance(t *testing.T) {
 	rotated := func(on, set int) Event { return event("rotation", on, set) }
 	policy := func(on int, earlierDays int64, earlier schedule) Event {
-		before := &account.PasswordFacts{MaxAgeSeconds: earlierDays * daySeconds, RotationSchedule: earlier}
+		before := &account.PasswordAuditFacts{MaxAgeSeconds: earlierDays * daySeconds, RotationSchedule: earlier}
 		return Event{Time: day(on), Kind: "change", EntryType: "policy", Name: "p", Before: before}
 	}
 	created := event("create", 150, 0)

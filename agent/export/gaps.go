@@ -11,11 +11,11 @@ import (
 )
 
 // Gaps lists the times for which the audit record may lack events.
-type Gaps []account.Gap
+type Gaps []account.AuditRecordGap
 
 // with adds a gap. It merges gaps that overlap and have the same reason, because one restore can show at every user.
-func (gaps Gaps) with(gap account.Gap) Gaps {
-	i := slices.IndexFunc(gaps, func(g account.Gap) bool {
+func (gaps Gaps) with(gap account.AuditRecordGap) Gaps {
+	i := slices.IndexFunc(gaps, func(g account.AuditRecordGap) bool {
 		return g.Reason == gap.Reason && !g.From.After(gap.To) && !gap.From.After(g.To)
 	})
 	if i < 0 {
@@ -27,7 +27,7 @@ func (gaps Gaps) with(gap account.Gap) Gaps {
 }
 
 func (gaps Gaps) overlap(from, to time.Time) bool {
-	return slices.ContainsFunc(gaps, func(g account.Gap) bool { return !g.From.After(to) && !g.To.Before(from) })
+	return slices.ContainsFunc(gaps, func(g account.AuditRecordGap) bool { return !g.From.After(to) && !g.To.Before(from) })
 }
 
 // String returns the gaps as one line.

@@ -34,16 +34,16 @@ type User struct {
 	Deleted         time.Time `json:"deleted_time,omitzero"`
 
 	// The next fields describe the time of the export. They are empty if the integration no longer has the user.
-	State        account.State  `json:"state,omitempty"`
-	Access       account.Access `json:"access,omitempty"`
-	AutoRotate   bool           `json:"auto_rotate"`
-	PasswordSet  time.Time      `json:"password_set_time,omitzero"`
-	MaxAgeDays   int64          `json:"password_max_age_days"`
-	LastRotation time.Time      `json:"last_rotation_time,omitzero"`
-	Directory    string         `json:"directory,omitempty"`
-	Signer       string         `json:"signer,omitempty"`
-	Roles        []string       `json:"roles,omitempty"`
-	Invalidated  bool           `json:"password_invalidated"`
+	State        account.State      `json:"state,omitempty"`
+	Access       account.AccessKind `json:"access,omitempty"`
+	AutoRotate   bool               `json:"auto_rotate"`
+	PasswordSet  time.Time          `json:"password_set_time,omitzero"`
+	MaxAgeDays   int64              `json:"password_max_age_days"`
+	LastRotation time.Time          `json:"last_rotation_time,omitzero"`
+	Directory    string             `json:"directory,omitempty"`
+	Signer       string             `json:"signer,omitempty"`
+	Roles        []string           `json:"roles,omitempty"`
+	Invalidated  bool               `json:"password_invalidated"`
 
 	Removed time.Time `json:"removed_time,omitzero"` // when the integration stopped using the user, unless it was deleted with it
 
@@ -101,7 +101,7 @@ func (v *inventory) addPage(events []Event, now time.Time) {
 func (v *inventory) add(e Event) {
 	switch {
 	case e.Kind == account.AuditGap:
-		v.addGap(account.Gap{From: e.GapFrom, To: e.GapTo, Reason: account.GapReason(e.Reason)})
+		v.addGap(account.AuditRecordGap{From: e.GapFrom, To: e.GapTo, Reason: account.GapReason(e.Reason)})
 	case e.EntryType == "policy" && e.Before != nil:
 		v.policyChanges[e.Name] = append(v.policyChanges[e.Name], e)
 	case e.EntryType == "integration":
@@ -121,7 +121,7 @@ func (v *inventory) addLater(e Event) {
 	}
 }
 
-func (v *inventory) addGap(gap account.Gap) {
+func (v *inventory) addGap(gap account.AuditRecordGap) {
 	if gap.From.Before(v.period.To) && !gap.To.Before(v.period.From) {
 		v.gaps = v.gaps.with(gap)
 	}
@@ -130,7 +130,7 @@ func (v *inventory) addGap(gap account.Gap) {
 // checkVersion records a gap if credential_version has grown by more than allowedGrowth since the last event.
 func (v *inventory) checkVersion(t *timeline, version, allowedGrowth int64, at time.Time) {
 	if t.version > 0 && version > t.version+allowedGrowth {
-		v.addGap(account.Gap{From: t.versionTime, To: at, Reason: account.GapEventsMissing})
+		v.addGap(account.AuditRecordGap{From: t.versionTime, To: at, Reason: account.GapEventsMissing})
 	}
 	if version > 0 {
 		t.version = version
@@ -215,7 +215,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	// An event of an earlier release names only the current user.
 	listsUsers := e.Before != nil && len(e.Before.Users) > 0
 	if e.changes("username", "standby_username") && !listsUsers {
-		t.setUsers([]account.UserFacts{{Username: t.username}})
+		t.setUsers([]account.UserAuditFacts{{Username: t.username}})
 	}
 	if e.Kind == account.AuditDelete {
 		t.deleted = e.Time
@@ -224,7 +224,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 
 // advance evaluates compliance for the interval [t.judged, until], where facts describe the end of the interval and may be nil. It
 // splits the interval at each policy change, so that each part is checked against the limits in effect at the time.
-func (v *inventory) advance(t *timeline, facts *account.PasswordFacts, rotated string, until time.Time) {
+func (v *inventory) advance(t *timeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
 	users := t.usersOf(facts, rotated)
 	t.setUsers(users)
 	if facts == nil {
@@ -243,7 +243,7 @@ func (v *inventory) advance(t *timeline, facts *account.PasswordFacts, rotated s
 			v.judge(t, change.Before, change.Time)
 		}
 	}
-	v.judge(t, &account.PasswordFacts{RotationSchedule: facts.RotationSchedule, MaxAgeSeconds: eachUsersMaxAge}, until)
+	v.judge(t, &account.PasswordAuditFacts{RotationSchedule: facts.RotationSchedule, MaxAgeSeconds: eachUsersMaxAge}, until)
 }
 
 // eachUsersMaxAge, as a policy's MaxAgeSeconds, tells judge to take the age limit from the facts about each user.
@@ -338,8 +338,8 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 }
 
 // factsOf returns the facts that an audit event would have about a status.
-func (v *inventory) factsOf(status estate.Status) *account.PasswordFacts {
-	facts := &account.PasswordFacts{
+func (v *inventory) factsOf(status estate.Status) *account.PasswordAuditFacts {
+	facts := &account.PasswordAuditFacts{
 		Policy:           status.Policy,
 		RotationSchedule: v.schedules[status.Policy],
 		ServerURL:        status.ServerURL,
@@ -349,7 +349,7 @@ func (v *inventory) factsOf(status estate.Status) *account.PasswordFacts {
 	// Older engines report no facts about the users, so those are derived from the accounts.
 	accounts := status.Accounts()
 	for _, a := range accounts[min(len(status.Users), len(accounts)):] {
-		user := account.UserFacts{
+		user := account.UserAuditFacts{
 			Username:            a.Username,
 			MaxAgeSeconds:       a.Rules.MaxAge,
 			MaxAgeFromDirectory: a.Rules.Source == "directory",

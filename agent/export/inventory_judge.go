@@ -11,7 +11,7 @@ import (
 // This file judges the users of the inventory by the limits and the schedule of their policy.
 
 // judge evaluates compliance for the interval [t.judged, until], in which the policy had these limits. They are nil if unknown.
-func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time.Time) {
+func (v *inventory) judge(t *timeline, limits *account.PasswordAuditFacts, until time.Time) {
 	if limits != nil && limits.RotationSchedule != t.schedule {
 		t.schedule = limits.RotationSchedule
 		t.scheduleStart = t.judged
@@ -55,7 +55,7 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 // judgeSchedule compares the time for which applications have had the current password with the rotation schedule.
 func (v *inventory) judgeSchedule(t *timeline, end time.Time) Reason {
 	p := t.active[0].password
-	since := cmp.Or(p.HeldSince, clock.Later(p.SetTime, t.currentSince)) // earlier releases did not record HeldSince
+	since := cmp.Or(p.FirstStoredAt, clock.Later(p.SetTime, t.currentSince)) // earlier releases did not record HeldSince
 	switch {
 	case p.SetTime.IsZero() || p.Retired || p.ClientSecret || t.schedule == account.RotationSchedule{}:
 		return NoPassword // the mildest reason

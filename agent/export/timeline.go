@@ -43,11 +43,11 @@ type row struct {
 
 // A password is judged in hindsight, because an operator or a directory may supply or correct its date long after it was stored.
 type password struct {
-	account.UserFacts           // the latest facts
-	earliest          time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
-	scheduled         bool      // a rotation schedule has applied
-	to                time.Time // the last time in the period at which it was stored; zero if none
-	replaced          time.Time // when a write replaced it; zero otherwise
+	account.UserAuditFacts           // the latest facts
+	earliest               time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
+	scheduled              bool      // a rotation schedule has applied
+	to                     time.Time // the last time in the period at which it was stored; zero if none
+	replaced               time.Time // when a write replaced it; zero otherwise
 }
 
 // begin starts the timeline with the event that created the integration.
@@ -64,14 +64,14 @@ func (t *timeline) begin(e Event) {
 
 // usersOf returns the facts about each user of the integration. Facts from earlier releases describe only the older password of a pair
 // and name no user, so usersOf applies them to the users that are known from other events.
-func (t *timeline) usersOf(facts *account.PasswordFacts, rotated string) (users []account.UserFacts) {
+func (t *timeline) usersOf(facts *account.PasswordAuditFacts, rotated string) (users []account.UserAuditFacts) {
 	if facts != nil && len(facts.Users) > 0 {
 		return facts.Users
 	}
 
-	var user account.UserFacts
+	var user account.UserAuditFacts
 	if facts != nil {
-		user = account.UserFacts{
+		user = account.UserAuditFacts{
 			MaxAgeSeconds:       facts.MaxAgeSeconds,
 			MaxAgeFromDirectory: facts.MaxAgeFromDirectory,
 			SetTime:             facts.SetTime,
@@ -100,7 +100,7 @@ func sameUser(a, b string) bool { return account.IDOf(a, "") == account.IDOf(b, 
 func samePod(a, b string) bool { return account.IDOf("", a) == account.IDOf("", b) }
 
 // setUsers makes these the users of the interval that begins at t.judged. It ends the rows of all others, and starts rows for new ones.
-func (t *timeline) setUsers(users []account.UserFacts) {
+func (t *timeline) setUsers(users []account.UserAuditFacts) {
 	var active []*row
 	for _, user := range users {
 		i := slices.IndexFunc(t.active, func(r *row) bool { return sameUser(r.Username, user.Username) })
@@ -145,7 +145,7 @@ func (t *timeline) apply(e Event) {
 		// A rotation can serve its password before a login has verified it. The row then already has that password, and the result
 		// "rotated" says that Oracle has accepted it. endPassword must know that when it judges the password.
 		ownRotation := verified && sameUser(r.Username, e.Account)
-		if ownRotation && r.password.SetSource == account.SetByEngine {
+		if ownRotation && r.password.SetSource == account.DateFromEngine {
 			r.password.Unverified = false
 		}
 
@@ -162,7 +162,7 @@ func (t *timeline) apply(e Event) {
 		}
 
 		// Earlier releases did not tell the passwords of a pair apart, so a change of either ends both.
-		if ended || (anyChanged && r.password.HeldSince.IsZero()) {
+		if ended || (anyChanged && r.password.FirstStoredAt.IsZero()) {
 			r.endPassword()
 		}
 	}
@@ -189,12 +189,12 @@ func (r *row) setInvalidated(invalidated bool) {
 
 // learn records the facts about the user's password in the next interval. Vault has held every password of the
 // integration since allHeldSince, which stands in for a HeldSince that earlier releases did not record.
-func (r *row) learn(facts account.UserFacts, allHeldSince time.Time) {
+func (r *row) learn(facts account.UserAuditFacts, allHeldSince time.Time) {
 	switch {
 	case facts.SetTime.IsZero() && !r.lastSet.IsZero(): // an earlier release retired the password and forgot its date
 		facts.SetTime = r.lastSet
 		facts.Retired = true
-	case !facts.SetTime.IsZero() && facts.HeldSince.IsZero() && !allHeldSince.IsZero(): // it is at least as old as Vault has held it
+	case !facts.SetTime.IsZero() && facts.FirstStoredAt.IsZero() && !allHeldSince.IsZero(): // it is at least as old as Vault has held it
 		facts.SetTime = clock.Earlier(facts.SetTime, allHeldSince)
 	}
 
@@ -205,9 +205,9 @@ func (r *row) learn(facts account.UserFacts, allHeldSince time.Time) {
 	}
 
 	// If the facts are about another password, or none, the earlier one can be judged.
-	before := r.password.UserFacts
-	replaced := !before.HeldSince.IsZero() && !before.HeldSince.Equal(facts.HeldSince)
-	fromEarlierRelease := before.HeldSince.IsZero() && !before.SetTime.IsZero()
+	before := r.password.UserAuditFacts
+	replaced := !before.FirstStoredAt.IsZero() && !before.FirstStoredAt.Equal(facts.FirstStoredAt)
+	fromEarlierRelease := before.FirstStoredAt.IsZero() && !before.SetTime.IsZero()
 	if replaced || before.Retired != facts.Retired || facts.SetTime.IsZero() {
 		r.endPassword()
 	} else if fromEarlierRelease {
@@ -215,13 +215,13 @@ func (r *row) learn(facts account.UserFacts, allHeldSince time.Time) {
 		r.judgeAge()
 
 		// An assumed date must not make a password younger than its known date did.
-		if before.SetSource != account.SetAssumed && facts.SetSource == account.SetAssumed {
+		if before.SetSource != account.DateAssumed && facts.SetSource == account.DateAssumed {
 			facts.SetTime = clock.Earlier(before.SetTime, facts.SetTime)
 			facts.SetSource = before.SetSource
 		}
 	}
 
-	r.password.UserFacts = facts
+	r.password.UserAuditFacts = facts
 	r.lastSet = facts.SetTime
 	if facts.ClientSecret { // it does not stay behind as a retired password
 		r.lastSet = time.Time{}
@@ -265,13 +265,13 @@ func (r *row) endPassword() {
 // reason returns the reason for the verdict on a password, unless it was too old. The argument is row.verifiedSet.
 func (p password) reason(verifiedSet time.Time) Reason {
 	// A password that never logged in and was soon replaced was mistyped. Oracle then still had the last one that it accepted.
-	mistyped := p.Unverified && !p.replaced.IsZero() && p.replaced.Sub(p.HeldSince) <= account.CorrectionWindow &&
+	mistyped := p.Unverified && !p.replaced.IsZero() && p.replaced.Sub(p.FirstStoredAt) <= account.CorrectionWindow &&
 		(verifiedSet.IsZero() || !verifiedSet.Before(p.earliest))
 	limited := !p.earliest.IsZero() || p.scheduled
 	switch {
 	case p.SetTime.IsZero():
 		return NoPassword
-	case limited && p.SetSource == account.SetAssumed && !mistyped:
+	case limited && p.SetSource == account.DateAssumed && !mistyped:
 		return AgeAssumed
 	case p.Retired && p.SetTime.Before(p.earliest):
 		return NotInvalidated
@@ -279,7 +279,7 @@ func (p password) reason(verifiedSet time.Time) Reason {
 		return NoPassword
 	case !limited:
 		return NoLimit
-	case !p.Withdrawn.IsZero() && p.Withdrawn.Before(p.earliest):
+	case !p.WithdrawnSetTime.IsZero() && p.WithdrawnSetTime.Before(p.earliest):
 		return AgeCorrected
 	case p.Unverified && !mistyped:
 		return PasswordUnverified

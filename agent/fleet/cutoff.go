@@ -82,8 +82,8 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 // heldAt reports whether Vault first held the stored password of a user at or before the cutoff, even if it was stored again since.
 // An older engine does not say, and then only the history counts.
 func heldAt(s estate.Status, username string, cutoff time.Time) bool {
-	return slices.ContainsFunc(s.Users, func(user account.UserFacts) bool {
-		return user.Username == username && !user.HeldSince.IsZero() && !user.HeldSince.After(cutoff)
+	return slices.ContainsFunc(s.Users, func(user account.UserAuditFacts) bool {
+		return user.Username == username && !user.FirstStoredAt.IsZero() && !user.FirstStoredAt.After(cutoff)
 	})
 }
 

@@ -79,7 +79,7 @@ func RetireQuestion(selected []estate.Status, now time.Time) string {
 	if len(brief) == 0 {
 		return question
 	}
-	return "Warning for " + Abbreviate(brief) + ": " + account.WatchedBrieflyWarning + ". " + question
+	return "Warning for " + Abbreviate(brief) + ": " + account.ShortUsageHistoryWarning + ". " + question
 }
 
 func unknownResult(code string) Result {

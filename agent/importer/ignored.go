@@ -51,7 +51,7 @@ func (t *target) ignoredFields(ctx context.Context, u User, s estate.Status) fle
 // For a refused password, the date belongs to the one that the source offers in its place.
 func (u User) hasOtherDate(s estate.Status) bool {
 	isCurrent := u.passwordField(account.IDOf(s.Username, s.ServerURL)) == fieldPassword
-	known := s.SetSource == account.SetByEngine || s.SetSource == account.SetByDirectory
+	known := s.SetSource == account.DateFromEngine || s.SetSource == account.DateFromDirectory
 	if !isCurrent || known || s.PasswordRefused || s.PasswordSet == nil || u.get(fieldDate) == "" {
 		return false
 	}

@@ -149,7 +149,7 @@ func (s scrape) directory(mount, name string, directory estate.Directory) {
 // not report this data.
 func (s scrape) tokenMigration(label string, mount estate.Mount) {
 	if mount.Access != nil {
-		for _, access := range account.Accesses() {
+		for _, access := range account.AccessKinds() {
 			s.gauge(s.descs.access, float64(mount.Access[access]), label, string(access))
 		}
 	}

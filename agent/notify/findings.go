@@ -138,7 +138,7 @@ func (f *Findings) addUnreadableMount(mount estate.Mount, down Outages, now time
 // addLateSweep adds an incident if a check or rotation of the mount is overdue.
 func (f *Findings) addLateSweep(mount estate.Mount, now time.Time) {
 	lag := time.Duration(mount.Sweep.Lag) * time.Second
-	if mount.Revision == "" || lag <= account.LateAfter {
+	if mount.Revision == "" || lag <= account.OverdueDelay {
 		return
 	}
 

@@ -20,7 +20,7 @@ func TestLookFindsIncidents(t *testing.T) {
 		return estate.Snapshot{Mounts: []estate.Mount{m}}
 	}
 
-	directory := func(state account.DirectoryState, phase account.Phase) estate.Snapshot {
+	directory := func(state account.DirectoryState, phase account.RotationPhase) estate.Snapshot {
 		return mount(func(m *estate.Mount) {
 			m.Directories = []estate.Directory{{Mount: "m", Name: "idm", URL: pod, State: state, Phase: phase, Message: "Do this."}}
 		})

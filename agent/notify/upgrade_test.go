@@ -194,7 +194,7 @@ func explainedProblems(after time.Duration) []estate.Status {
 // undatedProblems is like explainedProblems, for the agent of commit ad3cd29c. That agent stored that the age of the password named undated
 // is assumed, and announced storedDeadline.
 func undatedProblems(after time.Duration) []estate.Status {
-	assumed := func(s *estate.Status) { s.SetSource = account.SetAssumed }
+	assumed := func(s *estate.Status) { s.SetSource = account.DateAssumed }
 	return append(explainedProblems(after), integration("undated", ok, 1, expires(start.Add(20*day)), assumed))
 }
 

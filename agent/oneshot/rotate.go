@@ -33,7 +33,7 @@ type Rotation struct {
 
 // Update reports a new phase of a rotation. The first update also carries the warnings of the engine's response.
 type Update struct {
-	Phase    account.Phase
+	Phase    account.RotationPhase
 	Warnings []string
 }
 

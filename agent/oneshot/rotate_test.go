@@ -16,7 +16,7 @@ import (
 )
 
 // statusIn returns a status with the phase and credential version, after applying each change.
-func statusIn(phase account.Phase, version int64, change ...func(*estate.Status)) estate.Status {
+func statusIn(phase account.RotationPhase, version int64, change ...func(*estate.Status)) estate.Status {
 	s := estate.Status{Phase: phase, CredentialVersion: version}
 	for _, c := range change {
 		c(&s)

@@ -5,7 +5,7 @@ import (
 )
 
 // DescribePhase describes a rotation phase. It returns "" if no rotation is in progress.
-func DescribePhase(phase account.Phase) string {
+func DescribePhase(phase account.RotationPhase) string {
 	switch phase {
 	case account.PhaseIdle, "":
 		return ""

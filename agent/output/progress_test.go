@@ -44,7 +44,7 @@ func TestNilProgressDoesNothing(t *testing.T) {
 func TestDescribePhase(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
-	for _, phase := range []account.Phase{account.PhasePrepared, account.PhaseSent, account.PhaseUnverified, account.PhaseUnresolved} {
+	for _, phase := range []account.RotationPhase{account.PhasePrepared, account.PhaseSent, account.PhaseUnverified, account.PhaseUnresolved} {
 		words := output.DescribePhase(phase)
 		if !strings.HasSuffix(words, "("+string(phase)+")") || seen[words] {
 			t.Errorf("%s: %q", phase, words)
@@ -52,7 +52,7 @@ func TestDescribePhase(t *testing.T) {
 		seen[words] = true
 	}
 
-	for phase, want := range map[account.Phase]string{"": "", account.PhaseIdle: "", "new\nphase": "new phase"} {
+	for phase, want := range map[account.RotationPhase]string{"": "", account.PhaseIdle: "", "new\nphase": "new phase"} {
 		if words := output.DescribePhase(phase); words != want {
 			t.Errorf("%q: %q, want %q", phase, words, want)
 		}

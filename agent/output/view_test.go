@@ -107,7 +107,7 @@ func TestTableHidesExpiryOfExpiredPassword(t *testing.T) {
 
 func TestTableQualifiesAssumedExpiry(t *testing.T) {
 	t.Parallel()
-	for source, want := range map[string]bool{account.SetAssumed: true, account.SetByDirectory: false} {
+	for source, want := range map[string]bool{account.DateAssumed: true, account.DateFromDirectory: false} {
 		s := status(t, "m", "gl", account.SeverityOK, account.StateOK, `"password_expiry_time":"2027-02-08T12:00:00Z"`)
 		s.SetSource = source
 		got := render(t, output.StatusView{Statuses: []estate.Status{s}}, output.Text, output.Style{})

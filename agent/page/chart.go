@@ -78,7 +78,7 @@ func lifeOf(r row, events []estate.Event, now time.Time) *chart {
 	}
 
 	assumed := ""
-	if r.SetSource == account.SetAssumed {
+	if r.SetSource == account.DateAssumed {
 		assumed = " (assumed)"
 	}
 
@@ -183,7 +183,7 @@ func lifeWords(r row, now time.Time) string {
 	case r.PastExpiry(now) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
 		return "The password passed its expiry date " + relative(*r.Expiry, now) + "."
 	case r.PastExpiry(now):
-		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlier(r.SetSource == account.SetAssumed) + "."
+		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlier(r.SetSource == account.DateAssumed) + "."
 	case r.ExpiryAssumed(now):
 		return "The password expires " + expiryOf(r, now).Word + ", because it was stored without its date and may be older."
 	case r.PasswordSet == nil || !r.PasswordSet.Before(*r.Expiry):

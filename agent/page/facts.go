@@ -35,7 +35,7 @@ func credentialFacts(r row, now time.Time) panel {
 		expires.Note = "Oracle does not expire this password."
 	}
 	if e.At.Known {
-		expires.Text = account.OrEarlier(r.SetSource == account.SetAssumed)
+		expires.Text = account.OrEarlier(r.SetSource == account.DateAssumed)
 	}
 
 	version := ""

@@ -40,7 +40,7 @@ func TestVerdictIncludesAdvice(t *testing.T) {
 }
 
 func TestAssumedExpiryIsNotShownAsFact(t *testing.T) {
-	for _, source := range []string{account.SetAssumed, account.SetByOperator} {
+	for _, source := range []string{account.DateAssumed, account.DateFromOperator} {
 		status := pagetest.OK("gl-prod").With(fields{"password_set_source": source})
 		f := fixtureOf(pagetest.Mount(t, "oracle-financials", nil, status))
 		schedule := text(section(t, f.page(t, lockedPage), "Expiry and schedule"))
@@ -54,7 +54,7 @@ func TestAssumedExpiryIsNotShownAsFact(t *testing.T) {
 			"1 password was stored without a date":   text(overview),
 			"in 36 days or earlier 30 Dec":           text(elements(overview, "table")[0]),
 		} {
-			if strings.Contains(got, want) != (source == account.SetAssumed) {
+			if strings.Contains(got, want) != (source == account.DateAssumed) {
 				t.Errorf("with a date from %s, want %q only if it is assumed, in: %s", source, want, got)
 			}
 		}

@@ -134,7 +134,7 @@ func confidenceWords(c account.Confidence) string {
 	return string(c)
 }
 
-func phaseWords(p account.Phase) string {
+func phaseWords(p account.RotationPhase) string {
 	switch p {
 	case account.PhasePrepared:
 		return "Prepared: the new password is stored, but not sent to Oracle"

@@ -45,7 +45,7 @@ func TestToneFollowsSeverity(t *testing.T) {
 }
 
 func TestEveryEnumValueHasTextOrTone(t *testing.T) {
-	for _, p := range account.Phases() {
+	for _, p := range account.RotationPhases() {
 		if words := phaseWords(p); words == "" || p != account.PhaseIdle && words == humanize(string(p)) {
 			t.Errorf("the phase %s is %q", p, words)
 		}

@@ -91,7 +91,7 @@ func stepTone(s estate.MigrationStep) tone {
 	return toneQuiet
 }
 
-func accessWords(a account.Access) string {
+func accessWords(a account.AccessKind) string {
 	switch a {
 	case account.AccessPassword:
 		return "password"

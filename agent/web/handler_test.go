@@ -179,7 +179,7 @@ func TestReportKeepsEngineFields(t *testing.T) {
 			},
 			Directories: []estate.Directory{{Name: "idm", State: account.DirectoryHeld, Raw: []byte(`{"type": "fusion"}`)}},
 			Signers:     []estate.Signer{{Name: "fin", State: account.SignerOK, Raw: []byte(`{"state": "ok"}`)}},
-			Access:      map[account.Access]int{account.AccessBoth: 3}, PasswordEnd: &ends,
+			Access:      map[account.AccessKind]int{account.AccessBoth: 3}, PasswordEnd: &ends,
 		},
 		{Path: "n", Fault: "sealed"},
 	}}

@@ -38,9 +38,9 @@ type reportedMount struct {
 	Counts      map[account.State]int `json:"counts,omitempty"`
 	Directories []row                 `json:"directories"`
 
-	Signers     []row                  `json:"signers"`
-	Access      map[account.Access]int `json:"access,omitempty"` // number of integrations that use a password, a token or both
-	PasswordEnd *time.Time             `json:"password_end_time,omitempty"`
+	Signers     []row                      `json:"signers"`
+	Access      map[account.AccessKind]int `json:"access,omitempty"` // number of integrations that use a password, a token or both
+	PasswordEnd *time.Time                 `json:"password_end_time,omitempty"`
 }
 
 // row holds the JSON fields of one integration, directory or signer from the engine's report, plus "mount" and "name".

@@ -42,7 +42,7 @@ type Call struct {
 	Answer   oracle.Answer // of a ping, a request for a token, an import or a removal
 	Findings oracle.SurveyResult
 	LookUp   oracle.LookupResult
-	Search   oracle.Search
+	Search   oracle.UserSearchResult
 	Setting  oracle.SetResponse
 	Token    oracle.UserToken
 	Refusal  oracle.TokenRefusal // of a request for a token
@@ -179,7 +179,7 @@ func (c *Client) LookUpByToken(ctx context.Context, directory oracle.Directory, 
 }
 
 // SearchByToken implements rotation.Oracle.
-func (c *Client) SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.Search, bool) {
+func (c *Client) SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.UserSearchResult, bool) {
 	call := &Call{Ctx: ctx, Kind: CallSearch, Directory: directory, Usernames: usernames}
 	c.run(call, func() { call.Search, call.Done = c.Client.SearchByToken(ctx, directory, usernames) })
 	return call.Search, call.Done

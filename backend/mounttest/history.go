@@ -82,12 +82,12 @@ func (m *Mount) PutEntry(key string, content any) {
 // numbered from 1 without gaps, and so must the new ones if the operation was acknowledged.
 func (m *Mount) AssertEventsKept(what string, events []map[string]any, acknowledged bool, more int) {
 	m.T.Helper()
-	want := account.MaxRecent
+	want := account.MaxRecentEvents
 	if acknowledged {
 		want += more
 	}
 
-	if len(events) < want || len(events) > account.MaxRecent+more {
+	if len(events) < want || len(events) > account.MaxRecentEvents+more {
 		m.T.Errorf("%s, acknowledged %v: the events are %v", what, acknowledged, events)
 	}
 	for i, event := range events {

@@ -21,7 +21,7 @@ func expiringMounts() (all mounts) {
 	rotations := map[string]func(*estate.Status){
 		"none":    func(*estate.Status) {},
 		"timely":  func(s *estate.Status) { s.NextRotation = new(s.Expiry.Add(-time.Hour)) },
-		"running": func(s *estate.Status) { s.NextRotation = new(remindedAt.Add(-account.LateAfter)) },
+		"running": func(s *estate.Status) { s.NextRotation = new(remindedAt.Add(-account.OverdueDelay)) },
 		"overdue": func(s *estate.Status) { s.NextRotation = new(remindedAt.Add(-time.Hour)) },
 		"close":   func(s *estate.Status) { s.NextRotation = new(s.Expiry.Add(-5 * time.Second)) },
 		"after":   func(s *estate.Status) { s.NextRotation = new(s.Expiry.Add(time.Hour)) },

@@ -28,7 +28,7 @@ var ErrStopping = errors.New("the engine is being stopped: try again on the acti
 
 // Group tracks the background goroutines of a mount.
 type Group struct {
-	work    context.Context
+	workCtx context.Context
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
@@ -40,7 +40,7 @@ type Group struct {
 // NewGroup returns an empty Group.
 func NewGroup() *Group {
 	g := &Group{}
-	g.work, g.cancel = context.WithCancel(context.Background())
+	g.workCtx, g.cancel = context.WithCancel(context.Background())
 	return g
 }
 
@@ -65,7 +65,7 @@ func (g *Group) Loop(ctx context.Context, setup func(), loop func(running, work 
 	}
 	setup()
 	ctx, g.stopLoop = context.WithCancel(context.WithoutCancel(ctx))
-	g.running.Go(func() { loop(ctx, g.work) })
+	g.running.Go(func() { loop(ctx, g.workCtx) })
 }
 
 // Stop refuses new jobs, calls teardown, waits briefly for the running jobs, and then cancels them.
@@ -102,7 +102,7 @@ func (g *Group) RotationContext(ctx context.Context) (context.Context, context.C
 // Detach returns a context that outlives ctx, and ends after the timeout or when Stop cancels it.
 func (g *Group) Detach(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
-	stop := context.AfterFunc(g.work, cancel)
+	stop := context.AfterFunc(g.workCtx, cancel)
 	return ctx, func() {
 		stop()
 		cancel()
@@ -114,10 +114,10 @@ func SaveContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), SaveTimeout)
 }
 
-// WithOwnIndex gives a goroutine its own copy of the Vault storage index in ctx, because the SDK updates the index without a lock.
+// WithStorageIndexCopy gives a goroutine its own copy of the Vault storage index in ctx, because the SDK updates the index without a lock.
 // Call the returned function after the goroutine has finished, to merge the copy back. Vault Enterprise uses the index to avoid
 // serving stale data to the client.
-func WithOwnIndex(ctx context.Context) (own context.Context, ended func()) {
+func WithStorageIndexCopy(ctx context.Context) (own context.Context, ended func()) {
 	request := logical.IndexStateFromContext(ctx)
 	if request == nil {
 		return ctx, func() {}

@@ -35,11 +35,11 @@ type DirectoryLogin struct {
 type DirectoryChange struct {
 	Entry    store.DirectoryEntry
 	Warnings []string
-	// ConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails with this error.
-	ConfirmationErr error
+	// MissingConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails with this error.
+	MissingConfirmationErr error
 
-	NewLogin   bool // a field that affects the login has changed
-	NeedsCheck bool // NewLogin is set, or the operator has sent the stored secret again to lift a hold
+	ChangesLogin bool // a field that affects the login has changed
+	NeedsCheck   bool // NewLogin is set, or the operator has sent the stored secret again to lift a hold
 }
 
 // A directoryDraft is a DirectoryChange while the steps of Apply build it.
@@ -68,7 +68,7 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 		d.applyEndpoint,
 		d.applyLogin,
 		d.applyAllowlist,
-		d.checkSecretSent,
+		d.checkSecretResent,
 		d.applyPasswordDate,
 	} {
 		if err := step(); err != nil {
@@ -77,8 +77,8 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 	}
 
 	e := d.Entry
-	d.NewLogin = d.creates() || e.URL != old.URL || e.CACert != old.CACert || e.User != old.User || !e.Secret.Equal(old.Secret)
-	d.NeedsCheck = d.NewLogin || d.sentLogin().Secret.HasValue()
+	d.ChangesLogin = d.creates() || e.URL != old.URL || e.CACert != old.CACert || e.User != old.User || !e.Secret.Equal(old.Secret)
+	d.NeedsCheck = d.ChangesLogin || d.sentLogin().Secret.HasValue()
 
 	// A change of the login fields would make a running rotation fail, although Oracle may already have its new password.
 	// A write that sends the stored secret again, to have it tested, has to wait too.
@@ -88,15 +88,15 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 				"for the next step, run `vault read MOUNT/directories/%s`", phase, p.Name)
 	}
 
-	d.carryPasswords()
+	d.keepEarlierPasswords()
 
-	// PreviousSet is the date of the previous password. If there is none, it takes a password_set_time that was ignored as
+	// PreviousSetAt is the date of the previous password. If there is none, it takes a password_set_time that was ignored as
 	// stale, so that a repetition of this write ignores that date too.
-	d.Entry.PreviousSet = p.PasswordSetTime.previousSet(d.Entry.PreviousSet, d.dateRemark)
+	d.Entry.PreviousSetAt = p.PasswordSetTime.previousPasswordDate(d.Entry.PreviousSetAt, d.dateRemark)
 
-	// ConfirmationErr is the error for deleting a user's password without replace_user. It is left to the caller, which first
+	// MissingConfirmationErr is the error for deleting a user's password without replace_user. It is left to the caller, which first
 	// checks that the write is otherwise valid.
-	d.ConfirmationErr = p.checkSameLogins(old, d.Entry, "replace_user=true")
+	d.MissingConfirmationErr = p.checkSameLogins(old, d.Entry, "replace_user=true")
 	d.warn(addressWarnings(old, d.Entry)...)
 	return d.DirectoryChange, nil
 }
@@ -157,7 +157,7 @@ func (d *directoryDraft) sentLogin() DirectoryLogin {
 // keep working.
 func (d *directoryDraft) applyLogin() error {
 	e := &d.Entry
-	userField, secretField := store.SecretOf(e.Kind)
+	userField, secretField := store.DirectoryLoginFieldNames(e.Kind)
 	login := d.sentLogin()
 	unused := d.patch.Client
 	if e.Kind == oracle.IdentityDomain {
@@ -215,10 +215,10 @@ func (d *directoryDraft) applyAllowlist() error {
 	return nil
 }
 
-// checkSecretSent returns an error if the write would send the stored secret to another recipient.
-func (d *directoryDraft) checkSecretSent() error {
-	_, secretField := store.SecretOf(d.Entry.Kind)
-	return store.CheckSecretsSent(d.old, d.Entry, map[string]bool{secretField: d.sentLogin().Secret.HasValue()})
+// checkSecretResent returns an error if the write would send the stored secret to another recipient.
+func (d *directoryDraft) checkSecretResent() error {
+	_, secretField := store.DirectoryLoginFieldNames(d.Entry.Kind)
+	return store.CheckSecretsResent(d.old, d.Entry, map[string]bool{secretField: d.sentLogin().Secret.HasValue()})
 }
 
 // applyPasswordDate dates the password of a directory of type fusion.
@@ -228,31 +228,31 @@ func (d *directoryDraft) applyPasswordDate() error {
 	}
 
 	otherUser := account.IDOf(d.Entry.User, "") != account.IDOf(d.old.User, "")
-	request, err := d.patch.PasswordSetTime.addTo(dateRequest(d.old.Passwords(), d.Entry.Secret, otherUser), "password", d.now)
+	request, err := d.patch.PasswordSetTime.addTo(newPasswordDateInput(d.old.Passwords(), d.Entry.Secret, otherUser), "password", d.now)
 	if err != nil {
 		return err
 	}
 
 	date, remark := request.Date(d.now)
-	d.Entry.PasswordSetTime = date.Set
+	d.Entry.PasswordSetTime = date.SetAt
 	d.dateRemark = remark
 	d.warn(DateWarnings(remark, "directories/"+d.patch.Name)...)
 	return nil
 }
 
-// carryPasswords carries the earlier passwords of a directory of type fusion over to its new login.
-func (d *directoryDraft) carryPasswords() {
+// keepEarlierPasswords carries the earlier passwords of a directory of type fusion over to its new login.
+func (d *directoryDraft) keepEarlierPasswords() {
 	e := &d.Entry
-	if d.creates() || !d.NewLogin || e.Kind != oracle.FusionDirectory {
+	if d.creates() || !d.ChangesLogin || e.Kind != oracle.FusionDirectory {
 		return
 	}
 
-	carried := carryPasswords(d.old.Endpoint(), d.old.Passwords(), e.Endpoint(), e.Passwords(), d.now)
-	e.LoggedIn = carried.LoggedIn
-	e.KnownUser = carried.KnownUser
-	e.Previous = carried.Previous
-	e.PreviousSet = carried.PreviousSet
+	carried := withEarlierPasswords(d.old.Endpoint(), d.old.Passwords(), e.Endpoint(), e.Passwords(), d.now)
+	e.StoredPasswordWorked = carried.StoredPasswordWorked
+	e.AnyPasswordWorked = carried.AnyPasswordWorked
+	e.PreviousPassword = carried.PreviousPassword
+	e.PreviousSetAt = carried.PreviousSetAt
 	e.Candidates = carried.Candidates
-	e.Own = carried.Own
-	e.Rotation = e.Rotation.AfterNewLogin()
+	e.PasswordGenerated = carried.PasswordGenerated
+	e.Rotation = e.Rotation.AfterLoginChange()
 }

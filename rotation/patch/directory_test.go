@@ -35,7 +35,7 @@ func TestDirectoryWriteSaysWhetherLoginNeedsCheck(t *testing.T) {
 		},
 	} {
 		change, err := tt.patch.Apply(decode[store.DirectoryEntry](t, fusion+failed), now)
-		got := result{change.NewLogin, change.NeedsCheck, change.Entry.Previous.Reveal(), change.Entry.Rotation.LastError != account.NoFailure}
+		got := result{change.ChangesLogin, change.NeedsCheck, change.Entry.PreviousPassword.Reveal(), change.Entry.Rotation.LastError != account.NoFailure}
 		if err != nil || got != tt.want {
 			t.Errorf("%s: got %+v and %v, want %+v", name, got, err, tt.want)
 		}

@@ -29,7 +29,7 @@ type Endpoint struct {
 
 // apply returns e with the fields of p. If the URL is missing, the error ends with the hint.
 func (p Endpoint) apply(e store.Endpoint, hint string) (_ store.Endpoint, warnings []string, err error) {
-	if e.URL, err = applyURL(e.Field, p.URL, e.URL, hint); err != nil {
+	if e.URL, err = applyURL(e.URLFieldName, p.URL, e.URL, hint); err != nil {
 		return e, nil, err
 	}
 
@@ -38,20 +38,20 @@ func (p Endpoint) apply(e store.Endpoint, hint string) (_ store.Endpoint, warnin
 		return e, nil, usererror.BadRequest("timeout must be from 1s to %s", clock.Span(maxTimeout))
 	}
 
-	e.CACert, warnings, err = CACert(p.CACert, e.CACert)
+	e.CACert, warnings, err = ApplyCACert(p.CACert, e.CACert)
 	return e, warnings, err
 }
 
 // applyToPod is like apply, but also accepts the URL of one of the pod's resources or pages.
 func (p Endpoint) applyToPod(e store.Endpoint, hint string) (store.Endpoint, []string, error) {
 	var shortened []string
-	p.URL, shortened = cutPodPath(e.Field, p.URL)
+	p.URL, shortened = cutPodPath(e.URLFieldName, p.URL)
 	e, warnings, err := p.apply(e, hint)
 	return e, append(shortened, warnings...), err
 }
 
-// PodURL returns the address of a pod from the named field, or stored if that is omitted. If both are missing, the error ends with the hint.
-func PodURL(name string, f Field[string], stored, hint string) (url string, warnings []string, err error) {
+// ApplyPodURL returns the address of a pod from the named field, or stored if that is omitted. If both are missing, the error ends with the hint.
+func ApplyPodURL(name string, f Field[string], stored, hint string) (url string, warnings []string, err error) {
 	f, warnings = cutPodPath(name, f)
 	url, err = applyURL(name, f, stored, hint)
 	return url, warnings, err
@@ -90,9 +90,9 @@ func cutPodPath(name string, f Field[string]) (_ Field[string], warnings []strin
 	return Set(address), []string{fmt.Sprintf("%s was shortened to the pod's address, %s, because the engine adds the path to each request", name, address)}
 }
 
-// CACert returns the certificates in f, or stored if f is omitted or has the same ones. Only a new value is validated, so that stored
+// ApplyCACert returns the certificates in f, or stored if f is omitted or has the same ones. Only a new value is validated, so that stored
 // entries keep working.
-func CACert(f Field[string], stored string) (text string, warnings []string, err error) {
+func ApplyCACert(f Field[string], stored string) (text string, warnings []string, err error) {
 	text = stored
 	f.Apply(&text, "")
 	text = strings.TrimSpace(text)

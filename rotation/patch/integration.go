@@ -51,35 +51,35 @@ type Integration struct {
 type IntegrationChange struct {
 	Entry    store.IntegrationEntry
 	Warnings []string
-	// ConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails with this error.
-	ConfirmationErr error
+	// MissingConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails with this error.
+	MissingConfirmationErr error
 
-	NewPassword     bool         // the password differs from the stored one
-	NewStandby      bool         // the standby's user or password differs from the stored one
-	RemovesPassword bool         // the integration keeps only token access
-	Retried         account.Side // the account whose stored and refused password the operator wants tried again, or empty
-	ModulesAssumed  bool         // the write creates the integration, and names no modules
-	Import          bool         // the write imports an existing user, and tries a password that Oracle has refused only with Retry
-	MayRestore      bool         // the operator has confirmed by cas that the write may try a password that a rotation has replaced
-	Moves           bool         // the write is part of a move, and has the new address without the passwords being sent again
+	HasNewPassword         bool         // the password differs from the stored one
+	HasNewStandbyLogin     bool         // the standby's user or password differs from the stored one
+	RemovesPassword        bool         // the integration keeps only token access
+	SideToRetry            account.Side // the account whose stored and refused password the operator wants tried again, or empty
+	ModulesAssumed         bool         // the write creates the integration, and names no modules
+	Import                 bool         // the write imports an existing user, and tries a password that Oracle has refused only with RetryRefused
+	MayTryReplacedPassword bool         // the operator has confirmed by cas that the write may try a password that a rotation has replaced
+	IsPodMove              bool         // the write is part of a move, and has the new address without the passwords being sent again
 
-	Date        account.DateRemark // about the date that the password gets
-	StandbyDate account.DateRemark
+	PasswordDateRemark account.DateRemark // about the date that the password gets
+	StandbyDateRemark  account.DateRemark
 
-	NewSecret     bool // the client ID or its secret differs from the stored one
-	RepeatsSecret bool // the write sends the stored client secret, and changes nothing
-	EarlierSecret bool // Vault has held the new client secret before; the writer sets this
-	SecretDate    account.DateRemark
+	HasNewClientSecret    bool // the client ID or its secret differs from the stored one
+	RepeatsSecret         bool // the write sends the stored client secret, and changes nothing
+	RestoresEarlierSecret bool // Vault has held the new client secret before; the writer sets this
+	SecretDateRemark      account.DateRemark
 }
 
 // An integrationDraft is an IntegrationChange while the steps of Apply build it.
 type integrationDraft struct {
 	IntegrationChange
-	patch  Integration
-	old    store.IntegrationEntry
-	stored account.Snapshot // the state of old
-	now    time.Time
-	random secret.Stored
+	patch              Integration
+	old                store.IntegrationEntry
+	oldSnapshot        account.Snapshot // the state of old
+	now                time.Time
+	freshProxyPassword secret.Stored
 }
 
 // Apply returns the integration that results from the write. The stored integration is old, and its state is stored; both are zero for a
@@ -90,7 +90,7 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 	}
 
 	d := p.draft(old, now, random)
-	d.stored = stored
+	d.oldSnapshot = stored
 	for _, step := range []func() error{
 		d.applyEndpoint,
 		d.applyClient,
@@ -103,11 +103,11 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 		d.applyPasswordDate,
 		d.applyStandby,
 		d.applySelfManaged,
-		d.applyAccess,
-		d.checkOnlyClient,
+		d.applyPasswordOrTokens,
+		d.checkClientSecretConflicts,
 		d.applyProxy,
-		d.checkSecretsSent,
-		d.checkPhase,
+		d.checkSecretsResent,
+		d.checkRotationConflict,
 	} {
 		if err := step(); err != nil {
 			return IntegrationChange{}, err
@@ -115,19 +115,19 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 	}
 
 	d.keepDirectoryDates()
-	d.countVersion()
-	d.carryPasswords()
+	d.updateCredentialVersion()
+	d.keepEarlierPasswords()
 	if err := d.applyFormerUsers(); err != nil {
 		return IntegrationChange{}, err
 	}
-	if err := d.applyRetry(); err != nil {
+	if err := d.applyRetryRefused(); err != nil {
 		return IntegrationChange{}, err
 	}
 
-	d.ConfirmationErr = p.checkSameUsers(old, d.Entry)
+	d.MissingConfirmationErr = p.checkSameUsers(old, d.Entry)
 	d.RepeatsSecret = p.Client.Secret.HasValue() && store.Unchanged(d.old, d.Entry)
 	d.warn(addressWarnings(old, d.Entry)...)
-	d.warnOfLeftSecret()
+	d.warnOfRemovedSecret()
 	if old.Signer != "" && !d.Entry.HasTokens() && stored.TokensInUse(now) {
 		d.warn("applications have read tokens in the last 35 days, and get none without a signer: " +
 			"to give them tokens again, run `vault patch MOUNT/integrations/" + p.Name + " signer=" + old.Signer + "`")
@@ -138,13 +138,13 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 // draft returns a draft that has none of the write's fields yet.
 func (p Integration) draft(old store.IntegrationEntry, now time.Time, random secret.Stored) *integrationDraft {
 	if p.DryRun && !p.IfRefused {
-		old = p.hidePasswords(old, random)
+		old = p.maskPasswordsForDryRun(old, random)
 	}
 	old = p.abandonStuckRotation(old)
 
-	d := &integrationDraft{patch: p, old: old, now: now, random: random}
+	d := &integrationDraft{patch: p, old: old, now: now, freshProxyPassword: random}
 	d.Import = p.isImport()
-	d.MayRestore = p.CAS.HasValue() && !d.Import // an import may be repeated for months from the same outdated file
+	d.MayTryReplacedPassword = p.CAS.HasValue() && !d.Import // an import may be repeated for months from the same outdated file
 	d.Entry = old.Clone()
 	if d.creates() {
 		d.ModulesAssumed = !p.Modules.HasValue()

@@ -43,8 +43,8 @@ func (d *integrationDraft) applyUser() error {
 
 	e.Password = secret.Stored{Value: d.patch.Password.Value}
 	e.NoPassword = false
-	d.NewPassword = !e.Password.Equal(d.old.Password)
-	if d.NewPassword {
+	d.HasNewPassword = !e.Password.Equal(d.old.Password)
+	if d.HasNewPassword {
 		return input.CheckSecret("password", e.Password.Reveal())
 	}
 	return nil
@@ -52,15 +52,15 @@ func (d *integrationDraft) applyUser() error {
 
 // applyPasswordDate dates the password of the current account.
 func (d *integrationDraft) applyPasswordDate() error {
-	request, err := d.patch.PasswordSetTime.addTo(d.dateRequest(d.old.PasswordsEntry, d.Entry.PasswordsEntry), "password", d.now)
+	request, err := d.patch.PasswordSetTime.addTo(d.passwordDateInput(d.old.PasswordsEntry, d.Entry.PasswordsEntry), "password", d.now)
 	if err != nil {
 		return err
 	}
 
 	date, remark := request.Date(d.now)
-	d.Entry.PasswordSetTime = date.Set
+	d.Entry.PasswordSetTime = date.SetAt
 	d.Entry.PasswordSetSource = date.Source
-	d.Date = remark
+	d.PasswordDateRemark = remark
 	return nil
 }
 
@@ -72,27 +72,27 @@ func (d *integrationDraft) keepDirectoryDates() {
 			return
 		}
 
-		_, unchanged := d.old.AccountWith(*next)
+		_, unchanged := d.old.AccountWithSamePassword(*next)
 		shown, _ := before.PasswordSet()
-		if unchanged && next.PasswordSetSource == account.SetAssumed && shown.Before(next.PasswordSetTime) {
+		if unchanged && next.PasswordSetSource == account.DateAssumed && shown.Before(next.PasswordSetTime) {
 			next.PasswordSetTime = shown
 		}
 	}
 
 	if d.Entry.Directory != d.old.Directory && !d.patch.PasswordSetTime.Null {
-		keep(&d.Entry.PasswordsEntry, &d.stored)
-		keep(d.Entry.Standby, d.stored.Standby)
+		keep(&d.Entry.PasswordsEntry, &d.oldSnapshot)
+		keep(d.Entry.Standby, d.oldSnapshot.Standby)
 	}
 }
 
-// dateRequest returns what decides the date of the password of next, an account that takes the place of replaced. If the stored
+// passwordDateInput returns what decides the date of the password of next, an account that takes the place of replaced. If the stored
 // integration has the same password for the same user name, that decides the date, whatever its address and its place in a pair.
-func (d *integrationDraft) dateRequest(replaced, next store.PasswordsEntry) account.DateRequest {
-	if same, found := d.old.AccountWith(next); found {
-		return dateRequest(same, next.Password, false)
+func (d *integrationDraft) passwordDateInput(replaced, next store.PasswordsEntry) account.PasswordDateInput {
+	if same, found := d.old.AccountWithSamePassword(next); found {
+		return newPasswordDateInput(same, next.Password, false)
 	}
 	otherAccount := account.IDOf(replaced.Username, d.old.ServerURL) != account.IDOf(next.Username, d.Entry.ServerURL)
-	return dateRequest(replaced, next.Password, otherAccount)
+	return newPasswordDateInput(replaced, next.Password, otherAccount)
 }
 
 // applyStandby applies standby_username and standby_password. An entry must have both or neither.
@@ -145,12 +145,12 @@ func (d *integrationDraft) applyStandbyPassword() error {
 			return err
 		}
 	}
-	d.NewStandby = otherPassword || standby.Username != stored.Username
+	d.HasNewStandbyLogin = otherPassword || standby.Username != stored.Username
 
-	date, remark := d.dateRequest(stored, *standby).Date(d.now)
-	standby.PasswordSetTime = date.Set
+	date, remark := d.passwordDateInput(stored, *standby).Date(d.now)
+	standby.PasswordSetTime = date.SetAt
 	standby.PasswordSetSource = date.Source
-	d.StandbyDate = remark
+	d.StandbyDateRemark = remark
 	return nil
 }
 
@@ -179,8 +179,8 @@ func (d *integrationDraft) checkStandby() error {
 	return nil
 }
 
-// applyAccess determines whether the integration uses a password, tokens or both.
-func (d *integrationDraft) applyAccess() error {
+// applyPasswordOrTokens determines whether the integration uses a password, tokens or both.
+func (d *integrationDraft) applyPasswordOrTokens() error {
 	e := &d.Entry
 	name := d.patch.Name
 	removes := d.patch.Password.Null && !d.creates() && !d.old.NoPassword
@@ -203,7 +203,7 @@ func (d *integrationDraft) applyAccess() error {
 		e.SelfManaged = false
 	}
 	if e.Client != nil && !e.SameUser(d.old.PasswordsEntry) { // no password of the client's user is retired
-		e.Rotation.LastLoginRevision = max(e.Rotation.LastLoginRevision, e.LoginRevision)
+		e.Rotation.HighestLoginRevision = max(e.Rotation.HighestLoginRevision, e.LoginRevision)
 		e.LoginRevision = 0
 	}
 
@@ -211,17 +211,17 @@ func (d *integrationDraft) applyAccess() error {
 	case e.NoPassword: // nothing is left to date
 		e.PasswordSetTime = time.Time{}
 		e.PasswordSetSource = ""
-		d.Date = account.NoRemark
-	case d.old.Retired():
+		d.PasswordDateRemark = account.NoRemark
+	case d.old.PasswordRetired():
 		d.warn("the password of this integration was retired, and this write stores one again: " +
 			"if a playbook sent it, remove it there, and run `vault write -f MOUNT/retire/" + name + "`")
 	}
 	return nil
 }
 
-// checkSecretsSent returns an error if the write would send a stored password to another recipient.
-func (d *integrationDraft) checkSecretsSent() error {
-	err := store.CheckSecretsSent(d.old, d.Entry, map[string]bool{
+// checkSecretsResent returns an error if the write would send a stored password to another recipient.
+func (d *integrationDraft) checkSecretsResent() error {
+	err := store.CheckSecretsResent(d.old, d.Entry, map[string]bool{
 		"password":         d.patch.Password.HasValue(),
 		"standby_password": d.patch.StandbyPassword.HasValue(),
 		"client_secret":    d.patch.Client.Secret.HasValue(),

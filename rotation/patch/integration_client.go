@@ -45,7 +45,7 @@ func (d *integrationDraft) applyClient() error {
 	if p.Secret.HasValue() { // Oracle generates the secret, so white space around it comes from the file
 		login.Password = secret.NewStored(strings.TrimSpace(p.Secret.Value.Reveal()))
 	}
-	login, err := parseClient(login)
+	login, err := parseClientLogin(login)
 	if err != nil {
 		return err
 	}
@@ -54,21 +54,21 @@ func (d *integrationDraft) applyClient() error {
 	}
 
 	stored := d.old.ClientLogin()
-	d.NewSecret = !login.Password.Equal(stored.Password) || login.Username != stored.Username
+	d.HasNewClientSecret = !login.Password.Equal(stored.Password) || login.Username != stored.Username
 
 	e.Username = login.Username
 	e.Client = new(*cmp.Or(e.Client, &store.ClientEntry{}))
 	e.Client.Secret = login.Password
-	e.Client.URL = login.DomainURL
+	e.Client.DomainURL = login.DomainURL
 	e.Client.Scope = login.Scope
-	if d.NewSecret || login.DomainURL != stored.DomainURL || login.Scope != stored.Scope || e.CACert != d.old.CACert {
+	if d.HasNewClientSecret || login.DomainURL != stored.DomainURL || login.Scope != stored.Scope || e.CACert != d.old.CACert {
 		e.Client.Revision = "" // the writer draws a new one
 	}
 	return d.applySecretDate()
 }
 
-// parseClient returns the login of a client in its canonical form, or an error if a field is missing or invalid.
-func parseClient(login store.Login) (_ store.Login, err error) {
+// parseClientLogin returns the login of a client in its canonical form, or an error if a field is missing or invalid.
+func parseClientLogin(login store.LoginWithFieldNames) (_ store.LoginWithFieldNames, err error) {
 	login.Username = strings.TrimSpace(login.Username)
 	login.Scope = parseScope(login.Scope)
 
@@ -102,20 +102,20 @@ func parseClient(login store.Login) (_ store.Login, err error) {
 // applySecretDate dates the client secret by the rules for passwords.
 func (d *integrationDraft) applySecretDate() error {
 	client := d.Entry.Client
-	request := account.DateRequest{
-		OtherAccount: d.old.Client == nil || d.old.Username != d.Entry.Username,
-		Stored:       account.PasswordDate{Set: client.SetTime, Source: client.SetSource},
-		Previous:     client.PreviousSet,
+	request := account.PasswordDateInput{
+		AccountChanged: d.old.Client == nil || d.old.Username != d.Entry.Username,
+		Stored:         account.PasswordDate{SetAt: client.SetTime, Source: client.SetSource},
+		PreviousSetAt:  client.PreviousSetAt,
 	}
 	switch {
-	case d.NewSecret && d.stored.SecretWorked():
+	case d.HasNewClientSecret && d.oldSnapshot.SecretWorked():
 		request.Change = account.NextPassword
-		client.PreviousSet = client.SetTime
-	case d.NewSecret:
+		client.PreviousSetAt = client.SetTime
+	case d.HasNewClientSecret:
 		request.Change = account.CorrectedPassword
 	}
-	if request.OtherAccount {
-		client.PreviousSet = time.Time{}
+	if request.AccountChanged {
+		client.PreviousSetAt = time.Time{}
 	}
 
 	request, err := d.patch.Client.SecretSetTime.addTo(request, "client_secret", d.now)
@@ -124,17 +124,17 @@ func (d *integrationDraft) applySecretDate() error {
 	}
 
 	date, remark := request.Date(d.now)
-	client.SetTime = date.Set
+	client.SetTime = date.SetAt
 	client.SetSource = date.Source
-	d.SecretDate = remark
+	d.SecretDateRemark = remark
 	if remark == account.StaleIgnored {
 		d.warn("client_secret_set_time was ignored, because it is the date of an earlier secret: omit it, or send only that field")
 	}
 	return nil
 }
 
-// checkOnlyClient returns an error if the entry has a client secret beside another way to log in.
-func (d *integrationDraft) checkOnlyClient() error {
+// checkClientSecretConflicts returns an error if the entry has a client secret beside another way to log in.
+func (d *integrationDraft) checkClientSecretConflicts() error {
 	switch e := d.Entry; {
 	case e.Client == nil:
 		return nil
@@ -153,11 +153,11 @@ func (d *integrationDraft) checkOnlyClient() error {
 	return nil
 }
 
-// warnOfLeftSecret adds a warning if the write removes a client secret, or replaces it with that of another client.
-func (d *integrationDraft) warnOfLeftSecret() {
+// warnOfRemovedSecret adds a warning if the write removes a client secret, or replaces it with that of another client.
+func (d *integrationDraft) warnOfRemovedSecret() {
 	for _, user := range d.Entry.Former {
-		if user.Client && user.Since.Equal(d.now) {
-			d.warn(user.SecretLeft(d.patch.Name))
+		if user.IsOAuthClient && user.RemovedAt.Equal(d.now) {
+			d.warn(user.RemovedSecretWarning(d.patch.Name))
 		}
 	}
 }

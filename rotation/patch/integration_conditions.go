@@ -19,7 +19,7 @@ func (p Integration) checkConditions(old store.IntegrationEntry, stored account.
 	if p.MustExist && old.ID == "" {
 		return usererror.UnknownIntegration(p.Name)
 	}
-	return cmp.Or(p.checkCAS(old), p.checkRefused(stored), p.checkRequired(old), p.checkReadOnly(old))
+	return cmp.Or(p.checkCAS(old), p.checkIfRefusedOption(stored), p.checkRequired(old), p.checkReadOnly(old))
 }
 
 // checkCAS returns an error if the write has a cas that differs from the stored credential_version.
@@ -34,8 +34,8 @@ func (p Integration) checkCAS(old store.IntegrationEntry) error {
 	return usererror.OtherVersion(p.Name, old.CredentialVersion)
 }
 
-// checkRefused applies only with if_refused. The write must then send one password, for an account whose stored password Oracle refuses.
-func (p Integration) checkRefused(stored account.Snapshot) error {
+// checkIfRefusedOption applies only with if_refused. The write must then send one password, for an account whose stored password Oracle refuses.
+func (p Integration) checkIfRefusedOption(stored account.Snapshot) error {
 	if !p.IfRefused {
 		return nil
 	}
@@ -59,7 +59,7 @@ func (p Integration) checkRefused(stored account.Snapshot) error {
 func (p Integration) checkRequired(old store.IntegrationEntry) error {
 	creates := old.ID == ""
 	needsUser := creates && !p.Client.hasValue()
-	needsPassword := needsUser && p.Signer.Value == "" // otherwise applyAccess requires a password or tokens
+	needsPassword := needsUser && p.Signer.Value == "" // otherwise applyPasswordOrTokens requires a password or tokens
 	switch {
 	case isCleared(p.Endpoint.URL):
 		return errEmpty("server_url")
@@ -107,27 +107,27 @@ func (p Integration) isImport() bool {
 	return p.IfRefused || (p.CAS == Set(0) && p.AutoRotate == Set(false))
 }
 
-// applyRetry applies only if a write with if_refused sends the stored password, which Oracle has refused. That needs retry_refused.
-func (d *integrationDraft) applyRetry() error {
+// applyRetryRefused applies only if a write with if_refused sends the stored password, which Oracle has refused. That needs retry_refused.
+func (d *integrationDraft) applyRetryRefused() error {
 	switch {
-	case !d.patch.IfRefused, d.NewPassword, d.NewStandby:
-	case !d.patch.Retry:
+	case !d.patch.IfRefused, d.HasNewPassword, d.HasNewStandbyLogin:
+	case !d.patch.RetryRefused:
 		return ErrRefusedBefore
-	case d.patch.Password.HasValue(): // checkRefused allows exactly one of the two passwords
-		d.Retried = account.SideCurrent
+	case d.patch.Password.HasValue(): // checkIfRefusedOption allows exactly one of the two passwords
+		d.SideToRetry = account.SideCurrent
 	default:
-		d.Retried = account.SideStandby
+		d.SideToRetry = account.SideStandby
 	}
 	return nil
 }
 
-// hidePasswords returns old with random in place of each password that the write sends. A dry run is applied to the result, so that its
+// maskPasswordsForDryRun returns old with random in place of each password that the write sends. A dry run is applied to the result, so that its
 // answer does not tell whether a guess is the stored password.
-func (p Integration) hidePasswords(old store.IntegrationEntry, random secret.Stored) store.IntegrationEntry {
+func (p Integration) maskPasswordsForDryRun(old store.IntegrationEntry, random secret.Stored) store.IntegrationEntry {
 	hide := func(passwords *store.PasswordsEntry) {
 		passwords.Password = random
-		if !passwords.Previous.IsZero() {
-			passwords.Previous = random
+		if !passwords.PreviousPassword.IsZero() {
+			passwords.PreviousPassword = random
 		}
 	}
 

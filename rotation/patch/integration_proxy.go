@@ -34,7 +34,7 @@ func (d *integrationDraft) applyProxy() error {
 		e.ProxyUsername = ""
 	}
 	if e.ProxyPassword.IsZero() || d.patch.RotateProxyPassword {
-		e.ProxyPassword = d.random
+		e.ProxyPassword = d.freshProxyPassword
 	}
 	return nil
 }

@@ -14,13 +14,13 @@ func (p Integration) abandonStuckRotation(old store.IntegrationEntry) store.Inte
 	phase := old.Rotation.Phase()
 	stuck := phase == account.PhaseUnverified || phase == account.PhaseUnresolved
 	if stuck && p.Password.Null {
-		old.Rotation = old.Rotation.Abandoned()
+		old.Rotation = old.Rotation.AfterAbandonedRotation()
 	}
 	return old
 }
 
-// checkPhase applies only while a rotation is unfinished. It refuses changes that could discard the valid password.
-func (d *integrationDraft) checkPhase() error {
+// checkRotationConflict applies only while a rotation is unfinished. It refuses changes that could discard the valid password.
+func (d *integrationDraft) checkRotationConflict() error {
 	phase := d.old.Rotation.Phase()
 	if phase == account.PhaseIdle {
 		return nil
@@ -34,24 +34,24 @@ func (d *integrationDraft) checkPhase() error {
 	return nil
 }
 
-func errRotationOpen(name string, phase account.Phase) error {
+func errRotationOpen(name string, phase account.RotationPhase) error {
 	return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): "+
 		"for the next step, run `vault read MOUNT/status/%s`", phase, name)
 }
 
-// renames reports whether the write changes the text of the user name or of the address.
-func (d *integrationDraft) renames() bool {
+// changesUsernameOrURL reports whether the write changes the text of the user name or of the address.
+func (d *integrationDraft) changesUsernameOrURL() bool {
 	return d.Entry.ServerURL != d.old.ServerURL || d.Entry.Username != d.old.Username
 }
 
 // changesLogin reports whether the write changes a password, or who receives it.
 func (d *integrationDraft) changesLogin() bool {
-	return d.NewPassword || d.NewStandby || d.renames() || d.Entry.CACert != d.old.CACert
+	return d.HasNewPassword || d.HasNewStandbyLogin || d.changesUsernameOrURL() || d.Entry.CACert != d.old.CACert
 }
 
-// countVersion updates the fields by which applications notice a new credential.
-func (d *integrationDraft) countVersion() {
-	newVersion := d.NewPassword || d.NewSecret || d.creates()
+// updateCredentialVersion updates the fields by which applications notice a new credential.
+func (d *integrationDraft) updateCredentialVersion() {
+	newVersion := d.HasNewPassword || d.HasNewClientSecret || d.creates()
 	if newVersion {
 		d.Entry.CredentialVersion = d.old.CredentialVersion + 1
 	}
@@ -60,31 +60,31 @@ func (d *integrationDraft) countVersion() {
 	}
 }
 
-// carryPasswords copies the last working password of each account to the new entry. It drops that password if the write changes the user,
+// keepEarlierPasswords copies the last working password of each account to the new entry. It drops that password if the write changes the user,
 // the server or ca_cert. Otherwise an operator who may not read passwords could make the engine send them to a server of their own.
-func (d *integrationDraft) carryPasswords() {
+func (d *integrationDraft) keepEarlierPasswords() {
 	e := &d.Entry
 	if e.NoPassword {
 		return
 	}
 
-	e.PasswordsEntry = carryPasswords(d.old.Endpoint(), d.old.PasswordsEntry, e.Endpoint(), e.PasswordsEntry, d.now)
-	e.PreviousSet = d.patch.PasswordSetTime.previousSet(e.PreviousSet, d.Date)
+	e.PasswordsEntry = withEarlierPasswords(d.old.Endpoint(), d.old.PasswordsEntry, e.Endpoint(), e.PasswordsEntry, d.now)
+	e.PreviousSetAt = d.patch.PasswordSetTime.previousPasswordDate(e.PreviousSetAt, d.PasswordDateRemark)
 	if e.Standby != nil {
-		e.Standby = new(carryPasswords(d.old.Endpoint(), d.oldStandby(), e.Endpoint(), *e.Standby, d.now))
+		e.Standby = new(withEarlierPasswords(d.old.Endpoint(), d.oldStandby(), e.Endpoint(), *e.Standby, d.now))
 	}
 
 	if d.changesLogin() {
-		e.Rotation = e.Rotation.AfterNewLogin()
+		e.Rotation = e.Rotation.AfterLoginChange()
 	}
-	if d.renames() {
-		e.Rotation.VerifiedBy = ""
+	if d.changesUsernameOrURL() {
+		e.Rotation.VerifiedPasswordServerID = ""
 	}
 }
 
-// carryPasswords returns next, an account at the endpoint to, with the passwords of old that may still be needed.
-func carryPasswords(from store.Endpoint, old store.PasswordsEntry, to store.Endpoint, next store.PasswordsEntry, now time.Time) store.PasswordsEntry {
+// withEarlierPasswords returns next, an account at the endpoint to, with the passwords of old that may still be needed.
+func withEarlierPasswords(from store.Endpoint, old store.PasswordsEntry, to store.Endpoint, next store.PasswordsEntry, now time.Time) store.PasswordsEntry {
 	renamed := from.URL != to.URL || old.Username != next.Username
 	same := from.CACert == to.CACert && account.IDOf(old.Username, from.URL) == account.IDOf(next.Username, to.URL)
-	return store.CarryPasswords(old, next, renamed, same, now)
+	return store.WithFallbackPasswords(old, next, renamed, same, now)
 }

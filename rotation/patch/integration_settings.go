@@ -70,13 +70,13 @@ func (d *integrationDraft) applySettings() error {
 // applyLabels applies the fields of free text.
 func (d *integrationDraft) applyLabels() error {
 	return cmp.Or(
-		applyLine("owner", d.patch.Owner, &d.Entry.Owner, maxOwner),
-		applyLine("description", d.patch.Description, &d.Entry.Description, maxDescription),
+		applyOneLineText("owner", d.patch.Owner, &d.Entry.Owner, maxOwner),
+		applyOneLineText("description", d.patch.Description, &d.Entry.Description, maxDescription),
 	)
 }
 
-// applyLine applies a field of free text. Line breaks, as in a spreadsheet's cell, become spaces.
-func applyLine(name string, f Field[string], target *string, limit int) error {
+// applyOneLineText applies a field of free text. Line breaks, as in a spreadsheet's cell, become spaces.
+func applyOneLineText(name string, f Field[string], target *string, limit int) error {
 	f.Apply(target, "")
 	*target = strings.Join(strings.Fields(*target), " ")
 	if !input.IsLine(*target, limit) {

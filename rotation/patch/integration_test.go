@@ -64,7 +64,7 @@ func TestWriteCountsVersionAndCarriesRotation(t *testing.T) {
 		Version       int
 		BecameCurrent bool
 		Previous      string
-		Phase         account.Phase
+		Phase         account.RotationPhase
 		Revision      int64
 		KeepsError    bool
 		VerifiedBy    string
@@ -127,11 +127,11 @@ func TestWriteCountsVersionAndCarriesRotation(t *testing.T) {
 		got := result{
 			Version:       e.CredentialVersion,
 			BecameCurrent: e.BecameCurrent.Equal(now),
-			Previous:      e.Previous.Reveal(),
+			Previous:      e.PreviousPassword.Reveal(),
 			Phase:         e.Rotation.Phase(),
 			Revision:      e.Rotation.Revision,
 			KeepsError:    e.Rotation.LastError != account.NoFailure,
-			VerifiedBy:    e.Rotation.VerifiedBy,
+			VerifiedBy:    e.Rotation.VerifiedPasswordServerID,
 		}
 		if got != tt.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, tt.want)
@@ -159,8 +159,8 @@ func TestDryRunTreatsStoredPasswordAsNew(t *testing.T) {
 	for _, dryRun := range []bool{false, true} {
 		p := patch.Integration{Options: patch.Options{DryRun: dryRun}, Password: password("Old-1"), StandbyPassword: password("Old-2")}
 		change, err := apply(t, pair, p)
-		if err != nil || change.NewPassword != dryRun || change.NewStandby != dryRun {
-			t.Errorf("with DryRun %t: NewPassword is %t, NewStandby is %t, and the error is %v", dryRun, change.NewPassword, change.NewStandby, err)
+		if err != nil || change.HasNewPassword != dryRun || change.HasNewStandbyLogin != dryRun {
+			t.Errorf("with DryRun %t: NewPassword is %t, NewStandby is %t, and the error is %v", dryRun, change.HasNewPassword, change.HasNewStandbyLogin, err)
 		}
 	}
 }

@@ -17,26 +17,26 @@ const clockSkew = 5 * time.Minute
 // A StatedDate is a field such as password_set_time, with which an operator says when a secret was set in Oracle.
 type StatedDate struct {
 	Field[time.Time]
-	Alone bool // the write has no other field, except for cas, dry_run and a directory's read-only fields
+	IsOnlyFieldSent bool // the write has no other field, except for cas, dry_run and a directory's read-only fields
 }
 
-// dateRequest returns what decides the date of the password that replaces old. Set otherAccount if it is for another user or pod.
-func dateRequest(old store.PasswordsEntry, password secret.Stored, otherAccount bool) account.DateRequest {
-	r := old.ToAccount().DateRequestFor(password.Value)
-	r.Stored = account.PasswordDate{Set: old.PasswordSetTime, Source: old.PasswordSetSource}
+// newPasswordDateInput returns what decides the date of the password that replaces old. Set otherAccount if it is for another user or pod.
+func newPasswordDateInput(old store.PasswordsEntry, password secret.Stored, otherAccount bool) account.PasswordDateInput {
+	r := old.ToAccount().DateInputFor(password.Value)
+	r.Stored = account.PasswordDate{SetAt: old.PasswordSetTime, Source: old.PasswordSetSource}
 	if otherAccount || old.Password.IsZero() {
-		r.OtherAccount = true
+		r.AccountChanged = true
 		r.RecalledDate = time.Time{}
 	}
 	return r
 }
 
 // addTo returns r with the stated date of the secret in the named field.
-func (p StatedDate) addTo(r account.DateRequest, field string, now time.Time) (account.DateRequest, error) {
-	r.Stated = p.Value
-	r.Reset = p.Null
-	r.OnlyDate = p.Alone
-	if r.Stated.After(now.Add(clockSkew)) {
+func (p StatedDate) addTo(r account.PasswordDateInput, field string, now time.Time) (account.PasswordDateInput, error) {
+	r.StatedSetAt = p.Value
+	r.ResetToNow = p.Null
+	r.OnlyDate = p.IsOnlyFieldSent
+	if r.StatedSetAt.After(now.Add(clockSkew)) {
 		return r, usererror.BadRequest("%s_set_time is in the future, because it is %s in UTC: "+
 			"send the time at which the %s was set in Oracle, in UTC or with its offset, as in 2026-11-03T14:00:00+01:00",
 			field, clock.Stamp(now), strings.ReplaceAll(field, "_", " "))
@@ -44,9 +44,9 @@ func (p StatedDate) addTo(r account.DateRequest, field string, now time.Time) (a
 	return r, nil
 }
 
-// previousSet returns the PreviousSet of an entry after a write. A write for another account drops the previous password and its date.
+// previousPasswordDate returns the PreviousSetAt of an entry after a write. A write for another account drops the previous password and its date.
 // If that write's date was ignored, the date stays, so that a repetition of the write ignores it too.
-func (p StatedDate) previousSet(carried time.Time, remark account.DateRemark) time.Time {
+func (p StatedDate) previousPasswordDate(carried time.Time, remark account.DateRemark) time.Time {
 	if carried.IsZero() && remark == account.StaleIgnored {
 		return p.Value
 	}

@@ -30,14 +30,14 @@ func (f Field[T]) Apply(target *T, byDefault T) {
 
 // Options holds the parts of a write that are not stored.
 type Options struct {
-	Name        string // of the entry
-	Actor       string // who sends the write
-	MustExist   bool   // the write may not create the entry
-	Verify      bool   // log in before storing anything
-	DryRun      bool   // check all that needs no request to Oracle, and store nothing
-	IfRefused   bool   // the write replaces a password that Oracle refuses, and never tries a password that the account had earlier
-	Retry       bool   // try the password even if Oracle refused it before, within the operator's login budget
-	ReplaceUser bool   // the operator confirms that the write may delete the stored user's password
+	Name         string // of the entry
+	Actor        string // who sends the write
+	MustExist    bool   // the write may not create the entry
+	Verify       bool   // log in before storing anything
+	DryRun       bool   // check all that needs no request to Oracle, and store nothing
+	IfRefused    bool   // the write replaces a password that Oracle refuses, and never tries a password that the account had earlier
+	RetryRefused bool   // try the password even if Oracle refused it before, within the operator's login budget
+	ReplaceUser  bool   // the operator confirms that the write may delete the stored user's password
 }
 
 // isCleared reports whether a text field was sent as null or empty.

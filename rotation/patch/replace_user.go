@@ -37,7 +37,7 @@ func errExchangedUsers(code usererror.Code) error {
 // checkSameLogins refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The error
 // tells the operator to send the fields named in confirmation.
 func (o Options) checkSameLogins(old, next store.Entry, confirmation string) error {
-	login, lost := store.LostLogin(old, next)
+	login, lost := store.LoginLosingPassword(old, next)
 	if !lost || o.ReplaceUser {
 		return nil
 	}
@@ -55,5 +55,5 @@ func addressWarnings(old, next store.Entry) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s %s is replaced by %s, and this name keeps no login for the old address: "+
-		"if both addresses are in use, store each under its own name", to.Field, from.URL, to.URL)}
+		"if both addresses are in use, store each under its own name", to.URLFieldName, from.URL, to.URL)}
 }

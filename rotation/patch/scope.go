@@ -13,8 +13,8 @@ var (
 	expiryScopes = regexp.MustCompile(ExpiryScope + `\d*`)
 	// fusionAudience matches the start of one of Fusion's scopes, which is the audience of its application.
 	fusionAudience = regexp.MustCompile(`^(urn:opc:resource:(fa|faaas|fusion):|https://)`)
-	// wordScopes lists the scopes that guides add to Fusion's.
-	wordScopes = []string{"offline_access", "openid"}
+	// standardOIDCScopes lists the scopes that guides add to Fusion's.
+	standardOIDCScopes = []string{"offline_access", "openid"}
 )
 
 // parseScope removes the white space that copying from Oracle's console adds to an OAuth scope, and keeps one space between two scopes
@@ -23,7 +23,7 @@ func parseScope(text string) string {
 	var scopes []string
 	words := strings.Fields(text)
 	for i, word := range words {
-		if last := len(scopes) - 1; last >= 0 && !endsScope(scopes[last]) && !beginsScope(words[i:]) {
+		if last := len(scopes) - 1; last >= 0 && !isCompleteScope(scopes[last]) && !startsNewScope(words[i:]) {
 			scopes[last] += word
 		} else {
 			scopes = append(scopes, word)
@@ -34,12 +34,12 @@ func parseScope(text string) string {
 	return strings.Join(strings.Fields(expiryScopes.ReplaceAllString(strings.Join(scopes, " "), " $0 ")), " ")
 }
 
-// endsScope reports whether text is a complete scope, so that no further word belongs to it.
-func endsScope(text string) bool {
-	return strings.HasSuffix(text, "consumer::all") || slices.Contains(wordScopes, text)
+// isCompleteScope reports whether text is a complete scope, so that no further word belongs to it.
+func isCompleteScope(text string) bool {
+	return strings.HasSuffix(text, "consumer::all") || slices.Contains(standardOIDCScopes, text)
 }
 
-// beginsScope reports whether the first of the words begins another scope.
-func beginsScope(words []string) bool {
-	return slices.Contains(wordScopes, words[0]) || fusionAudience.MatchString(strings.Join(words, ""))
+// startsNewScope reports whether the first of the words begins another scope.
+func startsNewScope(words []string) bool {
+	return slices.Contains(standardOIDCScopes, words[0]) || fusionAudience.MatchString(strings.Join(words, ""))
 }

@@ -72,11 +72,11 @@ func (p Signer) Apply(old store.SignerEntry) (_ store.SignerEntry, warnings []st
 	s := &next.Signer
 	p.Disabled.Apply(&s.Disabled, false)
 	listWarnings, listErr := p.Allowlist.apply(&s.AllowedUsernames, &s.AllowedServerHosts, &s.AllowedIntegrations)
-	if err := cmp.Or(p.applyApplication(s), listErr, checkSignerLists(*s), p.applyLifetimes(s)); err != nil {
+	if err := cmp.Or(p.applyOAuthClient(s), listErr, checkSignerLists(*s), p.applyLifetimes(s)); err != nil {
 		return store.SignerEntry{}, nil, err
 	}
 
-	newAccess := creates || !sameAccess(old, next)
+	newAccess := creates || !sameTokenSettings(old, next)
 	if newAccess {
 		s.Revision++ // a new revision invalidates the cached tokens
 		s.Health = account.SignerHealth{}
@@ -85,16 +85,16 @@ func (p Signer) Apply(old store.SignerEntry) (_ store.SignerEntry, warnings []st
 	// Test each key again, because the domain may accept it with the new settings.
 	if newAccess || !slices.Equal(old.Signer.AllowedUsernames, s.AllowedUsernames) {
 		for i := range next.Keys {
-			next.Keys[i].Tried = time.Time{}
+			next.Keys[i].TrialFailedAt = time.Time{}
 			next.Keys[i].ImportTried = time.Time{}
 		}
 	}
 	return next, append(warnings, listWarnings...), nil
 }
 
-// sameAccess reports whether old and next have the same settings for requesting tokens, so that cached tokens stay usable. It ignores the
+// sameTokenSettings reports whether old and next have the same settings for requesting tokens, so that cached tokens stay usable. It ignores the
 // allowed_* fields, because they are enforced on every token read.
-func sameAccess(old, next store.SignerEntry) bool {
+func sameTokenSettings(old, next store.SignerEntry) bool {
 	a := old.Signer
 	b := next.Signer
 	sameDomain := a.URL == b.URL && old.CACert == next.CACert
@@ -112,9 +112,9 @@ func newKeyWarning(old store.SignerEntry) string {
 		"unless its directory does, and remove %s from %s", strings.Join(aliases, ", "), oracle.Host(old.Signer.URL))
 }
 
-// applyApplication applies the fields that describe the signer's OAuth application in the identity domain. The fields are optional,
+// applyOAuthClient applies the fields that describe the signer's OAuth application in the identity domain. The fields are optional,
 // because the signer must exist first: creating the application requires the signer's certificate.
-func (p Signer) applyApplication(s *account.Signer) error {
+func (p Signer) applyOAuthClient(s *account.Signer) error {
 	p.ClientID.Apply(&s.ClientID, "")
 	p.Scope.Apply(&s.Scope, "")
 	p.Audience.Apply(&s.Audience, "")

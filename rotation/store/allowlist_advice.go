@@ -16,15 +16,15 @@ import (
 // A write replaces an allowlist, so a person who sends only a new value excludes all others. The functions in this file build the
 // commands that keep them. Only the answers to writes have these commands, because a reader must not learn the lists.
 
-// withheld stands in a command for a value of the request that could be a misplaced password. It is not a valid host.
-const withheld = "…"
+// redactedPlaceholder stands in a command for a value of the request that could be a misplaced password. It is not a valid host.
+const redactedPlaceholder = "…"
 
-// extensionAdvice returns the end of an error that asks for a whole list: the command that makes the service permit the integration. The
+// extendAllowlistAdvice returns the end of an error that asks for a whole list: the command that makes the service permit the integration. The
 // argument lacking holds the values to add. The result is "" if there are none, or if the vault command would misread one.
-func extensionAdvice(ref Reference, service Service, lacking account.Allowlists, old, next IntegrationEntry) string {
+func extendAllowlistAdvice(ref Reference, service SignerOrDirectory, lacking account.Allowlists, old, next IntegrationEntry) string {
 	for i, username := range lacking.Usernames {
 		if mayBePassword(username, old, next) {
-			lacking.Usernames[i] = withheld
+			lacking.Usernames[i] = redactedPlaceholder
 		} else if !shell.Literal(username) {
 			return ""
 		}
@@ -37,7 +37,7 @@ func extensionAdvice(ref Reference, service Service, lacking account.Allowlists,
 	}
 
 	advice := ", as in `" + command + "`"
-	if slices.Contains(lacking.Usernames, withheld) {
+	if slices.Contains(lacking.Usernames, redactedPlaceholder) {
 		advice += " with the user's name in place of the dots"
 	}
 	if len(lacking.ServerHosts) > 0 {
@@ -48,7 +48,7 @@ func extensionAdvice(ref Reference, service Service, lacking account.Allowlists,
 
 // mayBePassword reports whether a user name is new to the integration, and could be a password in the wrong field.
 func mayBePassword(username string, old, next IntegrationEntry) bool {
-	hasName := func(login Login) bool { return login.Username == username }
+	hasName := func(login LoginWithFieldNames) bool { return login.Username == username }
 	if slices.ContainsFunc(old.Logins(), hasName) {
 		return false
 	}
@@ -58,20 +58,20 @@ func mayBePassword(username string, old, next IntegrationEntry) bool {
 	return username == password || input.ResemblesPassword(username) || mayBeSwapped
 }
 
-// HostNotAllowed returns the error for a field whose address has a host that is not among the allowed hosts.
-func HostNotAllowed(hosts []string, field, address string) error {
+// NewHostNotAllowedError returns the error for a field whose address has a host that is not among the allowed hosts.
+func NewHostNotAllowedError(hosts []string, field, address string) error {
 	host := hostName(address)
 	place := ""
-	if !plainlyHost(host) {
-		host = withheld
+	if !isHostSafeToPrint(host) {
+		host = redactedPlaceholder
 		place = " with that host in place of the dots"
 	}
 	return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: "+
 		"if it is yours, ask an administrator to write the whole list with it, as in `%s`%s", field, HostsCommand(hosts, host), place)
 }
 
-// plainlyHost reports whether a host name cannot be a password in the wrong field.
-func plainlyHost(host string) bool {
+// isHostSafeToPrint reports whether a host name cannot be a password in the wrong field.
+func isHostSafeToPrint(host string) bool {
 	return strings.HasSuffix(host, ".oraclecloud.com") || host == "localhost" || net.ParseIP(host) != nil
 }
 

@@ -41,7 +41,7 @@ type auditEntry struct {
 //	{"storage_version": 1, "since": "2027-01-04T09:00:00Z"}
 type auditSinceEntry struct {
 	header
-	Since time.Time `json:"since"`
+	CompleteSince time.Time `json:"since"`
 }
 
 type callerKey struct{}
@@ -64,8 +64,8 @@ func EntityOf(ctx context.Context, actor string) account.Entity {
 	return account.Entity{}
 }
 
-// newEvent fills in the common fields of an audit event. Call it before updating the cache, which supplies event.Before.
-func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, event account.AuditEvent) account.AuditEvent {
+// newAuditEvent fills in the common fields of an audit event. Call it before updating the cache, which supplies event.Before.
+func (s *Store) newAuditEvent(ctx context.Context, ref Reference, value versioned, event account.AuditEvent) account.AuditEvent {
 	request, _ := ctx.Value(callerKey{}).(caller)
 	event.Time = clock.Now().UTC()
 	event.EntryType = ref.Noun()
@@ -74,7 +74,7 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 	event.Entity = EntityOf(ctx, event.Actor)
 
 	// IDs sort by time, and then by the order in which this process made them.
-	event.ID = fmt.Sprintf("%s-%08x-%s", event.Time.Format(auditIDLayout), s.auditCount.Add(1), rand.Text()[:6])
+	event.ID = fmt.Sprintf("%s-%08x-%s", event.Time.Format(auditIDLayout), s.auditSequence.Add(1), rand.Text()[:6])
 
 	// The other fields depend on the kind of entry.
 	if entry, ok := value.(Entry); ok {
@@ -87,7 +87,7 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 		event.CredentialVersion = entry.CredentialVersion
 		event.Before = passwordFacts(s.cache, ref.Name)
 	}
-	if move, ok := value.(*Move); ok {
+	if move, ok := value.(*MoveApproval); ok {
 		event.ServerURL = move.To
 		event.Values = move.auditValues()
 	}
@@ -104,7 +104,7 @@ func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, nex
 	hasEvents := len(events) > 0
 
 	if entry, ok := next.(*IntegrationEntry); ok {
-		leaving, err := s.carryAges(ctx, ref.Name, old.(*IntegrationEntry), entry)
+		leaving, err := s.assignPasswordAges(ctx, ref.Name, old.(*IntegrationEntry), entry)
 		if err != nil {
 			return err
 		}
@@ -116,15 +116,15 @@ func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, nex
 	// The events are stored inside the entry, so that one write stores both. An earlier event stays there until it has a
 	// copy in the audit record.
 	if hasEvents {
-		pending = s.uncopied(ctx, pending)
+		pending = s.eventsMissingFromAudit(ctx, pending)
 	}
 	for _, event := range events {
-		pending = append(pending, s.newEvent(ctx, ref, next, event))
+		pending = append(pending, s.newAuditEvent(ctx, ref, next, event))
 	}
 	next.storedHeader().Audit = pending
 
-	if err := tx.write(ctx, ref, ref.key(), next); err != nil {
-		s.auditCopied.Store(false) // a failed write may still have stored the events
+	if err := tx.putOrDeleteKey(ctx, ref, ref.key(), next); err != nil {
+		s.allAuditEventsCopied.Store(false) // a failed write may still have stored the events
 		return err
 	}
 	if hasEvents {
@@ -133,23 +133,23 @@ func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, nex
 	return nil
 }
 
-// uncopied returns those events that have no readable copy in the audit record yet.
-func (s *Store) uncopied(ctx context.Context, events []account.AuditEvent) []account.AuditEvent {
+// eventsMissingFromAudit returns those events that have no readable copy in the audit record yet.
+func (s *Store) eventsMissingFromAudit(ctx context.Context, events []account.AuditEvent) []account.AuditEvent {
 	return slices.DeleteFunc(slices.Clone(events), func(event account.AuditEvent) bool {
 		found, _ := s.disk.get(ctx, auditPrefix+event.ID, &auditEntry{})
 		return found
 	})
 }
 
-// copyEvents stores each event under its own key.
-func (s *Store) copyEvents(ctx context.Context, events ...account.AuditEvent) error {
+// storeAuditEvents stores each event under its own key.
+func (s *Store) storeAuditEvents(ctx context.Context, events ...account.AuditEvent) error {
 	for _, event := range events {
 		err := s.saveFormerPasswords(ctx, event)
 		if err == nil {
-			err = s.disk.write(ctx, auditPrefix+event.ID, &auditEntry{Event: event})
+			err = s.disk.putOrDelete(ctx, auditPrefix+event.ID, &auditEntry{Event: event})
 		}
 		if err != nil {
-			s.auditCopied.Store(false)
+			s.allAuditEventsCopied.Store(false)
 			return err
 		}
 	}
@@ -166,14 +166,14 @@ func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.Aud
 		return nil, err
 	}
 
-	event := s.newEvent(ctx, ref, old, account.AuditEvent{Kind: account.AuditDelete, Result: account.ResultRequested})
+	event := s.newAuditEvent(ctx, ref, old, account.AuditEvent{Kind: account.AuditDelete, Result: account.ResultRequested})
 	if entry, ok := old.(*IntegrationEntry); ok && found {
-		if event.FormerPasswords, err = s.carryAges(ctx, ref.Name, entry, &IntegrationEntry{}); err != nil {
+		if event.FormerPasswords, err = s.assignPasswordAges(ctx, ref.Name, entry, &IntegrationEntry{}); err != nil {
 			return nil, err
 		}
 	}
 
-	err = s.copyEvents(ctx, append(s.uncopied(ctx, old.storedHeader().Audit), event)...)
+	err = s.storeAuditEvents(ctx, append(s.eventsMissingFromAudit(ctx, old.storedHeader().Audit), event)...)
 	event.Result = account.ResultDeleted
 	return []account.AuditEvent{event}, err
 }
@@ -187,10 +187,10 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 	defer unlock()
 
 	// Set the flag before the search, so that a write that fails in the meantime can clear it again.
-	if s.auditCopied.Swap(true) {
+	if s.allAuditEventsCopied.Swap(true) {
 		return nil
 	}
-	defer func() { s.auditCopied.CompareAndSwap(true, err == nil) }()
+	defer func() { s.allAuditEventsCopied.CompareAndSwap(true, err == nil) }()
 
 	// Any entry may hold events, so read them all.
 	keys := []string{configKey}
@@ -210,12 +210,12 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 		if _, err := s.disk.get(ctx, keys[i], &entry); StorageFailed(err) {
 			return err
 		}
-		missing[i] = s.uncopied(ctx, entry.Audit)
+		missing[i] = s.eventsMissingFromAudit(ctx, entry.Audit)
 		return nil
 	})
 
 	// Copy the events that were found, even if some entries could not be read.
-	copyErr := s.copyEvents(ctx, slices.Concat(missing...)...)
+	copyErr := s.storeAuditEvents(ctx, slices.Concat(missing...)...)
 	return cmp.Or(err, copyErr)
 }
 
@@ -246,12 +246,12 @@ type AuditPage struct {
 // ReadAudit returns a page of the audit record. Only the active node may call it.
 func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, err error) {
 	// Complete the record first, so that the page lacks no event.
-	if err := cmp.Or(s.saveUnsaved(ctx), s.recoverAudit(ctx)); err != nil {
+	if err := cmp.Or(s.flushAuditQueue(ctx), s.recoverAudit(ctx)); err != nil {
 		return page, err
 	}
 
 	// Events older than the retention are left out, even if they have not been pruned yet.
-	if page.CompleteSince, err = s.advanceAuditSince(ctx, 0); err != nil {
+	if page.CompleteSince, err = s.advanceAuditStart(ctx, 0); err != nil {
 		return page, err
 	}
 	page.CompleteSince = clock.Later(page.CompleteSince, s.auditCutoff())
@@ -326,17 +326,17 @@ func (s *Store) auditCutoff() time.Time {
 	return clock.Now().Add(-s.cache.Settings().Retention()).Truncate(account.Day)
 }
 
-// advanceAuditSince updates and returns the time since which the audit record is complete. Initially that is when auditing began on the
+// advanceAuditStart updates and returns the time since which the audit record is complete. Initially that is when auditing began on the
 // mount. Each call moves the time towards auditCutoff by at most step. The time is stored instead of computed from the retention, because
 // raising the retention does not bring deleted events back.
-func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time.Time, error) {
+func (s *Store) advanceAuditStart(ctx context.Context, step time.Duration) (time.Time, error) {
 	var entry auditSinceEntry
 	if _, err := s.disk.get(ctx, auditSinceKey, &entry); err != nil && !errors.Is(err, ErrDamaged) {
 		return time.Time{}, err
 	}
 
-	since := cmp.Or(entry.Since, s.started)
-	if entry.Since.IsZero() { // no time is stored yet, but an earlier process may have recorded events
+	since := cmp.Or(entry.CompleteSince, s.started)
+	if entry.CompleteSince.IsZero() { // no time is stored yet, but an earlier process may have recorded events
 		ids, err := s.auditIDs(ctx, AuditQuery{To: since})
 		if err != nil {
 			return time.Time{}, err
@@ -348,10 +348,10 @@ func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time
 	}
 
 	since = clock.Later(since, clock.Earlier(since.Add(step), s.auditCutoff()))
-	if since.Equal(entry.Since) {
+	if since.Equal(entry.CompleteSince) {
 		return since, nil
 	}
-	return since, s.disk.write(ctx, auditSinceKey, &auditSinceEntry{Since: since})
+	return since, s.disk.putOrDelete(ctx, auditSinceKey, &auditSinceEntry{CompleteSince: since})
 }
 
 // PruneAudit deletes the events that are older than the retention period. One call deletes at most a week's worth of events, so that a
@@ -361,7 +361,7 @@ func (s *Store) PruneAudit(ctx context.Context) error {
 		return err
 	}
 
-	since, err := s.advanceAuditSince(ctx, 7*account.Day)
+	since, err := s.advanceAuditStart(ctx, 7*account.Day)
 	if err != nil {
 		return err
 	}
@@ -371,7 +371,7 @@ func (s *Store) PruneAudit(ctx context.Context) error {
 		if err := s.deleteFormerPasswords(ctx, id); err != nil {
 			return err
 		}
-		if err := s.disk.write(ctx, auditPrefix+id, nil); err != nil {
+		if err := s.disk.putOrDelete(ctx, auditPrefix+id, nil); err != nil {
 			return err
 		}
 	}

@@ -17,11 +17,11 @@ import (
 func changeEvents(old, next versioned, existed bool) (events []account.AuditEvent) {
 	fields := changedFields(old, next)
 	if !existed {
-		return []account.AuditEvent{{Kind: account.AuditCreate, Fields: fields, Values: newValues(next, fields)}}
+		return []account.AuditEvent{{Kind: account.AuditCreate, Fields: fields, Values: changedAuditValues(next, fields)}}
 	}
 
 	if len(fields) > 0 {
-		events = append(events, account.AuditEvent{Kind: account.AuditChange, Fields: fields, Values: newValues(next, fields)})
+		events = append(events, account.AuditEvent{Kind: account.AuditChange, Fields: fields, Values: changedAuditValues(next, fields)})
 	}
 	if signer, ok := next.(*SignerEntry); ok {
 		oldSigner, _ := old.(*SignerEntry)
@@ -33,7 +33,7 @@ func changeEvents(old, next versioned, existed bool) (events []account.AuditEven
 // keyEvents returns an audit event for each key of a signer that is new, or has become the current one.
 func keyEvents(old, next *SignerEntry) (events []account.AuditEvent) {
 	for _, key := range next.Keys {
-		event := account.AuditEvent{Kind: account.AuditKeyRenewal, Alias: key.Alias}
+		event := account.AuditEvent{Kind: account.AuditKeyRenewal, CertificateAlias: key.Alias}
 		i := slices.IndexFunc(old.Keys, func(k SigningKey) bool { return k.Alias == key.Alias })
 		switch {
 		case i < 0:
@@ -48,16 +48,16 @@ func keyEvents(old, next *SignerEntry) (events []account.AuditEvent) {
 	return events
 }
 
-// newValues returns the values of those changed fields that the audit record shows.
-func newValues(entry versioned, changed []string) map[string]string {
-	values := shownValues(entry)
+// changedAuditValues returns the values of those changed fields that the audit record shows.
+func changedAuditValues(entry versioned, changed []string) map[string]string {
+	values := valuesShownInAudit(entry)
 	maps.DeleteFunc(values, func(name, value string) bool { return value == "" || !slices.Contains(changed, name) })
 	return values
 }
 
-// shownValues returns an entry's switches, limits and dates in the units of the API. Never add a secret or free text: an operator may
+// valuesShownInAudit returns an entry's switches, limits and dates in the units of the API. Never add a secret or free text: an operator may
 // paste a secret into the wrong field, and nobody can delete an event.
-func shownValues(entry versioned) map[string]string {
+func valuesShownInAudit(entry versioned) map[string]string {
 	flag := strconv.FormatBool
 	seconds := func(d time.Duration) string { return strconv.FormatInt(int64(d/time.Second), 10) }
 	stamp := func(at time.Time) string {
@@ -74,7 +74,7 @@ func shownValues(entry versioned) map[string]string {
 			"disabled":               flag(e.Disabled),
 			"auto_rotate":            flag(!e.NoAutoRotate),
 			"self_managed":           flag(e.SelfManaged),
-			"password_invalidated":   flag(e.Invalidated),
+			"password_invalidated":   flag(e.OldPasswordsInvalidated),
 			"password_set_time":      stamp(e.PasswordSetTime),
 			"paused_until":           stamp(e.PausedUntil),
 		}
@@ -159,13 +159,13 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 				"client_id":              e.Username,
 				"client_secret":          c.Secret.Reveal(),
 				"client_secret_set_time": clock.Stamp(c.SetTime),
-				"token_url":              c.URL,
+				"token_url":              c.DomainURL,
 				"scope":                  c.Scope,
 				"password":               c.Secret.Reveal(), // an export takes a new credential_version without this field for a gap
 			}))
 		}
 	case *DirectoryEntry:
-		userField, secretField := SecretOf(e.Kind)
+		userField, secretField := DirectoryLoginFieldNames(e.Kind)
 		rename("user", userField)
 		rename("secret", secretField)
 	case *SignerEntry:

@@ -12,30 +12,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
-// firstAnswer reports whether this is the first call for an account or signer since the start. Only Oracle's first answer can show a
+// markFirstOracleAnswer reports whether this is the first call for an account or signer since the start. Only Oracle's first answer can show a
 // restore: whatever changes later has changed while this process was recording.
-func (s *Store) firstAnswer(about string) bool {
-	_, answered := s.answered.LoadOrStore(about, true)
+func (s *Store) markFirstOracleAnswer(about string) bool {
+	_, answered := s.idsAnsweredSinceStart.LoadOrStore(about, true)
 	return !answered
 }
 
-// NoteLookup records a gap in the audit record if a directory's answer about an integration's user shows one.
-func (s *Store) NoteLookup(ctx context.Context, i account.Integration, status oracle.UserStatus) {
-	if status.PasswordSet.IsZero() {
+// RecordLookupAuditGap records a gap in the audit record if a directory's answer about an integration's user shows one.
+func (s *Store) RecordLookupAuditGap(ctx context.Context, i account.Integration, status oracle.UserStatus) {
+	if status.PasswordSetAt.IsZero() {
 		return
 	}
 	snapshot, found := accountSnapshot(s.cache, i.Name, i.Account())
-	if found && !snapshot.Ledger.AcceptedPasswordSet.IsZero() && s.firstAnswer(string(i.Account())) {
-		s.recordGap(ctx, IntegrationRef(i.Name), i.Username, snapshot.GapAfterLookup(status, s.started, clock.Now()))
+	if found && !snapshot.Ledger.AcceptedPasswordSetAt.IsZero() && s.markFirstOracleAnswer(string(i.Account())) {
+		s.recordAuditGap(ctx, IntegrationRef(i.Name), i.Username, snapshot.AuditGapFromLookup(status, s.started, clock.Now()))
 	}
 }
 
-// NoteLogin records a gap in the audit record if the result of a login shows one. Call it before the result is stored in the ledger.
-func (s *Store) NoteLogin(ctx context.Context, user account.ID, password lockout.Fingerprint, result oracle.LoginResult) {
+// RecordLoginAuditGap records a gap in the audit record if the result of a login shows one. Call it before the result is stored in the ledger.
+func (s *Store) RecordLoginAuditGap(ctx context.Context, user account.ID, password lockout.Fingerprint, result oracle.LoginResult) {
 	if result == oracle.LoginAccepted {
-		s.firstAnswer(string(user))
+		s.markFirstOracleAnswer(string(user))
 	}
-	if result != oracle.LoginRefused || password != s.cache.LedgerOf(user).AcceptedPassword || !s.firstAnswer(string(user)) {
+	if result != oracle.LoginRefused || password != s.cache.LedgerOf(user).AcceptedPassword || !s.markFirstOracleAnswer(string(user)) {
 		return
 	}
 
@@ -51,21 +51,21 @@ func (s *Store) NoteLogin(ctx context.Context, user account.ID, password lockout
 			snapshot = s.cache.DirectorySnapshot(ref.Name, directory)
 			accepted = directory.Health.LastSuccess
 		}
-		s.recordGap(ctx, ref, snapshot.Integration.Username, snapshot.GapAfterRefusal(accepted, s.started, now))
+		s.recordAuditGap(ctx, ref, snapshot.Integration.Username, snapshot.AuditGapFromRefusal(accepted, s.started, now))
 	}
 }
 
-// NoteTokenRequests records a gap in the audit record if the answer for a signer's current key shows one. The results are indexed by alias.
-func (s *Store) NoteTokenRequests(ctx context.Context, name string, signer account.Signer, results map[string]account.KeyResult) {
+// RecordSignerAuditGap records a gap in the audit record if the answer for a signer's current key shows one. The results are indexed by alias.
+func (s *Store) RecordSignerAuditGap(ctx context.Context, name string, signer account.Signer, results map[string]account.KeyResult) {
 	key, _ := signer.Key(account.KeyCurrent)
 	result := results[key.Alias]
-	if (result.Answer.Outcome == oracle.OK || result.Refusal == oracle.ClientRefused) && s.firstAnswer(signer.ID) {
-		s.recordGap(ctx, SignerRef(name), "", signer.GapAfterRefusal(result.Refusal, s.started, clock.Now()))
+	if (result.Answer.Outcome == oracle.OK || result.Refusal == oracle.ClientRefused) && s.markFirstOracleAnswer(signer.ID) {
+		s.recordAuditGap(ctx, SignerRef(name), "", signer.AuditGapFromRefusal(result.Refusal, s.started, clock.Now()))
 	}
 }
 
 func logsInAs(e Entry, user account.ID) bool {
-	return slices.ContainsFunc(e.Logins(), func(l Login) bool { return account.IDOf(l.Username, e.Endpoint().URL) == user })
+	return slices.ContainsFunc(e.Logins(), func(l LoginWithFieldNames) bool { return account.IDOf(l.Username, e.Endpoint().URL) == user })
 }
 
 // accountSnapshot returns the snapshot of that account of an integration which has the given ID.
@@ -77,8 +77,8 @@ func accountSnapshot(c *Cache, name string, user account.ID) (account.Snapshot, 
 	return s, found && s.Integration.Account() == user
 }
 
-// recordGap adds a gap to the audit record, unless it is zero.
-func (s *Store) recordGap(ctx context.Context, ref Reference, username string, gap account.Gap) {
+// recordAuditGap adds a gap to the audit record, unless it is zero.
+func (s *Store) recordAuditGap(ctx context.Context, ref Reference, username string, gap account.AuditRecordGap) {
 	if gap.Reason == "" {
 		return
 	}
@@ -88,8 +88,8 @@ func (s *Store) recordGap(ctx context.Context, ref Reference, username string, g
 	defer cancel()
 
 	event := account.AuditEvent{Kind: account.AuditGap, Actor: account.ActorEngine, Account: username, Gap: gap}
-	s.unsaved.add(s.newEvent(ctx, ref, nil, event))
-	if err := s.saveUnsaved(ctx); err != nil {
+	s.unsavedAuditEvents.add(s.newAuditEvent(ctx, ref, nil, event))
+	if err := s.flushAuditQueue(ctx); err != nil {
 		s.vault.Logger().Warn("failed to write an audit event; will retry", ref.Noun(), ref.Name, "error", err)
 	}
 }
@@ -114,12 +114,12 @@ func (q *eventQueue) take() (events []account.AuditEvent) {
 	return events
 }
 
-// saveUnsaved stores the queued events. After a failure they stay queued for ProbeStorage and ReadAudit.
-func (s *Store) saveUnsaved(ctx context.Context) error {
-	events := s.unsaved.take()
-	err := s.copyEvents(ctx, events...)
+// flushAuditQueue stores the queued events. After a failure they stay queued for ProbeStorage and ReadAudit.
+func (s *Store) flushAuditQueue(ctx context.Context) error {
+	events := s.unsavedAuditEvents.take()
+	err := s.storeAuditEvents(ctx, events...)
 	if err != nil {
-		s.unsaved.add(events...)
+		s.unsavedAuditEvents.add(events...)
 		signal(s.writeFailed)
 	}
 	return err

@@ -20,25 +20,25 @@ type Cache struct {
 	disk     disk
 	logError func(text string, args ...any)
 
-	usage usage
-	tally tally
+	credentialReads   usage
+	integrationCounts integrationCounter
 
-	loading chan struct{} // a lock, held during a load
-	dropped chan struct{} // signals that cached data was invalidated and must be loaded again
+	loading      chan struct{} // a lock, held during a load
+	reloadNeeded chan struct{} // signals that cached data was invalidated and must be loaded again
 
-	mu     sync.RWMutex
-	loaded bool
-	writes int64 // counts edits, so that a load can detect concurrent writes
-	drops  int64 // counts full invalidations
-	loads  int64 // counts full and partial loads
+	mu                    sync.RWMutex
+	loaded                bool
+	writes                int64 // counts edits, so that a load can detect concurrent writes
+	fullInvalidationCount int64 // counts full invalidations
+	loads                 int64 // counts full and partial loads
 	// stale maps each key that another node wrote to the sequence number of its last invalidation.
-	stale         map[string]int64
-	invalidations int64
+	stale                map[string]int64
+	keyInvalidationCount int64
 	mountData
-	pods podLogins
+	lastPodLogins podLogins
 	// writeFailing is set while the last write to storage has failed. unstored lists the integrations whose last record was not stored.
-	writeFailing bool
-	unstored     map[string]bool
+	writeFailing      bool
+	recordWriteFailed map[string]bool
 	// revision numbers the changes for incremental reports. epoch is a random ID that is replaced when earlier revisions become unusable.
 	epoch    string
 	revision int64
@@ -54,16 +54,16 @@ type change struct {
 
 // mountData holds the cached entries and their indexes.
 type mountData struct {
-	config               Config
-	policies             map[string]account.Policy
-	integrations         map[string]CachedIntegration
-	directories          map[string]CachedDirectory
-	ledgers              map[account.ID]lockout.Ledger
-	owners               map[account.ID]string // the name of the integration that uses each account
-	directoriesByAccount map[account.ID]int    // how many directories log in with an account
-	signers              map[string]SignerEntry
-	signedUsers          map[signedUser][]string // the integrations that get tokens for a user
-	damagedPolicies      map[string]bool
+	config                  Config
+	policies                map[string]account.Policy
+	integrations            map[string]CachedIntegration
+	directories             map[string]CachedDirectory
+	ledgers                 map[account.ID]lockout.Ledger
+	owners                  map[account.ID]string // the name of the integration that uses each account
+	directoryCountByAccount map[account.ID]int    // how many directories log in with an account
+	signers                 map[string]SignerEntry
+	signedUsers             map[signedUser][]string // the integrations that get tokens for a user
+	damagedPolicies         map[string]bool
 }
 
 // CachedIntegration is one integration in memory.
@@ -75,9 +75,9 @@ type CachedIntegration struct {
 
 // checkResults is the cached form of a recordEntry.
 type checkResults struct {
-	Record account.Record
-	other  *account.Record // the standby account's check results, or nil
-	Token  *account.Record // the results of token checks, or nil
+	Record        account.Record
+	standbyRecord *account.Record // the standby account's check results, or nil
+	TokenRecord   *account.Record // the results of token checks, or nil
 	// readers lists the clients that had read the password when the record was last stored.
 	readers    []Reader
 	tokenRead  time.Time // the last stored time of a token read
@@ -87,14 +87,14 @@ type checkResults struct {
 }
 
 func (r checkResults) standby() account.Record {
-	if r.other == nil {
+	if r.standbyRecord == nil {
 		return account.Record{}
 	}
-	return *r.other
+	return *r.standbyRecord
 }
 
 func (r checkResults) withStandby(record account.Record) checkResults {
-	r.other = &record
+	r.standbyRecord = &record
 	return r
 }
 
@@ -130,7 +130,7 @@ func (c *Cache) SnapshotOfAccount(user account.ID) (account.Snapshot, bool) {
 	defer c.mu.RUnlock()
 	name := c.owners[user]
 	if k, found := c.integrations[name]; found {
-		for _, s := range c.baseSnapshot(name, &k).Accounts() {
+		for _, s := range c.snapshotWithoutViolations(name, &k).Accounts() {
 			if s.Integration.Account() == user {
 				return s, true
 			}
@@ -149,14 +149,14 @@ func (c *Cache) Integration(name string) (CachedIntegration, bool) {
 
 // snapshotOf combines an integration with its policy, ledgers and references. The caller must hold c.mu.
 func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
-	snapshot := c.baseSnapshot(name, &k)
-	snapshot.Violations = violations(c, name, k.Entry)
-	snapshot.StorageFailing = c.writeFailing || c.unstored[name]
+	snapshot := c.snapshotWithoutViolations(name, &k)
+	snapshot.ValidationMessages = ruleViolationMessages(c, name, k.Entry)
+	snapshot.StorageFailing = c.writeFailing || c.recordWriteFailed[name]
 	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
-		snapshot.DirectoryPassword = c.directoryPolicyLocked(directory).Age(directory.PasswordSet())
+		snapshot.DirectoryPassword = c.directoryPolicyLocked(directory).ExpiryTimes(directory.EffectivePasswordSetTime())
 	}
-	if snapshot.Access() == account.AccessBoth {
-		snapshot.Usage = c.usage.lastReads(name, k.checkResults)
+	if snapshot.AccessKind() == account.AccessBoth {
+		snapshot.Usage = c.credentialReads.lastReads(name, k.checkResults)
 	}
 	return snapshot
 }
@@ -169,25 +169,25 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 
 	var access account.TokenAccess
 	if k.Entry.Signer != "" {
-		access.Name = k.Entry.Signer
+		access.SignerName = k.Entry.Signer
 		access.Signer = c.signers[k.Entry.Signer].ToAccount()
-		access.NotServed = SignerServes(access.Signer, name, k.Entry, k.Entry.Username)
+		access.NotServed = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Username)
 	}
 	if k.Entry.Standby != nil {
-		access.StandbyNotServed = SignerServes(access.Signer, name, k.Entry, k.Entry.Standby.Username)
+		access.StandbyNotServed = CheckSignerServes(access.Signer, name, k.Entry, k.Entry.Standby.Username)
 	}
-	if k.Token != nil {
-		access.Record = *k.Token
+	if k.TokenRecord != nil {
+		access.Record = *k.TokenRecord
 	}
 	return &access
 }
 
-// snapshotFor returns the snapshot of one account of an integration, with its policy, its ledger and what its directory
+// singleAccountSnapshot returns the snapshot of one account of an integration, with its policy, its ledger and what its directory
 // permits. The caller must hold c.mu.
-func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
+func (c *Cache) singleAccountSnapshot(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
 	policy, found := c.policyLocked(entry.Policy)
 	if !found {
-		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.Violations reports this
+		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.ValidationMessages reports this
 	}
 	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
 
@@ -195,26 +195,26 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 		directory := cached.Entry.ToAccount(entry.Directory)
 		integration.DirectoryID = cached.Entry.ID
 		integration.DirectoryKind = cached.Entry.Kind
-		integration.NotServed = directory.Serves(integration.Name, integration.Username, entry.ServerURL)
-		integration.NotOwnPod = directory.PermitsAddress(entry.ServerURL)
+		integration.NotServedErr = directory.Serves(integration.Name, integration.Username, entry.ServerURL)
+		integration.ForeignPodErr = directory.PermitsAddress(entry.ServerURL)
 		integration.DirectoryState = cached.Health.StateOf(directory)
 	}
-	integration.Rotation.Shared = c.sharedLocked(entry.Accounts())
+	integration.Rotation.UserSharedWithDirectory = c.anyAccountSharedLocked(entry.Accounts())
 
 	return account.Snapshot{
-		Integration:    integration,
-		Policy:         policy,
-		Record:         record,
-		Ledger:         c.ledgers[integration.Account()].OnlyFromDirectory(integration.DirectoryID),
-		HostAllowed:    oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL) && entry.domainAllowed(c.config.AllowedHosts),
-		ConfigModified: c.config.Modified,
-		PasswordsEnd:   c.config.PasswordsEnd(),
-		PodLogin:       c.pods.last[entry.ServerURL],
+		Integration:         integration,
+		Policy:              policy,
+		Record:              record,
+		Ledger:              c.ledgers[integration.Account()].OnlyFromDirectory(integration.DirectoryID),
+		HostAllowed:         oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL) && entry.domainAllowed(c.config.AllowedHosts),
+		ConfigModified:      c.config.Modified,
+		PasswordLoginsEndAt: c.config.PasswordsEnd(),
+		PodPasswordLoginAt:  c.lastPodLogins.lastSuccessByPod[entry.ServerURL],
 	}.WithLoginReserved()
 }
 
-// SnapshotWith is like Snapshot for an entry that is not stored yet. The snapshot has no check results.
-func (c *Cache) SnapshotWith(name string, entry IntegrationEntry) account.Snapshot {
+// SnapshotWithoutCheckResults is like Snapshot for an entry that is not stored yet. The snapshot has no check results.
+func (c *Cache) SnapshotWithoutCheckResults(name string, entry IntegrationEntry) account.Snapshot {
 	return c.SnapshotOfCached(name, CachedIntegration{Entry: entry})
 }
 
@@ -271,13 +271,13 @@ func (c *Cache) MarkChanged(names []string) {
 func (c *Cache) markChangedLocked(names []string) {
 	for _, name := range names {
 		if k, found := c.integrations[name]; found {
-			k.revision = c.nextRevision(name)
+			k.revision = c.advanceRevision(name)
 			c.integrations[name] = k
 		}
 	}
 }
 
-func (c *Cache) nextRevision(name string) int64 {
+func (c *Cache) advanceRevision(name string) int64 {
 	c.writes++
 	c.revision++
 	if len(c.changes) > 2*(len(c.integrations)+len(c.deleted))+spareChanges {
@@ -295,8 +295,8 @@ func (c *Cache) revisionOf(name string) int64 {
 	return max(c.integrations[name].revision, c.deleted[name])
 }
 
-// since returns the integrations that changed after revision, without duplicates. The caller must hold c.mu.
-func (c *Cache) since(revision int64) []string {
+// namesChangedSince returns the integrations that changed after revision, without duplicates. The caller must hold c.mu.
+func (c *Cache) namesChangedSince(revision int64) []string {
 	first := sort.Search(len(c.changes), func(n int) bool { return c.changes[n].revision > revision })
 	var names []string
 	for _, change := range c.changes[first:] {
@@ -319,11 +319,11 @@ func (c *Cache) NamesWithToken() []string {
 	return c.NamesWith(IntegrationEntry.HasTokens)
 }
 
-// baseSnapshot is like snapshotOf, but omits Violations, DirectoryPassword and Usage, which are needed only to judge the state.
-func (c *Cache) baseSnapshot(name string, k *CachedIntegration) account.Snapshot {
-	snapshot := c.snapshotFor(k.Entry.ToAccount(name), k.Entry, k.Record)
+// snapshotWithoutViolations is like snapshotOf, but omits Violations, DirectoryPassword and Usage, which are needed only to judge the state.
+func (c *Cache) snapshotWithoutViolations(name string, k *CachedIntegration) account.Snapshot {
+	snapshot := c.singleAccountSnapshot(k.Entry.ToAccount(name), k.Entry, k.Record)
 	if k.Entry.Standby != nil {
-		snapshot.Standby = new(c.snapshotFor(k.Entry.standbyToAccount(name), k.Entry, k.standby()))
+		snapshot.Standby = new(c.singleAccountSnapshot(k.Entry.standbyToAccount(name), k.Entry, k.standby()))
 	}
 	snapshot.Token = c.tokenAccess(name, *k)
 	return snapshot

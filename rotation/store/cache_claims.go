@@ -27,19 +27,19 @@ func (c *Cache) MayClaim(user account.ID, name string) (owner string, free bool)
 	return owner, !taken || owner == name
 }
 
-// Release frees the accounts that Claim reserved for a write, except for the accounts that the stored entry now uses.
-func (c *Cache) Release(name string, old, next IntegrationEntry) {
+// ReleaseClaims frees the accounts that Claim reserved for a write, except for the accounts that the stored entry now uses.
+func (c *Cache) ReleaseClaims(name string, old, next IntegrationEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var held []account.ID
 	if k, found := c.integrations[name]; found {
 		held = k.Entry.Accounts()
 	}
-	c.disown(name, slices.Concat(old.Accounts(), next.Accounts()), held)
+	c.releaseClaimsExcept(name, slices.Concat(old.Accounts(), next.Accounts()), held)
 }
 
-// disown removes an integration's accounts from c.owners, unless they are listed in held. The caller must hold c.mu.
-func (c *Cache) disown(name string, accounts, held []account.ID) {
+// releaseClaimsExcept removes an integration's accounts from c.owners, unless they are listed in held. The caller must hold c.mu.
+func (c *Cache) releaseClaimsExcept(name string, accounts, held []account.ID) {
 	for _, user := range accounts {
 		if c.owners[user] == name && !slices.Contains(held, user) {
 			delete(c.owners, user)

@@ -20,8 +20,8 @@ func (c *Cache) apply(edit cacheEdit) []Reference {
 	return edit(c)
 }
 
-// revise marks the integrations in refs as changed for incremental reports, and returns refs. The caller must hold c.mu.
-func (c *Cache) revise(refs []Reference) []Reference {
+// markRefsChanged marks the integrations in refs as changed for incremental reports, and returns refs. The caller must hold c.mu.
+func (c *Cache) markRefsChanged(refs []Reference) []Reference {
 	for _, ref := range refs {
 		if ref.Kind == KindIntegration {
 			c.markChangedLocked([]string{ref.Name})
@@ -33,7 +33,7 @@ func (c *Cache) revise(refs []Reference) []Reference {
 func setSettings(settings Config) cacheEdit {
 	return func(c *Cache) []Reference {
 		c.config = settings
-		return c.revise(c.findLocked(func(Entry) bool { return true }))
+		return c.markRefsChanged(c.findLocked(func(Entry) bool { return true }))
 	}
 }
 
@@ -48,7 +48,7 @@ func setPolicy(name string, policy *account.Policy, damaged bool) cacheEdit {
 		if damaged {
 			c.damagedPolicies[name] = true
 		}
-		return c.revise(c.findLocked(refersTo(PolicyRef(name))))
+		return c.markRefsChanged(c.findLocked(refersTo(PolicyRef(name))))
 	}
 }
 
@@ -63,15 +63,15 @@ func setSigner(name string, entry *SignerEntry) cacheEdit {
 
 		after := c.signers[name]
 		affected := append(after.References(), SignerRef(name))
-		if keepsWorking(before.ToAccount(), after.ToAccount()) {
+		if isHealthyAndUnchanged(before.ToAccount(), after.ToAccount()) {
 			return affected
 		}
-		return c.revise(slices.Concat(affected, c.findLocked(refersTo(SignerRef(name)))))
+		return c.markRefsChanged(slices.Concat(affected, c.findLocked(refersTo(SignerRef(name)))))
 	}
 }
 
-// keepsWorking reports whether a signer works before and after a change, with the same settings and the same certificate.
-func keepsWorking(before, after account.Signer) bool {
+// isHealthyAndUnchanged reports whether a signer works before and after a change, with the same settings and the same certificate.
+func isHealthyAndUnchanged(before, after account.Signer) bool {
 	seenByIntegrations := func(s account.Signer) account.Signer {
 		s.Keys = []account.SigningKey{{NotAfter: s.CertificateEnds()}}
 		s.Health = account.SignerHealth{State: s.State(), Since: s.Health.Since}
@@ -87,19 +87,19 @@ func setDirectory(name string, next *CachedDirectory) cacheEdit {
 		var before, after account.ID
 		if old, found := c.directories[name]; found {
 			before = old.Entry.Account()
-			c.directoriesByAccount[before]--
+			c.directoryCountByAccount[before]--
 		}
 
 		delete(c.directories, name)
 		if next != nil {
 			after = next.Entry.Account()
 			c.directories[name] = CachedDirectory{next.Entry.withoutSecret(), next.Health}
-			c.directoriesByAccount[after]++
+			c.directoryCountByAccount[after]++
 		}
 
 		affected := append([]Reference{DirectoryRef(name)}, c.findLocked(refersTo(DirectoryRef(name)))...)
 		if before == after {
-			return c.revise(affected)
+			return c.markRefsChanged(affected)
 		}
 
 		for _, user := range []account.ID{before, after} {
@@ -108,7 +108,7 @@ func setDirectory(name string, next *CachedDirectory) cacheEdit {
 			}
 			affected = append(affected, c.integrationsWithClient(user)...)
 		}
-		return c.revise(affected)
+		return c.markRefsChanged(affected)
 	}
 }
 
@@ -120,7 +120,7 @@ func setHealth(name string, health account.DirectoryHealth) cacheEdit {
 		}
 		c.directories[name] = CachedDirectory{cached.Entry, health}
 		if health.State != cached.Health.State { // status messages mention this state, so its integrations have changed too
-			c.revise(c.findLocked(refersTo(DirectoryRef(name))))
+			c.markRefsChanged(c.findLocked(refersTo(DirectoryRef(name))))
 		}
 		if health.State == account.DirectoryUnreachable || cached.Health.State == account.DirectoryUnreachable {
 			return []Reference{DirectoryRef(name)} // its retry may have become due, or needless
@@ -137,14 +137,14 @@ func setLedger(user account.ID, ledger lockout.Ledger) cacheEdit {
 			affected = append(affected, IntegrationRef(owner))
 		}
 
-		if c.directoriesByAccount[user] > 0 {
+		if c.directoryCountByAccount[user] > 0 {
 			for name, directory := range c.directories {
 				if directory.Entry.Account() == user {
 					affected = append(affected, DirectoryRef(name))
 				}
 			}
 		}
-		return c.revise(affected)
+		return c.markRefsChanged(affected)
 	}
 }
 
@@ -155,12 +155,12 @@ func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
 		signed := k.Entry.signedUsers()
 		change(&k)
 		c.markChangedLocked(indexSignedUsers(c.signedUsers, name, signed, k.Entry.signedUsers()))
-		k.Entry = k.Entry.withoutPassword()
-		k.revision = c.nextRevision(name)
+		k.Entry = k.Entry.withoutSecretsOrAudit()
+		k.revision = c.advanceRevision(name)
 		c.integrations[name] = k
-		c.markChangedLocked(c.pods.add(name, k))
+		c.markChangedLocked(c.lastPodLogins.recordIntegrationLogins(name, k))
 		held := k.Entry.Accounts()
-		c.disown(name, before, held)
+		c.releaseClaimsExcept(name, before, held)
 
 		for _, user := range held {
 			c.owners[user] = name
@@ -174,14 +174,14 @@ func removeIntegration(name string) cacheEdit {
 	return func(c *Cache) []Reference {
 		if k, found := c.integrations[name]; found {
 			delete(c.integrations, name)
-			delete(c.pods.ended, name)
+			delete(c.lastPodLogins.reportedLoginsEnded, name)
 			c.markChangedLocked(indexSignedUsers(c.signedUsers, name, k.Entry.signedUsers(), nil))
-			c.disown(name, k.Entry.Accounts(), nil)
+			c.releaseClaimsExcept(name, k.Entry.Accounts(), nil)
 			if len(c.deleted) >= maxTombstones {
 				c.epoch = rand.Text()[:8]
 				c.deleted = map[string]int64{}
 			}
-			c.deleted[name] = c.nextRevision(name)
+			c.deleted[name] = c.advanceRevision(name)
 		}
 
 		return []Reference{IntegrationRef(name)}

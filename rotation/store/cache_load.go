@@ -36,8 +36,8 @@ func (c *Cache) Load(ctx context.Context) error {
 			return nil
 		}
 
-		if c.onlyStale() {
-			if done, err := c.refresh(ctx); done || err != nil {
+		if c.hasFullLoad() {
+			if done, err := c.reloadStaleKeys(ctx); done || err != nil {
 				return err
 			}
 			continue
@@ -62,8 +62,8 @@ func (c *Cache) isLoaded() bool {
 	return c.loaded && len(c.stale) == 0
 }
 
-// onlyStale reports whether the mount is loaded, so that only stale keys need to be read.
-func (c *Cache) onlyStale() bool {
+// hasFullLoad reports whether the mount is loaded, so that only stale keys need to be read.
+func (c *Cache) hasFullLoad() bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.loaded
@@ -74,7 +74,7 @@ func (c *Cache) beginLoad() (writes, drops int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	clear(c.stale)
-	return c.writes, c.drops
+	return c.writes, c.fullInvalidationCount
 }
 
 // LoadCount returns a number that grows with each full or partial load.
@@ -84,10 +84,10 @@ func (c *Cache) LoadCount() int64 {
 	return c.loads
 }
 
-// PartialSnapshot returns a snapshot without check results, violations or usage, which is enough for a read of creds/. If the cache is
-// outdated, PartialSnapshot reads only the entries that this integration depends on. If that fails, it returns the error together with a
+// SnapshotWithoutFullLoad returns a snapshot without check results, violations or usage, which is enough for a read of creds/. If the cache is
+// outdated, SnapshotWithoutFullLoad reads only the entries that this integration depends on. If that fails, it returns the error together with a
 // snapshot built from old or default values.
-func (c *Cache) PartialSnapshot(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
+func (c *Cache) SnapshotWithoutFullLoad(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
 	source := c
 	if !c.isLoaded() {
 		partial := newCache(c.disk, c.logError)
@@ -97,7 +97,7 @@ func (c *Cache) PartialSnapshot(ctx context.Context, name string, entry Integrat
 	}
 	source.mu.RLock()
 	defer source.mu.RUnlock()
-	return source.baseSnapshot(name, &CachedIntegration{Entry: entry}), err
+	return source.snapshotWithoutViolations(name, &CachedIntegration{Entry: entry}), err
 }
 
 // RecordOf returns the record of an integration's current account. If the cache is outdated, RecordOf reads only that record.
@@ -129,16 +129,16 @@ func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) erro
 
 func emptyMount() mountData {
 	return mountData{
-		config:               DefaultSettings(),
-		policies:             map[string]account.Policy{},
-		integrations:         map[string]CachedIntegration{},
-		directories:          map[string]CachedDirectory{},
-		ledgers:              map[account.ID]lockout.Ledger{},
-		owners:               map[account.ID]string{},
-		directoriesByAccount: map[account.ID]int{},
-		signers:              map[string]SignerEntry{},
-		signedUsers:          map[signedUser][]string{},
-		damagedPolicies:      map[string]bool{},
+		config:                  DefaultSettings(),
+		policies:                map[string]account.Policy{},
+		integrations:            map[string]CachedIntegration{},
+		directories:             map[string]CachedDirectory{},
+		ledgers:                 map[account.ID]lockout.Ledger{},
+		owners:                  map[account.ID]string{},
+		directoryCountByAccount: map[account.ID]int{},
+		signers:                 map[string]SignerEntry{},
+		signedUsers:             map[signedUser][]string{},
+		damagedPolicies:         map[string]bool{},
 	}
 }
 
@@ -153,10 +153,10 @@ func (c *Cache) install(fresh mountData, before, drops int64) bool {
 	}
 
 	c.mountData = fresh
-	c.loaded = c.drops == drops
-	c.pods = podLogins{}
+	c.loaded = c.fullInvalidationCount == drops
+	c.lastPodLogins = podLogins{}
 	for name, k := range c.integrations {
-		c.pods.add(name, k)
+		c.lastPodLogins.recordIntegrationLogins(name, k)
 	}
 
 	c.loads++
@@ -172,8 +172,8 @@ func (c *Cache) invalidate() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.loaded = false
-	c.drops++
-	signal(c.dropped)
+	c.fullInvalidationCount++
+	signal(c.reloadNeeded)
 }
 
 // read loads the whole mount. It loads integrations last for speed: caching a policy, directory or signer scans every integration
@@ -229,13 +229,13 @@ func signal(to chan<- struct{}) {
 
 func newCache(d disk, logError func(string, ...any)) *Cache {
 	return &Cache{
-		disk:      d,
-		logError:  logError,
-		mountData: emptyMount(),
-		deleted:   map[string]int64{},
-		unstored:  map[string]bool{},
-		loading:   make(chan struct{}, 1),
-		dropped:   make(chan struct{}, 1),
+		disk:              d,
+		logError:          logError,
+		mountData:         emptyMount(),
+		deleted:           map[string]int64{},
+		recordWriteFailed: map[string]bool{},
+		loading:           make(chan struct{}, 1),
+		reloadNeeded:      make(chan struct{}, 1),
 	}
 }
 

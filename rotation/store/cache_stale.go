@@ -26,12 +26,12 @@ func (s *Store) InvalidateKey(key string) {
 		s.cache.markStale(key)
 	case historyPrefix, movePrefix, formerTargetPrefix, auditPrefix, formerPasswordPrefix, auditSinceKey + "/", probeKey + "/":
 		// These keys are never cached.
-	case fingerprintKey + "/":
-		s.fingerprints.drop()
+	case fingerprintSaltPath + "/":
+		s.fingerprints.discardCachedKey()
 	default:
 		s.creds.forget()
 		s.cache.invalidate()
-		s.fingerprints.drop()
+		s.fingerprints.discardCachedKey()
 	}
 }
 
@@ -46,21 +46,21 @@ func (c *Cache) markStale(key string) {
 	if len(c.stale) >= maxStale {
 		c.loaded = false
 		c.stale = nil
-		c.drops++
+		c.fullInvalidationCount++
 	}
 
 	if c.stale == nil {
 		c.stale = map[string]int64{}
 	}
 
-	c.invalidations++
-	c.stale[key] = c.invalidations
-	signal(c.dropped)
+	c.keyInvalidationCount++
+	c.stale[key] = c.keyInvalidationCount
+	signal(c.reloadNeeded)
 }
 
-// refresh reloads the stale keys. If this node writes to the cache in the meantime, refresh changes nothing and returns false. A key that
+// reloadStaleKeys reloads the stale keys. If this node writes to the cache in the meantime, refresh changes nothing and returns false. A key that
 // is invalidated again during the reload stays stale.
-func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
+func (c *Cache) reloadStaleKeys(ctx context.Context) (done bool, err error) {
 	c.mu.RLock()
 	writesBefore := c.writes
 	staleBefore := maps.Clone(c.stale)
@@ -104,7 +104,7 @@ func (c *Cache) accountOfLedger(key string) account.ID {
 // WaitForInvalidation blocks until the cache needs a Load. It returns false if ctx ends first.
 func (s *Store) WaitForInvalidation(ctx context.Context) bool {
 	select {
-	case <-s.cache.dropped:
+	case <-s.cache.reloadNeeded:
 		return true
 	case <-ctx.Done():
 		return false

@@ -18,14 +18,14 @@ import (
 //	  "set_time": "2027-01-04T09:00:00Z", "set_source": "assumed", "age": {"held_since": "2027-01-04T09:00:00Z", "source": "assumed"}}}
 type ClientEntry struct {
 	// Revision identifies the secret's tokens and check results. It is random, so that those of a failed write never apply to the next.
-	Revision    string           `json:"revision"`
-	Secret      secret.Stored    `json:"secret"`
-	URL         string           `json:"url"` // the identity domain's address
-	Scope       string           `json:"scope"`
-	SetTime     time.Time        `json:"set_time"`
-	SetSource   string           `json:"set_source"`
-	PreviousSet time.Time        `json:"previous_set,omitzero"` // the date of the last secret that worked before this one
-	Age         account.AuditAge `json:"age,omitzero"`          // for the audit; see password_ages.go
+	Revision      string           `json:"revision"`
+	Secret        secret.Stored    `json:"secret"`
+	DomainURL     string           `json:"url"` // the identity domain's address
+	Scope         string           `json:"scope"`
+	SetTime       time.Time        `json:"set_time"`
+	SetSource     string           `json:"set_source"`
+	PreviousSetAt time.Time        `json:"previous_set,omitzero"` // the date of the last secret that worked before this one
+	Age           account.AuditAge `json:"age,omitzero"`          // for the audit; see password_ages.go
 }
 
 // HasTokens reports whether the integration has a signer or a client secret.
@@ -40,33 +40,33 @@ func (e IntegrationEntry) ClientRevision() string {
 }
 
 // ClientLogin returns the client ID and its secret, for the rules that passwords and secrets share. It is zero without a secret.
-func (e IntegrationEntry) ClientLogin() Login {
+func (e IntegrationEntry) ClientLogin() LoginWithFieldNames {
 	if e.Client == nil {
-		return Login{}
+		return LoginWithFieldNames{}
 	}
-	return Login{
+	return LoginWithFieldNames{
 		UserField:      "client_id",
 		SecretField:    "client_secret",
 		PasswordsEntry: PasswordsEntry{Username: e.Username, Password: e.Client.Secret},
-		DomainURL:      e.Client.URL,
+		DomainURL:      e.Client.DomainURL,
 		Scope:          e.Client.Scope,
 	}
 }
 
 // domainAllowed reports whether the identity domain of the client secret, if there is one, is among the allowed hosts.
 func (e IntegrationEntry) domainAllowed(hosts []string) bool {
-	return e.Client == nil || oracle.HostAllowed(hosts, e.Client.URL)
+	return e.Client == nil || oracle.HostAllowed(hosts, e.Client.DomainURL)
 }
 
 func (c *ClientEntry) toAccount() *account.ClientSecretInfo {
 	if c == nil {
 		return nil
 	}
-	return &account.ClientSecretInfo{Revision: c.Revision, DomainURL: c.URL, SecretSet: c.SetTime, HeldSince: c.Age.HeldSince}
+	return &account.ClientSecretInfo{ConfigRevision: c.Revision, DomainURL: c.DomainURL, SecretSet: c.SetTime, FirstStoredAt: c.Age.FirstStoredAt}
 }
 
-// carrySecretAge is like carryAges, for a client secret.
-func (s *Store) carrySecretAge(ctx context.Context, name string, old, next *IntegrationEntry) (leaving []account.FormerPassword, err error) {
+// updateClientSecretAge is like assignPasswordAges, for a client secret.
+func (s *Store) updateClientSecretAge(ctx context.Context, name string, old, next *IntegrationEntry) (leaving []account.FormerPassword, err error) {
 	was := old.ClientLogin().PasswordsEntry
 	is := next.ClientLogin().PasswordsEntry
 
@@ -82,14 +82,14 @@ func (s *Store) carrySecretAge(ctx context.Context, name string, old, next *Inte
 		return leaving, nil
 	}
 
-	if age.HeldSince.IsZero() {
-		if age, err = s.ageFromElsewhere(ctx, name, old, &is); err != nil {
+	if age.FirstStoredAt.IsZero() {
+		if age, err = s.ageOfIncomingPassword(ctx, name, old, &is); err != nil {
 			return nil, err
 		}
 	}
 	now := clock.Now()
-	if age.HeldSince.IsZero() {
-		age.HeldSince = now
+	if age.FirstStoredAt.IsZero() {
+		age.FirstStoredAt = now
 	}
 
 	next.Client = new(*next.Client) // the caller may share it with old
@@ -98,16 +98,16 @@ func (s *Store) carrySecretAge(ctx context.Context, name string, old, next *Inte
 }
 
 // secretFacts is like UserFacts, for an integration with a client secret.
-func secretFacts(entry IntegrationEntry, snapshot account.Snapshot) account.UserFacts {
+func secretFacts(entry IntegrationEntry, snapshot account.Snapshot) account.UserAuditFacts {
 	age := entry.Client.Age
-	return account.UserFacts{
-		Username:      entry.Username,
-		MaxAgeSeconds: int64(snapshot.Policy.ClientSecretMaxAge / time.Second),
-		SetTime:       age.SetTime(),
-		SetSource:     age.Source,
-		HeldSince:     age.HeldSince,
-		Withdrawn:     age.Withdrawn,
-		Unverified:    !snapshot.SecretWorked(),
-		ClientSecret:  true,
+	return account.UserAuditFacts{
+		Username:         entry.Username,
+		MaxAgeSeconds:    int64(snapshot.Policy.ClientSecretMaxAge / time.Second),
+		SetTime:          age.SetTime(),
+		SetSource:        age.Source,
+		FirstStoredAt:    age.FirstStoredAt,
+		WithdrawnSetTime: age.Withdrawn,
+		Unverified:       !snapshot.SecretWorked(),
+		ClientSecret:     true,
 	}
 }

@@ -16,13 +16,13 @@ import (
 
 // RotationStep describes a step of a rotation for the history and the audit record. The zero value is an intermediate step with no event.
 type RotationStep struct {
-	Kind         account.EventKind // empty for an intermediate step
-	Actor        string
-	At           time.Time
-	Side         account.Side          // whether the tested account is current or standby after this step
-	Verification *account.Verification // nil if the step made no login
-	Failed       bool                  // the rotation failed
-	Done         bool                  // a new password became current
+	Kind            account.EventKind // empty for an intermediate step
+	Actor           string
+	At              time.Time
+	Side            account.Side          // whether the tested account is current or standby after this step
+	Verification    *account.Verification // nil if the step made no login
+	Failed          bool                  // the rotation failed
+	PasswordRotated bool                  // a new password became current
 
 	result   account.AuditResult // SaveCredential sets result, username and failure
 	username string
@@ -39,8 +39,8 @@ func (step RotationStep) auditEvents(old, next versioned) []account.AuditEvent {
 	return []account.AuditEvent{{Kind: account.AuditRotation, Actor: step.Actor, Result: step.result, Account: step.username, Reason: step.failure}}
 }
 
-// ErrOvertaken is returned if another process or an operator changed the passwords during a rotation.
-var ErrOvertaken = usererror.New(usererror.Conflict, "somebody else changed the passwords or the rotation at the same time: read the status, then try again")
+// ErrConcurrentChange is returned if another process or an operator changed the passwords during a rotation.
+var ErrConcurrentChange = usererror.New(usererror.Conflict, "somebody else changed the passwords or the rotation at the same time: read the status, then try again")
 
 // Vault's event types for rotations.
 const (
@@ -71,13 +71,13 @@ func (s *Store) LoadCredential(ctx context.Context, owner account.PasswordOwner)
 // credentialOf combines an integration's passwords with its policy, ledger and endpoint.
 func (s *Store) credentialOf(owner account.PasswordOwner, entry IntegrationEntry) account.Credential {
 	cred := entry.Rotation.credential(owner, entry.ID, entry.PasswordsEntry, entry.Standby)
-	snapshot := s.cache.SnapshotWith(owner.Name, entry)
-	cred.Method = entry.Method()
+	snapshot := s.cache.SnapshotWithoutCheckResults(owner.Name, entry)
+	cred.RotationMethod = entry.Method()
 	cred.Policy = snapshot.Policy
 	cred.Integration = snapshot.Integration
 	cred.ServerURL = entry.ServerURL
 	cred.Endpoint = s.cache.PodEndpoint(entry)
-	cred.Shared = s.cache.shared(entry.Accounts()...)
+	cred.Shared = s.cache.anyAccountShared(entry.Accounts()...)
 
 	// The ledger is that of the account which a rotation changes.
 	cred.Ledger = snapshot.Ledger
@@ -87,26 +87,26 @@ func (s *Store) credentialOf(owner account.PasswordOwner, entry IntegrationEntry
 
 	if cached, found := s.cache.Snapshot(owner.Name); found {
 		cred.Expiry = cached.Expiry()
-		cred.ReplacesExpired = cached.ReplacesExpired(clock.Now())
+		cred.MayRotateExpiredPassword = cached.MayRotateExpiredPassword(clock.Now())
 	}
 
 	// Announce the password change in advance if a proxy may be using the password. Assume that whenever proxy_url is set,
 	// because this node does not learn of a proxy's reads from a Vault standby node.
-	cred.Announce = entry.ProxyURL != "" || s.cache.usage.watched(owner.Name, clock.Monotonic())
+	cred.NeedsRotationNotice = entry.ProxyURL != "" || s.cache.credentialReads.stateQueriedRecently(owner.Name, clock.Monotonic())
 
-	// SetBy names the server that sets the password. A verified rotation proves only that this server's changes reach the pod.
-	cred.SetBy = entry.ServerURL
+	// PasswordServerID names the server that sets the password. A verified rotation proves only that this server's changes reach the pod.
+	cred.PasswordServerID = entry.ServerURL
 	if directory, found := s.cache.Directory(entry.Directory); found {
-		cred.SetBy = directory.Entry.ID + " " + directory.Entry.URL
+		cred.PasswordServerID = directory.Entry.ID + " " + directory.Entry.URL
 	}
 	return cred
 }
 
 // matches reports whether the entry still agrees with the credential loaded earlier, in all fields that a rotation depends on.
 func (e IntegrationEntry) matches(loaded account.Credential) bool {
-	sameRotation := e.ID == loaded.ID && e.Rotation.Revision == loaded.Revision
+	sameRotation := e.ID == loaded.OwnerID && e.Rotation.Revision == loaded.Revision
 	sameServer := e.ServerURL == loaded.ServerURL && e.CACert == loaded.Endpoint.CACert
-	sameMethod := e.Method() == loaded.Method && e.Directory == loaded.Integration.Directory
+	sameMethod := e.Method() == loaded.RotationMethod && e.Directory == loaded.Integration.Directory
 	if !sameRotation || !sameServer || !sameMethod {
 		return false
 	}
@@ -138,19 +138,19 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 		*next.Standby = next.Standby.with(*cred.Standby)
 	}
 
-	next.Rotation = next.Rotation.with(cred)
+	next.Rotation = next.Rotation.withStateFrom(cred)
 	if next.Username != e.Username || !next.Password.Equal(e.Password) {
 		next.CredentialVersion++
-		next.BecameCurrent = e.Rotation.progress().CurrentSince(now)
+		next.BecameCurrent = e.Rotation.progress().NewPasswordServedSince(now)
 	}
 
 	next.Revision++
 	return next
 }
 
-// recordStep stores the check record and history event of a rotation step, which has replaced oldEntry with entry. The argument
+// recordStepResults stores the check record and history event of a rotation step, which has replaced oldEntry with entry. The argument
 // oldCached is the cached integration from before the step, and oldLedger is the ledger from before the rotation.
-func (s *Store) recordStep(
+func (s *Store) recordStepResults(
 	ctx context.Context, tx *EntryWriter, name string, oldCached CachedIntegration, oldEntry, entry IntegrationEntry, oldLedger lockout.Ledger, step RotationStep,
 ) error {
 	// If the pair swapped accounts, swap their records too. Reported stays in place, because it describes the whole integration.
@@ -173,7 +173,7 @@ func (s *Store) recordStep(
 	if step.Verification != nil {
 		records = s.cache.withVerification(name, records, step)
 		if entry.Standby != nil && records.standby().Failures > 0 {
-			records.Record.Slot = step.At // the standby's login was inconclusive, so check the current account now
+			records.Record.NextCheckSlot = step.At // the standby's login was inconclusive, so check the current account now
 		}
 	}
 
@@ -183,8 +183,8 @@ func (s *Store) recordStep(
 
 	// A new password or a new failure gets a history event, even if the state stays the same.
 	newFailure := step.Failed && oldEntry.Rotation.LastError != entry.Rotation.LastError
-	if step.Done || newFailure {
-		after.Record.Reported = after.Record.Reported.Counted(before, step.At)
+	if step.PasswordRotated || newFailure {
+		after.Record.Reported = after.Record.Reported.WithForcedEvent(before, step.At)
 	}
 
 	change := account.RecordUpdate{
@@ -230,7 +230,7 @@ func (s *Store) announceRotation(ctx context.Context, name string, step Rotation
 
 	reported, _ := account.StateAt(snapshot, step.At)
 	switch {
-	case step.Done:
+	case step.PasswordRotated:
 		s.vault.Logger().Info("password rotated", "integration", name, "credential_version", snapshot.Integration.CredentialVersion)
 		s.sendEvent(ctx, eventRotated, name, reported)
 	case step.Failed:
@@ -255,21 +255,21 @@ func (s *Store) directoryCredentialOf(owner account.PasswordOwner, entry Directo
 	cred := entry.Rotation.credential(owner, entry.ID, entry.Passwords(), nil)
 	cred.Policy = s.cache.DirectoryPolicy(entry)
 	if entry.Kind == oracle.FusionDirectory {
-		cred.Method = account.MethodSelf
+		cred.RotationMethod = account.MethodSelf
 	}
 
 	cred.Directory = entry.ToAccount(owner.Name)
-	cred.Directory.WatchedBy = s.cache.watcherOf(cred.Directory.Account())
+	cred.Directory.LookupDirectoryID = s.cache.watchingDirectoryID(cred.Directory.Account())
 	cred.DirectoryLogin = s.cache.DirectoryLogin(entry)
 	cred.ServerURL = entry.URL
-	cred.Shared = s.cache.shared(cred.Directory.Account())
+	cred.Shared = s.cache.anyAccountShared(cred.Directory.Account())
 	cred.Endpoint = cred.DirectoryLogin.Endpoint
-	cred.SetBy = entry.URL
+	cred.PasswordServerID = entry.URL
 	return cred
 }
 
 // SaveCredential stores the passwords and the rotation phase in one write, and then records the step. The argument loaded is the
-// credential as the caller loaded it. If another writer has changed it since, nothing is stored and the error is ErrOvertaken.
+// credential as the caller loaded it. If another writer has changed it since, nothing is stored and the error is ErrConcurrentChange.
 func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credential, step RotationStep) (account.Credential, error) {
 	ref := IntegrationRef(loaded.Owner.Name)
 	save := s.saveIntegrationCredential
@@ -290,7 +290,7 @@ func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credent
 	saved := loaded
 	err := s.Update(ctx, ref, func(tx *EntryWriter) (err error) {
 		saved, err = save(ctx, tx, loaded, next, step)
-		if errors.Is(err, ErrOvertaken) { // the cache may lack the other writer's change too
+		if errors.Is(err, ErrConcurrentChange) { // the cache may lack the other writer's change too
 			tx.refresh(ctx, ref)
 		}
 		return err
@@ -307,7 +307,7 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *EntryWriter, 
 		return loaded, err
 	}
 	if !stored.matches(loaded) {
-		return loaded, ErrOvertaken
+		return loaded, ErrConcurrentChange
 	}
 
 	entry := stored.withPasswords(next, step.At)
@@ -320,11 +320,11 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *EntryWriter, 
 	if step.Kind == "" { // an intermediate step does not change the reported state
 		tx.publish(setEntry)
 		saved := s.credentialOf(next.Owner, entry)
-		saved.Ledger = loaded.Ledger // recordStep needs the ledger from before the rotation
+		saved.Ledger = loaded.Ledger // recordStepResults needs the ledger from before the rotation
 		return saved, nil
 	}
 
-	if err := s.recordStep(ctx, tx, name, before, stored, entry, loaded.Ledger, step); err != nil {
+	if err := s.recordStepResults(ctx, tx, name, before, stored, entry, loaded.Ledger, step); err != nil {
 		// Do not fail, because the passwords are already stored. The outdated record is ignored until the next check replaces it.
 		s.vault.Logger().Error("rotation stored, but failed to store its check result", "integration", name, "error", err)
 		tx.publish(setEntry)
@@ -342,11 +342,11 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, lo
 		return loaded, err
 	}
 
-	sameRotation := stored.ID == loaded.ID && stored.Rotation.Revision == loaded.Revision
+	sameRotation := stored.ID == loaded.OwnerID && stored.Rotation.Revision == loaded.Revision
 	sameLogin := stored.User == loaded.Current.Username && stored.LoginRevision == loaded.Current.LoginRevision
 	sameServer := stored.URL == loaded.ServerURL && stored.CACert == loaded.Endpoint.CACert
 	if !found || !sameRotation || !sameLogin || !sameServer {
-		return loaded, ErrOvertaken
+		return loaded, ErrConcurrentChange
 	}
 
 	entry := stored.Clone().withPasswords(next)
@@ -363,7 +363,7 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, lo
 		}
 	}
 
-	if step.Done {
+	if step.PasswordRotated {
 		s.vault.Logger().Info("password rotated", "directory", name)
 	} else if step.Failed {
 		s.vault.Logger().Warn("rotation failed", "directory", name, "error", string(next.LastError))

@@ -17,7 +17,7 @@ import (
 type credsCache struct {
 	mu              sync.RWMutex
 	on              bool
-	last            time.Time // time of the last read, accurate to maxReadGap/8
+	lastReadAt      time.Time // time of the last read, accurate to maxReadGap/8
 	entries         map[string]IntegrationEntry
 	changes         int64          // counts starts and ends of writes, to detect outdated reads
 	writing         map[string]int // the number of writes in progress, by integration name
@@ -68,7 +68,7 @@ func elapsed(last, now time.Time) time.Duration {
 // recordRead records a read, and clears the cache if the previous read was too long ago.
 func (s *credsCache) recordRead(now time.Time) {
 	s.mu.RLock()
-	pause := elapsed(s.last, now)
+	pause := elapsed(s.lastReadAt, now)
 	s.mu.RUnlock()
 	if pause < maxReadGap/8 {
 		return
@@ -77,11 +77,11 @@ func (s *credsCache) recordRead(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if s.on && elapsed(s.last, now) >= maxReadGap {
+	if s.on && elapsed(s.lastReadAt, now) >= maxReadGap {
 		s.entries = map[string]IntegrationEntry{}
 		s.changes++
 	}
-	s.last = now
+	s.lastReadAt = now
 }
 
 // Read returns a cached entry, or loads and caches it. The caller must not modify the entry.
@@ -105,14 +105,14 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 	defer s.mu.Unlock()
 
 	if s.on && s.changes == before && s.writing[name] == 0 && !s.lastWriteFailed[name] {
-		s.entries[name] = entry.onlyServed()
+		s.entries[name] = entry.withOnlyServedSecrets()
 	}
 	return entry, nil
 }
 
-// onlyServed returns the entry with only the passwords that applications read.
-func (e IntegrationEntry) onlyServed() IntegrationEntry {
-	served := e.withoutPassword()
+// withOnlyServedSecrets returns the entry with only the passwords that applications read.
+func (e IntegrationEntry) withOnlyServedSecrets() IntegrationEntry {
+	served := e.withoutSecretsOrAudit()
 	served.Password = e.Password
 	served.Client = e.Client
 	served.ProxyPassword = e.ProxyPassword
@@ -128,7 +128,7 @@ func (e IntegrationEntry) WithConfirmedPassword() IntegrationEntry {
 	if progress := e.Rotation.progress(); progress.Propagating() {
 		e.Password = e.Rotation.Progress.Password
 		e.CredentialVersion++
-		e.BecameCurrent = progress.CurrentSince(clock.Now())
+		e.BecameCurrent = progress.NewPasswordServedSince(clock.Now())
 	}
 	return e
 }
@@ -139,13 +139,13 @@ func (s *credsCache) write(key string, do func() error) error {
 	if !is || s == nil {
 		return do()
 	}
-	s.begin(name)
+	s.beginWrite(name)
 	err := do()
-	s.end(name, err == nil)
+	s.endWrite(name, err == nil)
 	return err
 }
 
-func (s *credsCache) begin(name string) {
+func (s *credsCache) beginWrite(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.writing == nil {
@@ -157,7 +157,7 @@ func (s *credsCache) begin(name string) {
 	s.changes++
 }
 
-func (s *credsCache) end(name string, succeeded bool) {
+func (s *credsCache) endWrite(name string, succeeded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

@@ -25,28 +25,28 @@ const directoryRetries = 1
 //	 "secret": "Current-1", "logged_in": true, "allowed_usernames": ["API_*"], "timeout": 30000000000, "writes": 4}
 type DirectoryEntry struct {
 	header
-	ID                 string               `json:"id"`
-	LoginRevision      int64                `json:"basis"` // increases when a field that affects the login changes
-	Kind               oracle.DirectoryKind `json:"type"`
-	URL                string               `json:"url"`
-	User               string               `json:"user"`   // user name, or client ID
-	Secret             secret.Stored        `json:"secret"` // password, or client secret
-	LoggedIn           bool                 `json:"logged_in,omitempty"`
-	KnownUser          bool                 `json:"known_user,omitempty"`
-	Previous           secret.Stored        `json:"previous,omitzero"`
-	PreviousSet        time.Time            `json:"previous_set,omitzero"`
-	Own                bool                 `json:"own,omitempty"` // the secret is the engine's own: it was generated, not supplied
-	Candidates         []candidateEntry     `json:"candidates,omitempty"`
-	Rotation           rotationEntry        `json:"rotation,omitzero"`
-	AllowedUsernames   []string             `json:"allowed_usernames"`
-	AllowedServerHosts []string             `json:"allowed_server_hosts,omitempty"`
-	CACert             string               `json:"ca_cert,omitempty"`
-	Timeout            time.Duration        `json:"timeout"`
-	Modified           time.Time            `json:"modified"`
-	Revision           int64                `json:"writes"`
+	ID                   string               `json:"id"`
+	LoginRevision        int64                `json:"basis"` // increases when a field that affects the login changes
+	Kind                 oracle.DirectoryKind `json:"type"`
+	URL                  string               `json:"url"`
+	User                 string               `json:"user"`   // user name, or client ID
+	Secret               secret.Stored        `json:"secret"` // password, or client secret
+	StoredPasswordWorked bool                 `json:"logged_in,omitempty"`
+	AnyPasswordWorked    bool                 `json:"known_user,omitempty"`
+	PreviousPassword     secret.Stored        `json:"previous,omitzero"`
+	PreviousSetAt        time.Time            `json:"previous_set,omitzero"`
+	PasswordGenerated    bool                 `json:"own,omitempty"` // the secret is the engine's own: it was generated, not supplied
+	Candidates           []candidateEntry     `json:"candidates,omitempty"`
+	Rotation             rotationEntry        `json:"rotation,omitzero"`
+	AllowedUsernames     []string             `json:"allowed_usernames"`
+	AllowedServerHosts   []string             `json:"allowed_server_hosts,omitempty"`
+	CACert               string               `json:"ca_cert,omitempty"`
+	Timeout              time.Duration        `json:"timeout"`
+	Modified             time.Time            `json:"modified"`
+	Revision             int64                `json:"writes"`
 
 	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
-	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero in older entries, so call PasswordSet instead
+	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero in older entries, so call EffectivePasswordSetTime instead
 	Policy              string    `json:"policy,omitempty"`               // the policy for the directory's own password, or empty
 	// Pods lists the addresses of an identity domain's own pods. It is nil if an earlier release wrote the entry, and empty until a
 	// pod has accepted a login. It may begin with NoFirstPod.
@@ -56,7 +56,7 @@ type DirectoryEntry struct {
 func (e DirectoryEntry) withoutSecret() DirectoryEntry {
 	passwords := e.Passwords().withoutSecrets()
 	e.Secret = secret.Stored{}
-	e.Previous = passwords.Previous
+	e.PreviousPassword = passwords.PreviousPassword
 	e.Candidates = passwords.Candidates
 	e.Rotation = e.Rotation.withoutSecrets()
 	return e
@@ -68,22 +68,22 @@ func (e DirectoryEntry) Account() account.ID { return account.IDOf(e.User, e.URL
 // Passwords returns all stored passwords of the directory's own user.
 func (e DirectoryEntry) Passwords() PasswordsEntry {
 	source := SetByOperator // a directory stores no source, and only the engine's own matters
-	if e.Own {
+	if e.PasswordGenerated {
 		source = setByEngine
 	}
 
 	return PasswordsEntry{
-		Username:          e.User,
-		Password:          e.Secret,
-		LoginRevision:     e.LoginRevision,
-		LoggedIn:          e.LoggedIn,
-		KnownUser:         e.KnownUser,
-		Previous:          e.Previous,
-		PreviousSet:       e.PreviousSet,
-		Candidates:        e.Candidates,
-		Own:               e.Own,
-		PasswordSetTime:   e.PasswordSet(),
-		PasswordSetSource: source,
+		Username:             e.User,
+		Password:             e.Secret,
+		LoginRevision:        e.LoginRevision,
+		StoredPasswordWorked: e.StoredPasswordWorked,
+		AnyPasswordWorked:    e.AnyPasswordWorked,
+		PreviousPassword:     e.PreviousPassword,
+		PreviousSetAt:        e.PreviousSetAt,
+		Candidates:           e.Candidates,
+		PasswordGenerated:    e.PasswordGenerated,
+		PasswordSetTime:      e.EffectivePasswordSetTime(),
+		PasswordSetSource:    source,
 	}
 }
 
@@ -91,24 +91,26 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 	passwords := e.Passwords().with(cred.Current)
 	if !passwords.Password.Equal(e.Secret) {
-		e.PasswordSetTime = cred.Current.Set
+		e.PasswordSetTime = cred.Current.SetAt
 	}
 
 	e.Secret = passwords.Password
 	e.LoginRevision = passwords.LoginRevision
-	e.LoggedIn = passwords.LoggedIn
-	e.KnownUser = passwords.KnownUser
-	e.Previous = passwords.Previous
-	e.PreviousSet = passwords.PreviousSet
+	e.StoredPasswordWorked = passwords.StoredPasswordWorked
+	e.AnyPasswordWorked = passwords.AnyPasswordWorked
+	e.PreviousPassword = passwords.PreviousPassword
+	e.PreviousSetAt = passwords.PreviousSetAt
 	e.Candidates = passwords.Candidates
-	e.Rotation = e.Rotation.with(cred)
-	e.Own = passwords.Own
+	e.Rotation = e.Rotation.withStateFrom(cred)
+	e.PasswordGenerated = passwords.PasswordGenerated
 	e.Revision++
 	return e
 }
 
-// OpenRotation reports whether an unfinished rotation leaves the directory's valid password unknown.
-func (e DirectoryEntry) OpenRotation() bool { return e.Rotation.state(e.Passwords()).Open() }
+// HasUnsettledRotation reports whether an unfinished rotation leaves the directory's valid password unknown.
+func (e DirectoryEntry) HasUnsettledRotation() bool {
+	return e.Rotation.state(e.Passwords()).MayHaveChangedPassword()
+}
 
 // Clone returns a copy that can be modified without affecting the cache.
 func (e DirectoryEntry) Clone() DirectoryEntry {
@@ -133,7 +135,7 @@ func (e DirectoryEntry) ToAccount(name string) account.Directory {
 		AllowedIntegrations: e.AllowedIntegrations,
 		Pods:                e.Pods,
 		Phase:               e.Rotation.Phase(),
-		Rotating:            e.OpenRotation(),
+		Rotating:            e.HasUnsettledRotation(),
 		RotatingSince:       e.Rotation.progress().Began,
 		ProbeUser:           ProbeUser(e),
 	}
@@ -149,7 +151,7 @@ func (c *Cache) DirectoryLogin(d DirectoryEntry) oracle.Directory {
 			AllowedHosts:  c.Settings().AllowedHosts,
 			Timeout:       d.Timeout,
 			RetryAttempts: directoryRetries,
-			PingUsers:     d.Kind == oracle.FusionDirectory,
+			PingUsesSCIM:  d.Kind == oracle.FusionDirectory,
 		},
 		Login: oracle.Login{Username: d.User, Password: d.Secret.Value},
 	}
@@ -169,8 +171,8 @@ func (c *Cache) Directory(name string) (CachedDirectory, bool) {
 	return k, found
 }
 
-// watcherOf finds the integration that logs in as user, and returns the ID of that integration's directory, or "" if there is none.
-func (c *Cache) watcherOf(user account.ID) string {
+// watchingDirectoryID finds the integration that logs in as user, and returns the ID of that integration's directory, or "" if there is none.
+func (c *Cache) watchingDirectoryID(user account.ID) string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.directories[c.integrations[c.owners[user]].Entry.Directory].Entry.ID
@@ -181,20 +183,20 @@ func (c *Cache) UsesAccount(user account.ID) bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	_, owned := c.owners[user]
-	return owned || c.directoriesByAccount[user] > 0
+	return owned || c.directoryCountByAccount[user] > 0
 }
 
-// shared reports whether more than one integration or directory logs in with an account.
-func (c *Cache) shared(accounts ...account.ID) bool {
+// anyAccountShared reports whether more than one integration or directory logs in with an account.
+func (c *Cache) anyAccountShared(accounts ...account.ID) bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	return c.sharedLocked(accounts)
+	return c.anyAccountSharedLocked(accounts)
 }
 
-func (c *Cache) sharedLocked(accounts []account.ID) bool {
+func (c *Cache) anyAccountSharedLocked(accounts []account.ID) bool {
 	return slices.ContainsFunc(accounts, func(a account.ID) bool {
 		_, owned := c.owners[a]
-		return c.directoriesByAccount[a] > 1 || (owned && c.directoriesByAccount[a] > 0)
+		return c.directoryCountByAccount[a] > 1 || (owned && c.directoryCountByAccount[a] > 0)
 	})
 }
 
@@ -212,26 +214,26 @@ func (s *Store) LoadDirectory(ctx context.Context, name string) (account.Directo
 		return account.Directory{}, oracle.Directory{}, account.Policy{}, err
 	}
 	policy := s.cache.DirectoryPolicy(entry)
-	directory, err := s.Fingerprinted(ctx, name, entry)
+	directory, err := s.DirectoryWithFingerprint(ctx, name, entry)
 	return directory, s.cache.DirectoryLogin(entry), policy, err
 }
 
-// Fingerprinted converts an entry to an account.Directory that includes the fingerprint of its secret.
-func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryEntry) (account.Directory, error) {
+// DirectoryWithFingerprint converts an entry to an account.Directory that includes the fingerprint of its secret.
+func (s *Store) DirectoryWithFingerprint(ctx context.Context, name string, entry DirectoryEntry) (account.Directory, error) {
 	directory := entry.ToAccount(name)
-	directory.WatchedBy = s.cache.watcherOf(directory.Account())
-	fingerprint, err := s.fingerprints.of(ctx, directory.Account(), entry.Secret.Value)
+	directory.LookupDirectoryID = s.cache.watchingDirectoryID(directory.Account())
+	fingerprint, err := s.fingerprints.fingerprint(ctx, directory.Account(), entry.Secret.Value)
 	directory.Fingerprint = fingerprint
 	return directory, err
 }
 
 // SaveHealth records the result of a directory lookup, unless the directory's login has changed since the caller loaded it.
 func (s *Store) SaveHealth(ctx context.Context, loaded account.Directory, look oracle.LookupResult, now time.Time) error {
-	return s.SaveHealthSince(ctx, loaded, look, now, now)
+	return s.SaveBackdatedHealth(ctx, loaded, look, now, now)
 }
 
-// SaveHealthSince is like SaveHealth, for a result that lookups have had since the given time.
-func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, look oracle.LookupResult, since, now time.Time) error {
+// SaveBackdatedHealth is like SaveHealth, for a result that lookups have had since the given time.
+func (s *Store) SaveBackdatedHealth(ctx context.Context, loaded account.Directory, look oracle.LookupResult, since, now time.Time) error {
 	name := loaded.Name
 	return s.Update(ctx, DirectoryRef(name), func(tx *EntryWriter) error {
 		cached, found := s.cache.Directory(name)
@@ -239,14 +241,14 @@ func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, l
 			return nil
 		}
 
-		firstLogin := look.Login == oracle.LoginAccepted && !cached.Entry.LoggedIn
+		firstLogin := look.Login == oracle.LoginAccepted && !cached.Entry.StoredPasswordWorked
 		if firstLogin && cached.Entry.Kind == oracle.FusionDirectory {
-			if err := s.noteDirectoryLogin(ctx, tx, loaded); err != nil {
+			if err := s.markDirectoryVerified(ctx, tx, loaded); err != nil {
 				return err
 			}
 		}
 
-		next, worthStoring := cached.Health.After(loaded, look, now)
+		next, worthStoring := cached.Health.AfterLookup(loaded, look, now)
 		next.Since = clock.Earlier(next.Since, since)
 
 		// Most lookups change only the times. Those update the cache, and not storage.
@@ -256,7 +258,7 @@ func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, l
 			return nil
 		}
 
-		if err := tx.write(ctx, DirectoryRef(name), directoryHealthPrefix+name, &healthEntry{DirectoryID: loaded.ID, Health: next}); err != nil {
+		if err := tx.putOrDeleteKey(ctx, DirectoryRef(name), directoryHealthPrefix+name, &healthEntry{DirectoryID: loaded.ID, Health: next}); err != nil {
 			return err
 		}
 		if next.State != cached.Health.State {
@@ -267,14 +269,14 @@ func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, l
 	})
 }
 
-// noteDirectoryLogin marks a directory's stored password as verified.
-func (s *Store) noteDirectoryLogin(ctx context.Context, tx *EntryWriter, loaded account.Directory) error {
+// markDirectoryVerified marks a directory's stored password as verified.
+func (s *Store) markDirectoryVerified(ctx context.Context, tx *EntryWriter, loaded account.Directory) error {
 	entry, found, err := Optional(s.Directory(ctx, loaded.Name))
 	if err != nil || !found || entry.ID != loaded.ID || entry.LoginRevision != loaded.LoginRevision {
 		return err
 	}
-	entry.LoggedIn = true
-	entry.KnownUser = true
+	entry.StoredPasswordWorked = true
+	entry.AnyPasswordWorked = true
 	entry.Revision++
 	return tx.PutDirectory(ctx, loaded.Name, entry)
 }
@@ -285,25 +287,25 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	policy := c.DirectoryPolicy(k.Entry)
 	end := c.Settings().PasswordsEnd()
 	d.Mount = shell.Mount(mount)
-	d.Password = policy.Age(k.Entry.PasswordSet())
-	expired := !d.Password.Expiry.IsZero() && !now.Before(d.Password.Expiry)
-	d.PasswordsMayHaveEnded = account.NearEnd(end, expired, now) || len(c.endedAt(d.URL)) > 0
+	d.PasswordExpiry = policy.ExpiryTimes(k.Entry.EffectivePasswordSetTime())
+	expired := !d.PasswordExpiry.Expiry.IsZero() && !now.Before(d.PasswordExpiry.Expiry)
+	d.PasswordsMayHaveEnded = account.NearPasswordLoginsEnd(end, expired, now) || len(c.integrationsWithLoginsEnded(d.URL)) > 0
 	return wording.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
 }
 
-func (c *Cache) usersOfDirectory(directory string) []string {
+func (c *Cache) integrationsUsingDirectory(directory string) []string {
 	return c.NamesWith(func(e IntegrationEntry) bool { return e.Directory == directory })
 }
 
-// PasswordSet returns when the password of a fusion directory was set, or zero for an identity domain. Earlier releases did not
+// EffectivePasswordSetTime returns when the password of a fusion directory was set, or zero for an identity domain. Earlier releases did not
 // store that time, so for their entries it returns the time of the last rotation or write.
-func (e DirectoryEntry) PasswordSet() time.Time {
+func (e DirectoryEntry) EffectivePasswordSetTime() time.Time {
 	switch {
 	case e.Kind != oracle.FusionDirectory:
 		return time.Time{}
 	case !e.PasswordSetTime.IsZero():
 		return e.PasswordSetTime
-	case e.Own && !e.Rotation.LastRotation.IsZero():
+	case e.PasswordGenerated && !e.Rotation.LastRotation.IsZero():
 		return e.Rotation.LastRotation
 	}
 	return e.Modified
@@ -332,7 +334,7 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 	state := entry.Rotation.state(entry.Passwords())
 	if entry.Kind == oracle.FusionDirectory {
 		state.Method = account.MethodSelf
-		state.Shared = c.shared(entry.Account())
+		state.UserSharedWithDirectory = c.anyAccountShared(entry.Account())
 	}
 
 	return account.Snapshot{
@@ -343,8 +345,8 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 			Username:      entry.User,
 			ServerURL:     entry.URL,
 			Rotation:      state,
-			PasswordSet:   entry.PasswordSet(),
-			BecameCurrent: entry.PasswordSet(),
+			PasswordSet:   entry.EffectivePasswordSetTime(),
+			BecameCurrent: entry.EffectivePasswordSetTime(),
 		},
 		Policy:      c.DirectoryPolicy(entry),
 		Ledger:      c.LedgerOf(entry.Account()),
@@ -364,8 +366,8 @@ func ProbeUser(entry DirectoryEntry) string {
 	return entry.User
 }
 
-// SecretOf returns the names of the API fields that hold a directory's user and secret, such as "username" and "password".
-func SecretOf(kind oracle.DirectoryKind) (user, secret string) {
+// DirectoryLoginFieldNames returns the names of the API fields that hold a directory's user and secret, such as "username" and "password".
+func DirectoryLoginFieldNames(kind oracle.DirectoryKind) (user, secret string) {
 	if kind == oracle.IdentityDomain {
 		return "client_id", "client_secret"
 	}

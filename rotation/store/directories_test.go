@@ -12,7 +12,7 @@ import (
 func TestDirectoryPasswordOfEarlierReleaseDatesFromLastWrite(t *testing.T) {
 	t.Parallel()
 	entry := store.DirectoryEntry{Kind: oracle.FusionDirectory, Modified: time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC)}
-	if got := entry.PasswordSet(); !got.Equal(entry.Modified) {
+	if got := entry.EffectivePasswordSetTime(); !got.Equal(entry.Modified) {
 		t.Errorf("got %v, want %v", got, entry.Modified)
 	}
 }

@@ -11,19 +11,19 @@ import (
 // the directory's own by accepting a login.
 const NoFirstPod = ""
 
-// OwnPods returns the addresses that a directory has stored, or will store, as its own pods.
-func (c *Cache) OwnPods(name string) []string {
-	pods, found := c.firstPods(name)
+// DirectoryPodAddresses returns the addresses that a directory has stored, or will store, as its own pods.
+func (c *Cache) DirectoryPodAddresses(name string) []string {
+	pods, found := c.initialDirectoryPods(name)
 	if directory, _ := c.Directory(name); !found {
 		pods = directory.Entry.Pods
 	}
 	return slices.DeleteFunc(append([]string{}, pods...), func(address string) bool { return address == NoFirstPod })
 }
 
-// OnOtherPods returns the integrations for which a directory sets no password because of their address, and those addresses.
-func (c *Cache) OnOtherPods(name string) (integrations, addresses []string) {
-	for _, integration := range c.usersOfDirectory(name) {
-		if s, _ := c.Snapshot(integration); s.Integration.NotOwnPod != nil {
+// IntegrationsOnForeignPods returns the integrations for which a directory sets no password because of their address, and those addresses.
+func (c *Cache) IntegrationsOnForeignPods(name string) (integrations, addresses []string) {
+	for _, integration := range c.integrationsUsingDirectory(name) {
+		if s, _ := c.Snapshot(integration); s.Integration.ForeignPodErr != nil {
 			integrations = append(integrations, integration)
 			addresses = append(addresses, oracle.Host(s.Integration.ServerURL))
 		}
@@ -32,31 +32,31 @@ func (c *Cache) OnOtherPods(name string) (integrations, addresses []string) {
 	return integrations, slices.Compact(addresses)
 }
 
-// PinPods stores the first pods of a directory, unless it has some. They follow from its integrations, so call PinPods before an
+// BindDirectoryPods stores the first pods of a directory, unless it has some. They follow from its integrations, so call BindDirectoryPods before an
 // integration is written or deleted, and after one may have logged in.
-func (s *Store) PinPods(ctx context.Context, name string) error {
-	if _, found := s.cache.firstPods(name); !found {
+func (s *Store) BindDirectoryPods(ctx context.Context, name string) error {
+	if _, found := s.cache.initialDirectoryPods(name); !found {
 		return nil
 	}
 	return s.Update(ctx, DirectoryRef(name), func(tx *EntryWriter) error {
-		pods, found := s.cache.firstPods(name)
+		pods, found := s.cache.initialDirectoryPods(name)
 		if !found {
 			return nil
 		}
-		return tx.putPods(ctx, name, pods)
+		return tx.putDirectoryPods(ctx, name, pods)
 	})
 }
 
-// TryPinPods is like PinPods, but only logs a failure. The next check or write tries again.
-func (s *Store) TryPinPods(ctx context.Context, name string) {
-	if err := s.PinPods(ctx, name); err != nil {
+// TryBindDirectoryPods is like BindDirectoryPods, but only logs a failure. The next check or write tries again.
+func (s *Store) TryBindDirectoryPods(ctx context.Context, name string) {
+	if err := s.BindDirectoryPods(ctx, name); err != nil {
 		s.vault.Logger().Error("failed to store which pods the directory serves", "directory", name, "error", err)
 	}
 }
 
-// firstPods returns the pods of an identity domain that has stored none, and reports whether they are known. For a directory of an
+// initialDirectoryPods returns the pods of an identity domain that has stored none, and reports whether they are known. For a directory of an
 // earlier release, these are all addresses in use. Otherwise it is the first address that has accepted a login.
-func (c *Cache) firstPods(name string) (pods []string, found bool) {
+func (c *Cache) initialDirectoryPods(name string) (pods []string, found bool) {
 	directory, _ := c.Directory(name)
 	if directory.Entry.Kind != oracle.IdentityDomain || len(directory.Entry.Pods) > 0 {
 		return nil, false
@@ -64,10 +64,10 @@ func (c *Cache) firstPods(name string) (pods []string, found bool) {
 
 	upgraded := directory.Entry.Pods == nil
 	pods = []string{}
-	for _, integration := range c.usersOfDirectory(name) {
+	for _, integration := range c.integrationsUsingDirectory(name) {
 		entry, _ := c.EntryOf(integration)
 		snapshot, _ := c.Snapshot(integration)
-		loggedIn := slices.ContainsFunc(entry.Logins(), func(l Login) bool { return l.KnownUser }) || !snapshot.TokenRecord().LastSuccess.IsZero()
+		loggedIn := slices.ContainsFunc(entry.Logins(), func(l LoginWithFieldNames) bool { return l.AnyPasswordWorked }) || !snapshot.TokenRecord().LastSuccess.IsZero()
 		switch address := oracle.Host(entry.ServerURL); {
 		case upgraded && !slices.Contains(pods, address):
 			pods = append(pods, address)
@@ -79,9 +79,9 @@ func (c *Cache) firstPods(name string) (pods []string, found bool) {
 	return pods, upgraded
 }
 
-// AddPod adds the target of a move to the pods of an identity domain, if the move began at one of them. It does nothing for another
+// AddPodToDirectory adds the target of a move to the pods of an identity domain, if the move began at one of them. It does nothing for another
 // directory, or for none. The caller must hold the directory's lock.
-func (tx *EntryWriter) AddPod(ctx context.Context, name, fromURL, toURL string) error {
+func (tx *EntryWriter) AddPodToDirectory(ctx context.Context, name, fromURL, toURL string) error {
 	directory, _ := tx.store.cache.Directory(name)
 	pods := directory.Entry.Pods
 	address := oracle.Host(toURL)
@@ -89,11 +89,11 @@ func (tx *EntryWriter) AddPod(ctx context.Context, name, fromURL, toURL string) 
 	if !fromOwnPod || slices.Contains(pods, address) {
 		return nil
 	}
-	return tx.putPods(ctx, name, slices.Concat(pods, []string{address}))
+	return tx.putDirectoryPods(ctx, name, slices.Concat(pods, []string{address}))
 }
 
-// putPods stores a directory's pods. It leaves Revision alone, so that it fails no concurrent write of the directory.
-func (tx *EntryWriter) putPods(ctx context.Context, name string, pods []string) error {
+// putDirectoryPods stores a directory's pods. It leaves Revision alone, so that it fails no concurrent write of the directory.
+func (tx *EntryWriter) putDirectoryPods(ctx context.Context, name string, pods []string) error {
 	entry, err := tx.store.Directory(ctx, name)
 	if err != nil {
 		return err

@@ -35,26 +35,26 @@ type disk struct {
 func (d disk) get(ctx context.Context, key string, target versioned) (bool, error) {
 	entry, err := d.storage.Get(ctx, key)
 	if err != nil {
-		return false, fmt.Errorf("read %s from storage: %w", kind(key), storageError{err})
+		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), storageError{err})
 	}
 	if entry == nil {
 		return false, nil
 	}
 	if err := entry.DecodeJSON(target); err != nil {
 		// Omit the decoder's error, which may quote a secret.
-		return false, fmt.Errorf("read %s from storage: %w", kind(key), ErrDamaged)
+		return false, fmt.Errorf("read %s from storage: %w", keyDisplayName(key), ErrDamaged)
 	}
 
-	if found := target.storedHeader().StorageVersion; found > storageVersion {
+	if found := target.storedHeader().StorageVersion; found > maxStorageVersion {
 		return false, fmt.Errorf("read %s from storage: "+
 			"it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
-			kind(key), found, storageVersion)
+			keyDisplayName(key), found, maxStorageVersion)
 	}
 	return true, nil
 }
 
-// write stores value, or deletes the key if value is nil.
-func (d disk) write(ctx context.Context, key string, value versioned) error {
+// putOrDelete stores value, or deletes the key if value is nil.
+func (d disk) putOrDelete(ctx context.Context, key string, value versioned) error {
 	if value == nil {
 		return d.delete(ctx, key)
 	}
@@ -62,24 +62,24 @@ func (d disk) write(ctx context.Context, key string, value versioned) error {
 }
 
 func (d disk) put(ctx context.Context, key string, value versioned) error {
-	value.storedHeader().StorageVersion = passwordVersion
+	value.storedHeader().StorageVersion = passwordStorageVersion
 	if later, is := value.(interface{ minVersion() int }); is {
 		value.storedHeader().StorageVersion = later.minVersion()
 	}
 
 	entry, err := logical.StorageEntryJSON(key, value)
 	if err != nil {
-		return fmt.Errorf("encode %s for storage: %w", kind(key), err)
+		return fmt.Errorf("encode %s for storage: %w", keyDisplayName(key), err)
 	}
 	if err := d.creds.write(key, func() error { return d.storage.Put(ctx, entry) }); err != nil {
-		return fmt.Errorf("write %s to storage: %w", kind(key), storageError{err})
+		return fmt.Errorf("write %s to storage: %w", keyDisplayName(key), storageError{err})
 	}
 	return nil
 }
 
 func (d disk) delete(ctx context.Context, key string) error {
 	if err := d.creds.write(key, func() error { return d.storage.Delete(ctx, key) }); err != nil {
-		return fmt.Errorf("delete %s from storage: %w", kind(key), storageError{err})
+		return fmt.Errorf("delete %s from storage: %w", keyDisplayName(key), storageError{err})
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func (d disk) delete(ctx context.Context, key string) error {
 func (d disk) list(ctx context.Context, prefix string) ([]string, error) {
 	names, err := d.storage.List(ctx, prefix)
 	if err != nil {
-		return nil, fmt.Errorf("list %s in storage: %w", kind(prefix), storageError{err})
+		return nil, fmt.Errorf("list %s in storage: %w", keyDisplayName(prefix), storageError{err})
 	}
 	return names, nil
 }
@@ -98,8 +98,8 @@ func (d disk) loadLedger(ctx context.Context, user account.ID) (lockout.Ledger, 
 	return entry.Ledger, err
 }
 
-// kind returns the name of a key for error messages.
-func kind(key string) string {
+// keyDisplayName returns the name of a key for error messages.
+func keyDisplayName(key string) string {
 	if len(key) > len(ledgerPrefix) && key[:len(ledgerPrefix)] == ledgerPrefix {
 		return "a login ledger"
 	}

@@ -34,7 +34,7 @@ func (k Kind) newEntry() versioned {
 	case KindPolicy:
 		return &policyEntry{Policy: account.DefaultPolicy()}
 	case kindMove:
-		return &Move{}
+		return &MoveApproval{}
 	default:
 		return new(DefaultSettings())
 	}
@@ -49,19 +49,19 @@ type Reference struct {
 // Entry is a stored integration, directory or signer. Its methods return what is needed to validate a write or deletion.
 type Entry interface {
 	Endpoint() Endpoint
-	Logins() []Login
+	Logins() []LoginWithFieldNames
 	References() []Reference
 }
 
 // Endpoint is the server to which an entry's secrets are sent.
 type Endpoint struct {
-	Field       string // the name of the request field that sets URL
-	URL, CACert string
-	Timeout     time.Duration
+	URLFieldName string // the name of the request field that sets URL
+	URL, CACert  string
+	Timeout      time.Duration
 }
 
-// Login is a user or OAuth client with its stored secrets, and the request fields that set them.
-type Login struct {
+// LoginWithFieldNames is a user or OAuth client with its stored secrets, and the request fields that set them.
+type LoginWithFieldNames struct {
 	UserField, SecretField string // SecretField is empty for a user without a password
 	PasswordsEntry
 	DomainURL, Scope string // set for an integration's client secret: where it is sent, and what it asks for
@@ -76,10 +76,10 @@ func (r Reference) Label() string { return strings.TrimPrefix(r.key(), integrati
 func (r Reference) Noun() string { return strings.TrimSuffix(string(r.Kind), "/") }
 
 // Path returns the entry's path below the mount, such as "signers/prod".
-func (r Reference) Path() string { return r.plural() + "/" + r.Name }
+func (r Reference) Path() string { return r.collectionPath() + "/" + r.Name }
 
-// plural returns the path that lists entries of this kind.
-func (r Reference) plural() string {
+// collectionPath returns the path that lists entries of this kind.
+func (r Reference) collectionPath() string {
 	if stem, found := strings.CutSuffix(r.Noun(), "y"); found {
 		return stem + "ies"
 	}
@@ -98,17 +98,17 @@ func (e IntegrationEntry) Endpoint() Endpoint {
 }
 
 // Logins returns the current account, followed by the standby of a pair.
-func (e IntegrationEntry) Logins() []Login {
+func (e IntegrationEntry) Logins() []LoginWithFieldNames {
 	if e.Client != nil {
-		return []Login{e.ClientLogin()}
+		return []LoginWithFieldNames{e.ClientLogin()}
 	}
 
-	logins := []Login{{UserField: "username", SecretField: "password", PasswordsEntry: e.PasswordsEntry}}
+	logins := []LoginWithFieldNames{{UserField: "username", SecretField: "password", PasswordsEntry: e.PasswordsEntry}}
 	if e.NoPassword {
 		logins[0].SecretField = ""
 	}
 	if e.Standby != nil {
-		logins = append(logins, Login{UserField: "standby_username", SecretField: "standby_password", PasswordsEntry: *e.Standby})
+		logins = append(logins, LoginWithFieldNames{UserField: "standby_username", SecretField: "standby_password", PasswordsEntry: *e.Standby})
 	}
 	return logins
 }
@@ -130,9 +130,9 @@ func (e IntegrationEntry) Swapped() IntegrationEntry {
 func (e DirectoryEntry) Endpoint() Endpoint { return Endpoint{"url", e.URL, e.CACert, e.Timeout} }
 
 // Logins returns the directory's own user or client.
-func (e DirectoryEntry) Logins() []Login {
-	userField, secretField := SecretOf(e.Kind)
-	return []Login{{UserField: userField, SecretField: secretField, PasswordsEntry: e.Passwords()}}
+func (e DirectoryEntry) Logins() []LoginWithFieldNames {
+	userField, secretField := DirectoryLoginFieldNames(e.Kind)
+	return []LoginWithFieldNames{{UserField: userField, SecretField: secretField, PasswordsEntry: e.Passwords()}}
 }
 
 // References returns the policy, if one is named.
@@ -141,9 +141,9 @@ func (e DirectoryEntry) References() []Reference { return references(e.Policy, "
 // Endpoint returns the identity domain.
 func (e SignerEntry) Endpoint() Endpoint { return Endpoint{"url", e.Signer.URL, e.CACert, e.Timeout} }
 
-// Logins returns nil, because a signer's only secrets are private keys that no operator has. CheckSecretsSent therefore does not ask for
+// Logins returns nil, because a signer's only secrets are private keys that no operator has. CheckSecretsResent therefore does not ask for
 // them again when the signer's URL changes. Instead, WriteSigner replaces the keys in that case.
-func (e SignerEntry) Logins() []Login { return nil }
+func (e SignerEntry) Logins() []LoginWithFieldNames { return nil }
 
 // References returns the directory, if one is named.
 func (e SignerEntry) References() []Reference { return references("", e.Signer.Directory, "") }

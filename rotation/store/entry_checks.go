@@ -11,10 +11,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// CheckSecretsSent returns an error if a write changes a URL, the CA certificate, a user name or a scope without supplying the secret again.
+// CheckSecretsResent returns an error if a write changes a URL, the CA certificate, a user name or a scope without supplying the secret again.
 // Otherwise a person with only write access could make the engine send the stored secret to their own server. The keys of sent are the
 // names of fields.
-func CheckSecretsSent(old, next Entry, sent map[string]bool) error {
+func CheckSecretsResent(old, next Entry, sent map[string]bool) error {
 	from := old.Endpoint()
 	to := next.Endpoint()
 	for before, after := range matchedLogins(old, next) {
@@ -32,33 +32,33 @@ func CheckSecretsSent(old, next Entry, sent map[string]bool) error {
 			fields += ", token_url, scope"
 		}
 		return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes: if nobody knows it, %s",
-			after.SecretField, to.Field, fields, advice)
+			after.SecretField, to.URLFieldName, fields, advice)
 	}
 
 	return nil
 }
 
-// LostLogin reports whether a write would delete a password that may exist only in Vault, and returns the affected login.
+// LoginLosingPassword reports whether a write would delete a password that may exist only in Vault, and returns the affected login.
 // That happens if the user changes, or if the URL changes and the engine generated the password. Client secrets are exempt,
 // because Oracle's console shows them.
-func LostLogin(old, next Entry) (Login, bool) {
+func LoginLosingPassword(old, next Entry) (LoginWithFieldNames, bool) {
 	from := old.Endpoint().URL
 	to := next.Endpoint().URL
 	for before, after := range matchedLogins(old, next) {
 		otherUser := account.IDOf(before.Username, from) != account.IDOf(after.Username, from)
-		generated := (before.Own && !before.Password.Equal(after.Password)) || before.CandidateCount() > 0
+		generated := (before.PasswordGenerated && !before.Password.Equal(after.Password)) || before.CandidateCount() > 0
 		lost := otherUser || (from != to && generated)
 		if lost && before.SecretField != "client_secret" {
 			return before, true
 		}
 	}
 
-	return Login{}, false
+	return LoginWithFieldNames{}, false
 }
 
 // matchedLogins pairs each of the old entry's logins with the login that replaces it. It skips logins that had no secret.
-func matchedLogins(old, next Entry) iter.Seq2[Login, Login] {
-	return func(yield func(Login, Login) bool) {
+func matchedLogins(old, next Entry) iter.Seq2[LoginWithFieldNames, LoginWithFieldNames] {
+	return func(yield func(LoginWithFieldNames, LoginWithFieldNames) bool) {
 		before := old.Logins()
 		after := next.Logins()
 		for i := range min(len(before), len(after)) {
@@ -72,8 +72,8 @@ func matchedLogins(old, next Entry) iter.Seq2[Login, Login] {
 // CheckEntry returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
 func CheckEntry(c *Cache, entry Entry) error {
 	hosts := c.Settings().AllowedHosts
-	if cut := cutOffAddresses(hosts, entry); len(cut) > 0 {
-		return HostNotAllowed(hosts, cut[0].Field, cut[0].URL)
+	if cut := disallowedEndpoints(hosts, entry); len(cut) > 0 {
+		return NewHostNotAllowedError(hosts, cut[0].URLFieldName, cut[0].URL)
 	}
 	for _, ref := range entry.References() {
 		if err := checkExists(c, ref); err != nil {
@@ -83,24 +83,24 @@ func CheckEntry(c *Cache, entry Entry) error {
 	return nil
 }
 
-// cutOffAddresses returns the entry's addresses whose hosts are not among the allowed hosts.
-func cutOffAddresses(hosts []string, entry Entry) []Endpoint {
+// disallowedEndpoints returns the entry's addresses whose hosts are not among the allowed hosts.
+func disallowedEndpoints(hosts []string, entry Entry) []Endpoint {
 	addresses := []Endpoint{entry.Endpoint()}
 	if integration, _ := entry.(IntegrationEntry); integration.Client != nil {
-		addresses = append(addresses, Endpoint{Field: "token_url", URL: integration.Client.URL})
+		addresses = append(addresses, Endpoint{URLFieldName: "token_url", URL: integration.Client.DomainURL})
 	}
 	return slices.DeleteFunc(addresses, func(address Endpoint) bool { return oracle.HostAllowed(hosts, address.URL) })
 }
 
 func checkExists(c *Cache, ref Reference) error {
 	if !exists(c, ref) {
-		return usererror.New(usererror.MissingReference, "the %s does not exist: to see the names, run `vault list MOUNT/%s`", ref.Noun(), ref.plural())
+		return usererror.New(usererror.MissingReference, "the %s does not exist: to see the names, run `vault list MOUNT/%s`", ref.Noun(), ref.collectionPath())
 	}
 	return nil
 }
 
-// CheckUnused returns an error if other entries refer to ref. It returns nil for a damaged entry, which is unusable and may be deleted.
-func CheckUnused(c *Cache, ref Reference) error {
+// CheckUnreferenced returns an error if other entries refer to ref. It returns nil for a damaged entry, which is unusable and may be deleted.
+func CheckUnreferenced(c *Cache, ref Reference) error {
 	if !exists(c, ref) {
 		return nil
 	}
@@ -111,12 +111,12 @@ func CheckUnused(c *Cache, ref Reference) error {
 	return nil
 }
 
-// CutOff returns the names of the entries whose hosts are not in allowed_hosts, and those hosts. The keys are kinds of entry, such as
+// EntriesOnDisallowedHosts returns the names of the entries whose hosts are not in allowed_hosts, and those hosts. The keys are kinds of entry, such as
 // "signers".
-func (c *Cache) CutOff() (names map[string][]string, hosts []string) {
+func (c *Cache) EntriesOnDisallowedHosts() (names map[string][]string, hosts []string) {
 	allowed := c.Settings().AllowedHosts
 	refs := c.Find(func(entry Entry) bool {
-		addresses := cutOffAddresses(allowed, entry)
+		addresses := disallowedEndpoints(allowed, entry)
 		for _, address := range addresses {
 			hosts = append(hosts, hostName(address.URL))
 		}
@@ -125,7 +125,7 @@ func (c *Cache) CutOff() (names map[string][]string, hosts []string) {
 
 	names = map[string][]string{}
 	for _, ref := range refs {
-		names[ref.plural()] = append(names[ref.plural()], ref.Name)
+		names[ref.collectionPath()] = append(names[ref.collectionPath()], ref.Name)
 	}
 	slices.Sort(hosts)
 	return names, slices.Compact(hosts)
@@ -181,8 +181,8 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 	return found
 }
 
-// violations returns a message for each validation rule that a stored integration breaks while remaining usable. The caller must hold c.mu.
-func violations(c *Cache, name string, entry IntegrationEntry) []string {
+// ruleViolationMessages returns a message for each validation rule that a stored integration breaks while remaining usable. The caller must hold c.mu.
+func ruleViolationMessages(c *Cache, name string, entry IntegrationEntry) []string {
 	var messages []string
 	for _, ref := range entry.References() {
 		damagedPolicy := ref.Kind == policyPrefix && c.damagedPolicies[ref.Name]
@@ -204,12 +204,12 @@ func violations(c *Cache, name string, entry IntegrationEntry) []string {
 		report(err)
 	}
 	for _, user := range entry.signedUsers() {
-		report(checkSoleUser(name, c.signedUsers[user]...))
+		report(checkUserNotTaken(name, c.signedUsers[user]...))
 	}
-	if entry.Signer != "" && !entry.StrictAddress { // with StrictAddress, SignerServes refuses the token instead
+	if entry.Signer != "" && !entry.EnforcesSignerPod { // with EnforcesSignerPod, CheckSignerServes refuses the token instead
 		report(c.signers[entry.Signer].Signer.PermitsAddress(entry.ServerURL))
 	}
-	return append(messages, sharedClientViolations(c, entry)...)
+	return append(messages, sharedClientMessages(c, entry)...)
 }
 
 func refersTo(ref Reference) func(Entry) bool {

@@ -98,7 +98,7 @@ func TestUnstoredChangeSendsNoEvent(t *testing.T) {
 		t.Run(prefix, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
-			m.AddEvents(account.MaxRecent - 1) // the next event also needs a write of the history
+			m.AddEvents(account.MaxRecentEvents - 1) // the next event also needs a write of the history
 			disk := mounttest.NewStorage(m.Storage, nil)
 			m.Storage = disk
 			b := m.RestartWithBus()

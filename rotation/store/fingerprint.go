@@ -15,19 +15,19 @@ import (
 
 // fingerprinter hashes passwords for the login ledger. It uses a secret key, so that a leaked ledger does not help to guess a password.
 type fingerprinter struct {
-	disk    disk
-	reading chan struct{} // a lock, held while the key is read or created
+	disk        disk
+	keyLoadLock chan struct{} // a lock, held while the key is read or created
 
-	mu    sync.Mutex
-	key   keyedHash // nil until loaded from storage
-	drops int
+	mu              sync.Mutex
+	key             keyedHash // nil until loaded from storage
+	keyDiscardCount int
 }
 
 // A keyedHash returns the HMAC of text. As a function, it hides its key from package fmt, which would print that of a salt.Salt.
 type keyedHash func(text string) string
 
-// of returns a password's fingerprint. The account is part of the hash, so two users with the same password get different results.
-func (f *fingerprinter) of(ctx context.Context, user account.ID, password secret.Value) (lockout.Fingerprint, error) {
+// fingerprint returns a password's fingerprint. The account is part of the hash, so two users with the same password get different results.
+func (f *fingerprinter) fingerprint(ctx context.Context, user account.ID, password secret.Value) (lockout.Fingerprint, error) {
 	key, err := f.loadSalt(ctx)
 	if err != nil {
 		return "", err
@@ -35,12 +35,12 @@ func (f *fingerprinter) of(ctx context.Context, user account.ID, password secret
 	return lockout.Fingerprint(key(string(user) + "\x00" + password.Reveal())), nil
 }
 
-// HasFingerprints reports whether the key for fingerprints exists. Until it does, no ledger has a fingerprint.
-func (s *Store) HasFingerprints(ctx context.Context) (bool, error) {
-	if key, _ := s.fingerprints.known(); key != nil {
+// HasFingerprintKey reports whether the key for fingerprints exists. Until it does, no ledger has a fingerprint.
+func (s *Store) HasFingerprintKey(ctx context.Context) (bool, error) {
+	if key, _ := s.fingerprints.cachedKey(); key != nil {
 		return true, nil
 	}
-	entry, err := s.disk.storage.Get(ctx, fingerprintKey)
+	entry, err := s.disk.storage.Get(ctx, fingerprintSaltPath)
 	if err != nil {
 		return false, fmt.Errorf("read the key of fingerprints: %w", storageError{err})
 	}
@@ -49,25 +49,25 @@ func (s *Store) HasFingerprints(ctx context.Context) (bool, error) {
 
 // loadSalt returns the key, which it reads or creates on first use.
 func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
-	if key, _ := f.known(); key != nil {
+	if key, _ := f.cachedKey(); key != nil {
 		return key, nil
 	}
 
 	// Only one caller may read at a time, because two could each create a key.
 	select {
-	case f.reading <- struct{}{}:
-		defer func() { <-f.reading }()
+	case f.keyLoadLock <- struct{}{}:
+		defer func() { <-f.keyLoadLock }()
 	case <-ctx.Done():
 		return nil, fmt.Errorf("wait for the key of fingerprints: %w", context.Cause(ctx))
 	}
 
-	key, drops := f.known()
+	key, drops := f.cachedKey()
 	if key != nil { // the previous caller has read it
 		return key, nil
 	}
 
 	loaded, err := salt.NewSalt(ctx, f.disk.storage, &salt.Config{
-		Location: fingerprintKey,
+		Location: fingerprintSaltPath,
 		HashFunc: salt.SHA256Hash,
 		HMAC:     sha256.New,
 		HMACType: "hmac-sha256",
@@ -78,22 +78,22 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.drops == drops { // a key that was invalidated during the read is not cached
+	if f.keyDiscardCount == drops { // a key that was invalidated during the read is not cached
 		f.key = loaded.GetHMAC
 	}
 	return loaded.GetHMAC, nil
 }
 
-func (f *fingerprinter) known() (key keyedHash, drops int) {
+func (f *fingerprinter) cachedKey() (key keyedHash, drops int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.key, f.drops
+	return f.key, f.keyDiscardCount
 }
 
-// drop discards the cached key, because another node may have written a different one.
-func (f *fingerprinter) drop() {
+// discardCachedKey discards the cached key, because another node may have written a different one.
+func (f *fingerprinter) discardCachedKey() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.key = nil
-	f.drops++
+	f.keyDiscardCount++
 }

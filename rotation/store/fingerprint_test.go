@@ -29,23 +29,23 @@ func TestWaitForSaltEndsWithContext(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage := &hungStorage{released: make(chan struct{})}
-		f := &fingerprinter{disk: disk{storage: storage}, reading: make(chan struct{}, 1)}
+		f := &fingerprinter{disk: disk{storage: storage}, keyLoadLock: make(chan struct{}, 1)}
 		first := make(chan lockout.Fingerprint, 1)
 		go func() {
-			mark, _ := f.of(t.Context(), "A@pod", secret.New("Some-Horse-1"))
+			mark, _ := f.fingerprint(t.Context(), "A@pod", secret.New("Some-Horse-1"))
 			first <- mark
 		}()
 		synctest.Wait()
 
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if _, err := f.of(ctx, "B@pod", secret.New("Some-Horse-1")); !errors.Is(err, context.DeadlineExceeded) {
+		if _, err := f.fingerprint(ctx, "B@pod", secret.New("Some-Horse-1")); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("it ended with %v", err)
 		}
 
-		f.drop() // what the first reads now may be old
+		f.discardCachedKey() // what the first reads now may be old
 		close(storage.released)
-		again, err := f.of(t.Context(), "A@pod", secret.New("Some-Horse-1"))
+		again, err := f.fingerprint(t.Context(), "A@pod", secret.New("Some-Horse-1"))
 		if mark := <-first; err != nil || mark == "" || mark != again {
 			t.Errorf("%q and %q, %v: two keys were made", mark, again, err)
 		}

@@ -30,11 +30,11 @@ func formerPasswordKey(fingerprint lockout.Fingerprint) string {
 
 // fingerprintOnAnyPod returns a fingerprint of the password and its user name that does not depend on the pod's address.
 func (s *Store) fingerprintOnAnyPod(ctx context.Context, p *PasswordsEntry) (lockout.Fingerprint, error) {
-	return s.fingerprints.of(ctx, p.anyPod(), p.Password.Value)
+	return s.fingerprints.fingerprint(ctx, p.userIDWithoutPod(), p.Password.Value)
 }
 
-// WasStored reports whether the password has left an integration of a user of this name, within the audit record's retention.
-func (s *Store) WasStored(ctx context.Context, p PasswordsEntry) (bool, error) {
+// IsFormerPassword reports whether the password has left an integration of a user of this name, within the audit record's retention.
+func (s *Store) IsFormerPassword(ctx context.Context, p PasswordsEntry) (bool, error) {
 	fingerprint, err := s.fingerprintOnAnyPod(ctx, &p)
 	if err != nil {
 		return false, err
@@ -75,7 +75,7 @@ func (s *Store) formerAge(ctx context.Context, p *PasswordsEntry, recent []accou
 func (s *Store) saveFormerPasswords(ctx context.Context, event account.AuditEvent) error {
 	for _, former := range event.FormerPasswords {
 		entry := formerPasswordEntry{Age: former.Age, EventID: event.ID}
-		if err := s.disk.write(ctx, formerPasswordKey(former.Fingerprint), &entry); err != nil {
+		if err := s.disk.putOrDelete(ctx, formerPasswordKey(former.Fingerprint), &entry); err != nil {
 			return err
 		}
 	}
@@ -105,7 +105,7 @@ func (s *Store) deleteFormerPasswords(ctx context.Context, eventID string) error
 			continue
 		}
 
-		if err := s.disk.write(ctx, key, nil); err != nil {
+		if err := s.disk.putOrDelete(ctx, key, nil); err != nil {
 			return err
 		}
 	}

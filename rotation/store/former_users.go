@@ -14,7 +14,7 @@ import (
 func (e IntegrationEntry) FormerUsers() []account.FormerUser {
 	users := slices.Clone(e.Former)
 	if e.RetiredStandby != "" {
-		users = append(users, account.FormerUser{Username: e.RetiredStandby, Since: e.Modified})
+		users = append(users, account.FormerUser{Username: e.RetiredStandby, RemovedAt: e.Modified})
 	}
 	return users
 }
@@ -37,11 +37,11 @@ func (e IntegrationEntry) FormerAccounts() (accounts []account.ID) {
 }
 
 func (e IntegrationEntry) accountOf(user account.FormerUser) account.ID {
-	return account.IDOf(user.Username, cmp.Or(user.ReplacedOn, e.ServerURL))
+	return account.IDOf(user.Username, cmp.Or(user.ReplacedOnServerURL, e.ServerURL))
 }
 
-// Retired reports whether the integration held a password of its user, which was removed. Removing it increments LoginRevision.
-func (e IntegrationEntry) Retired() bool { return e.NoPassword && e.LoginRevision > 0 }
+// PasswordRetired reports whether the integration held a password of its user, which was removed. Removing it increments LoginRevision.
+func (e IntegrationEntry) PasswordRetired() bool { return e.NoPassword && e.LoginRevision > 0 }
 
 // WithFormerUsers returns next, the result of an operator's write, with the users that have left the integration by this or earlier writes.
 func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry {
@@ -49,18 +49,18 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 	// ReplacedOn marks a user that may belong to somebody else, so that the engine does not reset its password.
 	users := old.FormerUsers()
 	existed := old.ID != ""
-	retiredMayWork := old.Retired() && !old.Invalidated && !old.Forgotten
+	retiredMayWork := old.PasswordRetired() && !old.OldPasswordsInvalidated && !old.UserForgottenByOperator
 	if existed && (!old.NoPassword || retiredMayWork) {
-		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
+		users = append(users, account.FormerUser{Username: old.Username, RemovedAt: now, ReplacedOnServerURL: old.ServerURL})
 	}
 	nextClient := next.ClientLogin()
 	if old.Client != nil && !old.ClientLogin().samePassword(&nextClient.PasswordsEntry) { // the same secret at another address has not left
-		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.Client.URL, Client: true})
+		users = append(users, account.FormerUser{Username: old.Username, RemovedAt: now, ReplacedOnServerURL: old.Client.DomainURL, IsOAuthClient: true})
 	}
 	if old.Standby != nil {
-		standby := account.FormerUser{Username: old.Standby.Username, Since: now, NeverLoggedIn: !old.Standby.KnownUser}
+		standby := account.FormerUser{Username: old.Standby.Username, RemovedAt: now, NeverLoggedIn: !old.Standby.AnyPasswordWorked}
 		if next.Standby != nil { // if the standby leaves, it is replaced and not just removed
-			standby.ReplacedOn = old.ServerURL
+			standby.ReplacedOnServerURL = old.ServerURL
 		}
 		users = append(users, standby)
 	}
@@ -70,7 +70,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 	next.RetiredStandby = ""
 	for _, user := range users {
 		if next.accountOf(user) != old.accountOf(user) { // the user stays behind on the old pod
-			user.ReplacedOn = old.ServerURL
+			user.ReplacedOnServerURL = old.ServerURL
 		}
 		if !next.stillHas(user) {
 			next.Former = append(next.Former, user)
@@ -79,26 +79,26 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 
 	// What is known about a retired password applies only while the same account stays without a password.
 	if !next.NoPassword || next.Account() != old.Account() {
-		next.Invalidated = false
+		next.OldPasswordsInvalidated = false
 		next.Invalidation = account.Invalidation{}
-		next.Forgotten = false
-		next.LoginsEnded = time.Time{}
+		next.UserForgottenByOperator = false
+		next.RetiredAfterLoginsEndedAt = time.Time{}
 	}
 	return next
 }
 
 // stillHas reports whether the entry uses the account of a user, or holds the secret of a client.
 func (e IntegrationEntry) stillHas(user account.FormerUser) bool {
-	if client := e.ClientLogin(); user.Client {
-		return client.Username == user.Username && client.DomainURL == user.ReplacedOn
+	if client := e.ClientLogin(); user.IsOAuthClient {
+		return client.Username == user.Username && client.DomainURL == user.ReplacedOnServerURL
 	}
 	return slices.Contains(e.Accounts(), e.accountOf(user))
 }
 
-// ResetsOwnUser reports whether an invalidation covers the integration's own user. The user of a client secret needs none, unless the
+// InvalidationCoversOwnUser reports whether an invalidation covers the integration's own user. The user of a client secret needs none, unless the
 // integration has held its password.
-func (e IntegrationEntry) ResetsOwnUser() bool {
-	return e.NoPassword && (e.Client == nil || e.Retired())
+func (e IntegrationEntry) InvalidationCoversOwnUser() bool {
+	return e.NoPassword && (e.Client == nil || e.PasswordRetired())
 }
 
 // RemoveFormerUser releases a former user, or the integration's own user if that has no password. It reports whether there is such a user.
@@ -109,28 +109,28 @@ func (e *IntegrationEntry) RemoveFormerUser(username string) bool {
 	found := slices.ContainsFunc(e.Former, named)
 	e.Former = slices.DeleteFunc(slices.Clone(e.Former), named)
 	if !found && e.NoPassword && named(account.FormerUser{Username: e.Username}) {
-		e.Forgotten = true
+		e.UserForgottenByOperator = true
 		found = true
 	}
 	return found
 }
 
-// ResetTargets returns the users of an integration whose passwords Vault does not hold: its own user if that has only tokens, and its
+// ListResetTargets returns the users of an integration whose passwords Vault does not hold: its own user if that has only tokens, and its
 // former users.
-func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []account.ResetTarget) {
-	if entry.ResetsOwnUser() {
+func (c *Cache) ListResetTargets(name string, entry IntegrationEntry) (targets []account.ResetTarget) {
+	if entry.InvalidationCoversOwnUser() {
 		targets = append(targets, account.ResetTarget{
-			FormerUser: account.FormerUser{Username: entry.Username, Invalidation: entry.Invalidation},
-			Current:    true,
-			NeverHeld:  !entry.Retired(),
-			Released:   entry.Forgotten,
-			InUse:      c.usedByOther(entry.Account(), name),
+			FormerUser:          account.FormerUser{Username: entry.Username, Invalidation: entry.Invalidation},
+			Current:             true,
+			PasswordNeverStored: !entry.PasswordRetired(),
+			ForgottenByOperator: entry.UserForgottenByOperator,
+			UsedByOtherEntry:    c.usedByOther(entry.Account(), name),
 		})
 	}
 
 	for _, user := range entry.FormerUsers() {
-		if !user.Client {
-			targets = append(targets, account.ResetTarget{FormerUser: user, InUse: c.usedByOther(entry.accountOf(user), name)})
+		if !user.IsOAuthClient {
+			targets = append(targets, account.ResetTarget{FormerUser: user, UsedByOtherEntry: c.usedByOther(entry.accountOf(user), name)})
 		}
 	}
 
@@ -142,7 +142,7 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 		asUser.Standby = nil
 
 		targets[i].LoginsEnded = loginsEnded
-		targets[i].Integration = c.SnapshotWith(name, asUser).Integration
+		targets[i].Integration = c.SnapshotWithoutCheckResults(name, asUser).Integration
 		targets[i].Ledger = c.LedgerOf(entry.accountOf(target.FormerUser))
 	}
 
@@ -154,12 +154,12 @@ func (c *Cache) usedByOther(user account.ID, name string) bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	owner, owned := c.owners[user]
-	return (owned && owner != name) || c.directoriesByAccount[user] > 0
+	return (owned && owner != name) || c.directoryCountByAccount[user] > 0
 }
 
 // PasswordInvalidated reports whether an integration's old passwords were invalidated, and no directory has shown a later change.
 func (c *Cache) PasswordInvalidated(entry IntegrationEntry) bool {
-	return entry.Invalidated && (entry.Invalidation.Time.IsZero() || !c.LedgerOf(entry.Account()).SetSinceLogin())
+	return entry.OldPasswordsInvalidated && (entry.Invalidation.Time.IsZero() || !c.LedgerOf(entry.Account()).PasswordChangedSinceLogin())
 }
 
 // podEndedPasswords reports whether the pod of an integration seems to accept no password logins any more.
@@ -167,9 +167,9 @@ func (c *Cache) podEndedPasswords(name string, now time.Time) bool {
 	entry, _ := c.EntryOf(name)
 	snapshot, _ := c.Snapshot(name)
 	retiredAfterEnd := c.NamesWith(func(e IntegrationEntry) bool {
-		return e.ServerURL == entry.ServerURL && e.LoginsEnded.After(snapshot.PodLogin)
+		return e.ServerURL == entry.ServerURL && e.RetiredAfterLoginsEndedAt.After(snapshot.PodPasswordLoginAt)
 	})
-	found := len(retiredAfterEnd) > 0 || slices.ContainsFunc(c.endedAt(entry.ServerURL), func(other string) bool {
+	found := len(retiredAfterEnd) > 0 || slices.ContainsFunc(c.integrationsWithLoginsEnded(entry.ServerURL), func(other string) bool {
 		s, _ := c.Snapshot(other)
 		return s.DomainShowsLoginsEnded()
 	})
@@ -177,24 +177,24 @@ func (c *Cache) podEndedPasswords(name string, now time.Time) bool {
 }
 
 // SaveInvalidation stores a step of a user's invalidation together with its audit event. The entry loaded is the one on which the
-// invalidation was planned. If the entry has changed since, the first step (ResultRequested) fails with ErrOvertaken.
+// invalidation was planned. If the entry has changed since, the first step (ResultRequested) fails with ErrConcurrentChange.
 func (s *Store) SaveInvalidation(
 	ctx context.Context, name string, loaded IntegrationEntry, username string, step account.Invalidation, why account.RotationFailure,
 ) error {
 	event := account.AuditEvent{Kind: account.AuditInvalidation, Account: username, Result: step.Result, Reason: why}
 	return s.editIntegration(ctx, name, loaded, func(entry *IntegrationEntry) error {
-		former := slices.IndexFunc(entry.Former, func(user account.FormerUser) bool { return user.Username == username && user.ReplacedOn == "" })
+		former := slices.IndexFunc(entry.Former, func(user account.FormerUser) bool { return user.Username == username && user.ReplacedOnServerURL == "" })
 		switch {
 		case entry.ServerURL == loaded.ServerURL && entry.NoPassword && entry.Username == username:
 			entry.Invalidation = step
-			entry.Forgotten = false
+			entry.UserForgottenByOperator = false
 		case entry.ServerURL == loaded.ServerURL && former >= 0:
 			entry.Former[former].Invalidation = step
 		case step.Result == account.ResultRequested:
-			return ErrOvertaken
+			return ErrConcurrentChange
 		}
 
-		entry.Invalidated = false
+		entry.OldPasswordsInvalidated = false
 		return nil
 	}, event)
 }
@@ -203,9 +203,9 @@ func (s *Store) SaveInvalidation(
 func (s *Store) MarkInvalidated(ctx context.Context, name string, loaded IntegrationEntry) error {
 	return s.editIntegration(ctx, name, loaded, func(entry *IntegrationEntry) error {
 		if entry.Invalidation.Result != account.ResultVerified || !slices.Equal(entry.FormerUsernames(), loaded.FormerUsernames()) {
-			return ErrOvertaken
+			return ErrConcurrentChange
 		}
-		entry.Invalidated = true
+		entry.OldPasswordsInvalidated = true
 		return nil
 	})
 }
@@ -222,7 +222,7 @@ func (s *Store) editIntegration(
 			return err
 		}
 		if stored.ID != loaded.ID {
-			return ErrOvertaken
+			return ErrConcurrentChange
 		}
 
 		entry := stored.Clone()

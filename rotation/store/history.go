@@ -31,17 +31,17 @@ func (s *Store) History(ctx context.Context, name string) (account.History, erro
 // auditRoles writes an audit event for each change of a user's Oracle roles, and returns the roles and history events to store. If a write
 // fails, auditRoles returns the old roles, so that the next check detects the changes again.
 func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapshot account.Snapshot, now time.Time) (account.Roles, []account.Event) {
-	roles, changes := cached.Roles.Observed(snapshot, now)
+	roles, changes := cached.Roles.WithObservation(snapshot, now)
 	var events []account.Event
 	for i, change := range changes {
-		audited := s.newEvent(ctx, IntegrationRef(snapshot.Integration.Name), &cached.Entry, account.AuditEvent{
+		audited := s.newAuditEvent(ctx, IntegrationRef(snapshot.Integration.Name), &cached.Entry, account.AuditEvent{
 			Kind:         account.AuditRoles,
 			Actor:        account.ActorEngine,
 			Account:      change.Account,
 			RolesAdded:   change.Added,
 			RolesRemoved: change.Removed,
 		})
-		if err := s.copyEvents(ctx, audited); err != nil {
+		if err := s.storeAuditEvents(ctx, audited); err != nil {
 			return cached.Roles, nil
 		}
 
@@ -64,8 +64,8 @@ func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapsh
 	return roles, events
 }
 
-// announce logs a change of state and publishes it as a Vault event.
-func (s *Store) announce(ctx context.Context, name string, before, after account.ReportedState) {
+// announceStateChange logs a change of state and publishes it as a Vault event.
+func (s *Store) announceStateChange(ctx context.Context, name string, before, after account.ReportedState) {
 	if before.State == after.State {
 		return
 	}

@@ -17,7 +17,7 @@ func TestNoEventIsLostInCrash(t *testing.T) {
 			var done error
 			mounttest.ForEachCrashPoint(t, func(m *mounttest.Mount) {
 				m.Write()
-				m.AddEvents(account.MaxRecent - 1)
+				m.AddEvents(account.MaxRecentEvents - 1)
 			}, func(m *mounttest.Mount) {
 				done = flusher.do(m)
 			}, func(m *mounttest.Mount, point string) {

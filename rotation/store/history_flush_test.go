@@ -46,7 +46,7 @@ func TestNoEventIsLostWhenWriteFails(t *testing.T) {
 			for _, made := range []bool{false, true} {
 				m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 				m.Write()
-				m.AddEvents(account.MaxRecent - 1)
+				m.AddEvents(account.MaxRecentEvents - 1)
 
 				disk := m.WrapStorage(nil)
 				failed := 0
@@ -84,7 +84,7 @@ func TestHistoryOfNewerVersionIsNotOverwritten(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.AddEvents(2*account.MaxRecent - 1)
+	m.AddEvents(2*account.MaxRecentEvents - 1)
 	history := m.Entry("history/gl")
 	history["storage_version"] = 5
 	m.PutEntry("history/gl", history)
@@ -100,7 +100,7 @@ func TestHistoryOfNewerVersionIsNotOverwritten(t *testing.T) {
 	history["storage_version"] = 1
 	m.PutEntry("history/gl", history)
 	m.AddEvents(1)
-	if events := m.ConsistentEvents("once it can be read"); len(events) != 2*account.MaxRecent+1 {
+	if events := m.ConsistentEvents("once it can be read"); len(events) != 2*account.MaxRecentEvents+1 {
 		t.Errorf("the events are %v", events)
 	}
 }

@@ -62,8 +62,8 @@ func TestChangeWritesRecordOnce(t *testing.T) {
 		}
 	}
 
-	m.AddEvents(account.MaxRecent - 3)
-	if got := log.takeEventOps(); !maps.Equal(got, map[string]int{"put record": account.MaxRecent - 3}) {
+	m.AddEvents(account.MaxRecentEvents - 3)
+	if got := log.takeEventOps(); !maps.Equal(got, map[string]int{"put record": account.MaxRecentEvents - 3}) {
 		t.Errorf("until the record is full: %v", got)
 	}
 
@@ -117,7 +117,7 @@ func TestRecordHoldsBoundedRecentEvents(t *testing.T) {
 		kept, _ := entry["events"].([]any)
 		size, err := json.Marshal(kept)
 		mounttest.Must(t, err)
-		if len(kept) > account.MaxRecent || len(size) > 200*account.MaxRecent {
+		if len(kept) > account.MaxRecentEvents || len(size) > 200*account.MaxRecentEvents {
 			t.Errorf("the record holds %d events in %d bytes", len(kept), len(size))
 		}
 	}
@@ -127,14 +127,14 @@ func TestUneventfulCheckFlushesFullRecord(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.AddEvents(account.MaxRecent - 1)
+	m.AddEvents(account.MaxRecentEvents - 1)
 	m.Check() // flushes the record, so that a later rotation does not have to
 	if _, kept := m.Entry("record/gl")["events"]; kept {
 		t.Errorf("the record is still full: %v", m.Entry("record/gl"))
 	}
 
 	m.Restart()
-	if events := m.ConsistentEvents("moved"); len(events) != account.MaxRecent {
+	if events := m.ConsistentEvents("moved"); len(events) != account.MaxRecentEvents {
 		t.Errorf("the events are %v", events)
 	}
 }
@@ -143,7 +143,7 @@ func TestReadDuringFlushReturnsEachEventOnce(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.AddEvents(account.MaxRecent - 1)
+	m.AddEvents(account.MaxRecentEvents - 1)
 	storage := m.WrapStorage(nil)
 	m.Read("report")
 
@@ -162,7 +162,7 @@ func TestReadDuringFlushReturnsEachEventOnce(t *testing.T) {
 			t.Errorf("the events are %v", events)
 		}
 	}
-	if len(events) < account.MaxRecent || !moved {
+	if len(events) < account.MaxRecentEvents || !moved {
 		t.Errorf("the events are %v", events)
 	}
 	m.ConsistentEvents("after it")
@@ -176,12 +176,12 @@ func TestEventsOfAnotherProcessAreKept(t *testing.T) {
 	m.AddEvents(2)
 	asleep := m.Backend
 	m.Restart()
-	m.AddEvents(account.MaxRecent + 1)
+	m.AddEvents(account.MaxRecentEvents + 1)
 	m.Backend = asleep
 	m.Check()
 	m.AddEvents(1)
 
-	if events := m.ConsistentEvents("awake"); len(events) != account.MaxRecent+5 {
+	if events := m.ConsistentEvents("awake"); len(events) != account.MaxRecentEvents+5 {
 		t.Errorf("the events are %v", events)
 	}
 }
@@ -190,7 +190,7 @@ func TestRotationKeepsEarlierEvents(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
-		for n := 2; n <= account.MaxRecent+3; n++ {
+		for n := 2; n <= account.MaxRecentEvents+3; n++ {
 			m.Put("rotate/gl", nil)
 			if events := m.ConsistentEvents("rotated"); len(events) != n || events[n-1]["kind"] != "rotation" {
 				t.Fatalf("after %d events are told %v", n, events)

@@ -14,7 +14,7 @@ import (
 
 func TestOldHistoryLayoutIsRead(t *testing.T) {
 	t.Parallel()
-	for _, count := range []int{1, 5, account.MaxRecent + 2, 2*account.MaxRecent + 3} {
+	for _, count := range []int{1, 5, account.MaxRecentEvents + 2, 2*account.MaxRecentEvents + 3} {
 		m := mounttest.NewMount(t)
 		m.Write()
 		m.AddEvents(count - 1)
@@ -24,7 +24,7 @@ func TestOldHistoryLayoutIsRead(t *testing.T) {
 			t.Errorf("%d: the events are %v, not %v", count, events, before)
 		}
 
-		for more := 1; more <= account.MaxRecent+2; more++ {
+		for more := 1; more <= account.MaxRecentEvents+2; more++ {
 			m.AddEvents(1)
 			if events := m.ConsistentEvents("and more"); len(events) != count+more || !reflect.DeepEqual(events[:count], before) {
 				t.Fatalf("%d and %d more: the events are %v", count, more, events)
@@ -55,8 +55,8 @@ func TestUnfinishedEventOfOldLayoutIsReplaced(t *testing.T) {
 
 	m.Restart()
 	m.Patch("integrations/gl", map[string]any{"password": "Second-Horse-9"})
-	m.AddEvents(account.MaxRecent) // moves the events into the history, which still holds the unfinished one
-	if events := m.ConsistentEvents("moved"); len(events) != 6+account.MaxRecent || events[4]["to_state"] != "rejected" {
+	m.AddEvents(account.MaxRecentEvents) // moves the events into the history, which still holds the unfinished one
+	if events := m.ConsistentEvents("moved"); len(events) != 6+account.MaxRecentEvents || events[4]["to_state"] != "rejected" {
 		t.Errorf("the events are %v", events)
 	}
 }
@@ -65,15 +65,15 @@ func TestCorruptRecordRestartsHistory(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.AddEvents(account.MaxRecent + 1)
+	m.AddEvents(account.MaxRecentEvents + 1)
 	m.Corrupt("record/gl")
 	m.Check()
 	if events := m.ConsistentEvents("made anew"); len(events) != 2 || events[0]["from_state"] != nil || events[1]["to_state"] != "ok" {
 		t.Errorf("the events are %v", events)
 	}
 
-	m.AddEvents(account.MaxRecent)
-	if events := m.ConsistentEvents("moved"); len(events) != 2+account.MaxRecent {
+	m.AddEvents(account.MaxRecentEvents)
+	if events := m.ConsistentEvents("moved"); len(events) != 2+account.MaxRecentEvents {
 		t.Errorf("the events are %v", events)
 	}
 }
@@ -82,15 +82,15 @@ func TestCorruptHistoryKeepsRecentEvents(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.AddEvents(account.MaxRecent + 1)
+	m.AddEvents(account.MaxRecentEvents + 1)
 	m.PutEntry("history/gl", map[string]any{"history": 7})
 	m.Restart()
-	if events := m.Events(); len(events) != 2 || events[0]["seq"] != int64(account.MaxRecent+1) {
+	if events := m.Events(); len(events) != 2 || events[0]["seq"] != int64(account.MaxRecentEvents+1) {
 		t.Errorf("the events are %v", events)
 	}
 
-	m.AddEvents(account.MaxRecent)
-	if events := m.Events(); len(events) != account.MaxRecent+2 || events[0]["seq"] != int64(account.MaxRecent+1) {
+	m.AddEvents(account.MaxRecentEvents)
+	if events := m.Events(); len(events) != account.MaxRecentEvents+2 || events[0]["seq"] != int64(account.MaxRecentEvents+1) {
 		t.Errorf("the events are %v", events)
 	}
 }
@@ -100,7 +100,7 @@ func TestCreateAfterInterruptedDeleteHasNoOldEvents(t *testing.T) {
 	for n := 4; n <= 5; n++ { // the writes are: the password's age, audit event, integration, record, history
 		m := mounttest.NewMount(t)
 		m.Write()
-		m.AddEvents(account.MaxRecent + 2)
+		m.AddEvents(account.MaxRecentEvents + 2)
 		healthy := m.Storage
 		m.WrapStorage((&mounttest.FailNth{N: n}).Hook)
 		if _, err := m.Do(logical.DeleteOperation, "integrations/gl", nil); err == nil {
@@ -114,8 +114,8 @@ func TestCreateAfterInterruptedDeleteHasNoOldEvents(t *testing.T) {
 
 		m.Storage = healthy
 		m.Restart()
-		m.AddEvents(account.MaxRecent)
-		if events := m.ConsistentEvents("moved"); len(events) != 1+account.MaxRecent {
+		m.AddEvents(account.MaxRecentEvents)
+		if events := m.ConsistentEvents("moved"); len(events) != 1+account.MaxRecentEvents {
 			t.Errorf("the events are %v", events)
 		}
 	}

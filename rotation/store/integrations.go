@@ -68,7 +68,7 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 
 	credential := StoredLogin{Endpoint: s.cache.PodEndpoint(entry)}
 	credential.Login = oracle.Login{Username: passwords.Username, Password: passwords.Password.Value}
-	credential.Fingerprint, err = s.fingerprints.of(ctx, snapshot.Integration.Account(), passwords.Password.Value)
+	credential.Fingerprint, err = s.fingerprints.fingerprint(ctx, snapshot.Integration.Account(), passwords.Password.Value)
 	return snapshot, credential, err
 }
 
@@ -89,7 +89,7 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 		accepted := !change.AcceptedAt.IsZero()
 		if accepted {
 			var err error
-			if stored, err = s.noteLogin(ctx, tx, name, checked, stored, change.AcceptedAt); err != nil {
+			if stored, err = s.markPasswordVerified(ctx, tx, name, checked, stored, change.AcceptedAt); err != nil {
 				return err
 			}
 		}
@@ -118,8 +118,8 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 		}
 
 		after.Record.Reported = account.StateAfter(before, after, change.At)
-		if change.Always {
-			after.Record.Reported = after.Record.Reported.Counted(before, change.At)
+		if change.ForceEvent {
+			after.Record.Reported = after.Record.Reported.WithForcedEvent(before, change.At)
 		}
 		if err := tx.PutRecords(ctx, before, after, change); err != nil {
 			return err
@@ -127,7 +127,7 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 
 		// The pod has accepted a password, which changes the status of integrations that report the end of password logins there.
 		if accepted {
-			for _, other := range s.cache.endedAt(stored.Entry.ServerURL) {
+			for _, other := range s.cache.integrationsWithLoginsEnded(stored.Entry.ServerURL) {
 				tx.changed = append(tx.changed, IntegrationRef(other))
 			}
 		}
@@ -144,7 +144,7 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.Lo
 		}
 
 		now := clock.Now()
-		after := account.CheckDue(before, change, now)
+		after := account.WithCheckDueNow(before, change, now)
 		after.Record.Reported = account.StateAfter(before, after, now)
 
 		return tx.PutRecords(ctx, before, after, account.RecordUpdate{
@@ -155,13 +155,13 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.Lo
 	})
 }
 
-// noteLogin marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is kept in
-// PasswordsEntry.Previous only if it was verified.
-func (s *Store) noteLogin(
+// markPasswordVerified marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is kept in
+// PasswordsEntry.PreviousPassword only if it was verified.
+func (s *Store) markPasswordVerified(
 	ctx context.Context, tx *EntryWriter, name string, checked account.Snapshot, stored CachedIntegration, at time.Time,
 ) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(checked.Integration)
-	if passwords == nil || (passwords.verifiedAlready(at) && !s.lacksDirectoryDate(&stored.Entry, passwords)) {
+	if passwords == nil || (passwords.verifiedAlready(at) && !s.ageNeedsDirectoryDate(&stored.Entry, passwords)) {
 		return stored, nil
 	}
 
@@ -175,10 +175,10 @@ func (s *Store) noteLogin(
 		return stored, nil
 	}
 
-	*passwords = passwords.loggedIn(at)
+	*passwords = passwords.afterAcceptedLogin(at)
 	entry.Revision++
 	err = tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
-	stored.Entry = entry.withoutPassword()
+	stored.Entry = entry.withoutSecretsOrAudit()
 	return stored, err
 }
 
@@ -218,7 +218,7 @@ func (s *Store) DeleteLedger(ctx context.Context, user account.ID) error {
 func (s *Store) writeLedger(ctx context.Context, user account.ID, ledger lockout.Ledger, value versioned) error {
 	return s.update(ctx, func(tx *EntryWriter) error {
 		key := ledgerKey(user)
-		err := tx.write(ctx, ParseLabel(key), key, value)
+		err := tx.putOrDeleteKey(ctx, ParseLabel(key), key, value)
 		if err == nil && !reflect.DeepEqual(s.cache.LedgerOf(user), ledger) {
 			tx.publish(setLedger(user, ledger))
 		}

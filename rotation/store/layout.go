@@ -16,12 +16,12 @@ import (
 
 // The versions of the storage format. Each entry is written with the lowest version possible, so that earlier releases can read it.
 const (
-	passwordVersion = 1
-	tokenVersion    = 2 // signers, and integrations that have one
-	switchVersion   = 3 // entries with disabled=true or auto_rotate=false, which earlier releases would ignore
-	clientVersion   = 4 // integrations with a client secret, for which earlier releases would look for a signer
+	passwordStorageVersion     = 1
+	signerStorageVersion       = 2 // signers, and integrations that have one
+	disableFlagsStorageVersion = 3 // entries with disabled=true or auto_rotate=false, which earlier releases would ignore
+	clientSecretStorageVersion = 4 // integrations with a client secret, for which earlier releases would look for a signer
 
-	storageVersion = clientVersion // the highest format that this release opens
+	maxStorageVersion = clientSecretStorageVersion // the highest format that this release opens
 )
 
 // Every key of the mount's storage.
@@ -40,7 +40,7 @@ const (
 	auditPrefix           = "audit/"
 	auditSinceKey         = "audit_since"
 	formerPasswordPrefix  = "former_password/" // the ages of passwords that are no longer stored, by fingerprint
-	fingerprintKey        = "fingerprint_key"
+	fingerprintSaltPath   = "fingerprint_key"
 	probeKey              = "probe" // written and deleted to test whether storage accepts writes again
 )
 
@@ -124,14 +124,14 @@ type IntegrationEntry struct {
 	RetiredStandby string               `json:"retired_standby,omitempty"`
 	// The next fields describe an integration without a password. Invalidation is the last reset of its user. Invalidated is set if
 	// nothing was then left to do for any user; earlier releases set it without a proof, and stored no Invalidation. Forgotten is set if
-	// an operator has released the user. LoginsEnded is when the password was removed, if Oracle had ended password logins by then.
-	Invalidation account.Invalidation `json:"invalidation,omitzero"`
-	Invalidated  bool                 `json:"password_invalidated,omitempty"`
-	Forgotten    bool                 `json:"password_forgotten,omitempty"`
-	LoginsEnded  time.Time            `json:"logins_ended,omitzero"`
-	// StrictAddress makes the engine refuse tokens unless ServerURL is the signer's pod or a host that the signer lists exactly. It is set
+	// an operator has released the user. RetiredAfterLoginsEndedAt is when the password was removed, if Oracle had ended password logins by then.
+	Invalidation              account.Invalidation `json:"invalidation,omitzero"`
+	OldPasswordsInvalidated   bool                 `json:"password_invalidated,omitempty"`
+	UserForgottenByOperator   bool                 `json:"password_forgotten,omitempty"`
+	RetiredAfterLoginsEndedAt time.Time            `json:"logins_ended,omitzero"`
+	// EnforcesSignerPod makes the engine refuse tokens unless ServerURL is the signer's pod or a host that the signer lists exactly. It is set
 	// when a write adds a signer or changes the user or URL. It is false in entries from earlier releases, so they keep working.
-	StrictAddress bool `json:"strict_address,omitempty"`
+	EnforcesSignerPod bool `json:"strict_address,omitempty"`
 	// Revision counts the writes of this entry, to detect concurrent ones.
 	Revision int64 `json:"writes"`
 }
@@ -153,22 +153,22 @@ type recordEntry struct {
 	TokenRead  time.Time       `json:"token_read,omitzero"`
 	ReadsSince time.Time       `json:"reads_since,omitzero"` // when the recording of readers began
 	Roles      account.Roles   `json:"roles,omitzero"`
-	// Events holds the latest history events. They are kept here so that one write stores both the events and their sequence counter,
+	// RecentEvents holds the latest history events. They are kept here so that one write stores both the events and their sequence counter,
 	// Record.Reported.Seq. Earlier releases stored all events in historyEntry.
-	Events []account.Event `json:"events,omitempty"`
+	RecentEvents []account.Event `json:"events,omitempty"`
 }
 
 func (e recordEntry) results() checkResults {
-	recent := account.History{IntegrationID: e.Record.Subject.IntegrationID, Events: e.Events}
+	recent := account.History{IntegrationID: e.Record.Subject.IntegrationID, Events: e.RecentEvents}
 	return checkResults{
-		Record:     e.Record,
-		other:      e.Standby,
-		Token:      e.Token,
-		readers:    e.Readers,
-		tokenRead:  e.TokenRead,
-		Recent:     recent,
-		ReadsSince: e.ReadsSince,
-		Roles:      e.Roles,
+		Record:        e.Record,
+		standbyRecord: e.Standby,
+		TokenRecord:   e.Token,
+		readers:       e.Readers,
+		tokenRead:     e.TokenRead,
+		Recent:        recent,
+		ReadsSince:    e.ReadsSince,
+		Roles:         e.Roles,
 	}
 }
 
@@ -202,8 +202,8 @@ type ledgerEntry struct {
 	Ledger  lockout.Ledger `json:"ledger"`
 }
 
-// withoutPassword returns the entry without secrets and audit events, for the cache.
-func (e IntegrationEntry) withoutPassword() IntegrationEntry {
+// withoutSecretsOrAudit returns the entry without secrets and audit events, for the cache.
+func (e IntegrationEntry) withoutSecretsOrAudit() IntegrationEntry {
 	e.PasswordsEntry = e.withoutSecrets()
 	if e.Standby != nil {
 		standby := e.Standby.withoutSecrets()
@@ -223,13 +223,13 @@ func (e IntegrationEntry) withoutPassword() IntegrationEntry {
 func (e *IntegrationEntry) minVersion() int {
 	switch {
 	case e.Client != nil:
-		return clientVersion
+		return clientSecretStorageVersion
 	case e.Disabled || e.NoAutoRotate:
-		return switchVersion
+		return disableFlagsStorageVersion
 	case e.Signer != "" || e.NoPassword:
-		return tokenVersion
+		return signerStorageVersion
 	}
-	return passwordVersion
+	return passwordStorageVersion
 }
 
 // Login returns the stored user name and password.
@@ -296,16 +296,16 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration.AgeAssumed = e.Standby.PasswordSetSource == SetAssumed
 	integration.BecameCurrent = e.Standby.PasswordSetTime
 	integration.Disabled = false
-	integration.Rotation.Standby = true
+	integration.Rotation.IsStandbyAccount = true
 	integration.Rotation.Candidates = e.Standby.CandidateCount()
-	integration.Rotation.LoggedIn = e.Standby.LoggedIn
-	integration.Rotation.Own = e.Standby.Own
-	integration.Rotation.Previous = !e.Standby.Previous.IsZero()
+	integration.Rotation.StoredPasswordWorked = e.Standby.StoredPasswordWorked
+	integration.Rotation.PasswordGenerated = e.Standby.PasswordGenerated
+	integration.Rotation.HasPreviousPassword = !e.Standby.PreviousPassword.IsZero()
 	return integration
 }
 
 // Method returns how the engine can set the password.
-func (e IntegrationEntry) Method() account.Method {
+func (e IntegrationEntry) Method() account.RotationMethod {
 	switch {
 	case e.Directory != "":
 		return account.MethodDirectory
@@ -325,9 +325,9 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 	state.Method = e.Method()
 	state.Pair = e.Standby != nil
 	state.Candidates = e.CandidateCount()
-	state.LoggedIn = e.LoggedIn
-	state.Own = e.Own
-	state.Previous = !e.Previous.IsZero()
+	state.StoredPasswordWorked = e.StoredPasswordWorked
+	state.PasswordGenerated = e.PasswordGenerated
+	state.HasPreviousPassword = !e.PreviousPassword.IsZero()
 	return state
 }
 
@@ -356,5 +356,5 @@ func ledgerKey(user account.ID) string {
 
 // SealWrapped returns the storage keys and prefixes that hold secrets.
 func SealWrapped() []string {
-	return []string{integrationPrefix, directoryPrefix, signerPrefix, fingerprintKey}
+	return []string{integrationPrefix, directoryPrefix, signerPrefix, fingerprintSaltPath}
 }

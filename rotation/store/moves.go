@@ -18,12 +18,12 @@ import (
 // remembers the target of a permission that has ended.
 const MoveLifetime = 7 * account.Day
 
-// A Move is an administrator's permission to change a pod's URL or CA certificate while still using the stored passwords. It is stored
+// A MoveApproval is an administrator's permission to change a pod's URL or CA certificate while still using the stored passwords. It is stored
 // under move/NAME:
 //
 //	{"storage_version": 1, "id": "P2XA", "server_url": "https://pod.example", "new_server_url": "https://new.example",
 //	 "expiry_time": "2027-01-04T09:00:00Z"}
-type Move struct {
+type MoveApproval struct {
 	header
 	Name    string    `json:"-"`
 	ID      string    `json:"id"` // new with each write
@@ -34,7 +34,7 @@ type Move struct {
 }
 
 // Target returns an entry's endpoint after the move, and whether the move changes it.
-func (m Move) Target(entry Entry) (target Endpoint, changed bool) {
+func (m MoveApproval) Target(entry Entry) (target Endpoint, changed bool) {
 	target = entry.Endpoint()
 	_, isIntegration := entry.(IntegrationEntry)
 	if directory, _ := entry.(DirectoryEntry); target.URL != m.From || (!isIntegration && directory.Kind != oracle.FusionDirectory) {
@@ -47,8 +47,8 @@ func (m Move) Target(entry Entry) (target Endpoint, changed bool) {
 	return target, target != entry.Endpoint()
 }
 
-// CA describes the move's certificate authority: its fingerprints, "none" if the move removes it, or "unchanged".
-func (m Move) CA() string {
+// CAFingerprintText describes the move's certificate authority: its fingerprints, "none" if the move removes it, or "unchanged".
+func (m MoveApproval) CAFingerprintText() string {
 	if m.CACert == nil {
 		return "unchanged"
 	}
@@ -56,12 +56,12 @@ func (m Move) CA() string {
 }
 
 // auditValues returns what every event about the move shows.
-func (m Move) auditValues() map[string]string {
-	return map[string]string{"server_url": m.From, "new_server_url": m.To, "new_ca_fingerprint": m.CA()}
+func (m MoveApproval) auditValues() map[string]string {
+	return map[string]string{"server_url": m.From, "new_server_url": m.To, "new_ca_fingerprint": m.CAFingerprintText()}
 }
 
-// Move reads a move from storage. Moves are rare, so they are not cached.
-func (s *Store) Move(ctx context.Context, name string) (move Move, err error) {
+// LoadMove reads a move from storage. Moves are rare, so they are not cached.
+func (s *Store) LoadMove(ctx context.Context, name string) (move MoveApproval, err error) {
 	err = s.read(ctx, Reference{kindMove, name}, &move, usererror.UnknownMove)
 	move.Name = name
 	return move, err
@@ -71,10 +71,10 @@ func (s *Store) Move(ctx context.Context, name string) (move Move, err error) {
 func (s *Store) MoveNames(ctx context.Context) ([]string, error) { return s.disk.list(ctx, movePrefix) }
 
 // SetMove stores a move, or deletes it if move is nil.
-func (s *Store) SetMove(ctx context.Context, name string, move *Move) error {
+func (s *Store) SetMove(ctx context.Context, name string, move *MoveApproval) error {
 	ref := Reference{kindMove, name}
 	return s.Update(ctx, ref, func(tx *EntryWriter) error {
-		if err := tx.rememberTarget(ctx, name); err != nil {
+		if err := tx.saveFormerMoveTarget(ctx, name); err != nil {
 			return err
 		}
 		if move == nil {
@@ -86,70 +86,72 @@ func (s *Store) SetMove(ctx context.Context, name string, move *Move) error {
 
 func noEdit(*Cache) []Reference { return nil }
 
-// A formerTarget is what a move permitted before it was rewritten or deleted.
-type formerTarget struct {
-	To    string    `json:"new_server_url"`
-	CA    string    `json:"new_ca_fingerprint"`
-	Ended time.Time `json:"end_time"`
+// A formerMoveTarget is what a move permitted before it was rewritten or deleted.
+type formerMoveTarget struct {
+	NewServerURL      string    `json:"new_server_url"`
+	CAFingerprintText string    `json:"new_ca_fingerprint"`
+	ApprovalEndedAt   time.Time `json:"end_time"`
 }
 
-// A formerTargetsEntry is stored under move_target/NAME:
+// A formerMoveTargetsEntry is stored under move_target/NAME:
 //
 //	{"storage_version": 1, "targets": [{"new_server_url": "https://new.example", "end_time": "2027-01-04T09:00:00Z"}]}
-type formerTargetsEntry struct {
+type formerMoveTargetsEntry struct {
 	header
-	Targets []formerTarget `json:"targets"`
+	Targets []formerMoveTarget `json:"targets"`
 }
 
-// formerTargets returns the targets that a name has lost within MoveLifetime. A damaged entry counts as one unknown target.
-func (s *Store) formerTargets(ctx context.Context, name string) ([]formerTarget, error) {
-	var entry formerTargetsEntry
+// formerMoveTargets returns the targets that a name has lost within MoveLifetime. A damaged entry counts as one unknown target.
+func (s *Store) formerMoveTargets(ctx context.Context, name string) ([]formerMoveTarget, error) {
+	var entry formerMoveTargetsEntry
 	_, err := s.disk.get(ctx, formerTargetPrefix+name, &entry)
 	if errors.Is(err, ErrDamaged) {
-		return []formerTarget{{Ended: clock.Now()}}, nil
+		return []formerMoveTarget{{ApprovalEndedAt: clock.Now()}}, nil
 	}
-	return slices.DeleteFunc(entry.Targets, func(t formerTarget) bool { return time.Since(t.Ended) > MoveLifetime }), err
+	return slices.DeleteFunc(entry.Targets, func(t formerMoveTarget) bool { return time.Since(t.ApprovalEndedAt) > MoveLifetime }), err
 }
 
-// rememberTarget adds the target of the stored move to the former targets of its name. Call it before the move changes.
-func (tx *EntryWriter) rememberTarget(ctx context.Context, name string) error {
+// saveFormerMoveTarget adds the target of the stored move to the former targets of its name. Call it before the move changes.
+func (tx *EntryWriter) saveFormerMoveTarget(ctx context.Context, name string) error {
 	s := tx.store
-	var old Move
+	var old MoveApproval
 	if found, err := s.disk.get(ctx, movePrefix+name, &old); StorageFailed(err) || (err == nil && !found) {
 		return err
 	}
 
-	targets, err := s.formerTargets(ctx, name)
+	targets, err := s.formerMoveTargets(ctx, name)
 	if err != nil {
 		return err
 	}
 
-	target := formerTarget{
-		To:    old.To,
-		CA:    old.CA(),
-		Ended: clock.Earlier(cmp.Or(old.Expires, clock.Now()), clock.Now()),
+	target := formerMoveTarget{
+		NewServerURL:      old.To,
+		CAFingerprintText: old.CAFingerprintText(),
+		ApprovalEndedAt:   clock.Earlier(cmp.Or(old.Expires, clock.Now()), clock.Now()),
 	}
 
-	targets = slices.DeleteFunc(targets, func(t formerTarget) bool { return t.To == target.To && t.CA == target.CA })
-	return tx.write(ctx, Reference{kindMove, name}, formerTargetPrefix+name, &formerTargetsEntry{Targets: append(targets, target)})
+	targets = slices.DeleteFunc(targets, func(t formerMoveTarget) bool {
+		return t.NewServerURL == target.NewServerURL && t.CAFingerprintText == target.CAFingerprintText
+	})
+	return tx.putOrDeleteKey(ctx, Reference{kindMove, name}, formerTargetPrefix+name, &formerMoveTargetsEntry{Targets: append(targets, target)})
 }
 
-// TargetChanges tell how a move differs from what its name has permitted within MoveLifetime, which an operator may have seen instead.
-type TargetChanges struct {
-	Any    bool // another address or certificate authority was permitted
-	OnlyCA bool // the same address was permitted without the move's certificates, so the address does not identify the target
+// FormerMoveTargetDiff tell how a move differs from what its name has permitted within MoveLifetime, which an operator may have seen instead.
+type FormerMoveTargetDiff struct {
+	URLOrCADiffers bool // another address or certificate authority was permitted
+	OnlyCADiffers  bool // the same address was permitted without the move's certificates, so the address does not identify the target
 }
 
-// TargetChanges compares a move with the former targets of its name.
-func (s *Store) TargetChanges(ctx context.Context, move Move) (changes TargetChanges, err error) {
-	targets, err := s.formerTargets(ctx, move.Name)
+// DiffFormerMoveTargets compares a move with the former targets of its name.
+func (s *Store) DiffFormerMoveTargets(ctx context.Context, move MoveApproval) (changes FormerMoveTargetDiff, err error) {
+	targets, err := s.formerMoveTargets(ctx, move.Name)
 	addsTrust := move.CACert != nil && *move.CACert != ""
 	for _, former := range targets {
-		otherCA := former.CA != move.CA()
-		changes.Any = changes.Any || otherCA || former.To != move.To
-		sameURL := cmp.Or(former.To, move.To) == move.To
+		otherCA := former.CAFingerprintText != move.CAFingerprintText()
+		changes.URLOrCADiffers = changes.URLOrCADiffers || otherCA || former.NewServerURL != move.To
+		sameURL := cmp.Or(former.NewServerURL, move.To) == move.To
 		if sameURL && otherCA && addsTrust {
-			changes.OnlyCA = true
+			changes.OnlyCADiffers = true
 		}
 	}
 
@@ -159,12 +161,12 @@ func (s *Store) TargetChanges(ctx context.Context, move Move) (changes TargetCha
 // AuditMove records that the users of an entry are about to be moved. The caller must send nothing to the new address if that fails, and
 // must otherwise call finish with the error of the move.
 func (s *Store) AuditMove(
-	ctx context.Context, move Move, ref Reference, logins []Login,
+	ctx context.Context, move MoveApproval, ref Reference, logins []LoginWithFieldNames,
 ) (finish func(context.Context, error) error, err error) {
 	events := make([]account.AuditEvent, len(logins))
 	for i, login := range logins {
 		attempt := account.AuditEvent{Kind: account.AuditMove, Result: account.ResultRequested, Account: login.Username}
-		events[i] = s.newEvent(ctx, Reference{kindMove, move.Name}, &move, attempt)
+		events[i] = s.newAuditEvent(ctx, Reference{kindMove, move.Name}, &move, attempt)
 		events[i].Values[ref.Noun()] = ref.Name
 	}
 
@@ -176,6 +178,6 @@ func (s *Store) AuditMove(
 				events[i].Values["error"] = cmp.Or(string(usererror.CodeOf(moveErr)), "internal")
 			}
 		}
-		return s.copyEvents(ctx, events...)
-	}, s.copyEvents(ctx, events...)
+		return s.storeAuditEvents(ctx, events...)
+	}, s.storeAuditEvents(ctx, events...)
 }

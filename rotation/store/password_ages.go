@@ -14,8 +14,8 @@ import (
 // For the audit, a password is at least as old as the time for which Vault has held it. No write resets that time: not
 // a new date, a new address, a swap of a pair, or deleting the integration and creating it again.
 //
-// So each stored password has an account.AuditAge, which only carryAges sets. The age follows the password, which is
-// recognised by its text and its user name. On each write of an integration, carryAges looks for every password in these
+// So each stored password has an account.AuditAge, which only assignPasswordAges sets. The age follows the password, which is
+// recognised by its text and its user name. On each write of an integration, assignPasswordAges looks for every password in these
 // places, and takes the first age that it finds:
 //
 //  1. the entry that the write replaces
@@ -31,9 +31,9 @@ type agedPassword struct {
 	age account.AuditAge
 }
 
-// carryAges sets the age of each password in next, which is about to replace old. It returns the passwords that leave the
+// assignPasswordAges sets the age of each password in next, which is about to replace old. It returns the passwords that leave the
 // integration with this write. For a deletion, next is empty.
-func (s *Store) carryAges(ctx context.Context, name string, old, next *IntegrationEntry) ([]account.FormerPassword, error) {
+func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *IntegrationEntry) ([]account.FormerPassword, error) {
 	oldPasswords := s.agedPasswords(name, old)
 	if next.Standby != nil {
 		next.Standby = new(*next.Standby) // the caller may share it with old
@@ -44,7 +44,7 @@ func (s *Store) carryAges(ctx context.Context, name string, old, next *Integrati
 		return nil, err
 	}
 
-	leavingSecret, err := s.carrySecretAge(ctx, name, old, next)
+	leavingSecret, err := s.updateClientSecretAge(ctx, name, old, next)
 	if err != nil {
 		return nil, err
 	}
@@ -52,23 +52,23 @@ func (s *Store) carryAges(ctx context.Context, name string, old, next *Integrati
 	now := clock.Now()
 	for _, p := range next.passwords() {
 		if p.Password.IsZero() {
-			p.Age = ageWithoutPassword(p, oldPasswords, next.Retired())
+			p.Age = ageWithoutPassword(p, oldPasswords, next.PasswordRetired())
 			continue
 		}
 
 		age, kept := ageAmong(oldPasswords, p)
 		if !kept {
-			if age, err = s.ageFromElsewhere(ctx, name, old, p); err != nil {
+			if age, err = s.ageOfIncomingPassword(ctx, name, old, p); err != nil {
 				return nil, err
 			}
 		}
-		if age.HeldSince.IsZero() {
-			age.HeldSince = now
+		if age.FirstStoredAt.IsZero() {
+			age.FirstStoredAt = now
 		}
 
 		// The write may state a date, and the login that verified it may have shown one.
 		age = age.WithDate(p.PasswordSetTime, p.PasswordSetSource, now)
-		p.Age = age.WithDirectoryDate(s.dateAtLastLogin(ctx, next.ServerURL, p))
+		p.Age = age.WithDirectoryDate(s.passwordDateAtLogin(ctx, next.ServerURL, p))
 	}
 	return append(leaving, leavingSecret...), nil
 }
@@ -86,7 +86,7 @@ func (s *Store) agedPasswords(name string, entry *IntegrationEntry) []agedPasswo
 	for _, p := range entry.passwords() {
 		// If a password has never logged in, the directory's date may be another password's, so it must not be stored.
 		age := entry.ageOf(p)
-		if p.LoggedIn {
+		if p.StoredPasswordWorked {
 			age = entry.observedAgeOf(p, entry.snapshotOf(p, snapshot))
 		}
 		aged = append(aged, agedPassword{p, age})
@@ -125,23 +125,23 @@ func ageAmong(old []agedPassword, p *PasswordsEntry) (account.AuditAge, bool) {
 // ever held a password.
 func ageWithoutPassword(p *PasswordsEntry, old []agedPassword, retired bool) account.AuditAge {
 	for _, o := range old {
-		if o.anyPod() == p.anyPod() {
+		if o.userIDWithoutPod() == p.userIDWithoutPod() {
 			return o.age // a retired password keeps ageing in Oracle
 		}
 	}
-	return account.AuditAge{Gone: retired} // the retired password was another user's
+	return account.AuditAge{NoValidPassword: retired} // the retired password was another user's
 }
 
-// ageFromElsewhere returns the age of a password that enters the named integration, whose stored entry is old. The age is
+// ageOfIncomingPassword returns the age of a password that enters the named integration, whose stored entry is old. The age is
 // zero unless another integration holds the password, or Vault has held it before.
-func (s *Store) ageFromElsewhere(ctx context.Context, name string, old *IntegrationEntry, p *PasswordsEntry) (account.AuditAge, error) {
+func (s *Store) ageOfIncomingPassword(ctx context.Context, name string, old *IntegrationEntry, p *PasswordsEntry) (account.AuditAge, error) {
 	rotation := old.Rotation.Progress
-	justGenerated := p.Own && rotation != nil && rotation.Password.Equal(p.Password)
+	justGenerated := p.PasswordGenerated && rotation != nil && rotation.Password.Equal(p.Password)
 	if justGenerated {
 		return account.AuditAge{}, nil
 	}
 
-	for _, owner := range ownersOnAnyPod(s.cache, p.anyPod(), name) {
+	for _, owner := range ownersOnAnyPod(s.cache, p.userIDWithoutPod(), name) {
 		other, err := s.Integration(ctx, owner)
 		if StorageFailed(err) {
 			return account.AuditAge{}, err
@@ -162,10 +162,10 @@ func (s *Store) ageFromElsewhere(ctx context.Context, name string, old *Integrat
 // KnownAge returns the audit's age of a password that a write brings into the named integration, or zero if Vault has never held it.
 // After a crash, only the stored entry old may know that the password has left.
 func (s *Store) KnownAge(ctx context.Context, name string, old IntegrationEntry, p PasswordsEntry) (account.AuditAge, error) {
-	if found, err := s.HasFingerprints(ctx); !found { // a write that is refused later must not create their key
+	if found, err := s.HasFingerprintKey(ctx); !found { // a write that is refused later must not create their key
 		return account.AuditAge{}, err
 	}
-	return s.ageFromElsewhere(ctx, name, &old, &p)
+	return s.ageOfIncomingPassword(ctx, name, &old, &p)
 }
 
 // ownersOnAnyPod returns the integrations, other than the named one, that have this user name on some pod.
@@ -181,37 +181,37 @@ func ownersOnAnyPod(c *Cache, user account.ID, except string) (names []string) {
 	return names
 }
 
-// dateAtLastLogin returns the date that the identity domain showed when Oracle last accepted the password, or zero.
-func (s *Store) dateAtLastLogin(ctx context.Context, serverURL string, p *PasswordsEntry) time.Time {
+// passwordDateAtLogin returns the date that the identity domain showed when Oracle last accepted the password, or zero.
+func (s *Store) passwordDateAtLogin(ctx context.Context, serverURL string, p *PasswordsEntry) time.Time {
 	user := account.IDOf(p.Username, serverURL)
 	ledger := s.cache.LedgerOf(user)
-	if ledger.AcceptedPasswordSet.IsZero() {
+	if ledger.AcceptedPasswordSetAt.IsZero() {
 		return time.Time{}
 	}
 
 	// The ledger has the date of the password that logged in last, which may be another one.
-	fingerprint, err := s.fingerprints.of(ctx, user, p.Password.Value)
+	fingerprint, err := s.fingerprints.fingerprint(ctx, user, p.Password.Value)
 	if err != nil || fingerprint != ledger.AcceptedPassword {
 		return time.Time{}
 	}
-	return ledger.AcceptedPasswordSet
+	return ledger.AcceptedPasswordSetAt
 }
 
-// lacksDirectoryDate reports whether the login that Oracle just accepted has shown a date that the password's age does not
+// ageNeedsDirectoryDate reports whether the login that Oracle just accepted has shown a date that the password's age does not
 // include yet.
-func (s *Store) lacksDirectoryDate(entry *IntegrationEntry, p *PasswordsEntry) bool {
+func (s *Store) ageNeedsDirectoryDate(entry *IntegrationEntry, p *PasswordsEntry) bool {
 	age := entry.ageOf(p)
 	ledger := s.cache.LedgerOf(account.IDOf(p.Username, entry.ServerURL))
-	return age.WithDirectoryDate(ledger.AcceptedPasswordSet).Source != age.Source
+	return age.WithDirectoryDate(ledger.AcceptedPasswordSetAt).Source != age.Source
 }
 
 // ageOf returns the age of one of the entry's passwords, as far as the entry itself shows it.
 func (e *IntegrationEntry) ageOf(p *PasswordsEntry) account.AuditAge {
-	invalidated := e.Invalidated || e.Invalidation.Result == account.ResultVerified
-	neverHeld := e.NoPassword && !e.Retired()
+	invalidated := e.OldPasswordsInvalidated || e.Invalidation.Result == account.ResultVerified
+	neverHeld := e.NoPassword && !e.PasswordRetired()
 	switch {
-	case invalidated || e.Forgotten:
-		return account.AuditAge{Gone: e.Retired()}
+	case invalidated || e.UserForgottenByOperator:
+		return account.AuditAge{NoValidPassword: e.PasswordRetired()}
 	case p.Age != account.AuditAge{} || neverHeld:
 		return p.Age
 	}
@@ -223,13 +223,13 @@ func (e *IntegrationEntry) estimatedAgeOf(p *PasswordsEntry) account.AuditAge {
 	heldSince := cmp.Or(e.BecameCurrent, e.Modified)
 	switch {
 	case e.NoPassword:
-		return account.AuditAge{HeldSince: heldSince, Source: SetAssumed}
+		return account.AuditAge{FirstStoredAt: heldSince, Source: SetAssumed}
 	case p == e.Standby && p.PasswordSetSource == SetByOperator:
 		heldSince = e.Modified // the last write stored it, or an earlier one
 	case p == e.Standby:
 		heldSince = p.PasswordSetTime // the engine recorded this time itself
 	}
-	return account.AuditAge{HeldSince: heldSince}.WithDate(p.PasswordSetTime, p.PasswordSetSource, e.Modified)
+	return account.AuditAge{FirstStoredAt: heldSince}.WithDate(p.PasswordSetTime, p.PasswordSetSource, e.Modified)
 }
 
 // observedAgeOf is like ageOf, but includes the date that the directory last showed for the password's user. The snapshot
@@ -245,12 +245,12 @@ func (e *IntegrationEntry) observedAgeOf(p *PasswordsEntry, user *account.Snapsh
 	// During a rotation the directory may already show the date of the new password, so use the one from before.
 	rotation := e.Rotation.progress()
 	isRotatingAccount := user.Standby == nil // a single account, or the standby of a pair
-	if isRotatingAccount && !rotation.Served && !rotation.SetBefore.IsZero() {
-		set = rotation.SetBefore
+	if isRotatingAccount && !rotation.NewPasswordServed && !rotation.OldPasswordSetAt.IsZero() {
+		set = rotation.OldPasswordSetAt
 		byDirectory = true
 	}
 
-	if !byDirectory || set.After(age.HeldSince) { // a later date may be that of the next password
+	if !byDirectory || set.After(age.FirstStoredAt) { // a later date may be that of the next password
 		return age
 	}
 	return age.WithDirectoryDate(set)
@@ -272,11 +272,13 @@ func (e *IntegrationEntry) snapshotOf(p *PasswordsEntry, integration *account.Sn
 	return integration
 }
 
-// anyPod returns an ID for the user that omits the pod, so that a password keeps its age when the pod gets another address.
-func (e PasswordsEntry) anyPod() account.ID { return account.IDOf(e.Username, "") }
+// userIDWithoutPod returns an ID for the user that omits the pod, so that a password keeps its age when the pod gets another address.
+func (e PasswordsEntry) userIDWithoutPod() account.ID { return account.IDOf(e.Username, "") }
 
 // SameUser reports whether both entries have the same user name.
-func (e PasswordsEntry) SameUser(other PasswordsEntry) bool { return e.anyPod() == other.anyPod() }
+func (e PasswordsEntry) SameUser(other PasswordsEntry) bool {
+	return e.userIDWithoutPod() == other.userIDWithoutPod()
+}
 
 // samePassword reports whether both entries hold the same password for the same user name.
 func (e PasswordsEntry) samePassword(other *PasswordsEntry) bool {

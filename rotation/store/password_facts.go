@@ -8,28 +8,28 @@ import (
 )
 
 // UserFacts returns what the audit knows about the password of an integration's current user, and then about that of its standby.
-func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.UserFacts {
+func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.UserAuditFacts {
 	if entry.Client != nil {
-		return []account.UserFacts{secretFacts(entry, snapshot)}
+		return []account.UserAuditFacts{secretFacts(entry, snapshot)}
 	}
 
-	var users []account.UserFacts
+	var users []account.UserAuditFacts
 	for _, p := range entry.passwords() {
 		user := entry.snapshotOf(p, &snapshot)
-		rules := cmp.Or(user, &snapshot).Rules()
-		facts := account.UserFacts{
+		rules := cmp.Or(user, &snapshot).ExpiryAndLockRules()
+		facts := account.UserAuditFacts{
 			Username:            p.Username,
 			MaxAgeSeconds:       int64(rules.MaxAge / time.Second),
-			MaxAgeFromDirectory: rules.FromDirectory,
+			MaxAgeFromDirectory: rules.MaxAgeFromDirectory,
 		}
 
 		// A user with only tokens has no age, unless a retired password may still be valid.
-		if age := entry.observedAgeOf(p, user); !age.HeldSince.IsZero() {
+		if age := entry.observedAgeOf(p, user); !age.FirstStoredAt.IsZero() {
 			facts.SetTime = age.SetTime()
 			facts.SetSource = age.Source
-			facts.HeldSince = age.HeldSince
-			facts.Withdrawn = age.Withdrawn
-			facts.Unverified = !entry.NoPassword && !p.LoggedIn
+			facts.FirstStoredAt = age.FirstStoredAt
+			facts.WithdrawnSetTime = age.Withdrawn
+			facts.Unverified = !entry.NoPassword && !p.StoredPasswordWorked
 			facts.Retired = entry.NoPassword
 		}
 		users = append(users, facts)
@@ -38,10 +38,10 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.User
 }
 
 // passwordFacts returns the policy, the users and the password age of a cached integration.
-func passwordFacts(c *Cache, name string) account.PasswordFacts {
+func passwordFacts(c *Cache, name string) account.PasswordAuditFacts {
 	cached, found := c.Integration(name)
 	if !found {
-		return account.PasswordFacts{}
+		return account.PasswordAuditFacts{}
 	}
 
 	snapshot := c.SnapshotOfCached(name, cached)

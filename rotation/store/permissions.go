@@ -14,7 +14,7 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	if next.Disabled && OnlyDisables(&old, &next) {
 		return nil
 	}
-	if next.Client != nil && next.Client.URL == next.ServerURL { // the pod would take the secret for a user's wrong password
+	if next.Client != nil && next.Client.DomainURL == next.ServerURL { // the pod would take the secret for a user's wrong password
 		return usererror.BadRequest("token_url must be the identity domain's address, and not the pod's: copy the domain URL from Oracle's console")
 	}
 	if err := cmp.Or(CheckEntry(c, next), CheckClientNotShared(c, old, next)); err != nil {
@@ -31,7 +31,7 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	}
 
 	for i, login := range next.Logins() {
-		refuse := func(ref Reference, service Service, lacking account.Allowlists, err error) error {
+		refuse := func(ref Reference, service SignerOrDirectory, lacking account.Allowlists, err error) error {
 			field := ref.Noun()
 			if i > 0 { // the first user is permitted, so the fault is with the standby
 				field = login.UserField
@@ -39,14 +39,14 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 			if usererror.Is(err) { // no list can repair it
 				return usererror.New(usererror.CodeOf(err), "%s: %v", field, err)
 			}
-			return usererror.New(usererror.NotPermitted, "%s: %v%s", field, err, extensionAdvice(ref, service, lacking, old, next))
+			return usererror.New(usererror.NotPermitted, "%s: %v%s", field, err, extendAllowlistAdvice(ref, service, lacking, old, next))
 		}
 
 		if err := checkSignerUse(c, name, old, next, login.Username); err != nil {
-			return refuse(SignerRef(next.Signer), signer, signer.Signer.Lacking(name, usernames, next.ServerURL), err)
+			return refuse(SignerRef(next.Signer), signer, signer.Signer.MissingAllowlistEntries(name, usernames, next.ServerURL), err)
 		}
 		if err := directory.Serves(name, login.Username, next.ServerURL); hasDirectory && err != nil {
-			return refuse(DirectoryRef(next.Directory), cached.Entry, directory.Lacking(name, usernames, next.ServerURL), err)
+			return refuse(DirectoryRef(next.Directory), cached.Entry, directory.MissingAllowlistEntries(name, usernames, next.ServerURL), err)
 		}
 	}
 
@@ -65,14 +65,14 @@ func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username 
 	if next.Signer == "" || (!isNew && username != next.Username) {
 		return nil
 	}
-	if err := SignerServes(signer, name, next, username); err != nil || !isNew {
+	if err := CheckSignerServes(signer, name, next, username); err != nil || !isNew {
 		return err
 	}
 
 	// The tokens are valid on the signer's own pod (signer.Pod), whatever this integration's URL is. So also reject a user that another
 	// integration has on that pod, even if that integration uses only a password.
-	return cmp.Or(checkSoleUser(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
-		checkSoleUser(name, c.owners[account.IDOf(username, signer.Pod)]))
+	return cmp.Or(checkUserNotTaken(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
+		checkUserNotTaken(name, c.owners[account.IDOf(username, signer.FirstPodURL)]))
 }
 
 // AddsSignedUser reports whether a write gives the integration a new combination of signer, user and server URL.
@@ -80,16 +80,16 @@ func AddsSignedUser(old, next IntegrationEntry, username string) bool {
 	return next.Signer != "" && (next.Signer != old.Signer || !slices.Contains(old.Accounts(), account.IDOf(username, next.ServerURL)))
 }
 
-// SignerServes returns an error if the signer may not issue tokens for one user of an integration.
-func SignerServes(signer account.Signer, name string, entry IntegrationEntry, username string) error {
-	if err := signer.Serves(name, username, entry.ServerURL); err != nil || !entry.StrictAddress {
+// CheckSignerServes returns an error if the signer may not issue tokens for one user of an integration.
+func CheckSignerServes(signer account.Signer, name string, entry IntegrationEntry, username string) error {
+	if err := signer.Serves(name, username, entry.ServerURL); err != nil || !entry.EnforcesSignerPod {
 		return err
 	}
 	return signer.PermitsAddress(entry.ServerURL)
 }
 
-// checkSoleUser returns an error if holders, the integrations that have a given Oracle user, include any integration other than name.
-func checkSoleUser(name string, holders ...string) error {
+// checkUserNotTaken returns an error if holders, the integrations that have a given Oracle user, include any integration other than name.
+func checkUserNotTaken(name string, holders ...string) error {
 	for _, other := range holders {
 		if other != name && other != "" {
 			return usererror.New(usererror.UserTaken, "integration %q already has this user, "+
@@ -142,13 +142,15 @@ func indexSignedUsers(index map[signedUser][]string, name string, before, after 
 	return others
 }
 
-// NotServed returns the integrations and signers that refer to the named directory but are not allowed to use it.
-func (c *Cache) NotServed(name string) []string {
+// EntriesDeniedByDirectory returns the integrations and signers that refer to the named directory but are not allowed to use it.
+func (c *Cache) EntriesDeniedByDirectory(name string) []string {
 	known, _ := c.Directory(name)
 	directory := known.Entry.ToAccount(name)
-	integrations := slices.DeleteFunc(c.usersOfDirectory(name), func(integration string) bool {
+	integrations := slices.DeleteFunc(c.integrationsUsingDirectory(name), func(integration string) bool {
 		entry, _ := c.EntryOf(integration)
-		return !slices.ContainsFunc(entry.Logins(), func(l Login) bool { return directory.Serves(integration, l.Username, entry.ServerURL) != nil })
+		return !slices.ContainsFunc(entry.Logins(), func(l LoginWithFieldNames) bool {
+			return directory.Serves(integration, l.Username, entry.ServerURL) != nil
+		})
 	})
 	return append(integrations, Labels(c.Find(func(entry Entry) bool {
 		signer, is := entry.(SignerEntry)

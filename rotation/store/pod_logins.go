@@ -11,47 +11,47 @@ import (
 
 // podLogins tracks password logins by pod. A successful login by any user shows that the pod still accepts passwords.
 type podLogins struct {
-	last     map[string]time.Time       // the last successful login, by server URL
-	ended    map[string]string          // the server URL of each integration with ReasonPasswordLoginsEnded
-	rejected map[string]map[string]bool // by server URL, the integrations that were stored with a rejection since that login
+	lastSuccessByPod    map[string]time.Time       // the last successful login, by server URL
+	reportedLoginsEnded map[string]string          // the server URL of each integration with ReasonPasswordLoginsEnded
+	rejected            map[string]map[string]bool // by server URL, the integrations that were stored with a rejection since that login
 }
 
-// add notes the logins of an integration. If the pod has accepted a new one, add returns the integrations whose status may still say that
+// recordIntegrationLogins notes the logins of an integration. If the pod has accepted a new one, add returns the integrations whose status may still say that
 // it accepts no passwords.
-func (p *podLogins) add(name string, k CachedIntegration) (outdated []string) {
-	if p.last == nil {
-		p.last = map[string]time.Time{}
-		p.ended = map[string]string{}
+func (p *podLogins) recordIntegrationLogins(name string, k CachedIntegration) (outdated []string) {
+	if p.lastSuccessByPod == nil {
+		p.lastSuccessByPod = map[string]time.Time{}
+		p.reportedLoginsEnded = map[string]string{}
 		p.rejected = map[string]map[string]bool{}
 	}
 
 	pod := k.Entry.ServerURL
 	login := clock.Later(k.Record.LastSuccess, k.standby().LastSuccess)
-	if !k.Entry.NoPassword && login.After(p.last[pod]) {
-		p.last[pod] = login
+	if !k.Entry.NoPassword && login.After(p.lastSuccessByPod[pod]) {
+		p.lastSuccessByPod[pod] = login
 		outdated = slices.Collect(maps.Keys(p.rejected[pod]))
 		delete(p.rejected, pod)
 	}
 
-	if k.Record.Login == account.LoginRefused || k.standby().Login == account.LoginRefused {
+	if k.Record.LastLoginResult == account.LoginRefused || k.standby().LastLoginResult == account.LoginRefused {
 		if p.rejected[pod] == nil {
 			p.rejected[pod] = map[string]bool{}
 		}
 		p.rejected[pod][name] = true
 	}
 
-	delete(p.ended, name)
+	delete(p.reportedLoginsEnded, name)
 	if k.Record.Reported.Reason == account.ReasonPasswordLoginsEnded {
-		p.ended[name] = pod
+		p.reportedLoginsEnded[name] = pod
 	}
 	return outdated
 }
 
-// endedAt returns the integrations whose status says that the pod at serverURL no longer accepts passwords.
-func (c *Cache) endedAt(serverURL string) (names []string) {
+// integrationsWithLoginsEnded returns the integrations whose status says that the pod at serverURL no longer accepts passwords.
+func (c *Cache) integrationsWithLoginsEnded(serverURL string) (names []string) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	for name, pod := range c.pods.ended {
+	for name, pod := range c.lastPodLogins.reportedLoginsEnded {
 		if pod == serverURL {
 			names = append(names, name)
 		}

@@ -14,39 +14,39 @@ import (
 
 // Counts returns the number of integrations by state, and by kind of access (password, token or both).
 func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
-	return c.tally.Counts(c, func(s account.Snapshot) account.State {
+	return c.integrationCounts.Counts(c, func(s account.Snapshot) account.State {
 		_, verdict := account.StateAt(s, now)
 		return verdict.State
 	})
 }
 
-// Listing names the integrations in a report.
-type Listing struct {
+// ChangeListing names the integrations in a report.
+type ChangeListing struct {
 	Full    bool     // true if Names lists all integrations
 	Names   []string // if Full is false, only the changed integrations; sorted
 	Deleted []string
-	Token   string // pass to Changed to get later changes
+	Cursor  string // pass to Changed to get later changes
 }
 
-// Changed lists the integrations changed or deleted since an earlier Listing.Token. An empty or outdated token lists them all.
-func (c *Cache) Changed(since string) (Listing, error) {
+// Changed lists the integrations changed or deleted since an earlier ChangeListing.Cursor. An empty or outdated token lists them all.
+func (c *Cache) Changed(since string) (ChangeListing, error) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 
 	from, err := c.parseRevision(since)
 	if err != nil {
-		return Listing{}, err
+		return ChangeListing{}, err
 	}
 
-	listing := Listing{
+	listing := ChangeListing{
 		Full:    from < 0, // the token is empty or outdated
-		Token:   c.epoch + "-" + strconv.FormatInt(c.revision, 10),
+		Cursor:  c.epoch + "-" + strconv.FormatInt(c.revision, 10),
 		Deleted: []string{},
 	}
 	if listing.Full {
 		listing.Names = slices.AppendSeq(make([]string, 0, len(c.integrations)), maps.Keys(c.integrations))
 	} else {
-		for _, name := range c.since(from) {
+		for _, name := range c.namesChangedSince(from) {
 			if _, exists := c.integrations[name]; exists {
 				listing.Names = append(listing.Names, name)
 			} else {
@@ -60,7 +60,7 @@ func (c *Cache) Changed(since string) (Listing, error) {
 	return listing, nil
 }
 
-// parseRevision returns the revision in a Listing.Token, or -1 if the token is empty or outdated. The caller must hold c.mu.
+// parseRevision returns the revision in a ChangeListing.Cursor, or -1 if the token is empty or outdated. The caller must hold c.mu.
 func (c *Cache) parseRevision(text string) (revision int64, err error) {
 	if text == "" {
 		return -1, nil
@@ -77,56 +77,56 @@ func (c *Cache) parseRevision(text string) (revision int64, err error) {
 	return revision, nil
 }
 
-// tally counts integrations by state and kind of access. Only changed integrations are recounted. The zero value is ready to use.
-type tally struct {
-	mu       sync.Mutex
-	epoch    string
-	revision int64 // the last revision counted
-	counted  map[string]counted
-	states   map[account.State]int
-	access   map[account.Access]int
+// integrationCounter counts integrations by state and kind of access. Only changed integrations are recounted. The zero value is ready to use.
+type integrationCounter struct {
+	mu         sync.Mutex
+	cacheEpoch string
+	revision   int64 // the last revision counted
+	countedAs  map[string]stateAndAccess
+	states     map[account.State]int
+	access     map[account.AccessKind]int
 }
 
-// counted is the state and access under which an integration was last counted.
-type counted struct {
+// stateAndAccess is the state and access under which an integration was last counted.
+type stateAndAccess struct {
 	state  account.State
-	access account.Access
+	access account.AccessKind
 }
 
 // Counts updates and returns the counts. It calls judge to get the state of each changed integration.
 //
 // It does not hold c.mu meanwhile, because a write would wait for it, and every read for that write. An integration that changes during
 // the count gets a later revision or epoch than the one recorded here, so the next call counts it again.
-func (t *tally) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
+func (t *integrationCounter) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	for _, name := range t.advance(c) {
+	for _, name := range t.takeChangedNames(c) {
 		t.count(c, name, judge)
 	}
-	return numbers(t.states), numbers(t.access)
+	return nonZeroCounts(t.states), nonZeroCounts(t.access)
 }
 
-// advance records the cache's revision, and returns the integrations that must be counted for it. The caller must hold t.mu.
-func (t *tally) advance(c *Cache) []string {
+// takeChangedNames records the cache's revision, and returns the integrations that must be counted for it. The caller must hold t.mu.
+func (t *integrationCounter) takeChangedNames(c *Cache) []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 
-	changed := c.since(t.revision)
-	if t.epoch != c.epoch {
-		t.counted = make(map[string]counted, len(c.integrations))
+	changed := c.namesChangedSince(t.revision)
+	if t.cacheEpoch != c.epoch {
+		t.countedAs = make(map[string]stateAndAccess, len(c.integrations))
 		t.states = map[account.State]int{}
-		t.access = map[account.Access]int{}
+		t.access = map[account.AccessKind]int{}
 		changed = slices.Collect(maps.Keys(c.integrations))
 	}
 
-	t.epoch = c.epoch
+	t.cacheEpoch = c.epoch
 	t.revision = c.revision
 	return changed
 }
 
-// numbers converts counts to response data, without zeros.
-func numbers[Key ~string](counts map[Key]int) map[string]any {
+// nonZeroCounts converts counts to response data, without zeros.
+func nonZeroCounts[Key ~string](counts map[Key]int) map[string]any {
 	all := map[string]any{}
 	for key, n := range counts {
 		if n > 0 {
@@ -137,16 +137,16 @@ func numbers[Key ~string](counts map[Key]int) map[string]any {
 }
 
 // count recounts one integration. The caller must hold t.mu.
-func (t *tally) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
-	if before, found := t.counted[name]; found {
-		delete(t.counted, name)
+func (t *integrationCounter) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
+	if before, found := t.countedAs[name]; found {
+		delete(t.countedAs, name)
 		t.states[before.state]--
 		t.access[before.access]--
 	}
 
 	if snapshot, found := c.Snapshot(name); found {
-		as := counted{judge(snapshot), snapshot.Access()}
-		t.counted[name] = as
+		as := stateAndAccess{judge(snapshot), snapshot.AccessKind()}
+		t.countedAs[name] = as
 		t.states[as.state]++
 		t.access[as.access]++
 	}

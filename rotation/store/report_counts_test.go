@@ -37,15 +37,15 @@ func newCacheOf(size int) *Cache {
 func assertCounts(t *testing.T, c *Cache) {
 	t.Helper()
 	states := map[account.State]int{}
-	access := map[account.Access]int{}
+	access := map[account.AccessKind]int{}
 	for _, name := range c.Names() {
 		s, _ := c.Snapshot(name)
 		states[judgeBySwitch(s)]++
-		access[s.Access()]++
+		access[s.AccessKind()]++
 	}
 
-	gotStates, gotAccess := c.tally.Counts(c, judgeBySwitch)
-	if !maps.Equal(gotStates, numbers(states)) || !maps.Equal(gotAccess, numbers(access)) {
+	gotStates, gotAccess := c.integrationCounts.Counts(c, judgeBySwitch)
+	if !maps.Equal(gotStates, nonZeroCounts(states)) || !maps.Equal(gotAccess, nonZeroCounts(access)) {
 		t.Errorf("got the counts %v and %v, want %v and %v", gotStates, gotAccess, states, access)
 	}
 }
@@ -71,7 +71,7 @@ func TestWriteDuringCount(t *testing.T) {
 			t.Parallel()
 			c := newCacheOf(5)
 
-			c.tally.Counts(c, func(s account.Snapshot) account.State {
+			c.integrationCounts.Counts(c, func(s account.Snapshot) account.State {
 				if !c.mu.TryLock() {
 					t.Fatal("the count holds the cache's lock")
 				}
@@ -97,7 +97,7 @@ func TestCountsStayRightUnderConcurrentWrites(t *testing.T) {
 		for range 2 {
 			reports.Go(func() {
 				for !written.Load() {
-					c.tally.Counts(c, func(s account.Snapshot) account.State {
+					c.integrationCounts.Counts(c, func(s account.Snapshot) account.State {
 						runtime.Gosched() // lets writes overlap the count on one processor too
 						return judgeBySwitch(s)
 					})

@@ -48,7 +48,7 @@ func (c *Cache) copied() (fresh mountData, before, drops int64) {
 		k.revision = 0
 		fresh.integrations[name] = k
 	}
-	return fresh, c.writes, c.drops
+	return fresh, c.writes, c.fullInvalidationCount
 }
 
 // follow asks for what changed until everything is written, and once more.
@@ -63,8 +63,8 @@ func follow(t *testing.T, v *Cache, written *atomic.Bool, names int, rounds int6
 			return
 		}
 		before, _, _ := strings.Cut(since, "-")
-		if epoch, _, _ := strings.Cut(now.Token, "-"); !now.Full && epoch != before {
-			t.Errorf("what changed since %s is said up to %s, of another epoch", since, now.Token)
+		if epoch, _, _ := strings.Cut(now.Cursor, "-"); !now.Full && epoch != before {
+			t.Errorf("what changed since %s is said up to %s, of another epoch", since, now.Cursor)
 			return
 		}
 
@@ -72,7 +72,7 @@ func follow(t *testing.T, v *Cache, written *atomic.Bool, names int, rounds int6
 			k, _ := v.Integration(name)
 			heard[name] = k.Entry.Revision
 		}
-		since = now.Token
+		since = now.Cursor
 	}
 
 	current := 0

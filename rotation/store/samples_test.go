@@ -15,7 +15,7 @@ func TestEachStoredTypeHasValidSample(t *testing.T) {
 	entries := map[string]versioned{}
 	for _, entry := range []versioned{
 		&Config{}, &policyEntry{}, &IntegrationEntry{}, &recordEntry{}, &historyEntry{}, &healthEntry{}, &ledgerEntry{},
-		&auditEntry{}, &auditSinceEntry{}, &DirectoryEntry{}, &Move{}, &formerTargetsEntry{}, &formerPasswordEntry{}, &SignerEntry{},
+		&auditEntry{}, &auditSinceEntry{}, &DirectoryEntry{}, &MoveApproval{}, &formerMoveTargetsEntry{}, &formerPasswordEntry{}, &SignerEntry{},
 	} {
 		entries[reflect.TypeOf(entry).Elem().Name()] = entry
 	}

@@ -72,11 +72,11 @@ func TestSecretsAreStoredButNeverPrinted(t *testing.T) {
 func TestFingerprintKeyIsNeverPrinted(t *testing.T) {
 	t.Parallel()
 	storage := &logical.InmemStorage{}
-	if err := storage.Put(t.Context(), &logical.StorageEntry{Key: fingerprintKey, Value: []byte("Canary")}); err != nil {
+	if err := storage.Put(t.Context(), &logical.StorageEntry{Key: fingerprintSaltPath, Value: []byte("Canary")}); err != nil {
 		t.Fatal(err)
 	}
-	f := &fingerprinter{disk: disk{storage: storage}, reading: make(chan struct{}, 1)}
-	if _, err := f.of(t.Context(), "A@pod", secret.New("Some-Horse-1")); err != nil {
+	f := &fingerprinter{disk: disk{storage: storage}, keyLoadLock: make(chan struct{}, 1)}
+	if _, err := f.fingerprint(t.Context(), "A@pod", secret.New("Some-Horse-1")); err != nil {
 		t.Fatal(err)
 	}
 	f.disk = disk{}

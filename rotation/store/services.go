@@ -7,8 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// A Service is a stored signer or directory. It serves the accounts that its allowlists permit.
-type Service interface {
+// A SignerOrDirectory is a stored signer or directory. It serves the accounts that its allowlists permit.
+type SignerOrDirectory interface {
 	Entry
 	Allowlists() account.Allowlists
 	// permission returns what the service may do for a user of the named integration on a pod.
@@ -49,25 +49,25 @@ func (e DirectoryEntry) permission(integration, username, serverURL string) perm
 	return permissionOf(directory.Serves(integration, username, serverURL), directory.PermitsAddress(serverURL))
 }
 
-// CheckNotRepurposed returns an error if a write would overwrite the key or secret of a service that is in use with that of another pod.
+// CheckCrossPodOverwrite returns an error if a write would overwrite the key or secret of a service that is in use with that of another pod.
 // Such a write changes the URL, excludes an integration that uses the service, and permits another stored account. It cannot be undone.
-func CheckNotRepurposed(c *Cache, ref Reference, old, next Service) error {
+func CheckCrossPodOverwrite(c *Cache, ref Reference, old, next SignerOrDirectory) error {
 	if old.Endpoint().URL == next.Endpoint().URL {
 		return nil
 	}
 
-	excluded := c.excluded(ref, old, next)
-	if len(excluded) == 0 || len(c.permittedMoreBy(next, old, c.Names())) == 0 {
+	excluded := c.newlyExcludedIntegrations(ref, old, next)
+	if len(excluded) == 0 || len(c.integrationsPermittedMoreBy(next, old, c.Names())) == 0 {
 		return nil
 	}
 	return usererror.New(usererror.InUse, "nothing was stored, because this write would give the %s %q to another pod, "+
 		"and destroy the credential that it uses for %s: choose another name for the new %[1]s", ref.Noun(), ref.Name, usererror.SomeOf(excluded))
 }
 
-// RestoreWarnings returns a warning with the command that restores the allowlists, if a write has excluded integrations that use the
+// AllowlistExclusionWarnings returns a warning with the command that restores the allowlists, if a write has excluded integrations that use the
 // service. After a change of the URL it returns none, because their users may belong to the old identity domain.
-func (c *Cache) RestoreWarnings(ref Reference, old, next Service) []string {
-	excluded := c.excluded(ref, old, next)
+func (c *Cache) AllowlistExclusionWarnings(ref Reference, old, next SignerOrDirectory) []string {
+	excluded := c.newlyExcludedIntegrations(ref, old, next)
 	if len(excluded) == 0 || old.Endpoint().URL != next.Endpoint().URL {
 		return nil
 	}
@@ -79,17 +79,17 @@ func (c *Cache) RestoreWarnings(ref Reference, old, next Service) []string {
 	return []string{warning + "write the earlier ones again with them"}
 }
 
-// excluded returns the integrations that use the service, and have an account for which next permits less than old.
-func (c *Cache) excluded(ref Reference, old, next Service) []string {
+// newlyExcludedIntegrations returns the integrations that use the service, and have an account for which next permits less than old.
+func (c *Cache) newlyExcludedIntegrations(ref Reference, old, next SignerOrDirectory) []string {
 	users := c.NamesWith(func(entry IntegrationEntry) bool { return slices.Contains(entry.References(), ref) })
-	return c.permittedMoreBy(old, next, users)
+	return c.integrationsPermittedMoreBy(old, next, users)
 }
 
-// permittedMoreBy returns those of the named integrations that have an account for which service permits more than other.
-func (c *Cache) permittedMoreBy(service, other Service, names []string) []string {
+// integrationsPermittedMoreBy returns those of the named integrations that have an account for which service permits more than other.
+func (c *Cache) integrationsPermittedMoreBy(service, other SignerOrDirectory, names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool {
 		entry, _ := c.EntryOf(name)
-		return !slices.ContainsFunc(entry.Logins(), func(login Login) bool {
+		return !slices.ContainsFunc(entry.Logins(), func(login LoginWithFieldNames) bool {
 			return service.permission(name, login.Username, entry.ServerURL) > other.permission(name, login.Username, entry.ServerURL)
 		})
 	})

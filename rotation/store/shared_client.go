@@ -16,7 +16,7 @@ func clientOf(entry Entry) account.ID {
 	switch e := entry.(type) {
 	case IntegrationEntry:
 		if e.Client != nil {
-			return account.IDOf(e.Username, e.Client.URL)
+			return account.IDOf(e.Username, e.Client.DomainURL)
 		}
 	case DirectoryEntry:
 		if e.Kind == oracle.IdentityDomain {
@@ -49,8 +49,8 @@ func CheckClientNotShared(c *Cache, old, next Entry) error {
 	return nil
 }
 
-// sharedClientViolations returns the messages for a stored integration that has a directory's client. The caller must hold c.mu.
-func sharedClientViolations(c *Cache, entry IntegrationEntry) []string {
+// sharedClientMessages returns the messages for a stored integration that has a directory's client. The caller must hold c.mu.
+func sharedClientMessages(c *Cache, entry IntegrationEntry) []string {
 	directory := c.directoryWithClient(clientOf(entry))
 	if directory == "" {
 		return nil
@@ -64,7 +64,7 @@ func sharedClientViolations(c *Cache, entry IntegrationEntry) []string {
 
 // directoryWithClient returns the name of the first directory that has the client, or "". The caller must hold c.mu.
 func (c *Cache) directoryWithClient(client account.ID) string {
-	if client == "" || c.directoriesByAccount[client] == 0 { // spares the search for each snapshot
+	if client == "" || c.directoryCountByAccount[client] == 0 { // spares the search for each snapshot
 		return ""
 	}
 	for _, name := range sortedKeys(c.directories) {

@@ -39,9 +39,9 @@ type SigningKey struct {
 
 func (e *SignerEntry) minVersion() int {
 	if e.Signer.Disabled {
-		return switchVersion
+		return disableFlagsStorageVersion
 	}
-	return tokenVersion
+	return signerStorageVersion
 }
 
 // ToAccount converts the entry to its type in package account.
@@ -123,23 +123,23 @@ func (c *Cache) SignerNames() []string {
 	return slices.Sorted(maps.Keys(c.signers))
 }
 
-// UsersOfSigner lists the integrations that name a signer.
-func (c *Cache) UsersOfSigner(name string) []string {
+// IntegrationsUsingSigner lists the integrations that name a signer.
+func (c *Cache) IntegrationsUsingSigner(name string) []string {
 	return c.NamesWith(func(e IntegrationEntry) bool { return e.Signer == name })
 }
 
-// PEM returns the certificate in the format that Oracle's console imports.
-func (k SigningKey) PEM() string {
-	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: k.der()}))
+// CertificatePEM returns the certificate in the format that Oracle's console imports.
+func (k SigningKey) CertificatePEM() string {
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: k.certificateDER()}))
 }
 
 // SHA1 returns the certificate's thumbprint as an identity domain displays it.
 func (k SigningKey) SHA1() string {
-	sum := thumbprint(k.der())
+	sum := thumbprint(k.certificateDER())
 	return strings.ToUpper(hex.EncodeToString(sum[:]))
 }
 
-func (k SigningKey) der() []byte {
+func (k SigningKey) certificateDER() []byte {
 	der, _ := base64.StdEncoding.DecodeString(k.Certificate) // the engine encoded it, so it is valid
 	return der
 }

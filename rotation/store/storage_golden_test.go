@@ -82,8 +82,8 @@ func openGolden(t *testing.T, file string) (*mounttest.Mount, golden) {
 	age := time.Since(written.Written).Truncate(time.Second) - 5*time.Minute
 	dates := map[string]time.Time{} // of the passwords in the identity domain, by user
 	for key, entry := range written.Entries {
-		if user, ledger, ok := mounttest.DecodeLedger(&logical.StorageEntry{Key: key, Value: entry}); ok && !ledger.AcceptedPasswordSet.IsZero() {
-			dates[mounttest.UserOf(user)] = ledger.AcceptedPasswordSet.Add(age)
+		if user, ledger, ok := mounttest.DecodeLedger(&logical.StorageEntry{Key: key, Value: entry}); ok && !ledger.AcceptedPasswordSetAt.IsZero() {
+			dates[mounttest.UserOf(user)] = ledger.AcceptedPasswordSetAt.Add(age)
 		}
 	}
 	var users []oraclesim.User

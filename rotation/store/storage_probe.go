@@ -35,13 +35,13 @@ func (c *Cache) setWriteResult(key string, failed bool) {
 	}
 
 	name, isRecord := strings.CutPrefix(key, recordPrefix)
-	if !isRecord || c.unstored[name] == failed {
+	if !isRecord || c.recordWriteFailed[name] == failed {
 		return
 	}
 
-	delete(c.unstored, name)
+	delete(c.recordWriteFailed, name)
 	if failed {
-		c.unstored[name] = true
+		c.recordWriteFailed[name] = true
 	}
 	c.markChangedLocked([]string{name})
 }
@@ -66,7 +66,7 @@ func (s *Store) ProbeStorage(ctx context.Context) {
 		if s.cache.lastWriteFailed() {
 			s.probe(ctx)
 		}
-		_ = s.saveUnsaved(ctx) // a failure starts the next round
+		_ = s.flushAuditQueue(ctx) // a failure starts the next round
 	}
 }
 

@@ -25,21 +25,21 @@ type Vault interface {
 
 // Store reads and writes the entries of one mount.
 type Store struct {
-	vault        Vault
-	disk         disk
-	cache        *Cache
-	creds        *credsCache
-	fingerprints fingerprinter
-	locks        keylock.Locks[Reference]
-	referenced   keylock.Locks[Reference] // held while an entry is deleted or gains a reference; taken after locks
-	onChange     func(Reference)
-	writeFailed  chan struct{} // signals that a write to storage failed
+	vault                Vault
+	disk                 disk
+	cache                *Cache
+	creds                *credsCache
+	fingerprints         fingerprinter
+	locks                keylock.Locks[Reference]
+	referenceTargetLocks keylock.Locks[Reference] // held while an entry is deleted or gains a reference; taken after locks
+	onChange             func(Reference)
+	writeFailed          chan struct{} // signals that a write to storage failed
 
-	started     time.Time
-	auditCount  atomic.Uint32 // orders audit events with equal times
-	auditCopied atomic.Bool   // true if all audit events are known to have been copied to their own keys
-	unsaved     eventQueue
-	answered    sync.Map // the IDs of the accounts and signers about which Oracle has answered since the start
+	started               time.Time
+	auditSequence         atomic.Uint32 // orders audit events with equal times
+	allAuditEventsCopied  atomic.Bool   // true if all audit events are known to have been copied to their own keys
+	unsavedAuditEvents    eventQueue
+	idsAnsweredSinceStart sync.Map // the IDs of the accounts and signers about which Oracle has answered since the start
 }
 
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
@@ -54,21 +54,21 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 		started:      clock.Now(),
 		writeFailed:  make(chan struct{}, 1),
 		cache:        newCache(d, func(text string, args ...any) { vault.Logger().Error(text, args...) }),
-		fingerprints: fingerprinter{disk: d, reading: make(chan struct{}, 1)},
+		fingerprints: fingerprinter{disk: d, keyLoadLock: make(chan struct{}, 1)},
 	}
 }
 
 // Cache returns the in-memory copy of the mount.
 func (s *Store) Cache() *Cache { return s.cache }
 
-// StartCaching lets Served keep passwords in memory. Only the active Vault node may call it.
-func (s *Store) StartCaching() { s.creds.start() }
+// StartCachingPasswords lets IntegrationToServe keep passwords in memory. Only the active Vault node may call it.
+func (s *Store) StartCachingPasswords() { s.creds.start() }
 
-// StopCaching removes all passwords from memory.
-func (s *Store) StopCaching() { s.creds.stop() }
+// StopCachingPasswords removes all passwords from memory.
+func (s *Store) StopCachingPasswords() { s.creds.stop() }
 
-// Served returns an integration with the passwords that applications read. The caller must not modify the entry.
-func (s *Store) Served(ctx context.Context, name string) (IntegrationEntry, error) {
+// IntegrationToServe returns an integration with the passwords that applications read. The caller must not modify the entry.
+func (s *Store) IntegrationToServe(ctx context.Context, name string) (IntegrationEntry, error) {
 	return s.creds.Read(ctx, name, s.Integration)
 }
 
@@ -108,5 +108,5 @@ func Optional[T Entry](entry T, err error) (T, bool, error) {
 
 // Fingerprint returns the keyed hash that identifies a user's password in the login ledger.
 func (s *Store) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (lockout.Fingerprint, error) {
-	return s.fingerprints.of(ctx, user, password)
+	return s.fingerprints.fingerprint(ctx, user, password)
 }

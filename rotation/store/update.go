@@ -90,7 +90,7 @@ func runLocked[R any](ctx context.Context, tx *EntryWriter, refs []Reference, ch
 		tx.refresh(ctx, ref)
 	}
 
-	if err := tx.store.copyEvents(ctx, tx.audit...); err != nil {
+	if err := tx.store.storeAuditEvents(ctx, tx.audit...); err != nil {
 		event := tx.audit[0]
 		tx.store.vault.Logger().Warn("failed to write an audit event; will retry", event.EntryType, event.Name, "error", err)
 	}
@@ -104,9 +104,9 @@ func (tx *EntryWriter) reportChanges() {
 	}
 }
 
-// write stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of an EntryWriter use it.
-func (tx *EntryWriter) write(ctx context.Context, ref Reference, key string, value versioned) error {
-	err := tx.store.disk.write(ctx, key, value)
+// putOrDeleteKey stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of an EntryWriter use it.
+func (tx *EntryWriter) putOrDeleteKey(ctx context.Context, ref Reference, key string, value versioned) error {
+	err := tx.store.disk.putOrDelete(ctx, key, value)
 	tx.store.noteWrite(ctx, key, err)
 	if err != nil {
 		tx.stale = append(tx.stale, ref)
@@ -124,7 +124,7 @@ func (tx *EntryWriter) put(ctx context.Context, ref Reference, value versioned, 
 
 	// Lock each entry that gains a reference until put returns, so that nobody deletes it before the reference is stored.
 	for _, target := range addedReferences(old, value) {
-		unlock, err := tx.store.referenced.Lock(ctx, target)
+		unlock, err := tx.store.referenceTargetLocks.Lock(ctx, target)
 		if err != nil {
 			return err
 		}
@@ -190,13 +190,13 @@ func (s *Store) reload(ctx context.Context, ref Reference) {
 // Delete removes an unused entry, even if it is damaged, and then its record, history or health. Login ledgers are not deleted. Data left
 // behind by a crash carries the old entry's ID, so a new entry of the same name ignores it.
 func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
-	unlock, err := tx.store.referenced.Lock(ctx, ref)
+	unlock, err := tx.store.referenceTargetLocks.Lock(ctx, ref)
 	if err != nil {
 		return err
 	}
 	defer unlock()
 
-	if err := CheckUnused(tx.store.cache, ref); err != nil {
+	if err := CheckUnreferenced(tx.store.cache, ref); err != nil {
 		return err
 	}
 
@@ -228,7 +228,7 @@ func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 
 	_, existed := tx.store.cache.EntryOf(name)
 	for _, key := range keys {
-		if err := tx.write(ctx, ref, key, nil); err != nil {
+		if err := tx.putOrDeleteKey(ctx, ref, key, nil); err != nil {
 			return err
 		}
 		tx.audit = deletedEvents // the entry is gone with the first key, even if a later key fails
@@ -236,7 +236,7 @@ func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 	tx.publish(edit)
 
 	if ref.Kind == KindIntegration {
-		tx.store.cache.usage.forget(name)
+		tx.store.cache.credentialReads.forget(name)
 		if existed {
 			tx.store.sendEvent(ctx, eventDeleted, name, account.ReportedState{})
 		}
@@ -289,25 +289,25 @@ func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.S
 	after.Record.Reported.Seq += int64(len(roleEvents))
 
 	// The record holds only the recent events. Move the others to the history.
-	recent, older := cached.Recent.Recently(id, append(events, roleEvents...)...)
+	recent, older := cached.Recent.AppendAndSplitRecent(id, append(events, roleEvents...)...)
 	if len(older) > 0 {
 		history, err := s.History(ctx, name)
 		if err != nil {
 			tx.stale = append(tx.stale, IntegrationRef(name))
 			return checkResults{}, err
 		}
-		if err := tx.write(ctx, IntegrationRef(name), historyPrefix+name, &historyEntry{History: history.With(id, older...)}); err != nil {
+		if err := tx.putOrDeleteKey(ctx, IntegrationRef(name), historyPrefix+name, &historyEntry{History: history.With(id, older...)}); err != nil {
 			return checkResults{}, err
 		}
 	}
 
 	entry := recordEntry{
-		Record:     after.Record,
-		Readers:    s.cache.PasswordReaders(name),
-		TokenRead:  after.Usage.Token,
-		Events:     recent.Events,
-		ReadsSince: cmp.Or(cached.ReadsSince, change.At),
-		Roles:      roles,
+		Record:       after.Record,
+		Readers:      s.cache.PasswordReaders(name),
+		TokenRead:    after.Usage.TokenReadAt,
+		RecentEvents: recent.Events,
+		ReadsSince:   cmp.Or(cached.ReadsSince, change.At),
+		Roles:        roles,
 	}
 	if after.Standby != nil {
 		entry.Standby = new(after.Standby.Record)
@@ -315,11 +315,11 @@ func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.S
 	if after.Token != nil {
 		entry.Token = new(after.Token.Record)
 	}
-	if err := tx.write(ctx, IntegrationRef(name), recordPrefix+name, &entry); err != nil {
+	if err := tx.putOrDeleteKey(ctx, IntegrationRef(name), recordPrefix+name, &entry); err != nil {
 		return checkResults{}, err
 	}
 
-	s.announce(ctx, name, before.EffectiveRecord().Reported, after.Record.Reported)
+	s.announceStateChange(ctx, name, before.EffectiveRecord().Reported, after.Record.Reported)
 	results := entry.results()
 	results.Recent = recent
 	return results, nil
@@ -335,8 +335,8 @@ func (tx *EntryWriter) PutDirectory(ctx context.Context, name string, entry Dire
 // PutHealth stores a directory's health after a look-up.
 func (tx *EntryWriter) PutHealth(ctx context.Context, name string, look oracle.LookupResult, now time.Time) error {
 	cached, _ := tx.store.cache.Directory(name)
-	health, _ := cached.Health.After(cached.Entry.ToAccount(name), look, now)
-	err := tx.write(ctx, DirectoryRef(name), directoryHealthPrefix+name, &healthEntry{DirectoryID: cached.Entry.ID, Health: health})
+	health, _ := cached.Health.AfterLookup(cached.Entry.ToAccount(name), look, now)
+	err := tx.putOrDeleteKey(ctx, DirectoryRef(name), directoryHealthPrefix+name, &healthEntry{DirectoryID: cached.Entry.ID, Health: health})
 	if err == nil {
 		tx.publish(setHealth(name, health))
 	}

@@ -48,7 +48,7 @@ func withReader(readers []Reader, one Reader) []Reader {
 // PasswordReaders returns the recent readers of a password, the latest first.
 func (c *Cache) PasswordReaders(name string) []Reader {
 	stored, _ := c.Integration(name)
-	return c.usage.withReaders(name, stored.readers)
+	return c.credentialReads.mergedReaders(name, stored.readers)
 }
 
 // RecentReaders returns the names of the clients that read a password within account.UsageWindow.
@@ -70,11 +70,11 @@ func (c *Cache) HasUnsavedRead(name string) bool {
 	if len(cached.readers) > 0 {
 		stored = cached.readers[0].Time
 	}
-	return cached.Entry.Signer != "" && c.usage.lastReads(name, cached.checkResults).Password.Sub(stored) > account.Day
+	return cached.Entry.Signer != "" && c.credentialReads.lastReads(name, cached.checkResults).PasswordReadAt.Sub(stored) > account.Day
 }
 
-// withReaders merges the stored readers with those in memory.
-func (u *usage) withReaders(name string, stored []Reader) []Reader {
+// mergedReaders merges the stored readers with those in memory.
+func (u *usage) mergedReaders(name string, stored []Reader) []Reader {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
@@ -106,17 +106,17 @@ const (
 type usage struct {
 	mu     sync.Mutex
 	since  time.Time
-	byName map[string]*reads
+	byName map[string]*integrationReads
 }
 
-type reads struct {
-	last     time.Time     // the last read of a password or a client secret
-	password time.Time     // the last read of a password
-	token    time.Time     // the last request for a token
-	watched  time.Time     // the last read that asked for the password state
-	served   [2]servedTTL  // for the last two credential versions, by the version's parity
-	hours    []hourOfReads // unsorted; only hours with reads, at most usageHours
-	readers  []Reader      // the most recent readers, unsorted
+type integrationReads struct {
+	lastNonTokenRead   time.Time     // the last read of a password or a client secret
+	lastPasswordReadAt time.Time     // the last read of a password
+	lastTokenRequestAt time.Time     // the last request for a token
+	lastStateQueryAt   time.Time     // the last read that asked for the password state
+	served             [2]servedTTL  // for the last two credential versions, by the version's parity
+	hours              []hourOfReads // unsorted; only hours with reads, at most usageHours
+	readers            []Reader      // the most recent readers, unsorted
 }
 
 // servedTTL holds when the longest ttl ends that readers got with one version of a credential.
@@ -145,16 +145,16 @@ func (u *usage) recordRead(name, entity, displayName string, now time.Time) (fir
 	defer u.mu.Unlock()
 
 	r := u.reads(name, now)
-	first = now.Sub(r.password) > account.Day
-	r.password = now
+	first = now.Sub(r.lastPasswordReadAt) > account.Day
+	r.lastPasswordReadAt = now
 	r.readers = withReader(r.readers, Reader{displayName, entity, now.UTC().Truncate(time.Second)})
 	r.count(entity, now)
 	return first
 }
 
 // count adds a read of a password or a client secret.
-func (r *reads) count(entity string, now time.Time) {
-	r.last = now
+func (r *integrationReads) count(entity string, now time.Time) {
+	r.lastNonTokenRead = now
 	slot := r.counter(now.Unix() / 3600)
 	slot.count++
 	if len(slot.readers) < maxReaders {
@@ -162,10 +162,10 @@ func (r *reads) count(entity string, now time.Time) {
 	}
 }
 
-func (u *usage) reads(name string, now time.Time) *reads {
+func (u *usage) reads(name string, now time.Time) *integrationReads {
 	u.start(now)
 	if u.byName[name] == nil {
-		u.byName[name] = &reads{}
+		u.byName[name] = &integrationReads{}
 	}
 	return u.byName[name]
 }
@@ -175,43 +175,43 @@ func (u *usage) recordTokenRead(name string, now time.Time) (first bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	r := u.reads(name, now)
-	first = now.Sub(r.token) > account.Day
-	r.token = now
+	first = now.Sub(r.lastTokenRequestAt) > account.Day
+	r.lastTokenRequestAt = now
 	return first
 }
 
 // lastReads returns the times of the last reads, from storage or memory, whichever is later.
 func (u *usage) lastReads(name string, stored checkResults) account.Usage {
-	last := account.Usage{Token: stored.tokenRead}
+	last := account.Usage{TokenReadAt: stored.tokenRead}
 	for _, reader := range stored.readers {
-		last.Password = clock.Later(last.Password, reader.Time)
+		last.PasswordReadAt = clock.Later(last.PasswordReadAt, reader.Time)
 	}
 
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
 	if r, found := u.byName[name]; found {
-		last.Password = clock.Later(last.Password, r.password)
-		last.Token = clock.Later(last.Token, r.token)
+		last.PasswordReadAt = clock.Later(last.PasswordReadAt, r.lastPasswordReadAt)
+		last.TokenReadAt = clock.Later(last.TokenReadAt, r.lastTokenRequestAt)
 	}
 	return account.Usage{
-		Password: last.Password.UTC().Truncate(time.Second),
-		Token:    last.Token.UTC().Truncate(time.Second),
-		Since:    stored.ReadsSince,
+		PasswordReadAt: last.PasswordReadAt.UTC().Truncate(time.Second),
+		TokenReadAt:    last.TokenReadAt.UTC().Truncate(time.Second),
+		Since:          stored.ReadsSince,
 	}
 }
 
 // RecordPasswordRead records that a client read the password. If the integration has a signer, the first read in 24 hours notifies
 // the scheduler, because the status's severity depends on whether clients use the password or tokens.
 func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, displayName string) {
-	if s.cache.usage.recordRead(name, entity, displayName, clock.Now()) && entry.Signer != "" {
+	if s.cache.credentialReads.recordRead(name, entity, displayName, clock.Now()) && entry.Signer != "" {
 		s.onChange(IntegrationRef(name))
 	}
 }
 
 // RecordSecretRead counts a read of a client secret. That is no read of a password, so it does not make a removed one needed.
 func (s *Store) RecordSecretRead(name, entity string) {
-	u := &s.cache.usage
+	u := &s.cache.credentialReads
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
@@ -221,30 +221,30 @@ func (s *Store) RecordSecretRead(name, entity string) {
 
 // RecordTokenRead records that an application asked for a token, whether or not it got one.
 func (s *Store) RecordTokenRead(name string) {
-	if s.cache.usage.recordTokenRead(name, clock.Now()) {
+	if s.cache.credentialReads.recordTokenRead(name, clock.Now()) {
 		s.cache.MarkChanged([]string{name}) // the password may have become unused
 		s.onChange(IntegrationRef(name))
 	}
 }
 
-func (u *usage) recordWatch(name string, now time.Time) {
+func (u *usage) recordPasswordStateQuery(name string, now time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if r, found := u.byName[name]; found {
-		r.watched = now
+		r.lastStateQueryAt = now
 	}
 }
 
-// watched reports whether a client read password_state so recently that it may still rely on the answer.
-func (u *usage) watched(name string, now time.Time) bool {
+// stateQueriedRecently reports whether a client read password_state so recently that it may still rely on the answer.
+func (u *usage) stateQueriedRecently(name string, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	r, found := u.byName[name]
-	return found && now.Sub(r.watched) < account.RotationNotice
+	return found && now.Sub(r.lastStateQueryAt) < account.RotationNotice
 }
 
 // counter returns the counter for an hour. It reuses an expired counter if possible.
-func (r *reads) counter(hour int64) *hourOfReads {
+func (r *integrationReads) counter(hour int64) *hourOfReads {
 	free := len(r.hours)
 	for i := range r.hours {
 		switch slot := &r.hours[i]; {
@@ -267,7 +267,7 @@ func (r *reads) counter(hour int64) *hourOfReads {
 
 func (u *usage) start(now time.Time) {
 	if u.byName == nil {
-		u.byName = map[string]*reads{}
+		u.byName = map[string]*integrationReads{}
 		u.since = now
 	}
 }
@@ -283,7 +283,7 @@ func (u *usage) report(name string, now time.Time) UsageReport {
 		return report
 	}
 
-	report.LastRead = r.last
+	report.LastRead = r.lastNonTokenRead
 	readers := map[string]bool{}
 	for _, slot := range r.hours {
 		if now.Unix()/3600-slot.hour < usageHours {
@@ -305,14 +305,18 @@ func (u *usage) forget(name string) {
 }
 
 // Usage returns the reads of an integration's password or client secret in the last 24 hours.
-func (c *Cache) Usage(name string, now time.Time) UsageReport { return c.usage.report(name, now) }
+func (c *Cache) Usage(name string, now time.Time) UsageReport {
+	return c.credentialReads.report(name, now)
+}
 
-// RecordWatch records that a client asked for a password's state. A rotation that follows shortly then gives clients advance notice.
-func (s *Store) RecordWatch(name string) { s.cache.usage.recordWatch(name, clock.Monotonic()) }
+// RecordPasswordStateQuery records that a client asked for a password's state. A rotation that follows shortly then gives clients advance notice.
+func (s *Store) RecordPasswordStateQuery(name string) {
+	s.cache.credentialReads.recordPasswordStateQuery(name, clock.Monotonic())
+}
 
 // RecordTTL records that a reader was told to keep a version of the credential until the given time.
 func (s *Store) RecordTTL(name string, version int, until time.Time) {
-	u := &s.cache.usage
+	u := &s.cache.credentialReads
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if r, found := u.byName[name]; found {
@@ -332,7 +336,7 @@ func (s *Store) ServedUntil(name string, version int) (until time.Time) {
 		}
 	}
 
-	u := &s.cache.usage
+	u := &s.cache.credentialReads
 	u.mu.Lock()
 	defer u.mu.Unlock()
 

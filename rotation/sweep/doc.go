@@ -1,3 +1,3 @@
 // Package sweep runs jobs when they are due, with limits on concurrency in total and for each host. It knows neither Oracle nor
-// Vault: an implementation of Work supplies the due times and runs the jobs.
+// Vault: an implementation of JobRunner supplies the due times and runs the jobs.
 package sweep

@@ -19,10 +19,10 @@ type fakeWork struct {
 	hosts      map[string]string
 	latency    map[string]time.Duration // by host: how long a request takes
 	loadTime   time.Duration            // how long a check prepares before it takes its permit
-	storeTime  time.Duration            // how long it stores its result; if zero, it does not call Leave
+	storeTime  time.Duration            // how long it stores its result; if zero, it does not call Release
 	period     time.Duration
 	storeFails bool // storing fails, so the due times do not advance
-	unsaved    bool // a state change is never stored, so Wake is always now
+	unsaved    bool // a state change is never stored, so StatusChangeAt is always now
 	ran        []string
 	lastRan    map[string]time.Time
 	running    map[string]int
@@ -45,13 +45,13 @@ func newWork(limits sweep.Limits) *fakeWork {
 
 func (w *fakeWork) add(name, host string, due time.Time) { w.due[name], w.hosts[name] = due, host }
 
-func (w *fakeWork) TimesOf(name string, now time.Time) (sweep.Times, bool) {
+func (w *fakeWork) TimesOf(name string, now time.Time) (sweep.JobTimes, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	due, found := w.due[name]
-	times := sweep.Times{Host: w.hosts[name], Due: due}
+	times := sweep.JobTimes{Host: w.hosts[name], DueAt: due}
 	if w.unsaved {
-		times.Wake = now
+		times.StatusChangeAt = now
 	}
 	return times, found
 }
@@ -62,7 +62,7 @@ func (w *fakeWork) Limits() sweep.Limits {
 	return w.limits
 }
 
-func (w *fakeWork) Do(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
+func (w *fakeWork) RunJob(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
 	if !w.prepare(ctx, permit) {
 		return sweep.Result{Name: name, Action: account.ActionSkip}
 	}
@@ -85,7 +85,7 @@ func (w *fakeWork) Do(ctx context.Context, name string, permit sweep.Permit) swe
 	w.maxStoring = max(w.maxStoring, w.storing)
 	w.mu.Unlock()
 	if w.storeTime > 0 {
-		permit.Leave()
+		permit.Release()
 		time.Sleep(w.storeTime)
 	}
 
@@ -159,4 +159,4 @@ func startSweeper(t *testing.T, w *fakeWork) *sweep.Sweeper {
 	return s
 }
 
-var limits = sweep.Limits{Total: 16, PerHost: 4, Automated: true}
+var limits = sweep.Limits{MaxJobs: 16, MaxJobsPerHost: 4, AutoStartJobs: true}

@@ -46,8 +46,8 @@ func (h timeHeap) untilNext(now time.Time) time.Duration {
 	return min(maxSleep, max(0, h[0].at.Sub(now)))
 }
 
-// upTo returns the names of the entries whose time has been reached, in any order. It skips subtrees that lie in the future.
-func (h timeHeap) upTo(now time.Time) []string {
+// namesDueBy returns the names of the entries whose time has been reached, in any order. It skips subtrees that lie in the future.
+func (h timeHeap) namesDueBy(now time.Time) []string {
 	var names []string
 	for next := []int{0}; len(next) > 0; {
 		i := next[len(next)-1]

@@ -10,19 +10,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// A Permit allows one job to send requests to Oracle. At most Limits.Total jobs hold one at a time.
+// A Permit allows one job to send requests to Oracle. At most Limits.MaxJobs jobs hold one at a time.
 type Permit interface {
 	// Take waits for the permit, unless the job already has it. After an error the job must send no request.
 	Take(ctx context.Context) error
-	// Leave releases the permit after the job's last request. It may be called without Take.
-	Leave()
+	// Release releases the permit after the job's last request. It may be called without Take.
+	Release()
 }
 
 const (
-	// maxAhead is the number of extra jobs that may start while all permits are taken, so that a released permit is reused at once. It
+	// maxJobsAwaitingPermit is the number of extra jobs that may start while all permits are taken, so that a released permit is reused at once. It
 	// equals the default number of permits. Keep it small, because each waiting job has already reserved one of the few logins that the
 	// lockout guard allows its account.
-	maxAhead = 16
+	maxJobsAwaitingPermit = 16
 	// aheadWindow is how recently a permit must have been released for a job to start while all permits are taken. After a longer gap, the
 	// pods are probably hanging. More jobs would then only reserve logins with the lockout guard and wait.
 	aheadWindow = time.Second
@@ -35,47 +35,47 @@ var ErrNoPermit = errors.New("too many logins are running: try again later")
 
 // permits counts the jobs in each stage: preparing, sending requests and storing results. Sweeper.mu guards it.
 type permits struct {
-	preparing int // number of jobs that have started but have no permit yet
-	sending   int
-	storing   int
-	freed     time.Time // when the last permit came free
-	waiting   []chan struct{}
+	preparingJobCount int // number of jobs that have started but have no permit yet
+	sendingJobCount   int
+	storingJobCount   int
+	lastReleasedAt    time.Time // when the last permit came free
+	waiting           []chan struct{}
 }
 
-// admits reports whether another job may start.
-func (p *permits) admits(total int, now time.Time) bool {
-	if p.preparing+p.sending+p.storing >= 2*total {
+// canStartJob reports whether another job may start.
+func (p *permits) canStartJob(total int, now time.Time) bool {
+	if p.preparingJobCount+p.sendingJobCount+p.storingJobCount >= 2*total {
 		return false
 	}
-	return p.preparing+p.sending < total || (p.preparing < maxAhead && now.Sub(p.freed) < aheadWindow)
+	return p.preparingJobCount+p.sendingJobCount < total || (p.preparingJobCount < maxJobsAwaitingPermit && now.Sub(p.lastReleasedAt) < aheadWindow)
 }
 
 // handToNextJob hands a released permit to the first waiting job, unless more permits are in use than the current limit allows.
 func (p *permits) handToNextJob(total int, now time.Time) {
-	p.freed = now
-	p.storing++
-	if len(p.waiting) == 0 || p.sending > total {
-		p.sending--
+	p.lastReleasedAt = now
+	p.storingJobCount++
+	if len(p.waiting) == 0 || p.sendingJobCount > total {
+		p.sendingJobCount--
 		return
 	}
 	close(p.waiting[0])
 	p.waiting = p.waiting[1:]
-	p.preparing--
+	p.preparingJobCount--
 }
 
 // permit implements Permit for one job.
 type permit struct {
-	sweeper *Sweeper
-	host    string
-	take    sync.Mutex // serializes calls of Take
-	takenAt time.Time  // when the permit was taken, or zero
-	left    bool
+	sweeper    *Sweeper
+	host       string
+	takeMu     sync.Mutex // serializes calls of Take
+	takenAt    time.Time  // when the permit was taken, or zero
+	isReleased bool
 }
 
 // Take implements Permit. It fails once the sweeper is stopping, because a login started then would be canceled in flight.
 func (p *permit) Take(ctx context.Context) error {
-	p.take.Lock()
-	defer p.take.Unlock()
+	p.takeMu.Lock()
+	defer p.takeMu.Unlock()
 
 	if p.sweeper.stopping() {
 		return ErrNoPermit
@@ -91,7 +91,7 @@ func (p *permit) Take(ctx context.Context) error {
 	select {
 	case <-turn:
 	case <-limited.Done():
-	case <-p.sweeper.ending:
+	case <-p.sweeper.stopSignal:
 	}
 
 	// The permit may have come just as the wait ended, so the waiting list decides: a job that is still on it has none.
@@ -105,13 +105,13 @@ func (p *permit) Take(ctx context.Context) error {
 	return nil
 }
 
-// Leave implements Permit.
-func (p *permit) Leave() { p.sweeper.leave(p) }
+// Release implements Permit.
+func (p *permit) Release() { p.sweeper.releasePermit(p) }
 
 // stopping reports whether the context of Run is done.
 func (s *Sweeper) stopping() bool {
 	select {
-	case <-s.ending:
+	case <-s.stopSignal:
 		return true
 	default:
 		return false
@@ -127,10 +127,10 @@ func (s *Sweeper) tryAcquire(p *permit) (free bool, turn chan struct{}) {
 		return true, nil
 	}
 
-	if s.permits.sending < s.work.Limits().Total {
+	if s.permits.sendingJobCount < s.jobRunner.Limits().MaxJobs {
 		p.takenAt = clock.Monotonic()
-		s.permits.preparing--
-		s.permits.sending++
+		s.permits.preparingJobCount--
+		s.permits.sendingJobCount++
 		s.wake() // another job may start preparing
 		return true, nil
 	}
@@ -157,32 +157,32 @@ func (s *Sweeper) noteTaken(p *permit) {
 	p.takenAt = clock.Monotonic()
 }
 
-// leave releases a job's permit and stops counting the job towards its host's limit. The job may still be storing its result.
-func (s *Sweeper) leave(p *permit) {
+// releasePermit releases a job's permit and stops counting the job towards its host's limit. The job may still be storing its result.
+func (s *Sweeper) releasePermit(p *permit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if p.left {
+	if p.isReleased {
 		return
 	}
-	p.left = true
+	p.isReleased = true
 
 	// Either way, the job counts as storing from here on.
 	now := clock.Monotonic()
 	if p.takenAt.IsZero() { // the job took no permit, and sent no request
-		s.permits.preparing--
-		s.permits.storing++
+		s.permits.preparingJobCount--
+		s.permits.storingJobCount++
 	} else {
 		// The duration of this job decides whether its host counts as slow.
-		delete(s.slow, p.host)
-		if now.Sub(p.takenAt) >= slowJob {
-			s.slow[p.host] = true
+		delete(s.slowHosts, p.host)
+		if now.Sub(p.takenAt) >= slowJobThreshold {
+			s.slowHosts[p.host] = true
 		}
-		s.permits.handToNextJob(s.work.Limits().Total, now)
+		s.permits.handToNextJob(s.jobRunner.Limits().MaxJobs, now)
 	}
 
-	s.running[p.host]--
-	if s.running[p.host] == 0 {
-		delete(s.running, p.host)
+	s.runningJobsByHost[p.host]--
+	if s.runningJobsByHost[p.host] == 0 {
+		delete(s.runningJobsByHost, p.host)
 	}
 	s.wake()
 }

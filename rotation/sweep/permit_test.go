@@ -64,7 +64,7 @@ func TestNoCheckPreparesWhilePermitsAreStuck(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newFleet(4000)
-		w.loadTime, w.limits = 10*time.Millisecond, sweep.Limits{Total: 64, PerHost: 16, Automated: true}
+		w.loadTime, w.limits = 10*time.Millisecond, sweep.Limits{MaxJobs: 64, MaxJobsPerHost: 16, AutoStartJobs: true}
 		startSweeper(t, w)
 		time.Sleep(10*time.Second + 500*time.Millisecond)
 		w.setLatency(10 * time.Minute)
@@ -125,7 +125,7 @@ func TestLowerLimitAppliesAtOnce(t *testing.T) {
 		startSweeper(t, w)
 		time.Sleep(20 * time.Second)
 		w.mu.Lock()
-		w.limits.Total = 4
+		w.limits.MaxJobs = 4
 		w.mu.Unlock()
 		time.Sleep(10 * time.Second)
 		w.mu.Lock()
@@ -155,7 +155,7 @@ func TestHungPodGetsOnePermit(t *testing.T) {
 		}
 
 		time.Sleep(10 * time.Second)
-		if n := now(); n != limits.PerHost {
+		if n := now(); n != limits.MaxJobsPerHost {
 			t.Errorf("at first %d ask it", n)
 		}
 
@@ -169,7 +169,7 @@ func TestHungPodGetsOnePermit(t *testing.T) {
 		w.mu.Unlock()
 		time.Sleep(25 * time.Second)
 
-		if n := now(); n != limits.PerHost {
+		if n := now(); n != limits.MaxJobsPerHost {
 			t.Errorf("when it answers again %d ask it", n)
 		}
 	})
@@ -198,7 +198,7 @@ func TestWorkWithoutRequestsTakesNoPermit(t *testing.T) {
 // idleWork is work that sends no requests.
 type idleWork struct{ *fakeWork }
 
-func (w *idleWork) Do(_ context.Context, name string, _ sweep.Permit) sweep.Result {
+func (w *idleWork) RunJob(_ context.Context, name string, _ sweep.Permit) sweep.Result {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.ran = append(w.ran, name)

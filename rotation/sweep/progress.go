@@ -23,19 +23,19 @@ type Progress struct {
 	Results                                           []Result // sorted by name
 }
 
-// Begin adds the planned jobs to the running sweep, and starts a sweep if there is none. A positive limit caps the number of jobs
+// BeginOrJoin adds the planned jobs to the running sweep, and starts a sweep if there is none. A positive limit caps the number of jobs
 // added. The limit does not apply to jobs that the scheduler starts by itself.
-func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
+func (s *Sweeper) BeginOrJoin(planned []Result, limit int) *Sweep {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	now := clock.Now()
 	if s.current == nil {
-		s.open(now)
+		s.openSweep(now)
 	}
 	sweep := s.current
 	if limit == 0 { // a sweep without a limit also waits for running jobs that the plan has missed
-		s.awaitRunning(now)
+		s.addRunningJobsToSweep(now)
 	}
 
 	added := 0
@@ -50,13 +50,13 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 		s.reschedule(p.Name, now)
 		e, known := s.entries[p.Name]
 		limitReached := limit > 0 && added >= limit
-		ranSincePlan := known && !e.inHostQueue && !e.running && !e.checkDue(now)
+		ranSincePlan := known && !e.inHostQueue && !e.running && !e.isDue(now)
 		if !known || limitReached || ranSincePlan {
 			continue
 		}
 
 		added++
-		sweep.await(p)
+		sweep.addOutstandingJob(p)
 	}
 
 	s.finishIfDone(now)
@@ -64,12 +64,12 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 	return sweep
 }
 
-// awaitRunning makes the sweep wait for jobs that are already running. The plan passed to Begin can miss such jobs, because a
+// addRunningJobsToSweep makes the sweep wait for jobs that are already running. The plan passed to BeginOrJoin can miss such jobs, because a
 // rotation stops being due as soon as it has sent its password.
-func (s *Sweeper) awaitRunning(now time.Time) {
-	for _, name := range s.schedule.upTo(now) {
-		if e := s.entries[name]; e.running && e.checkDue(now) {
-			s.current.await(Result{Name: name, DueSince: e.times.Due})
+func (s *Sweeper) addRunningJobsToSweep(now time.Time) {
+	for _, name := range s.earliestTimes.namesDueBy(now) {
+		if e := s.entries[name]; e.running && e.isDue(now) {
+			s.current.addOutstandingJob(Result{Name: name, DueSince: e.times.DueAt})
 		}
 	}
 }
@@ -83,19 +83,19 @@ func (s *Sweeper) RecordEmpty(now time.Time) {
 	}
 }
 
-// Times returns when the last sweep started and finished.
-func (s *Sweeper) Times() LastSweep {
+// LastSweepTimes returns when the last sweep started and finished.
+func (s *Sweeper) LastSweepTimes() LastSweep {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.last
 }
 
-// Due returns the names of the jobs for which any of Times.Due, Times.Wake and Times.Slot has been reached.
+// Due returns the names of the jobs for which any of Times.DueAt, Times.StatusChangeAt and Times.NextCheckSlotAt has been reached.
 func (s *Sweeper) Due(now time.Time) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.handleClockStep(now)
-	return s.schedule.upTo(now)
+	return s.earliestTimes.namesDueBy(now)
 }
 
 // Backlog returns the number of due jobs that have not started, and the longest wait among them.
@@ -103,16 +103,16 @@ func (s *Sweeper) Backlog(now time.Time) (due int, lag time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.handleClockStep(now)
-	for _, name := range s.schedule.upTo(now) {
-		if e := s.entries[name]; e.checkDue(now) && !e.running {
+	for _, name := range s.earliestTimes.namesDueBy(now) {
+		if e := s.entries[name]; e.isDue(now) && !e.running {
 			due++
-			lag = max(lag, now.Sub(clock.Later(e.times.Due, e.idleAt)))
+			lag = max(lag, now.Sub(clock.Later(e.times.DueAt, e.lastIdleAt)))
 		}
 	}
 	return due, lag
 }
 
-func (s *Sweeper) open(now time.Time) {
+func (s *Sweeper) openSweep(now time.Time) {
 	s.last.Started = now
 	s.current = &Sweep{
 		sweeper:     s,
@@ -148,9 +148,9 @@ func (s *Sweeper) finishIfDone(now time.Time) {
 	}
 }
 
-func (sw *Sweep) await(planned Result) { sw.outstanding[planned.Name] = planned }
+func (sw *Sweep) addOutstandingJob(planned Result) { sw.outstanding[planned.Name] = planned }
 
-func (sw *Sweep) awaits(name string) bool {
+func (sw *Sweep) hasOutstandingJob(name string) bool {
 	_, found := sw.outstanding[name]
 	return found
 }

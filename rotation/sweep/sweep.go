@@ -12,26 +12,26 @@ import (
 // Limits bounds the number of jobs that send requests to Oracle at once. Further jobs may be preparing or storing their results, up to
 // 2*Total running jobs in all.
 type Limits struct {
-	Total   int
-	PerHost int
-	// Automated starts jobs as soon as they are due. If false, they wait for Begin.
-	Automated bool
+	MaxJobs        int
+	MaxJobsPerHost int
+	// AutoStartJobs starts jobs as soon as they are due. If false, they wait for BeginOrJoin.
+	AutoStartJobs bool
 }
 
-// Times holds the host and the upcoming times of one job.
-type Times struct {
-	Host string
-	Due  time.Time // when the next check or rotation will run; zero while waiting for an operator
-	Wake time.Time // when the status next changes without a check, or zero
-	Slot time.Time // the next check time in the policy's schedule, even if that check will be skipped; zero if there is none
+// JobTimes holds the host and the upcoming times of one job.
+type JobTimes struct {
+	Host            string
+	DueAt           time.Time // when the next check or rotation will run; zero while waiting for an operator
+	StatusChangeAt  time.Time // when the status next changes without a check, or zero
+	NextCheckSlotAt time.Time // the next check time in the policy's schedule, even if that check will be skipped; zero if there is none
 }
 
-// Work supplies the jobs of a Sweeper. TimesOf is called with the sweeper's lock held, so it must not read storage.
-type Work interface {
-	TimesOf(name string, now time.Time) (times Times, found bool)
+// JobRunner supplies the jobs of a Sweeper. TimesOf is called with the sweeper's lock held, so it must not read storage.
+type JobRunner interface {
+	TimesOf(name string, now time.Time) (times JobTimes, found bool)
 	Limits() Limits
-	// Do runs the named job. It must take the permit before its first request to Oracle, and may release it after the last.
-	Do(ctx context.Context, name string, permit Permit) Result
+	// RunJob runs the named job. It must take the permit before its first request to Oracle, and may release it after the last.
+	RunJob(ctx context.Context, name string, permit Permit) Result
 }
 
 // Result is the outcome of one job in a sweep.
@@ -48,39 +48,39 @@ type Result struct {
 // delay the checks of other pods.
 //
 // An entry moves from nextRuns to its host's queue, runs, and is then rescheduled. It never runs twice at once. An entry that
-// waits for an operator or for Begin is in no queue until it is rescheduled.
+// waits for an operator or for BeginOrJoin is in no queue until it is rescheduled.
 type Sweeper struct {
-	work Work
+	jobRunner JobRunner
 
-	mu       sync.Mutex
-	nextRuns timeHeap            // by the time of the next run; a waiting or running job is not in it
-	schedule timeHeap            // by Times.earliest; it keeps waiting and running jobs, so that Due and Backlog need not scan all entries
-	queues   map[string][]*entry // waiting jobs by host, oldest first
-	order    []string            // hosts with waiting jobs, in round-robin order
-	running  map[string]int      // number of running jobs by host
-	slow     map[string]bool     // hosts whose last job took at least slowJob
-	permits  permits
-	latest   time.Time // latest wall-clock time seen
-	entries  map[string]*entry
-	current  *Sweep
-	last     LastSweep
-	changed  chan struct{}
-	ending   <-chan struct{} // closed when the context of Run is done
-	jobs     sync.WaitGroup
+	mu                sync.Mutex
+	nextRuns          timeHeap            // by the time of the next run; a waiting or running job is not in it
+	earliestTimes     timeHeap            // by Times.earliest; it keeps waiting and running jobs, so that Due and Backlog need not scan all entries
+	queues            map[string][]*entry // waiting jobs by host, oldest first
+	queuedHosts       []string            // hosts with waiting jobs, in round-robin order
+	runningJobsByHost map[string]int      // number of running jobs by host
+	slowHosts         map[string]bool     // hosts whose last job took at least slowJobThreshold
+	permits           permits
+	latestClockTime   time.Time // latest wall-clock time seen
+	entries           map[string]*entry
+	current           *Sweep
+	last              LastSweep
+	changed           chan struct{}
+	stopSignal        <-chan struct{} // closed when the context of Run is done
+	jobs              sync.WaitGroup
 }
 
 // LastSweep holds the times at which a sweep last started and finished.
 type LastSweep struct{ Started, Finished time.Time }
 
 // NewSweeper returns a Sweeper for work. It starts no job before Run is called.
-func NewSweeper(work Work) *Sweeper {
+func NewSweeper(work JobRunner) *Sweeper {
 	return &Sweeper{
-		work:    work,
-		queues:  map[string][]*entry{},
-		running: map[string]int{},
-		slow:    map[string]bool{},
-		entries: map[string]*entry{},
-		changed: make(chan struct{}, 1),
+		jobRunner:         work,
+		queues:            map[string][]*entry{},
+		runningJobsByHost: map[string]int{},
+		slowHosts:         map[string]bool{},
+		entries:           map[string]*entry{},
+		changed:           make(chan struct{}, 1),
 	}
 }
 
@@ -108,9 +108,9 @@ func (s *Sweeper) RescheduleAll(names []string) {
 
 // Run starts due jobs until ctx is done, then waits for the running jobs. The second context is passed to the jobs.
 func (s *Sweeper) Run(ctx, work context.Context) {
-	s.ending = ctx.Done()
+	s.stopSignal = ctx.Done()
 	for {
-		timer := time.NewTimer(s.start(work, clock.Now()))
+		timer := time.NewTimer(s.startDueJobs(work, clock.Now()))
 		select {
 		case <-ctx.Done():
 			timer.Stop()
@@ -130,40 +130,40 @@ const retryPause = time.Minute
 // maxSleep limits how long Run sleeps, so that it notices changes of the system clock.
 const maxSleep = time.Minute
 
-// start moves due entries to their hosts' queues and starts as many as the limits allow. It returns how long Run may sleep.
-func (s *Sweeper) start(ctx context.Context, now time.Time) time.Duration {
+// startDueJobs moves due entries to their hosts' queues and starts as many as the limits allow. It returns how long Run may sleep.
+func (s *Sweeper) startDueJobs(ctx context.Context, now time.Time) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	s.handleClockStep(now)
-	limits := s.work.Limits()
+	limits := s.jobRunner.Limits()
 	for {
 		e, found := s.nextRuns.popDue(now)
 		if !found {
 			break
 		}
-		s.admit(e, limits, now)
+		s.enqueueIfAllowed(e, limits, now)
 	}
 
 	s.startQueues(ctx, limits)
 	return s.nextRuns.untilNext(now)
 }
 
-// admit adds a due entry to its host's queue, and opens a sweep if none is open.
-func (s *Sweeper) admit(e *entry, limits Limits, now time.Time) {
-	if !e.checkDue(now) {
+// enqueueIfAllowed adds a due entry to its host's queue, and opens a sweep if none is open.
+func (s *Sweeper) enqueueIfAllowed(e *entry, limits Limits, now time.Time) {
+	if !e.isDue(now) {
 		s.enqueue(e) // the job only updates the status, without a request to Oracle
 		return
 	}
-	if !limits.Automated && (s.current == nil || !s.current.awaits(e.name)) {
+	if !limits.AutoStartJobs && (s.current == nil || !s.current.hasOutstandingJob(e.name)) {
 		return // Begin or Reschedule queues the entry again
 	}
 
 	if s.current == nil {
-		s.open(now)
+		s.openSweep(now)
 	}
 	if s.current.started.Equal(now) {
-		s.current.await(Result{Name: e.name, DueSince: e.times.Due})
+		s.current.addOutstandingJob(Result{Name: e.name, DueSince: e.times.DueAt})
 	}
 	s.enqueue(e)
 }
@@ -171,7 +171,7 @@ func (s *Sweeper) admit(e *entry, limits Limits, now time.Time) {
 func (s *Sweeper) enqueue(e *entry) {
 	host := e.times.Host
 	if len(s.queues[host]) == 0 {
-		s.order = append(s.order, host)
+		s.queuedHosts = append(s.queuedHosts, host)
 	}
 	e.inHostQueue = true
 	s.queues[host] = append(s.queues[host], e)
@@ -180,11 +180,11 @@ func (s *Sweeper) enqueue(e *entry) {
 // startQueues starts one job for each host in turn until the limits are reached.
 func (s *Sweeper) startQueues(ctx context.Context, limits Limits) {
 	now := clock.Monotonic()
-	for skipped := 0; len(s.order) > 0 && s.permits.admits(limits.Total, now) && skipped < len(s.order); {
-		host := s.order[0]
-		s.order = s.order[1:]
-		if s.running[host] >= s.share(host, limits) {
-			s.order = append(s.order, host)
+	for skipped := 0; len(s.queuedHosts) > 0 && s.permits.canStartJob(limits.MaxJobs, now) && skipped < len(s.queuedHosts); {
+		host := s.queuedHosts[0]
+		s.queuedHosts = s.queuedHosts[1:]
+		if s.runningJobsByHost[host] >= s.jobLimitForHost(host, limits) {
+			s.queuedHosts = append(s.queuedHosts, host)
 			skipped++
 			continue
 		}
@@ -194,7 +194,7 @@ func (s *Sweeper) startQueues(ctx context.Context, limits Limits) {
 		e := line[0]
 		s.queues[host] = line[1:]
 		if len(line) > 1 {
-			s.order = append(s.order, host)
+			s.queuedHosts = append(s.queuedHosts, host)
 		} else {
 			delete(s.queues, host)
 		}
@@ -203,54 +203,54 @@ func (s *Sweeper) startQueues(ctx context.Context, limits Limits) {
 	}
 }
 
-// slowJob is how long a job must take for its host to count as slow.
-const slowJob = 10 * time.Second
+// slowJobThreshold is how long a job must take for its host to count as slow.
+const slowJobThreshold = 10 * time.Second
 
-// share returns how many jobs may run at once for a host. The limit is 1 for a slow host, so that hanging pods leave room for other pods.
-func (s *Sweeper) share(host string, limits Limits) int {
-	if s.slow[host] {
+// jobLimitForHost returns how many jobs may run at once for a host. The limit is 1 for a slow host, so that hanging pods leave room for other pods.
+func (s *Sweeper) jobLimitForHost(host string, limits Limits) int {
+	if s.slowHosts[host] {
 		return 1
 	}
-	return limits.PerHost
+	return limits.MaxJobsPerHost
 }
 
 func (s *Sweeper) launch(ctx context.Context, e *entry, host string) {
 	e.inHostQueue = false
 	e.running = true
-	s.running[host]++
-	s.permits.preparing++
+	s.runningJobsByHost[host]++
+	s.permits.preparingJobCount++
 	s.jobs.Add(1)
 
 	go func() {
 		defer s.jobs.Done()
 		taken := &permit{sweeper: s, host: host}
-		result := s.work.Do(ctx, e.name, taken)
-		taken.Leave()
-		s.ended(e, result)
+		result := s.jobRunner.RunJob(ctx, e.name, taken)
+		taken.Release()
+		s.finishJob(e, result)
 	}()
 }
 
-func (s *Sweeper) ended(e *entry, result Result) {
+func (s *Sweeper) finishJob(e *entry, result Result) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	now := clock.Now()
-	s.permits.storing--
+	s.permits.storingJobCount--
 	e.running = false
 	if !result.Failed {
-		e.idleAt = now
+		e.lastIdleAt = now
 	}
 	s.record(result, now)
 	s.reschedule(e.name, now)
 
-	if !e.inNextRuns.at.IsZero() && !e.at().After(now) {
+	if !e.nextRunsItem.at.IsZero() && !e.nextRunAt().After(now) {
 		// The job is due again: its result was not stored, or a rotation follows its check. Delay it to avoid a busy loop.
 		e.notBefore = now.Add(retryPause)
-		if e.times.Due.After(now) {
+		if e.times.DueAt.After(now) {
 			// Only a state change is left to store. That must not delay the next step of a rotation.
-			e.notBefore = clock.Earlier(e.notBefore, e.times.Due)
+			e.notBefore = clock.Earlier(e.notBefore, e.times.DueAt)
 		}
-		s.nextRuns.set(&e.inNextRuns, e.at())
+		s.nextRuns.set(&e.nextRunsItem, e.nextRunAt())
 	}
 
 	s.wake()
@@ -258,13 +258,13 @@ func (s *Sweeper) ended(e *entry, result Result) {
 
 // handleClockStep reschedules all entries after the system clock was set back, because they would otherwise run late.
 func (s *Sweeper) handleClockStep(now time.Time) {
-	if s.latest.Sub(now) > clock.MaxStep {
+	if s.latestClockTime.Sub(now) > clock.MaxStep {
 		for name := range s.entries {
 			s.reschedule(name, now)
 		}
-		s.latest = now
+		s.latestClockTime = now
 	}
-	s.latest = clock.Later(s.latest, now)
+	s.latestClockTime = clock.Later(s.latestClockTime, now)
 }
 
 // reschedule reloads an entry's times and updates both heaps. It removes an entry that no longer exists.
@@ -274,11 +274,11 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 		return // the entry is rescheduled when its job ends
 	}
 
-	times, exists := s.work.TimesOf(name, now)
+	times, exists := s.jobRunner.TimesOf(name, now)
 	if !exists {
 		if known {
-			s.nextRuns.remove(&e.inNextRuns)
-			s.schedule.remove(&e.inSchedule)
+			s.nextRuns.remove(&e.nextRunsItem)
+			s.earliestTimes.remove(&e.earliestTimesItem)
 			delete(s.entries, name)
 			s.record(Result{Name: name, Action: account.ActionSkip, Reason: "deleted"}, now)
 		}
@@ -288,15 +288,15 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 	if !known {
 		e = newEntry(name)
 		s.entries[name] = e
-	} else if !e.checkDue(now) {
-		e.idleAt = now
+	} else if !e.isDue(now) {
+		e.lastIdleAt = now
 	}
 
 	// s.schedule finds the entries for which any time has come, even that of a check that will be skipped. s.nextRuns starts the jobs.
-	s.schedule.set(&e.inSchedule, times.earliest())
+	s.earliestTimes.set(&e.earliestTimesItem, times.earliest())
 	e.times = times
-	e.notBefore = time.Time{} // fresh times end a retry pause; Sweeper.ended sets another if its job is still due
-	s.nextRuns.set(&e.inNextRuns, e.at())
+	e.notBefore = time.Time{} // fresh times end a retry pause; Sweeper.finishJob sets another if its job is still due
+	s.nextRuns.set(&e.nextRunsItem, e.nextRunAt())
 }
 
 func (s *Sweeper) wake() {

@@ -174,7 +174,7 @@ func TestRequestedSweep(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		off := limits
-		off.Automated = false
+		off.AutoStartJobs = false
 		w := newWork(off)
 		w.latency["pod"] = time.Second
 
@@ -192,7 +192,7 @@ func TestRequestedSweep(t *testing.T) {
 			t.Fatalf("with the automated sweep off %d ran", w.count())
 		}
 
-		first := s.Begin(plan, 3)
+		first := s.BeginOrJoin(plan, 3)
 		<-first.Done()
 		counts := first.Progress()
 		counts.Results = nil
@@ -200,9 +200,9 @@ func TestRequestedSweep(t *testing.T) {
 			t.Errorf("progress with a limit (-want +got):\n%s", diff)
 		}
 
-		second := s.Begin(plan, 0)
+		second := s.BeginOrJoin(plan, 0)
 		time.Sleep(time.Second / 2)
-		if joined := s.Begin(plan, 0); joined != second {
+		if joined := s.BeginOrJoin(plan, 0); joined != second {
 			t.Error("a second call did not join the running sweep")
 		}
 		if p := second.Progress(); p.Remaining == 0 {
@@ -239,7 +239,7 @@ func TestBacklogReportsLag(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		off := limits
-		off.Automated = false
+		off.AutoStartJobs = false
 		w := newWork(off)
 		w.add("gl", "pod", time.Now())
 		w.add("ap", "pod", time.Now().Add(time.Hour))

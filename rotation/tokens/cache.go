@@ -20,57 +20,57 @@ const (
 	refreshDivisor = 3
 	// maxUserTokens limits the size of each map in the cache. It is higher than the number of integrations expected in any mount.
 	maxUserTokens = 100_000
-	// crossCheckPause is the minimum time between a signer's cross-checks. A cross-check repeats a refused token request for other users,
+	// otherUsersTrialInterval is the minimum time between a signer's cross-checks. A cross-check repeats a refused token request for other users,
 	// to learn whether the user or the key is at fault.
-	crossCheckPause = time.Minute
+	otherUsersTrialInterval = time.Minute
 )
 
 // userTokens holds the tokens of integration users and the state of their requests, in memory only. Its zero value is ready.
 type userTokens struct {
-	mu           sync.Mutex
-	byUser       map[tokenOwner]*cachedToken
-	pacers       map[string]*pacer     // by the domain's URL
-	crossChecked map[string]*time.Time // time of the last cross-check, by signer ID
-	results      map[signerUser]*userResult
-	stored       map[string]*int64  // by signer ID: the sequence number of the last request whose result was stored
-	sequence     atomic.Int64       // numbers requests in the order in which they begin
-	requests     singleflight.Group // running token requests, keyed by *cachedToken pointer
+	mu                  sync.Mutex
+	byUser              map[tokenCacheKey]*cachedToken
+	pacers              map[string]*pacer     // by the domain's URL
+	otherUsersTriedAt   map[string]*time.Time // time of the last cross-check, by signer ID
+	results             map[signerUser]*lastRequestResult
+	lastStoredSequences map[string]*int64  // by signer ID: the sequence number of the last request whose result was stored
+	requestSequence     atomic.Int64       // numbers requests in the order in which they begin
+	requests            singleflight.Group // running token requests, keyed by *cachedToken pointer
 }
 
-// tokenOwner is the cache key of a token. It includes the signer's revision, so that editing a signer invalidates its tokens.
-type tokenOwner struct {
-	signer   string // the signer's ID, or the revision of a client secret
-	revision int64
-	user     string
+// tokenCacheKey is the cache key of a token. It includes the signer's revision, so that editing a signer invalidates its tokens.
+type tokenCacheKey struct {
+	signerOrSecretID string // the signer's ID, or the revision of a client secret
+	revision         int64
+	accountID        string
 }
 
-func ownerOf(signer store.SignerEntry, entry store.IntegrationEntry) tokenOwner {
+func cacheKeyOf(signer store.SignerEntry, entry store.IntegrationEntry) tokenCacheKey {
 	if entry.Client != nil {
-		return tokenOwner{signer: entry.Client.Revision, user: string(entry.Account())}
+		return tokenCacheKey{signerOrSecretID: entry.Client.Revision, accountID: string(entry.Account())}
 	}
-	return tokenOwner{signer.Signer.ID, signer.Signer.Revision, string(entry.Account())}
+	return tokenCacheKey{signer.Signer.ID, signer.Signer.Revision, string(entry.Account())}
 }
 
 type signerUser struct{ signerID, username string }
 
-// userResult holds the time of a user's last token request, in the field that matches the outcome. At most one field is set.
-type userResult struct{ issued, refused time.Time }
+// lastRequestResult holds the time of a user's last token request, in the field that matches the outcome. At most one field is set.
+type lastRequestResult struct{ issued, refused time.Time }
 
 type cachedToken struct {
-	token    oracle.UserToken
-	received time.Time
-	failed   time.Time
-	err      error // the error of the last failed request
-	refused  bool  // the domain has refused a request since it issued token
+	token              oracle.UserToken
+	received           time.Time
+	failed             time.Time
+	err                error // the error of the last failed request
+	refusedSinceIssued bool  // the domain has refused a request since it issued token
 
 	delayedUntil time.Time // when the rate limit lets the running request proceed
 	delayErr     error     // returned to callers that cannot wait until delayedUntil
-	// overdueAt is when the domain will have had answerWait for the running request. It is zero unless the domain's answer is awaited.
-	overdueAt time.Time
+	// answerDeadline is when the domain will have had answerWait for the running request. It is zero unless the domain's answer is awaited.
+	answerDeadline time.Time
 }
 
-func (k cachedToken) overdue() bool {
-	return !k.overdueAt.IsZero() && !clock.Monotonic().Before(k.overdueAt)
+func (k cachedToken) isPastAnswerDeadline() bool {
+	return !k.answerDeadline.IsZero() && !clock.Monotonic().Before(k.answerDeadline)
 }
 
 func (k cachedToken) valid() bool { return k.token.Left(clock.Monotonic()) > 0 }
@@ -84,8 +84,8 @@ func (k cachedToken) serves(atLeast time.Duration) bool {
 	return left > 0 && (enough || justRequested)
 }
 
-// slotOf returns the value for key, adding a zero value if there is none. If the map is full, slotOf empties it before adding.
-func slotOf[K comparable, V any](m *map[K]*V, key K) *V {
+// getOrCreate returns the value for key, adding a zero value if there is none. If the map is full, getOrCreate empties it before adding.
+func getOrCreate[K comparable, V any](m *map[K]*V, key K) *V {
 	value, found := (*m)[key]
 	if !found {
 		if *m == nil || len(*m) >= maxUserTokens {
@@ -97,10 +97,10 @@ func slotOf[K comparable, V any](m *map[K]*V, key K) *V {
 	return value
 }
 
-func (t *userTokens) entryFor(owner tokenOwner) *cachedToken {
+func (t *userTokens) entryFor(owner tokenCacheKey) *cachedToken {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return slotOf(&t.byUser, owner)
+	return getOrCreate(&t.byUser, owner)
 }
 
 func (t *userTokens) peek(cached *cachedToken) cachedToken {
@@ -109,8 +109,8 @@ func (t *userTokens) peek(cached *cachedToken) cachedToken {
 	return *cached
 }
 
-// peekFor is like peek, but leaves out a token that is too old for the caller.
-func (t *userTokens) peekFor(cached *cachedToken, need tokenNeed) cachedToken {
+// peekWithoutStaleToken is like peek, but leaves out a token that is too old for the caller.
+func (t *userTokens) peekWithoutStaleToken(cached *cachedToken, need tokenNeed) cachedToken {
 	known := t.peek(cached)
 	if need.recent && time.Since(known.received) >= requestInterval {
 		known.token = oracle.UserToken{}
@@ -132,11 +132,11 @@ func (t *userTokens) noteResult(cached *cachedToken, token oracle.UserToken, err
 			k.received = clock.Monotonic()
 			k.failed = time.Time{}
 			k.err = nil
-			k.refused = false
+			k.refusedSinceIssued = false
 		} else if IsNoToken(err) {
 			k.failed = clock.Monotonic()
 			k.err = err
-			k.refused = k.refused || isTokenRefusal(err)
+			k.refusedSinceIssued = k.refusedSinceIssued || isTokenRefusal(err)
 		}
 	})
 }
@@ -146,7 +146,7 @@ func (t *userTokens) dropFailures(signerID string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for owner, cached := range t.byUser {
-		if owner.signer == signerID {
+		if owner.signerOrSecretID == signerID {
 			cached.failed = time.Time{}
 			cached.err = nil
 		}
@@ -157,43 +157,43 @@ func (t *userTokens) dropFailures(signerID string) {
 func (t *userTokens) pacerOf(domainURL string) *pacer {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return slotOf(&t.pacers, strings.TrimSuffix(strings.ToLower(domainURL), ":443"))
+	return getOrCreate(&t.pacers, strings.TrimSuffix(strings.ToLower(domainURL), ":443"))
 }
 
-// claimCrossCheck reports whether the caller should repeat a refused token request for other users, to learn whether the key is at fault.
-// It returns true at most once per crossCheckPause for each signer.
-func (t *userTokens) claimCrossCheck(signerID string) bool {
+// claimOtherUsersTrial reports whether the caller should repeat a refused token request for other users, to learn whether the key is at fault.
+// It returns true at most once per otherUsersTrialInterval for each signer.
+func (t *userTokens) claimOtherUsersTrial(signerID string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	last := slotOf(&t.crossChecked, signerID)
-	if time.Since(*last) < crossCheckPause {
+	last := getOrCreate(&t.otherUsersTriedAt, signerID)
+	if time.Since(*last) < otherUsersTrialInterval {
 		return false
 	}
 	*last = clock.Monotonic()
 	return true
 }
 
-// claimLatest records a request's sequence number and reports whether it is the highest so far for the signer.
-func (t *userTokens) claimLatest(signerID string, sequence int64) bool {
+// claimHighestSequence records a request's sequence number and reports whether it is the highest so far for the signer.
+func (t *userTokens) claimHighestSequence(signerID string, sequence int64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	latest := slotOf(&t.stored, signerID)
+	latest := getOrCreate(&t.lastStoredSequences, signerID)
 	*latest = max(*latest, sequence)
 	return *latest == sequence
 }
 
 // lastResult returns the result of this process's last token request for a user.
-func (t *userTokens) lastResult(user signerUser) (userResult, bool) {
+func (t *userTokens) lastResult(user signerUser) (lastRequestResult, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if result, found := t.results[user]; found {
 		return *result, true
 	}
-	return userResult{}, false
+	return lastRequestResult{}, false
 }
 
-func (t *userTokens) setResult(user signerUser, result userResult) {
+func (t *userTokens) setResult(user signerUser, result lastRequestResult) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	*slotOf(&t.results, user) = result
+	*getOrCreate(&t.results, user) = result
 }

@@ -38,7 +38,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 		if interrupted(ctx) {
 			return nil // store no attempt, so that the import is repeated without a delay
 		}
-		failure = wording.DirectoryFailure(signer.Signer.Directory, answer)
+		failure = wording.CertificateUpdateFailureText(signer.Signer.Directory, answer)
 		m.vault.Logger().Warn("failed to import a certificate into the identity domain",
 			"signer", name, "alias", key.Alias, "error", account.AnswerText(answer))
 	}
@@ -52,7 +52,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 				k.Imported = k.Imported || imported
 				k.ImportTried = now
 				k.DirectoryError = failure
-				k.Tried = time.Time{} // the domain may trust the key by now, so its next trial need not wait
+				k.TrialFailedAt = time.Time{} // the domain may trust the key by now, so its next trial need not wait
 				s.Keys[i] = k
 			}
 		}
@@ -84,7 +84,7 @@ func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEnt
 			result.Why = account.AnswerText(answer)
 			canRemove = answer.Delivery == oracle.Answered // stop if the domain does not answer
 		}
-		result.Left = append(result.Left, key.Alias)
+		result.Aliases = append(result.Aliases, key.Alias)
 	}
 
 	return result
@@ -94,9 +94,9 @@ func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntr
 	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
 }
 
-// awaitDirectory waits until a directory's last login can no longer reach Oracle, and returns false if ctx ends first. A failover
+// awaitInFlightLogin waits until a directory's last login can no longer reach Oracle, and returns false if ctx ends first. A failover
 // can leave such a login behind. The lockout guard allows no other meanwhile, and a denied step would be delayed by an hour.
-func (m *Manager) awaitDirectory(ctx context.Context, name string) bool {
+func (m *Manager) awaitInFlightLogin(ctx context.Context, name string) bool {
 	directory, found := m.cache.Directory(name)
 	if !found {
 		return true

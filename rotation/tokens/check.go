@@ -11,29 +11,29 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// CheckedToken returns a new token for a check, because only a request for one shows that the user is locked. If the domain is busy or
+// TokenForCheck returns a new token for a check, because only a request for one shows that the user is locked. If the domain is busy or
 // does not answer in time, it returns the cached token, unless that has expired or the domain has refused the user since.
 //
 // For a client secret it returns no token older than requestInterval. Connectors request their own tokens, and an older one shows neither
 // that the domain still issues them nor that the secret is still valid.
-func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.IntegrationEntry) (oracle.UserToken, error) {
+func (m *Manager) TokenForCheck(ctx context.Context, name string, entry store.IntegrationEntry) (oracle.UserToken, error) {
 	const longerThanAnyToken = account.MaxPeriod
 
-	from, err := m.permittedSource(ctx, name, entry)
+	from, err := m.permittedTokenSource(ctx, name, entry)
 	if err != nil {
 		return oracle.UserToken{}, err
 	}
 
-	need := tokenNeed{life: longerThanAnyToken, recent: entry.Client != nil}
-	cached := m.tokens.entryFor(from.owner)
-	known := m.tokens.peekFor(cached, need)
-	hasFallback := known.valid() && !known.refused
+	need := tokenNeed{desiredLifeLeft: longerThanAnyToken, recent: entry.Client != nil}
+	cached := m.tokens.entryFor(from.cacheKey)
+	known := m.tokens.peekWithoutStaleToken(cached, need)
+	hasFallback := known.valid() && !known.refusedSinceIssued
 	pacer := m.tokens.pacerOf(from.domainURL)
-	if hasFallback && (known.serves(longerThanAnyToken) || pacer.lastMinute(clock.Monotonic()) >= busyMinute) {
+	if hasFallback && (known.serves(longerThanAnyToken) || pacer.requestsInLastMinute(clock.Monotonic()) >= busyRequestsPerMinute) {
 		return known.token, nil
 	}
 
-	if err := pacer.awaitCheck(ctx); err != nil {
+	if err := pacer.waitOnCheckLimiter(ctx); err != nil {
 		if hasFallback {
 			return known.token, nil
 		}
@@ -41,15 +41,15 @@ func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.Int
 	}
 
 	token, err := m.userToken(ctx, name, entry, need)
-	if latest := m.tokens.peek(cached); err == nil && latest.refused {
-		return oracle.UserToken{}, cmp.Or(latest.err, errLate())
+	if latest := m.tokens.peek(cached); err == nil && latest.refusedSinceIssued {
+		return oracle.UserToken{}, cmp.Or(latest.err, errDomainTimeout())
 	}
 	return token, err
 }
 
-// awaitCheck blocks until a check may request a token. It returns a PacedError if that would leave no time for the response.
-func (p *pacer) awaitCheck(ctx context.Context) error {
-	turn := p.checkLimiter().Reserve()
+// waitOnCheckLimiter blocks until a check may request a token. It returns a PacedError if that would leave no time for the response.
+func (p *pacer) waitOnCheckLimiter(ctx context.Context) error {
+	turn := p.limiterForChecks().Reserve()
 	wait := turn.Delay()
 	paced := PacedError{RetryAt: clock.Monotonic().Add(wait)}
 

@@ -25,11 +25,11 @@ func (m *Manager) requestClientToken(ctx context.Context, name string, entry sto
 	}
 
 	domain := m.cache.PodEndpoint(entry) // ca_cert and timeout serve both hosts
-	domain.ServerURL = entry.Client.URL
+	domain.ServerURL = entry.Client.DomainURL
 	login := oracle.Login{Username: entry.Username, Password: entry.Client.Secret.Value}
 
-	client := pacedClient{pacer: m.tokens.pacerOf(domain.ServerURL), attempts: tokenAttempts}
-	m.tokens.showProgress(&client, cached)
+	client := pacedClient{pacer: m.tokens.pacerOf(domain.ServerURL), maxAttempts: tokenAttempts}
+	m.tokens.trackRequestProgress(&client, cached)
 	token, err := client.token(ctx, func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer) {
 		return m.oracle.ClientToken(ctx, domain, login, entry.Client.Scope)
 	})

@@ -25,29 +25,29 @@ type keyTrial struct {
 	client  pacedClient
 	request func(context.Context, store.SignerEntry, store.SigningKey, string) tokenRequest
 
-	keys     []store.SigningKey           // the keys that are still worth trying, in order
-	results  map[string]account.KeyResult // the last answer for each key, by alias
-	users    []string                     // the users tried so far
-	ledgers  map[string]lockout.Ledger    // those of the candidates that have an integration, by user
-	issued   bool
-	sequence int64 // sequence number of the last request
+	keysToTry           []store.SigningKey           // the keys that are still worth trying, in order
+	results             map[string]account.KeyResult // the last answer for each key, by alias
+	triedUsers          []string                     // the users tried so far
+	ledgers             map[string]lockout.Ledger    // those of the candidates that have an integration, by user
+	issued              bool
+	lastRequestSequence int64 // sequence number of the last request
 }
 
 // tryUser requests a user's token with each key in turn until one works. If the domain refuses all keys, it returns the first
 // refusal.
 func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserToken, error) {
-	t.users = append(t.users, username)
+	t.triedUsers = append(t.triedUsers, username)
 	user := signerUser{t.signer.Signer.ID, username}
 
 	var firstRefusal error
-	keys := slices.Clone(t.keys) // the loop removes keys from t.keys
+	keys := slices.Clone(t.keysToTry) // the loop removes keys from t.keys
 	for i, key := range keys {
-		t.sequence = t.cache.sequence.Add(1)
+		t.lastRequestSequence = t.cache.requestSequence.Add(1)
 		token, err := t.client.token(ctx, t.request(ctx, t.signer, key, username))
 		if err == nil {
 			t.issued = true
 			t.results[key.Alias] = account.KeyResult{User: username, Answer: oracle.Answer{Outcome: oracle.OK}}
-			t.cache.setResult(user, userResult{issued: clock.Now()})
+			t.cache.setResult(user, lastRequestResult{issued: clock.Now()})
 			return token, nil
 		}
 
@@ -64,9 +64,9 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 			}
 			return token, err
 		case failure.Refusal.MayConcernUser(): // the key may still work for another user
-			t.cache.setResult(user, userResult{refused: clock.Now()})
+			t.cache.setResult(user, lastRequestResult{refused: clock.Now()})
 		default: // the key would be refused for every user
-			t.keys = slices.DeleteFunc(t.keys, func(k store.SigningKey) bool { return k.Alias == key.Alias })
+			t.keysToTry = slices.DeleteFunc(t.keysToTry, func(k store.SigningKey) bool { return k.Alias == key.Alias })
 		}
 		firstRefusal = cmp.Or(firstRefusal, err)
 	}
@@ -78,10 +78,10 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 // such as an outage. It then drops the refusals that a user may have caused, so that they do not count against a key.
 func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
 	for _, username := range usernames {
-		if t.issued || len(t.keys) == 0 || len(t.users) == maxTrialUsers {
+		if t.issued || len(t.keysToTry) == 0 || len(t.triedUsers) == maxTrialUsers {
 			break
 		}
-		if slices.Contains(t.users, username) {
+		if slices.Contains(t.triedUsers, username) {
 			continue
 		}
 		if _, err := t.tryUser(ctx, username); err != nil && !isTokenRefusal(err) {
@@ -106,33 +106,33 @@ func (t *keyTrial) dropUserRefusals() {
 // Refusals that may be specific to the user are removed from t.results, so that they do not count against a key.
 func (t *keyTrial) tokenFor(ctx context.Context, mount *store.Cache, entry store.IntegrationEntry) (oracle.UserToken, error) {
 	token, err := t.tryUser(ctx, entry.Username)
-	if !isTokenRefusal(err) || len(t.keys) == 0 || !t.cache.claimCrossCheck(t.signer.Signer.ID) {
+	if !isTokenRefusal(err) || len(t.keysToTry) == 0 || !t.cache.claimOtherUsersTrial(t.signer.Signer.ID) {
 		t.dropUserRefusals()
 		return token, err
 	}
 
-	users := t.candidates(mount, entry.Signer)
+	users := t.usersToTry(mount, entry.Signer)
 	_ = t.tryUsers(ctx, users) // only fills t.results; the caller gets the original refusal either way
-	if len(t.users) == 1 && (len(users) == 0 || t.signer.Signer.Health.WorkedRecently(clock.Now())) {
+	if len(t.triedUsers) == 1 && (len(users) == 0 || t.signer.Signer.Health.WorkedRecently(clock.Now())) {
 		t.dropUserRefusals()
 	}
-	t.excuseLockedUsers(true)
+	t.attributeRefusalsToLockout(true)
 	return token, err
 }
 
-// excuseLockedUsers marks the refusals that a lock explains, so that they do not count against a key that has worked. That is so if a
+// attributeRefusalsToLockout marks the refusals that a lock explains, so that they do not count against a key that has worked. That is so if a
 // directory shows each tried user as locked or inactive. With guess, it is also so for invalid_grant to the only user, unless a directory
 // rules out a lock.
-func (t *keyTrial) excuseLockedUsers(guess bool) {
+func (t *keyTrial) attributeRefusalsToLockout(guess bool) {
 	if t.signer.Signer.Health.LastSuccess.IsZero() {
 		return
 	}
 
-	allLocked := !slices.ContainsFunc(t.users, func(user string) bool { return !t.ledgers[user].ShowsLockedOrInactive() })
+	allLocked := !slices.ContainsFunc(t.triedUsers, func(user string) bool { return !t.ledgers[user].ShowsLockedOrInactive() })
 	for alias, result := range t.results {
 		shown, _ := t.ledgers[result.User].FreshStatus()
-		mayBeLocked := len(t.users) == 1 && result.Refusal == oracle.AssertionRefused && shown.Locked != oracle.No
-		result.OfUser = result.Refusal.MayConcernUser() && (allLocked || (guess && mayBeLocked))
+		mayBeLocked := len(t.triedUsers) == 1 && result.Refusal == oracle.AssertionRefused && shown.Locked != oracle.No
+		result.RefusalCausedByUser = result.Refusal.MayConcernUser() && (allLocked || (guess && mayBeLocked))
 		t.results[alias] = result
 	}
 }
@@ -142,11 +142,11 @@ func isTokenRefusal(err error) bool {
 	return errors.As(err, &none) && none.Refusal != oracle.NotRefused
 }
 
-// candidates returns the users with which the signer's keys can be tested. Users who recently got a token come first, and users
+// usersToTry returns the users with which the signer's keys can be tested. Users who recently got a token come first, and users
 // who were recently refused come last. Wildcard patterns in AllowedUsernames are skipped.
-func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
+func (t *keyTrial) usersToTry(mount *store.Cache, signerName string) []string {
 	var users []string
-	last := map[string]userResult{}
+	last := map[string]lastRequestResult{}
 	add := func(username string, stored *account.Record) {
 		if _, listed := last[username]; listed {
 			return
@@ -157,15 +157,15 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 
 	// Take the users of the signer's own integrations, and then those of other integrations that it may serve.
 	others := mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Signer != signerName })
-	for _, name := range append(mount.UsersOfSigner(signerName), others...) {
+	for _, name := range append(mount.IntegrationsUsingSigner(signerName), others...) {
 		cached, found := mount.Integration(name)
-		if !found || store.SignerServes(t.signer.Signer, name, cached.Entry, cached.Entry.Username) != nil {
+		if !found || store.CheckSignerServes(t.signer.Signer, name, cached.Entry, cached.Entry.Username) != nil {
 			continue
 		}
 		if cached.Entry.Signer != signerName {
-			cached.Token = nil // another signer's record says nothing about this one
+			cached.TokenRecord = nil // another signer's record says nothing about this one
 		}
-		add(cached.Entry.Username, cached.Token)
+		add(cached.Entry.Username, cached.TokenRecord)
 		t.ledgers[cached.Entry.Username] = mount.LedgerOf(cached.Entry.Account())
 	}
 
@@ -185,7 +185,7 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 
 // lastResult returns how the last token request for a user ended. If this process has made none, the result comes from the
 // stored record of the user's token checks, which may be nil.
-func (t *keyTrial) lastResult(username string, stored *account.Record) userResult {
+func (t *keyTrial) lastResult(username string, stored *account.Record) lastRequestResult {
 	result, found := t.cache.lastResult(signerUser{t.signer.Signer.ID, username})
 	switch {
 	case found || stored == nil:
@@ -223,7 +223,7 @@ func (m *Manager) tokenRequest(ctx context.Context, s store.SignerEntry, key sto
 // allows only wildcard user names needs this, because it knows no real user until an integration supplies a name.
 func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
-	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // if false, CheckedToken reports the error later
+	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // if false, TokenForCheck reports the error later
 	if _, trusted := signer.Key(account.KeyCurrent); trusted || !permitted {
 		return nil
 	}
@@ -234,21 +234,21 @@ func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEnt
 // newKeyTrial returns a trial of the keys in the given phases.
 func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPhase) *keyTrial {
 	t := &keyTrial{
-		signer:   signer,
-		cache:    &m.tokens,
-		request:  m.tokenRequest,
-		results:  map[string]account.KeyResult{},
-		ledgers:  map[string]lockout.Ledger{},
-		sequence: m.tokens.sequence.Add(1),
-		client:   pacedClient{pacer: m.tokens.pacerOf(signer.Signer.URL), attempts: tokenAttempts},
+		signer:              signer,
+		cache:               &m.tokens,
+		request:             m.tokenRequest,
+		results:             map[string]account.KeyResult{},
+		ledgers:             map[string]lockout.Ledger{},
+		lastRequestSequence: m.tokens.requestSequence.Add(1),
+		client:              pacedClient{pacer: m.tokens.pacerOf(signer.Signer.URL), maxAttempts: tokenAttempts},
 	}
 	if signer.Signer.Health.State == account.SignerUnreachable { // quick retries do not help during a known outage
-		t.client.attempts = 1
+		t.client.maxAttempts = 1
 	}
 
 	for _, phase := range phases {
 		if key, found := signer.Key(phase); found {
-			t.keys = append(t.keys, key)
+			t.keysToTry = append(t.keysToTry, key)
 		}
 	}
 	return t

@@ -32,7 +32,7 @@ const (
 
 // withNewKey returns the signer with a new key in the phase KeyNext.
 func withNewKey(s store.SignerEntry, name string, now time.Time) (store.SignerEntry, error) {
-	key, err := newSigningKey(aliasOf(name), s.Signer.CertificateTTL, now)
+	key, err := newSigningKey(newCertificateAlias(name), s.Signer.CertificateTTL, now)
 	if err != nil {
 		return s, err
 	}
@@ -42,8 +42,8 @@ func withNewKey(s store.SignerEntry, name string, now time.Time) (store.SignerEn
 
 var notInAlias = regexp.MustCompile(`[^A-Za-z0-9-]+`)
 
-// aliasOf returns a unique certificate alias that shows the signer's name in Oracle's console.
-func aliasOf(name string) string {
+// newCertificateAlias returns a unique certificate alias that shows the signer's name in Oracle's console.
+func newCertificateAlias(name string) string {
 	plain := notInAlias.ReplaceAllString(name, "-")
 	return fmt.Sprintf("vault-%s-%s", strings.Trim(plain[:min(len(plain), maxAliasName)], "-"), strings.ToLower(rand.Text()[:8]))
 }

@@ -22,8 +22,8 @@ type Node interface {
 	WriteSafeReplicationState() bool
 }
 
-// DirectoryLogins logs in to an identity domain with a directory's OAuth client, if the lockout guard allows it.
-type DirectoryLogins interface {
+// DirectoryAuthenticator logs in to an identity domain with a directory's OAuth client, if the lockout guard allows it.
+type DirectoryAuthenticator interface {
 	LogIn(ctx context.Context, name string) oracle.Answer
 }
 
@@ -34,12 +34,12 @@ type Manager struct {
 	cache       *store.Cache
 	jobs        *jobs.Group
 	oracle      Domain
-	directories DirectoryLogins
+	directories DirectoryAuthenticator
 	tokens      userTokens
 }
 
 // NewManager returns a Manager with an empty token cache.
-func NewManager(vault Node, entries *store.Store, group *jobs.Group, domain Domain, directories DirectoryLogins) *Manager {
+func NewManager(vault Node, entries *store.Store, group *jobs.Group, domain Domain, directories DirectoryAuthenticator) *Manager {
 	return &Manager{
 		vault:       vault,
 		store:       entries,

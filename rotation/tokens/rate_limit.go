@@ -27,8 +27,8 @@ const (
 const (
 	checksPerSecond = 12
 	checkBurst      = 2 * burstSize
-	// busyMinute is the number of requests in the last minute from which the check of a signer's user prefers the cached token.
-	busyMinute = 200
+	// busyRequestsPerMinute is the number of requests in the last minute from which the check of a signer's user prefers the cached token.
+	busyRequestsPerMinute = 200
 )
 
 const (
@@ -56,19 +56,19 @@ type pacer struct {
 	pausedUntil    time.Time     // set by a 429 or by Retry-After
 	pauseCause     oracle.Answer // the answer that set pausedUntil
 	throttledSince time.Time     // when the current run of HTTP 429 answers began, or zero
-	checks         *rate.Limiter // see checkLimiter
+	checks         *rate.Limiter // see limiterForChecks
 }
 
-// lastMinute returns the number of requests that were sent in the last minute, or are waiting for their turn.
-func (p *pacer) lastMinute(now time.Time) int {
+// requestsInLastMinute returns the number of requests that were sent in the last minute, or are waiting for their turn.
+func (p *pacer) requestsInLastMinute(now time.Time) int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	older, _ := slices.BinarySearchFunc(p.slots, now.Add(-time.Minute), time.Time.Compare)
 	return len(p.slots) - older
 }
 
-// checkLimiter returns the limiter that a check passes before it requests a token.
-func (p *pacer) checkLimiter() *rate.Limiter {
+// limiterForChecks returns the limiter that a check passes before it requests a token.
+func (p *pacer) limiterForChecks() *rate.Limiter {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.checks == nil {
@@ -146,10 +146,10 @@ func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 
 // pacedClient requests tokens within a domain's rate limit. Contexts passed to its methods must have a deadline.
 type pacedClient struct {
-	pacer    *pacer
-	attempts int                              // maximum requests per token, not counting those answered with HTTP 429
-	onDelay  func(until time.Time, err error) // optional; called before a wait, with the error for callers that cannot wait
-	onSend   func() (ended func())            // optional; called before each request
+	pacer       *pacer
+	maxAttempts int                              // maximum requests per token, not counting those answered with HTTP 429
+	onDelay     func(until time.Time, err error) // optional; called before a wait, with the error for callers that cannot wait
+	onSend      func() (ended func())            // optional; called before each request
 }
 
 // A tokenRequest sends one request for a token.
@@ -179,7 +179,7 @@ func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.Us
 		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as a page, or a truncated body
 		blocked := answer.Outcome == oracle.Blocked || answer.Outcome == oracle.Firewall           // gateways send stray 403s
 		transient := refusal == oracle.NotRefused && (outage || damaged || blocked)
-		if !transient || failures >= c.attempts || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
+		if !transient || failures >= c.maxAttempts || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
 			return oracle.UserToken{}, failure
 		}
 	}

@@ -19,8 +19,8 @@ import (
 // Key renewal runs in steps. Each step is stored before the next starts, so that any process can resume the renewal. The old key is kept
 // until the identity domain has issued a token for the new key.
 
-// StepSigner runs the steps of a signer's key renewal until no step is due. A newly imported key is therefore tried in the same call.
-func (m *Manager) StepSigner(ctx context.Context, name string) error {
+// AdvanceKeyRenewal runs the steps of a signer's key renewal until no step is due. A newly imported key is therefore tried in the same call.
+func (m *Manager) AdvanceKeyRenewal(ctx context.Context, name string) error {
 	for range len(account.SignerSteps()) {
 		signer, found := m.cache.Signer(name)
 		if !found {
@@ -34,7 +34,7 @@ func (m *Manager) StepSigner(ctx context.Context, name string) error {
 		}
 
 		usesDirectory := step == account.ImportKey || step == account.DestroyKey
-		if usesDirectory && !m.awaitDirectory(ctx, signer.Signer.Directory) {
+		if usesDirectory && !m.awaitInFlightLogin(ctx, signer.Signer.Directory) {
 			return nil
 		}
 
@@ -70,19 +70,19 @@ func (m *Manager) runStep(ctx context.Context, name string, step account.SignerS
 func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) error {
 	_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		next, hasNext := s.Key(account.KeyNext)
-		if hasNext && !s.Signer.Stale(next.SigningKey, now) {
+		if hasNext && !s.Signer.KeyExpiresTooSoon(next.SigningKey, now) {
 			return s, ErrSignerChanged
 		}
 
 		if !next.ImportTried.IsZero() { // the stale key's certificate may have been imported, so schedule its removal
-			s = s.WithState(s.ToAccount().Discarded(next.Alias, now))
+			s = s.WithState(s.ToAccount().AfterKeyDiscard(next.Alias, now))
 		}
 
 		s.Keys = slices.DeleteFunc(slices.Clone(s.Keys), func(k store.SigningKey) bool { return k.Phase == account.KeyNext })
 		m.vault.Logger().Info("next signing key generated", "signer", name)
 		s, err := withNewKey(s, name, now)
 		if err == nil && s.Signer.LostTrust() {
-			s.Keys[len(s.Keys)-1].Unplanned = now
+			s.Keys[len(s.Keys)-1].CreatedEarlyAt = now
 		}
 		return s, err
 	})
@@ -108,7 +108,7 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 	_, err = m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		if next, hasNext := s.Key(account.KeyNext); hasNext {
 			discarded = next.Alias
-			s = s.WithState(s.ToAccount().Discarded(next.Alias, now))
+			s = s.WithState(s.ToAccount().AfterKeyDiscard(next.Alias, now))
 		}
 		m.vault.Logger().Info("next signing key generated at an operator's request", "signer", name, "discarded", discarded)
 		return withNewKey(s, name, now)
@@ -134,7 +134,7 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 		return err
 	}
 
-	forgettable, failures := m.removeDestroyed(ctx, name, signer, now)
+	forgettable, failures := m.removeDestroyedKeyCerts(ctx, name, signer, now)
 	if len(forgettable) == 0 && len(failures) == 0 {
 		return nil
 	}
@@ -158,9 +158,9 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 	return err
 }
 
-// removeDestroyed removes the certificates of destroyed keys from the domain, if the signer has a directory. It returns the
+// removeDestroyedKeyCerts removes the certificates of destroyed keys from the domain, if the signer has a directory. It returns the
 // aliases of the keys that the signer need not list any more, and by alias the reason for each failed removal.
-func (m *Manager) removeDestroyed(
+func (m *Manager) removeDestroyedKeyCerts(
 	ctx context.Context, name string, signer store.SignerEntry, now time.Time,
 ) (forgettable []string, failures map[string]string) {
 	failures = map[string]string{}
@@ -174,13 +174,13 @@ func (m *Manager) removeDestroyed(
 			answer := m.removeCertificate(ctx, signer, k)
 			removed = answer.Outcome == oracle.OK
 			if !removed {
-				failures[k.Alias] = wording.DirectoryFailure(signer.Signer.Directory, answer)
+				failures[k.Alias] = wording.CertificateUpdateFailureText(signer.Signer.Directory, answer)
 				m.vault.Logger().Warn("failed to remove a retired key's certificate from the identity domain; will retry",
 					"signer", name, "alias", k.Alias, "error", account.AnswerText(answer))
 			}
 		}
 
-		if removed || signer.Signer.MayForget(k.SigningKey, now) {
+		if removed || signer.Signer.MayDropKeyMetadata(k.SigningKey, now) {
 			forgettable = append(forgettable, k.Alias)
 		}
 	}
@@ -210,16 +210,16 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled 
 	}
 
 	trial := m.newKeyTrial(signer, account.KeyNext, account.KeyCurrent)
-	users := trial.candidates(m.cache, name)
+	users := trial.usersToTry(m.cache, name)
 	if user != "" {
 		users = slices.Insert(users, 0, user)
 	}
 
 	// A key can only be tested by requesting somebody's token.
 	if len(users) == 0 {
-		advice := wording.NoTrialUser(name) + "; to give an integration this signer, run `vault patch MOUNT/integrations/NAME signer=" + name + "`"
+		advice := wording.NoTrialUserAdvice(name) + "; to give an integration this signer, run `vault patch MOUNT/integrations/NAME signer=" + name + "`"
 		return SignerTrial{[]string{advice}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
-			return s.WithoutUser(clock.Now()), true
+			return s.WithTrialPostponed(clock.Now()), true
 		})
 	}
 
@@ -246,17 +246,17 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled 
 		m.tokens.dropFailures(signer.Signer.ID)
 	}
 
-	trial.excuseLockedUsers(scheduled)
+	trial.attributeRefusalsToLockout(scheduled)
 	for _, key := range signer.Keys {
 		if r, tried := trial.results[key.Alias]; tried && r.Answer.Outcome != oracle.OK {
-			result.Warnings = slices.Compact(append(result.Warnings, wording.KeyWarning(r, key.Phase)))
+			result.Warnings = slices.Compact(append(result.Warnings, wording.TokenRequestFailureWarning(r, key.Phase)))
 		}
 	}
 
-	m.store.NoteTokenRequests(ctx, name, signer.ToAccount(), trial.results)
+	m.store.RecordSignerAuditGap(ctx, name, signer.ToAccount(), trial.results)
 	return result, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
 		s = s.AfterTrial(trial.results, clock.Now())
-		s.Health.NextTrial = nextTrial
+		s.Health.KeyTrialRetryAt = nextTrial
 		return s, true
 	})
 }

@@ -38,10 +38,10 @@ func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []s
 		if err := checkSigner(m.cache, next); err != nil && !store.OnlyDisables(&old, &next) {
 			return nil, err
 		}
-		if err := store.CheckNotRepurposed(m.cache, store.SignerRef(p.Name), old, next); err != nil {
+		if err := store.CheckCrossPodOverwrite(m.cache, store.SignerRef(p.Name), old, next); err != nil {
 			return nil, err
 		}
-		warnings = append(warnings, m.cache.RestoreWarnings(store.SignerRef(p.Name), old, next)...)
+		warnings = append(warnings, m.cache.AllowlistExclusionWarnings(store.SignerRef(p.Name), old, next)...)
 
 		if next.Signer.URL != old.Signer.URL {
 			// Replace the keys, which the old domain still trusts. Otherwise the new server could replay signed token requests there.
@@ -69,8 +69,8 @@ func checkSigner(c *store.Cache, s store.SignerEntry) error {
 
 // LeftoverCertificates lists the certificates that a deleted signer leaves in its identity domain.
 type LeftoverCertificates struct {
-	Left []string // the aliases of certificates that the domain may still trust
-	Why  string   // why the directory could not remove them; empty without a directory
+	Aliases []string // the aliases of certificates that the domain may still trust
+	Why     string   // why the directory could not remove them; empty without a directory
 }
 
 // DeleteSigner tries to remove a signer's certificates from its identity domain, and then deletes the signer even if the removal failed. A
@@ -82,7 +82,7 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 
 	var left LeftoverCertificates
 	err := m.store.Update(ctx, store.SignerRef(name), func(tx *store.EntryWriter) error {
-		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil {
+		if err := store.CheckUnreferenced(m.cache, store.SignerRef(name)); err != nil {
 			return err
 		}
 		signer, err := m.store.Signer(ctx, name)
@@ -96,18 +96,18 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 	return left, err
 }
 
-// PinPod records in Signer.Pod the first pod that accepted the signer's tokens. It finds that pod in the check results of the signer's
-// integrations. A crash or upgrade may have left Signer.Pod empty. So call PinPod also before writing or deleting an integration, because
+// BindSignerPod records in Signer.FirstPodURL the first pod that accepted the signer's tokens. It finds that pod in the check results of the signer's
+// integrations. A crash or upgrade may have left Signer.FirstPodURL empty. So call BindSignerPod also before writing or deleting an integration, because
 // either may discard those results.
-func (m *Manager) PinPod(ctx context.Context, name string) error {
-	if signer, found := m.cache.Signer(name); !found || signer.Signer.Pod != "" {
+func (m *Manager) BindSignerPod(ctx context.Context, name string) error {
+	if signer, found := m.cache.Signer(name); !found || signer.Signer.FirstPodURL != "" {
 		return nil
 	}
 
-	for _, integration := range m.cache.UsersOfSigner(name) {
+	for _, integration := range m.cache.IntegrationsUsingSigner(name) {
 		if snapshot, _ := m.cache.Snapshot(integration); !snapshot.TokenRecord().LastSuccess.IsZero() {
 			_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
-				s.Signer.Pod = cmp.Or(s.Signer.Pod, snapshot.Integration.ServerURL)
+				s.Signer.FirstPodURL = cmp.Or(s.Signer.FirstPodURL, snapshot.Integration.ServerURL)
 				return s, nil
 			})
 			return err
@@ -117,23 +117,23 @@ func (m *Manager) PinPod(ctx context.Context, name string) error {
 	return nil
 }
 
-// TryPinPod is like PinPod, but only logs a failure. The next check or write tries again.
-func (m *Manager) TryPinPod(ctx context.Context, name string) {
-	if err := m.PinPod(ctx, name); err != nil {
+// TryBindSignerPod is like BindSignerPod, but only logs a failure. The next check or write tries again.
+func (m *Manager) TryBindSignerPod(ctx context.Context, name string) {
+	if err := m.BindSignerPod(ctx, name); err != nil {
 		m.vault.Logger().Error("failed to store which pod the signer serves", "signer", name, "error", err)
 	}
 }
 
 // MovePod stores a pod's new URL in a signer, once none of the signer's integrations uses the old URL. A failure is only logged, because
 // tokens work at the new URL anyway: a move requires the signer's allowed_server_hosts to list the exact new host.
-func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
+func (m *Manager) MovePod(ctx context.Context, name string, move store.MoveApproval) {
 	notMoved := func(e store.IntegrationEntry) bool { return e.Signer == name && e.ServerURL == move.From }
-	if signer, _ := m.cache.Signer(name); signer.Signer.Pod != move.From || len(m.cache.NamesWith(notMoved)) > 0 {
+	if signer, _ := m.cache.Signer(name); signer.Signer.FirstPodURL != move.From || len(m.cache.NamesWith(notMoved)) > 0 {
 		return
 	}
 
 	_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
-		s.Signer.Pod = move.To
+		s.Signer.FirstPodURL = move.To
 		return s, nil
 	})
 	if err != nil {

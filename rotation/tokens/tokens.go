@@ -53,31 +53,31 @@ func (e NoTokenError) Error() string {
 
 // A tokenNeed says which cached token a caller accepts, and how long it waits for a new one.
 type tokenNeed struct {
-	life         time.Duration // the desired remaining lifetime
-	recent       bool          // a token older than requestInterval is of no use, even if the domain issues no other
-	givesUpEarly bool          // the caller gives up when the domain has had answerWait
+	desiredLifeLeft       time.Duration // the desired remaining lifetime
+	recent                bool          // a token older than requestInterval is of no use, even if the domain issues no other
+	stopsAtAnswerDeadline bool          // the caller gives up when the domain has had answerWait
 }
 
 // ReadToken returns a token for an application, from the cache or the domain; atLeast is the desired remaining lifetime. If the request
 // fails, ReadToken returns the cached token until that expires. It gives up when the domain has had answerWait, because applications read again.
 func (m *Manager) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
-	return m.userToken(ctx, name, entry, tokenNeed{life: atLeast, givesUpEarly: true})
+	return m.userToken(ctx, name, entry, tokenNeed{desiredLifeLeft: atLeast, stopsAtAnswerDeadline: true})
 }
 
 // userToken returns the user's cached token, or else requests one and waits for it. Concurrent callers for the same user share one
 // request, which continues even if they give up.
 func (m *Manager) userToken(ctx context.Context, name string, entry store.IntegrationEntry, need tokenNeed) (oracle.UserToken, error) {
 	for {
-		from, err := m.permittedSource(ctx, name, entry)
+		from, err := m.permittedTokenSource(ctx, name, entry)
 		if err != nil {
 			return oracle.UserToken{}, err
 		}
 
-		cached := m.tokens.entryFor(from.owner)
-		if known := m.tokens.peekFor(cached, need); known.serves(need.life) {
+		cached := m.tokens.entryFor(from.cacheKey)
+		if known := m.tokens.peekWithoutStaleToken(cached, need); known.serves(need.desiredLifeLeft) {
 			return known.token, nil
 		}
-		if from.untrusted {
+		if from.signerUntrusted {
 			return oracle.UserToken{}, errUntrusted(entry.Signer)
 		}
 
@@ -88,7 +88,7 @@ func (m *Manager) userToken(ctx context.Context, name string, entry store.Integr
 		}
 
 		// Start over if the signer was changed while waiting for the token.
-		if latest, err := m.permittedSource(ctx, name, entry); err == nil && latest.owner == from.owner {
+		if latest, err := m.permittedTokenSource(ctx, name, entry); err == nil && latest.cacheKey == from.cacheKey {
 			return token, nil
 		}
 	}
@@ -101,8 +101,8 @@ func errUntrusted(signer string) error {
 
 // CheckConfigured returns an error if an integration's signer could not even ask for a token. It sends no request.
 func (m *Manager) CheckConfigured(ctx context.Context, name string, entry store.IntegrationEntry) error {
-	from, err := m.permittedSource(ctx, name, entry)
-	if err == nil && from.unconfigured {
+	from, err := m.permittedTokenSource(ctx, name, entry)
+	if err == nil && from.signerUnconfigured {
 		return errUntrusted(entry.Signer)
 	}
 	return err
@@ -115,7 +115,7 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 
 	// With an old token to fall back on, wait only briefly, and not at all if the rate limit delays the request for longer.
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
-	if old := t.peekFor(cached, need); old.token.Left(clock.Monotonic()) > refreshWait {
+	if old := t.peekWithoutStaleToken(cached, need); old.token.Left(clock.Monotonic()) > refreshWait {
 		if time.Until(old.delayedUntil) > refreshWait {
 			return old.token, nil
 		}
@@ -127,9 +127,9 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	err := resultOf(ctx, request, func() bool { return need.givesUpEarly && t.peek(cached).overdue() })
+	err := waitForRequest(ctx, request, func() bool { return need.stopsAtAnswerDeadline && t.peek(cached).isPastAnswerDeadline() })
 
-	switch latest := t.peekFor(cached, need); {
+	switch latest := t.peekWithoutStaleToken(cached, need); {
 	case latest.valid(): // the new token, or else the old one
 		return latest.token, nil
 	case err != nil:
@@ -137,11 +137,11 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 	case time.Since(latest.delayedUntil) < minResponseTime: // the rate limit has used up the time, not the domain
 		return oracle.UserToken{}, latest.delayErr
 	}
-	return oracle.UserToken{}, errLate()
+	return oracle.UserToken{}, errDomainTimeout()
 }
 
-// errLate returns the error for a request that is still running.
-func errLate() error {
+// errDomainTimeout returns the error for a request that is still running.
+func errDomainTimeout() error {
 	return NoTokenError{Answer: oracle.Answer{
 		Outcome:  oracle.Timeout,
 		Delivery: oracle.Unanswered,
@@ -149,8 +149,8 @@ func errLate() error {
 	}}
 }
 
-// resultOf returns the error of a request, or nil if ctx ends first or givesUp returns true. It calls givesUp twice a second.
-func resultOf(ctx context.Context, flight <-chan singleflight.Result, givesUp func() bool) error {
+// waitForRequest returns the error of a request, or nil if ctx ends first or givesUp returns true. It calls givesUp twice a second.
+func waitForRequest(ctx context.Context, flight <-chan singleflight.Result, givesUp func() bool) error {
 	for {
 		select {
 		case result := <-flight:
@@ -170,9 +170,9 @@ func resultOf(ctx context.Context, flight <-chan singleflight.Result, givesUp fu
 func (m *Manager) joinRequest(
 	ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken, need tokenNeed,
 ) <-chan singleflight.Result {
-	own, _ := jobs.WithOwnIndex(ctx)
+	own, _ := jobs.WithStorageIndexCopy(ctx)
 	return m.tokens.requests.DoChan(fmt.Sprintf("%p", cached), func() (any, error) {
-		if m.tokens.peekFor(cached, need).serves(need.life) { // another request has just finished
+		if m.tokens.peekWithoutStaleToken(cached, need).serves(need.desiredLifeLeft) { // another request has just finished
 			return nil, nil
 		}
 		limited, cancel := m.jobs.LoginContext(own)
@@ -200,12 +200,12 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	if err != nil {
 		return err
 	}
-	if err := store.SignerServes(signer.Signer, name, entry, entry.Username); err != nil { // the signer may have changed since the caller's check
+	if err := store.CheckSignerServes(signer.Signer, name, entry, entry.Username); err != nil { // the signer may have changed since the caller's check
 		return usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
 	}
 
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
-	m.tokens.showProgress(&trial.client, cached)
+	m.tokens.trackRequestProgress(&trial.client, cached)
 	token, err := trial.tokenFor(ctx, m.cache, entry)
 	if trial.issued && signer.ToAccount().State() != account.SignerOK { // otherwise each failure concerns its user alone
 		m.tokens.dropFailures(signer.Signer.ID)
@@ -213,7 +213,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	m.tokens.noteResult(cached, token, err)
 
 	// The domain's answers also show the signer's health.
-	m.store.NoteTokenRequests(ctx, entry.Signer, signer.ToAccount(), trial.results)
+	m.store.RecordSignerAuditGap(ctx, entry.Signer, signer.ToAccount(), trial.results)
 	decide := func(s account.Signer) (account.Signer, bool) { return s.AfterRequests(trial.results, clock.Now()) }
 	if _, changed := decide(signer.ToAccount()); changed {
 		// Only log a storage error, because it does not affect the token.
@@ -233,8 +233,8 @@ func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserT
 	})
 }
 
-// showProgress makes client note in cached what its request is waiting for, so that readers can decide whether to wait too.
-func (t *userTokens) showProgress(client *pacedClient, cached *cachedToken) {
+// trackRequestProgress makes client note in cached what its request is waiting for, so that readers can decide whether to wait too.
+func (t *userTokens) trackRequestProgress(client *pacedClient, cached *cachedToken) {
 	client.onDelay = func(until time.Time, err error) {
 		t.set(cached, func(k *cachedToken) {
 			k.delayedUntil = until
@@ -246,10 +246,10 @@ func (t *userTokens) showProgress(client *pacedClient, cached *cachedToken) {
 	left := answerWait
 	client.onSend = func() (onAnswer func()) {
 		overdueAt := clock.Monotonic().Add(left)
-		t.set(cached, func(k *cachedToken) { k.overdueAt = overdueAt })
+		t.set(cached, func(k *cachedToken) { k.answerDeadline = overdueAt })
 		return func() {
 			left = time.Until(overdueAt)
-			t.set(cached, func(k *cachedToken) { k.overdueAt = time.Time{} })
+			t.set(cached, func(k *cachedToken) { k.answerDeadline = time.Time{} })
 		}
 	}
 }
@@ -273,7 +273,7 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 
 		// Trials run concurrently, and may end in any order. An outdated one may promote a key, but otherwise must not undo
 		// the health that a newer one has stored.
-		isLatest := m.tokens.claimLatest(tried.ID, trial.sequence)
+		isLatest := m.tokens.claimHighestSequence(tried.ID, trial.lastRequestSequence)
 		keyAtStart, _ := trial.signer.Key(account.KeyCurrent)
 		storedKey, _ := s.Key(account.KeyCurrent)
 		nextKey, _ := next.Key(account.KeyCurrent)
@@ -294,8 +294,8 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 	return err
 }
 
-// TokenLife returns the token_ttl of an integration's signer.
-func (m *Manager) TokenLife(entry store.IntegrationEntry) time.Duration {
+// SignerTokenTTL returns the token_ttl of an integration's signer.
+func (m *Manager) SignerTokenTTL(entry store.IntegrationEntry) time.Duration {
 	signer, _ := m.cache.Signer(entry.Signer)
 	return signer.Signer.TokenTTL
 }

@@ -144,7 +144,7 @@ func confidences(root string) (string, error) {
 }
 
 func phases(root string) (string, error) {
-	return plainTable(root, "account/rotation_progress.go", account.Phases(), "## Phases of a rotation\n\n"+
+	return plainTable(root, "account/rotation_progress.go", account.RotationPhases(), "## Phases of a rotation\n\n"+
 		"`rotation_phase` in `status/` and `directories/`. The runbook has [the codes of failures](runbook/repairs.md#if-a-rotation-fails).", "phase")
 }
 

@@ -37,7 +37,7 @@ func declared[T ~string](t *testing.T, file, typeName string) []T {
 func TestManualHasEveryModule(t *testing.T) {
 	t.Parallel()
 	for _, module := range oracle.Modules() {
-		probes := oracle.PlanFor(module, "").Candidates
+		probes := oracle.ProbesFor(module, "").Candidates
 		if len(probes) == 0 {
 			t.Fatalf("%s has no probe, want at least one", module)
 		}

@@ -33,9 +33,9 @@ type storedEntry struct {
 	Standby  *storedUser `json:"standby"`
 	Rotation struct {
 		Turn struct {
-			Phase    account.Phase `json:"phase"`
-			Password string        `json:"password"`
-			Deadline time.Time     `json:"deadline"`
+			Phase    account.RotationPhase `json:"phase"`
+			Password string                `json:"password"`
+			Deadline time.Time             `json:"deadline"`
 		} `json:"turn"`
 	} `json:"rotation"`
 }

@@ -95,7 +95,7 @@ func (tr *trial) rotateLosingLogins() {
 	tr.pod().ClearFaults()
 }
 
-func (tr *trial) wantPhase(phase account.Phase) {
+func (tr *trial) wantPhase(phase account.RotationPhase) {
 	tr.T.Helper()
 	if status := tr.Read("status/gl"); status["rotation_phase"] != string(phase) {
 		tr.T.Fatalf("the rotation is %v and not %s: %v %v", status["rotation_phase"], phase, status["reason"], status["message"])

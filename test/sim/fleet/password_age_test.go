@@ -154,7 +154,7 @@ func TestUndatedPasswordIsUnknownWhileALimitOrScheduleApplies(t *testing.T) {
 	} {
 		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 			m.Patch("policies/default", row.policy)
-			source := account.SetAssumed
+			source := account.DateAssumed
 			if row.retired {
 				m.AddSigner(nil)
 				m.Patch("integrations/gl", fields{"signer": "fin", "password": nil})

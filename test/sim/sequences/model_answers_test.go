@@ -21,7 +21,7 @@ func (w *world) observeLookUp(p *process, name string, look oracle.LookupResult)
 		w.forgetLookUp(p, name)
 		return
 	}
-	if view := look.Status; view.Locked == oracle.No && view.LoginAttempts != nil && *view.LoginAttempts == 0 {
+	if view := look.Status; view.Locked == oracle.No && view.FailedLoginCount != nil && *view.FailedLoginCount == 0 {
 		w.checker.markDenied(name)
 	}
 

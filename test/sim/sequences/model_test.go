@@ -170,7 +170,7 @@ func (w *world) partyOf(ctx context.Context, p *process, name, password string) 
 	a := w.user(name)
 
 	// A login whose result could not be stored may be repeated.
-	if granted := a.granted || a.grantUsed && injected > p.faultsHandled; granted && p.charge(name).NewPassword {
+	if granted := a.granted || a.grantUsed && injected > p.faultsHandled; granted && p.charge(name).MayTryNewPassword {
 		return person
 	}
 	return engine
@@ -206,10 +206,10 @@ func (w *world) checkLoginAllowed(p *process, name string) {
 		w.checker.failf("promise 2: a login left although the directory, just asked, showed the account locked")
 	}
 
-	if view.LoginAttempts == nil || view.Rules.LockAfter == nil {
+	if view.FailedLoginCount == nil || view.Rules.LockAfter == nil {
 		return
 	}
-	if failed, limit := *view.LoginAttempts, *view.Rules.LockAfter; limit > 0 && limit-failed <= 1 {
+	if failed, limit := *view.FailedLoginCount, *view.Rules.LockAfter; limit > 0 && limit-failed <= 1 {
 		w.checker.failf("promise 2: a login left although the directory, just asked, counted %d of %d, want at least 2 to spare",
 			failed, limit)
 	}

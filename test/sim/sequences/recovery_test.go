@@ -197,7 +197,7 @@ func (w *world) recoveryBySecondTry(name string, l lockout.Ledger, p account.Pol
 	blocked := s.FailedInARow >= w.pod.Switches().LockThreshold-1
 	soon := l.DirectoryCountedRefusal && w.lag() > 0 // the second try may come an hour after the first, which is within the lag
 	if !comes || blocked || soon || w.untriedCandidates(name) >= p.LoginFailureBudget-engineCharges(l) || w.failedAtDomain[name] ||
-		l.SeenLocked || l.SeenInactive || !l.UnblockedAt.IsZero() || l.NewPassword || w.lag() > time.Until(end) {
+		l.SeenLocked || l.SeenInactive || !l.UnblockedAt.IsZero() || l.MayTryNewPassword || w.lag() > time.Until(end) {
 		return 0, false
 	}
 	return max(0, time.Until(end)) + p.CheckPeriod, true

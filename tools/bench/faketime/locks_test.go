@@ -187,7 +187,7 @@ type observer struct {
 	locker *locker
 }
 
-func (o observer) SearchByToken(ctx context.Context, directory oracle.Directory, users []string) (oracle.Search, bool) {
+func (o observer) SearchByToken(ctx context.Context, directory oracle.Directory, users []string) (oracle.UserSearchResult, bool) {
 	search, hasToken := o.Client.SearchByToken(ctx, directory, users)
 	if search.Answered() {
 		for _, user := range users {
