@@ -45,7 +45,7 @@ func TestMessageHasEveryFieldOfAbout(t *testing.T) {
 	for field := range reflect.TypeFor[receiver.IntegrationInfo]().Fields() {
 		source := reflect.ValueOf(&status).Elem().FieldByName(field.Name)
 		if !source.IsValid() {
-			t.Fatalf("estate.Status has no field %s, which About.%[1]s comes from", field.Name)
+			t.Fatalf("estate.Status has no field %s, which IntegrationInfo.%[1]s comes from", field.Name)
 		}
 		source.SetString("value of " + field.Name)
 	}
@@ -53,7 +53,7 @@ func TestMessageHasEveryFieldOfAbout(t *testing.T) {
 	m := newRestartingPlanner(t, defaultReceiver())(1, 0, status)[0]
 	for field, value := range reflect.ValueOf(m.IntegrationInfo).Fields() {
 		if want := "value of " + field.Name; value.String() != want {
-			t.Errorf("About.%s is %q, want %q: copy it in aboutOf", field.Name, value, want)
+			t.Errorf("IntegrationInfo.%s is %q, want %q: copy it in aboutOf", field.Name, value, want)
 		}
 	}
 }
