@@ -20,35 +20,35 @@ import (
 type Engine interface {
 	// Report returns one page of a mount's statuses that changed after the revision "since", or of all statuses if "since" is empty. The
 	// page starts after the integration named by "after".
-	Report(ctx context.Context, mount, since, after string) (estate.Report, error)
+	Report(ctx context.Context, mount, since, after string) (estate.ReportPage, error)
 	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.SweepProgress, error)
 	History(ctx context.Context, mount, name string) ([]estate.Event, error)
 }
 
 // Connection is a session with one Vault. All fields are required.
 type Connection struct {
-	Engine Engine
-	Run    func(context.Context)             // keeps the Vault token valid until the context ends
-	Expiry func() (at time.Time, known bool) // returns the token's expiry time
+	Engine         Engine
+	KeepTokenValid func(context.Context)             // keeps the Vault token valid until the context ends
+	TokenExpiry    func() (at time.Time, known bool) // returns the token's expiry time
 }
 
-// Options configures an Agent. All fields except Adopted are required.
+// Options configures an Agent. All fields except OnReload are required.
 type Options struct {
-	Load    func() (config.Config, error)
-	Connect func(config.Config) (Connection, error) // must not use the network
-	Log     hclog.Logger
-	Adopted func(config.Config) // called after each successful reload
+	Load     func() (config.Config, error)
+	Connect  func(config.Config) (Connection, error) // must not use the network
+	Log      hclog.Logger
+	OnReload func(config.Config) // called after each successful reload
 }
 
 // Agent is the daemon. It is safe for use by several goroutines.
 type Agent struct {
-	options Options
-	phase   float64 // random value from 0 to 1 that offsets this agent's polling times; see nextTick
+	options            Options
+	pollOffsetFraction float64 // random value from 0 to 1 that offsets this agent's polling times; see nextTick
 
 	reloadMu sync.Mutex // serializes reloads
 
 	mu         sync.Mutex
-	generation *generation
+	generation *configGeneration
 	mounts     []mountState // in configuration order; callers get copies
 	updatedAt  time.Time
 	lastTick   time.Time // when the main loop last started polls, on the monotonic clock
@@ -62,7 +62,7 @@ func New(options Options) (*Agent, error) {
 		return nil, errors.New("an agent needs Load, Connect and Log")
 	}
 
-	a := &Agent{options: options, phase: rand.Float64(), reloadOK: true} //nolint:gosec // G404: spreading load needs no cryptographic randomness
+	a := &Agent{options: options, pollOffsetFraction: rand.Float64(), reloadOK: true} //nolint:gosec // G404: spreading load needs no cryptographic randomness
 	loaded, err := a.openGeneration(nil)
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func (a *Agent) Snapshot() estate.Snapshot {
 
 // History reads an integration's recent events from the engine, without caching them.
 func (a *Agent) History(ctx context.Context, mount, name string) ([]estate.Event, error) {
-	return a.current().link.Engine.History(ctx, mount, name)
+	return a.currentGeneration().session.Engine.History(ctx, mount, name)
 }
 
 // Healthy reports whether the main loop is running. It ignores outages of Vault and Oracle. Otherwise a supervisor such as Kubernetes would
@@ -122,10 +122,10 @@ func (a *Agent) ReloadedOK() bool {
 
 // TokenExpiry returns the expiry time of the Vault token, if it is known.
 func (a *Agent) TokenExpiry() (at time.Time, known bool) {
-	return a.current().link.Expiry()
+	return a.currentGeneration().session.TokenExpiry()
 }
 
-func (a *Agent) current() *generation {
+func (a *Agent) currentGeneration() *configGeneration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.generation

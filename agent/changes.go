@@ -12,35 +12,35 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// change is a log entry that describes how a mount's state changed between two polls.
-type change struct {
+// logEntry is a log entry that describes how a mount's state changed between two polls.
+type logEntry struct {
 	level   hclog.Level
 	message string
 	args    []any
 }
 
-// changes returns the log entries for the differences between two polls. A fault is logged once for each cause.
-func changes(before, after mountState) []change {
+// logEntriesForChanges returns the log entries for the differences between two polls. A fault is logged once for each cause.
+func logEntriesForChanges(before, after mountState) []logEntry {
 	if after.faultKind != "" {
-		if before.faultKind == after.faultKind && sameCause(before.mount.Fault, after.mount.Fault) {
+		if before.faultKind == after.faultKind && sameCause(before.mount.ReadFault, after.mount.ReadFault) {
 			return nil
 		}
-		return []change{{hclog.Error, "mount cannot be read", []any{"error", after.mount.Fault, "kind", after.faultKind}}}
+		return []logEntry{{hclog.Error, "mount cannot be read", []any{"error", after.mount.ReadFault, "kind", after.faultKind}}}
 	}
 
-	var entries []change
+	var entries []logEntry
 	switch {
 	case before.mount.Revision == "":
-		entries = append(entries, change{hclog.Info, "first report read", []any{
+		entries = append(entries, logEntry{hclog.Info, "first report read", []any{
 			"integrations", len(after.mount.Statuses), "directories", len(after.mount.Directories),
 			"states", formatCounts(after.mount.Counts), "version", after.mount.Version,
 		}})
 	case before.faultKind != "":
-		entries = append(entries, change{hclog.Info, "mount can be read again", []any{"states", formatCounts(after.mount.Counts)}})
+		entries = append(entries, logEntry{hclog.Info, "mount can be read again", []any{"states", formatCounts(after.mount.Counts)}})
 	}
 
 	if before.mount.Revision != "" && before.mount.Version != after.mount.Version {
-		entries = append(entries, change{hclog.Info, "engine version changed", []any{
+		entries = append(entries, logEntry{hclog.Info, "engine version changed", []any{
 			"version", after.mount.Version, "before", before.mount.Version,
 		}})
 	}
@@ -48,18 +48,18 @@ func changes(before, after mountState) []change {
 	switch after.sweepFaultKind {
 	case before.sweepFaultKind:
 	case "":
-		entries = append(entries, change{hclog.Info, "sweeps can be started again", nil})
+		entries = append(entries, logEntry{hclog.Info, "sweeps can be started again", nil})
 	default:
-		entries = append(entries, change{hclog.Warn, "sweep cannot be started", []any{"error", after.mount.SweepFault, "kind", after.sweepFaultKind}})
+		entries = append(entries, logEntry{hclog.Warn, "sweep cannot be started", []any{"error", after.mount.SweepFault, "kind", after.sweepFaultKind}})
 	}
 	return entries
 }
 
-var number = regexp.MustCompile(`\d[\w.:]*`)
+var numberPattern = regexp.MustCompile(`\d[\w.:]*`)
 
 // sameCause reports whether the texts of two faults differ only in numbers, such as a port or a time, which may change with each poll.
 func sameCause(a, b string) bool {
-	return number.ReplaceAllString(a, "") == number.ReplaceAllString(b, "")
+	return numberPattern.ReplaceAllString(a, "") == numberPattern.ReplaceAllString(b, "")
 }
 
 // formatCounts formats the non-zero counts as "state=n", worst state first. States that only a newer engine knows come last.
@@ -83,8 +83,8 @@ func formatCounts(counts map[account.State]int) string {
 	return strings.Join(append(words, unknown...), " ")
 }
 
-// waitsForRestart returns the changed configuration keys that take effect only after a restart.
-func waitsForRestart(before, after config.Config) []string {
+// keysNeedingRestart returns the changed configuration keys that take effect only after a restart.
+func keysNeedingRestart(before, after config.Config) []string {
 	var keys []string
 	for _, key := range []struct {
 		name          string

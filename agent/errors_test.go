@@ -28,8 +28,8 @@ func TestIncompleteReportIsDiscarded(t *testing.T) {
 		if len(got.Statuses) != 0 {
 			t.Errorf("got %d statuses from half a report, want none", len(got.Statuses))
 		}
-		if want := "the connection was reset"; got.Fault != want {
-			t.Errorf("fault = %q, want %q", got.Fault, want)
+		if want := "the connection was reset"; got.ReadFault != want {
+			t.Errorf("fault = %q, want %q", got.ReadFault, want)
 		}
 		if s.Ready() {
 			t.Error("Ready() = true after half a report, want false")
@@ -57,12 +57,12 @@ func TestIncompleteReportIsDiscarded(t *testing.T) {
 		s.advance(time.Minute)
 		got = s.mount(t, "m")
 		if !got.Up {
-			t.Errorf("the mount is down (%s), want it up", got.Fault)
+			t.Errorf("the mount is down (%s), want it up", got.ReadFault)
 		}
 		if len(got.Statuses) != 1199 {
 			t.Fatalf("got %d statuses, want 1199", len(got.Statuses))
 		}
-		if first, last := got.Statuses[0].Seq, got.Statuses[699].Seq; first != 1201 || last != 1900 {
+		if first, last := got.Statuses[0].LastEventSeq, got.Statuses[699].LastEventSeq; first != 1201 || last != 1900 {
 			t.Errorf("the changed statuses have Seq %d to %d, want 1201 to 1900", first, last)
 		}
 		s.stop()
@@ -103,7 +103,7 @@ func TestRemountedEngineIsReadAgain(t *testing.T) {
 		s.log.take(t)
 		s.vault.change(func() { delete(s.vault.mounts, "m") })
 		s.advance(minuteAndPhase)
-		if got := s.mount(t, "m"); got.Up || got.Fault != errNotMounted.Text || len(got.Statuses) != 1 {
+		if got := s.mount(t, "m"); got.Up || got.ReadFault != errNotMounted.Text || len(got.Statuses) != 1 {
 			t.Errorf("gone: %+v", got)
 		}
 
@@ -158,7 +158,7 @@ func TestPendingLoginIsNoMountError(t *testing.T) {
 		s.vault.login, s.vault.loggedIn = 3*time.Second, false
 		s.start(t)
 		s.advance(2900 * time.Millisecond)
-		if got := s.mount(t, "m"); got.Fault != "the mount has not been read yet" || s.Ready() {
+		if got := s.mount(t, "m"); got.ReadFault != "the mount has not been read yet" || s.Ready() {
 			t.Errorf("before the login: %+v", got)
 		}
 
@@ -195,7 +195,7 @@ func TestMissingLoginIsReportedAfterGracePeriod(t *testing.T) {
 		s.vault.login, s.vault.loggedIn = -1, false
 		s.start(t)
 		s.advance(12 * time.Second)
-		if got := s.mount(t, "m").Fault; got != errNoLogin.Text {
+		if got := s.mount(t, "m").ReadFault; got != errNoLogin.Text {
 			t.Errorf("got %q", got)
 		}
 

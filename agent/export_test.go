@@ -11,7 +11,7 @@ import (
 var (
 	IsHealthy       = healthy
 	NextTick        = nextTick
-	WaitsForRestart = waitsForRestart
+	WaitsForRestart = keysNeedingRestart
 	FormatCounts    = formatCounts
 	KeepsSession    = keepsSession
 )
@@ -27,14 +27,14 @@ const (
 type MountState = mountState
 
 // NewMountState returns the state of a mount whose last poll and sweep ended with the given kinds of error.
-func NewMountState(mount estate.Mount, fault, sweep engine.Kind) MountState {
+func NewMountState(mount estate.Mount, fault, sweep engine.FaultKind) MountState {
 	return mountState{mount: mount, faultKind: fault, sweepFaultKind: sweep}
 }
 
 // ApplyPoll returns the state after a poll with the given result, and the lines that the daemon logs about it.
-func ApplyPoll(k MountState, pages []estate.Report, fault, sweep error, at time.Time) (after MountState, lines []string) {
-	after = k.after(pollResult{pages: pages, fault: fault, sweep: sweep, at: at})
-	for _, c := range changes(k, after) {
+func ApplyPoll(k MountState, pages []estate.ReportPage, fault, sweep error, at time.Time) (after MountState, lines []string) {
+	after = k.after(pollResult{pages: pages, reportErr: fault, sweepErr: sweep, at: at})
+	for _, c := range logEntriesForChanges(k, after) {
 		lines = append(lines, c.level.String()+": "+c.message)
 	}
 	return after, lines
@@ -42,30 +42,30 @@ func ApplyPoll(k MountState, pages []estate.Report, fault, sweep error, at time.
 
 // TickAfter calls happened, then ticks with the configuration from before that call. It returns the number of polls started.
 func TickAfter(a *Agent, happened func()) int {
-	g := a.current()
+	g := a.currentGeneration()
 	happened()
-	return len(a.tick(g, time.Now()))
+	return len(a.claimIdleMounts(g, time.Now()))
 }
 
 // RecordAfter calls happened, then records a poll that began with the configuration from before that call.
-func RecordAfter(a *Agent, mount string, page estate.Report, happened func()) {
-	g := a.current()
+func RecordAfter(a *Agent, mount string, page estate.ReportPage, happened func()) {
+	g := a.currentGeneration()
 	happened()
-	a.record(g, mount, pollResult{pages: []estate.Report{page}, at: time.Now()})
+	a.storeAndLogPoll(g, mount, pollResult{pages: []estate.ReportPage{page}, at: time.Now()})
 }
 
 // Mount returns the mount as it appears in a snapshot.
 func (k mountState) Mount() estate.Mount { return k.mount }
 
 // Read reads a report page by page, as a poll does.
-func Read(since string, page func(since, after string) (estate.Report, error)) ([]estate.Report, error) {
+func Read(since string, page func(since, after string) (estate.ReportPage, error)) ([]estate.ReportPage, error) {
 	r := pager{since: since}
 	for done := false; !done; {
 		came, err := page(r.next())
 		if err != nil {
 			return nil, err
 		}
-		if r, done, err = r.with(came); err != nil {
+		if r, done, err = r.withPage(came); err != nil {
 			return nil, err
 		}
 	}

@@ -89,7 +89,7 @@ func (m *mount) restart() {
 	m.set(slices.Sorted(maps.Keys(m.names))...)
 }
 
-func (m *mount) page(since, after string, size int) estate.Report {
+func (m *mount) page(since, after string, size int) estate.ReportPage {
 	process, count, _ := strings.Cut(since, "-")
 	var from int
 	partial := process == m.process
@@ -97,7 +97,7 @@ func (m *mount) page(since, after string, size int) estate.Report {
 		_, _ = fmt.Sscan(count, &from)
 	}
 
-	page := estate.Report{
+	page := estate.ReportPage{
 		Revision: fmt.Sprintf("%s-%d", m.process, m.count), Full: !partial, Version: m.version, Generated: time.Now(),
 		Counts: map[account.State]int{account.StateOK: len(m.names)},
 		Sweep:  m.backlog,
@@ -105,7 +105,7 @@ func (m *mount) page(since, after string, size int) estate.Report {
 
 	for _, name := range slices.Sorted(maps.Keys(m.names)) {
 		if name > after && len(page.Statuses) < size && (!partial || m.names[name] > from) {
-			page.Statuses = append(page.Statuses, estate.Status{Name: name, Seq: int64(m.names[name]), State: account.StateOK})
+			page.Statuses = append(page.Statuses, estate.Status{Name: name, LastEventSeq: int64(m.names[name]), State: account.StateOK})
 		}
 	}
 
@@ -193,7 +193,7 @@ func (v *fakeVault) request(ctx context.Context, path string, answer func(*mount
 	return answer(m)
 }
 
-func (v *fakeVault) Report(ctx context.Context, path, since, after string) (page estate.Report, err error) {
+func (v *fakeVault) Report(ctx context.Context, path, since, after string) (page estate.ReportPage, err error) {
 	err = v.request(ctx, path, func(m *mount) error {
 		m.requests = append(m.requests, since+" "+after)
 		if after == "" {
@@ -299,8 +299,8 @@ func (s *fixture) options() agent.Options {
 		Connect: func(config.Config) (agent.Connection, error) {
 			expiry := s.expiry
 			return agent.Connection{
-				Engine: s.vault, Run: s.vault.session,
-				Expiry: func() (time.Time, bool) { return expiry, !expiry.IsZero() },
+				Engine: s.vault, KeepTokenValid: s.vault.session,
+				TokenExpiry: func() (time.Time, bool) { return expiry, !expiry.IsZero() },
 			}, s.connectErr
 		},
 		Log: hclog.New(&hclog.LoggerOptions{Output: s.log, JSONFormat: true}),

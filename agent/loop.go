@@ -13,17 +13,17 @@ func (a *Agent) Run(ctx context.Context) error {
 	var work sync.WaitGroup
 	defer work.Wait()
 
-	var session *link
+	var session *vaultSession
 	stop := func() {} // stops the current Vault session when a reload replaces it
 	for ctx.Err() == nil {
-		g := a.current()
-		if session != g.link {
+		g := a.currentGeneration()
+		if session != g.session {
 			stop()
-			g.link.began = clock.Monotonic()
-			session = g.link
-			stop = start(ctx, &work, g.link.Run)
+			g.session.startedAt = clock.Monotonic()
+			session = g.session
+			stop = start(ctx, &work, g.session.KeepTokenValid)
 		}
-		a.serve(ctx, g, &work)
+		a.runPollLoop(ctx, g, &work)
 	}
 
 	return nil
@@ -36,19 +36,19 @@ func start(ctx context.Context, work *sync.WaitGroup, run func(context.Context))
 	return stop
 }
 
-// serve polls the mounts at every interval until ctx ends or a reload replaces the configuration g. It then cancels running polls.
-func (a *Agent) serve(ctx context.Context, g *generation, work *sync.WaitGroup) {
+// runPollLoop polls the mounts at every interval until ctx ends or a reload replaces the configuration g. It then cancels running polls.
+func (a *Agent) runPollLoop(ctx context.Context, g *configGeneration, work *sync.WaitGroup) {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
 
 	slots := make(chan struct{}, maxConcurrentPolls)
 	first := clock.Monotonic()
 	for now := first; ; now = clock.Monotonic() {
-		for _, mount := range a.tick(g, now) {
+		for _, mount := range a.claimIdleMounts(g, now) {
 			work.Go(func() { a.poll(ctx, g, slots, mount) })
 		}
 
-		timer := time.NewTimer(nextTick(first, g.config.Interval, a.phase, now).Sub(now))
+		timer := time.NewTimer(nextTick(first, g.config.Interval, a.pollOffsetFraction, now).Sub(now))
 		select {
 		case <-timer.C:
 		case <-g.replaced:
@@ -61,8 +61,8 @@ func (a *Agent) serve(ctx context.Context, g *generation, work *sync.WaitGroup) 
 	}
 }
 
-// tick returns the mounts that have no running poll, and marks them as busy.
-func (a *Agent) tick(g *generation, now time.Time) []target {
+// claimIdleMounts returns the mounts that have no running poll, and marks them as busy.
+func (a *Agent) claimIdleMounts(g *configGeneration, now time.Time) []pollTarget {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
@@ -71,18 +71,18 @@ func (a *Agent) tick(g *generation, now time.Time) []target {
 	}
 
 	a.lastTick = now
-	var targets []target
+	var targets []pollTarget
 	for i, m := range a.mounts {
-		if !m.busy {
-			a.mounts[i].busy = true
-			targets = append(targets, target{mount: m.mount.Path, revision: m.mount.Revision})
+		if !m.isPolling {
+			a.mounts[i].isPolling = true
+			targets = append(targets, pollTarget{mount: m.mount.Path, revision: m.mount.Revision})
 		}
 	}
 	return targets
 }
 
-// target is a mount to poll.
-type target struct {
+// pollTarget is a mount to poll.
+type pollTarget struct {
 	mount    string
 	revision string // revision of the last complete report, or empty
 }

@@ -121,8 +121,8 @@ func TestSealedVaultIsLoggedOnceAndKeepsLastReport(t *testing.T) {
 		if got.Up {
 			t.Error("the mount is up while Vault is sealed, want it down")
 		}
-		if got.Fault != errSealed.Text {
-			t.Errorf("fault = %q, want %q", got.Fault, errSealed.Text)
+		if got.ReadFault != errSealed.Text {
+			t.Errorf("fault = %q, want %q", got.ReadFault, errSealed.Text)
 		}
 		if len(got.Statuses) != 2 {
 			t.Errorf("got %d statuses, want 2", len(got.Statuses))
@@ -139,7 +139,7 @@ func TestSealedVaultIsLoggedOnceAndKeepsLastReport(t *testing.T) {
 
 		s.vault.change(func() { m.fault = nil })
 		s.advance(minuteAndPhase)
-		if got := s.mount(t, "m"); !got.Up || got.Fault != "" || !got.ReadAt.After(readAt.Add(time.Hour)) {
+		if got := s.mount(t, "m"); !got.Up || got.ReadFault != "" || !got.ReadAt.After(readAt.Add(time.Hour)) {
 			t.Errorf("after it was unsealed: %+v", got)
 		}
 
@@ -215,7 +215,7 @@ func TestSnapshotIsImmutable(t *testing.T) {
 		if diff := cmp.Diff([]string{"a", "b"}, names(old)); diff != "" {
 			t.Fatalf("names in the old snapshot (-want +got):\n%s", diff)
 		}
-		if got := old.Statuses[1].Seq; got != 2 {
+		if got := old.Statuses[1].LastEventSeq; got != 2 {
 			t.Errorf("Seq of b in the old snapshot = %d, want 2", got)
 		}
 		if !old.Up {
@@ -335,7 +335,7 @@ func TestAccessorsBeforeFirstPoll(t *testing.T) {
 	if mounts[0].Up {
 		t.Error("the mount is up before the first poll, want it down")
 	}
-	if mounts[0].Fault == "" {
+	if mounts[0].ReadFault == "" {
 		t.Error("the mount has no fault before the first poll, want one")
 	}
 }

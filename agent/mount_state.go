@@ -13,35 +13,35 @@ import (
 // mountState is the daemon's data about one mount.
 type mountState struct {
 	mount          estate.Mount
-	faultKind      engine.Kind // why the last poll failed, or empty
-	sweepFaultKind engine.Kind // why the last requested sweep failed to start, or empty
-	busy           bool        // a poll is running
+	faultKind      engine.FaultKind // why the last poll failed, or empty
+	sweepFaultKind engine.FaultKind // why the last requested sweep failed to start, or empty
+	isPolling      bool             // a poll is running
 }
 
 type pollResult struct {
-	pages []estate.Report // the complete report, or nil if fault is set
-	fault error           // the error from reading the report
-	sweep error           // the error from starting the sweep
-	idle  bool            // nothing was due, so no sweep was requested
-	at    time.Time
+	pages     []estate.ReportPage // the complete report, or nil if fault is set
+	reportErr error               // the error from reading the report
+	sweepErr  error               // the error from starting the sweep
+	noWorkDue bool                // nothing was due, so no sweep was requested
+	at        time.Time
 }
 
 // after returns the state updated with the result of a poll.
 func (m mountState) after(result pollResult) mountState {
-	m.busy = false
-	m.faultKind = kindOf(result.fault)
-	if result.fault != nil {
-		m.mount = m.mount.WithReadFault(faultText(result.fault))
+	m.isPolling = false
+	m.faultKind = kindOf(result.reportErr)
+	if result.reportErr != nil {
+		m.mount = m.mount.WithReadFault(faultText(result.reportErr))
 		return m
 	}
 
-	m.mount = m.mount.With(result.pages...)
+	m.mount = m.mount.WithReport(result.pages...)
 	m.mount.ReadAt = result.at
 
 	// The next sweep may be days away, so its error is shown only while work waits. The log announces a recovery only after a sweep.
-	m.mount.SweepFault = faultText(result.sweep)
-	if !result.idle {
-		m.sweepFaultKind = kindOf(result.sweep)
+	m.mount.SweepFault = faultText(result.sweepErr)
+	if !result.noWorkDue {
+		m.sweepFaultKind = kindOf(result.sweepErr)
 	}
 	return m
 }
@@ -53,10 +53,10 @@ func statesFor(before []mountState, mounts []string) []mountState {
 		if slices.ContainsFunc(all, func(m mountState) bool { return m.mount.Path == path }) {
 			continue
 		}
-		kept := mountState{mount: estate.Mount{Path: path, Fault: "the mount has not been read yet"}}
+		kept := mountState{mount: estate.Mount{Path: path, ReadFault: "the mount has not been read yet"}}
 		if i := slices.IndexFunc(before, func(m mountState) bool { return m.mount.Path == path }); i >= 0 {
 			kept = before[i]
-			kept.busy = false // a finished poll normally clears this flag, but the reload discards all running polls
+			kept.isPolling = false // a finished poll normally clears this flag, but the reload discards all running polls
 		}
 		all = append(all, kept)
 	}
@@ -73,7 +73,7 @@ func snapshot(all []mountState, taken time.Time) estate.Snapshot {
 }
 
 // kindOf classifies a request's error. It returns "" for nil.
-func kindOf(err error) engine.Kind {
+func kindOf(err error) engine.FaultKind {
 	var fault *engine.Fault
 	switch {
 	case err == nil:

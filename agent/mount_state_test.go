@@ -16,17 +16,17 @@ import (
 
 func TestPollLogsOnlyChanges(t *testing.T) {
 	t.Parallel()
-	never := estate.Mount{Path: "m", Fault: "the mount has not been read yet"}
+	never := estate.Mount{Path: "m", ReadFault: "the mount has not been read yet"}
 	read := estate.Mount{Path: "m", Revision: "p-1", Version: "v1", Up: true}
-	page := []estate.Report{{Revision: "p-2", Version: "v1"}}
-	newer := []estate.Report{{Revision: "q-2", Full: true, Version: "v2"}}
+	page := []estate.ReportPage{{Revision: "p-2", Version: "v1"}}
+	newer := []estate.ReportPage{{Revision: "q-2", Full: true, Version: "v2"}}
 	denied := &engine.Fault{Kind: engine.Denied, Text: "Vault denies it."}
 
 	unreachable := func(text string) error { return &engine.Fault{Kind: engine.Unreachable, Text: text} }
 	reset := agent.NewMountState(read.WithReadFault("read tcp 10.0.0.1:41002: connection reset"), engine.Unreachable, "")
 	for name, row := range map[string]struct {
 		before agent.MountState
-		pages  []estate.Report
+		pages  []estate.ReportPage
 		fault  error
 		sweep  error
 		lines  []string
@@ -57,7 +57,7 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 			if diff := cmp.Diff(row.lines, lines); diff != "" {
 				t.Errorf("lines (-want +got):\n%s", diff)
 			}
-			if _, again := agent.ApplyPoll(after, []estate.Report{{Revision: "q-2", Version: after.Mount().Version}},
+			if _, again := agent.ApplyPoll(after, []estate.ReportPage{{Revision: "q-2", Version: after.Mount().Version}},
 				nil, row.sweep, noon); row.fault == nil && len(again) > 0 {
 				t.Errorf("the same once more is said again: %q", again)
 			}
@@ -70,7 +70,7 @@ func TestFailedPollShowsItsError(t *testing.T) {
 	for name, row := range map[string]struct {
 		fault error
 		text  string
-		same  engine.Kind // the kind that the error counts as
+		same  engine.FaultKind // the kind that the error counts as
 	}{
 		"an error in the engine":  {errSealed, "Vault is sealed: unseal it.", engine.Sealed},
 		"a wrapped error":         {fmt.Errorf("page 2: %w", errSealed), "Vault is sealed: unseal it.", engine.Sealed},
@@ -84,7 +84,7 @@ func TestFailedPollShowsItsError(t *testing.T) {
 			read := estate.Mount{Revision: "p-1", Up: true}
 
 			after, _ := agent.ApplyPoll(agent.NewMountState(read, "", ""), nil, row.fault, nil, noon)
-			if got := after.Mount(); got.Up || got.Fault != row.text {
+			if got := after.Mount(); got.Up || got.ReadFault != row.text {
 				t.Errorf("got %+v", got)
 			}
 

@@ -10,7 +10,7 @@ import (
 // pager collects the pages of a report. It is immutable, so adding a page returns an updated copy.
 type pager struct {
 	since string // request only the changes after this revision; empty for a full report
-	pages []estate.Report
+	pages []estate.ReportPage
 }
 
 // next returns the request parameters for the next page.
@@ -21,11 +21,11 @@ func (p pager) next() (since, after string) {
 	return p.since, after
 }
 
-// with returns a copy of p with the page added, and reports whether the report is complete.
+// withPage returns a copy of p with the page added, and reports whether the report is complete.
 //
 // If the engine no longer knows the revision p.since, it answers with a full report. If that happens after the first page, the pages
 // so far are discarded and the report is read again from the start.
-func (p pager) with(page estate.Report) (next pager, done bool, err error) {
+func (p pager) withPage(page estate.ReportPage) (next pager, done bool, err error) {
 	if p.since != "" && page.Full {
 		p.since = ""
 		if len(p.pages) > 0 {
@@ -51,7 +51,7 @@ func (p pager) with(page estate.Report) (next pager, done bool, err error) {
 	return p, false, nil
 }
 
-func lastName(page estate.Report) string {
+func lastName(page estate.ReportPage) string {
 	if len(page.Statuses) == 0 {
 		return ""
 	}

@@ -17,16 +17,16 @@ import (
 
 func TestReportIsReadPageByPage(t *testing.T) {
 	t.Parallel()
-	type pages = []estate.Report
-	whole := func(n int, last string) estate.Report { // a page with n rows, the last of which has the given name
-		page := estate.Report{Full: true, Statuses: make([]estate.Status, n)}
+	type pages = []estate.ReportPage
+	whole := func(n int, last string) estate.ReportPage { // a page with n rows, the last of which has the given name
+		page := estate.ReportPage{Full: true, Statuses: make([]estate.Status, n)}
 		if n > 0 {
 			page.Statuses[n-1].Name = last
 		}
 		return page
 	}
 
-	changed := func(n int, last string) estate.Report {
+	changed := func(n int, last string) estate.ReportPage {
 		page := whole(n, last)
 		page.Full = false
 		return page
@@ -60,10 +60,10 @@ func TestReportIsReadPageByPage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var requests []string
-			got, err := agent.Read(row.since, func(since, after string) (estate.Report, error) {
+			got, err := agent.Read(row.since, func(since, after string) (estate.ReportPage, error) {
 				requests = append(requests, since+" "+after)
 				if len(requests) > len(row.give) {
-					return estate.Report{}, errors.New("one page too many was asked for")
+					return estate.ReportPage{}, errors.New("one page too many was asked for")
 				}
 				return row.give[len(requests)-1], nil
 			})
@@ -109,9 +109,9 @@ func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 		}
 
 		look := func(meanwhile func()) {
-			pages, err := agent.Read(known.Revision, func(since, after string) (estate.Report, error) {
+			pages, err := agent.Read(known.Revision, func(since, after string) (estate.ReportPage, error) {
 				if rapid.IntRange(0, 9).Draw(t, "luck") == 0 {
-					return estate.Report{}, errors.New("the connection was reset")
+					return estate.ReportPage{}, errors.New("the connection was reset")
 				}
 				page := truth.page(since, after, agent.PageSize)
 				meanwhile()
@@ -119,7 +119,7 @@ func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 			})
 
 			if err == nil {
-				known = known.With(pages...)
+				known = known.WithReport(pages...)
 			}
 		}
 
@@ -138,7 +138,7 @@ func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 
 		got := map[string]int64{}
 		for _, status := range known.Statuses {
-			got[status.Name] = status.Seq
+			got[status.Name] = status.LastEventSeq
 		}
 
 		if diff := cmp.Diff(want, got); diff != "" {

@@ -30,7 +30,7 @@ const (
 )
 
 // poll reads a mount's report, starts its due work and records the result.
-func (a *Agent) poll(ctx context.Context, g *generation, slots chan struct{}, t target) {
+func (a *Agent) poll(ctx context.Context, g *configGeneration, slots chan struct{}, t pollTarget) {
 	select {
 	case slots <- struct{}{}:
 	case <-ctx.Done():
@@ -41,19 +41,19 @@ func (a *Agent) poll(ctx context.Context, g *generation, slots chan struct{}, t 
 	timer := time.AfterFunc(slotTimeout, release)
 	defer timer.Stop()
 
-	result := fetchWithRetry(ctx, g.link, t)
+	result := readAndSweepWithRetry(ctx, g.session, t)
 	if ctx.Err() != nil {
 		return // the poll was cancelled, so do not record its error as a fault of the mount
 	}
-	a.record(g, t.mount, result)
+	a.storeAndLogPoll(g, t.mount, result)
 }
 
-// fetchWithRetry calls fetch, and retries while the session may still be logging in.
-func fetchWithRetry(ctx context.Context, conn *link, t target) pollResult {
+// readAndSweepWithRetry calls fetch, and retries while the session may still be logging in.
+func readAndSweepWithRetry(ctx context.Context, conn *vaultSession, t pollTarget) pollResult {
 	for pause := minRetryDelay; ; pause = min(2*pause, maxRetryDelay) {
-		result := fetch(ctx, conn.Engine, t)
+		result := readReportAndSweep(ctx, conn.Engine, t)
 		result.at = clock.Monotonic()
-		if !tooEarly(result, conn.began) {
+		if !mayBeDeniedBeforeLogin(result, conn.startedAt) {
 			return result
 		}
 		select {
@@ -64,22 +64,22 @@ func fetchWithRetry(ctx context.Context, conn *link, t target) pollResult {
 	}
 }
 
-// tooEarly reports whether a poll may have been denied only because the session has not logged in yet.
-func tooEarly(result pollResult, sessionBegan time.Time) bool {
-	return kindOf(result.fault) == engine.Denied && result.at.Sub(sessionBegan) < loginGrace
+// mayBeDeniedBeforeLogin reports whether a poll may have been denied only because the session has not logged in yet.
+func mayBeDeniedBeforeLogin(result pollResult, sessionBegan time.Time) bool {
+	return kindOf(result.reportErr) == engine.Denied && result.at.Sub(sessionBegan) < loginGrace
 }
 
-// fetch reads the complete report, and starts a sweep if the report shows due work. A needless sweep would list every paused or held
+// readReportAndSweep reads the complete report, and starts a sweep if the report shows due work. A needless sweep would list every paused or held
 // integration in Vault's audit log.
-func fetch(ctx context.Context, conn Engine, t target) pollResult {
+func readReportAndSweep(ctx context.Context, conn Engine, t pollTarget) pollResult {
 	pages, err := readReport(ctx, conn, t)
 	if err != nil {
-		return pollResult{fault: err}
+		return pollResult{reportErr: err}
 	}
 
 	backlog := pages[len(pages)-1].Sweep
 	if backlog.Due == 0 {
-		return pollResult{pages: pages, idle: true}
+		return pollResult{pages: pages, noWorkDue: true}
 	}
 
 	sweepErr := withTimeout(ctx, func(ctx context.Context) error {
@@ -88,16 +88,16 @@ func fetch(ctx context.Context, conn Engine, t target) pollResult {
 	})
 
 	// Work that only waited for this sweep must not be announced as late.
-	if sweepErr == nil && time.Duration(backlog.Lag)*time.Second > account.OverdueDelay {
+	if sweepErr == nil && time.Duration(backlog.LagSeconds)*time.Second > account.OverdueDelay {
 		pages, err = readReport(ctx, conn, t)
 	}
-	return pollResult{pages: pages, fault: err, sweep: sweepErr}
+	return pollResult{pages: pages, reportErr: err, sweepErr: sweepErr}
 }
 
-func readReport(ctx context.Context, conn Engine, t target) ([]estate.Report, error) {
+func readReport(ctx context.Context, conn Engine, t pollTarget) ([]estate.ReportPage, error) {
 	report := pager{since: t.revision}
 	for done := false; !done; {
-		var page estate.Report
+		var page estate.ReportPage
 		err := withTimeout(ctx, func(ctx context.Context) (err error) {
 			since, after := report.next()
 			page, err = conn.Report(ctx, t.mount, since, after)
@@ -106,7 +106,7 @@ func readReport(ctx context.Context, conn Engine, t target) ([]estate.Report, er
 		if err != nil {
 			return nil, err
 		}
-		if report, done, err = report.with(page); err != nil {
+		if report, done, err = report.withPage(page); err != nil {
 			return nil, err
 		}
 	}
@@ -120,15 +120,15 @@ func withTimeout(ctx context.Context, request func(context.Context) error) error
 	return request(ctx)
 }
 
-// record applies the result of a poll and logs the changes.
-func (a *Agent) record(g *generation, mount string, result pollResult) {
-	for _, c := range a.apply(g, mount, result) {
+// storeAndLogPoll applies the result of a poll and logs the changes.
+func (a *Agent) storeAndLogPoll(g *configGeneration, mount string, result pollResult) {
+	for _, c := range a.storePollResult(g, mount, result) {
 		a.options.Log.Log(c.level, c.message, append([]any{"mount", mount}, c.args...)...)
 	}
 }
 
-// apply stores the result of a poll and returns the changes to log. It does nothing if a reload has replaced the configuration g.
-func (a *Agent) apply(g *generation, mount string, result pollResult) []change {
+// storePollResult stores the result of a poll and returns the changes to log. It does nothing if a reload has replaced the configuration g.
+func (a *Agent) storePollResult(g *configGeneration, mount string, result pollResult) []logEntry {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
@@ -143,8 +143,8 @@ func (a *Agent) apply(g *generation, mount string, result pollResult) []change {
 		after := before.after(result)
 		a.mounts[i] = after
 		a.updatedAt = result.at
-		a.ready = a.ready || snapshot(a.mounts, a.updatedAt).Read()
-		return changes(before, after)
+		a.ready = a.ready || snapshot(a.mounts, a.updatedAt).AllMountsRead()
+		return logEntriesForChanges(before, after)
 	}
 
 	return nil

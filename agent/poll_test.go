@@ -14,7 +14,7 @@ import (
 func TestPollRequestsSweepOnlyForDueWork(t *testing.T) {
 	t.Parallel()
 	type outcome struct{ Reads, Sweeps, Lag int }
-	late := estate.Sweep{Due: 1, Lag: 3600}
+	late := estate.Sweep{Due: 1, LagSeconds: 3600}
 	for name, tc := range map[string]struct {
 		backlog estate.Sweep
 		stuck   bool
@@ -22,7 +22,7 @@ func TestPollRequestsSweepOnlyForDueWork(t *testing.T) {
 		want    outcome
 	}{
 		"idle":                   {want: outcome{Reads: 1}},
-		"due":                    {backlog: estate.Sweep{Due: 1, Lag: 20}, want: outcome{Reads: 1, Sweeps: 1, Lag: 20}},
+		"due":                    {backlog: estate.Sweep{Due: 1, LagSeconds: 20}, want: outcome{Reads: 1, Sweeps: 1, Lag: 20}},
 		"late until the sweep":   {backlog: late, want: outcome{Reads: 2, Sweeps: 1}},
 		"late despite the sweep": {backlog: late, stuck: true, want: outcome{Reads: 2, Sweeps: 1, Lag: 3600}},
 		"late without a sweep":   {backlog: late, sweep: errSealed, want: outcome{Reads: 1, Sweeps: 1, Lag: 3600}},
@@ -36,7 +36,7 @@ func TestPollRequestsSweepOnlyForDueWork(t *testing.T) {
 			s := run(t, map[string]*mount{"m": m})
 			s.stop()
 
-			got := outcome{Reads: len(m.requests), Sweeps: len(m.sweeps), Lag: s.mount(t, "m").Sweep.Lag}
+			got := outcome{Reads: len(m.requests), Sweeps: len(m.sweeps), Lag: s.mount(t, "m").Sweep.LagSeconds}
 			if got != tc.want {
 				t.Errorf("%s: got %+v, want %+v", name, got, tc.want)
 			}

@@ -13,18 +13,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// generation is one loaded configuration with its connection to Vault. Each successful reload starts a new generation.
-type generation struct {
+// configGeneration is one loaded configuration with its connection to Vault. Each successful reload starts a new generation.
+type configGeneration struct {
 	config    config.Config
 	certStamp string // sizes and modification times of the TLS files when the connection was made
-	link      *link
+	session   *vaultSession
 	replaced  chan struct{} // closed when a reload replaces this generation
 }
 
-// link is a Connection that can outlive a reload of the configuration.
-type link struct {
+// vaultSession is a Connection that can outlive a reload of the configuration.
+type vaultSession struct {
 	Connection
-	began time.Time // start of the session; set by Run before the first poll
+	startedAt time.Time // start of the session; set by Run before the first poll
 }
 
 // Reload loads the configuration again and logs the result. Mounts that remain keep their data. If the new configuration is
@@ -33,7 +33,7 @@ func (a *Agent) Reload() error {
 	a.reloadMu.Lock()
 	defer a.reloadMu.Unlock()
 
-	before := a.current()
+	before := a.currentGeneration()
 	loaded, err := a.openGeneration(before)
 	if err != nil {
 		a.mu.Lock()
@@ -43,13 +43,13 @@ func (a *Agent) Reload() error {
 		return fmt.Errorf("the configuration was not reloaded, and the previous one stays active: %w", err)
 	}
 
-	a.adopt(loaded)
-	if a.options.Adopted != nil {
-		a.options.Adopted(loaded.config)
+	a.activateGeneration(loaded)
+	if a.options.OnReload != nil {
+		a.options.OnReload(loaded.config)
 	}
 
 	args := []any{"mounts", loaded.config.Mounts, "interval", loaded.config.Interval.String()}
-	if keys := waitsForRestart(before.config, loaded.config); len(keys) > 0 {
+	if keys := keysNeedingRestart(before.config, loaded.config); len(keys) > 0 {
 		args = append(args, "needs_restart", keys)
 	}
 
@@ -64,19 +64,19 @@ func (a *Agent) Reload() error {
 
 // openGeneration loads the configuration and prepares its connection. Files named in the configuration are validated only on a reload, because
 // a token file may not exist yet at startup.
-func (a *Agent) openGeneration(before *generation) (*generation, error) {
+func (a *Agent) openGeneration(before *configGeneration) (*configGeneration, error) {
 	loaded, err := a.options.Load()
 	if err != nil {
 		return nil, err
 	}
 
-	opened := &generation{config: loaded, certStamp: certStamp(loaded.Vault), replaced: make(chan struct{})}
+	opened := &configGeneration{config: loaded, certStamp: certStamp(loaded.Vault), replaced: make(chan struct{})}
 	if before != nil {
-		if err := loaded.Validate(); err != nil {
+		if err := loaded.ValidateValuesAndFiles(); err != nil {
 			return nil, err
 		}
 		if keepsSession(before, opened) {
-			opened.link = before.link
+			opened.session = before.session
 			return opened, nil
 		}
 	}
@@ -86,12 +86,12 @@ func (a *Agent) openGeneration(before *generation) (*generation, error) {
 		return nil, err
 	}
 
-	opened.link = &link{Connection: connection}
+	opened.session = &vaultSession{Connection: connection}
 	return opened, nil
 }
 
-// adopt activates the loaded configuration. It discards the cached data of all mounts if Vault's address or namespace has changed.
-func (a *Agent) adopt(loaded *generation) {
+// activateGeneration activates the loaded configuration. It discards the cached data of all mounts if Vault's address or namespace has changed.
+func (a *Agent) activateGeneration(loaded *configGeneration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
@@ -107,13 +107,13 @@ func (a *Agent) adopt(loaded *generation) {
 	a.reloadOK = true
 	a.lastTick = now
 	a.updatedAt = now
-	a.ready = a.ready || snapshot(a.mounts, a.updatedAt).Read()
+	a.ready = a.ready || snapshot(a.mounts, a.updatedAt).AllMountsRead()
 	close(before.replaced)
 }
 
 // keepsSession reports whether a reload can reuse the Vault session. Reuse avoids a new login and preserves the count of refused
 // logins. Token and secret files need no comparison here, because the session watches them itself.
-func keepsSession(before, after *generation) bool {
+func keepsSession(before, after *configGeneration) bool {
 	return before.config.Vault == after.config.Vault && before.certStamp == after.certStamp
 }
 

@@ -49,12 +49,12 @@ func TestHangingMountIsDownAfterRequestTimeout(t *testing.T) {
 		m.hangs = true
 		s := run(t, map[string]*mount{"m": m})
 		s.advance(agent.RequestTimeout - time.Second)
-		if got := s.mount(t, "m").Fault; got != "the mount has not been read yet" {
+		if got := s.mount(t, "m").ReadFault; got != "the mount has not been read yet" {
 			t.Errorf("before: %q", got)
 		}
 
 		s.advance(time.Second)
-		if got := s.mount(t, "m").Fault; got != "Vault did not answer in time: look whether it is up." {
+		if got := s.mount(t, "m").ReadFault; got != "Vault did not answer in time: look whether it is up." {
 			t.Errorf("after: %q", got)
 		}
 		s.stop()

@@ -205,7 +205,7 @@ func (j judge) see(kind string, with []problem) sight {
 	status, err := estate.ReadStatus("m", "gl", data)
 	mounttest.Must(j.t, err)
 	if status.Reason == account.ReasonModuleError { // a sight lasts for half an hour, so the engine's retry has failed too
-		status.LastSuccess = new(status.Since.Add(account.LastingFaultThreshold))
+		status.LastSuccess = new(status.StateSince.Add(account.LastingFaultThreshold))
 	}
 
 	mount := estate.Mount{Path: "m", Revision: "r", Up: true, Statuses: []estate.Status{status}}

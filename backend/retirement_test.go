@@ -59,7 +59,7 @@ func TestReminderRetiresNoPasswordBefore35RecordedDays(t *testing.T) {
 			m.Advance(time.Second)
 
 			status := reportedSince(m, revision)
-			action := status.Renewal(time.Now()).Advice().Action
+			action := status.ReminderFacts(time.Now()).Advice().Action
 			if status.Retirement != step.want || strings.Contains(action, "/retire/") != step.retires {
 				t.Errorf("got %s and a reminder with %q, want %s and a retirement: %t", status.Retirement, action, step.want, step.retires)
 			}
@@ -85,7 +85,7 @@ func TestNewCertificateReachesTheReport(t *testing.T) {
 
 		m.Put("signers/fin/check", nil)
 
-		if got := mounttest.FormatTime(*reportedSince(m, revision).Token.CertificateEnd); got <= before {
+		if got := mounttest.FormatTime(*reportedSince(m, revision).Token.CertificateExpiry); got <= before {
 			t.Errorf("got a certificate that ends at %s, want one after %s", got, before)
 		}
 	})

@@ -57,7 +57,7 @@ var fieldNameRegexp = regexp.MustCompile(`^[A-Za-z_-]+$`)
 // In "vault write … hunter2=" the name is the secret, and Vault's audit log has errors in clear text. So the error repeats only names that
 // the engine knows or that are a typo of one.
 //
-// Released agents recognize an engine that is too old for a field by this error (see engine.LacksField). It must begin with
+// Released agents recognize an engine that is too old for a field by this error (see engine.IsUnknownFieldError). It must begin with
 // "unknown field;" and list the accepted fields. It must not name dry_run or retry_refused if the path lacks them.
 func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) error {
 	if isMisreadBody(sent) {

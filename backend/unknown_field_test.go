@@ -72,7 +72,7 @@ func TestReleasedAgentsRecognizeMissingFields(t *testing.T) {
 	for _, field := range []string{"dry_run", "retry_refused"} {
 		for path, want := range map[string]bool{"policies/p": true, "integrations/gl": false} {
 			text := m.RefusedAs(usererror.UnknownField, logical.UpdateOperation, path, map[string]any{field: true, "api_token": "x"})
-			// This is the rule of LacksField in released agents.
+			// This is the rule of IsUnknownFieldError in released agents.
 			if got := strings.HasPrefix(text, "unknown field;") && !strings.Contains(text, field); got != want {
 				t.Errorf("%s lacks %s: %v, want %v, from %q", path, field, got, want, text)
 			}

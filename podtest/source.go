@@ -115,7 +115,7 @@ func (s Source) file(name string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the file that %s names: %w", s.Label(name), withoutPath(err))
 	}
-	return string(config.Text(raw)), nil
+	return string(config.ToUTF8(raw)), nil
 }
 
 // settingOfFile returns the label of the setting that names the file at path, or "" if there is none.

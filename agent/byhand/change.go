@@ -19,32 +19,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// A change holds the state of one run.
-type change struct {
+// A passwordChange holds the state of one run.
+type passwordChange struct {
 	integration
 	person Person
 
-	resumed  bool // the integration was already disabled
-	verified bool // Oracle has accepted the stored password in this run
-	enabled  bool // this run has enabled the integration
+	wasAlreadyDisabled bool // the integration was already disabled
+	verified           bool // Oracle has accepted the stored password in this run
+	enabledByThisRun   bool // this run has enabled the integration
 
 	sawRefusalOrLock bool // the status, a login of this run or the answer keep has shown a refusal or a lock
 
-	locked   bool      // the directory has shown a lock, and the wait after its unlock has not begun
-	waitEnds time.Time // until when Oracle may refuse the right password after an unlock, or zero
+	locked        bool      // the directory has shown a lock, and the wait after its unlock has not begun
+	unlockWaitEnd time.Time // until when Oracle may refuse the right password after an unlock, or zero
 
-	password secret.Value
-	setAt    time.Time // when password was set in Fusion, or zero if the person has to say
-	replaces int64     // the credential version before password was entered
+	password             secret.Value
+	passwordSetAt        time.Time // when password was set in Fusion, or zero if the person has to say
+	oldCredentialVersion int64     // the credential version before password was entered
 }
 
 // A step does a part of the change, and returns the next one, or nil at the end.
 type step func(context.Context) (step, error)
 
-// Change leads the person through the change of the password of s, whose status was read when Vault's clock showed now. It ends with a
+// ChangePassword leads the person through the change of the password of s, whose status was read when Vault's clock showed now. It ends with a
 // line that says what applications get, and returns the command's exit code.
-func Change(ctx context.Context, vault Vault, person Person, s estate.Status, now time.Time) int {
-	c := &change{
+func ChangePassword(ctx context.Context, vault Vault, person Person, s estate.Status, now time.Time) int {
+	c := &passwordChange{
 		person: person,
 		integration: integration{
 			vault:     vault,
@@ -62,23 +62,23 @@ func Change(ctx context.Context, vault Vault, person Person, s estate.Status, no
 }
 
 // introduce shows what the change affects, and asks whether to begin.
-func (c *change) introduce(ctx context.Context) (step, error) {
+func (c *passwordChange) introduce(ctx context.Context) (step, error) {
 	if err := c.load(ctx); err != nil {
 		return nil, err
 	}
 
 	s := c.status
-	if err := checkApplies(s); err != nil {
+	if err := requireChangeablePassword(s); err != nil {
 		return nil, err
 	}
 
-	c.resumed = s.Disabled // an earlier run may have stopped halfway
+	c.wasAlreadyDisabled = s.Disabled // an earlier run may have stopped halfway
 	c.noteRefusalOrLock()
 
-	c.person.Step("1. Stop applications")
-	c.sayf("%s is the user %s on %s.", c.name, c.entry.Username, s.ServerURL)
+	c.person.ShowHeading("1. Stop applications")
+	c.sayf("%s is the user %s on %s.", c.name, c.settings.Username, s.ServerURL)
 	c.sayf("Recent readers in Vault: %s.", readerNames(s.Usage.RecentReaders(c.now())))
-	c.sayDeadline()
+	c.warnIfPasswordsEnded()
 
 	if s.PasswordRefused {
 		c.sayf("Stop every application now, unless it uses the proxy: each login with the rejected password brings a lock closer.")
@@ -86,53 +86,53 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 		c.sayf("Stop every application, unless it uses the proxy, or reads Vault each minute and stops when that fails.")
 	}
 
-	if c.resumed {
+	if c.wasAlreadyDisabled {
 		return c.resume, nil
 	}
 
-	c.sayf(openFusion)
-	c.sayf("Until step 5, even proxies and readers of tokens get nothing. After %.0f minutes, that raises an alert.", estate.PlannedFor.Minutes())
+	c.sayf(openFusionAdvice)
+	c.sayf("Until step 5, even proxies and readers of tokens get nothing. After %.0f minutes, that raises an alert.", estate.PlannedChangeTimeout.Minutes())
 
 	// In two cases, the change may not be needed at all.
-	if s.PasswordRefused && s.State == account.StateRejected && !s.PasswordEnded(c.now()) {
+	if s.PasswordRefused && s.State == account.StateRejected && !s.PasswordExpiredOrReplaced(c.now()) {
 		c.sayf("If applications still work, answer no and change nothing: Oracle may be rejecting only Vault. When that has ended, run `%s`. "+
 			"But go on if they may have a newer password than Vault, as after a restore or a change in Fusion.",
 			shell.Mount(c.mount).Write("reconcile/"+c.name, "action=release"))
 	}
 	if s.RotatesInTime(c.now()) && !s.Critical() {
 		c.sayf("The engine rotates this password on %s, so it needs no change by hand. To rotate it now, run `%s` instead.",
-			clock.Readable(*s.NextRotation), estate.Command("rotate", c.mount, c.name))
+			clock.Readable(*s.NextRotation), estate.AgentCommandLine("rotate", c.mount, c.name))
 	}
 
 	if yes, err := c.confirm(ctx, "Are the applications stopped, and may "+c.name+" be disabled now?"); !yes {
 		return nil, err
 	}
-	return c.withdraw, nil
+	return c.disableAndAwaitTTL, nil
 }
 
-// sayDeadline says that no password may help, if the status shows that.
-func (c *change) sayDeadline() {
+// warnIfPasswordsEnded says that no password may help, if the status shows that.
+func (c *passwordChange) warnIfPasswordsEnded() {
 	const useless = "A new password would not help then, and would end a valid one."
 	switch {
-	case c.status.LoginsMayHaveEnded:
+	case c.status.PasswordLoginsMaybeEnded:
 		c.sayf("%s %s", wording.DeadlineAdvice, useless)
 	case c.status.Reason == account.ReasonPasswordLoginsEnded:
 		c.sayf("%s %s", wording.SignerDeadlineAdvice, useless)
 	}
 }
 
-// openFusion comes before the integration is disabled, so that applications do not wait while the person looks for the screen.
-const openFusion = "Open the user in Fusion (Tools > Security Console > Users), but change nothing yet."
+// openFusionAdvice comes before the integration is disabled, so that applications do not wait while the person looks for the screen.
+const openFusionAdvice = "Open the user in Fusion (Tools > Security Console > Users), but change nothing yet."
 
 // resume continues with an integration that was already disabled. Fusion may have another password than Vault by now.
-func (c *change) resume(ctx context.Context) (step, error) {
-	if end := c.storedWaitEnd(); !end.IsZero() && !c.refusedSince(end) {
-		c.waitEnds = end
-		c.person.Step(verifyStep)
-		return c.awaitUnlock, nil
+func (c *passwordChange) resume(ctx context.Context) (step, error) {
+	if end := c.storedUnlockWaitEnd(); !end.IsZero() && !c.refusedSince(end) {
+		c.unlockWaitEnd = end
+		c.person.ShowHeading(verifyStepTitle)
+		return c.waitOutUnlockDelay, nil
 	}
 
-	c.sayf(openFusion)
+	c.sayf(openFusionAdvice)
 	if c.ownsPause() {
 		c.sayf("%s is disabled, because a change was begun and not finished. If a colleague is still at it, press Ctrl-C.", c.name)
 	} else {
@@ -141,50 +141,50 @@ func (c *change) resume(ctx context.Context) (step, error) {
 
 	yes, err := c.confirm(ctx, "Are the applications stopped, and do you want to store a password?")
 	if !yes {
-		return c.decide, err
+		return c.askHowToContinue, err
 	}
-	return c.withdraw, nil
+	return c.disableAndAwaitTTL, nil
 }
 
-// checkApplies returns an error if the password of s cannot be changed by hand.
-func checkApplies(s estate.Status) error {
+// requireChangeablePassword returns an error if the password of s cannot be changed by hand.
+func requireChangeablePassword(s estate.Status) error {
 	switch {
 	case s.HasClientSecret():
 		return fmt.Errorf("%s has a client secret, and no password to change: regenerate it in the identity domain, and run `%s`",
 			s.Name, shell.Mount(s.Mount).Patch("integrations/"+s.Name, "client_secret=@FILE"))
 	case s.Access == account.AccessToken:
 		return fmt.Errorf("%s has only tokens, and no password to change", s.Name)
-	case s.Standby != nil && s.LoginsMayHaveEnded:
+	case s.Standby != nil && s.PasswordLoginsMaybeEnded:
 		return fmt.Errorf("%s is a pair, and Oracle may have ended password logins: for the next step, run `%s`",
-			s.Name, estate.Command("status", s.Mount, s.Name))
+			s.Name, estate.AgentCommandLine("status", s.Mount, s.Name))
 	case s.Standby != nil:
-		return fmt.Errorf("%s is a pair, which needs no interruption: run `%s` instead", s.Name, estate.Command("rotate", s.Mount, s.Name))
-	case s.Phase != account.PhaseIdle:
-		return fmt.Errorf("a rotation of %s is not finished: for the next step, run `%s`", s.Name, estate.Command("status", s.Mount, s.Name))
+		return fmt.Errorf("%s is a pair, which needs no interruption: run `%s` instead", s.Name, estate.AgentCommandLine("rotate", s.Mount, s.Name))
+	case s.RotationPhase != account.PhaseIdle:
+		return fmt.Errorf("a rotation of %s is not finished: for the next step, run `%s`", s.Name, estate.AgentCommandLine("status", s.Mount, s.Name))
 	}
 	return nil
 }
 
-func readerNames(readers []estate.Reader) string {
+func readerNames(readers []estate.PasswordReader) string {
 	if len(readers) == 0 {
 		return "none that Vault knows of"
 	}
 	var names []string
 	for _, reader := range readers {
-		names = append(names, reader.Name+" at "+clock.Readable(reader.Time))
+		names = append(names, reader.Name+" at "+clock.Readable(reader.LastReadAt))
 	}
 	return fleet.Abbreviate(names)
 }
 
-// withdraw disables the integration, and waits until applications that obey ttl have dropped the password.
-func (c *change) withdraw(ctx context.Context) (step, error) {
-	c.person.Step("2. Wait until applications have dropped the old password")
+// disableAndAwaitTTL disables the integration, and waits until applications that obey ttl have dropped the password.
+func (c *passwordChange) disableAndAwaitTTL(ctx context.Context) (step, error) {
+	c.person.ShowHeading("2. Wait until applications have dropped the old password")
 	if err := c.disable(ctx); err != nil {
 		return nil, err
 	}
 
 	c.sayf("%s is disabled. If no application is running, enter skip.", c.name)
-	if err := c.person.Wait(ctx, cachedFor(c.status, c.now())); err != nil {
+	if err := c.person.Wait(ctx, remainingCacheTime(c.status, c.now())); err != nil {
 		return nil, err
 	}
 
@@ -194,14 +194,14 @@ func (c *change) withdraw(ctx context.Context) (step, error) {
 	if !c.status.Disabled {
 		return nil, errors.New("somebody has enabled the integration meanwhile: change nothing in Fusion, and agree on a time first")
 	}
-	return c.setInFusion, checkApplies(c.status)
+	return c.showFusionInstructions, requireChangeablePassword(c.status)
 }
 
-// cachedFor returns how long applications that obey ttl may still use the password of an integration that is disabled now.
-func cachedFor(s estate.Status, now time.Time) time.Duration {
+// remainingCacheTime returns how long applications that obey ttl may still use the password of an integration that is disabled now.
+func remainingCacheTime(s estate.Status, now time.Time) time.Duration {
 	const lastRequests = 2 * time.Second // for requests that are on their way to Oracle
 	left := account.MinCredentialTTL
-	for _, read := range []*time.Time{s.Usage.LastRead, s.Usage.Since} { // reads before the engine's start may be unknown
+	for _, read := range []*time.Time{s.Usage.LastRead, s.Usage.ProcessTrackedSince} { // reads before the engine's start may be unknown
 		if read != nil && s.NextRotation != nil {
 			left = max(left, read.Add(account.MaxCredentialTTL).Sub(now))
 		}
@@ -209,65 +209,65 @@ func cachedFor(s estate.Status, now time.Time) time.Duration {
 	return left + lastRequests
 }
 
-// setInFusion says what to do in Fusion.
-func (c *change) setInFusion(context.Context) (step, error) {
+// showFusionInstructions says what to do in Fusion.
+func (c *passwordChange) showFusionInstructions(context.Context) (step, error) {
 	c.noteRefusalOrLock()
 
-	c.person.Step("3. Unlock the user or set the password in Fusion")
+	c.person.ShowHeading("3. Unlock the user or set the password in Fusion")
 	how := "with Reset Password"
-	if c.status.View.MustChange { // Oracle may demand another change after an administrator's reset
+	if c.status.DirectoryView.MustChange { // Oracle may demand another change after an administrator's reset
 		how = "by signing in as that user, after Reset Password if nobody knows the old one"
 	}
-	if !c.storedPasswordEnded() {
+	if !c.passwordExpiredOrReplaced() {
 		c.sayf("If %s is only locked or inactive, unlock or activate the user, and answer keep. That tests the password in Vault, "+
-			"which you need not know.", c.entry.Username)
+			"which you need not know.", c.settings.Username)
 	}
 	c.sayf("To change the password, give %s a new one %s, unless it has a valid one that you want to store. "+
-		"Unlock or activate the user if necessary, and answer done.", c.entry.Username, how)
+		"Unlock or activate the user if necessary, and answer done.", c.settings.Username, how)
 	if c.sawRefusalOrLock {
 		c.sayf("If you set a password, sign in to Fusion once with it, so that Oracle counts failed logins from 0 again. " +
 			"If you activate the user, lock and unlock it for the same reason.")
 	}
-	return c.awaitFusion, nil
+	return c.askIfDoneInFusion, nil
 }
 
-// storedPasswordEnded reports whether the directory shows that the stored password has expired or was replaced.
-func (c *change) storedPasswordEnded() bool {
+// passwordExpiredOrReplaced reports whether the directory shows that the stored password has expired or was replaced.
+func (c *passwordChange) passwordExpiredOrReplaced() bool {
 	s := c.status
-	return s.View.Expired || s.View.MustChange || (s.PasswordReplaced != nil && *s.PasswordReplaced)
+	return s.DirectoryView.Expired || s.DirectoryView.MustChange || (s.PasswordReplaced != nil && *s.PasswordReplaced)
 }
 
-// awaitFusion waits until the person has finished in Fusion.
-func (c *change) awaitFusion(ctx context.Context) (step, error) {
+// askIfDoneInFusion waits until the person has finished in Fusion.
+func (c *passwordChange) askIfDoneInFusion(ctx context.Context) (step, error) {
 	answer, err := c.choose(ctx, "Is that done?", "done", "keep", "quit")
 	if err != nil || answer == "quit" {
-		return c.decide, err
+		return c.askHowToContinue, err
 	}
 
 	if c.refresh(ctx) == nil && !c.status.Disabled { // after an error, the next request offers a retry or ends the run
 		c.sayf("Somebody has enabled %s meanwhile, so it is being disabled again. Applications may have locked the user.", c.name)
-		return c.withdraw, nil
+		return c.disableAndAwaitTTL, nil
 	}
 
 	c.noteRefusalOrLock()
 	if answer == "keep" {
-		return c.keep, nil
+		return c.keepStoredPassword, nil
 	}
 
-	c.setAt = c.now()
-	if c.sawRefusalOrLock || c.resumed { // the password may have been set before this run, so askHistory asks for its date
-		c.setAt = time.Time{}
+	c.passwordSetAt = c.now()
+	if c.sawRefusalOrLock || c.wasAlreadyDisabled { // the password may have been set before this run, so askSetDateAndUnlock asks for its date
+		c.passwordSetAt = time.Time{}
 	}
-	return c.enter, nil
+	return c.beginPasswordEntry, nil
 }
 
-// serve enables the integration. It asks first, unless this run has disabled it and Oracle has accepted the password.
-func (c *change) serve(ctx context.Context) (step, error) {
-	c.person.Step("5. Serve the password")
+// confirmAndEnable enables the integration. It asks first, unless this run has disabled it and Oracle has accepted the password.
+func (c *passwordChange) confirmAndEnable(ctx context.Context) (step, error) {
+	c.person.ShowHeading("5. Serve the password")
 	if !c.verified {
 		c.sayf("No login has verified the password in Vault. If Oracle rejects it, applications will lock the account.")
 	}
-	if c.resumed || !c.verified {
+	if c.wasAlreadyDisabled || !c.verified {
 		if yes, err := c.confirm(ctx, "Enable "+c.name+"?"); !yes {
 			return nil, err
 		}
@@ -276,7 +276,7 @@ func (c *change) serve(ctx context.Context) (step, error) {
 	if err := c.enable(ctx); err != nil {
 		return nil, err
 	}
-	c.enabled = true
+	c.enabledByThisRun = true
 	c.sayf("Restart Vault Agent where it is used. Start each application only when its copy has this password.")
 	return nil, nil
 }

@@ -69,7 +69,7 @@ func (f *fixture) change(script string) int {
 	f.T.Helper()
 	f.script = strings.Fields(script)
 	client := engine.New(enginetest.NewVault(f.T, "oracle-financials", f.serve))
-	code := byhand.Change(f.T.Context(), client, f, estate.Status{Mount: "oracle-financials", Name: "gl"}, time.Now())
+	code := byhand.ChangePassword(f.T.Context(), client, f, estate.Status{Mount: "oracle-financials", Name: "gl"}, time.Now())
 	shown := strings.Join(f.screen, "\n")
 	f.T.Log(shown)
 
@@ -191,8 +191,8 @@ func (f *fixture) next() (string, error) {
 	return "", io.EOF
 }
 
-func (f *fixture) Step(text string) { f.Say(text) }
-func (f *fixture) Say(text string)  { f.screen = append(f.screen, text) }
+func (f *fixture) ShowHeading(text string) { f.Say(text) }
+func (f *fixture) Say(text string)         { f.screen = append(f.screen, text) }
 
 //nolint:contextcheck // the mount's requests use the test's context
 func (f *fixture) Ask(_ context.Context, question string) (string, error) {

@@ -22,22 +22,22 @@ type Vault interface {
 
 // The reasons of the pauses that a change sets. The engine recognizes an unfinished change by the command's name in them.
 const (
-	pauseForChange = "somebody has started change-password"
-	pauseForUnlock = "change-password has to wait after an unlock"
+	changePauseReason = "somebody has started change-password"
+	unlockPauseReason = "change-password has to wait after an unlock"
 )
 
 // The reasons that earlier versions set. Their pause after an unlock has no waitMargin.
 const (
-	oldPauseForChange = "somebody is running change-password"
-	oldPauseForUnlock = "somebody has unlocked the user, and has to run change-password again then"
+	oldChangePauseReason = "somebody is running change-password"
+	oldUnlockPauseReason = "somebody has unlocked the user, and has to run change-password again then"
 )
 
 // waitMargin is how long the pause outlasts the wait after an unlock. In that time a running command extends the pause. Otherwise the
 // pause ends, and the receivers are told that the change is not finished.
 const waitMargin = 30 * time.Second
 
-// changeTime is how long checks are paused for the person's steps. They resume by themselves if the change is abandoned.
-const changeTime = time.Hour
+// changePausePeriod is how long checks are paused for the person's steps. They resume by themselves if the change is abandoned.
+const changePausePeriod = time.Hour
 
 // An integration sends the requests of a change, and holds what Vault last said.
 type integration struct {
@@ -46,12 +46,12 @@ type integration struct {
 	clockLead   time.Duration // how far Vault's clock is ahead of this machine's
 
 	status      estate.Status
-	entry       entry
+	settings    integrationSettings
 	unlockDelay time.Duration
 }
 
-// An entry holds the settings of an integration that its status does not show.
-type entry struct {
+// An integrationSettings holds the settings of an integration that its status does not show.
+type integrationSettings struct {
 	Username    string    `json:"username"`
 	ServerURL   string    `json:"server_url"`
 	Policy      string    `json:"policy"`
@@ -69,7 +69,7 @@ func (i *integration) load(ctx context.Context) error {
 	var policy struct {
 		UnlockDelay int64 `json:"unlock_delay"`
 	}
-	err := i.vault.Read(ctx, i.mount, "policies/"+i.entry.Policy, nil, &policy)
+	err := i.vault.Read(ctx, i.mount, "policies/"+i.settings.Policy, nil, &policy)
 	i.unlockDelay = time.Duration(policy.UnlockDelay) * time.Second
 	return err
 }
@@ -81,16 +81,16 @@ func (i *integration) refresh(ctx context.Context) error {
 		return err
 	}
 
-	var stored entry
+	var stored integrationSettings
 	if err := i.vault.Read(ctx, i.mount, "integrations/"+i.name, nil, &stored); err != nil {
 		return err
 	}
-	if i.entry.Username != "" && (stored.Username != i.entry.Username || stored.ServerURL != i.entry.ServerURL) {
+	if i.settings.Username != "" && (stored.Username != i.settings.Username || stored.ServerURL != i.settings.ServerURL) {
 		return errors.New("somebody has given the integration another user or pod meanwhile")
 	}
 
 	i.status = status
-	i.entry = stored
+	i.settings = stored
 	return nil
 }
 
@@ -108,8 +108,8 @@ func (i *integration) patch(ctx context.Context, fields engine.Fields) error {
 	return err
 }
 
-// patchDisabled is like patch, and keeps the integration disabled.
-func (i *integration) patchDisabled(ctx context.Context, fields engine.Fields) error {
+// patchKeepingDisabled is like patch, and keeps the integration disabled.
+func (i *integration) patchKeepingDisabled(ctx context.Context, fields engine.Fields) error {
 	fields["disabled"] = true
 	return i.patch(ctx, fields)
 }
@@ -120,73 +120,73 @@ func (i *integration) disable(ctx context.Context) error {
 		return err
 	}
 
-	until := i.now().Add(cachedFor(i.status, i.now()) + changeTime)
-	if err := i.patchDisabled(ctx, i.pause(until, pauseForChange)); err != nil {
+	until := i.now().Add(remainingCacheTime(i.status, i.now()) + changePausePeriod)
+	if err := i.patchKeepingDisabled(ctx, i.pauseFields(until, changePauseReason)); err != nil {
 		return err
 	}
 	return i.refresh(ctx)
 }
 
-// pause returns the fields that pause the checks, or none if somebody else's pause lasts longer.
-func (i *integration) pause(until time.Time, reason string) engine.Fields {
-	if i.entry.PausedUntil.After(until) && !i.ownsPause() {
+// pauseFields returns the fields that pause the checks, or none if somebody else's pause lasts longer.
+func (i *integration) pauseFields(until time.Time, reason string) engine.Fields {
+	if i.settings.PausedUntil.After(until) && !i.ownsPause() {
 		return engine.Fields{}
 	}
 	return engine.Fields{"paused_until": clock.Stamp(until), "pause_reason": reason}
 }
 
-// pauseForWait is like pause, for a wait after an unlock. Without an identity domain, the engine does not know of the unlock.
-func (i *integration) pauseForWait(end time.Time) engine.Fields {
-	return i.pause(end.Add(waitMargin), pauseForUnlock)
+// unlockPauseFields is like pause, for a wait after an unlock. Without an identity domain, the engine does not know of the unlock.
+func (i *integration) unlockPauseFields(end time.Time) engine.Fields {
+	return i.pauseFields(end.Add(waitMargin), unlockPauseReason)
 }
 
 // ownsPause reports whether a change has set the stored pause, which may have ended.
 func (i *integration) ownsPause() bool {
-	return slices.Contains([]string{pauseForChange, pauseForUnlock, oldPauseForChange, oldPauseForUnlock}, i.entry.PauseReason)
+	return slices.Contains([]string{changePauseReason, unlockPauseReason, oldChangePauseReason, oldUnlockPauseReason}, i.settings.PauseReason)
 }
 
-// storedWaitEnd returns the end of the wait after an unlock that the pause records, or zero if it records none.
-func (i *integration) storedWaitEnd() time.Time {
-	switch i.entry.PauseReason {
-	case pauseForUnlock:
-		return i.entry.PausedUntil.Add(-waitMargin)
-	case oldPauseForUnlock:
-		return i.entry.PausedUntil
+// storedUnlockWaitEnd returns the end of the wait after an unlock that the pause records, or zero if it records none.
+func (i *integration) storedUnlockWaitEnd() time.Time {
+	switch i.settings.PauseReason {
+	case unlockPauseReason:
+		return i.settings.PausedUntil.Add(-waitMargin)
+	case oldUnlockPauseReason:
+		return i.settings.PausedUntil
 	}
 	return time.Time{}
 }
 
 // writePassword stores a password, and reports whether it differed from the stored one. The same write renews the pause, and records
-// the wait after an unlock if waitEnds is ahead, so that a later run never verifies the previous password after that wait.
+// the wait after an unlock if unlockWaitEnd is ahead, so that a later run never verifies the previous password after that wait.
 func (i *integration) writePassword(ctx context.Context, password secret.Value, verify bool, waitEnds time.Time) (differed bool, err error) {
 	if err := i.refresh(ctx); err != nil {
 		return false, err
 	}
 
-	fields := i.pause(i.now().Add(changeTime), pauseForChange)
+	fields := i.pauseFields(i.now().Add(changePausePeriod), changePauseReason)
 	if i.now().Before(waitEnds) {
-		fields = i.pauseForWait(waitEnds)
+		fields = i.unlockPauseFields(waitEnds)
 	}
 	fields["password"] = password
 	fields["verify_connection"] = verify
 	fields["retry_refused"] = verify
 
 	before := i.status.CredentialVersion
-	err = i.patchDisabled(ctx, fields)
+	err = i.patchKeepingDisabled(ctx, fields)
 	return i.status.CredentialVersion != before, err
 }
 
-// writeDate sends no other field, because only then does the engine accept a date before that of the previous password.
-func (i *integration) writeDate(ctx context.Context, set time.Time) error {
+// writePasswordSetTime sends no other field, because only then does the engine accept a date before that of the previous password.
+func (i *integration) writePasswordSetTime(ctx context.Context, set time.Time) error {
 	return i.patch(ctx, engine.Fields{"password_set_time": clock.Stamp(set)})
 }
 
 func (i *integration) release(ctx context.Context, countReset bool) (warnings []string, err error) {
-	return i.logIn(ctx, "reconcile", engine.Fields{"action": "release", "count_reset": countReset})
+	return i.triggerOracleLogin(ctx, "reconcile", engine.Fields{"action": "release", "count_reset": countReset})
 }
 
-// logIn writes to a path that logs in once with the stored password. The status then shows the result.
-func (i *integration) logIn(ctx context.Context, path string, fields engine.Fields) (warnings []string, err error) {
+// triggerOracleLogin writes to a path that logs in once with the stored password. The status then shows the result.
+func (i *integration) triggerOracleLogin(ctx context.Context, path string, fields engine.Fields) (warnings []string, err error) {
 	status := estate.Status{Mount: i.mount, Name: i.name}
 	warnings, err = i.vault.Write(context.WithoutCancel(ctx), i.mount, path+"/"+i.name, fields, &status)
 	if err == nil {

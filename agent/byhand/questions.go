@@ -13,8 +13,8 @@ import (
 
 // A Person reads the steps of a change, and answers its questions. An error ends the change.
 type Person interface {
-	// Step shows the title of a step, or the result of the change.
-	Step(text string)
+	// ShowHeading shows the title of a step, or the result of the change.
+	ShowHeading(text string)
 	// Say shows a paragraph within a step.
 	Say(text string)
 	// Ask returns the answer to a question.
@@ -26,20 +26,20 @@ type Person interface {
 }
 
 // sayf shows a paragraph. It makes the times in the engine's texts readable.
-func (c *change) sayf(format string, values ...any) {
+func (c *passwordChange) sayf(format string, values ...any) {
 	c.person.Say(clock.ReadableIn(fmt.Sprintf(format, values...)))
 }
 
 // choose asks until the answer is one of the words. There is no default, because a stray Enter must decide nothing. It never repeats a
 // wrong answer, which may be a password.
-func (c *change) choose(ctx context.Context, question string, words ...string) (string, error) {
+func (c *passwordChange) choose(ctx context.Context, question string, words ...string) (string, error) {
 	for {
 		answer, err := c.person.Ask(ctx, question+" ("+strings.Join(words, "/")+")")
 		if err != nil {
 			return "", err
 		}
 
-		for _, word := range meanings(answer) {
+		for _, word := range expandAnswer(answer) {
 			if slices.Contains(words, word) {
 				return word, nil
 			}
@@ -48,8 +48,8 @@ func (c *change) choose(ctx context.Context, question string, words ...string) (
 	}
 }
 
-// meanings returns the words for which an answer can stand.
-func meanings(answer string) []string {
+// expandAnswer returns the words for which an answer can stand.
+func expandAnswer(answer string) []string {
 	word := strings.ToLower(strings.TrimSpace(answer))
 	switch word {
 	case "y", "yes":
@@ -60,7 +60,7 @@ func meanings(answer string) []string {
 	return []string{word}
 }
 
-func (c *change) confirm(ctx context.Context, question string) (bool, error) {
+func (c *passwordChange) confirm(ctx context.Context, question string) (bool, error) {
 	answer, err := c.choose(ctx, question, "yes", "no")
 	return answer == "yes", err
 }
@@ -72,7 +72,7 @@ type option struct {
 }
 
 // menu returns the step that the person chooses.
-func (c *change) menu(ctx context.Context, options ...option) (step, error) {
+func (c *passwordChange) menu(ctx context.Context, options ...option) (step, error) {
 	var words []string
 	for _, o := range options {
 		c.sayf("- %s: %s", o.word, o.meaning)
@@ -86,7 +86,7 @@ func (c *change) menu(ctx context.Context, options ...option) (step, error) {
 }
 
 // askPassword asks until the same password was entered twice, or none.
-func (c *change) askPassword(ctx context.Context) (secret.Value, error) {
+func (c *passwordChange) askPassword(ctx context.Context) (secret.Value, error) {
 	for {
 		first, err := c.person.AskSecret(ctx, "Password:")
 		if err != nil || first.IsZero() {
@@ -101,8 +101,8 @@ func (c *change) askPassword(ctx context.Context) (secret.Value, error) {
 	}
 }
 
-// askDate asks when the password was set in Fusion.
-func (c *change) askDate(ctx context.Context) (time.Time, error) {
+// askPasswordSetDate asks when the password was set in Fusion.
+func (c *passwordChange) askPasswordSetDate(ctx context.Context) (time.Time, error) {
 	for {
 		answer, err := c.person.Ask(ctx, "When was that password set? (today/YYYY-MM-DD)")
 		if err != nil {

@@ -18,7 +18,7 @@ const lastReadTimeout = 10 * time.Second
 
 // conclude says how the run has ended, and returns the exit code. It reads the status again, because a write whose answer was lost may
 // have been applied.
-func (c *change) conclude(ctx context.Context, err error) int {
+func (c *passwordChange) conclude(ctx context.Context, err error) int {
 	failed := err != nil && !errors.Is(err, context.Canceled) && !errors.Is(err, io.EOF)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		c.sayf("Stopped: the command's time limit has passed.")
@@ -32,32 +32,32 @@ func (c *change) conclude(ctx context.Context, err error) int {
 	again := "run `" + shell.Mount(c.mount).ChangePassword(c.name) + "`"
 	if err := c.refresh(ctx); err != nil {
 		cause := clock.ReadableIn(err.Error())
-		c.person.Step(fmt.Sprintf("It is not known what applications get from %s (%s). To continue, %s.", c.name, cause, again))
+		c.person.ShowHeading(fmt.Sprintf("It is not known what applications get from %s (%s). To continue, %s.", c.name, cause, again))
 		return output.ExitUnknown
 	}
 
 	s := c.status
 	if s.Disabled {
-		if end := c.storedWaitEnd(); c.now().Before(end) {
+		if end := c.storedUnlockWaitEnd(); c.now().Before(end) {
 			again += ", which waits until " + clock.Readable(end)
 		}
-		c.person.Step(fmt.Sprintf("Applications get nothing, because %s is disabled. To continue, %s.", c.name, again))
+		c.person.ShowHeading(fmt.Sprintf("Applications get nothing, because %s is disabled. To continue, %s.", c.name, again))
 		return output.ExitCritical
 	}
 
-	if c.verified || c.enabled {
-		return c.concludeEnabled()
+	if c.verified || c.enabledByThisRun {
+		return c.showFinalResult()
 	}
 
-	c.person.Step(fmt.Sprintf("Applications get what Vault has stored, because %s is enabled. To change its password, %s.", c.name, again))
+	c.person.ShowHeading(fmt.Sprintf("Applications get what Vault has stored, because %s is enabled. To change its password, %s.", c.name, again))
 	if failed {
 		return output.ExitUnknown
 	}
 	return output.ExitWarning
 }
 
-// concludeEnabled is like conclude, for a run that has reached its end.
-func (c *change) concludeEnabled() int {
+// showFinalResult is like conclude, for a run that has reached its end.
+func (c *passwordChange) showFinalResult() int {
 	s := c.status
 	if !s.OK() {
 		c.sayf("The state is %s: %s", s.State, s.Message)
@@ -70,7 +70,7 @@ func (c *change) concludeEnabled() int {
 	if s.Expiry != nil {
 		served += ", which expires on " + clock.Readable(*s.Expiry) + account.OrEarlier(s.ExpiryAssumed(clock.Now()))
 	}
-	c.person.Step("Applications get " + served + ".")
+	c.person.ShowHeading("Applications get " + served + ".")
 
 	if !c.verified || !s.OK() {
 		return output.ExitWarning

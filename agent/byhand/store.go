@@ -10,26 +10,26 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// stopBeforeUnlock follows each refusal, because the application that has caused a lock would cause the next one too.
-const stopBeforeUnlock = "An application with the old password may have locked the user. Look in Fusion, and stop that application " +
+// stopBeforeUnlockAdvice follows each refusal, because the application that has caused a lock would cause the next one too.
+const stopBeforeUnlockAdvice = "An application with the old password may have locked the user. Look in Fusion, and stop that application " +
 	"before you unlock the user."
 
-// enter asks for the password.
-func (c *change) enter(ctx context.Context) (next step, err error) {
-	c.person.Step("4. Store the password in Vault")
-	c.replaces = c.status.CredentialVersion
+// beginPasswordEntry asks for the password.
+func (c *passwordChange) beginPasswordEntry(ctx context.Context) (next step, err error) {
+	c.person.ShowHeading("4. Store the password in Vault")
+	c.oldCredentialVersion = c.status.CredentialVersion
 	c.verified = false
 	c.password, err = c.askPassword(ctx)
 	if err == nil && c.password.IsZero() {
 		c.sayf("You entered no password. To test the one in Vault, answer keep. To enter another, answer done.")
-		return c.awaitFusion, nil
+		return c.askIfDoneInFusion, nil
 	}
 	return c.storeVerified, err
 }
 
 // storeVerified stores the password if Oracle accepts it. After an unlock it sends no login.
-func (c *change) storeVerified(ctx context.Context) (step, error) {
-	if err := c.askHistory(ctx); err != nil || c.mustWait() {
+func (c *passwordChange) storeVerified(ctx context.Context) (step, error) {
+	if err := c.askSetDateAndUnlock(ctx); err != nil || c.inUnlockWait() {
 		return c.storeUnverified, err
 	}
 
@@ -43,75 +43,75 @@ func (c *change) storeVerified(ctx context.Context) (step, error) {
 
 	c.verified = true
 	c.sayf("Oracle has accepted the password, and Vault has stored it.")
-	return c.serve, nil
+	return c.confirmAndEnable, nil
 }
 
-// askAndStore is like storeUnverified, but first asks what storeVerified asks.
-func (c *change) askAndStore(ctx context.Context) (step, error) {
-	return c.storeUnverified, c.askHistory(ctx)
+// askThenStoreUnverified is like storeUnverified, but first asks what storeVerified asks.
+func (c *passwordChange) askThenStoreUnverified(ctx context.Context) (step, error) {
+	return c.storeUnverified, c.askSetDateAndUnlock(ctx)
 }
 
 // storeUnverified stores the password without a login.
-func (c *change) storeUnverified(ctx context.Context) (step, error) {
+func (c *passwordChange) storeUnverified(ctx context.Context) (step, error) {
 	if _, err := c.store(ctx, false); err != nil {
 		return c.afterFailure(ctx, err)
 	}
 	c.sayf("The password is stored without a login.")
 
-	if c.mustWait() {
-		return c.awaitUnlock, nil
+	if c.inUnlockWait() {
+		return c.waitOutUnlockDelay, nil
 	}
-	return c.decide, nil
+	return c.askHowToContinue, nil
 }
 
-// askHistory asks for the password's date if that is not known, and then about an unlock. It follows the password, so that nobody
+// askSetDateAndUnlock asks for the password's date if that is not known, and then about an unlock. It follows the password, so that nobody
 // types that here from habit.
-func (c *change) askHistory(ctx context.Context) error {
-	if c.setAt.IsZero() {
-		set, err := c.askDate(ctx)
+func (c *passwordChange) askSetDateAndUnlock(ctx context.Context) error {
+	if c.passwordSetAt.IsZero() {
+		set, err := c.askPasswordSetDate(ctx)
 		if err != nil {
 			return err
 		}
-		c.setAt = set
+		c.passwordSetAt = set
 	}
-	return c.askUnlock(ctx)
+	return c.askIfRecentlyUnlocked(ctx)
 }
 
 // store writes the password, and then its date if the password is new. It reports whether this write has changed the stored password.
-func (c *change) store(ctx context.Context, verify bool) (differed bool, err error) {
-	differed, err = c.writePassword(ctx, c.password, verify, c.waitEnds)
+func (c *passwordChange) store(ctx context.Context, verify bool) (differed bool, err error) {
+	differed, err = c.writePassword(ctx, c.password, verify, c.unlockWaitEnd)
 	if err != nil {
 		return false, err
 	}
 
-	setDate := shell.Mount(c.mount).Patch("integrations/"+c.name, "password_set_time="+clock.Stamp(c.setAt))
-	if c.status.CredentialVersion == c.replaces {
+	setDate := shell.Mount(c.mount).Patch("integrations/"+c.name, "password_set_time="+clock.Stamp(c.passwordSetAt))
+	if c.status.CredentialVersion == c.oldCredentialVersion {
 		c.sayf("Vault already has this password, so it keeps its date. If it was set again in Fusion, run `%s`.", setDate)
-	} else if err := c.writeDate(ctx, c.setAt); err != nil {
+	} else if err := c.writePasswordSetTime(ctx, c.passwordSetAt); err != nil {
 		c.sayf("The password is stored, but not its date (%v). Run `%s`.", err, setDate)
 	}
 	return differed, nil
 }
 
 // afterFailure asks what to do about a password that was not stored.
-func (c *change) afterFailure(ctx context.Context, failure error) (step, error) {
+func (c *passwordChange) afterFailure(ctx context.Context, failure error) (step, error) {
 	c.sayf("That failed: %s", strings.TrimSuffix(failure.Error(), usererror.FileHint))
 
-	dateAssumed := !c.sawRefusalOrLock && !c.resumed
+	dateAssumed := !c.sawRefusalOrLock && !c.wasAlreadyDisabled
 	if c.refresh(ctx) == nil {
 		c.noteRefusalOrLock()
 	}
 	if c.sawRefusalOrLock {
-		c.sayDeadline()
-		c.sayf(stopBeforeUnlock)
+		c.warnIfPasswordsEnded()
+		c.sayf(stopBeforeUnlockAdvice)
 		if dateAssumed {
-			c.setAt = time.Time{}
+			c.passwordSetAt = time.Time{}
 		}
 	}
 
 	return c.menu(ctx,
-		option{"retype", "enter the password again", c.enter},
+		option{"retype", "enter the password again", c.beginPasswordEntry},
 		option{"retry", "send the same password again, which may cost a failed login", c.storeVerified},
-		option{"store", "store it without a login (verify_connection=false)", c.askAndStore},
-		option{"quit", "give up this password", c.decide})
+		option{"store", "store it without a login (verify_connection=false)", c.askThenStoreUnverified},
+		option{"quit", "give up this password", c.askHowToContinue})
 }

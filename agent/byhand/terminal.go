@@ -22,12 +22,12 @@ const indent = "   "
 
 // A Terminal is a Person at a terminal.
 type Terminal struct {
-	in     *os.File
-	out    io.Writer
-	width  int
-	redraw bool
-	lines  *bufio.Reader
-	hidden *term.Terminal
+	in             *os.File
+	out            io.Writer
+	width          int
+	redraw         bool
+	lines          *bufio.Reader
+	passwordReader *term.Terminal
 	// pending is the read that outlasted a countdown, or nil. A read cannot be cancelled, so the next call of Ask takes its line.
 	pending <-chan input
 }
@@ -41,15 +41,15 @@ func NewTerminal(in *os.File, out io.Writer, width int, redraw bool) *Terminal {
 		width:  width,
 		redraw: redraw,
 		lines:  lines,
-		hidden: term.NewTerminal(struct {
+		passwordReader: term.NewTerminal(struct {
 			io.Reader
 			io.Writer
 		}{lines, out}, ""),
 	}
 }
 
-// Step implements Person.
-func (t *Terminal) Step(text string) { fmt.Fprintf(t.out, "\n%s\n", output.Line(text)) }
+// ShowHeading implements Person.
+func (t *Terminal) ShowHeading(text string) { fmt.Fprintf(t.out, "\n%s\n", output.PrintableLine(text)) }
 
 // Say implements Person.
 func (t *Terminal) Say(text string) { fmt.Fprintln(t.out, output.Paragraph(text, indent, t.width)) }
@@ -68,8 +68,8 @@ func (t *Terminal) AskSecret(ctx context.Context, question string) (secret.Value
 	}
 	defer term.Restore(int(t.in.Fd()), state) //nolint:errcheck // it fails only if the terminal is gone
 
-	text, err := t.await(ctx, readAside(func() (string, error) {
-		text, err := t.hidden.ReadPassword(indent + question + " ")
+	text, err := t.await(ctx, readInBackground(func() (string, error) {
+		text, err := t.passwordReader.ReadPassword(indent + question + " ")
 		if errors.Is(err, term.ErrPasteIndicator) { // the line is valid, and was pasted with its line break
 			return text, nil
 		}
@@ -115,8 +115,8 @@ type input struct {
 	err  error
 }
 
-// readAside calls read in a goroutine, because a signal does not interrupt it.
-func readAside(read func() (string, error)) <-chan input {
+// readInBackground calls read in a goroutine, because a signal does not interrupt it.
+func readInBackground(read func() (string, error)) <-chan input {
 	result := make(chan input, 1)
 	go func() {
 		text, err := read()
@@ -127,7 +127,7 @@ func readAside(read func() (string, error)) <-chan input {
 
 func (t *Terminal) nextLine() <-chan input {
 	if t.pending == nil {
-		t.pending = readAside(func() (string, error) { return t.lines.ReadString('\n') })
+		t.pending = readInBackground(func() (string, error) { return t.lines.ReadString('\n') })
 	}
 	return t.pending
 }

@@ -15,25 +15,25 @@ import (
 
 // noteRefusalOrLock remembers a refusal, a lock or an unlock that the status shows. Later statuses may not: the reason of a disabled
 // integration is always disabled_in_vault, and a directory shows a lock only until the unlock.
-func (c *change) noteRefusalOrLock() {
+func (c *passwordChange) noteRefusalOrLock() {
 	s := c.status
-	if s.PasswordRefused || s.RefusedLogins > 0 || s.Held || s.View.Locked {
+	if s.PasswordRefused || s.RefusedLogins > 0 || s.Held || s.DirectoryView.Locked {
 		c.sawRefusalOrLock = true
 	}
 
-	if s.View.Locked && s.Held && s.HeldUntil == nil { // a directory may still show a lock that has ended by time
+	if s.DirectoryView.Locked && s.Held && s.HeldUntil == nil { // a directory may still show a lock that has ended by time
 		c.locked = true
 	}
 	if s.Reason == account.ReasonUnlockedWaiting && s.HeldUntil != nil {
-		c.waitEnds = *s.HeldUntil
+		c.unlockWaitEnd = *s.HeldUntil
 	}
 }
 
-// mustWait reports whether Oracle may still refuse the right password after an unlock.
-func (c *change) mustWait() bool { return c.now().Before(c.waitEnds) }
+// inUnlockWait reports whether Oracle may still refuse the right password after an unlock.
+func (c *passwordChange) inUnlockWait() bool { return c.now().Before(c.unlockWaitEnd) }
 
-// askUnlock begins the wait if the user was unlocked within unlock_delay. It asks only after a refusal or a lock.
-func (c *change) askUnlock(ctx context.Context) error {
+// askIfRecentlyUnlocked begins the wait if the user was unlocked within unlock_delay. It asks only after a refusal or a lock.
+func (c *passwordChange) askIfRecentlyUnlocked(ctx context.Context) error {
 	if !c.sawRefusalOrLock || c.unlockDelay == 0 {
 		return nil
 	}
@@ -58,60 +58,60 @@ func (c *change) askUnlock(ctx context.Context) error {
 
 	if unlocked {
 		// Round up to a whole second, because Vault gets the end of the wait in paused_until, which is written without fractions.
-		c.waitEnds = c.now().Add(c.unlockDelay + time.Second).Truncate(time.Second)
+		c.unlockWaitEnd = c.now().Add(c.unlockDelay + time.Second).Truncate(time.Second)
 		c.locked = false
 	}
 	return nil
 }
 
-// beginWait records the wait in Vault, for a password that is already stored.
-func (c *change) beginWait(ctx context.Context) (step, error) {
+// recordUnlockWait records the wait in Vault, for a password that is already stored.
+func (c *passwordChange) recordUnlockWait(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
-	return c.awaitUnlock, c.patchDisabled(ctx, c.pauseForWait(c.waitEnds))
+	return c.waitOutUnlockDelay, c.patchKeepingDisabled(ctx, c.unlockPauseFields(c.unlockWaitEnd))
 }
 
-// awaitUnlock waits until Oracle accepts logins after an unlock, and then verifies the stored password.
-func (c *change) awaitUnlock(ctx context.Context) (step, error) {
+// waitOutUnlockDelay waits until Oracle accepts logins after an unlock, and then verifies the stored password.
+func (c *passwordChange) waitOutUnlockDelay(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
 
 	// These show afterwards whether somebody else has changed the integration.
 	version := c.status.CredentialVersion
-	reason := c.entry.PauseReason
+	reason := c.settings.PauseReason
 
-	if c.mustWait() {
-		c.sayf("The login follows at %s. Keep the applications stopped.", clock.Readable(c.waitEnds))
+	if c.inUnlockWait() {
+		c.sayf("The login follows at %s. Keep the applications stopped.", clock.Readable(c.unlockWaitEnd))
 		c.sayf("You can leave with Ctrl-C and run the command again, or enter skip for other choices.")
-		if err := c.person.Wait(ctx, c.waitEnds.Sub(c.now())); err != nil {
+		if err := c.person.Wait(ctx, c.unlockWaitEnd.Sub(c.now())); err != nil {
 			return nil, err
 		}
 	}
-	if c.waitEnds.Sub(c.now()) > time.Second { // the person has skipped the wait
-		return c.decide, nil
+	if c.unlockWaitEnd.Sub(c.now()) > time.Second { // the person has skipped the wait
+		return c.askHowToContinue, nil
 	}
 
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
-	if !c.status.Disabled || c.status.CredentialVersion != version || c.entry.PauseReason != reason {
+	if !c.status.Disabled || c.status.CredentialVersion != version || c.settings.PauseReason != reason {
 		return nil, errors.New("somebody else has changed the integration during the wait")
 	}
 
-	// Keep the checks paused during the login, but no longer with pauseForUnlock: a later run would take that for a wait to resume, and
+	// Keep the checks paused during the login, but no longer with unlockPauseReason: a later run would take that for a wait to resume, and
 	// could repeat a failed login without asking.
-	if err := c.patchDisabled(ctx, c.pause(c.now().Add(estate.PlannedFor), pauseForChange)); err != nil {
+	if err := c.patchKeepingDisabled(ctx, c.pauseFields(c.now().Add(estate.PlannedChangeTimeout), changePauseReason)); err != nil {
 		return nil, err
 	}
-	c.waitEnds = time.Time{}
+	c.unlockWaitEnd = time.Time{}
 	c.locked = false
 	return c.verify(ctx, true)
 }
 
 // refusedSince reports whether Oracle has refused the stored password in a check at or after the given time.
-func (c *change) refusedSince(at time.Time) bool {
+func (c *passwordChange) refusedSince(at time.Time) bool {
 	s := c.status
 	return s.PasswordRefused && s.LastCheck != nil && !s.LastCheck.Before(at)
 }

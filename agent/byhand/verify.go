@@ -10,23 +10,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// verifyStep is the title of the fourth step if no password has to be entered.
-const verifyStep = "4. Verify the password that is stored in Vault"
+// verifyStepTitle is the title of the fourth step if no password has to be entered.
+const verifyStepTitle = "4. Verify the password that is stored in Vault"
 
-// keep tests the stored password, unless Oracle is expected to refuse it.
-func (c *change) keep(context.Context) (step, error) {
-	c.person.Step(verifyStep)
+// keepStoredPassword tests the stored password, unless Oracle is expected to refuse it.
+func (c *passwordChange) keepStoredPassword(context.Context) (step, error) {
+	c.person.ShowHeading(verifyStepTitle)
 	c.sawRefusalOrLock = true // the person may have ended a lock that no check has met
 
-	if c.storedPasswordEnded() {
+	if c.passwordExpiredOrReplaced() {
 		c.sayf("The directory has shown that this password has expired or was replaced, so an unlock is not enough: choose change.")
-		return c.decide, nil
+		return c.askHowToContinue, nil
 	}
-	return c.askAndTest, nil
+	return c.askIfUnlockedThenTest, nil
 }
 
-// decide asks what to do while the integration is disabled, and its stored password is not verified.
-func (c *change) decide(ctx context.Context) (step, error) {
+// askHowToContinue asks what to do while the integration is disabled, and its stored password is not verified.
+func (c *passwordChange) askHowToContinue(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
@@ -35,11 +35,11 @@ func (c *change) decide(ctx context.Context) (step, error) {
 	if set := c.status.PasswordSet; set != nil {
 		c.sayf("The password in Vault is dated %s.", clock.Readable(*set))
 	}
-	logins := []option{{"test", "log in with the password in Vault, if Fusion has the same one", c.askAndTest}}
-	if c.mustWait() {
-		c.sayf("Until %s, Oracle may reject the right password, and failed logins can lock the user again.", clock.Readable(c.waitEnds))
+	logins := []option{{"test", "log in with the password in Vault, if Fusion has the same one", c.askIfUnlockedThenTest}}
+	if c.inUnlockWait() {
+		c.sayf("Until %s, Oracle may reject the right password, and failed logins can lock the user again.", clock.Readable(c.unlockWaitEnd))
 		logins = []option{
-			{"wait", "log in then with the password in Vault", c.beginWait},
+			{"wait", "log in then with the password in Vault", c.recordUnlockWait},
 			{"test", "log in now, although that may fail", c.testStored},
 		}
 	} else if c.status.PasswordRefused {
@@ -47,64 +47,64 @@ func (c *change) decide(ctx context.Context) (step, error) {
 	}
 
 	return c.menu(ctx, append(logins,
-		option{"change", "store another password", c.withdraw},
-		option{"enable", "enable " + c.name + " without a login", c.serve},
+		option{"change", "store another password", c.disableAndAwaitTTL},
+		option{"enable", "enable " + c.name + " without a login", c.confirmAndEnable},
 		option{"quit", "leave " + c.name + " disabled", nil})...)
 }
 
-// askAndTest is like testStored, but waits first if the user was unlocked.
-func (c *change) askAndTest(ctx context.Context) (step, error) {
-	if err := c.askUnlock(ctx); err != nil || c.mustWait() {
-		return c.beginWait, err
+// askIfUnlockedThenTest is like testStored, but waits first if the user was unlocked.
+func (c *passwordChange) askIfUnlockedThenTest(ctx context.Context) (step, error) {
+	if err := c.askIfRecentlyUnlocked(ctx); err != nil || c.inUnlockWait() {
+		return c.recordUnlockWait, err
 	}
 	return c.testStored, nil
 }
 
 // testStored logs in once with the stored password.
-func (c *change) testStored(ctx context.Context) (step, error) { return c.verify(ctx, false) }
+func (c *passwordChange) testStored(ctx context.Context) (step, error) { return c.verify(ctx, false) }
 
 // verify logs in once with the stored password. If unlocked is set, an unlock has reset Oracle's count of failed logins.
-func (c *change) verify(ctx context.Context, unlocked bool) (step, error) {
+func (c *passwordChange) verify(ctx context.Context, unlocked bool) (step, error) {
 	// Try without count_reset first. If the guard allows no login, the engine's warning names the field that stands in the way.
 	warnings, err := c.release(ctx, false)
-	if namesField(warnings, "count_reset") {
+	if warningsMentionField(warnings, "count_reset") {
 		if !unlocked {
 			c.sayf("Four logins in a row have failed, and a fifth may lock the account.")
 			if yes, err := c.confirm(ctx, "Has somebody unlocked the user since, or signed in with the right password?"); !yes {
 				c.sayf("No login was sent. Sign in once, or lock and unlock the user, and then choose test. To set a password, choose change.")
-				return c.decide, err
+				return c.askHowToContinue, err
 			}
 		}
 		warnings, err = c.release(ctx, true)
 	}
-	if namesField(warnings, "operator_login_budget") { // the engine's own budget may still allow the login
-		_, err = c.logIn(ctx, "check", nil)
+	if warningsMentionField(warnings, "operator_login_budget") { // the engine's own budget may still allow the login
+		_, err = c.triggerOracleLogin(ctx, "check", nil)
 	}
 
 	c.verified = err == nil && loginAccepted(c.status)
 	switch {
 	case c.verified:
 		c.sayf("Oracle has accepted the password in Vault.")
-		return c.serve, nil
+		return c.confirmAndEnable, nil
 	case err != nil:
 		c.sayf("That failed: %v", err)
-	case c.status.NoResult:
+	case c.status.CheckInconclusive:
 		c.sayf("The password is not verified: %s", strings.Join(warnings, "; "))
 	default:
 		c.sayf("The login failed, and about five failed logins lock the account.")
-		c.sayDeadline()
-		c.sayf(stopBeforeUnlock)
+		c.warnIfPasswordsEnded()
+		c.sayf(stopBeforeUnlockAdvice)
 	}
-	return c.decide, nil
+	return c.askHowToContinue, nil
 }
 
-// namesField reports whether a warning names a field. Warnings have no codes, so that is how the guard's denials differ.
-func namesField(warnings []string, field string) bool {
+// warningsMentionField reports whether a warning names a field. Warnings have no codes, so that is how the guard's denials differ.
+func warningsMentionField(warnings []string, field string) bool {
 	return slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, field) })
 }
 
 // loginAccepted reports whether the answer to a release or check shows that it has logged in.
 func loginAccepted(s estate.Status) bool {
 	lastCheckWorked := s.LastSuccess != nil && s.LastCheck != nil && s.LastSuccess.Equal(*s.LastCheck)
-	return lastCheckWorked && !s.NoResult && !s.PasswordRefused && s.Phase == account.PhaseIdle
+	return lastCheckWorked && !s.CheckInconclusive && !s.PasswordRefused && s.RotationPhase == account.PhaseIdle
 }

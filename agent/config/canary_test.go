@@ -50,7 +50,7 @@ func TestErrorsNeverRepeatValues(t *testing.T) {
 		for how, value := range pastedSecrets() {
 			c, err := config.Parse("agent.yaml", []byte(fileWith(key, value)), noEnvironment)
 			if err == nil {
-				err = c.Validate()
+				err = c.ValidateValuesAndFiles()
 			}
 			tried++
 			if strings.Contains(errorText(err), "CANARY") {
@@ -59,12 +59,12 @@ func TestErrorsNeverRepeatValues(t *testing.T) {
 		}
 	}
 
-	for _, name := range config.PlainKeys() {
+	for _, name := range config.OverridableKeys() {
 		for how, value := range pastedSecrets() {
 			_, err := config.Parse("", nil, environment(map[string]string{strings.ToUpper(name): value}))
 			tried++
 			if strings.Contains(errorText(err), "CANARY") {
-				t.Errorf("%s, %s: %v", config.Variable(name), how, err)
+				t.Errorf("%s, %s: %v", config.EnvVarName(name), how, err)
 			}
 		}
 	}

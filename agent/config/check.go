@@ -10,11 +10,11 @@ import (
 	"strings"
 )
 
-// Check returns an error that lists every fault of the configuration. It does not open the files that the configuration names.
-func (c Config) Check() error { return invalid(c.faults()...) }
+// ValidateValues returns an error that lists every fault of the configuration. It does not open the files that the configuration names.
+func (c Config) ValidateValues() error { return invalid(c.faults()...) }
 
 func (c Config) faults() []Fault {
-	faults := slices.Concat(c.Vault.faults(), c.mountFaults(), c.plainFaults(), c.proxyFaults(), c.pathFaults(), c.matchFaults())
+	faults := slices.Concat(c.Vault.faults(), c.mountFaults(), c.topLevelFaults(), c.proxyFaults(), c.pathFaults(), c.matchFaults())
 	for i, receiver := range c.Receivers {
 		key := fmt.Sprintf("receivers[%d]", i)
 		faults = append(faults, receiver.faults(key)...)
@@ -35,8 +35,8 @@ func (v Vault) faults() []Fault {
 	if problem := addressProblem(v.Address, "unix"); v.Address != "" && problem != "" {
 		faults = append(faults, Fault{Key: "vault.address", Text: problem})
 	}
-	if v.Namespace != "" && !isPath(v.Namespace) {
-		faults = append(faults, Fault{Key: "vault.namespace", Text: wrongPath})
+	if v.Namespace != "" && !isVaultPath(v.Namespace) {
+		faults = append(faults, Fault{Key: "vault.namespace", Text: invalidVaultPathText})
 	}
 	return append(faults, v.Auth.faults()...)
 }
@@ -45,8 +45,8 @@ func (v Vault) faults() []Fault {
 func (a Auth) faults() []Fault {
 	const section = "vault.auth"
 	present := a.presentKeys()
-	if !slices.Contains(Methods(), a.Method) {
-		return []Fault{{Key: section + ".method", Text: oneOf(a.Method, Methods())}}
+	if !slices.Contains(AuthMethods(), a.Method) {
+		return []Fault{{Key: section + ".method", Text: mustBeOneOfText(a.Method, AuthMethods())}}
 	}
 
 	var faults []Fault
@@ -80,14 +80,14 @@ func (a Auth) faults() []Fault {
 		})
 	}
 
-	if a.Mount != "" && !isPath(a.Mount) {
-		faults = append(faults, Fault{Key: section + ".mount", Text: wrongPath})
+	if a.Mount != "" && !isVaultPath(a.Mount) {
+		faults = append(faults, Fault{Key: section + ".mount", Text: invalidVaultPathText})
 	}
 	return faults
 }
 
-func methodsAllowing(key string) []Method {
-	return slices.DeleteFunc(Methods(), func(m Method) bool { return !slices.Contains(m.allowedKeys(), key) })
+func methodsAllowing(key string) []AuthMethod {
+	return slices.DeleteFunc(AuthMethods(), func(m AuthMethod) bool { return !slices.Contains(m.allowedKeys(), key) })
 }
 
 func (c Config) mountFaults() []Fault {
@@ -99,8 +99,8 @@ func (c Config) mountFaults() []Fault {
 	for i, mount := range c.Mounts {
 		key := fmt.Sprintf("mounts[%d]", i)
 		switch {
-		case !isPath(mount):
-			faults = append(faults, Fault{Key: key, Text: wrongPath})
+		case !isVaultPath(mount):
+			faults = append(faults, Fault{Key: key, Text: invalidVaultPathText})
 		case slices.Contains(c.Mounts[:i], mount):
 			faults = append(faults, Fault{Key: key, Text: "is listed twice: remove one"})
 		}
@@ -109,14 +109,14 @@ func (c Config) mountFaults() []Fault {
 	return faults
 }
 
-// plainFaults returns the mistakes in the keys at the top level.
-func (c Config) plainFaults() []Fault {
+// topLevelFaults returns the mistakes in the keys at the top level.
+func (c Config) topLevelFaults() []Fault {
 	var faults []Fault
 	if c.Interval < MinInterval {
 		faults = append(faults, Fault{Key: "interval", Text: "is too short: set at least " + MinInterval.String()})
 	}
 
-	if c.Serves() && !isHostPort(c.Listen) {
+	if c.ServesHTTP() && !isHostPort(c.Listen) {
 		faults = append(faults, Fault{
 			Key:  "listen",
 			Text: "must be host:port, such as 127.0.0.1:9720, or :9720 for all addresses of this machine, or none to disable HTTP",
@@ -127,10 +127,10 @@ func (c Config) plainFaults() []Fault {
 		faults = append(faults, Fault{Key: "external_url", Text: problem})
 	}
 	if !slices.Contains(LogLevels(), c.LogLevel) {
-		faults = append(faults, Fault{Key: "log_level", Text: oneOf(c.LogLevel, LogLevels())})
+		faults = append(faults, Fault{Key: "log_level", Text: mustBeOneOfText(c.LogLevel, LogLevels())})
 	}
 	if !slices.Contains(LogFormats(), c.LogFormat) {
-		faults = append(faults, Fault{Key: "log_format", Text: oneOf(c.LogFormat, LogFormats())})
+		faults = append(faults, Fault{Key: "log_format", Text: mustBeOneOfText(c.LogFormat, LogFormats())})
 	}
 
 	if len(c.Receivers) > 0 && c.StateDir == "" {
@@ -142,21 +142,21 @@ func (c Config) plainFaults() []Fault {
 	return faults
 }
 
-const wrongPath = "is not a valid Vault path: use letters, digits and . _ ~ @ : = + - with single slashes between the parts"
+const invalidVaultPathText = "is not a valid Vault path: use letters, digits and . _ ~ @ : = + - with single slashes between the parts"
 
-var pathText = regexp.MustCompile(`^[A-Za-z0-9._~@:=+-]+(/[A-Za-z0-9._~@:=+-]+)*$`)
+var vaultPathPattern = regexp.MustCompile(`^[A-Za-z0-9._~@:=+-]+(/[A-Za-z0-9._~@:=+-]+)*$`)
 
-// isPath reports whether text is a valid mount or namespace, without leading or trailing slashes.
-func isPath(text string) bool {
+// isVaultPath reports whether text is a valid mount or namespace, without leading or trailing slashes.
+func isVaultPath(text string) bool {
 	segments := strings.Split(text, "/")
-	return pathText.MatchString(text) && !slices.Contains(segments, ".") && !slices.Contains(segments, "..")
+	return vaultPathPattern.MatchString(text) && !slices.Contains(segments, ".") && !slices.Contains(segments, "..")
 }
 
-var hostText = regexp.MustCompile(`^[A-Za-z0-9._-]*$`)
+var hostPattern = regexp.MustCompile(`^[A-Za-z0-9._-]*$`)
 
 func isHostPort(text string) bool {
 	host, port, err := net.SplitHostPort(text)
-	if err != nil || (!hostText.MatchString(host) && net.ParseIP(host) == nil) {
+	if err != nil || (!hostPattern.MatchString(host) && net.ParseIP(host) == nil) {
 		return false
 	}
 	_, err = strconv.ParseUint(port, 10, 16)
@@ -182,13 +182,13 @@ func addressProblem(text string, socketSchemes ...string) string {
 	return ""
 }
 
-// oneOf returns the error text "must be a, b or c" for a word that is not in list. If the word looks like a typo, it adds a suggestion.
-func oneOf[T ~string](word T, list []T) string {
+// mustBeOneOfText returns the error text "must be a, b or c" for a word that is not in list. If the word looks like a typo, it adds a suggestion.
+func mustBeOneOfText[T ~string](word T, list []T) string {
 	texts := make([]string, len(list))
 	for i, item := range list {
 		texts[i] = string(item)
 	}
-	if meant := nearest(normalizeName(string(word)), texts); meant != "" {
+	if meant := nearest(lowerSnakeCase(string(word)), texts); meant != "" {
 		return "must be " + joinOr(list) + ": did you mean " + meant + "?"
 	}
 	return "must be " + joinOr(list)

@@ -21,7 +21,7 @@ func (r Receiver) faults(key string) []Fault {
 	}
 
 	if !slices.Contains(Severities(), r.MinSeverity) {
-		add("min_severity", oneOf(r.MinSeverity, Severities()))
+		add("min_severity", mustBeOneOfText(r.MinSeverity, Severities()))
 	}
 	if r.RepeatInterval != 0 && r.RepeatInterval < MinRepeat {
 		add("repeat_interval", "is too short: set at least 1m, or 0 to send no reminders")
@@ -37,7 +37,7 @@ func (r Receiver) faults(key string) []Fault {
 func (r Receiver) typeFaults(key string) []Fault {
 	rules, known := r.Type.rules()
 	if !known {
-		return []Fault{{Key: join(key, "type"), Text: oneOf(r.Type, ReceiverTypes()), mayBeSideEffect: r.Type == ""}}
+		return []Fault{{Key: join(key, "type"), Text: mustBeOneOfText(r.Type, ReceiverTypes()), mayBeSideEffect: r.Type == ""}}
 	}
 
 	var faults []Fault
@@ -48,7 +48,7 @@ func (r Receiver) typeFaults(key string) []Fault {
 	}
 
 	// Here url and url_file are at most optional, because urlFaults checks whether one of them is required.
-	urlRule := min(rules.url, optional)
+	urlRule := min(rules.urlRule, optional)
 	for _, field := range []struct {
 		name   string
 		set    bool
@@ -56,18 +56,18 @@ func (r Receiver) typeFaults(key string) []Fault {
 	}{
 		{"url", r.URL != "", urlRule},
 		{"url_file", r.URLFile != "", urlRule},
-		{"secret_file", r.SecretFile != "", rules.secret},
-		{"routing_key_file", r.RoutingKeyFile != "", rules.routingKey},
-		{"smtp_server", r.SMTPServer != "", rules.email},
-		{"tls", r.TLS != "", rules.email},
-		{"from", r.From != "", rules.email},
-		{"to", r.To != nil, rules.email},
-		{"username", r.Username != "", rules.email},
-		{"password_file", r.PasswordFile != "", rules.email},
-		{"token_url", r.TokenURL != "", rules.email},
-		{"client_id", r.ClientID != "", rules.email},
-		{"client_secret_file", r.ClientSecretFile != "", rules.email},
-		{"scope", r.Scope != "", rules.email},
+		{"secret_file", r.SecretFile != "", rules.secretFileRule},
+		{"routing_key_file", r.RoutingKeyFile != "", rules.routingKeyFileRule},
+		{"smtp_server", r.SMTPServer != "", rules.emailKeysRule},
+		{"tls", r.TLS != "", rules.emailKeysRule},
+		{"from", r.From != "", rules.emailKeysRule},
+		{"to", r.To != nil, rules.emailKeysRule},
+		{"username", r.Username != "", rules.emailKeysRule},
+		{"password_file", r.PasswordFile != "", rules.emailKeysRule},
+		{"token_url", r.TokenURL != "", rules.emailKeysRule},
+		{"client_id", r.ClientID != "", rules.emailKeysRule},
+		{"client_secret_file", r.ClientSecretFile != "", rules.emailKeysRule},
+		{"scope", r.Scope != "", rules.emailKeysRule},
 	} {
 		switch {
 		case field.demand == forbidden && field.set:
@@ -91,8 +91,8 @@ func (r Receiver) typeFaults(key string) []Fault {
 // urlFaults returns the mistake in url and url_file, if any. A type takes only url_file, only url, or exactly one of the two.
 func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
 	takesOnlyFile := rules.urlIsSecret
-	takesOnlyURL := rules.url == optional // PagerDuty, whose secret is the routing key
-	needsOne := rules.url == required
+	takesOnlyURL := rules.urlRule == optional // PagerDuty, whose secret is the routing key
+	needsOne := rules.urlRule == required
 	bothOrNeither := (r.URL == "") == (r.URLFile == "")
 	switch {
 	case takesOnlyFile && r.URL != "":
@@ -131,15 +131,15 @@ func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
 	return []Fault{{Key: join(key, "url"), Text: problem}}
 }
 
-const noTime = "is missing: write a time of day as HH:MM"
+const missingTimeText = "is missing: write a time of day as HH:MM"
 
 func (q QuietHours) faults(key string) []Fault {
 	var faults []Fault
 	if q.From == timeUnset {
-		faults = append(faults, Fault{Key: key + ".from", mayBeSideEffect: true, Text: noTime})
+		faults = append(faults, Fault{Key: key + ".from", mayBeSideEffect: true, Text: missingTimeText})
 	}
 	if q.To == timeUnset {
-		faults = append(faults, Fault{Key: key + ".to", mayBeSideEffect: true, Text: noTime})
+		faults = append(faults, Fault{Key: key + ".to", mayBeSideEffect: true, Text: missingTimeText})
 	}
 	if q.From == q.To && q.To != timeUnset {
 		faults = append(faults, Fault{Key: key, Text: "begins and ends at the same time: set two different times, or 00:00 and 24:00 for the whole day"})

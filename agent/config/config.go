@@ -37,7 +37,7 @@ type Vault struct {
 
 // Auth configures the login to Vault. The allowed and required keys of each method are listed in method.go.
 type Auth struct {
-	Method Method `yaml:"method"`
+	Method AuthMethod `yaml:"method"`
 	// Mount is the path of the auth method, without "auth/". It defaults to the method's name.
 	Mount           string `yaml:"mount"`
 	TokenFile       string `yaml:"token_file"`
@@ -46,7 +46,7 @@ type Auth struct {
 	SecretIDFile    string `yaml:"secret_id_file"`
 	SecretIDWrapped bool   `yaml:"secret_id_wrapped"` // SecretIDFile holds a response-wrapping token, not the secret ID
 	Role            string `yaml:"role"`
-	JWTFile         string `yaml:"jwt_file"` // defaults to PodToken for the method kubernetes
+	JWTFile         string `yaml:"jwt_file"` // defaults to KubernetesTokenFile for the method kubernetes
 	ClientCert      string `yaml:"client_cert"`
 	ClientKey       string `yaml:"client_key"`
 	CertName        string `yaml:"cert_name"` // role of the cert auth method; if empty, Vault uses any matching role
@@ -76,5 +76,5 @@ func Defaults() Config {
 	}
 }
 
-// Serves reports whether HTTP is enabled.
-func (c Config) Serves() bool { return c.Listen != "" && !strings.EqualFold(c.Listen, ListenNone) }
+// ServesHTTP reports whether HTTP is enabled.
+func (c Config) ServesHTTP() bool { return c.Listen != "" && !strings.EqualFold(c.Listen, ListenNone) }

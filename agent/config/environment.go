@@ -8,26 +8,26 @@ import (
 
 const variablePrefix = "ORACLE_FINANCIALS_AGENT_"
 
-// PlainKeys returns the top-level keys that environment variables and flags can set.
-func PlainKeys() []string {
+// OverridableKeys returns the top-level keys that environment variables and flags can set.
+func OverridableKeys() []string {
 	return []string{"mounts", "interval", "listen", "external_url", "web_config_file", "state_dir", "log_level", "log_format", "heartbeat_url_file"}
 }
 
-// Variable returns the name of the environment variable for one of PlainKeys.
-func Variable(key string) string { return variablePrefix + strings.ToUpper(key) }
+// EnvVarName returns the name of the environment variable for one of OverridableKeys.
+func EnvVarName(key string) string { return variablePrefix + strings.ToUpper(key) }
 
-// A Flag gives one of PlainKeys a value on the command line. Mounts are separated by commas.
+// A Flag gives one of OverridableKeys a value on the command line. Mounts are separated by commas.
 type Flag struct {
-	Name string // for error messages, such as "--listen"
-	Key  string
-	Text string
+	Name  string // for error messages, such as "--listen"
+	Key   string
+	Value string
 }
 
 // readFlags applies the flags. It follows fillDefaults, because --mount does not change the mount of a proxy.
 func (c *Config) readFlags(flags []Flag) []Fault {
 	var faults []Fault
 	for _, flag := range flags {
-		if problem := c.set(flag.Key, flag.Text); problem != "" {
+		if problem := c.setKeyOrProblem(flag.Key, flag.Value); problem != "" {
 			faults = append(faults, Fault{Place: flag.Name, Key: flag.Key, Text: problem})
 			continue
 		}
@@ -37,8 +37,8 @@ func (c *Config) readFlags(flags []Flag) []Fault {
 	return faults
 }
 
-// set assigns text to key. It returns a description of the problem, or "" on success.
-func (c *Config) set(key, text string) string {
+// setKeyOrProblem assigns text to key. It returns a description of the problem, or "" on success.
+func (c *Config) setKeyOrProblem(key, text string) string {
 	textFields := map[string]*string{
 		"listen":             &c.Listen,
 		"external_url":       &c.ExternalURL,
@@ -50,7 +50,7 @@ func (c *Config) set(key, text string) string {
 	}
 
 	switch {
-	case !slices.Contains(PlainKeys(), key):
+	case !slices.Contains(OverridableKeys(), key):
 		return "can be set in the configuration file only"
 	case strings.TrimSpace(text) == "":
 		return "has no value: set one, or remove the setting"
@@ -76,13 +76,13 @@ func (c *Config) set(key, text string) string {
 // readEnvironment reads environment variables for the keys that the file omits. Like Vault, it ignores empty variables.
 func (c *Config) readEnvironment(environ func(string) string) []Fault {
 	var faults []Fault
-	for _, key := range PlainKeys() {
-		source := Variable(key)
+	for _, key := range OverridableKeys() {
+		source := EnvVarName(key)
 		text := environ(source)
 		if _, present := c.origin.lines[key]; present || text == "" {
 			continue
 		}
-		if problem := c.set(key, text); problem != "" {
+		if problem := c.setKeyOrProblem(key, text); problem != "" {
 			faults = append(faults, Fault{Place: source, Key: key, Text: problem})
 			continue
 		}
@@ -96,9 +96,9 @@ func (c *Config) readEnvironment(environ func(string) string) []Fault {
 // it returns "".
 func (c Config) EnvironmentWarning(environ func(string) string) string {
 	for _, key := range []string{"heartbeat_url", "heartbeat"} {
-		if environ(Variable(key)) != "" && c.HeartbeatURLFile == "" {
-			return Variable(key) + " is ignored, so no heartbeat is sent: put the address into a file that only the agent can read, " +
-				"and name that file in " + Variable("heartbeat_url_file") + " or in heartbeat_url_file"
+		if environ(EnvVarName(key)) != "" && c.HeartbeatURLFile == "" {
+			return EnvVarName(key) + " is ignored, so no heartbeat is sent: put the address into a file that only the agent can read, " +
+				"and name that file in " + EnvVarName("heartbeat_url_file") + " or in heartbeat_url_file"
 		}
 	}
 	return ""

@@ -33,7 +33,7 @@ func examples(t *testing.T) []string {
 
 func TestExampleIsValidWithEachAuthMethod(t *testing.T) {
 	t.Parallel()
-	schema, methods := compileSchema(t), map[config.Method]bool{}
+	schema, methods := compileSchema(t), map[config.AuthMethod]bool{}
 	for _, text := range examples(t) {
 		if err := validateBySchema(schema, []byte(text)); err != nil {
 			t.Errorf("the schema refuses the example: %v\n%s", err, text)
@@ -47,7 +47,7 @@ func TestExampleIsValidWithEachAuthMethod(t *testing.T) {
 	}
 
 	methods[config.MethodToken] = true // has no keys to show
-	if len(methods) != len(config.Methods()) {
+	if len(methods) != len(config.AuthMethods()) {
 		t.Errorf("the example shows only %v", slices.Sorted(maps.Keys(methods)))
 	}
 }

@@ -6,7 +6,7 @@ import "reflect"
 var Parse = parse
 
 // IsFile lets a test check the paths of another operating system.
-var IsFile = isFile
+var IsFile = looksLikeFilePath
 
 // MaxSize is the size limit of a file, in bytes.
 const MaxSize = maxSize

@@ -101,9 +101,9 @@ func under(key, section string) bool {
 	return found && section != "" && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
-// independentFaults returns the second list without the faults that are side effects of a fault in the first list. For example, a key that
+// withoutFollowOnFaults returns the second list without the faults that are side effects of a fault in the first list. For example, a key that
 // could not be parsed is not also reported as missing.
-func independentFaults(first, second []Fault) []Fault {
+func withoutFollowOnFaults(first, second []Fault) []Fault {
 	return slices.DeleteFunc(second, func(fault Fault) bool {
 		return slices.ContainsFunc(first, func(known Fault) bool {
 			return under(fault.Key, known.Key) || (fault.mayBeSideEffect && under(fault.Key, parent(known.Key)))

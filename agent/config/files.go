@@ -37,7 +37,7 @@ func ReadSecret(path string) (secret.Value, error) {
 		return secret.Value{}, fmt.Errorf("%s is too large for a secret: name the right file", path)
 	}
 
-	text := trimLines(raw)
+	text := decodeAndTrimLines(raw)
 	if text == "" {
 		return secret.Value{}, fmt.Errorf("%s %w: put the token or secret into it", path, ErrEmpty)
 	}
@@ -65,9 +65,9 @@ func ParseURL(text secret.Value, source string) (*url.URL, error) {
 	return address, nil
 }
 
-// trimLines converts raw to UTF-8 and trims invisible characters from each line and from the whole text.
-func trimLines(raw []byte) string {
-	lines := strings.Split(string(Text(raw)), "\n")
+// decodeAndTrimLines converts raw to UTF-8 and trims invisible characters from each line and from the whole text.
+func decodeAndTrimLines(raw []byte) string {
+	lines := strings.Split(string(ToUTF8(raw)), "\n")
 	for i, line := range lines {
 		lines[i] = strings.TrimFunc(line, func(r rune) bool {
 			return unicode.In(r, unicode.Cc, unicode.Cf, unicode.Z, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector)
@@ -79,14 +79,14 @@ func trimLines(raw []byte) string {
 // ReadPEM reads a file of certificates or keys. It repairs the text encoding and white space, so that encoding/pem can parse the result.
 func ReadPEM(path string) ([]byte, error) {
 	raw, err := os.ReadFile(path) //nolint:gosec // the operator names the file
-	return pemText(raw), err
+	return repairPEM(raw), err
 }
 
 var pemBoundary = regexp.MustCompile(`-----(BEGIN|END) [A-Z0-9 ]+-----`)
 
-// pemText puts each BEGIN and END marker on its own line. This repairs PEM files that were joined without a line break.
-func pemText(raw []byte) []byte {
-	return []byte(trimLines(pemBoundary.ReplaceAll(Text(raw), []byte("\n$0\n"))) + "\n")
+// repairPEM puts each BEGIN and END marker on its own line. This repairs PEM files that were joined without a line break.
+func repairPEM(raw []byte) []byte {
+	return []byte(decodeAndTrimLines(pemBoundary.ReplaceAll(ToUTF8(raw), []byte("\n$0\n"))) + "\n")
 }
 
 // ReadKeyPair is like tls.LoadX509KeyPair, but reads the files with ReadPEM.

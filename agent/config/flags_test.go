@@ -11,7 +11,7 @@ import (
 )
 
 func flagFor(key, text string) config.Flag {
-	return config.Flag{Name: "--" + key, Key: key, Text: text}
+	return config.Flag{Name: "--" + key, Key: key, Value: text}
 }
 
 func TestFlagOverridesFileAndIsNamedInErrors(t *testing.T) {
@@ -66,7 +66,7 @@ func TestInvalidFlagIsRejected(t *testing.T) {
 		"no unit":                        {"interval", "90", "--flag: interval: is a number without a unit: write 60s for sixty seconds, or 24h for a day"},
 		"no number":                      {"interval", "soon", "--flag: interval: must be a number with a unit, ms, s, m or h: write 60s, or 24h for a day"},
 	} {
-		_, err := config.Load("", noEnvironment, config.Flag{Name: "--flag", Key: row.key, Text: row.text})
+		_, err := config.Load("", noEnvironment, config.Flag{Name: "--flag", Key: row.key, Value: row.text})
 		if errorText(err) != row.want {
 			t.Errorf("%s: got %v", name, err)
 		}
@@ -83,16 +83,16 @@ func TestListenNoneDisablesHTTP(t *testing.T) {
 			t.Errorf("%s: Listen = %q, want an address: %t", text, file.Listen, serves)
 		}
 		for source, c := range map[string]config.Config{"file": file, "flag": flagged} {
-			if got := c.Serves(); got != serves {
+			if got := c.ServesHTTP(); got != serves {
 				t.Errorf("%s from a %s: Serves() = %t, want %t", text, source, got, serves)
 			}
-			if err := c.Check(); err != nil {
+			if err := c.ValidateValues(); err != nil {
 				t.Errorf("%s from a %s: Check() = %v, want nil", text, source, err)
 			}
 		}
 	}
 
-	if (config.Config{Listen: config.ListenNone}).Serves() {
+	if (config.Config{Listen: config.ListenNone}).ServesHTTP() {
 		t.Error("none serves")
 	}
 }
@@ -104,10 +104,10 @@ mounts: is empty: name at least one mount of the engine, such as oracle-financia
 interval: is too short: set at least 1s
 log_level: must be trace, debug, info, warn or error
 log_format: must be standard or json`
-	if diff := cmp.Diff(want, errorText(config.Config{}.Check())); diff != "" {
+	if diff := cmp.Diff(want, errorText(config.Config{}.ValidateValues())); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff(want, errorText(config.Config{}.Validate())); diff != "" {
+	if diff := cmp.Diff(want, errorText(config.Config{}.ValidateValuesAndFiles())); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// FuzzLoad checks that no input panics, that Check and the schema accept whatever Parse accepts, and that each fault is one line.
+// FuzzLoad checks that no input panics, that ValidateValues and the schema accept whatever Parse accepts, and that each fault is one line.
 func FuzzLoad(f *testing.F) {
 	files, err := filepath.Glob("testdata/bad/*.yaml")
 	if err != nil {
@@ -30,7 +30,7 @@ func FuzzLoad(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text, variable string) {
 		c, err := config.Parse("agent.yaml", []byte(text), func(string) string { return variable })
 		if err == nil {
-			if err := c.Check(); err != nil {
+			if err := c.ValidateValues(); err != nil {
 				t.Errorf("was taken, and then refused: %v", err)
 			}
 			if err := validateBySchema(schema, []byte(text)); err != nil {

@@ -37,44 +37,44 @@ func join(section, key string) string {
 	return section + "." + key
 }
 
-// keyText matches unknown keys that are safe to quote in an error. Other text may be a misplaced secret.
-var keyText = regexp.MustCompile(`^[A-Za-z][A-Za-z_-]{0,29}$`)
+// quotableKeyPattern matches unknown keys that are safe to quote in an error. Other text may be a misplaced secret.
+var quotableKeyPattern = regexp.MustCompile(`^[A-Za-z][A-Za-z_-]{0,29}$`)
 
-// unknown records a fault for an unknown key. If possible, the fault suggests the correct spelling or section.
-func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
+// addUnknownKeyFault records a fault for an unknown key. If possible, the fault suggests the correct spelling or section.
+func (t *yamlDecoder) addUnknownKeyFault(section string, name *yaml.Node, of reflect.Type) {
 	// Text that does not look like a key is not quoted, because it may be a secret.
-	if !keyText.MatchString(name.Value) {
-		t.fault(name, section, "unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
+	if !quotableKeyPattern.MatchString(name.Value) {
+		t.addFault(name, section, "unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 		return
 	}
 
 	key := join(section, name.Value)
-	written := normalizeName(name.Value)
+	written := lowerSnakeCase(name.Value)
 	if sentence := inlineSecretAdvice(section, written); sentence != "" {
-		t.fault(name, key, "%s", sentence)
+		t.addFault(name, key, "%s", sentence)
 		return
 	}
 	if of == reflect.TypeFor[Receiver]() && slices.Contains(keysOfType[Match](), written) { // names is no misspelling of name
-		t.fault(name, key, "is in the wrong place: indent it under match")
+		t.addFault(name, key, "is in the wrong place: indent it under match")
 		return
 	}
 	if meant := nearest(written, keysOf(of)); meant != "" {
-		t.fault(name, key, "is an unknown key: did you mean %s?", meant)
+		t.addFault(name, key, "is an unknown key: did you mean %s?", meant)
 		return
 	}
 
 	// In a match, a key such as mounts is meant as a criterion. Moving it would change what the agent watches.
 	isCriterion := of == reflect.TypeFor[Match]() && !slices.Contains(keysOfType[Receiver](), written)
 	if !isCriterion && slices.Contains(keysOfType[Config](), written) {
-		t.fault(name, key, "is in the wrong place: move it to the top level, without indentation")
+		t.addFault(name, key, "is in the wrong place: move it to the top level, without indentation")
 		return
 	}
 	if home := findSection(written, reflect.TypeFor[Config](), ""); !isCriterion && home != "" {
-		t.fault(name, key, "is in the wrong place: move it under %s", home)
+		t.addFault(name, key, "is in the wrong place: move it under %s", home)
 		return
 	}
 
-	t.fault(name, key, "is an unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
+	t.addFault(name, key, "is an unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 }
 
 // inlineSecretAdvice returns the error text for a key that would put a secret into the configuration, or "" for other keys.
@@ -110,7 +110,7 @@ func inlineSecretAdvice(section, name string) string {
 	return ""
 }
 
-func normalizeName(name string) string {
+func lowerSnakeCase(name string) string {
 	return strings.ReplaceAll(strings.ToLower(name), "-", "_")
 }
 

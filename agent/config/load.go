@@ -59,7 +59,7 @@ func parse(file string, text []byte, environ func(string) string, flags ...Flag)
 	c.normalize()
 	c.fillDefaults()
 	faults = append(faults, c.readFlags(flags)...)
-	faults = append(faults, independentFaults(faults, c.faults())...)
+	faults = append(faults, withoutFollowOnFaults(faults, c.faults())...)
 	if err := invalid(faults...); err != nil {
 		return Config{}, err
 	}
@@ -75,7 +75,7 @@ func (c *Config) readFile(text []byte) []Fault {
 		return []Fault{{Place: file, Text: fmt.Sprintf("is longer than %d KiB, so it is not a configuration of the agent: correct the path", maxSize>>10)}}
 	}
 
-	text, problem := plainText(file, text)
+	text, problem := decodeFileText(file, text)
 	if problem != nil {
 		return problem
 	}

@@ -51,10 +51,10 @@ func TestEmptyConfigurationYieldsDefaults(t *testing.T) {
 	if defaults := config.Defaults(); !got.Equal(defaults) {
 		t.Errorf("without a file: got %+v, want the defaults %+v", got, defaults)
 	}
-	if err := got.Check(); err != nil {
+	if err := got.ValidateValues(); err != nil {
 		t.Errorf("Check() = %v, want nil", err)
 	}
-	if err := got.Validate(); err != nil {
+	if err := got.ValidateValuesAndFiles(); err != nil {
 		t.Errorf("Validate() = %v, want nil", err)
 	}
 }
@@ -134,7 +134,7 @@ func TestAuthMethodsGetTheirDefaults(t *testing.T) {
 		},
 		"kubernetes": {
 			"{method: kubernetes, role: a}",
-			config.Auth{Method: "kubernetes", Mount: "kubernetes", Role: "a", JWTFile: config.PodToken},
+			config.Auth{Method: "kubernetes", Mount: "kubernetes", Role: "a", JWTFile: config.KubernetesTokenFile},
 		},
 		"kubernetes with its own": {
 			"{method: kubernetes, role: a, mount: k8s/eu, jwt_file: /j}",
@@ -196,7 +196,7 @@ func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 		text.WriteString(key + ": " + value + "\n")
 	}
 
-	if got := must(config.Load(writeConfig(t, text.String()), environment(variables)))(t); !got.Equal(fromFile) || len(file) != len(config.PlainKeys()) {
+	if got := must(config.Load(writeConfig(t, text.String()), environment(variables)))(t); !got.Equal(fromFile) || len(file) != len(config.OverridableKeys()) {
 		t.Errorf("with a file: got %+v", got)
 	}
 }
@@ -212,11 +212,11 @@ func TestEmptyVariableIsIgnored(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 
-	for _, key := range config.PlainKeys() {
-		if !asked[config.Variable(key)] {
-			t.Errorf("%s is not read", config.Variable(key))
+	for _, key := range config.OverridableKeys() {
+		if !asked[config.EnvVarName(key)] {
+			t.Errorf("%s is not read", config.EnvVarName(key))
 		}
-		delete(asked, config.Variable(key))
+		delete(asked, config.EnvVarName(key))
 	}
 
 	if len(asked) > 0 {
@@ -276,7 +276,7 @@ func TestRelativePathStartsAtConfigDirectory(t *testing.T) {
 	if c.StateDir != folder+"/state" || c.WebConfigFile != filepath.Dir(folder)+"/web.yaml" || c.Receivers[0].URLFile != folder+"/slack" {
 		t.Errorf("got %+v", c)
 	}
-	if err := c.Check(); err != nil {
+	if err := c.ValidateValues(); err != nil {
 		t.Errorf("is refused afterwards: %v", err)
 	}
 }

@@ -1,28 +1,28 @@
 package config
 
-// Method is a Vault auth method.
-type Method string
+// AuthMethod is a Vault auth method.
+type AuthMethod string
 
 // The supported auth methods.
 const (
-	MethodToken      Method = "token"      // VAULT_TOKEN, or the token stored by `vault login`
-	MethodTokenFile  Method = "token_file" // a token that another program renews, such as Vault Agent
-	MethodAppRole    Method = "approle"
-	MethodKubernetes Method = "kubernetes"
-	MethodJWT        Method = "jwt"
-	MethodCert       Method = "cert"
+	MethodToken      AuthMethod = "token"      // VAULT_TOKEN, or the token stored by `vault login`
+	MethodTokenFile  AuthMethod = "token_file" // a token that another program renews, such as Vault Agent
+	MethodAppRole    AuthMethod = "approle"
+	MethodKubernetes AuthMethod = "kubernetes"
+	MethodJWT        AuthMethod = "jwt"
+	MethodCert       AuthMethod = "cert"
 )
 
-// Methods lists every method.
-func Methods() []Method {
-	return []Method{MethodToken, MethodTokenFile, MethodAppRole, MethodKubernetes, MethodJWT, MethodCert}
+// AuthMethods lists every method.
+func AuthMethods() []AuthMethod {
+	return []AuthMethod{MethodToken, MethodTokenFile, MethodAppRole, MethodKubernetes, MethodJWT, MethodCert}
 }
 
-// PodToken is the file in which Kubernetes provides a container's service account token.
-const PodToken = "/var/run/secrets/kubernetes.io/serviceaccount/token" //nolint:gosec // a path, not a token
+// KubernetesTokenFile is the file in which Kubernetes provides a container's service account token.
+const KubernetesTokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token" //nolint:gosec // a path, not a token
 
 // allowedKeys returns the keys of vault.auth that the method accepts, except "method".
-func (m Method) allowedKeys() []string {
+func (m AuthMethod) allowedKeys() []string {
 	switch m {
 	case MethodToken:
 		return nil
@@ -41,7 +41,7 @@ func (m Method) allowedKeys() []string {
 
 // requiredKeys returns the keys that the method needs. AppRole also needs role_id or role_id_file, which Auth.faults checks. JWT
 // does not need a role, because Vault can use the mount's default_role.
-func (m Method) requiredKeys() []string {
+func (m AuthMethod) requiredKeys() []string {
 	switch m {
 	case MethodToken:
 		return nil
@@ -82,7 +82,7 @@ func (a Auth) withDefaults() Auth {
 		a.Mount = string(a.Method)
 	}
 	if a.Method == MethodKubernetes && a.JWTFile == "" {
-		a.JWTFile = PodToken
+		a.JWTFile = KubernetesTokenFile
 	}
 	return a
 }

@@ -56,9 +56,9 @@ var (
 	windowsPath = regexp.MustCompile(`^(\.{0,2}|[A-Za-z]:)[/\\][^\x00-\x1f\x7f]*$`)
 )
 
-// isFile reports whether text looks like a path on the operating system goos. This rejects a secret that was pasted in place of a path.
+// looksLikeFilePath reports whether text looks like a path on the operating system goos. This rejects a secret that was pasted in place of a path.
 // An error from os.Open would otherwise reveal the secret.
-func isFile(text, goos string) bool {
+func looksLikeFilePath(text, goos string) bool {
 	if goos == "windows" {
 		return windowsPath.MatchString(text)
 	}
@@ -68,7 +68,7 @@ func isFile(text, goos string) bool {
 func (c Config) pathFaults() []Fault {
 	var faults []Fault
 	for _, path := range c.paths() {
-		if *path.value != "" && !isFile(*path.value, runtime.GOOS) {
+		if *path.value != "" && !looksLikeFilePath(*path.value, runtime.GOOS) {
 			faults = append(faults, Fault{
 				Key:  path.key,
 				Text: "must be an absolute path, or begin with ./ or ../: if this is the secret itself, put it into a file and name that file",

@@ -26,7 +26,7 @@ const DefaultProxyListen = "127.0.0.1:9721"
 
 // Proxy configures a proxy to one integration's Oracle server, for programs that support only a user name and password.
 type Proxy struct {
-	Name          string     `yaml:"name"`  // the integration's name
+	Integration   string     `yaml:"name"`  // the integration's name
 	Mount         string     `yaml:"mount"` // optional if only one mount is configured
 	Listen        string     `yaml:"listen"`
 	Login         ProxyLogin `yaml:"login"`
@@ -57,7 +57,7 @@ func (p Proxy) Warning() string {
 		_ = yaml.Unmarshal(text, &web) // an invalid file is reported when the proxy starts to listen
 	}
 
-	listens := fmt.Sprintf("the proxy of %s listens on %s", p.Name, p.Listen)
+	listens := fmt.Sprintf("the proxy of %s listens on %s", p.Integration, p.Listen)
 	switch {
 	case p.Login == LoginNone && len(web.Users) == 0 && (web.TLS == nil || web.TLS.ClientAuth != "RequireAndVerifyClientCert"):
 		return listens + " without a login, so everyone who can reach it acts as the integration user: set login to connector"
@@ -69,18 +69,18 @@ func (p Proxy) Warning() string {
 
 func (p *Proxy) setDefaults() { p.Listen = DefaultProxyListen }
 
-// Check returns an error that lists every fault of the proxy's settings.
-func (p Proxy) Check() error { return invalid(p.faults("")...) }
+// ValidateValues returns an error that lists every fault of the proxy's settings.
+func (p Proxy) ValidateValues() error { return invalid(p.faults("")...) }
 
 // integrationName matches valid integration names. The name becomes part of a Vault path, so a name such as "../x" must not pass.
 var integrationName = regexp.MustCompile(`^\w[\w.-]*$`)
 
 func (p Proxy) faults(section string) []Fault {
 	var faults []Fault
-	if !integrationName.MatchString(p.Name) {
+	if !integrationName.MatchString(p.Integration) {
 		faults = append(faults, Fault{
 			Key:             join(section, "name"),
-			mayBeSideEffect: p.Name == "",
+			mayBeSideEffect: p.Integration == "",
 			Text:            "must be the name of an integration, such as gl-prod",
 		})
 	}
@@ -92,8 +92,8 @@ func (p Proxy) faults(section string) []Fault {
 			mayBeSideEffect: true,
 			Text:            "is missing, but several mounts are configured: set the mount of the integration",
 		})
-	case !isPath(p.Mount):
-		faults = append(faults, Fault{Key: join(section, "mount"), Text: wrongPath})
+	case !isVaultPath(p.Mount):
+		faults = append(faults, Fault{Key: join(section, "mount"), Text: invalidVaultPathText})
 	}
 
 	if !isHostPort(p.Listen) && !isSocket(p.Listen) {
@@ -104,7 +104,7 @@ func (p Proxy) faults(section string) []Fault {
 	}
 
 	if logins := []ProxyLogin{LoginConnector}; p.Login != LoginNone && !slices.Contains(logins, p.Login) {
-		faults = append(faults, Fault{Key: join(section, "login"), Text: oneOf(p.Login, logins) + ", or omitted to require no login"})
+		faults = append(faults, Fault{Key: join(section, "login"), Text: mustBeOneOfText(p.Login, logins) + ", or omitted to require no login"})
 	}
 	if p.PublicURL != "" && !publicURL.MatchString(p.PublicURL) {
 		faults = append(faults, Fault{Key: join(section, "public_url"), Text: "must be scheme, host and optional port, such as https://fusion.example.com"})
@@ -120,7 +120,7 @@ const socketPrefix = "unix:"
 
 func isSocket(text string) bool {
 	path, is := strings.CutPrefix(text, socketPrefix)
-	return is && isFile(path, runtime.GOOS)
+	return is && looksLikeFilePath(path, runtime.GOOS)
 }
 
 func (c Config) proxyFaults() []Fault {

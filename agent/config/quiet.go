@@ -32,15 +32,15 @@ func (q *QuietHours) setDefaults() {
 	q.To = timeUnset
 }
 
-var clockText = regexp.MustCompile(`^([01][0-9]|2[0-3]):([0-5][0-9])$|^24:00$`)
+var timeOfDayPattern = regexp.MustCompile(`^([01][0-9]|2[0-3]):([0-5][0-9])$|^24:00$`)
 
 // UnmarshalText reads HH:MM.
 func (t *TimeOfDay) UnmarshalText(text []byte) error {
-	if !clockText.Match(text) {
+	if !timeOfDayPattern.Match(text) {
 		return errors.New("is not a time of day: write it as HH:MM, such as 07:30")
 	}
 	hours, minutes, _ := strings.Cut(string(text), ":")
-	h, _ := strconv.Atoi(hours) // clockText guarantees digits
+	h, _ := strconv.Atoi(hours) // timeOfDayPattern guarantees digits
 	m, _ := strconv.Atoi(minutes)
 	*t = TimeOfDay(h*60 + m)
 	return nil

@@ -82,25 +82,25 @@ const (
 
 // typeRules holds the rules for the keys that depend on the receiver's type.
 type typeRules struct {
-	url         keyRule // whether a URL is needed, from either url or url_file
-	urlIsSecret bool    // only url_file is allowed
-	secret      keyRule
-	routingKey  keyRule
-	email       keyRule // the keys from smtp_server to scope; emailFaults says which of them are required
+	urlRule            keyRule // whether a URL is needed, from either url or url_file
+	urlIsSecret        bool    // only url_file is allowed
+	secretFileRule     keyRule
+	routingKeyFileRule keyRule
+	emailKeysRule      keyRule // the keys from smtp_server to scope; emailFaults says which of them are required
 }
 
 func (t ReceiverType) rules() (typeRules, bool) {
 	switch t {
 	case ReceiverEmail:
-		return typeRules{email: optional}, true
+		return typeRules{emailKeysRule: optional}, true
 	case ReceiverWebhook:
-		return typeRules{url: required, secret: required}, true
+		return typeRules{urlRule: required, secretFileRule: required}, true
 	case ReceiverSlack, ReceiverTeams:
-		return typeRules{url: required, urlIsSecret: true}, true
+		return typeRules{urlRule: required, urlIsSecret: true}, true
 	case ReceiverPagerDuty:
-		return typeRules{url: optional, routingKey: required}, true
+		return typeRules{urlRule: optional, routingKeyFileRule: required}, true
 	case ReceiverAlertmanager:
-		return typeRules{url: required}, true
+		return typeRules{urlRule: required}, true
 	}
 
 	return typeRules{}, false

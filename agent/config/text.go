@@ -11,8 +11,8 @@ import (
 
 const byteOrderMark = "\uFEFF"
 
-// Text converts UTF-16 to UTF-8 and removes byte-order marks, including those inside concatenated files. Other input is unchanged.
-func Text(raw []byte) []byte {
+// ToUTF8 converts UTF-16 to UTF-8 and removes byte-order marks, including those inside concatenated files. Other input is unchanged.
+func ToUTF8(raw []byte) []byte {
 	decoder := unicode.BOMOverride(transform.Nop)
 	if order, wide := unmarkedUTF16(raw); wide {
 		decoder = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder()
@@ -46,10 +46,10 @@ func unmarkedUTF16(raw []byte) (order unicode.Endianness, wide bool) {
 	return order, false
 }
 
-// plainText converts a configuration file to UTF-8, or returns a fault if the file is not text. It turns no-break spaces into ordinary
+// decodeFileText converts a configuration file to UTF-8, or returns a fault if the file is not text. It turns no-break spaces into ordinary
 // spaces, because they look the same and are often copied from web pages.
-func plainText(file string, raw []byte) (text []byte, problem []Fault) {
-	text = bytes.ReplaceAll(Text(raw), []byte("\u00A0"), []byte(" "))
+func decodeFileText(file string, raw []byte) (text []byte, problem []Fault) {
+	text = bytes.ReplaceAll(ToUTF8(raw), []byte("\u00A0"), []byte(" "))
 	line := 0
 	for part := range bytes.Lines(text) {
 		line++

@@ -60,7 +60,7 @@ func TestInvalidTextIsReportedWithLine(t *testing.T) {
 func TestTextLeavesBinaryDataUnchanged(t *testing.T) {
 	t.Parallel()
 	for _, raw := range []string{"", "\xc2", "\x31\xf2\x90\xaf\xca\x1a\xc0\x00\x01\x02", "a\x00b", "\x00\x00"} {
-		if got := config.Text([]byte(raw)); !bytes.Equal(got, []byte(raw)) {
+		if got := config.ToUTF8([]byte(raw)); !bytes.Equal(got, []byte(raw)) {
 			t.Errorf("%q became %q", raw, got)
 		}
 	}
@@ -73,12 +73,12 @@ func TestValidateIgnoresByteOrderMarkInTokenFile(t *testing.T) {
 	f.file("only-a-mark", "\uFEFF\r\n")
 	c := config.Defaults()
 	c.Vault.Auth = config.Auth{Method: config.MethodTokenFile, TokenFile: f.at("marked")}
-	if got := errorText(c.Validate()); got != "" {
+	if got := errorText(c.ValidateValuesAndFiles()); got != "" {
 		t.Errorf("got %q", got)
 	}
 
 	c.Vault.Auth.TokenFile = f.at("only-a-mark")
-	if got := errorText(c.Validate()); !strings.Contains(got, "is an empty file") {
+	if got := errorText(c.ValidateValuesAndFiles()); !strings.Contains(got, "is an empty file") {
 		t.Errorf("got %q", got)
 	}
 }

@@ -13,17 +13,17 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// tree decodes YAML nodes into a Config. It replaces the library's decoder, whose errors quote values that may be secrets.
-type tree struct {
+// yamlDecoder decodes YAML nodes into a Config. It replaces the library's decoder, whose errors quote values that may be secrets.
+type yamlDecoder struct {
 	origin *origin
 	faults []Fault
 }
 
 func (c *Config) readTree(node *yaml.Node) []Fault {
-	t := &tree{origin: c.origin}
-	t.rejectIndirection(node)
+	t := &yamlDecoder{origin: c.origin}
+	t.rejectAliasesAndTags(node)
 	if len(t.faults) == 0 {
-		t.section("", node, reflect.ValueOf(c).Elem())
+		t.decodeSection("", node, reflect.ValueOf(c).Elem())
 	}
 	return t.faults
 }
@@ -33,33 +33,33 @@ const maxFaults = 200
 
 const maxList = 1000
 
-func (t *tree) fault(node *yaml.Node, key, format string, args ...any) {
+func (t *yamlDecoder) addFault(node *yaml.Node, key, format string, args ...any) {
 	place := fmt.Sprintf("%s:%d", t.origin.file, node.Line)
 	t.faults = append(t.faults, Fault{Place: place, Key: key, Text: fmt.Sprintf(format, args...)})
 }
 
-// rejectIndirection records a fault for each YAML anchor, alias and tag, because they hide a key's real value from the reader.
-func (t *tree) rejectIndirection(node *yaml.Node) {
+// rejectAliasesAndTags records a fault for each YAML anchor, alias and tag, because they hide a key's real value from the reader.
+func (t *yamlDecoder) rejectAliasesAndTags(node *yaml.Node) {
 	switch {
 	case node.Kind == yaml.AliasNode, node.Anchor != "":
-		t.fault(node, "", "anchors (&) and aliases (*) are not allowed: write the value itself, in quotes if it begins with & or *")
+		t.addFault(node, "", "anchors (&) and aliases (*) are not allowed: write the value itself, in quotes if it begins with & or *")
 		return
 	case node.Style&yaml.TaggedStyle != 0:
-		t.fault(node, "", "tags (!) are not allowed: write the value without a tag, in quotes if it begins with an exclamation mark")
+		t.addFault(node, "", "tags (!) are not allowed: write the value without a tag, in quotes if it begins with an exclamation mark")
 		return
 	}
 
 	for _, child := range node.Content {
 		if len(t.faults) < maxFaults {
-			t.rejectIndirection(child)
+			t.rejectAliasesAndTags(child)
 		}
 	}
 }
 
-// section reads a mapping into a struct.
-func (t *tree) section(key string, node *yaml.Node, into reflect.Value) {
+// decodeSection reads a mapping into a struct.
+func (t *yamlDecoder) decodeSection(key string, node *yaml.Node, into reflect.Value) {
 	if node.Kind != yaml.MappingNode {
-		t.fault(node, key, "needs keys below it, each on its own line: %s", strings.Join(keysOf(into.Type()), ", "))
+		t.addFault(node, key, "needs keys below it, each on its own line: %s", strings.Join(keysOf(into.Type()), ", "))
 		return
 	}
 
@@ -70,42 +70,42 @@ func (t *tree) section(key string, node *yaml.Node, into reflect.Value) {
 		field, known := fieldOf(into, name.Value)
 		switch before := first[name.Value]; {
 		case !known:
-			t.unknown(key, name, into.Type())
+			t.addUnknownKeyFault(key, name, into.Type())
 		case before > 0:
-			t.fault(name, join(key, name.Value), "is set twice, first in line %d: remove one of the two", before)
+			t.addFault(name, join(key, name.Value), "is set twice, first in line %d: remove one of the two", before)
 		default:
 			first[name.Value] = name.Line
 			t.origin.lines[join(key, name.Value)] = name.Line
-			t.value(join(key, name.Value), value, field)
+			t.decodeValue(join(key, name.Value), value, field)
 		}
 	}
 }
 
-func (t *tree) value(key string, node *yaml.Node, into reflect.Value) {
+func (t *yamlDecoder) decodeValue(key string, node *yaml.Node, into reflect.Value) {
 	if node.Kind == yaml.ScalarNode && (node.Tag == "!!null" || node.Value == "") {
-		t.fault(node, key, "has no value: set one, or remove the line")
+		t.addFault(node, key, "has no value: set one, or remove the line")
 		return
 	}
 
 	kind := into.Kind()
 	switch {
 	case kind == reflect.Struct:
-		t.section(key, node, into)
+		t.decodeSection(key, node, into)
 	case kind == reflect.Slice:
-		t.list(key, node, into)
+		t.decodeList(key, node, into)
 	case node.Kind != yaml.ScalarNode:
-		t.fault(node, key, "must be a single value, not a list or keys: write it on this line, in quotes if it begins with a bracket")
+		t.addFault(node, key, "must be a single value, not a list or keys: write it on this line, in quotes if it begins with a bracket")
 	default:
-		t.scalar(key, node, into)
+		t.decodeScalar(key, node, into)
 	}
 }
 
-// scalar stores the value of a node in a field, or records a fault if it does not suit the field's type.
-func (t *tree) scalar(key string, node *yaml.Node, into reflect.Value) {
+// decodeScalar stores the value of a node in a field, or records a fault if it does not suit the field's type.
+func (t *yamlDecoder) decodeScalar(key string, node *yaml.Node, into reflect.Value) {
 	if _, ok := into.Interface().(time.Duration); ok {
 		duration, err := readDuration(node.Value)
 		if err != nil {
-			t.fault(node, key, "%s", err)
+			t.addFault(node, key, "%s", err)
 		}
 		into.SetInt(int64(duration))
 		return
@@ -113,7 +113,7 @@ func (t *tree) scalar(key string, node *yaml.Node, into reflect.Value) {
 
 	if into.Kind() == reflect.Bool {
 		if node.Tag != "!!bool" {
-			t.fault(node, key, "must be true or false")
+			t.addFault(node, key, "must be true or false")
 		}
 		into.SetBool(strings.EqualFold(node.Value, "true"))
 		return
@@ -121,32 +121,32 @@ func (t *tree) scalar(key string, node *yaml.Node, into reflect.Value) {
 
 	if into.Type() == reflect.TypeFor[int]() {
 		if node.Tag != "!!int" || node.Decode(into.Addr().Interface()) != nil {
-			t.fault(node, key, "must be a whole number")
+			t.addFault(node, key, "must be a whole number")
 		}
 		return
 	}
 
 	if node.Tag != "!!str" {
-		t.fault(node, key, "must be text: put the value in quotes")
+		t.addFault(node, key, "must be text: put the value in quotes")
 		return
 	}
 
 	if reader, ok := into.Addr().Interface().(encoding.TextUnmarshaler); ok {
 		if err := reader.UnmarshalText([]byte(node.Value)); err != nil {
-			t.fault(node, key, "%s", err)
+			t.addFault(node, key, "%s", err)
 		}
 		return
 	}
 	into.SetString(node.Value)
 }
 
-func (t *tree) list(key string, node *yaml.Node, into reflect.Value) {
+func (t *yamlDecoder) decodeList(key string, node *yaml.Node, into reflect.Value) {
 	if node.Kind != yaml.SequenceNode {
-		t.fault(node, key, "must be a list: write each entry on its own line that begins with a hyphen")
+		t.addFault(node, key, "must be a list: write each entry on its own line that begins with a hyphen")
 		return
 	}
 	if len(node.Content) > maxList {
-		t.fault(node, key, "has more than %d entries: remove some", maxList)
+		t.addFault(node, key, "has more than %d entries: remove some", maxList)
 		return
 	}
 
@@ -160,12 +160,12 @@ func (t *tree) list(key string, node *yaml.Node, into reflect.Value) {
 		if element, ok := into.Index(i).Addr().Interface().(interface{ setDefaults() }); ok {
 			element.setDefaults()
 		}
-		t.value(at, child, into.Index(i))
+		t.decodeValue(at, child, into.Index(i))
 	}
 }
 
-// durationText matches the accepted durations: unsigned, and in units from ms to h.
-var durationText = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$`)
+// durationPattern matches the accepted durations: unsigned, and in units from ms to h.
+var durationPattern = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$`)
 
 // readDuration parses a duration such as "60s", "1h30m" or "0".
 func readDuration(text string) (time.Duration, error) {
@@ -175,7 +175,7 @@ func readDuration(text string) (time.Duration, error) {
 	if _, err := strconv.ParseFloat(text, 64); err == nil {
 		return 0, errors.New("is a number without a unit: write 60s for sixty seconds, or 24h for a day")
 	}
-	if !durationText.MatchString(text) {
+	if !durationPattern.MatchString(text) {
 		return 0, errors.New("must be a number with a unit, ms, s, m or h: write 60s, or 24h for a day")
 	}
 

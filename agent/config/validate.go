@@ -18,9 +18,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Validate is like Check, but also checks the files that the configuration names, so it must run as the agent's user. The daemon
-// uses Check at startup, because a token file may be created later.
-func (c Config) Validate() error {
+// ValidateValuesAndFiles is like ValidateValues, but also checks the files that the configuration names, so it must run as the agent's user. The daemon
+// uses ValidateValues at startup, because a token file may be created later.
+func (c Config) ValidateValuesAndFiles() error {
 	faults := c.faults()
 	var ofFiles []Fault
 	for _, path := range c.paths() {
@@ -33,10 +33,10 @@ func (c Config) Validate() error {
 	}
 
 	// Do not report an invalid path as a missing file too.
-	return invalid(append(faults, without(ofFiles, faults)...)...)
+	return invalid(append(faults, withoutSameKeyFaults(ofFiles, faults)...)...)
 }
 
-// ValidateSigningSecrets applies check to the content of each secret_file, and leaves unreadable files to Validate. It is not part of
+// ValidateSigningSecrets applies check to the content of each secret_file, and leaves unreadable files to ValidateValuesAndFiles. It is not part of
 // Validate, so that one receiver's secret does not prevent a reload.
 func (c Config) ValidateSigningSecrets(check func(secret.Value) error) error {
 	var faults []Fault
@@ -45,7 +45,7 @@ func (c Config) ValidateSigningSecrets(check func(secret.Value) error) error {
 		if content == nil {
 			continue
 		}
-		if err := check(secret.New(trimLines(content))); err != nil {
+		if err := check(secret.New(decodeAndTrimLines(content))); err != nil {
 			key := fmt.Sprintf("receivers[%d].secret_file", i)
 			faults = append(faults, Fault{Place: c.origin.place(key), Key: key, Text: err.Error()})
 		}
@@ -54,8 +54,8 @@ func (c Config) ValidateSigningSecrets(check func(secret.Value) error) error {
 	return invalid(faults...)
 }
 
-// without returns the first list, minus the faults whose key also appears in the second list.
-func without(faults, known []Fault) []Fault {
+// withoutSameKeyFaults returns the first list, minus the faults whose key also appears in the second list.
+func withoutSameKeyFaults(faults, known []Fault) []Fault {
 	return slices.DeleteFunc(faults, func(f Fault) bool {
 		return slices.ContainsFunc(known, func(k Fault) bool { return k.Key == f.Key })
 	})
@@ -79,16 +79,16 @@ func (c Config) fileProblem(key, path string) string {
 
 	switch key {
 	case "vault.ca_cert":
-		if !x509.NewCertPool().AppendCertsFromPEM(pemText(content)) {
+		if !x509.NewCertPool().AppendCertsFromPEM(repairPEM(content)) {
 			return "has no PEM certificate: name the file with the CA of Vault's certificate"
 		}
 	case "server_ca_cert":
-		if !x509.NewCertPool().AppendCertsFromPEM(pemText(content)) {
+		if !x509.NewCertPool().AppendCertsFromPEM(repairPEM(content)) {
 			return "has no PEM certificate: name the file with the CA of the server's certificate"
 		}
 	case "vault.auth.client_key":
 		certificate, _ := readRegular(c.Vault.Auth.ClientCert) // an unreadable certificate is reported when client_cert is checked
-		if _, err := tls.X509KeyPair(pemText(certificate), pemText(content)); err != nil && certificate != nil {
+		if _, err := tls.X509KeyPair(repairPEM(certificate), repairPEM(content)); err != nil && certificate != nil {
 			return "is not the key of vault.auth.client_cert, or one of the two files is not PEM: name a matching certificate and key"
 		}
 	case "heartbeat_url_file":
@@ -130,7 +130,7 @@ func readRegular(path string) (content []byte, problem string) {
 	switch {
 	case err != nil:
 		return nil, describeFileError(err)
-	case trimLines(content) == "":
+	case decodeAndTrimLines(content) == "":
 		return nil, "is an empty file: add its content, or correct the path"
 	}
 	return content, ""
@@ -170,9 +170,9 @@ func describeFileError(err error) string {
 	return "the file cannot be read (" + err.Error() + "): correct the path"
 }
 
-var quotedText = regexp.MustCompile("`[^`]*`|'[^']*'|\"[^\"]*\"")
+var quotedPattern = regexp.MustCompile("`[^`]*`|'[^']*'|\"[^\"]*\"")
 
 // masked returns err as one line without its quoted parts, which may be password hashes or keys.
 func masked(err error) string {
-	return strings.Join(strings.Fields(quotedText.ReplaceAllString(err.Error(), "(not shown)")), " ")
+	return strings.Join(strings.Fields(quotedPattern.ReplaceAllString(err.Error(), "(not shown)")), " ")
 }

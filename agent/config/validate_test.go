@@ -177,7 +177,7 @@ func TestValidateChecksEveryFile(t *testing.T) {
 			text := strings.ReplaceAll(row.text, "DIR", f.path) + "\n"
 			c, err := config.Parse("agent.yaml", []byte(text), noEnvironment)
 			if err == nil {
-				err = c.Validate()
+				err = c.ValidateValuesAndFiles()
 			}
 
 			if got := errorText(err); got != row.want || strings.Contains(got, "CANARY") || strings.Contains(got, f.path) {
@@ -200,7 +200,7 @@ func TestValidateDoesNotOpenSpecialFiles(t *testing.T) {
 		{Method: config.MethodCert, ClientCert: socket, ClientKey: newFolder(t).at("pair-key.pem")},
 	} {
 		c.Vault.Auth = auth
-		if err := c.Validate(); err != nil {
+		if err := c.ValidateValuesAndFiles(); err != nil {
 			t.Errorf("got %v", err)
 		}
 	}
@@ -212,7 +212,7 @@ func TestInvalidPathIsNotAlsoReportedMissing(t *testing.T) {
 	c.StateDir, c.WebConfigFile = "/none/none", "whsec_CANARY"
 	want := `web_config_file: must be an absolute path, or begin with ./ or ../: if this is the secret itself, put it into a file and name that file
 state_dir: neither the folder nor its parent exists: create it, or correct the path`
-	if got := errorText(c.Validate()); got != want {
+	if got := errorText(c.ValidateValuesAndFiles()); got != want {
 		t.Errorf("got %s", got)
 	}
 }

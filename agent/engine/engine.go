@@ -38,18 +38,18 @@ type Client struct {
 	pageSizes sync.Map // the report page size that last worked, by mount
 
 	maxQuotaWait time.Duration
-	onPause      func()
+	onQuotaWait  func()
 	pacers       sync.Map // a *vaultauth.Pacer for each mount, because a quota on one mount must not delay the others
 }
 
 // New returns a Client that uses the session.
 func New(vault Vault) *Client { return &Client{vault: vault} }
 
-// WaitForQuota makes each request wait for up to maxWait if a rate limit quota of Vault refuses it. It must be called before the first
-// request. If onPause is not nil, it is called whenever requests begin to wait.
-func (e *Client) WaitForQuota(maxWait time.Duration, onPause func()) *Client {
+// SetQuotaWait makes each request wait for up to maxWait if a rate limit quota of Vault refuses it. It must be called before the first
+// request. If onQuotaWait is not nil, it is called whenever requests begin to wait.
+func (e *Client) SetQuotaWait(maxWait time.Duration, onPause func()) *Client {
 	e.maxQuotaWait = maxWait
-	e.onPause = onPause
+	e.onQuotaWait = onPause
 	return e
 }
 
@@ -74,7 +74,7 @@ func (e *Client) Sweep(ctx context.Context, mount string, request SweepRequest) 
 
 	progress, err := estate.ReadProgress(mount, data)
 	if err != nil {
-		return estate.SweepProgress{}, unreadable(err)
+		return estate.SweepProgress{}, undecodableResponseFault(err)
 	}
 	return progress, nil
 }
@@ -89,7 +89,7 @@ func (e *Client) Status(ctx context.Context, mount, name string) (estate.Status,
 	if err != nil {
 		return estate.Status{}, err
 	}
-	return req.status(data)
+	return req.decodeStatus(data)
 }
 
 // Account is the Oracle user of an integration.
@@ -126,7 +126,7 @@ func (e *Client) History(ctx context.Context, mount, name string) ([]estate.Even
 
 	events, err := estate.ReadHistory(mount, name, data)
 	if err != nil {
-		return nil, unreadable(err)
+		return nil, undecodableResponseFault(err)
 	}
 	return events, nil
 }
@@ -134,7 +134,7 @@ func (e *Client) History(ctx context.Context, mount, name string) ([]estate.Even
 // Check checks an integration now, and returns its status and the warnings of the response.
 func (e *Client) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
 	status, warnings, err := e.writeForStatus(ctx, mount, "check", name)
-	status.NoResult = status.NoResult || status.Unreachable() || saysNoResult(warnings)
+	status.CheckInconclusive = status.CheckInconclusive || status.Unreachable() || saysCheckHadNoResult(warnings)
 	return status, warnings, err
 }
 
@@ -158,7 +158,7 @@ func (e *Client) writeForStatus(ctx context.Context, mount, path, name string) (
 		return estate.Status{}, nil, err
 	}
 
-	status, err := req.status(data)
+	status, err := req.decodeStatus(data)
 	return status, warnings, err
 }
 
@@ -167,22 +167,22 @@ func integrationRequest(mount, path, capability, name string) (call, error) {
 	if !namePattern.MatchString(name) {
 		return call{}, &Fault{Kind: Refused, Text: fmt.Sprintf("%q is not a valid integration name: vault list %s/status shows the names", name, mount)}
 	}
-	return call{mount: mount, path: path + "/" + name, capability: capability, name: name}, nil
+	return call{mount: mount, path: path + "/" + name, capability: capability, entryName: name}, nil
 }
 
-func (c call) status(data []byte) (estate.Status, error) {
-	status, err := estate.ReadStatus(c.mount, c.name, data)
+func (c call) decodeStatus(data []byte) (estate.Status, error) {
+	status, err := estate.ReadStatus(c.mount, c.entryName, data)
 	if err == nil && status.State == "" {
-		err = fmt.Errorf("read the status of %s/%s: it has no state", c.mount, c.name)
+		err = fmt.Errorf("read the status of %s/%s: it has no state", c.mount, c.entryName)
 	}
 	if err != nil {
-		return estate.Status{}, unreadable(err)
+		return estate.Status{}, undecodableResponseFault(err)
 	}
 	return status, nil
 }
 
-// unreadable returns the Fault for a response that cannot be decoded.
-func unreadable(err error) *Fault {
+// undecodableResponseFault returns the Fault for a response that cannot be decoded.
+func undecodableResponseFault(err error) *Fault {
 	return &Fault{
 		Kind:  Broken,
 		cause: err,

@@ -119,7 +119,7 @@ func TestRequestsAndResponses(t *testing.T) {
 	}{
 		"first page of a report": {report, func(e *engine.Client) error {
 			got, err := e.Report(t.Context(), "oracle-financials", "", "")
-			if err == nil && (got.Revision != "A-1" || !got.Full || got.Statuses[0].Seq != 9007199254740993 || got.Statuses[0].Mount != "oracle-financials") {
+			if err == nil && (got.Revision != "A-1" || !got.Full || got.Statuses[0].LastEventSeq != 9007199254740993 || got.Statuses[0].Mount != "oracle-financials") {
 				err = fmt.Errorf("got %+v", got)
 			}
 			return err
@@ -145,14 +145,14 @@ func TestRequestsAndResponses(t *testing.T) {
 		}, request{method: "PUT", path: "/v1/m/sweep", body: map[string]any{"wait": 0.0, "dry_run": false, "limit": 0.0}}},
 		"a status": {respond(200, statusAnswer), func(e *engine.Client) error {
 			got, err := e.Status(t.Context(), "m", "gl-prod")
-			if err == nil && (got.Name != "gl-prod" || got.Mount != "m" || got.Seq != 9007199254740993 || *got.ExpiryDays != 31) {
+			if err == nil && (got.Name != "gl-prod" || got.Mount != "m" || got.LastEventSeq != 9007199254740993 || *got.ExpiryDays != 31) {
 				err = fmt.Errorf("got %+v", got)
 			}
 			return err
 		}, request{method: "GET", path: "/v1/m/status/gl-prod"}},
 		"a check": {respond(200, statusAnswer), func(e *engine.Client) error {
 			got, warnings, err := e.Check(t.Context(), "m", "gl.prod-1_x")
-			if err == nil && (got.Name != "gl.prod-1_x" || got.Seq != 9007199254740993 || !slices.Equal(warnings, []string{"held: no login"})) {
+			if err == nil && (got.Name != "gl.prod-1_x" || got.LastEventSeq != 9007199254740993 || !slices.Equal(warnings, []string{"held: no login"})) {
 				err = fmt.Errorf("got %+v and %v", got, warnings)
 			}
 			return err

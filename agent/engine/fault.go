@@ -16,32 +16,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// Kind classifies a failed request.
-type Kind string
+// FaultKind classifies a failed request.
+type FaultKind string
 
 // The kinds of a fault.
 const (
 	// Unreachable means that Vault did not respond in time, or cannot run the plugin.
-	Unreachable Kind = "unreachable"
+	Unreachable FaultKind = "unreachable"
 	// Sealed means that Vault is sealed.
-	Sealed Kind = "sealed"
+	Sealed FaultKind = "sealed"
 	// StandbyNode means that the request went to a standby node of Vault that cannot reach the active node.
-	StandbyNode Kind = "standby"
+	StandbyNode FaultKind = "standby"
 	// Denied means that the Vault token is missing or invalid, or lacks the permission for the request.
-	Denied Kind = "denied"
+	Denied FaultKind = "denied"
 	// NotFound means that the mount or the entry does not exist.
-	NotFound Kind = "not_found"
+	NotFound FaultKind = "not_found"
 	// Refused means that the request is invalid. The message is usually the engine's own.
-	Refused Kind = "refused"
+	Refused FaultKind = "refused"
 	// Broken means any other error, or a response that cannot be decoded.
-	Broken Kind = "broken"
+	Broken FaultKind = "broken"
 )
 
 // Fault is the error of a failed request.
 type Fault struct { //nolint:errname // the agent's output calls failed requests faults
-	Kind   Kind
-	Text   string // one sentence that says what went wrong and what to do
-	Status int    // the HTTP status, or 0 if there was no response
+	Kind       FaultKind
+	Text       string // one sentence that says what went wrong and what to do
+	HTTPStatus int    // the HTTP status, or 0 if there was no response
 	// Details are set for a fault of kind Refused. Engines of earlier versions send no code.
 	usererror.Details
 	cause error
@@ -54,7 +54,7 @@ func (f *Fault) Error() string { return f.Text }
 func (f *Fault) Unwrap() error { return f.cause }
 
 // IsKind reports whether err is a Fault of one of the kinds.
-func IsKind(err error, kinds ...Kind) bool {
+func IsKind(err error, kinds ...FaultKind) bool {
 	var fault *Fault
 	return errors.As(err, &fault) && slices.Contains(kinds, fault.Kind)
 }
@@ -67,8 +67,8 @@ func FaultOf(err error) Fault {
 	return Fault{}
 }
 
-// RecordedIn reports whether the fault is the failed rotation that the status shows.
-func (f *Fault) RecordedIn(s estate.Status) bool {
+// IsRotationFailureIn reports whether the fault is the failed rotation that the status shows.
+func (f *Fault) IsRotationFailureIn(s estate.Status) bool {
 	if f.Code == "" {
 		return f.Kind == Refused && quotesRotationError(f.Text, s.RotationError)
 	}
@@ -80,13 +80,13 @@ type call struct {
 	mount      string
 	path       string // relative to the mount, such as check/gl-prod
 	capability string // as in a Vault policy, such as read or update
-	name       string // name of the integration or other entry in path, such as gl-prod; may be empty
+	entryName  string // name of the integration or other entry in path, such as gl-prod; may be empty
 }
 
 func (c call) fullPath() string { return c.mount + "/" + c.path }
 
-// noLogin returns the Fault for a session without a token.
-func noLogin(err error) *Fault {
+// vaultLoginFault returns the Fault for a session without a token.
+func vaultLoginFault(err error) *Fault {
 	var failure *vaultauth.Failure
 	if !errors.As(err, &failure) {
 		return &Fault{Kind: Denied, Text: "the agent is not logged in to Vault: " + err.Error(), cause: err}
@@ -94,7 +94,7 @@ func noLogin(err error) *Fault {
 	return &Fault{Kind: kindOf(failure.Reason), Text: failure.Text, cause: err}
 }
 
-func kindOf(reason vaultauth.Reason) Kind {
+func kindOf(reason vaultauth.Reason) FaultKind {
 	switch reason {
 	case vaultauth.Unreachable:
 		return Unreachable
@@ -116,7 +116,7 @@ func (c call) fault(err error) *Fault {
 
 	var response *api.ResponseError
 	if errors.As(err, &response) {
-		return c.refusal(response)
+		return c.errorResponseFault(response)
 	}
 
 	var syntax *json.SyntaxError
@@ -126,21 +126,21 @@ func (c call) fault(err error) *Fault {
 	return &Fault{Kind: Broken, Text: fmt.Sprintf("the response of %s cannot be used: %v", c.fullPath(), err), cause: err}
 }
 
-// refusal converts a response with an error status to a Fault.
-func (c call) refusal(response *api.ResponseError) *Fault {
+// errorResponseFault converts a response with an error status to a Fault.
+func (c call) errorResponseFault(response *api.ResponseError) *Fault {
 	message := vaultauth.ResponseText(response)
-	fail := func(kind Kind, format string, values ...any) *Fault {
+	fail := func(kind FaultKind, format string, values ...any) *Fault {
 		return &Fault{Kind: kind, Text: fmt.Sprintf(format, values...), cause: response}
 	}
 
-	pathNamesEntry := c.name != ""
+	pathNamesEntry := c.entryName != ""
 	switch {
 	case response.StatusCode == http.StatusForbidden && saysInvalidToken(message):
 		return fail(Denied, "the agent's Vault token is no longer valid: if you ran a command, log in to Vault and run it again")
 	case response.StatusCode == http.StatusForbidden:
 		return fail(Denied, "Vault denied the agent's token the capability %s on %s: "+
 			"give the token the policy %s with the path of this mount; if the engine was moved, correct mounts",
-			c.capability, c.fullPath(), c.policy())
+			c.capability, c.fullPath(), c.policyFileAdvice())
 	case response.StatusCode == http.StatusNotFound && saysNoMount(message):
 		return fail(NotFound, "no engine is mounted at %s: if it was moved, correct mounts (vault secrets list shows where it is)", c.mount)
 	case response.StatusCode == http.StatusNotFound && pathNamesEntry && message != "":
@@ -161,8 +161,8 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 	return fail(Broken, "Vault returned %d for %s (%s): check Vault's log", response.StatusCode, c.fullPath(), cmp.Or(message, "without a message"))
 }
 
-// policy returns the name of the Vault policy file that allows the request, for use in an error message.
-func (c call) policy() string {
+// policyFileAdvice returns the name of the Vault policy file that allows the request, for use in an error message.
+func (c call) policyFileAdvice() string {
 	switch c.firstSegment() {
 	case "report", "sweep", "status", "history", "check":
 		return "deploy/policies/agent.hcl, or operator.hcl for a person,"

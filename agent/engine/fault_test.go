@@ -46,7 +46,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 	cases := map[string]struct {
 		answer   http.HandlerFunc
 		ask      func(*engine.Client) error
-		kind     engine.Kind
+		kind     engine.FaultKind
 		wantText string
 	}{
 		"Vault is sealed": {
@@ -158,7 +158,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		"a response that repeats the token": {respond(400, `{"errors":["who sent `+token+`?"]}`), check, engine.Refused, "who sent [redacted]?"},
 	}
 
-	reached := map[engine.Kind]bool{}
+	reached := map[engine.FaultKind]bool{}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			e, vault, requests := serve(t, c.answer)
@@ -181,7 +181,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		})
 	}
 
-	for _, kind := range []engine.Kind{engine.Unreachable, engine.Sealed, engine.StandbyNode, engine.Denied, engine.NotFound, engine.Refused, engine.Broken} {
+	for _, kind := range []engine.FaultKind{engine.Unreachable, engine.Sealed, engine.StandbyNode, engine.Denied, engine.NotFound, engine.Refused, engine.Broken} {
 		if !reached[kind] {
 			t.Errorf("no case is of the kind %s", kind)
 		}
@@ -191,7 +191,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 func TestLoginFailureBecomesFault(t *testing.T) {
 	cases := map[string]struct {
 		failure  error
-		kind     engine.Kind
+		kind     engine.FaultKind
 		wantText string
 	}{
 		"Vault is unreachable": {&vaultauth.Failure{Reason: vaultauth.Unreachable, Text: "away"}, engine.Unreachable, "away"},

@@ -19,8 +19,8 @@ func saysNoMount(message string) bool { return strings.Contains(message, "no han
 
 var noResultWarning = regexp.MustCompile(`^(no login was sent|no check was made|the check had no result)`)
 
-// saysNoResult reports whether an engine without the field no_result warns that a check verified nothing.
-func saysNoResult(warnings []string) bool {
+// saysCheckHadNoResult reports whether an engine without the field no_result warns that a check verified nothing.
+func saysCheckHadNoResult(warnings []string) bool {
 	return slices.ContainsFunc(warnings, noResultWarning.MatchString)
 }
 
@@ -35,9 +35,9 @@ func quotesRotationError(message, rotationError string) bool {
 	return words != "" && strings.Contains(message, words)
 }
 
-// LacksField reports whether err is the refusal of an engine that is too old for a field. Every release refuses a write with an unknown
+// IsUnknownFieldError reports whether err is the refusal of an engine that is too old for a field. Every release refuses a write with an unknown
 // field before it acts, and lists the fields that it accepts.
-func LacksField(err error, field string) bool {
+func IsUnknownFieldError(err error, field string) bool {
 	fault := FaultOf(err)
 	return fault.Kind == Refused && strings.HasPrefix(fault.Text, "unknown field;") && !strings.Contains(fault.Text, field)
 }

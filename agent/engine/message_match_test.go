@@ -45,10 +45,10 @@ func TestFailedRotationIsRecognizedWithAndWithoutCode(t *testing.T) {
 				if !fault.Throttled {
 					t.Errorf("Throttled of %q is false, want true", fault.Text)
 				}
-				if !fault.RecordedIn(after) {
+				if !fault.IsRotationFailureIn(after) {
 					t.Errorf("RecordedIn is false for %q and last_rotation_error %q, want true", fault.Text, after.RotationError)
 				}
-				if fault.RecordedIn(before) {
+				if fault.IsRotationFailureIn(before) {
 					t.Error("RecordedIn is true for the status before the rotation, want false")
 				}
 			})

@@ -54,10 +54,10 @@ func TestOnlyQuotaRefusalsAreRetried(t *testing.T) {
 				respond(200, `{"data":{}}`)(w, r)
 			})
 
-			err := test.send(e.WaitForQuota(time.Minute, nil))
+			err := test.send(e.SetQuotaWait(time.Minute, nil))
 
 			if !test.repeated {
-				if got := engine.FaultOf(err).Status; got != test.status {
+				if got := engine.FaultOf(err).HTTPStatus; got != test.status {
 					t.Errorf("status = %d (%v), want %d", got, err, test.status)
 				}
 				if len(*requests) != 1 {
@@ -88,7 +88,7 @@ func TestFaultHasEngineErrorCode(t *testing.T) {
 	} {
 		e, _, _ := serve(t, respond(400, body))
 		_, err := e.Write(t.Context(), "m", "x", nil, nil)
-		if got := engine.FaultOf(err); got.Status != 400 || got.Code != want.Code || got.Throttled != want.Throttled {
+		if got := engine.FaultOf(err); got.HTTPStatus != 400 || got.Code != want.Code || got.Throttled != want.Throttled {
 			t.Errorf("%s: got %+v, want %+v", body, got, want)
 		}
 	}

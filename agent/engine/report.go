@@ -17,14 +17,14 @@ const PageSize = 500
 const smallestPage = 4
 
 // IsLast reports whether page is the last page of a report.
-func IsLast(page estate.Report) bool { return !page.More && len(page.Statuses) < PageSize }
+func IsLast(page estate.ReportPage) bool { return !page.More && len(page.Statuses) < PageSize }
 
 // Report reads one page of a mount's report. A nonempty "since" limits the report to changes after that revision. The "after"
 // argument is the name of the last integration on the previous page.
 //
 // Vault fails a request if no audit device can log the response, which happens when a page is too large for syslog. Report then
 // retries with a fifth of the page size, up to three times. It remembers the size that worked for the mount.
-func (e *Client) Report(ctx context.Context, mount, since, after string) (estate.Report, error) {
+func (e *Client) Report(ctx context.Context, mount, since, after string) (estate.ReportPage, error) {
 	for size := e.pageSize(mount); ; size /= 5 {
 		page, err := e.page(ctx, mount, since, after, size)
 		if err == nil {
@@ -43,7 +43,7 @@ func (e *Client) pageSize(mount string) int {
 	return PageSize
 }
 
-func (e *Client) page(ctx context.Context, mount, since, after string, size int) (estate.Report, error) {
+func (e *Client) page(ctx context.Context, mount, since, after string, size int) (estate.ReportPage, error) {
 	// PageSize is the engine's default. A poll omits it, because Vault's audit log records a hash of each parameter twice.
 	query := url.Values{}
 	if since == "" || size != PageSize {
@@ -58,12 +58,12 @@ func (e *Client) page(ctx context.Context, mount, since, after string, size int)
 
 	data, err := e.read(ctx, call{mount: mount, path: "report", capability: "read"}, query)
 	if err != nil {
-		return estate.Report{}, err
+		return estate.ReportPage{}, err
 	}
 
 	report, err := estate.ReadReport(mount, data)
 	if err != nil {
-		return estate.Report{}, unreadable(err)
+		return estate.ReportPage{}, undecodableResponseFault(err)
 	}
 
 	report.Namespace = e.Namespace()

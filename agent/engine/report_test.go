@@ -57,7 +57,7 @@ func TestUnauditableReportIsReadInSmallerPages(t *testing.T) {
 		*requests = nil
 		read := oneshot.Read(t.Context(), e, []string{"m"})
 		if !read[0].Up || len(read[0].Statuses) != 100 {
-			t.Fatalf("reading %d: %d of 100 integrations, %s", n+1, len(read[0].Statuses), read[0].Fault)
+			t.Fatalf("reading %d: %d of 100 integrations, %s", n+1, len(read[0].Statuses), read[0].ReadFault)
 		}
 		if got := limits(*requests); !slices.Equal(got, want) {
 			t.Errorf("reading %d asked for pages of %v, want %v", n+1, got, want)

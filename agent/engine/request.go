@@ -61,15 +61,15 @@ func (e *Client) List(ctx context.Context, mount, path string) ([]string, error)
 
 // Write writes fields to a path of a mount. Unless out is nil, it decodes the data of the response into out.
 func (e *Client) Write(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
-	return e.change(ctx, mount, path, "update", fields, out)
+	return e.writeOrPatch(ctx, mount, path, "update", fields, out)
 }
 
 // Patch is like Write, but sends a JSON merge patch, which never creates an entry.
 func (e *Client) Patch(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
-	return e.change(ctx, mount, path, "patch", fields, out)
+	return e.writeOrPatch(ctx, mount, path, "patch", fields, out)
 }
 
-func (e *Client) change(ctx context.Context, mount, path, capability string, fields Fields, out any) ([]string, error) {
+func (e *Client) writeOrPatch(ctx context.Context, mount, path, capability string, fields Fields, out any) ([]string, error) {
 	req, err := newRequest(mount, path, capability)
 	if err != nil {
 		return nil, err
@@ -93,15 +93,15 @@ func newRequest(mount, path, capability string) (call, error) {
 	if slices.ContainsFunc(segments, func(segment string) bool { return !ValidName(segment) }) {
 		return call{}, &Fault{Kind: Refused, Text: "the name is not valid: use letters, digits, _, - and ."}
 	}
-	return call{mount: mount, path: path, capability: capability, name: strings.Join(segments[1:], "/")}, nil
+	return call{mount: mount, path: path, capability: capability, entryName: strings.Join(segments[1:], "/")}, nil
 }
 
 func (c call) decode(data []byte, out any) error {
 	if data == nil {
-		return unreadable(fmt.Errorf("read what %s returned: it has no data", c.fullPath()))
+		return undecodableResponseFault(fmt.Errorf("read what %s returned: it has no data", c.fullPath()))
 	}
 	if err := json.Unmarshal(data, out); err != nil {
-		return unreadable(fmt.Errorf("read what %s returned: %w", c.fullPath(), err))
+		return undecodableResponseFault(fmt.Errorf("read what %s returned: %w", c.fullPath(), err))
 	}
 	return nil
 }
@@ -244,10 +244,10 @@ func (e *Client) Namespace() string {
 func (e *Client) do(ctx context.Context, req call, send func(context.Context, *api.Client) error) *Fault {
 	client, err := e.vault.Client()
 	if err != nil {
-		return noLogin(err)
+		return vaultLoginFault(err)
 	}
 
-	pacer, _ := e.pacers.LoadOrStore(req.mount, vaultauth.NewPacer(e.maxQuotaWait, e.onPause))
+	pacer, _ := e.pacers.LoadOrStore(req.mount, vaultauth.NewPacer(e.maxQuotaWait, e.onQuotaWait))
 	err = pacer.(*vaultauth.Pacer).Do(ctx, func() error {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()
@@ -259,7 +259,7 @@ func (e *Client) do(ctx context.Context, req call, send func(context.Context, *a
 
 	fault := req.fault(err)
 	if response, ok := errors.AsType[*api.ResponseError](err); ok {
-		fault.Status = response.StatusCode
+		fault.HTTPStatus = response.StatusCode
 	}
 
 	if fault.Kind == Denied {

@@ -15,13 +15,13 @@ func TestPodAdviceCoversOnlyRefusalsLessThanAnHourApart(t *testing.T) {
 	var all []estate.Status
 	for i, minutes := range []time.Duration{0, 90, 100, 150} {
 		all = append(all, estate.Status{
-			Mount:     "m",
-			Name:      fmt.Sprint("app-", i),
-			ServerURL: "https://test.example",
-			State:     account.StateRejected,
-			Reason:    account.ReasonLoginRefused,
-			Severity:  account.SeverityCritical,
-			Since:     new(start.Add(minutes * time.Minute)),
+			Mount:      "m",
+			Name:       fmt.Sprint("app-", i),
+			ServerURL:  "https://test.example",
+			State:      account.StateRejected,
+			Reason:     account.ReasonLoginRefused,
+			Severity:   account.SeverityCritical,
+			StateSince: new(start.Add(minutes * time.Minute)),
 		})
 	}
 
@@ -49,16 +49,16 @@ func TestRejectionsHoursApartHaveOneCauseIfNobodyHasLoggedInBetween(t *testing.T
 		"tokens that were never sent": {reason: account.ReasonTokenRefused, password: before},
 	} {
 		var all []estate.Status
-		for i := range estate.GatherFrom {
+		for i := range estate.MinProblemsPerCause {
 			s := estate.Status{Mount: "m", Name: fmt.Sprint("app-", i), ServerURL: "https://test.example", Reason: test.reason}
 			s.State, s.Severity = test.reason.ShownAs()
-			s.Since = new(start.Add(time.Duration(i) * 5 * time.Hour))
+			s.StateSince = new(start.Add(time.Duration(i) * 5 * time.Hour))
 			s.LastSuccess = test.password
 			s.Token = &estate.Token{Reason: account.ReasonTokenRefused, LastSuccess: test.token}
 			all = append(all, s)
 		}
 
-		if got := estate.GroupCauses(all)[0].Shared(); got != test.want {
+		if got := estate.GroupProblemsByCause(all)[0].IsReportedAsOne(); got != test.want {
 			t.Errorf("%s: they have one cause: %t, want %t", name, got, test.want)
 		}
 	}

@@ -9,20 +9,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// DeadlineNotice is how long before password_end_date people are warned of it. The Prometheus rules use the same value.
-const DeadlineNotice = 60 * account.Day
+// DeadlineWarningPeriod is how long before password_end_date people are warned of it. The Prometheus rules use the same value.
+const DeadlineWarningPeriod = 60 * account.Day
 
 // A Deadline is a date on which Oracle may end password logins.
 type Deadline struct {
-	End    time.Time
-	Needed int // the number of integrations that have this deadline and still need a password, as in the notification
+	End                time.Time
+	NeedsPasswordCount int // the number of integrations that have this deadline and still need a password, as in the notification
 }
 
 // Deadlines returns a deadline for each date that the mounts have, the earliest first.
 func Deadlines(mounts []Mount) []Deadline {
 	needed := map[time.Time]int{}
 	for _, m := range mounts {
-		if m.PasswordEnd == nil {
+		if m.PasswordLoginDeadline == nil {
 			continue
 		}
 
@@ -32,21 +32,23 @@ func Deadlines(mounts []Mount) []Deadline {
 				n++
 			}
 		}
-		needed[m.PasswordEnd.UTC()] += n
+		needed[m.PasswordLoginDeadline.UTC()] += n
 	}
 
 	var deadlines []Deadline
 	for _, end := range slices.SortedFunc(maps.Keys(needed), time.Time.Compare) {
-		deadlines = append(deadlines, Deadline{End: end, Needed: needed[end]})
+		deadlines = append(deadlines, Deadline{End: end, NeedsPasswordCount: needed[end]})
 	}
 	return deadlines
 }
 
 // Urgent reports whether the deadline is near or past, and a password is still needed.
-func (d Deadline) Urgent(now time.Time) bool { return d.Needed > 0 && d.End.Sub(now) <= DeadlineNotice }
+func (d Deadline) Urgent(now time.Time) bool {
+	return d.NeedsPasswordCount > 0 && d.End.Sub(now) <= DeadlineWarningPeriod
+}
 
-// Sentence returns the date and the days until then.
-func (d Deadline) Sentence(now time.Time) string {
+// CountdownText returns the date and the days until then.
+func (d Deadline) CountdownText(now time.Time) string {
 	date := d.End.Format("2 January 2006")
 	switch days := account.DaysUntil(d.End, now); {
 	case !now.Before(d.End):

@@ -21,7 +21,7 @@ type Directory struct {
 	Message       string                 `json:"message"`
 	Action        string                 `json:"action"` // the repair as a shell command, or ""
 	Warnings      []string               `json:"warnings,omitempty"`
-	Phase         account.RotationPhase  `json:"rotation_phase"`
+	RotationPhase account.RotationPhase  `json:"rotation_phase"`
 	RotationError string                 `json:"last_rotation_error"`
 	LastSuccess   *time.Time             `json:"last_success_time"`
 	Failures      *account.FailureSeries `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
@@ -43,7 +43,7 @@ const (
 	DirectoryExpiring = account.DirectoryState(account.StateExpiring)
 )
 
-// DirectoryStates returns the possible results of Directory.Standing.
+// DirectoryStates returns the possible results of Directory.DisplayState.
 func DirectoryStates() []account.DirectoryState {
 	return []account.DirectoryState{
 		account.DirectoryOK, account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden, account.DirectoryUnreachable,
@@ -51,15 +51,15 @@ func DirectoryStates() []account.DirectoryState {
 	}
 }
 
-// Standing returns the state to display: d.State, unless the directory's secret expires, or its rotation failed or is unresolved.
-func (d Directory) Standing() account.DirectoryState {
+// DisplayState returns the state to display: d.State, unless the directory's secret expires, or its rotation failed or is unresolved.
+func (d Directory) DisplayState() account.DirectoryState {
 	healthy := d.State == account.DirectoryOK || d.State == account.DirectoryUnchecked
 	failure, _ := ParseRotationError(d.RotationError)
 	rotationFailed := failure != account.NoFailure && failure != account.StoppedByPerson // an operator's stop needs no alert
 	rotatesFirst := CompareTimes(d.NextRotation, d.Expiry) < 0
 
 	switch {
-	case d.Phase == account.PhaseUnresolved:
+	case d.RotationPhase == account.PhaseUnresolved:
 		return DirectoryUnresolved
 	case healthy && rotationFailed:
 		return DirectoryRotationFailed
@@ -85,10 +85,10 @@ func (m Mount) ExpiringDirectory(s Status) string {
 	return s.Directory
 }
 
-// Severity returns the severity of Standing. Applications keep working without the directory, so its trouble is a warning. Only an
+// Severity returns the severity of DisplayState. Applications keep working without the directory, so its trouble is a warning. Only an
 // unresolved rotation of its own password is critical.
 func (d Directory) Severity() account.Severity {
-	switch d.Standing() { //nolint:exhaustive // every other state is trouble, also one that a newer engine adds
+	switch d.DisplayState() { //nolint:exhaustive // every other state is trouble, also one that a newer engine adds
 	case account.DirectoryOK:
 		return account.SeverityOK
 	case account.DirectoryUnchecked:
@@ -99,9 +99,9 @@ func (d Directory) Severity() account.Severity {
 	return account.SeverityWarning
 }
 
-// Advice returns the message and the action for Standing. They are the engine's, except after a failed rotation, which d.Message omits.
+// Advice returns the message and the action for DisplayState. They are the engine's, except after a failed rotation, which d.Message omits.
 func (d Directory) Advice() (message, action string) {
-	if d.Standing() != DirectoryRotationFailed {
+	if d.DisplayState() != DirectoryRotationFailed {
 		return d.Message, d.Action
 	}
 

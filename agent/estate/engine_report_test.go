@@ -26,7 +26,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return estate.Mount{Path: "m"}.With(read), read.Statuses[0].NextStep(time.Now())
+		return estate.Mount{Path: "m"}.WithReport(read), read.Statuses[0].NextStep(time.Now())
 	}
 
 	known, step := report()
@@ -37,14 +37,14 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	if got := known.Access[account.AccessPassword]; got != 1 {
 		t.Errorf("got %d integrations with a password only, want 1", got)
 	}
-	if known.PasswordEnd == nil {
+	if known.PasswordLoginDeadline == nil {
 		t.Error("PasswordEnd = nil, want a date")
 	}
 	if len(known.SignersFor(&known.Statuses[0])) != 1 {
 		t.Errorf("signer = %+v, want it to permit %s", signer, known.Statuses[0].Name)
 	}
 
-	ends := signer.CertificateEnds()
+	ends := signer.CertificateExpiry()
 	if signer.DisplayState(time.Now()) != account.SignerOK || ends == nil || signer.DisplayState(*ends) != estate.SignerCertificateExpired {
 		t.Errorf("the signer is %+v", signer)
 	}
@@ -75,7 +75,7 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 
 	m.Patch("integrations/gl", map[string]any{"disabled": true, "owner": "Treasury"})
 	known, step = report()
-	if step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ReadsSince == nil {
+	if step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ReadsTrackedSince == nil {
 		t.Errorf("disabled: %s, %+v", step, known)
 	}
 }

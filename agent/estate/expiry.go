@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// OutlivesMaxAge reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
-func (s Status) OutlivesMaxAge() bool {
+// MaxAgeUnenforced reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
+func (s Status) MaxAgeUnenforced() bool {
 	notEnforced := s.Rules.MaxAgeEnforced != nil && !*s.Rules.MaxAgeEnforced
 	return s.Reason == account.ReasonPastMaxAge || notEnforced
 }
@@ -18,18 +18,20 @@ func (s Status) OutlivesMaxAge() bool {
 // PastExpiry reports whether Expiry has passed, whether or not Oracle enforces it.
 func (s Status) PastExpiry(now time.Time) bool { return s.Expiry != nil && !now.Before(*s.Expiry) }
 
-// PastMaxAge reports whether Expiry has passed for a password that Oracle does not expire.
-func (s Status) PastMaxAge(now time.Time) bool { return s.OutlivesMaxAge() && s.PastExpiry(now) }
+// PastUnenforcedExpiry reports whether Expiry has passed for a password that Oracle does not expire.
+func (s Status) PastUnenforcedExpiry(now time.Time) bool {
+	return s.MaxAgeUnenforced() && s.PastExpiry(now)
+}
 
 // ExpiryAssumed reports whether Expiry lies ahead, and rests on the assumption that the password was new when it was stored.
 func (s Status) ExpiryAssumed(now time.Time) bool {
-	return s.SetSource == account.DateAssumed && s.Expiry != nil && s.Expiry.After(now)
+	return s.PasswordSetSource == account.DateAssumed && s.Expiry != nil && s.Expiry.After(now)
 }
 
 // A PasswordFault is the reason why a password does not last until its expiry date.
 type PasswordFault int
 
-// The results of Status.PasswordFault.
+// The results of Status.FaultBeforeExpiry.
 const (
 	NoPasswordFault    PasswordFault = iota
 	PasswordExpired                  // Oracle expired it early
@@ -38,9 +40,9 @@ const (
 	PasswordUnknown                  // it is not known which password is current
 )
 
-// PasswordFault returns why Expiry does not apply. Expiry follows from the password's age alone, so it knows nothing of a password that was
+// FaultBeforeExpiry returns why Expiry does not apply. Expiry follows from the password's age alone, so it knows nothing of a password that was
 // expired, replaced or turned off early. A date in the past always applies.
-func (s Status) PasswordFault(now time.Time) PasswordFault {
+func (s Status) FaultBeforeExpiry(now time.Time) PasswordFault {
 	if s.Access == account.AccessToken || s.PastExpiry(now) {
 		return NoPasswordFault
 	}
@@ -57,39 +59,39 @@ func (s Status) PasswordFault(now time.Time) PasswordFault {
 	case account.ReasonUnresolved, account.ReasonUnsettled:
 		return PasswordUnknown
 	case account.ReasonLocked, account.ReasonInactive: // these hide an expiry that the directory shows too
-		if s.View.Expired {
+		if s.DirectoryView.Expired {
 			return PasswordExpired
 		}
 	}
 	return NoPasswordFault
 }
 
-// ExpiryMisleads reports whether Expiry lies ahead although the status shows that the password is already out of use.
-func (s Status) ExpiryMisleads(now time.Time) bool {
-	return s.Expiry != nil && s.PasswordFault(now) != NoPasswordFault
+// UnusableBeforeExpiry reports whether Expiry lies ahead although the status shows that the password is already out of use.
+func (s Status) UnusableBeforeExpiry(now time.Time) bool {
+	return s.Expiry != nil && s.FaultBeforeExpiry(now) != NoPasswordFault
 }
 
-// Renewal returns what the advice about the password's expiry depends on.
-func (s Status) Renewal(now time.Time) wording.ReminderFacts {
+// ReminderFacts returns what the advice about the password's expiry depends on.
+func (s Status) ReminderFacts(now time.Time) wording.ReminderFacts {
 	onlyTokensRead := s.Token != nil && len(s.Usage.RecentReaders(now)) == 0
 	r := wording.ReminderFacts{
 		Mount:                       shell.Mount(s.Mount),
 		Name:                        s.Name,
 		Username:                    s.Username,
-		OnlyMaxAge:                  s.OutlivesMaxAge(),
+		OnlyMaxAge:                  s.MaxAgeUnenforced(),
 		AgeAssumed:                  s.ExpiryAssumed(now),
-		LoginWorks:                  s.State.LoginWorks() && s.Failures == 0,
+		LoginWorks:                  s.State.LoginWorks() && s.InconclusiveCheckCount == 0,
 		CanRotate:                   s.Directory != "" || s.NextRotation != nil,
-		ApplicationsFollowRotations: s.Managed(),
+		ApplicationsFollowRotations: s.ApplicationsFollowRotations(),
 		PasswordUnused:              s.PasswordUnused,
 		Retirable:                   s.Retirement == account.RetirementAdvised,
-		OmitChangePasswordCommand:   s.RotationOpen() || onlyTokensRead,
+		OmitChangePasswordCommand:   s.RotationInProgress() || onlyTokensRead,
 	}
 	if s.Expiry != nil {
 		r.Expiry = *s.Expiry
 	}
-	if s.State == account.StateOK && s.OK() && s.Rules.Warning != nil {
-		if warns := r.Expiry.Add(-time.Duration(*s.Rules.Warning) * time.Second); now.Before(warns) {
+	if s.State == account.StateOK && s.OK() && s.Rules.ExpiryWarningSeconds != nil {
+		if warns := r.Expiry.Add(-time.Duration(*s.Rules.ExpiryWarningSeconds) * time.Second); now.Before(warns) {
 			r.StatusOKUntil = warns
 		}
 	}
@@ -100,20 +102,20 @@ func (s Status) Renewal(now time.Time) wording.ReminderFacts {
 	return r
 }
 
-// PasswordEnded reports whether the password has expired or was replaced, even if the reason is a lock or the wait after one.
-func (s Status) PasswordEnded(now time.Time) bool {
+// PasswordExpiredOrReplaced reports whether the password has expired or was replaced, even if the reason is a lock or the wait after one.
+func (s Status) PasswordExpiredOrReplaced(now time.Time) bool {
 	switch s.Reason { //nolint:exhaustive // the others say nothing about the password
 	case account.ReasonExpired, account.ReasonMustChange, account.ReasonSetElsewhere:
 		return true
 	case account.ReasonLocked, account.ReasonUnlockedWaiting:
-		expiredByAge := s.PastExpiry(now) && !s.OutlivesMaxAge()
-		return s.View.Expired || s.View.MustChange || expiredByAge || s.replaced()
+		expiredByAge := s.PastExpiry(now) && !s.MaxAgeUnenforced()
+		return s.DirectoryView.Expired || s.DirectoryView.MustChange || expiredByAge || s.hasNewerPassword()
 	}
 	return false
 }
 
-// replaced reports whether somebody has set a newer password. An older engine shows that only by an action that asks for it.
-func (s Status) replaced() bool {
+// hasNewerPassword reports whether somebody has set a newer password. An older engine shows that only by an action that asks for it.
+func (s Status) hasNewerPassword() bool {
 	if s.PasswordReplaced == nil {
 		return strings.Contains(s.Action, " password=-")
 	}

@@ -12,28 +12,28 @@ import (
 
 // Mount is the last known state of one mount of the engine. Its methods never modify the receiver.
 type Mount struct {
-	Path        string // below Namespace; no trailing slash
-	Namespace   string // the agent's own Vault namespace, which the commands in the statuses need; empty for the root
-	Statuses    []Status
-	Directories []Directory
-	Signers     []Signer
-	Counts      map[account.State]int
-	Access      map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
-	PasswordEnd *time.Time                 // the deadline for password logins, or nil if none is set
-	Sweep       Sweep
-	Revision    string // identifies the state that was last read; empty until a complete report has been read
-	Version     string
-	Generated   time.Time // the time of the last report, by the engine's clock
-	ReadAt      time.Time // the time of the last complete read, by the agent's clock; zero before the first read
+	Path                  string // below Namespace; no trailing slash
+	Namespace             string // the agent's own Vault namespace, which the commands in the statuses need; empty for the root
+	Statuses              []Status
+	Directories           []Directory
+	Signers               []Signer
+	Counts                map[account.State]int
+	Access                map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
+	PasswordLoginDeadline *time.Time                 // the deadline for password logins, or nil if none is set
+	Sweep                 Sweep
+	Revision              string // identifies the state that was last read; empty until a complete report has been read
+	Version               string
+	Generated             time.Time // the time of the last report, by the engine's clock
+	ReadAt                time.Time // the time of the last complete read, by the agent's clock; zero before the first read
 	// Up reports whether the last read succeeded. After a failure, the mount keeps its earlier data.
-	Up    bool
-	Fault string // the error message of the last read
+	Up        bool
+	ReadFault string // the error message of the last read
 	// SweepFault is the error message if the report could be read but no sweep could be started.
 	SweepFault string
 }
 
-// With returns a copy of m updated with a report. The caller passes all pages of the report, in order.
-func (m Mount) With(pages ...Report) Mount {
+// WithReport returns a copy of m updated with a report. The caller passes all pages of the report, in order.
+func (m Mount) WithReport(pages ...ReportPage) Mount {
 	first := pages[0]
 	last := pages[len(pages)-1]
 
@@ -48,7 +48,7 @@ func (m Mount) With(pages ...Report) Mount {
 	m.Signers = last.Signers
 	m.Counts = last.Counts
 	m.Access = last.Access
-	m.PasswordEnd = last.PasswordEnd
+	m.PasswordLoginDeadline = last.PasswordLoginDeadline
 	m.Sweep = last.Sweep
 	m.Version = last.Version
 	m.Namespace = last.Namespace
@@ -57,13 +57,13 @@ func (m Mount) With(pages ...Report) Mount {
 	// With the oldest revision, the next report includes what changed while the pages were read.
 	m.Revision = first.Revision
 	m.Up = true
-	m.Fault = ""
+	m.ReadFault = ""
 	return m
 }
 
 // applyPages returns the statuses after the changes in pages, sorted by name. It returns known itself if there are none.
-func applyPages(known []Status, pages []Report) []Status {
-	hasChanges := func(page Report) bool { return len(page.Statuses) > 0 || len(page.Deleted) > 0 }
+func applyPages(known []Status, pages []ReportPage) []Status {
+	hasChanges := func(page ReportPage) bool { return len(page.Statuses) > 0 || len(page.Deleted) > 0 }
 	if !slices.ContainsFunc(pages, hasChanges) {
 		return known
 	}
@@ -92,7 +92,7 @@ func applyPages(known []Status, pages []Report) []Status {
 // WithReadFault returns a copy of m that records a failed read.
 func (m Mount) WithReadFault(fault string) Mount {
 	m.Up = false
-	m.Fault = fault
+	m.ReadFault = fault
 	return m
 }
 
@@ -101,11 +101,11 @@ type Snapshot struct {
 	Mounts []Mount // in the order of the configuration
 	Taken  time.Time
 
-	Notifications *Notifications // nil outside the daemon
+	Notifications *NotifierStatus // nil outside the daemon
 }
 
-// All returns the integrations of all mounts, ordered by mount and name.
-func (s Snapshot) All() []Status {
+// Statuses returns the integrations of all mounts, ordered by mount and name.
+func (s Snapshot) Statuses() []Status {
 	var all []Status
 	for _, mount := range s.Mounts {
 		all = append(all, mount.Statuses...)
@@ -121,8 +121,8 @@ func (s Snapshot) Namespace() (namespace string) {
 	return namespace
 }
 
-// Read reports whether every mount has been read at least once.
-func (s Snapshot) Read() bool {
+// AllMountsRead reports whether every mount has been read at least once.
+func (s Snapshot) AllMountsRead() bool {
 	return len(s.Mounts) > 0 && !slices.ContainsFunc(s.Mounts, func(m Mount) bool { return m.Revision == "" })
 }
 

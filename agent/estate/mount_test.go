@@ -33,46 +33,46 @@ func TestMountWithAppliesReportPages(t *testing.T) {
 
 	for name, row := range map[string]struct {
 		from  estate.Mount
-		pages []estate.Report
+		pages []estate.ReportPage
 		names []string
 		since string
 	}{
 		"the first report, in pages": {
 			estate.Mount{Path: "m"},
-			[]estate.Report{{Full: true, Revision: "p-1", Statuses: statuses("a", "b")}, {Full: true, Revision: "p-3", Statuses: statuses("c")}},
+			[]estate.ReportPage{{Full: true, Revision: "p-1", Statuses: statuses("a", "b")}, {Full: true, Revision: "p-3", Statuses: statuses("c")}},
 			[]string{"a", "b", "c"},
 			"p-1",
 		},
-		"nothing changed": {known, []estate.Report{{Revision: "p-1"}}, []string{"a", "b", "c"}, "p-1"},
+		"nothing changed": {known, []estate.ReportPage{{Revision: "p-1"}}, []string{"a", "b", "c"}, "p-1"},
 		"one added and one deleted": {
 			known,
-			[]estate.Report{{Revision: "p-3", Statuses: statuses("bb"), Deleted: []string{"a"}}},
+			[]estate.ReportPage{{Revision: "p-3", Statuses: statuses("bb"), Deleted: []string{"a"}}},
 			[]string{"b", "bb", "c"},
 			"p-3",
 		},
-		"unknown one deleted": {known, []estate.Report{{Revision: "p-2", Deleted: []string{"x"}}}, []string{"a", "b", "c"}, "p-2"},
+		"unknown one deleted": {known, []estate.ReportPage{{Revision: "p-2", Deleted: []string{"x"}}}, []string{"a", "b", "c"}, "p-2"},
 		"one deleted and created again": {
 			known,
-			[]estate.Report{{Revision: "p-2", Deleted: []string{"b"}}, {Revision: "p-3", Statuses: statuses("b")}},
+			[]estate.ReportPage{{Revision: "p-2", Deleted: []string{"b"}}, {Revision: "p-3", Statuses: statuses("b")}},
 			[]string{"a", "b", "c"},
 			"p-2",
 		},
 		"one deleted between two pages": {
 			known,
-			[]estate.Report{{Revision: "p-2", Statuses: statuses("a")}, {Revision: "p-3", Statuses: statuses("c"), Deleted: []string{"a"}}},
+			[]estate.ReportPage{{Revision: "p-2", Statuses: statuses("a")}, {Revision: "p-3", Statuses: statuses("c"), Deleted: []string{"a"}}},
 			[]string{"b", "c"},
 			"p-2",
 		},
 		"full report drops what it does not list": {
-			known, []estate.Report{{Full: true, Revision: "q-1", Statuses: statuses("c", "d")}}, []string{"c", "d"}, "q-1",
+			known, []estate.ReportPage{{Full: true, Revision: "q-1", Statuses: statuses("c", "d")}}, []string{"c", "d"}, "q-1",
 		},
-		"empty full report": {known, []estate.Report{{Full: true, Revision: "q-1"}}, []string{}, "q-1"},
+		"empty full report": {known, []estate.ReportPage{{Full: true, Revision: "q-1"}}, []string{}, "q-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			before := slices.Clone(row.from.Statuses)
 
-			got := row.from.With(row.pages...)
+			got := row.from.WithReport(row.pages...)
 
 			if diff := cmp.Diff(row.names, namesOf(got.Statuses)); diff != "" || got.Revision != row.since {
 				t.Errorf("revision %q, names (-want +got):\n%s", got.Revision, diff)
@@ -86,17 +86,17 @@ func TestMountWithAppliesReportPages(t *testing.T) {
 
 func TestLastPageSetsMountWideFields(t *testing.T) {
 	t.Parallel()
-	first := estate.Report{Revision: "p-1", Full: true, Statuses: statuses("a"), Version: "v1", Counts: map[account.State]int{account.StateOK: 1}}
-	last := estate.Report{
+	first := estate.ReportPage{Revision: "p-1", Full: true, Statuses: statuses("a"), Version: "v1", Counts: map[account.State]int{account.StateOK: 1}}
+	last := estate.ReportPage{
 		Revision: "p-2", Full: true, Version: "v2", Counts: map[account.State]int{account.StateLocked: 1},
-		Directories: []estate.Directory{{Name: "idm"}}, Sweep: estate.Sweep{Lag: 7}, Generated: time.Unix(9, 0),
-		Signers: []estate.Signer{{Name: "fin"}}, Access: map[account.AccessKind]int{account.AccessBoth: 1}, PasswordEnd: at("2027-03-31T00:00:00Z"),
+		Directories: []estate.Directory{{Name: "idm"}}, Sweep: estate.Sweep{LagSeconds: 7}, Generated: time.Unix(9, 0),
+		Signers: []estate.Signer{{Name: "fin"}}, Access: map[account.AccessKind]int{account.AccessBoth: 1}, PasswordLoginDeadline: at("2027-03-31T00:00:00Z"),
 	}
 
-	got := estate.Mount{Path: "m", Fault: "sealed", Directories: []estate.Directory{{Name: "old"}}}.With(first, last)
+	got := estate.Mount{Path: "m", ReadFault: "sealed", Directories: []estate.Directory{{Name: "old"}}}.WithReport(first, last)
 	want := estate.Mount{
 		Path: "m", Statuses: statuses("a"), Directories: last.Directories, Counts: last.Counts, Sweep: last.Sweep,
-		Revision: "p-1", Version: "v2", Generated: last.Generated, Up: true, Signers: last.Signers, Access: last.Access, PasswordEnd: last.PasswordEnd,
+		Revision: "p-1", Version: "v2", Generated: last.Generated, Up: true, Signers: last.Signers, Access: last.Access, PasswordLoginDeadline: last.PasswordLoginDeadline,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -105,10 +105,10 @@ func TestLastPageSetsMountWideFields(t *testing.T) {
 
 func TestDownMountKeepsLastData(t *testing.T) {
 	t.Parallel()
-	before := estate.Mount{Path: "m"}.With(estate.Report{Full: true, Revision: "p-1", Statuses: statuses("a"), Sweep: estate.Sweep{Lag: 3}})
+	before := estate.Mount{Path: "m"}.WithReport(estate.ReportPage{Full: true, Revision: "p-1", Statuses: statuses("a"), Sweep: estate.Sweep{LagSeconds: 3}})
 	got := before.WithReadFault("Vault is sealed: unseal it.")
 	want := before
-	want.Up, want.Fault = false, "Vault is sealed: unseal it."
+	want.Up, want.ReadFault = false, "Vault is sealed: unseal it."
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -129,7 +129,7 @@ func TestSnapshotIsReadOnceEveryMountWasRead(t *testing.T) {
 		"one that was always down":  {[]estate.Mount{never.WithReadFault("gone")}, false},
 		"two, and one of them down": {[]estate.Mount{read, read.WithReadFault("gone")}, true},
 	} {
-		if got := (estate.Snapshot{Mounts: row.mounts}).Read(); got != row.want {
+		if got := (estate.Snapshot{Mounts: row.mounts}).AllMountsRead(); got != row.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}
@@ -138,7 +138,7 @@ func TestSnapshotIsReadOnceEveryMountWasRead(t *testing.T) {
 func TestAllKeepsMountOrder(t *testing.T) {
 	t.Parallel()
 	known := estate.Snapshot{Mounts: []estate.Mount{{Path: "z", Statuses: statuses("b", "c")}, {Path: "a", Statuses: statuses("a")}}}
-	if diff := cmp.Diff([]string{"b", "c", "a"}, namesOf(known.All())); diff != "" {
+	if diff := cmp.Diff([]string{"b", "c", "a"}, namesOf(known.Statuses())); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

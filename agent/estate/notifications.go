@@ -9,10 +9,10 @@ import (
 // ReceiverDownAfter is how long a receiver may fail before the other receivers are told and the heartbeat stops.
 const ReceiverDownAfter = 5 * time.Minute
 
-// Notifications is the state of the daemon's own notifications.
-type Notifications struct {
-	Receivers  []Receiver `json:"receivers"`             // in the order of the configuration
-	StateFault string     `json:"state_fault,omitempty"` // why the record of sent notifications cannot be stored
+// NotifierStatus is the state of the daemon's own notifications.
+type NotifierStatus struct {
+	Receivers    []Receiver `json:"receivers"`             // in the order of the configuration
+	SentLogFault string     `json:"state_fault,omitempty"` // why the record of sent notifications cannot be stored
 }
 
 // Receiver is the state of one configured receiver.
@@ -23,13 +23,13 @@ type Receiver struct {
 	Fault        string    `json:"fault,omitempty"`        // the last error; also set if some recipients were missed, or a probe is deferred
 	Untested     bool      `json:"-"`                      // it has passed no probe since the start
 
-	MinSeverity account.Severity `json:"-"`
-	Scope       Scope            `json:"-"` // nil includes every integration
-	MatchFault  string           `json:"-"` // says which part of its match selects nothing, or is empty
+	MinSeverity       account.Severity `json:"-"`
+	Scope             ReceiverScope    `json:"-"` // nil includes every integration
+	EmptyMatchWarning string           `json:"-"` // says which part of its match selects nothing, or is empty
 }
 
-// Scope is the set of integrations that a receiver's match selects.
-type Scope interface {
+// ReceiverScope is the set of integrations that a receiver's match selects.
+type ReceiverScope interface {
 	Includes(mount, name string) bool
 }
 
@@ -39,7 +39,7 @@ func (r Receiver) HearsOf(s Status) bool { return r.Scope == nil || r.Scope.Incl
 // Failing reports whether messages do not reach the receiver.
 func (r Receiver) Failing() bool { return !r.FailingSince.IsZero() }
 
-// Down reports whether the receiver has been failing for ReceiverDownAfter.
-func (r Receiver) Down(now time.Time) bool {
+// FailingTooLong reports whether the receiver has been failing for ReceiverDownAfter.
+func (r Receiver) FailingTooLong(now time.Time) bool {
 	return r.Failing() && now.Sub(r.FailingSince) >= ReceiverDownAfter
 }

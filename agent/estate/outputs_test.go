@@ -36,11 +36,11 @@ const (
 // daemon is a fake agent that also provides metrics.
 type daemon struct{ pagetest.Agent }
 
-func (daemon) ReloadedOK() bool                      { return true }
-func (daemon) TokenExpiry() (time.Time, bool)        { return time.Time{}, false }
-func (daemon) Notifications() []metrics.Notification { return nil }
-func (daemon) Waiting() []metrics.Waiting            { return nil }
-func (daemon) Stored() bool                          { return true }
+func (daemon) ReloadedOK() bool                           { return true }
+func (daemon) TokenExpiry() (time.Time, bool)             { return time.Time{}, false }
+func (daemon) Notifications() []metrics.NotificationCount { return nil }
+func (daemon) Waiting() []metrics.ReceiverBacklog         { return nil }
+func (daemon) Stored() bool                               { return true }
 
 // outputs holds what each output says about the mount m, whose only integration is gl.
 type outputs struct {
@@ -74,7 +74,7 @@ func outputsOf(t *testing.T, mount estate.Mount) outputs {
 		return w.Body.String()
 	}
 
-	all := output.StatusView{Statuses: mount.Statuses, Services: mount.ServicesInTrouble(now), ServicesSetExitCode: true, Now: now}
+	all := output.StatusView{Statuses: mount.Statuses, TroubledServices: mount.ServicesInTrouble(now), ServicesSetExitCode: true, Now: now}
 	messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(agent.Snapshot(), nil, now), config.Receiver{MinSeverity: warning}, now)
 	return outputs{
 		table: write(all, output.Text), view: write(output.StatusView{Statuses: mount.Statuses, Now: now, Detailed: true}, output.Text),

@@ -21,32 +21,32 @@ func (c Causes) PodAdvice(reason account.Reason, members []Symptom) (wording.Adv
 	}
 
 	if reason == account.ReasonLoginUnanswered {
-		return unansweredAdvice(first), cause != nil
+		return unansweredLoginAdvice(first), cause != nil
 	}
 
 	has := func(kind account.LoginKind) bool {
 		return slices.ContainsFunc(members, func(s Symptom) bool { return s.TokenKind == kind })
 	}
 	if reason == account.ReasonTokenRefused && has(account.LoginByClientSecret) && !has(account.LoginBySigner) {
-		return grantAdvice(first, c.Released(members)), true
+		return clientTokenRefusalAdvice(first, c.AnyRefusedAfterRelease(members)), true
 	}
 
-	advice, isRefusal := refusalAdvice(reason, first, c.Released(members))
-	if isRefusal && slices.ContainsFunc(members, func(s Symptom) bool { return s.LoginsMayHaveEnded }) {
+	advice, isRefusal := refusalAdvice(reason, first, c.AnyRefusedAfterRelease(members))
+	if isRefusal && slices.ContainsFunc(members, func(s Symptom) bool { return s.PasswordLoginsMaybeEnded }) {
 		advice.Message = deadlineMessage(advice.Action == releaseCommand(first))
 	}
-	advice.Message += quoteOf(members)
+	advice.Message += oracleMessageText(members)
 	return advice, isRefusal
 }
 
-// Released reports whether Oracle has rejected a release of one of the members, or of an integration with the first one's cause.
-func (c Causes) Released(members []Symptom) bool {
-	refused := func(s Symptom) bool { return s.ReleaseRefused }
+// AnyRefusedAfterRelease reports whether Oracle has rejected a release of one of the members, or of an integration with the first one's cause.
+func (c Causes) AnyRefusedAfterRelease(members []Symptom) bool {
+	refused := func(s Symptom) bool { return s.RefusedAfterRelease }
 	return slices.ContainsFunc(members, refused) || slices.ContainsFunc(c.Of(members[0].Mount, members[0].Name), refused)
 }
 
-// quoteOf returns a space and what Oracle has said about the first member for which it has said anything, or "".
-func quoteOf(members []Symptom) (text string) {
+// oracleMessageText returns a space and what Oracle has said about the first member for which it has said anything, or "".
+func oracleMessageText(members []Symptom) (text string) {
 	var quoted Symptom
 	for _, s := range members {
 		switch {
@@ -61,11 +61,11 @@ func quoteOf(members []Symptom) (text string) {
 	return text
 }
 
-// shown ends the advice whose command shows the first integration.
-const shown = " For each of them, status NAME shows the next step."
+// seeStatusAdvice ends the advice whose command shows the first integration.
+const seeStatusAdvice = " For each of them, status NAME shows the next step."
 
-// stopFailing is the first step after a pod's rejections, because those applications lock their users.
-const stopFailing = " Stop all applications whose logins fail."
+// stopApplicationsAdvice is the first step after a pod's rejections, because those applications lock their users.
+const stopApplicationsAdvice = " Stop all applications whose logins fail."
 
 // releaseCommand returns the command that tests each user of a pod once. It leaves out paused integrations.
 func releaseCommand(s Symptom) string {
@@ -77,14 +77,14 @@ func releaseCommand(s Symptom) string {
 func deadlineMessage(releases bool) string {
 	const opening = "Applications probably cannot log in. Oracle rejects several users of this pod. " + wording.DeadlineAdvice
 	if releases {
-		return opening + stopFailing + " Change no password yet. If it was an outage, test each user once when the pod accepts logins. " +
+		return opening + stopApplicationsAdvice + " Change no password yet. If it was an outage, test each user once when the pod accepts logins. " +
 			"After a refresh, follow the runbook."
 	}
-	return opening + " Otherwise, look in Fusion for locks and changed passwords." + shown
+	return opening + " Otherwise, look in Fusion for locks and changed passwords." + seeStatusAdvice
 }
 
-// unansweredAdvice returns the advice for a pod on which several users wait after logins that got no answer.
-func unansweredAdvice(first Symptom) wording.Advice {
+// unansweredLoginAdvice returns the advice for a pod on which several users wait after logins that got no answer.
+func unansweredLoginAdvice(first Symptom) wording.Advice {
 	return wording.Advice{
 		Message: "Applications probably cannot reach Oracle. Logins of several users of this pod got no response, so the engine waits for " +
 			"a person. Change no password yet. When the pod accepts logins, test each user once. " +
@@ -93,8 +93,8 @@ func unansweredAdvice(first Symptom) wording.Advice {
 	}
 }
 
-// grantAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command works after any number of refusals.
-func grantAdvice(first Symptom, released bool) wording.Advice {
+// clientTokenRefusalAdvice returns the advice for a pod that rejects the tokens of several client secrets. Its command works after any number of refusals.
+func clientTokenRefusalAdvice(first Symptom, released bool) wording.Advice {
 	cause := "This pod rejects the tokens of several clients, which points to an outage, missing users after a refresh, or the end of this grant."
 	if released {
 		cause = "This pod still rejects several clients' tokens after another try. Check that Fusion has an active user named like each client ID."
@@ -108,7 +108,7 @@ func grantAdvice(first Symptom, released bool) wording.Advice {
 
 // refusalAdvice returns the advice for a pod that rejects several users, and reports whether the reason is such a refusal.
 func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording.Advice, bool) {
-	show := Command("status", first.Mount, first.Name)
+	show := AgentCommandLine("status", first.Mount, first.Name)
 	release := releaseCommand(first)
 
 	switch reason { //nolint:exhaustive // the others concern one user, or the signer
@@ -116,13 +116,13 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 		if released {
 			return wording.Advice{
 				Message: "Applications probably cannot log in. Oracle still rejects several users of this pod after another try. Look in Fusion for " +
-					"locks, and for expired or changed passwords. If the whole pod was failing, release it again when it works." + shown,
+					"locks, and for expired or changed passwords. If the whole pod was failing, release it again when it works." + seeStatusAdvice,
 				Action: show,
 			}, true
 		}
 		return wording.Advice{
 			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
-				"a block of Vault's address, or a refresh." + stopFailing + " Change no password yet. " +
+				"a block of Vault's address, or a refresh." + stopApplicationsAdvice + " Change no password yet. " +
 				"When the pod accepts logins, test each user once. If that fails, or after a refresh, follow the runbook.",
 			Action: release,
 		}, true
@@ -130,7 +130,7 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 		if released {
 			return wording.Advice{
 				Message: "Applications that read tokens cannot log in. This pod still rejects several users' tokens after another try. Check the " +
-					"signer's scope, and look in Fusion for locks. If the whole pod was failing, release it again when it works." + shown,
+					"signer's scope, and look in Fusion for locks. If the whole pod was failing, release it again when it works." + seeStatusAdvice,
 				Action: show,
 			}, true
 		}
@@ -141,20 +141,20 @@ func refusalAdvice(reason account.Reason, first Symptom, released bool) (wording
 		}, true
 	case account.ReasonSetElsewhere:
 		return wording.Advice{
-			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod." + stopFailing +
-				" After a refresh, follow the runbook, which replaces them all." + shown,
+			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod." + stopApplicationsAdvice +
+				" After a refresh, follow the runbook, which replaces them all." + seeStatusAdvice,
 			Action: show,
 		}, true
 	case account.ReasonUnlockedWaiting:
 		return wording.Advice{
 			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can reject " +
-				"them for a while longer." + stopFailing + shown,
+				"them for a while longer." + stopApplicationsAdvice + seeStatusAdvice,
 			Action: show,
 		}, true
 	case account.ReasonPasswordLoginsEnded:
 		return wording.Advice{
 			Message: "Applications that read passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
-				"their tokens, so it may have ended password logins. Let applications read tokens." + shown,
+				"their tokens, so it may have ended password logins. Let applications read tokens." + seeStatusAdvice,
 			Action: show,
 		}, true
 	}

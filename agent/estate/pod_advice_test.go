@@ -43,8 +43,8 @@ func TestThreeUnansweredUsersGetThePodsRelease(t *testing.T) {
 			State: account.StateUnreachable, Severity: account.SeverityCritical, Reason: account.ReasonLoginUnanswered,
 		})
 
-		advice, _ := estate.GroupCauses(all)[0].Advice(estate.CausesIn(all))
-		if got := strings.Contains(advice.Action, "m/release"); got != (len(all) == estate.GatherFrom) {
+		advice, _ := estate.GroupProblemsByCause(all)[0].Advice(estate.CausesIn(all))
+		if got := strings.Contains(advice.Action, "m/release"); got != (len(all) == estate.MinProblemsPerCause) {
 			t.Errorf("%d users: got the action %q", len(all), advice.Action)
 		}
 	}

@@ -16,8 +16,8 @@ type Problem []Status
 // affect several integrations come first. Remaining ties, and the statuses within each problem, follow ByUrgency.
 func GroupProblems(statuses []Status) []Problem { return group(statuses, nil) }
 
-// GroupCauses is like GroupProblems, but the integrations of a problem that have one cause become a problem of their own.
-func GroupCauses(statuses []Status) []Problem { return group(statuses, CausesIn(statuses)) }
+// GroupProblemsByCause is like GroupProblems, but the integrations of a problem that have one cause become a problem of their own.
+func GroupProblemsByCause(statuses []Status) []Problem { return group(statuses, CausesIn(statuses)) }
 
 func group(statuses []Status, causes Causes) []Problem {
 	type problemKey struct {
@@ -52,20 +52,20 @@ func group(statuses []Status, causes Causes) []Problem {
 	return problems
 }
 
-// Shared reports whether the integrations of a problem from GroupCauses are reported as one, because they have one cause or are many.
-func (p Problem) Shared() bool {
+// IsReportedAsOne reports whether the integrations of a problem from GroupProblemsByCause are reported as one, because they have one cause or are many.
+func (p Problem) IsReportedAsOne() bool {
 	first := p[0]
 	oneRepair := first.Unreachable() ||
 		first.Reason == account.ReasonStorageFailing ||
 		first.Reason == account.ReasonPasswordLoginsEnded
-	return oneRepair || len(p) > GroupAbove || len(CausesIn(p)) > 0
+	return oneRepair || len(p) > MaxUngroupedProblems || len(CausesIn(p)) > 0
 }
 
 // Advice returns the advice of the first integration, or that for the refusals of a pod. It reports whether that applies to all of them.
 // If p is from a selection, the causes of the whole mount may show a fault of the pod that p does not.
 func (p Problem) Advice(whole Causes) (advice wording.Advice, forAll bool) {
 	first := p[0]
-	shared := p.Shared()
+	shared := p.IsReportedAsOne()
 	members := []Symptom{first.Symptom()}
 	for i := 1; shared && i < len(p); i++ {
 		members = append(members, p[i].Symptom())

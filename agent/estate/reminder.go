@@ -16,14 +16,14 @@ func endsWithin(end *time.Time, days time.Duration, now time.Time) bool {
 
 // ExpiryUrgent reports whether Oracle expires the password within UrgentDays.
 func (s Status) ExpiryUrgent(now time.Time) bool {
-	return endsWithin(s.Expiry, UrgentDays, now) && !s.OutlivesMaxAge()
+	return endsWithin(s.Expiry, UrgentDays, now) && !s.MaxAgeUnenforced()
 }
 
 // NeedsReminder reports whether people should hear of the password's expiry. They need not if the password is already out of use or,
 // until its last day, if a rotation will replace it.
 func (s Status) NeedsReminder(now time.Time) bool {
 	prevented := s.RotatesInTime(now) && !endsWithin(s.Expiry, 1, now)
-	return !prevented && !s.ExpiryMisleads(now)
+	return !prevented && !s.UnusableBeforeExpiry(now)
 }
 
 // ExpiryUrgent is like Status.ExpiryUrgent, for the directory's own password.
@@ -36,7 +36,7 @@ func (d Directory) NeedsReminder(now time.Time) bool {
 
 // CertificateUrgent reports whether the signer's certificate is overdue for renewal, and expires within UrgentDays.
 func (s Signer) CertificateUrgent(now time.Time) bool {
-	return endsWithin(s.CertificateEnds(), UrgentDays, now) && !now.Before(*s.CertificateDue())
+	return endsWithin(s.CertificateExpiry(), UrgentDays, now) && !now.Before(*s.CertificateWarnFrom())
 }
 
 // A Reminder is a password or a signer's certificate for whose expiry a critical reminder is due.
@@ -63,7 +63,7 @@ func (m Mount) CriticalReminders(now time.Time) (due []Reminder) {
 
 	for _, s := range m.Signers {
 		if s.CertificateUrgent(now) {
-			due = append(due, Reminder{m.Path, "signers/" + s.Name, *s.CertificateEnds(), false})
+			due = append(due, Reminder{m.Path, "signers/" + s.Name, *s.CertificateExpiry(), false})
 		}
 	}
 	return due

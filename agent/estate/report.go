@@ -8,34 +8,34 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Report is one page of a response from a mount's report path. It holds either the full state or only changes.
-type Report struct {
-	Generated   time.Time
-	Revision    string // identifies this state; pass the first page's Revision as "since" to get later changes
-	Full        bool   // the report is the full state, not a list of changes; can be true even if only changes were requested
-	Counts      map[account.State]int
-	Statuses    []Status // ordered by name
-	More        bool     // the page is full, so another page may follow
-	Directories []Directory
-	Signers     []Signer
-	Access      map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
-	PasswordEnd *time.Time                 // the deadline for password logins, or nil if none is set
-	Deleted     []string
-	Sweep       Sweep
-	Version     string // the engine's version
-	Namespace   string // the Vault namespace in which the report was read, or ""
+// ReportPage is one page of a response from a mount's report path. It holds either the full state or only changes.
+type ReportPage struct {
+	Generated             time.Time
+	Revision              string // identifies this state; pass the first page's Revision as "since" to get later changes
+	Full                  bool   // the report is the full state, not a list of changes; can be true even if only changes were requested
+	Counts                map[account.State]int
+	Statuses              []Status // ordered by name
+	More                  bool     // the page is full, so another page may follow
+	Directories           []Directory
+	Signers               []Signer
+	Access                map[account.AccessKind]int // integrations per kind of access; nil if the engine does not support tokens
+	PasswordLoginDeadline *time.Time                 // the deadline for password logins, or nil if none is set
+	Deleted               []string
+	Sweep                 Sweep
+	Version               string // the engine's version
+	Namespace             string // the Vault namespace in which the report was read, or ""
 }
 
 // Sweep is the state of the engine's scheduler.
 type Sweep struct {
-	Started  *time.Time `json:"last_started_time,omitempty"`
-	Finished *time.Time `json:"last_finished_time,omitempty"`
-	Lag      int        `json:"lag_seconds"` // how long the oldest overdue task has waited, in seconds
-	Due      int        `json:"due"`
+	Started    *time.Time `json:"last_started_time,omitempty"`
+	Finished   *time.Time `json:"last_finished_time,omitempty"`
+	LagSeconds int        `json:"lag_seconds"` // how long the oldest overdue task has waited, in seconds
+	Due        int        `json:"due"`
 }
 
 // ReadReport parses the data of a response from a mount's report path.
-func ReadReport(mount string, data []byte) (Report, error) {
+func ReadReport(mount string, data []byte) (ReportPage, error) {
 	// The rows are parsed one by one, because each keeps its JSON.
 	var raw struct {
 		Generated    time.Time                  `json:"generated_time"`
@@ -52,39 +52,39 @@ func ReadReport(mount string, data []byte) (Report, error) {
 		Version      string                     `json:"version"`
 	}
 	if err := json.Unmarshal(data, &raw); err != nil {
-		return Report{}, fmt.Errorf("read the report of %s: %w", mount, err)
+		return ReportPage{}, fmt.Errorf("read the report of %s: %w", mount, err)
 	}
 	if raw.Revision == "" {
-		return Report{}, fmt.Errorf("read the report of %s: it has no revision, so another plugin may be mounted there "+
+		return ReportPage{}, fmt.Errorf("read the report of %s: it has no revision, so another plugin may be mounted there "+
 			"(vault secrets list shows it)", mount)
 	}
 
 	statuses, err := readStatuses(mount, raw.Integrations)
 	if err != nil {
-		return Report{}, err
+		return ReportPage{}, err
 	}
 	directories, err := readDirectories(mount, raw.Directories)
 	if err != nil {
-		return Report{}, err
+		return ReportPage{}, err
 	}
 	signers, err := readSigners(mount, raw.Signers)
 	if err != nil {
-		return Report{}, err
+		return ReportPage{}, err
 	}
 
-	return Report{
-		Generated:   raw.Generated,
-		Revision:    raw.Revision,
-		Full:        raw.Full,
-		Counts:      raw.Counts,
-		Statuses:    statuses,
-		Directories: directories,
-		Signers:     signers,
-		Access:      raw.Access,
-		PasswordEnd: raw.PasswordEnd,
-		Deleted:     raw.Deleted,
-		Sweep:       raw.Sweep,
-		Version:     raw.Version,
+	return ReportPage{
+		Generated:             raw.Generated,
+		Revision:              raw.Revision,
+		Full:                  raw.Full,
+		Counts:                raw.Counts,
+		Statuses:              statuses,
+		Directories:           directories,
+		Signers:               signers,
+		Access:                raw.Access,
+		PasswordLoginDeadline: raw.PasswordEnd,
+		Deleted:               raw.Deleted,
+		Sweep:                 raw.Sweep,
+		Version:               raw.Version,
 	}, nil
 }
 

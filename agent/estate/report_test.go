@@ -67,15 +67,15 @@ func TestDirectoryStanding(t *testing.T) {
 		},
 		"rejected, and a rotation failed": {estate.Directory{State: account.DirectoryRejected, RotationError: refused}, account.DirectoryRejected},
 		"held by an open rotation": {
-			estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseSent, RotationError: "answer_lost: soon"},
+			estate.Directory{State: account.DirectoryHeld, RotationPhase: account.PhaseSent, RotationError: "answer_lost: soon"},
 			account.DirectoryHeld,
 		},
 		"unresolved rotation": {
-			estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseUnresolved, RotationError: "outcome_unknown: read"},
+			estate.Directory{State: account.DirectoryHeld, RotationPhase: account.PhaseUnresolved, RotationError: "outcome_unknown: read"},
 			estate.DirectoryUnresolved,
 		},
 	} {
-		if got := row.directory.Standing(); got != row.want {
+		if got := row.directory.DisplayState(); got != row.want {
 			t.Errorf("%s: got %s, want %s", name, got, row.want)
 		}
 	}
@@ -99,18 +99,18 @@ func TestReadReport(t *testing.T) {
 
 	want := estate.Status{
 		Mount: "team/oracle-financials", Name: "gl-prod", State: account.StateLocked, Severity: account.SeverityCritical,
-		Reason: account.ReasonLocked, Message: "Unlock it.", Confidence: account.Confirmed, Since: at("2026-11-22T08:00:00Z"),
-		Seq: 9, CredentialVersion: 3, Username: "API_USER", ServerURL: "https://pod.example.com", Policy: "default",
-		Selected: []string{"GL", "AP"}, Expiry: at("2027-01-01T00:00:00Z"), ExpiryDays: number(38),
-		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, RefusedLogins: 1, AttemptsLeft: number(4), Failures: 2, Phase: "idle",
+		Reason: account.ReasonLocked, Message: "Unlock it.", Confidence: account.Confirmed, StateSince: at("2026-11-22T08:00:00Z"),
+		LastEventSeq: 9, CredentialVersion: 3, Username: "API_USER", ServerURL: "https://pod.example.com", Policy: "default",
+		SelectedModules: []string{"GL", "AP"}, Expiry: at("2027-01-01T00:00:00Z"), ExpiryDays: number(38),
+		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, RefusedLogins: 1, AttemptsLeft: number(4), InconclusiveCheckCount: 2, RotationPhase: "idle",
 		Warnings: []string{"mind the gap"}, Raw: raw, Access: account.AccessBoth,
 		Token: &estate.Token{
 			Signer: "fin", State: account.StateOK, Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, Message: "Works.",
-			LastSuccess: at("2026-11-23T07:59:00Z"), CertificateEnd: at("2027-11-01T00:00:00Z"),
+			LastSuccess: at("2026-11-23T07:59:00Z"), CertificateExpiry: at("2027-11-01T00:00:00Z"),
 		},
-		Usage: estate.Usage{
-			Since: at("2026-11-20T00:00:00Z"), LastRead: at("2026-11-23T07:00:00Z"),
-			Readers: []estate.Reader{{Name: "approle-gl", Entity: "e-1", Time: *at("2026-11-23T07:00:00Z")}},
+		Usage: estate.PasswordUsage{
+			ProcessTrackedSince: at("2026-11-20T00:00:00Z"), LastRead: at("2026-11-23T07:00:00Z"),
+			Readers: []estate.PasswordReader{{Name: "approle-gl", Entity: "e-1", LastReadAt: *at("2026-11-23T07:00:00Z")}},
 		},
 		Modules: map[string]estate.Module{
 			"GL": {Result: "accessible", HTTPStatus: 200, Probe: "ledgersLOV"}, "AP": {Result: "forbidden", HTTPStatus: 403, Probe: "invoices"},
@@ -129,7 +129,7 @@ func TestReadReport(t *testing.T) {
 	}
 
 	directory := estate.Directory{
-		Mount: "team/oracle-financials", Name: "idm", Type: "fusion", URL: "https://pod.example.com", State: "ok", Phase: "idle",
+		Mount: "team/oracle-financials", Name: "idm", Type: "fusion", URL: "https://pod.example.com", State: "ok", RotationPhase: "idle",
 		Raw: got.Directories[0].Raw,
 	}
 	if diff := cmp.Diff([]estate.Directory{directory}, got.Directories); diff != "" {
@@ -151,11 +151,11 @@ func TestReadReport(t *testing.T) {
 	}
 
 	got.Statuses, got.Directories, got.Signers = nil, nil, nil
-	rest := estate.Report{
+	rest := estate.ReportPage{
 		Generated: *at("2026-11-23T08:00:00Z"), Revision: "4FQZ7K2M-17", Full: true, Version: "v1.2.3", Deleted: []string{"gone"},
 		Counts: map[account.State]int{account.StateOK: 1, account.StateLocked: 1},
-		Sweep:  estate.Sweep{Started: at("2026-11-23T07:59:30Z"), Lag: 120, Due: 2},
-		Access: map[account.AccessKind]int{account.AccessPassword: 1, account.AccessBoth: 1, account.AccessToken: 0}, PasswordEnd: at("2027-03-31T00:00:00Z"),
+		Sweep:  estate.Sweep{Started: at("2026-11-23T07:59:30Z"), LagSeconds: 120, Due: 2},
+		Access: map[account.AccessKind]int{account.AccessPassword: 1, account.AccessBoth: 1, account.AccessToken: 0}, PasswordLoginDeadline: at("2027-03-31T00:00:00Z"),
 	}
 	if diff := cmp.Diff(rest, got); diff != "" {
 		t.Errorf("the rest (-want +got):\n%s", diff)

@@ -66,9 +66,9 @@ func NameFinder(all []Status) Finder {
 	return func(pattern string) []int {
 		mount, name := SplitName(pattern)
 		if strings.Contains(pattern, "/") {
-			return byMount[mount].named(name)
+			return byMount[mount].matchingPreferExact(name)
 		}
-		return everywhere.named(name)
+		return everywhere.matchingPreferExact(name)
 	}
 }
 
@@ -85,11 +85,11 @@ func OwnerFinder(all []Status) Finder {
 
 // DirectoryFinder returns a Finder for the names of directories.
 func DirectoryFinder(all []Status) Finder {
-	return indexBy(all, func(s Status) string { return s.Directory }).named
+	return indexBy(all, func(s Status) string { return s.Directory }).matchingPreferExact
 }
 
 // SignerFinder returns a Finder for the names of signers.
-func SignerFinder(all []Status) Finder { return indexBy(all, Status.SignerName).named }
+func SignerFinder(all []Status) Finder { return indexBy(all, Status.SignerName).matchingPreferExact }
 
 // StateFinder returns a Finder for states.
 func StateFinder(all []Status) Finder {
@@ -121,8 +121,8 @@ func (x index) matching(pattern string) (found []int) {
 	return found
 }
 
-// named is like matching, for the name of an entry. A name that exists exactly matches no other spelling.
-func (x index) named(pattern string) []int {
+// matchingPreferExact is like matching, for the name of an entry. A name that exists exactly matches no other spelling.
+func (x index) matchingPreferExact(pattern string) []int {
 	if exact, exists := x[strings.TrimSpace(pattern)]; exists {
 		return exact
 	}

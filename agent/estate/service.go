@@ -6,7 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// ServiceKind says whether a Service is a directory or a signer.
+// ServiceKind says whether a ServiceStatus is a directory or a signer.
 type ServiceKind string
 
 // The kinds of services.
@@ -15,19 +15,19 @@ const (
 	KindSigner    ServiceKind = "signer"
 )
 
-// Service is the verdict on a directory or a signer.
-type Service struct {
+// ServiceStatus is the verdict on a directory or a signer.
+type ServiceStatus struct {
 	Mount    string           `json:"mount"`
 	Kind     ServiceKind      `json:"kind"`
 	Name     string           `json:"name"`
-	State    string           `json:"state"` // the result of Standing
+	State    string           `json:"state"` // the result of DisplayState
 	Severity account.Severity `json:"severity"`
 	Message  string           `json:"message"`
 	Action   string           `json:"action,omitempty"` // the repair as a shell command
 }
 
 // Path returns the service's path within its mount, such as directories/domain.
-func (s Service) Path() string {
+func (s ServiceStatus) Path() string {
 	if s.Kind == KindSigner {
 		return "signers/" + s.Name
 	}
@@ -35,7 +35,7 @@ func (s Service) Path() string {
 }
 
 // Serves reports whether the integration uses the service.
-func (s Service) Serves(status Status) bool {
+func (s ServiceStatus) Serves(status Status) bool {
 	if s.Kind == KindSigner {
 		return status.Mount == s.Mount && status.SignerName() == s.Name
 	}
@@ -43,12 +43,12 @@ func (s Service) Serves(status Status) bool {
 }
 
 // ServicesInTrouble returns the mount's signers and directories that need attention.
-func (m Mount) ServicesInTrouble(now time.Time) []Service {
-	var services []Service
+func (m Mount) ServicesInTrouble(now time.Time) []ServiceStatus {
+	var services []ServiceStatus
 	severities := m.SignerSeverities(now)
 	for _, s := range m.Signers {
 		if severity := severities[s.Name]; NeedsAttention(severity) {
-			services = append(services, Service{
+			services = append(services, ServiceStatus{
 				Mount:    m.Path,
 				Kind:     KindSigner,
 				Name:     s.Name,
@@ -63,11 +63,11 @@ func (m Mount) ServicesInTrouble(now time.Time) []Service {
 	for _, d := range m.Directories {
 		if severity := d.Severity(); NeedsAttention(severity) {
 			message, action := d.Advice()
-			services = append(services, Service{
+			services = append(services, ServiceStatus{
 				Mount:    m.Path,
 				Kind:     KindDirectory,
 				Name:     d.Name,
-				State:    string(d.Standing()),
+				State:    string(d.DisplayState()),
 				Severity: severity,
 				Message:  message,
 				Action:   action,

@@ -11,8 +11,10 @@ func Severities() []account.Severity {
 // An unrecognized severity counts as unknown.
 func CompareSeverities(a, z account.Severity) int { return rank(z) - rank(a) }
 
-// KnownSeverity returns severity, or unknown if the agent does not recognize it.
-func KnownSeverity(severity account.Severity) account.Severity { return Severities()[rank(severity)] }
+// NormalizeSeverity returns severity, or unknown if the agent does not recognize it.
+func NormalizeSeverity(severity account.Severity) account.Severity {
+	return Severities()[rank(severity)]
+}
 
 // rank returns the index of severity in Severities. It uses a switch because sorting a large list calls it about 100,000 times.
 func rank(severity account.Severity) int {
@@ -29,7 +31,7 @@ func rank(severity account.Severity) int {
 }
 
 // Worst returns the worst severity of the statuses and services, or ok if there are none.
-func Worst(statuses []Status, services ...Service) account.Severity {
+func Worst(statuses []Status, services ...ServiceStatus) account.Severity {
 	worst := rank(account.SeverityOK)
 	for _, status := range statuses {
 		worst = min(worst, rank(status.Severity))

@@ -10,24 +10,24 @@ import (
 
 // This file finds the faults that are not announced yet, because they may be short; see account.LastingFaultThreshold.
 
-// mayBeShort reports whether there is a fault that is not known to last. A first failure in the future comes from a clock that was
+// mayBeTransient reports whether there is a fault that is not known to last. A first failure in the future comes from a clock that was
 // ahead, and must not hide the fault until that time.
-func mayBeShort(f *account.FailureSeries, now time.Time) bool {
+func mayBeTransient(f *account.FailureSeries, now time.Time) bool {
 	return f != nil && !f.IsLasting() && f.First.Before(now.Add(CauseWindow))
 }
 
-// InShortFault reports whether the directory is unreachable, and that is not known to last.
-func (d Directory) InShortFault(now time.Time) bool { return mayBeShort(d.Failures, now) }
+// BrieflyUnreachable reports whether the directory is unreachable, and that is not known to last.
+func (d Directory) BrieflyUnreachable(now time.Time) bool { return mayBeTransient(d.Failures, now) }
 
-// InShortFault reports whether the signer is unreachable, and that is not known to last.
-func (s Signer) InShortFault(now time.Time) bool {
-	return s.DisplayState(now) == account.SignerUnreachable && mayBeShort(s.Failures, now)
+// BrieflyUnreachable reports whether the signer is unreachable, and that is not known to last.
+func (s Signer) BrieflyUnreachable(now time.Time) bool {
+	return s.DisplayState(now) == account.SignerUnreachable && mayBeTransient(s.Failures, now)
 }
 
-// ShortModuleFaults returns the names of the integrations whose problem is a module's error that is not known to last, either from
+// TransientFaultIntegrations returns the names of the integrations whose problem is a module's error that is not known to last, either from
 // their own checks or from those of their pod.
-func (m Mount) ShortModuleFaults(now time.Time) map[string]bool {
-	isShort := func(s Status) bool { return mayBeShort(s.moduleFault(), now) }
+func (m Mount) TransientFaultIntegrations(now time.Time) map[string]bool {
+	isShort := func(s Status) bool { return mayBeTransient(s.moduleFault(), now) }
 	if !slices.ContainsFunc(m.Statuses, isShort) {
 		return nil
 	}
@@ -48,10 +48,10 @@ func (m Mount) ShortModuleFaults(now time.Time) map[string]bool {
 // moduleFault returns the failures of an integration whose problem is a module's error, and otherwise nil. Each accepted login has
 // probed the modules.
 func (s Status) moduleFault() *account.FailureSeries {
-	if s.Reason != account.ReasonModuleError || s.Since == nil || s.LastSuccess == nil {
+	if s.Reason != account.ReasonModuleError || s.StateSince == nil || s.LastSuccess == nil {
 		return nil
 	}
-	return &account.FailureSeries{First: *s.Since, Last: *s.LastSuccess}
+	return &account.FailureSeries{First: *s.StateSince, Last: *s.LastSuccess}
 }
 
 type podModule struct{ pod, code string }

@@ -15,7 +15,7 @@ func TestShortModuleFaults(t *testing.T) {
 	failed := func(module string, first, last int) estate.Status {
 		return estate.Status{
 			Reason:      account.ReasonModuleError,
-			Since:       ago(first),
+			StateSince:  ago(first),
 			LastSuccess: ago(last),
 			Modules:     map[string]estate.Module{module: {Result: "error"}},
 		}
@@ -42,7 +42,7 @@ func TestShortModuleFaults(t *testing.T) {
 		"a start from a clock that was ahead": {[]estate.Status{failed("AP", -9000, 0)}, false},
 	} {
 		row.statuses[0].Name = "judged"
-		if got := (estate.Mount{Statuses: row.statuses}).ShortModuleFaults(now)["judged"]; got != row.short {
+		if got := (estate.Mount{Statuses: row.statuses}).TransientFaultIntegrations(now)["judged"]; got != row.short {
 			t.Errorf("%s: the fault may be short: got %t, want %t", name, got, row.short)
 		}
 	}

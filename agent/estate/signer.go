@@ -72,8 +72,8 @@ func (m Mount) podOfSigner(signer, preferred string) (serverURL string) {
 	return serverURL
 }
 
-// CertificateEnds returns the expiry of the current certificate, or nil if there is none.
-func (s Signer) CertificateEnds() *time.Time {
+// CertificateExpiry returns the expiry of the current certificate, or nil if there is none.
+func (s Signer) CertificateExpiry() *time.Time {
 	for _, c := range s.Certificates {
 		if c.Phase == account.KeyCurrent {
 			return c.NotAfter
@@ -82,10 +82,10 @@ func (s Signer) CertificateEnds() *time.Time {
 	return nil
 }
 
-// CertificateDue returns when warnings about the current certificate's expiry should start, or nil if the signer has no current
+// CertificateWarnFrom returns when warnings about the current certificate's expiry should start, or nil if the signer has no current
 // certificate. It uses the engine's rule, so that the engine and the agent start warning together.
-func (s Signer) CertificateDue() *time.Time {
-	ends := s.CertificateEnds()
+func (s Signer) CertificateWarnFrom() *time.Time {
+	ends := s.CertificateExpiry()
 	if ends == nil {
 		return nil
 	}
@@ -108,8 +108,8 @@ const SignerDisabled account.SignerState = "disabled"
 
 // DisplayState returns the state to display: s.State, unless the signer is disabled or its certificate is overdue for renewal.
 func (s Signer) DisplayState(now time.Time) account.SignerState {
-	ends := s.CertificateEnds()
-	due := s.CertificateDue()
+	ends := s.CertificateExpiry()
+	due := s.CertificateWarnFrom()
 	switch {
 	case s.Disabled:
 		return SignerDisabled
@@ -122,16 +122,16 @@ func (s Signer) DisplayState(now time.Time) account.SignerState {
 	return s.State
 }
 
-// Since returns the time at which the signer entered the state that Standing reports, or zero if that is unknown.
-func (s Signer) Since(now time.Time) time.Time {
+// DisplayStateSince returns the time at which the signer entered the state that DisplayState reports, or zero if that is unknown.
+func (s Signer) DisplayStateSince(now time.Time) time.Time {
 	since := s.StateSince
 	switch s.DisplayState(now) { //nolint:exhaustive // the others are the engine's own states
 	case SignerDisabled:
 		since = nil
 	case SignerCertificateExpired:
-		since = s.CertificateEnds()
+		since = s.CertificateExpiry()
 	case SignerCertificateExpiring:
-		since = s.CertificateDue()
+		since = s.CertificateWarnFrom()
 	}
 
 	if since == nil {

@@ -20,14 +20,14 @@ type Status struct {
 	Message           string             `json:"message"`
 	Action            string             `json:"action"` // the repair as a shell command, or ""
 	Confidence        account.Confidence `json:"confidence"`
-	Since             *time.Time         `json:"state_since"`
-	Seq               int64              `json:"event_seq"`
+	StateSince        *time.Time         `json:"state_since"`
+	LastEventSeq      int64              `json:"event_seq"`
 	CredentialVersion int64              `json:"credential_version"`
 
-	Username  string   `json:"username"`
-	ServerURL string   `json:"server_url"`
-	Policy    string   `json:"policy"`
-	Selected  []string `json:"modules_selected"`
+	Username        string   `json:"username"`
+	ServerURL       string   `json:"server_url"`
+	Policy          string   `json:"policy"`
+	SelectedModules []string `json:"modules_selected"`
 
 	Owner       string       `json:"owner"`
 	Description string       `json:"description"`
@@ -37,56 +37,56 @@ type Status struct {
 	AutoRotate  *bool        `json:"auto_rotate"`  // nil means true; see RotationOff
 	RolesChange *RolesChange `json:"roles_change"` // the last change in the past 35 days, or nil
 
-	Rules        Rules      `json:"rules"`
-	Expiry       *time.Time `json:"password_expiry_time"`
-	PasswordSet  *time.Time `json:"password_set_time"`
-	SetSource    string     `json:"password_set_source"`
-	ExpiryDays   *int       `json:"days_until_expiry"`
-	LastCheck    *time.Time `json:"last_check_time"`
-	LastSuccess  *time.Time `json:"last_success_time"`
-	NextCheck    *time.Time `json:"next_check_time"`
-	LastRotation *time.Time `json:"last_rotation_time"`
-	NextRotation *time.Time `json:"next_rotation_time"`
+	Rules             PasswordRules `json:"rules"`
+	Expiry            *time.Time    `json:"password_expiry_time"`
+	PasswordSet       *time.Time    `json:"password_set_time"`
+	PasswordSetSource string        `json:"password_set_source"`
+	ExpiryDays        *int          `json:"days_until_expiry"`
+	LastCheck         *time.Time    `json:"last_check_time"`
+	LastSuccess       *time.Time    `json:"last_success_time"`
+	NextCheck         *time.Time    `json:"next_check_time"`
+	LastRotation      *time.Time    `json:"last_rotation_time"`
+	NextRotation      *time.Time    `json:"next_rotation_time"`
 
-	Held          bool                  `json:"held"` // see HeldAt
-	HeldUntil     *time.Time            `json:"held_until"`
-	RefusedLogins int                   `json:"refused_logins"`
-	AttemptsLeft  *int                  `json:"attempts_left"`
-	Foreign       *int                  `json:"foreign_failed_logins"`
-	Failures      int                   `json:"consecutive_failures"`
-	Phase         account.RotationPhase `json:"rotation_phase"`
-	RotationError string                `json:"last_rotation_error"`
-	Modules       map[string]Module     `json:"modules"`
-	Warnings      []string              `json:"warnings"`
+	Held                   bool                  `json:"held"` // see HeldAt
+	HeldUntil              *time.Time            `json:"held_until"`
+	RefusedLogins          int                   `json:"refused_logins"`
+	AttemptsLeft           *int                  `json:"attempts_left"`
+	ForeignFailedLogins    *int                  `json:"foreign_failed_logins"`
+	InconclusiveCheckCount int                   `json:"consecutive_failures"`
+	RotationPhase          account.RotationPhase `json:"rotation_phase"`
+	RotationError          string                `json:"last_rotation_error"`
+	Modules                map[string]Module     `json:"modules"`
+	Warnings               []string              `json:"warnings"`
 
-	PasswordRefused  bool                     `json:"password_refused"`  // Oracle refused the last login with the stored password, whatever the state
-	ReleaseRefused   bool                     `json:"release_refused"`   // Oracle refused it, or the token, after a release too
-	OracleMessage    string                   `json:"oracle_message"`    // Oracle's words for that refusal, or ""
-	PasswordReplaced *bool                    `json:"password_replaced"` // nil with older engines; see PasswordEnded
-	View             View                     `json:"directory_view"`
-	Users            []account.UserAuditFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
+	PasswordRefused     bool                     `json:"password_refused"`  // Oracle refused the last login with the stored password, whatever the state
+	RefusedAfterRelease bool                     `json:"release_refused"`   // Oracle refused it, or the token, after a release too
+	OracleMessage       string                   `json:"oracle_message"`    // Oracle's words for that refusal, or ""
+	PasswordReplaced    *bool                    `json:"password_replaced"` // nil with older engines; see PasswordExpiredOrReplaced
+	DirectoryView       DirectoryView            `json:"directory_view"`
+	Users               []account.UserAuditFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
 
 	Access account.AccessKind `json:"access"` // empty if the engine does not support tokens
 	Token  *Token             `json:"token"`  // nil if the integration has neither a signer nor a client secret
-	Usage  Usage              `json:"usage"`
+	Usage  PasswordUsage      `json:"usage"`
 
 	ClientID     string     `json:"client_id"` // empty without a client secret; see TokenKind
 	SecretSet    *time.Time `json:"client_secret_set_time"`
 	SecretExpiry *time.Time `json:"client_secret_expiry_time"` // by the policy alone
 	FailingURL   string     `json:"failing_url"`               // the client's identity domain, if the last check has failed there
 
-	PasswordUnused     bool `json:"password_unused"`                // see NeedsPassword
-	LoginsMayHaveEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
+	PasswordUnused           bool `json:"password_unused"`                // see NeedsPassword
+	PasswordLoginsMaybeEnded bool `json:"password_logins_may_have_ended"` // Oracle may reject the user because it has ended password logins
 
 	Retirement account.RetirementReadiness `json:"password_retirement"` // empty with older engines, and without both a password and a signer
 
 	Standby *Status `json:"standby"` // the other account of a pair, or nil; only the fields about one account are set
 
-	Invalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle
+	PasswordInvalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle
 
 	FormerUsernames []string `json:"former_usernames"` // users that have left the integration
 
-	NoResult bool `json:"no_result"` // only in the answer to a check: it verified nothing, so the other fields are from before
+	CheckInconclusive bool `json:"no_result"` // only in the answer to a check: it verified nothing, so the other fields are from before
 
 	// Raw is the status as the engine sent it. The agent's JSON output is built from Raw, to keep fields that a newer engine adds.
 	Raw json.RawMessage `json:"-"`
@@ -115,21 +115,21 @@ func (s Status) TokenKind() account.LoginKind {
 // HasClientSecret reports whether the integration requests its own tokens, and so has neither a password nor a signer.
 func (s Status) HasClientSecret() bool { return s.TokenKind() == account.LoginByClientSecret }
 
-// RotationOpen reports whether a rotation has started, and the engine can still finish it.
-func (s Status) RotationOpen() bool {
-	return s.Phase == account.PhasePrepared || s.Phase == account.PhaseSent || s.Phase == account.PhaseUnverified
+// RotationInProgress reports whether a rotation has started, and the engine can still finish it.
+func (s Status) RotationInProgress() bool {
+	return s.RotationPhase == account.PhasePrepared || s.RotationPhase == account.PhaseSent || s.RotationPhase == account.PhaseUnverified
 }
 
-// Managed reports whether applications are known to follow rotations, because those are scheduled, have happened before, or swap a pair.
-func (s Status) Managed() bool {
+// ApplicationsFollowRotations reports whether applications are known to follow rotations, because those are scheduled, have happened before, or swap a pair.
+func (s Status) ApplicationsFollowRotations() bool {
 	return !s.RotationOff() && (s.Standby != nil || s.NextRotation != nil || s.LastRotation != nil)
 }
 
 // PausedAt reports whether the integration's checks are paused at the given time, whatever its state.
 func (s Status) PausedAt(at time.Time) bool { return s.PausedUntil != nil && at.Before(*s.PausedUntil) }
 
-// PlannedFor is how long a planned change may take before people are alerted. The Prometheus rules use the same value.
-const PlannedFor = 15 * time.Minute
+// PlannedChangeTimeout is how long a planned change may take before people are alerted. The Prometheus rules use the same value.
+const PlannedChangeTimeout = 15 * time.Minute
 
 // InPlannedChange reports whether the integration is both disabled and paused, as it is during change-password.
 func (s Status) InPlannedChange(now time.Time) bool { return s.Disabled && s.PausedAt(now) }
@@ -158,16 +158,16 @@ func (s Status) Accounts() []Status {
 	return []Status{s, *s.Standby}
 }
 
-// Rules are the password rules in use.
-type Rules struct {
-	MaxAge         int64  `json:"password_max_age"` // in seconds, or 0 if passwords never expire
-	Warning        *int64 `json:"expiry_warning"`   // in seconds
-	Source         string `json:"source"`           // policy or directory
-	MaxAgeEnforced *bool  `json:"max_age_enforced"` // nil means true; see Status.OutlivesMaxAge
+// PasswordRules are the password rules in use.
+type PasswordRules struct {
+	MaxAge               int64  `json:"password_max_age"` // in seconds, or 0 if passwords never expire
+	ExpiryWarningSeconds *int64 `json:"expiry_warning"`   // in seconds
+	Source               string `json:"source"`           // policy or directory
+	MaxAgeEnforced       *bool  `json:"max_age_enforced"` // nil means true; see Status.MaxAgeUnenforced
 }
 
-// View is a part of the directory's last report about a user.
-type View struct {
+// DirectoryView is a part of the directory's last report about a user.
+type DirectoryView struct {
 	Expired    bool     `json:"expired"`
 	MustChange bool     `json:"must_change"`
 	Locked     bool     `json:"locked"`

@@ -39,7 +39,7 @@ func TestSeveritiesAreOrderedWorstFirst(t *testing.T) {
 		}
 	}
 
-	if got := estate.KnownSeverity("of tomorrow"); got != account.SeverityUnknown {
+	if got := estate.NormalizeSeverity("of tomorrow"); got != account.SeverityUnknown {
 		t.Errorf("an unrecognized severity counts as %s", got)
 	}
 }

@@ -17,39 +17,39 @@ type Token struct {
 	Action   string           `json:"action"` // the repair as a shell command, or ""
 	Warnings []string         `json:"warnings,omitempty"`
 
-	LastSuccess    *time.Time `json:"last_success_time"`
-	CertificateEnd *time.Time `json:"certificate_expiry_time"`
+	LastSuccess       *time.Time `json:"last_success_time"`
+	CertificateExpiry *time.Time `json:"certificate_expiry_time"`
 }
 
-// Usage describes the reads of an integration's password.
-type Usage struct {
-	Since      *time.Time `json:"since"`                // when the plugin process started counting reads
-	ReadsSince *time.Time `json:"password_reads_since"` // like Since, but stored across restarts; nil with older engines
-	LastRead   *time.Time `json:"password_last_read_time"`
-	Readers    []Reader   `json:"password_readers"` // the latest first, at most 20
+// PasswordUsage describes the reads of an integration's password.
+type PasswordUsage struct {
+	ProcessTrackedSince *time.Time       `json:"since"`                // when the plugin process started counting reads
+	ReadsTrackedSince   *time.Time       `json:"password_reads_since"` // like Since, but stored across restarts; nil with older engines
+	LastRead            *time.Time       `json:"password_last_read_time"`
+	Readers             []PasswordReader `json:"password_readers"` // the latest first, at most 20
 }
 
-// Reader is a Vault client that has read a password.
-type Reader struct {
-	Name   string    `json:"display_name"`
-	Entity string    `json:"entity_id"`
-	Time   time.Time `json:"time"` // the client's last read
+// PasswordReader is a Vault client that has read a password.
+type PasswordReader struct {
+	Name       string    `json:"display_name"`
+	Entity     string    `json:"entity_id"`
+	LastReadAt time.Time `json:"time"` // the client's last read
 }
 
 // RecentReaders returns the clients that read the password within account.UsageWindow, the latest first.
-func (u Usage) RecentReaders(now time.Time) []Reader {
-	var recent []Reader
+func (u PasswordUsage) RecentReaders(now time.Time) []PasswordReader {
+	var recent []PasswordReader
 	for _, reader := range u.Readers {
-		if now.Sub(reader.Time) < account.UsageWindow {
+		if now.Sub(reader.LastReadAt) < account.UsageWindow {
 			recent = append(recent, reader)
 		}
 	}
 	return recent
 }
 
-// Brief reports whether reads were recorded for less than account.UsageWindow.
-func (u Usage) Brief(now time.Time) bool {
-	since := cmp.Or(u.ReadsSince, u.Since)
+// HistoryTooShort reports whether reads were recorded for less than account.UsageWindow.
+func (u PasswordUsage) HistoryTooShort(now time.Time) bool {
+	since := cmp.Or(u.ReadsTrackedSince, u.ProcessTrackedSince)
 	return since == nil || account.UsageHistoryTooShort(*since, now)
 }
 
@@ -65,7 +65,7 @@ func (s Status) retirement(now time.Time) account.RetirementReadiness {
 		return s.Retirement
 	case len(s.Usage.RecentReaders(now)) > 0:
 		return account.RetirementRead
-	case s.Usage.LastRead == nil && s.Usage.Brief(now):
+	case s.Usage.LastRead == nil && s.Usage.HistoryTooShort(now):
 		return account.RetirementTooEarly
 	}
 	return account.RetirementPossible
@@ -87,8 +87,8 @@ const (
 	StepDone    MigrationStep = "done"    // the token works, and no password is stored
 )
 
-// Steps lists every step.
-func Steps() []MigrationStep {
+// MigrationSteps lists every step.
+func MigrationSteps() []MigrationStep {
 	return []MigrationStep{StepUnknown, StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepWait, StepRemove, StepDone}
 }
 

@@ -18,8 +18,8 @@ func TestNextStep(t *testing.T) {
 		return &then
 	}
 	works := &estate.Token{Signer: "fin", Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, LastSuccess: ago(time.Hour)}
-	read := func(last time.Duration) estate.Usage {
-		return estate.Usage{Since: ago(time.Hour), LastRead: ago(last), Readers: []estate.Reader{{Name: "approle-gl", Time: *ago(last)}}}
+	read := func(last time.Duration) estate.PasswordUsage {
+		return estate.PasswordUsage{ProcessTrackedSince: ago(time.Hour), LastRead: ago(last), Readers: []estate.PasswordReader{{Name: "approle-gl", LastReadAt: *ago(last)}}}
 	}
 
 	reached := map[estate.MigrationStep]bool{}
@@ -47,16 +47,16 @@ func TestNextStep(t *testing.T) {
 		"read within 35 days":  {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow - 1)}, estate.StepReaders},
 		"not read for 35 days": {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow)}, estate.StepRemove},
 		"never read, counted for long": {
-			estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.UsageWindow)}},
+			estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.PasswordUsage{ProcessTrackedSince: ago(account.UsageWindow)}},
 			estate.StepRemove,
 		},
 		"never read, counted for a day": {
-			estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.Day)}},
+			estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.PasswordUsage{ProcessTrackedSince: ago(account.Day)}},
 			estate.StepWait,
 		},
 		"never read, restarted today": {
 			estate.Status{
-				Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: &now, ReadsSince: ago(account.UsageWindow)},
+				Access: account.AccessBoth, Token: works, Usage: estate.PasswordUsage{ProcessTrackedSince: &now, ReadsTrackedSince: ago(account.UsageWindow)},
 			},
 			estate.StepRemove,
 		},
@@ -80,7 +80,7 @@ func TestNextStep(t *testing.T) {
 		}
 	}
 
-	for _, step := range estate.Steps() {
+	for _, step := range estate.MigrationSteps() {
 		if !reached[step] {
 			t.Errorf("no row reaches the step %q", step)
 		}
@@ -90,9 +90,9 @@ func TestNextStep(t *testing.T) {
 func TestRecentReadersOmitsOldReads(t *testing.T) {
 	t.Parallel()
 	now := *at("2026-12-01T00:00:00Z")
-	late := estate.Reader{Name: "a", Time: now.Add(-account.UsageWindow + 1)}
-	old := estate.Reader{Name: "b", Time: now.Add(-account.UsageWindow)}
-	if diff := cmp.Diff([]estate.Reader{late}, estate.Usage{Readers: []estate.Reader{late, old}}.RecentReaders(now)); diff != "" {
+	late := estate.PasswordReader{Name: "a", LastReadAt: now.Add(-account.UsageWindow + 1)}
+	old := estate.PasswordReader{Name: "b", LastReadAt: now.Add(-account.UsageWindow)}
+	if diff := cmp.Diff([]estate.PasswordReader{late}, estate.PasswordUsage{Readers: []estate.PasswordReader{late, old}}.RecentReaders(now)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

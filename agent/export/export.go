@@ -114,7 +114,7 @@ func (x Export) Write(ctx context.Context, open func(name string) io.Writer) ([]
 // writeMount writes the events of one mount that lie in the period, and returns the mount's summary and inventory.
 func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *table[Event]) (Summary, []User, error) {
 	// The first page says since when the record is complete, which is where the period begins by default.
-	record := pager{engine: x.Engine, mount: mount.Path, limit: maxPage}
+	record := pager{engine: x.Engine, mount: mount.Path, limit: maxPageSize}
 	page, err := record.read(ctx, "")
 	if err != nil {
 		return Summary{}, nil, err
@@ -137,7 +137,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 		To:            period.To,
 		Generated:     mount.Generated,
 		CompleteSince: page.CompleteSince,
-		NotRecorded:   notRecorded(),
+		NotRecorded:   auditLimitationTexts(),
 	}
 	inventory := newInventory(period, s.CompleteSince, schedules)
 	dayOfRecord := func(at time.Time) int { return max(0, int(at.Sub(s.CompleteSince).Hours()/24)) + 1 }
@@ -216,8 +216,8 @@ func (x Export) readSchedules(ctx context.Context, mount string) (map[string]acc
 
 // Bounds of the number of events in a page.
 const (
-	maxPage = 1000
-	minPage = 10
+	maxPageSize = 1000
+	minPageSize = 10
 )
 
 type page struct {
@@ -243,7 +243,7 @@ func (p *pager) read(ctx context.Context, after string) (page, error) {
 		if err == nil && next.CompleteSince.IsZero() {
 			err = errors.New("the audit record has not started yet: try again in a minute")
 		}
-		if p.limit == minPage || !engine.IsKind(err, engine.Broken) {
+		if p.limit == minPageSize || !engine.IsKind(err, engine.Broken) {
 			return next, err
 		}
 	}

@@ -39,8 +39,8 @@ func (gaps Gaps) String() string {
 	return strings.Join(texts, "; ")
 }
 
-// notRecorded returns what the engine cannot see. Every summary has it, so that whoever signs the export knows its limits.
-func notRecorded() []string {
+// auditLimitationTexts returns what the engine cannot see. Every summary has it, so that whoever signs the export knows its limits.
+func auditLimitationTexts() []string {
 	return []string{
 		"A restore of Vault's storage loses the events since its snapshot. It shows as a gap only if Oracle then contradicts a stored password or key",
 		"Events that storage refused until the engine stopped are lost, unless they changed an entry",

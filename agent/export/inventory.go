@@ -45,9 +45,9 @@ type User struct {
 	Roles        []string           `json:"roles,omitempty"`
 	Invalidated  bool               `json:"password_invalidated"`
 
-	Removed time.Time `json:"removed_time,omitzero"` // when the integration stopped using the user, unless it was deleted with it
+	LeftIntegrationAt time.Time `json:"removed_time,omitzero"` // when the integration stopped using the user, unless it was deleted with it
 
-	PasswordSource string `json:"password_set_source,omitempty"` // the source of PasswordSet
+	PasswordDateSource string `json:"password_set_source,omitempty"` // the source of PasswordSet
 
 	ClientID         string    `json:"client_id,omitempty"` // set for a client secret, whose age and verdict the row then has
 	SecretSet        time.Time `json:"client_secret_set_time,omitzero"`
@@ -77,7 +77,7 @@ func newInventory(period Period, completeSince time.Time, schedules map[string]a
 	}
 }
 
-func (v *inventory) timeline(name string) *timeline {
+func (v *inventory) ensureTimeline(name string) *timeline {
 	if v.latest[name] == nil {
 		v.latest[name] = &timeline{name: name}
 		v.timelines = append(v.timelines, v.latest[name])
@@ -92,7 +92,7 @@ func (v *inventory) addPage(events []Event, now time.Time) {
 		if e.Time.Before(now) {
 			v.add(e)
 		} else {
-			v.addLater(e)
+			v.addEventNewerThanStatus(e)
 		}
 	}
 }
@@ -108,12 +108,12 @@ func (v *inventory) add(e Event) {
 		if e.Kind == account.AuditCreate {
 			delete(v.latest, e.Name)
 		}
-		v.addTo(v.timeline(e.Name), e)
+		v.addTo(v.ensureTimeline(e.Name), e)
 	}
 }
 
-// addLater processes an event that is newer than the statuses were meant to be. A status may already show its credential_version.
-func (v *inventory) addLater(e Event) {
+// addEventNewerThanStatus processes an event that is newer than the statuses were meant to be. A status may already show its credential_version.
+func (v *inventory) addEventNewerThanStatus(e Event) {
 	if t := v.latest[e.Name]; e.Kind == account.AuditGap {
 		v.add(e)
 	} else if t != nil && e.EntryType == "integration" {
@@ -127,8 +127,8 @@ func (v *inventory) addGap(gap account.AuditRecordGap) {
 	}
 }
 
-// checkVersion records a gap if credential_version has grown by more than allowedGrowth since the last event.
-func (v *inventory) checkVersion(t *timeline, version, allowedGrowth int64, at time.Time) {
+// recordVersionGap records a gap if credential_version has grown by more than allowedGrowth since the last event.
+func (v *inventory) recordVersionGap(t *timeline, version, allowedGrowth int64, at time.Time) {
 	if t.version > 0 && version > t.version+allowedGrowth {
 		v.addGap(account.AuditRecordGap{From: t.versionTime, To: at, Reason: account.GapEventsMissing})
 	}
@@ -146,7 +146,7 @@ func (v *inventory) addTo(t *timeline, e Event) {
 	case account.AuditChange, account.AuditRotation, account.AuditDelete:
 		v.addChange(t, e)
 	default: // other kinds change no stored password
-		v.learnUsers(t, e)
+		v.ensureUserRow(t, e)
 	}
 
 	if r := t.rowOf(e.Account); r != nil {
@@ -154,14 +154,14 @@ func (v *inventory) addTo(t *timeline, e Event) {
 	}
 }
 
-// learnUsers makes sure that the user of an event has a row, if the event says enough for that.
-func (v *inventory) learnUsers(t *timeline, e Event) {
+// ensureUserRow makes sure that the user of an event has a row, if the event says enough for that.
+func (v *inventory) ensureUserRow(t *timeline, e Event) {
 	hasRow := t.rowOf(e.Account) != nil
 	listsUsers := e.Before != nil && len(e.Before.Users) > 0
 
 	switch {
 	case listsUsers && (!hasRow || e.Kind == account.AuditInvalidation):
-		v.advance(t, e.Before, "", e.Time)
+		v.applyFactsAndJudge(t, e.Before, "", e.Time)
 	case e.Kind == account.AuditRoles && !hasRow:
 		t.username = cmp.Or(t.username, e.Account)
 		t.setUsers(t.usersOf(nil, e.Account))
@@ -176,7 +176,7 @@ func (v *inventory) addToRow(r *row, e Event) {
 	case e.changes("password_invalidated"):
 		r.setInvalidated(e.Values["password_invalidated"] != "false" && !e.changes("password", "username"))
 	case e.changes("password_forgotten"):
-		r.lastSet = time.Time{} // an operator has stated that the retired password ended in another way
+		r.lastPasswordSetAt = time.Time{} // an operator has stated that the retired password ended in another way
 	case !v.period.contains(e.Time):
 	case e.Kind == account.AuditRotation && e.Result == account.ResultRotated:
 		r.Rotations++
@@ -195,7 +195,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	if e.Kind == account.AuditRotation || e.changes("password", "username") {
 		allowedGrowth = 1
 	}
-	v.checkVersion(t, version, allowedGrowth, e.Time)
+	v.recordVersionGap(t, version, allowedGrowth, e.Time)
 
 	// What the event does not change was the same before it.
 	if t.username == "" && !e.changes("username") {
@@ -209,7 +209,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	if e.Kind == account.AuditRotation {
 		rotatedUser = e.Account
 	}
-	v.advance(t, e.Before, rotatedUser, e.Time)
+	v.applyFactsAndJudge(t, e.Before, rotatedUser, e.Time)
 	t.apply(e)
 
 	// An event of an earlier release names only the current user.
@@ -222,9 +222,9 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	}
 }
 
-// advance evaluates compliance for the interval [t.judged, until], where facts describe the end of the interval and may be nil. It
+// applyFactsAndJudge evaluates compliance for the interval [t.judged, until], where facts describe the end of the interval and may be nil. It
 // splits the interval at each policy change, so that each part is checked against the limits in effect at the time.
-func (v *inventory) advance(t *timeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
+func (v *inventory) applyFactsAndJudge(t *timeline, facts *account.PasswordAuditFacts, rotated string, until time.Time) {
 	users := t.usersOf(facts, rotated)
 	t.setUsers(users)
 	if facts == nil {
@@ -234,25 +234,25 @@ func (v *inventory) advance(t *timeline, facts *account.PasswordAuditFacts, rota
 
 	t.serverURL = cmp.Or(facts.ServerURL, t.serverURL)
 	for i, r := range t.active {
-		r.learn(users[i], t.allHeldSince)
+		r.updatePasswordFacts(users[i], t.allPasswordsStoredSince)
 		r.Policy = facts.Policy
 	}
 
 	for _, change := range v.policyChanges[facts.Policy] {
-		if change.Time.After(t.judged) {
+		if change.Time.After(t.judgedUntil) {
 			v.judge(t, change.Before, change.Time)
 		}
 	}
-	v.judge(t, &account.PasswordAuditFacts{RotationSchedule: facts.RotationSchedule, MaxAgeSeconds: eachUsersMaxAge}, until)
+	v.judge(t, &account.PasswordAuditFacts{RotationSchedule: facts.RotationSchedule, MaxAgeSeconds: usePerUserMaxAge}, until)
 }
 
-// eachUsersMaxAge, as a policy's MaxAgeSeconds, tells judge to take the age limit from the facts about each user.
-const eachUsersMaxAge = -1
+// usePerUserMaxAge, as a policy's MaxAgeSeconds, tells judge to take the age limit from the facts about each user.
+const usePerUserMaxAge = -1
 
 // finish returns the inventory's rows, ordered by name. Call it after the last event has been added.
 func (v *inventory) finish(mount estate.Mount, now time.Time) []User {
 	for _, status := range mount.Statuses {
-		v.addStatus(v.timeline(status.Name), status, now)
+		v.addStatus(v.ensureTimeline(status.Name), status, now)
 	}
 
 	var users []User
@@ -263,27 +263,27 @@ func (v *inventory) finish(mount estate.Mount, now time.Time) []User {
 		first := len(users)
 		for _, r := range t.rows {
 			r.Mount = mount.Path
-			if v.complete(t, r) {
+			if v.setFinalVerdict(t, r) {
 				users = append(users, r.User)
 			}
 		}
-		includeStandby(users[first:])
+		mergeStandbyVerdict(users[first:])
 	}
 
 	slices.SortStableFunc(users, func(a, b User) int { return cmp.Compare(a.Name, b.Name) })
 	return users
 }
 
-// includeStandby extends the verdict and the counts of the row that names a standby to both users. If the standby came after the period,
+// mergeStandbyVerdict extends the verdict and the counts of the row that names a standby to both users. If the standby came after the period,
 // it removes the name instead. The rows must be those of one integration.
-func includeStandby(rows []User) {
+func mergeStandbyVerdict(rows []User) {
 	i := slices.IndexFunc(rows, func(u User) bool { return u.StandbyUsername != "" })
 	if i < 0 {
 		return
 	}
 
 	pair := &rows[i]
-	j := slices.IndexFunc(rows, func(u User) bool { return u.Username == pair.StandbyUsername && u.Removed.IsZero() })
+	j := slices.IndexFunc(rows, func(u User) bool { return u.Username == pair.StandbyUsername && u.LeftIntegrationAt.IsZero() })
 	if j < 0 {
 		pair.StandbyUsername = ""
 		return
@@ -297,19 +297,19 @@ func includeStandby(rows []User) {
 	pair.RoleChanges += rows[j].RoleChanges
 }
 
-// complete gives a row its verdict, and reports whether the integration had the user during the period.
-func (v *inventory) complete(t *timeline, r *row) bool {
+// setFinalVerdict gives a row its verdict, and reports whether the integration had the user during the period.
+func (v *inventory) setFinalVerdict(t *timeline, r *row) bool {
 	r.Created = t.created
 	r.Deleted = t.deleted
 	r.CompleteSince = v.completeSince
-	r.JudgedFrom = clock.Later(r.joined, v.period.From)
-	r.JudgedTo = clock.Earlier(cmp.Or(r.Removed, t.deleted, v.period.To), v.period.To)
+	r.JudgedFrom = clock.Later(r.joinedIntegrationAt, v.period.From)
+	r.JudgedTo = clock.Earlier(cmp.Or(r.LeftIntegrationAt, t.deleted, v.period.To), v.period.To)
 	vanished := !t.exists && t.deleted.IsZero()
 	if r.JudgedFrom.Before(v.completeSince) || v.damaged || vanished || v.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
 		r.Reason = graver(r.Reason, RecordIncomplete)
 	}
 
-	r.endPassword()
+	r.judgeAndClearPassword()
 	r.Reason = cmp.Or(r.Reason, RecordIncomplete)
 	r.Compliance = r.Reason.Verdict()
 	return v.period.contains(r.JudgedFrom) && !r.JudgedTo.Before(v.period.From)
@@ -317,8 +317,8 @@ func (v *inventory) complete(t *timeline, r *row) bool {
 
 // addStatus judges the time since an integration's last event, and copies its status into the rows of its present users.
 func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) {
-	v.checkVersion(t, status.CredentialVersion, 0, now)
-	v.advance(t, v.factsOf(status), "", now)
+	v.recordVersionGap(t, status.CredentialVersion, 0, now)
+	v.applyFactsAndJudge(t, v.factsOf(status), "", now)
 	t.exists = true
 	t.deleted = time.Time{} // any delete event came from an interrupted deletion
 
@@ -329,9 +329,9 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 	}
 
 	for i, a := range status.Accounts() {
-		t.active[i].describe(status, a)
+		t.active[i].fillFromStatus(status, a)
 	}
-	t.active[0].Invalidated = status.Invalidated
+	t.active[0].Invalidated = status.PasswordInvalidated
 	if status.Standby != nil {
 		t.active[0].StandbyUsername = status.Standby.Username
 	}
@@ -355,26 +355,26 @@ func (v *inventory) factsOf(status estate.Status) *account.PasswordAuditFacts {
 			MaxAgeFromDirectory: a.Rules.Source == "directory",
 		}
 		if status.Access != account.AccessToken {
-			user.SetTime = setTime(a)
-			user.SetSource = a.SetSource
+			user.SetTime = passwordSetAt(a)
+			user.SetSource = a.PasswordSetSource
 		}
 		facts.Users = append(facts.Users, user)
 	}
 	return facts
 }
 
-// setTime returns when the account's password was set, or zero if that is unknown.
-func setTime(a estate.Status) time.Time { return *cmp.Or(a.PasswordSet, &time.Time{}) }
+// passwordSetAt returns when the account's password was set, or zero if that is unknown.
+func passwordSetAt(a estate.Status) time.Time { return *cmp.Or(a.PasswordSet, &time.Time{}) }
 
-// describe copies the present status of an integration, and of one of its accounts, into u.
-func (u *User) describe(status, a estate.Status) {
+// fillFromStatus copies the present status of an integration, and of one of its accounts, into u.
+func (u *User) fillFromStatus(status, a estate.Status) {
 	u.Username = a.Username
 	u.State = status.State
 	u.Access = status.Access
 	u.ClientID = status.ClientID
 	u.AutoRotate = !status.RotationOff()
 	u.Directory = status.Directory
-	u.Roles = a.View.Roles
+	u.Roles = a.DirectoryView.Roles
 	if status.LastRotation != nil {
 		u.LastRotation = *status.LastRotation
 	}
@@ -387,8 +387,8 @@ func (u *User) describe(status, a estate.Status) {
 		u.SecretMaxAgeDays = status.Users[0].MaxAgeSeconds / int64(account.Day/time.Second)
 	}
 	if status.Access != account.AccessToken {
-		u.PasswordSet = setTime(a)
-		u.PasswordSource = a.SetSource
+		u.PasswordSet = passwordSetAt(a)
+		u.PasswordDateSource = a.PasswordSetSource
 		u.MaxAgeDays = a.Rules.MaxAge / int64(account.Day/time.Second)
 	}
 }

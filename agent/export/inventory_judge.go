@@ -14,20 +14,20 @@ import (
 func (v *inventory) judge(t *timeline, limits *account.PasswordAuditFacts, until time.Time) {
 	if limits != nil && limits.RotationSchedule != t.schedule {
 		t.schedule = limits.RotationSchedule
-		t.scheduleStart = t.judged
+		t.scheduleStart = t.judgedUntil
 	}
 
 	// A row shows the pod's last address in the period, or else the first that is known.
 	for _, r := range t.active {
-		if t.judged.Before(v.period.To) || r.ServerURL == "" {
+		if t.judgedUntil.Before(v.period.To) || r.ServerURL == "" {
 			r.ServerURL = t.serverURL
 		}
 	}
 
 	// Only the part of the interval counts that lies in both the period and the complete record.
-	start := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince))
+	start := clock.Later(t.judgedUntil, clock.Later(v.period.From, v.completeSince))
 	end := clock.Earlier(until, v.period.To)
-	t.judged = until
+	t.judgedUntil = until
 	if end.Before(start) || !start.Before(v.period.To) {
 		return
 	}
@@ -44,10 +44,10 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordAuditFacts, until
 			maxAge = limits.SecretMaxAgeSeconds
 			schedule = account.RotationSchedule{}
 		}
-		if limits.MaxAgeSeconds == eachUsersMaxAge || r.password.MaxAgeFromDirectory {
+		if limits.MaxAgeSeconds == usePerUserMaxAge || r.password.MaxAgeFromDirectory {
 			maxAge = r.password.MaxAgeSeconds
 		}
-		r.cover(end, maxAge, schedule)
+		r.recordPolicyLimitsUntil(end, maxAge, schedule)
 		r.Reason = graver(r.Reason, v.judgeSchedule(t, end))
 	}
 }
@@ -55,7 +55,7 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordAuditFacts, until
 // judgeSchedule compares the time for which applications have had the current password with the rotation schedule.
 func (v *inventory) judgeSchedule(t *timeline, end time.Time) Reason {
 	p := t.active[0].password
-	since := cmp.Or(p.FirstStoredAt, clock.Later(p.SetTime, t.currentSince)) // earlier releases did not record HeldSince
+	since := cmp.Or(p.FirstStoredAt, clock.Later(p.SetTime, t.passwordServedSince)) // earlier releases did not record HeldSince
 	switch {
 	case p.SetTime.IsZero() || p.Retired || p.ClientSecret || t.schedule == account.RotationSchedule{}:
 		return NoPassword // the mildest reason

@@ -50,7 +50,7 @@ func (t *table[Row]) write(row Row) error {
 	cells := make([]string, 0, value.NumField())
 	for i := range value.NumField() {
 		if field := value.Field(i); field.Kind() != reflect.Pointer { // a nested object appears only in JSON
-			cells = append(cells, quote(cellText(field)))
+			cells = append(cells, escapeCSVCell(cellText(field)))
 		}
 	}
 
@@ -89,9 +89,9 @@ func cellText(field reflect.Value) string {
 	}
 }
 
-// quote returns text as a CSV cell, with an apostrophe before anything that a spreadsheet would run as a formula. It also looks for
+// escapeCSVCell returns text as a CSV cell, with an apostrophe before anything that a spreadsheet would run as a formula. It also looks for
 // formulas after each semicolon, tab or line break, because some spreadsheets start a new cell there.
-func quote(text string) string {
+func escapeCSVCell(text string) string {
 	var cell strings.Builder
 	atStart := true
 	for _, r := range text {

@@ -18,8 +18,8 @@ type timeline struct {
 	rows   []*row // a row for each time that a user joined the integration
 	active []*row // the users at the time judged: the current one, and then a pair's standby
 
-	judged       time.Time // compliance has been evaluated up to this time
-	currentSince time.Time // when applications first got the current password; zero if no audit event shows that
+	judgedUntil         time.Time // compliance has been evaluated up to this time
+	passwordServedSince time.Time // when applications first got the current password; zero if no audit event shows that
 
 	schedule      account.RotationSchedule // the rotation schedule in effect when compliance was last evaluated
 	scheduleStart time.Time
@@ -28,34 +28,34 @@ type timeline struct {
 	versionTime time.Time
 
 	// The remaining fields replace facts that earlier releases did not record.
-	username, serverURL string
-	allHeldSince        time.Time // Vault has held every password of the integration since this time
+	username, serverURL     string
+	allPasswordsStoredSince time.Time // Vault has held every password of the integration since this time
 }
 
 // A row accumulates the inventory row of one Oracle user.
 type row struct {
 	User
-	joined      time.Time // zero if the user joined before the audit record began
-	password    password
-	lastSet     time.Time // the date of the user's last password that Vault held, until that is invalidated
-	verifiedSet time.Time // the date of the user's last password that Oracle accepted
+	joinedIntegrationAt   time.Time // zero if the user joined before the audit record began
+	password              trackedPassword
+	lastPasswordSetAt     time.Time // the date of the user's last password that Vault held, until that is invalidated
+	verifiedPasswordSetAt time.Time // the date of the user's last password that Oracle accepted
 }
 
-// A password is judged in hindsight, because an operator or a directory may supply or correct its date long after it was stored.
-type password struct {
-	account.UserAuditFacts           // the latest facts
-	earliest               time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
-	scheduled              bool      // a rotation schedule has applied
-	to                     time.Time // the last time in the period at which it was stored; zero if none
-	replaced               time.Time // when a write replaced it; zero otherwise
+// A trackedPassword is judged in hindsight, because an operator or a directory may supply or correct its date long after it was stored.
+type trackedPassword struct {
+	account.UserAuditFacts             // the latest facts
+	earliestCompliantSetTime time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
+	hadRotationSchedule      bool      // a rotation schedule has applied
+	storedUntil              time.Time // the last time in the period at which it was stored; zero if none
+	replaced                 time.Time // when a write replaced it; zero otherwise
 }
 
 // begin starts the timeline with the event that created the integration.
 func (t *timeline) begin(e Event) {
 	t.created = e.Time
-	t.judged = e.Time
-	t.currentSince = e.Time
-	t.allHeldSince = e.Time
+	t.judgedUntil = e.Time
+	t.passwordServedSince = e.Time
+	t.allPasswordsStoredSince = e.Time
 	t.username = e.Account
 	t.serverURL = e.ServerURL
 	t.version, _ = e.Version.Int64()
@@ -105,7 +105,7 @@ func (t *timeline) setUsers(users []account.UserAuditFacts) {
 	for _, user := range users {
 		i := slices.IndexFunc(t.active, func(r *row) bool { return sameUser(r.Username, user.Username) })
 		if i < 0 {
-			t.rows = append(t.rows, &row{User: User{Name: t.name, Username: user.Username}, joined: t.judged})
+			t.rows = append(t.rows, &row{User: User{Name: t.name, Username: user.Username}, joinedIntegrationAt: t.judgedUntil})
 			active = append(active, t.rows[len(t.rows)-1])
 			continue
 		}
@@ -114,7 +114,7 @@ func (t *timeline) setUsers(users []account.UserAuditFacts) {
 	}
 
 	for _, r := range t.active {
-		r.Removed = t.judged
+		r.LeftIntegrationAt = t.judgedUntil
 	}
 	t.active = active
 }
@@ -135,15 +135,15 @@ func (t *timeline) apply(e Event) {
 	rotated := e.Kind == account.AuditRotation && (verified || e.Result == account.ResultUnverified)
 	anyChanged := rotated || e.changes("password", "standby_password", "username")
 	if anyChanged {
-		t.allHeldSince = e.Time
+		t.allPasswordsStoredSince = e.Time
 	}
 	if verified || e.changes("password") {
-		t.currentSince = e.Time
+		t.passwordServedSince = e.Time
 	}
 
 	for i, r := range t.active {
 		// A rotation can serve its password before a login has verified it. The row then already has that password, and the result
-		// "rotated" says that Oracle has accepted it. endPassword must know that when it judges the password.
+		// "rotated" says that Oracle has accepted it. judgeAndClearPassword must know that when it judges the password.
 		ownRotation := verified && sameUser(r.Username, e.Account)
 		if ownRotation && r.password.SetSource == account.DateFromEngine {
 			r.password.Unverified = false
@@ -163,7 +163,7 @@ func (t *timeline) apply(e Event) {
 
 		// Earlier releases did not tell the passwords of a pair apart, so a change of either ends both.
 		if ended || (anyChanged && r.password.FirstStoredAt.IsZero()) {
-			r.endPassword()
+			r.judgeAndClearPassword()
 		}
 	}
 
@@ -183,16 +183,16 @@ func (t *timeline) apply(e Event) {
 func (r *row) setInvalidated(invalidated bool) {
 	r.Invalidated = invalidated
 	if invalidated {
-		r.lastSet = time.Time{}
+		r.lastPasswordSetAt = time.Time{}
 	}
 }
 
-// learn records the facts about the user's password in the next interval. Vault has held every password of the
-// integration since allHeldSince, which stands in for a HeldSince that earlier releases did not record.
-func (r *row) learn(facts account.UserAuditFacts, allHeldSince time.Time) {
+// updatePasswordFacts records the facts about the user's password in the next interval. Vault has held every password of the
+// integration since allPasswordsStoredSince, which stands in for a HeldSince that earlier releases did not record.
+func (r *row) updatePasswordFacts(facts account.UserAuditFacts, allHeldSince time.Time) {
 	switch {
-	case facts.SetTime.IsZero() && !r.lastSet.IsZero(): // an earlier release retired the password and forgot its date
-		facts.SetTime = r.lastSet
+	case facts.SetTime.IsZero() && !r.lastPasswordSetAt.IsZero(): // an earlier release retired the password and forgot its date
+		facts.SetTime = r.lastPasswordSetAt
 		facts.Retired = true
 	case !facts.SetTime.IsZero() && facts.FirstStoredAt.IsZero() && !allHeldSince.IsZero(): // it is at least as old as Vault has held it
 		facts.SetTime = clock.Earlier(facts.SetTime, allHeldSince)
@@ -209,7 +209,7 @@ func (r *row) learn(facts account.UserAuditFacts, allHeldSince time.Time) {
 	replaced := !before.FirstStoredAt.IsZero() && !before.FirstStoredAt.Equal(facts.FirstStoredAt)
 	fromEarlierRelease := before.FirstStoredAt.IsZero() && !before.SetTime.IsZero()
 	if replaced || before.Retired != facts.Retired || facts.SetTime.IsZero() {
-		r.endPassword()
+		r.judgeAndClearPassword()
 	} else if fromEarlierRelease {
 		// Earlier releases let a write replace the date, so judge the time until now by the date that it had.
 		r.judgeAge()
@@ -222,64 +222,64 @@ func (r *row) learn(facts account.UserAuditFacts, allHeldSince time.Time) {
 	}
 
 	r.password.UserAuditFacts = facts
-	r.lastSet = facts.SetTime
+	r.lastPasswordSetAt = facts.SetTime
 	if facts.ClientSecret { // it does not stay behind as a retired password
-		r.lastSet = time.Time{}
+		r.lastPasswordSetAt = time.Time{}
 	}
 }
 
-// cover records that the password was stored with this age limit and schedule until end, which is in the period.
-func (r *row) cover(end time.Time, maxAgeSeconds int64, schedule account.RotationSchedule) {
+// recordPolicyLimitsUntil records that the password was stored with this age limit and schedule until end, which is in the period.
+func (r *row) recordPolicyLimitsUntil(end time.Time, maxAgeSeconds int64, schedule account.RotationSchedule) {
 	p := &r.password
-	p.to = end
-	p.scheduled = p.scheduled || schedule != account.RotationSchedule{}
+	p.storedUntil = end
+	p.hadRotationSchedule = p.hadRotationSchedule || schedule != account.RotationSchedule{}
 	if maxAgeSeconds > 0 {
-		p.earliest = clock.Later(p.earliest, end.Add(-time.Duration(maxAgeSeconds)*time.Second))
+		p.earliestCompliantSetTime = clock.Later(p.earliestCompliantSetTime, end.Add(-time.Duration(maxAgeSeconds)*time.Second))
 	}
 }
 
 // judgeAge records the age that the password has reached by its latest date, and whether that exceeded a limit.
 func (r *row) judgeAge() {
 	p := r.password
-	if p.to.IsZero() || p.SetTime.IsZero() || p.Retired {
+	if p.storedUntil.IsZero() || p.SetTime.IsZero() || p.Retired {
 		return
 	}
-	r.OldestDays = max(r.OldestDays, int(p.to.Sub(p.SetTime)/account.Day))
-	if p.SetTime.Before(p.earliest) { // also correct if the date is an estimate: the password is at least that old
+	r.OldestDays = max(r.OldestDays, int(p.storedUntil.Sub(p.SetTime)/account.Day))
+	if p.SetTime.Before(p.earliestCompliantSetTime) { // also correct if the date is an estimate: the password is at least that old
 		r.Reason = graver(r.Reason, PasswordTooOld)
 	}
 }
 
-// endPassword judges the password, and stops tracking it.
-func (r *row) endPassword() {
+// judgeAndClearPassword judges the password, and stops tracking it.
+func (r *row) judgeAndClearPassword() {
 	r.judgeAge()
-	if !r.password.to.IsZero() {
-		r.Reason = graver(r.Reason, r.password.reason(r.verifiedSet))
+	if !r.password.storedUntil.IsZero() {
+		r.Reason = graver(r.Reason, r.password.reason(r.verifiedPasswordSetAt))
 	}
 	if p := r.password; !p.Unverified && !p.SetTime.IsZero() {
-		r.verifiedSet = p.SetTime
+		r.verifiedPasswordSetAt = p.SetTime
 	}
-	r.password = password{}
+	r.password = trackedPassword{}
 }
 
-// reason returns the reason for the verdict on a password, unless it was too old. The argument is row.verifiedSet.
-func (p password) reason(verifiedSet time.Time) Reason {
+// reason returns the reason for the verdict on a password, unless it was too old. The argument is row.verifiedPasswordSetAt.
+func (p trackedPassword) reason(verifiedSet time.Time) Reason {
 	// A password that never logged in and was soon replaced was mistyped. Oracle then still had the last one that it accepted.
 	mistyped := p.Unverified && !p.replaced.IsZero() && p.replaced.Sub(p.FirstStoredAt) <= account.CorrectionWindow &&
-		(verifiedSet.IsZero() || !verifiedSet.Before(p.earliest))
-	limited := !p.earliest.IsZero() || p.scheduled
+		(verifiedSet.IsZero() || !verifiedSet.Before(p.earliestCompliantSetTime))
+	limited := !p.earliestCompliantSetTime.IsZero() || p.hadRotationSchedule
 	switch {
 	case p.SetTime.IsZero():
 		return NoPassword
 	case limited && p.SetSource == account.DateAssumed && !mistyped:
 		return AgeAssumed
-	case p.Retired && p.SetTime.Before(p.earliest):
+	case p.Retired && p.SetTime.Before(p.earliestCompliantSetTime):
 		return NotInvalidated
 	case p.Retired:
 		return NoPassword
 	case !limited:
 		return NoLimit
-	case !p.WithdrawnSetTime.IsZero() && p.WithdrawnSetTime.Before(p.earliest):
+	case !p.WithdrawnSetTime.IsZero() && p.WithdrawnSetTime.Before(p.earliestCompliantSetTime):
 		return AgeCorrected
 	case p.Unverified && !mistyped:
 		return PasswordUnverified

@@ -8,8 +8,8 @@ import (
 )
 
 // Check checks each integration in Oracle, and returns the answers in the same order. The run function executes the checks.
-func Check(ctx context.Context, e oneshot.Engine, selected []estate.Status, run func(context.Context, []Task) []Result) []oneshot.Answer {
-	answers := make([]oneshot.Answer, len(selected))
+func Check(ctx context.Context, e oneshot.Engine, selected []estate.Status, run func(context.Context, []Task) []Result) []oneshot.StatusResult {
+	answers := make([]oneshot.StatusResult, len(selected))
 	tasks := make([]Task, len(answers))
 	for i, status := range selected {
 		answers[i].IntegrationRef = oneshot.IntegrationRef{Mount: status.Mount, Name: status.Name}

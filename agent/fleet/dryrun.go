@@ -21,7 +21,7 @@ func DryRun(send Send) Send {
 		body := engine.Fields{"dry_run": true}
 		maps.Copy(body, fields)
 		warnings, err := send(ctx, mount, path, body, out)
-		if engine.LacksField(err, "dry_run") {
+		if engine.IsUnknownFieldError(err, "dry_run") {
 			return []string{noDryRunWarning}, nil
 		}
 		return warnings, err

@@ -19,14 +19,14 @@ func Tasks(selected []estate.Status, action Action) []Task {
 		run := func(ctx context.Context, dryRun bool) Result { return action(ctx, status, dryRun) }
 		tasks[i] = Task{Mount: status.Mount, Name: status.Name, Pod: status.ServerURL, Run: run}
 		if status.LastRotation != nil {
-			tasks[i].Rotated = *status.LastRotation
+			tasks[i].LastRotationAt = *status.LastRotation
 		}
 	}
 	return tasks
 }
 
-// entry holds the settings of an integration that its status does not show.
-type entry struct {
+// integrationSettings holds the settings of an integration that its status does not show.
+type integrationSettings struct {
 	HasPassword bool   `json:"password_set"`
 	Username    string `json:"username"`
 	Standby     string `json:"standby_username"`
@@ -35,13 +35,13 @@ type entry struct {
 	ProxyURL    string `json:"proxy_url"`
 }
 
-func readEntry(ctx context.Context, e *engine.Client, s estate.Status) (entry, error) {
-	var settings entry
+func readIntegrationSettings(ctx context.Context, e *engine.Client, s estate.Status) (integrationSettings, error) {
+	var settings integrationSettings
 	err := e.Read(ctx, s.Mount, "integrations/"+s.Name, nil, &settings)
 	return settings, err
 }
 
-func (e entry) usernames() []string {
+func (e integrationSettings) usernames() []string {
 	if e.Standby == "" {
 		return []string{e.Username}
 	}

@@ -12,29 +12,29 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// reset is the engine's result for one user of an invalidation.
-type reset struct {
+// userInvalidationResult is the engine's result for one user of an invalidation.
+type userInvalidationResult struct {
 	Result   account.ResetResult `json:"result"`
 	Complete bool                `json:"complete"`
 	Message  string              `json:"message"`
 
-	ClientSecret bool `json:"is_client_secret"`
+	IsClientSecret bool `json:"is_client_secret"`
 }
 
-// WithInvalidation runs action for each selected integration, and then ends the passwords that Vault does not hold. The second step comes
+// RunThenInvalidate runs action for each selected integration, and then ends the passwords that Vault does not hold. The second step comes
 // after all rotations, because one of them may replace the password of another integration's former user. It also follows a failed action.
-func (r Rotator) WithInvalidation(
+func (r Rotator) RunThenInvalidate(
 	ctx context.Context, selected []estate.Status, action Action, run func(context.Context, []Task) []Result,
 ) []Result {
 	results := run(ctx, Tasks(selected, action))
 	if ctx.Err() != nil {
 		for i, s := range selected {
-			results[i] = withoutInvalidation(results[i], s)
+			results[i] = markInvalidationNotStarted(results[i], s)
 		}
 		return results
 	}
 
-	unheld := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return !hasUnheld(s) })
+	unheld := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return !hasPasswordOutsideVault(s) })
 	if len(unheld) == 0 {
 		return results
 	}
@@ -48,49 +48,49 @@ func (r Rotator) WithInvalidation(
 	return results
 }
 
-// withoutInvalidation returns the result of an integration for a command that was interrupted before its second step.
-func withoutInvalidation(result Result, s estate.Status) Result {
-	if result.Outcome.Succeeded() && hasUnheld(s) {
+// markInvalidationNotStarted returns the result of an integration for a command that was interrupted before its second step.
+func markInvalidationNotStarted(result Result, s estate.Status) Result {
+	if result.Outcome.Succeeded() && hasPasswordOutsideVault(s) {
 		result = result.and(Resultf(Unfinished, "no invalidation was started: run the command again"))
 	}
-	if len(result.Warnings) == 0 || hasUnheld(s) {
-		result = result.warnOfOldPasswords(usersOf(s))
+	if len(result.Warnings) == 0 || hasPasswordOutsideVault(s) {
+		result = result.warnOfOldPasswords(presentAndFormerUsernames(s))
 	}
 	return result
 }
 
-// hasUnheld reports whether an integration has a user whose password Vault does not hold.
-func hasUnheld(s estate.Status) bool {
+// hasPasswordOutsideVault reports whether an integration has a user whose password Vault does not hold.
+func hasPasswordOutsideVault(s estate.Status) bool {
 	return s.Access == account.AccessToken || len(s.FormerUsernames) > 0
 }
 
 func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) Result {
 	var response struct {
-		Users     []reset `json:"users"`
-		Throttled bool    `json:"throttled"`
+		Users     []userInvalidationResult `json:"users"`
+		Throttled bool                     `json:"throttled"`
 	}
 
 	// The cutoff stands for its whole second.
 	fields := engine.Fields{"before": stamp(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
 	if _, err := r.Engine.Write(ctx, s.Mount, "retire/"+s.Name+"/invalidate", fields, &response); err != nil {
-		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).warnOfOldPasswords(usersOf(s))
+		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).warnOfOldPasswords(presentAndFormerUsernames(s))
 	}
 
 	if r.AfterRefresh {
-		response.Users = slices.DeleteFunc(response.Users, func(user reset) bool { return user.ClientSecret })
+		response.Users = slices.DeleteFunc(response.Users, func(user userInvalidationResult) bool { return user.IsClientSecret })
 	}
 
-	result := resetsResult(response.Users).throttledIf(response.Throttled)
+	result := combineInvalidationResults(response.Users).throttledIf(response.Throttled)
 	if result.Outcome == Failed {
 		if advice, command := r.directoryAdvice(ctx, s); advice != "" {
-			return result.withWarnings(advice).WithAction(command)
+			return result.withWarnings(advice).WithRepairCommand(command)
 		}
 	}
 	return result
 }
 
-// usersOf returns the current, standby and former users of an integration, except for the user of a client secret.
-func usersOf(s estate.Status) []string {
+// presentAndFormerUsernames returns the current, standby and former users of an integration, except for the user of a client secret.
+func presentAndFormerUsernames(s estate.Status) []string {
 	if s.HasClientSecret() {
 		return s.FormerUsernames
 	}
@@ -106,8 +106,8 @@ func (r Result) warnOfOldPasswords(users []string) Result {
 	return r.withWarnings("an old password of " + strings.Join(users, " or ") + " may still log in")
 }
 
-// resetsResult combines the results for the users of an integration. What succeeded without a proved reset becomes a warning.
-func resetsResult(resets []reset) Result {
+// combineInvalidationResults combines the results for the users of an integration. What succeeded without a proved reset becomes a warning.
+func combineInvalidationResults(resets []userInvalidationResult) Result {
 	result := Result{Outcome: Unchanged}
 	for _, user := range resets {
 		next := Result{Outcome: Failed, Message: user.Message}

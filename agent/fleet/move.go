@@ -20,9 +20,9 @@ type Move struct {
 	From  string `json:"server_url"`
 	To    string `json:"new_server_url"`
 
-	CACert        *string `json:"new_ca_cert"`    // nil if each entry keeps its own
-	TargetChanged bool    `json:"target_changed"` // the name permitted another address or CA in the last seven days
-	CAChanged     bool    `json:"ca_changed"`     // it permitted the same address without CACert
+	CACert               *string `json:"new_ca_cert"`    // nil if each entry keeps its own
+	TargetRecentlyEdited bool    `json:"target_changed"` // the name permitted another address or CA in the last seven days
+	CARecentlyEdited     bool    `json:"ca_changed"`     // it permitted the same address without CACert
 }
 
 // ReadMove reads the Move stored at moves/NAME.
@@ -32,8 +32,8 @@ func ReadMove(ctx context.Context, e *engine.Client, mount, name string) (Move, 
 	return move, err
 }
 
-// Target describes where the move sends passwords: the address, and the CA if that changes.
-func (m Move) Target() string {
+// TargetText describes where the move sends passwords: the address, and the CA if that changes.
+func (m Move) TargetText() string {
 	switch {
 	case m.CACert == nil:
 		return m.To
@@ -59,15 +59,15 @@ func (m Move) CheckTarget(to string, fingerprints []string) error {
 		problem = "--to names another address: ask the administrator why"
 	case len(fingerprints) > 0 && !slices.Equal(plainFingerprints(fingerprints), plainFingerprints(m.fingerprints())):
 		problem = "--ca-fingerprint names another CA: ask the administrator why"
-	case m.CAChanged && (to == "" || len(fingerprints) == 0):
+	case m.CARecentlyEdited && (to == "" || len(fingerprints) == 0):
 		problem = "its CA has changed in the last seven days: if this is the one that you expect, name it with --to and --ca-fingerprint"
-	case m.TargetChanged && to == "":
+	case m.TargetRecentlyEdited && to == "":
 		problem = "its target has changed in the last seven days: if this is the one that you expect, name the address with --to"
 	default:
 		return nil
 	}
 
-	return errors.New("nothing was moved: moves/" + m.Name + " leads to " + m.Target() + ", but " + problem)
+	return errors.New("nothing was moved: moves/" + m.Name + " leads to " + m.TargetText() + ", but " + problem)
 }
 
 func plainFingerprints(fingerprints []string) []string {
@@ -79,8 +79,8 @@ func plainFingerprints(fingerprints []string) []string {
 	return slices.Compact(plain)
 }
 
-// Size returns the number of integrations and directories that still use the pod's old URL.
-func (m Move) Size(mount estate.Mount) int {
+// RemainingEntryCount returns the number of integrations and directories that still use the pod's old URL.
+func (m Move) RemainingEntryCount(mount estate.Mount) int {
 	return len(slices.DeleteFunc(slices.Clone(mount.Statuses), func(s estate.Status) bool { return s.ServerURL != m.From })) +
 		len(slices.DeleteFunc(slices.Clone(mount.Directories), func(d estate.Directory) bool { return d.URL != m.From }))
 }
@@ -88,7 +88,7 @@ func (m Move) Size(mount estate.Mount) int {
 // Run switches the pod's integrations and directories to the new URL or CA, and calls progress for each. It does not use a Runner,
 // because the engine orders and paces the work itself.
 func (m Move) Run(ctx context.Context, e *engine.Client, dryRun bool, progress func(name string)) Report {
-	report := Report{Notes: []string{fmt.Sprintf("moves/%s leads from %s to %s.", m.Name, m.From, m.Target())}}
+	report := Report{Notes: []string{fmt.Sprintf("moves/%s leads from %s to %s.", m.Name, m.From, m.TargetText())}}
 	add := func(name string, result Result) {
 		result.Mount = m.Mount
 		result.Name = name
@@ -137,20 +137,20 @@ type movedEntry struct {
 	Result string `json:"result"`
 	Error  string `json:"error"`
 
-	Untested []string `json:"untested_usernames"`
+	UntestedUsernames []string `json:"untested_usernames"`
 }
 
 func (e movedEntry) result(address string) Result {
 	var warnings []string
-	if len(e.Untested) > 0 {
-		warnings = []string{"it is not known whether the new address accepts " + strings.Join(e.Untested, " and ") +
+	if len(e.UntestedUsernames) > 0 {
+		warnings = []string{"it is not known whether the new address accepts " + strings.Join(e.UntestedUsernames, " and ") +
 			": a password that is rejected, past its expiry or being rotated moves without a login, so read the status afterwards"}
 	}
 
 	switch e.Result {
 	case "moved":
-		if len(e.Untested) > 0 {
-			address += " without a login of " + strings.Join(e.Untested, " and ")
+		if len(e.UntestedUsernames) > 0 {
+			address += " without a login of " + strings.Join(e.UntestedUsernames, " and ")
 		}
 		return Resultf(Done, "moved to %s", address).withWarnings(warnings...)
 	case "would_move":

@@ -17,7 +17,7 @@ func TestMoveChecksTheNamedTarget(t *testing.T) {
 	sum := sha256.Sum256(raw)
 
 	move := Move{To: "https://new.example", CACert: new(string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: raw})))}
-	_, shown, _ := strings.Cut(move.Target(), "CA ")
+	_, shown, _ := strings.Cut(move.TargetText(), "CA ")
 	for _, test := range []struct {
 		targetChanged, caChanged bool
 		to, fingerprint          string
@@ -33,7 +33,7 @@ func TestMoveChecksTheNamedTarget(t *testing.T) {
 		{true, true, "new.example", shown, true},
 		{true, true, "new.example", hex.EncodeToString(sum[:]), true},
 	} {
-		move.TargetChanged, move.CAChanged = test.targetChanged, test.caChanged
+		move.TargetRecentlyEdited, move.CARecentlyEdited = test.targetChanged, test.caChanged
 		if err := move.CheckTarget(test.to, strings.Fields(test.fingerprint)); (err == nil) != test.ok {
 			t.Errorf("%+v: %v", test, err)
 		}

@@ -58,18 +58,18 @@ func (r Rotator) checkSigner(ctx context.Context, mount, path string, dryRun boo
 func signerResult(signer estate.Signer, cutoff time.Time) Result {
 	switch {
 	case signer.State != account.SignerOK:
-		return Resultf(Failed, "%s", signer.Message).WithAction(signer.Action)
+		return Resultf(Failed, "%s", signer.Message).WithRepairCommand(signer.Action)
 	case signer.LastSuccess == nil || !signer.LastSuccess.After(cutoff):
 		return Resultf(Unfinished, "it is not known whether the identity domain trusts its key: run the command again")
 	}
 	return Resultf(Unchanged, "the identity domain trusts its key")
 }
 
-// Recover is the Action that restores an integration after a pod refresh, in which Oracle overwrites the pod with a copy of another. It
+// RecoverAfterPodRefresh is the Action that restores an integration after a pod refresh, in which Oracle overwrites the pod with a copy of another. It
 // rotates the stored passwords without first logging in with them. A wrong password would bring the account closer to a lockout. A correct
 // password must be replaced anyway, because it also works on the pod that was copied.
-func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Result {
-	settings, err := readEntry(ctx, r.Engine, s)
+func (r Rotator) RecoverAfterPodRefresh(ctx context.Context, s estate.Status, dryRun bool) Result {
+	settings, err := readIntegrationSettings(ctx, r.Engine, s)
 	if err != nil {
 		return Failure(err)
 	}
@@ -77,13 +77,13 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	// Rotate only through a directory. A self-managed rotation needs the current password, which the pod refresh may have changed.
 	settings.SelfManaged = false
 	if advice, command := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
-		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithAction(command).warnOfOldPasswords(settings.usernames())
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithRepairCommand(command).warnOfOldPasswords(settings.usernames())
 	}
 
 	result := r.replacePasswords(ctx, s, settings, dryRun)
 	if result.Outcome == Unchanged && settings.HasPassword && !dryRun {
 		// An earlier run did the work. Test whether its passwords still log in, and replace them again if they do not.
-		s, result = r.check(ctx, s)
+		s, result = r.forceCheck(ctx, s)
 		if result.Outcome.Succeeded() {
 			result = r.replacePasswords(ctx, s, settings, dryRun)
 		}
@@ -105,15 +105,15 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	return result.and(r.verifyAccess(ctx, s))
 }
 
-// check tests an integration in Oracle, and returns its status. It forces the check, which the engine would delay after a refusal.
-func (r Rotator) check(ctx context.Context, s estate.Status) (estate.Status, Result) {
+// forceCheck tests an integration in Oracle, and returns its status. It forces the check, which the engine would delay after a refusal.
+func (r Rotator) forceCheck(ctx context.Context, s estate.Status) (estate.Status, Result) {
 	checked, warnings, err := writeForStatus(ctx, r.Engine, s, "check", engine.Fields{"force": true})
 	switch {
 	case err != nil:
 		return s, Failure(err)
-	case checked.NoResult:
+	case checked.CheckInconclusive:
 		return checked, Resultf(Unfinished, "the check had no result, so run the command again later: %s", checked.Message).
-			WithAction(checked.Action).withWarnings(warnings...).throttledIf(checked.Reason == account.ReasonThrottled)
+			WithRepairCommand(checked.Action).withWarnings(warnings...).throttledIf(checked.Reason == account.ReasonThrottled)
 	}
 	return checked, Result{Outcome: Unchanged}
 }
@@ -125,9 +125,9 @@ func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Resul
 	case err != nil:
 		return Failure(err)
 	case lacksModule(s) || (s.Critical() && !s.Disabled):
-		return Resultf(Failed, "%s", s.Message).WithAction(s.Action)
+		return Resultf(Failed, "%s", s.Message).WithRepairCommand(s.Action)
 	case side == account.SideStandby && lacksModule(standby):
-		return Resultf(Failed, "the standby %s lacks access: %s", standby.Username, standby.Message).WithAction(standby.Action)
+		return Resultf(Failed, "the standby %s lacks access: %s", standby.Username, standby.Message).WithRepairCommand(standby.Action)
 	}
 	return Result{Outcome: Unchanged}
 }
@@ -161,7 +161,7 @@ func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) (advice, 
 // Both are likely after the pod was overwritten with a copy of another pod.
 func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Result) Result {
 	if advice, command := r.directoryAdvice(ctx, s); advice != "" {
-		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithAction(command)
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithRepairCommand(command)
 	}
 	now, err := r.Engine.Status(ctx, s.Mount, s.Name)
 	if err != nil || now.RotationFailure() != account.NoSuchUser {
@@ -186,17 +186,17 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 		return Resultf(Planned, "would test a token")
 	}
 
-	checked, result := r.check(ctx, s)
-	engineAnswered := result.Outcome.Succeeded() || checked.NoResult
+	checked, result := r.forceCheck(ctx, s)
+	engineAnswered := result.Outcome.Succeeded() || checked.CheckInconclusive
 	switch {
 	case engineAnswered && !r.tokenVerified(checked.Token, s.Disabled):
 		why := checked.Token.Message
-		if checked.NoResult && checked.Token.Severity == account.SeverityOK { // that message is from an earlier check
+		if checked.CheckInconclusive && checked.Token.Severity == account.SeverityOK { // that message is from an earlier check
 			why = "the check had no result"
 		}
 		return Resultf(Failed, "no token was verified: %s", why).
 			withWarnings(result.Warnings...).
-			WithAction(checked.Token.Action).
+			WithRepairCommand(checked.Token.Action).
 			throttledIf(checked.Token.Reason == account.ReasonThrottled)
 	case !result.Outcome.Succeeded():
 		return result

@@ -15,7 +15,7 @@ import (
 // the operator states that Oracle's count of failed logins is zero again.
 func Release(e *engine.Client, countReset bool) Action {
 	return func(ctx context.Context, selected estate.Status, dryRun bool) Result {
-		if len(heldSides(selected)) == 0 {
+		if len(sidesToRelease(selected)) == 0 {
 			return Resultf(Unchanged, "is not held")
 		}
 		if dryRun {
@@ -28,7 +28,7 @@ func Release(e *engine.Client, countReset bool) Action {
 		}
 
 		var warnings []string
-		for _, side := range heldSides(s) {
+		for _, side := range sidesToRelease(s) {
 			if accountOn(side, s).RefusedLogins > accountOn(side, selected).RefusedLogins {
 				// Do not risk a lockout: Oracle already refused a login to this account during this command, perhaps in ReleaseDirectories.
 				continue
@@ -41,30 +41,30 @@ func Release(e *engine.Client, countReset bool) Action {
 			warnings = append(warnings, more...)
 		}
 
-		if awaitsTest(s) { // the advice of the status may ask for a password, although the stored one is valid
+		if isReleaseInconclusive(s) { // the advice of the status may ask for a password, although the stored one is valid
 			return Resultf(Failed, "still held, and not verified").withWarnings(warnings...)
 		}
-		if len(heldSides(s)) > 0 {
-			return Resultf(Failed, "still held: %s", s.Message).WithAction(s.Action).withWarnings(warnings...).
+		if len(sidesToRelease(s)) > 0 {
+			return Resultf(Failed, "still held: %s", s.Message).WithRepairCommand(s.Action).withWarnings(warnings...).
 				throttledIf(s.Reason == account.ReasonThrottled)
 		}
-		if why, command := unproved(selected, s, countReset); why != "" {
-			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).WithAction(command).withWarnings(warnings...)
+		if why, command := unverifiedReleaseAdvice(selected, s, countReset); why != "" {
+			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).WithRepairCommand(command).withWarnings(warnings...)
 		}
 		return Resultf(Done, "released; the state is %s", s.State).withWarnings(warnings...)
 	}
 }
 
-// awaitsTest reports whether a release had no result for a held password whose failures nothing explains. Its warning has the next step.
-func awaitsTest(s estate.Status) bool {
+// isReleaseInconclusive reports whether a release had no result for a held password whose failures nothing explains. Its warning has the next step.
+func isReleaseInconclusive(s estate.Status) bool {
 	unexplained := []account.Reason{account.ReasonLoginRefused, account.ReasonWrongPassword, account.ReasonLoginUnanswered}
-	return s.Held && s.NoResult && slices.Contains(unexplained, s.Reason)
+	return s.Held && s.CheckInconclusive && slices.Contains(unexplained, s.Reason)
 }
 
 // planRelease is the dry run of Release.
 func planRelease(ctx context.Context, e *engine.Client, s estate.Status, countReset bool) Result {
 	result := Resultf(Planned, "would test each held account with one login")
-	for _, side := range heldSides(s) {
+	for _, side := range sidesToRelease(s) {
 		warnings, err := DryRun(e.Write)(ctx, s.Mount, "reconcile/"+s.Name, releaseFields(side, countReset), nil)
 		if err != nil {
 			return Failure(err)
@@ -78,19 +78,19 @@ func releaseFields(side account.Side, countReset bool) engine.Fields {
 	return engine.Fields{"action": "release", "account": side, "count_reset": countReset}
 }
 
-// unproved returns the message and action of a released password or token that Oracle has not accepted since, or "". A hold also ends if
+// unverifiedReleaseAdvice returns the message and action of a released password or token that Oracle has not accepted since, or "". A hold also ends if
 // the test gets no answer, or if a token is refused for another reason.
-func unproved(before, after estate.Status, countReset bool) (message, command string) {
+func unverifiedReleaseAdvice(before, after estate.Status, countReset bool) (message, command string) {
 	if before.Token != nil && before.Token.Reason == account.ReasonTokenRefused && after.Token != nil &&
 		after.Token.Severity != account.SeverityOK && !isLater(after.Token.LastSuccess, before.Token.LastSuccess) {
 		return after.Token.Message, after.Token.Action
 	}
 
-	for _, side := range heldSides(before) {
+	for _, side := range sidesToRelease(before) {
 		was := accountOn(side, before)
 		is := accountOn(side, after)
 		// With countReset, the number of refused logins is zero whatever Oracle answered.
-		if was.Held && !before.RotationOpen() && (is.RefusedLogins > 0 || (countReset && after.NoResult)) && !isLater(is.LastSuccess, was.LastSuccess) {
+		if was.Held && !before.RotationInProgress() && (is.RefusedLogins > 0 || (countReset && after.CheckInconclusive)) && !isLater(is.LastSuccess, was.LastSuccess) {
 			return is.Message, is.Action
 		}
 	}
@@ -99,13 +99,13 @@ func unproved(before, after estate.Status, countReset bool) (message, command st
 
 func isLater(a, b *time.Time) bool { return a != nil && (b == nil || a.After(*b)) }
 
-// heldSides returns the accounts that Release acts on. Each has a hold on its logins, a refused token or an unfinished rotation.
-func heldSides(s estate.Status) []account.Side {
+// sidesToRelease returns the accounts that Release acts on. Each has a hold on its logins, a refused token or an unfinished rotation.
+func sidesToRelease(s estate.Status) []account.Side {
 	var sides []account.Side
 	if s.Held || (s.Token != nil && s.Token.Reason == account.ReasonTokenRefused) {
 		sides = append(sides, account.SideCurrent)
 	}
-	if side, rotating := rotatingAccount(s); rotating.Held || s.RotationOpen() {
+	if side, rotating := rotatingAccount(s); rotating.Held || s.RotationInProgress() {
 		sides = append(sides, side)
 	}
 	return slices.Compact(sides)
@@ -128,15 +128,15 @@ func ReleaseDirectories(e *engine.Client, all estate.Snapshot, selected []estate
 		}
 
 		path := "directories/" + d.Name
-		wholePod := countOnPod(selected, d) == countOnPod(all.All(), d)
+		wholePod := countOnPod(selected, d) == countOnPod(all.Statuses(), d)
 		release := func(ctx context.Context, dryRun bool) Result {
 			switch {
 			case d.Type != fusionDirectory:
 				return Resultf(Skipped, "is held, and only an administrator can release it").
-					WithAction(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
+					WithRepairCommand(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
 			case !wholePod:
 				return Resultf(Skipped, "is held, and can be released only together with its whole pod").
-					WithAction(estate.Command("release", d.Mount, "--pod", d.URL))
+					WithRepairCommand(estate.AgentCommandLine("release", d.Mount, "--pod", d.URL))
 			case dryRun:
 				return Resultf(Planned, "would test its password with one login")
 			}
@@ -168,7 +168,7 @@ func releaseDirectory(ctx context.Context, e *engine.Client, d estate.Directory,
 	}
 
 	if d.State == account.DirectoryHeld {
-		return Resultf(Failed, "still held: %s", d.Message).WithAction(d.Action).withWarnings(warnings...)
+		return Resultf(Failed, "still held: %s", d.Message).WithRepairCommand(d.Action).withWarnings(warnings...)
 	}
 	return Resultf(Done, "released; the state is %s", d.State)
 }

@@ -14,9 +14,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// Replace returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and the Oracle
+// ReplaceLeakedSecrets returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and the Oracle
 // password of each account. The action warns about credentials that it cannot revoke.
-func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
+func (r Rotator) ReplaceLeakedSecrets(ctx context.Context, mounts []string) Action {
 	// A proxy password that was set after the cutoff is newer than the leak. It stays, so that a second run does not make the proxy's
 	// clients change it again.
 	proxyAlreadyReplaced := map[string]map[string]bool{} // by mount, and then by integration
@@ -25,7 +25,7 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 	}
 
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
-		settings, err := readEntry(ctx, r.Engine, s)
+		settings, err := readIntegrationSettings(ctx, r.Engine, s)
 		if err != nil {
 			return Failure(err)
 		}

@@ -37,19 +37,19 @@ func (o Outcome) Succeeded() bool { return o == Done || o == Planned || o == Unc
 
 // The exit codes of a bulk command that has started. A command that cannot start exits with output.ExitUnknown.
 const (
-	ExitAll  = 0 // every task succeeded
-	ExitSome = 1 // some tasks succeeded
-	ExitNone = 2 // no task succeeded
+	ExitAllSucceeded  = 0 // every task succeeded
+	ExitSomeSucceeded = 1 // some tasks succeeded
+	ExitNoneSucceeded = 2 // no task succeeded
 )
 
 // Result is the result of one task.
 type Result struct {
-	Mount    string   `json:"mount"`
-	Name     string   `json:"name"`
-	Outcome  Outcome  `json:"result"`
-	Message  string   `json:"message"`
-	Warnings []string `json:"warnings,omitempty"`
-	Action   string   `json:"action,omitempty"` // the repair as a shell command
+	Mount         string   `json:"mount"`
+	Name          string   `json:"name"`
+	Outcome       Outcome  `json:"result"`
+	Message       string   `json:"message"`
+	Warnings      []string `json:"warnings,omitempty"`
+	RepairCommand string   `json:"action,omitempty"` // the repair as a shell command
 
 	throttled bool // Oracle answered 429, so the runner repeats the task
 }
@@ -59,9 +59,9 @@ func Resultf(outcome Outcome, format string, args ...any) Result {
 	return Result{Outcome: outcome, Message: fmt.Sprintf(format, args...)}
 }
 
-// WithAction returns r with the command that repairs its problem, unless r has one already.
-func (r Result) WithAction(command string) Result {
-	r.Action = cmp.Or(r.Action, command)
+// WithRepairCommand returns r with the command that repairs its problem, unless r has one already.
+func (r Result) WithRepairCommand(command string) Result {
+	r.RepairCommand = cmp.Or(r.RepairCommand, command)
 	return r
 }
 
@@ -85,7 +85,7 @@ func (r Result) and(next Result) Result {
 	if next.Message != "" {
 		r.Message = strings.TrimPrefix(strings.TrimSuffix(r.Message, ".")+"; "+next.Message, "; ")
 	}
-	return r.withWarnings(next.Warnings...).WithAction(next.Action)
+	return r.withWarnings(next.Warnings...).WithRepairCommand(next.RepairCommand)
 }
 
 // Failure returns the result for an error. If Vault was unavailable, the outcome is Unfinished rather than Failed, because the
@@ -114,15 +114,15 @@ type Report struct {
 	Notes   []string `json:"notes,omitempty"` // sentences about the whole run, such as the next step
 }
 
-// ExitCode returns ExitAll, ExitSome or ExitNone.
+// ExitCode returns ExitAllSucceeded, ExitSomeSucceeded or ExitNoneSucceeded.
 func (r Report) ExitCode() int {
 	switch {
 	case !slices.ContainsFunc(r.Results, func(result Result) bool { return !result.Outcome.Succeeded() }):
-		return ExitAll
+		return ExitAllSucceeded
 	case slices.ContainsFunc(r.Results, func(result Result) bool { return result.Outcome.Succeeded() }):
-		return ExitSome
+		return ExitSomeSucceeded
 	}
-	return ExitNone
+	return ExitNoneSucceeded
 }
 
 func (r Report) counts() map[Outcome]int {
@@ -173,22 +173,22 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 				label = result.Mount + "/" + result.Name
 			}
 
-			fmt.Fprintf(table, "%s\t%s\t%s\n", output.Line(label), outcome, output.Paragraph(result.Message, "", 0))
+			fmt.Fprintf(table, "%s\t%s\t%s\n", output.PrintableLine(label), outcome, output.Paragraph(result.Message, "", 0))
 			for _, warning := range result.Warnings {
-				warnings.add(warning, withoutName(warning, result.Name), label)
+				warnings.add(warning, maskNameInPaths(warning, result.Name), label)
 			}
-			actions.add(result.Action, result.Action, label)
+			actions.add(result.RepairCommand, result.RepairCommand, label)
 		}
 	}
 
 	_ = table.Flush() // a strings.Builder cannot fail
 	text.WriteString("\n")
 	for _, warning := range warnings.all {
-		fmt.Fprintln(&text, output.Line("Warning for "+Abbreviate(warning.names)+": "+warning.text))
+		fmt.Fprintln(&text, output.PrintableLine("Warning for "+Abbreviate(warning.names)+": "+warning.text))
 	}
 
 	for _, action := range actions.all {
-		fmt.Fprintf(&text, "What to do for %s:\n  %s\n", output.Line(Abbreviate(action.names)), output.Command(action.text))
+		fmt.Fprintf(&text, "What to do for %s:\n  %s\n", output.PrintableLine(Abbreviate(action.names)), output.PrintableCommand(action.text))
 	}
 
 	if len(summary) > 0 {
@@ -199,7 +199,7 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	}
 
 	for _, note := range r.Notes {
-		fmt.Fprintln(&text, output.Line(note))
+		fmt.Fprintln(&text, output.PrintableLine(note))
 	}
 	_, err := io.WriteString(w, text.String())
 	return err
@@ -239,8 +239,8 @@ func (s *sharedTexts) add(text, pattern, name string) {
 	shared.names = append(shared.names, name)
 }
 
-// withoutName returns text with NAME at the end of each Vault path that ends in name.
-func withoutName(text, name string) string {
+// maskNameInPaths returns text with NAME at the end of each Vault path that ends in name.
+func maskNameInPaths(text, name string) string {
 	return strings.NewReplacer("/"+name+" ", "/NAME ", "/"+name+"`", "/NAME`").Replace(text)
 }
 

@@ -20,8 +20,8 @@ type RetireOptions struct {
 func Retire(e *engine.Client, o RetireOptions) Action {
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
 		var response struct {
-			Result string  `json:"result"`
-			Users  []reset `json:"users"`
+			Result string                   `json:"result"`
+			Users  []userInvalidationResult `json:"users"`
 		}
 		fields := engine.Fields{"force": o.Force, "invalidate": o.Invalidate, "dry_run": dryRun}
 		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
@@ -29,7 +29,7 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 		// Whoever asked for an invalidation has to learn that the old passwords still work.
 		notRetired := func(result Result) Result {
 			if o.Invalidate {
-				return result.warnOfOldPasswords(usersOf(s))
+				return result.warnOfOldPasswords(presentAndFormerUsernames(s))
 			}
 			return result
 		}
@@ -59,9 +59,9 @@ func Retire(e *engine.Client, o RetireOptions) Action {
 
 		// The engine repeats the messages about some users as warnings.
 		warnings = slices.DeleteFunc(warnings, func(warning string) bool {
-			return slices.ContainsFunc(response.Users, func(user reset) bool { return user.Message == warning })
+			return slices.ContainsFunc(response.Users, func(user userInvalidationResult) bool { return user.Message == warning })
 		})
-		return result.and(resetsResult(response.Users)).withWarnings(warnings...)
+		return result.and(combineInvalidationResults(response.Users)).withWarnings(warnings...)
 	}
 }
 
@@ -70,7 +70,7 @@ func RetireQuestion(selected []estate.Status, now time.Time) string {
 	var all, brief []string
 	for _, s := range selected {
 		all = append(all, s.Name)
-		if s.Access != account.AccessToken && s.Usage.Brief(now) {
+		if s.Access != account.AccessToken && s.Usage.HistoryTooShort(now) {
 			brief = append(brief, s.Name)
 		}
 	}

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// settleTime limits the wait for one rotation to finish, so that stuck rotations do not block the other tasks for their pod.
-	settleTime = 2 * time.Minute
-	// settlePoll is the interval at which the status of an unfinished rotation is read.
-	settlePoll = time.Second
+	// rotationWaitTimeout limits the wait for one rotation to finish, so that stuck rotations do not block the other tasks for their pod.
+	rotationWaitTimeout = 2 * time.Minute
+	// rotationPollInterval is the interval at which the status of an unfinished rotation is read.
+	rotationPollInterval = time.Second
 )
 
 // Rotator replaces the passwords that were set before a cutoff. A second run with the same cutoff does only the remaining work.
@@ -31,7 +31,7 @@ type Rotator struct {
 
 // Rotate is the action that rotates an integration once. For a pair of accounts, the previous password stays valid.
 func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Result {
-	settings, err := readEntry(ctx, r.Engine, s)
+	settings, err := readIntegrationSettings(ctx, r.Engine, s)
 	switch {
 	case err != nil:
 		return Failure(err)
@@ -46,13 +46,13 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 
 	result := r.ensureRotations(ctx, s, 1, dryRun)
 	if result.Outcome == Unchanged && s.Critical() {
-		return result.withWarnings(fmt.Sprintf("its state is %s, although it needs no rotation: %s", s.State, s.Message)).WithAction(s.Action)
+		return result.withWarnings(fmt.Sprintf("its state is %s, although it needs no rotation: %s", s.State, s.Message)).WithRepairCommand(s.Action)
 	}
 	return result
 }
 
 // replacePasswords rotates each account of an integration. If the engine cannot rotate them, the result gives the manual steps.
-func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings entry, dryRun bool) Result {
+func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings integrationSettings, dryRun bool) Result {
 	if s.HasClientSecret() { // the invalidation judges it
 		return Result{Outcome: Unchanged}
 	}
@@ -68,13 +68,13 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 		return Failure(err)
 	}
 
-	stored := len(newPasswords(history, r.Cutoff)) > 0 && !heldAt(s, s.Username, r.Cutoff)
+	stored := len(newPasswordEventKinds(history, r.Cutoff)) > 0 && !passwordPredatesCutoff(s, s.Username, r.Cutoff)
 	if stored && s.RefusedLogins == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
 
 	byHand := wording.ReminderFacts{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
-	return Resultf(Skipped, "has no directory. %s", byHand.Message).WithAction(byHand.Action)
+	return Resultf(Skipped, "has no directory. %s", byHand.Message).WithRepairCommand(byHand.Action)
 }
 
 // ensureRotations rotates until the integration has had the wanted number of rotations since the cutoff.
@@ -86,14 +86,14 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 
 	result := Resultf(Unchanged, "was already rotated after %s", stamp(r.Cutoff))
 	switch {
-	case s.Phase == account.PhaseUnresolved:
-		return Resultf(Skipped, "%s", s.Message).WithAction(s.Action)
-	case s.RotationOpen() && dryRun:
+	case s.RotationPhase == account.PhaseUnresolved:
+		return Resultf(Skipped, "%s", s.Message).WithRepairCommand(s.Action)
+	case s.RotationInProgress() && dryRun:
 		return Resultf(Planned, "would finish the open rotation, and rotate again if necessary")
-	case s.RotationOpen():
+	case s.RotationInProgress():
 		// Resume through reconcile/, not rotate/. The rotation may have finished in the meantime, and rotate/ would then start another.
 		side, _ := rotatingAccount(s)
-		s, result = r.advance(ctx, s, "reconcile", engine.Fields{"action": "release", "account": side})
+		s, result = r.requestAndAwaitRotation(ctx, s, "reconcile", engine.Fields{"action": "release", "account": side})
 		if result.Outcome != Done {
 			return result
 		}
@@ -115,7 +115,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 
 	for range missing {
 		// The cas (check-and-set) field prevents an extra rotation if another run or the scheduler has rotated in the meantime.
-		s, result = r.advance(ctx, s, "rotate", engine.Fields{"cas": s.CredentialVersion})
+		s, result = r.requestAndAwaitRotation(ctx, s, "rotate", engine.Fields{"cas": s.CredentialVersion})
 		if result.Outcome != Done {
 			return result
 		}
@@ -127,34 +127,36 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	return result
 }
 
-// advance starts or continues a rotation by writing to path. It waits up to settleTime for the rotation, and returns the new status.
-func (r Rotator) advance(ctx context.Context, before estate.Status, path string, fields engine.Fields) (estate.Status, Result) {
+// requestAndAwaitRotation starts or continues a rotation by writing to path. It waits up to rotationWaitTimeout for the rotation, and returns the new status.
+func (r Rotator) requestAndAwaitRotation(ctx context.Context, before estate.Status, path string, fields engine.Fields) (estate.Status, Result) {
 	s, warnings, err := writeForStatus(ctx, r.Engine, before, path, fields)
 	if err != nil {
 		return s, Failure(err)
 	}
 
-	waited := s.RotationOpen()
-	deadline := clock.Monotonic().Add(settleTime)
-	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && clock.Monotonic().Before(deadline) }
-	s, err = oneshot.AwaitRotation(ctx, r.Engine, oneshot.IntegrationRef{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
+	waited := s.RotationInProgress()
+	deadline := clock.Monotonic().Add(rotationWaitTimeout)
+	keepWaiting := func(s estate.Status) bool {
+		return !isVerificationBlocked(before, s) && clock.Monotonic().Before(deadline)
+	}
+	s, err = oneshot.AwaitRotation(ctx, r.Engine, oneshot.IntegrationRef{Mount: before.Mount, Name: before.Name}, s, rotationPollInterval, keepWaiting)
 
 	// The rotation must have ended without an error. One that this call started must also have stored the new password itself.
 	// For a resumed one, ensureRotations finds that out from the history.
-	resumed := before.RotationOpen()
+	resumed := before.RotationInProgress()
 	switch {
 	case err != nil:
 		return s, Failure(err)
-	case s.RotationOpen():
+	case s.RotationInProgress():
 		_, rotating := rotatingAccount(s)
 		return s, Resultf(Unfinished, "the rotation is still open, so run the command again later: %s", rotating.Message).
-			WithAction(rotating.Action).throttledIf(rotating.Reason == account.ReasonThrottled)
-	case s.Phase == account.PhaseUnresolved:
-		return s, Resultf(Failed, "%s", s.Message).WithAction(s.Action)
+			WithRepairCommand(rotating.Action).throttledIf(rotating.Reason == account.ReasonThrottled)
+	case s.RotationPhase == account.PhaseUnresolved:
+		return s, Resultf(Failed, "%s", s.Message).WithRepairCommand(s.Action)
 	case s.RotationError != "":
 		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
 	case s.CredentialVersion == before.CredentialVersion && s.Reason == account.ReasonStandbyTrouble:
-		return s, Resultf(Failed, "not rotated: %s", s.Message).WithAction(s.Action).withWarnings(warnings...)
+		return s, Resultf(Failed, "not rotated: %s", s.Message).WithRepairCommand(s.Action).withWarnings(warnings...)
 	case s.CredentialVersion == before.CredentialVersion && !resumed:
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
 	case !resumed && oneshot.OutcomeOf(before, s, waited) != oneshot.Rotated:
@@ -166,10 +168,10 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	return s, Resultf(Done, "rotated; the version is %d", s.CredentialVersion).withWarnings(warnings...)
 }
 
-// blocked reports whether the login that would verify a rotation's new password has to wait for long: the lockout guard prevents it, or
+// isVerificationBlocked reports whether the login that would verify a rotation's new password has to wait for long: the lockout guard prevents it, or
 // Oracle has just refused it, so that the engine waits for unlock_delay.
-func blocked(before, s estate.Status) bool {
+func isVerificationBlocked(before, s estate.Status) bool {
 	_, was := rotatingAccount(before)
 	_, rotating := rotatingAccount(s)
-	return s.Phase == account.PhaseUnverified && (rotating.Held || rotating.RefusedLogins > was.RefusedLogins)
+	return s.RotationPhase == account.PhaseUnverified && (rotating.Held || rotating.RefusedLogins > was.RefusedLogins)
 }

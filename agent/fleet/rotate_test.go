@@ -41,8 +41,8 @@ func TestPasswordStoredDuringWaitIsNoRotation(t *testing.T) {
 		`"credential_version": 2, "last_rotation_time": "2000-01-01T00:00:01Z"`: Done,
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			before := estate.Status{Mount: "erp", Name: "gl", CredentialVersion: 1, Phase: account.PhaseIdle}
-			if _, got := (Rotator{Engine: engine.New(vault)}).advance(t.Context(), before, "rotate", nil); got.Outcome != want {
+			before := estate.Status{Mount: "erp", Name: "gl", CredentialVersion: 1, RotationPhase: account.PhaseIdle}
+			if _, got := (Rotator{Engine: engine.New(vault)}).requestAndAwaitRotation(t.Context(), before, "rotate", nil); got.Outcome != want {
 				t.Errorf("status with %s: outcome = %s (%s), want %s", vault, got.Outcome, got.Message, want)
 			}
 		})

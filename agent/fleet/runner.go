@@ -17,8 +17,8 @@ type Task struct {
 	Name  string
 	Pod   string // the URL of the pod that the task sends requests to, if any
 
-	// Rotated is the time of the integration's last rotation. Earlier times start first, so that a rerun begins with the work that remains.
-	Rotated time.Time
+	// LastRotationAt is the time of the integration's last rotation. Earlier times start first, so that a rerun begins with the work that remains.
+	LastRotationAt time.Time
 
 	// Run does the work. If dryRun is set, it must neither change anything nor cause a login, and returns Planned instead of
 	// Done. It must be safe to repeat. The runner fills in the mount and name of the result.
@@ -69,7 +69,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 	var workers sync.WaitGroup
 	for _, indexes := range byPod {
 		// The oldest rotation comes first, so that a rerun begins with the work that remains.
-		slices.SortStableFunc(indexes, func(a, b int) int { return tasks[a].Rotated.Compare(tasks[b].Rotated) })
+		slices.SortStableFunc(indexes, func(a, b int) int { return tasks[a].LastRotationAt.Compare(tasks[b].LastRotationAt) })
 		queue := make(chan int, len(indexes))
 		for _, i := range indexes {
 			queue <- i

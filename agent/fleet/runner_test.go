@@ -42,7 +42,7 @@ func TestRunnerObeysConcurrencyLimits(t *testing.T) {
 
 func TestInterruptedRunReportsUnfinishedTasks(t *testing.T) {
 	t.Parallel()
-	for done, code := range []int{ExitNone, ExitSome, ExitSome, ExitAll} {
+	for done, code := range []int{ExitNoneSucceeded, ExitSomeSucceeded, ExitSomeSucceeded, ExitAllSucceeded} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(done)*time.Second+time.Millisecond)
 			defer cancel()

@@ -76,7 +76,7 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 	selected, misses := estate.Select(statuses, criteria...)
 	for _, miss := range misses {
 		if f := flags[miss.Criterion]; !f.mayMiss {
-			return nil, fmt.Errorf("%w, because %s matches none: the command status lists all integrations", ErrEmpty, f.describe(miss.Pattern))
+			return nil, fmt.Errorf("%w, because %s matches none: the command status lists all integrations", ErrEmpty, f.valuePositionText(miss.Pattern))
 		}
 	}
 
@@ -117,8 +117,8 @@ func (s Selection) flags() []selectionFlag {
 	}, func(f selectionFlag) bool { return len(f.values) == 0 })
 }
 
-// describe names the value at index i by its position, as in "--pod number 2", because the value could be a misplaced secret.
-func (f selectionFlag) describe(i int) string {
+// valuePositionText names the value at index i by its position, as in "--pod number 2", because the value could be a misplaced secret.
+func (f selectionFlag) valuePositionText(i int) string {
 	if len(f.values) == 1 {
 		return f.name
 	}

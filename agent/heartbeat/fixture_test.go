@@ -32,7 +32,7 @@ type fixture struct {
 	mu            sync.Mutex
 	config        config.Config
 	second        estate.Mount // a zero ReadAt means that it has just been read
-	notifications *estate.Notifications
+	notifications *estate.NotifierStatus
 	answer        http.HandlerFunc
 	calls         []int // the seconds since began at which the service was called
 	last          *http.Request

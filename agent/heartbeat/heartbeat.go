@@ -20,12 +20,12 @@ import (
 const (
 	// period is the time between the starts of two calls, successful or not.
 	period = time.Minute
-	// recheck is the time between two looks at the daemon while a call is due.
-	recheck = time.Second
+	// recheckInterval is the time between two looks at the daemon while a call is due.
+	recheckInterval = time.Second
 	// logAfter is how long a call is withheld before the reason is logged. It covers the first read after a start or a reload.
 	logAfter = 15 * time.Second
-	// pollTime is how long a poll may take before the mount's data counts as stale. The daemon allows a minute for each request.
-	pollTime = 2 * time.Minute
+	// pollGracePeriod is how long a poll may take before the mount's data counts as stale. The daemon allows a minute for each request.
+	pollGracePeriod = 2 * time.Minute
 )
 
 // Source is the daemon.
@@ -39,7 +39,7 @@ func Run(ctx context.Context, source Source, client *http.Client, log hclog.Logg
 	h := &heartbeat{source: source, client: client, log: log, logged: map[string]bool{}}
 	for {
 		select {
-		case <-time.After(time.Until(h.step(ctx, clock.Monotonic()))):
+		case <-time.After(time.Until(h.sendOrWithhold(ctx, clock.Monotonic()))):
 		case <-ctx.Done():
 			return
 		}
@@ -56,25 +56,25 @@ type heartbeat struct {
 	logged        map[string]bool // the faults that were logged since the last accepted call
 }
 
-// step makes the call that is due, if it may, and returns the time of the next step.
-func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
+// sendOrWithhold makes the call that is due, if it may, and returns the time of the next step.
+func (h *heartbeat) sendOrWithhold(ctx context.Context, now time.Time) time.Time {
 	// A reload may turn the heartbeat on again, which is then logged like a first start.
 	cfg := h.source.Config()
 	if cfg.HeartbeatURLFile == "" {
 		h.withheldSince = time.Time{}
 		h.accepted = false
 		clear(h.logged)
-		return now.Add(recheck)
+		return now.Add(recheckInterval)
 	}
 
 	if reason := reasonToWithhold(h.source.Snapshot(), cfg.Interval, now); reason != "" {
 		if h.withheldSince.IsZero() {
 			h.withheldSince = now
 		}
-		if now.Sub(h.withheldSince) >= logAfter && h.isNew(reason) {
+		if now.Sub(h.withheldSince) >= logAfter && h.markFaultIfNew(reason) {
 			h.log.Warn("heartbeat not sent", "reason", reason)
 		}
-		return now.Add(recheck)
+		return now.Add(recheckInterval)
 	}
 
 	h.withheldSince = time.Time{}
@@ -92,7 +92,7 @@ func (h *heartbeat) logResult(ctx context.Context, err error) {
 		}
 		return
 	}
-	if ctx.Err() != nil || !h.isNew(err.Error()) {
+	if ctx.Err() != nil || !h.markFaultIfNew(err.Error()) {
 		return
 	}
 
@@ -103,8 +103,8 @@ func (h *heartbeat) logResult(ctx context.Context, err error) {
 	}
 }
 
-// isNew records a fault, and reports whether it has yet to be logged.
-func (h *heartbeat) isNew(fault string) bool {
+// markFaultIfNew records a fault, and reports whether it has yet to be logged.
+func (h *heartbeat) markFaultIfNew(fault string) bool {
 	known := h.logged[fault]
 	h.logged[fault] = true
 	h.accepted = false
@@ -113,7 +113,7 @@ func (h *heartbeat) isNew(fault string) bool {
 
 // reasonToWithhold says why the daemon might fail to report a problem, or returns "". The text stays the same while the cause lasts.
 func reasonToWithhold(s estate.Snapshot, interval time.Duration, now time.Time) string {
-	staleAfter := interval + interval/10 + pollTime // the daemon delays its second poll by up to a tenth of the interval
+	staleAfter := interval + interval/10 + pollGracePeriod // the daemon delays its second poll by up to a tenth of the interval
 	for _, mount := range s.Mounts {
 		switch {
 		case !mount.Up:
@@ -127,12 +127,12 @@ func reasonToWithhold(s estate.Snapshot, interval time.Duration, now time.Time) 
 	if s.Notifications == nil {
 		return ""
 	}
-	if s.Notifications.StateFault != "" {
+	if s.Notifications.SentLogFault != "" {
 		return "the record of sent notifications cannot be stored: check state_dir"
 	}
 
 	for _, r := range s.Notifications.Receivers {
-		if r.Down(now) {
+		if r.FailingTooLong(now) {
 			return fmt.Sprintf("the receiver %s keeps failing: see the error in this log or on the status page", r.Name)
 		}
 	}

@@ -39,11 +39,11 @@ func TestWithheldWhileDaemonCannotReport(t *testing.T) {
 		"a mount is down": {func(f *fixture) { f.second.Up = false }, []int{0}, "the mount second cannot be read"},
 		"polls stall":     {func(f *fixture) { f.second.ReadAt = time.Now() }, []int{0, 60, 120, 180}, "the mount second was not read for more than 3m6s"},
 		"the disk is full": {
-			func(f *fixture) { f.notifications = &estate.Notifications{StateFault: "no space"} }, []int{0}, "check state_dir",
+			func(f *fixture) { f.notifications = &estate.NotifierStatus{SentLogFault: "no space"} }, []int{0}, "check state_dir",
 		},
 		"a receiver fails": {
 			func(f *fixture) {
-				f.notifications = &estate.Notifications{Receivers: []estate.Receiver{{Name: "chat"}, {Name: "mail", FailingSince: time.Now()}}}
+				f.notifications = &estate.NotifierStatus{Receivers: []estate.Receiver{{Name: "chat"}, {Name: "mail", FailingSince: time.Now()}}}
 			},
 			[]int{0, 60, 120, 180, 240},
 			"the receiver mail keeps failing",
@@ -58,7 +58,7 @@ func TestWithheldWhileDaemonCannotReport(t *testing.T) {
 				f.wantCalls(row.calls...)
 				f.wantLog(accepted, row.reason)
 
-				f.second, f.notifications = estate.Mount{Path: "second", Up: true}, &estate.Notifications{}
+				f.second, f.notifications = estate.Mount{Path: "second", Up: true}, &estate.NotifierStatus{}
 				f.wait(1)
 				f.wantCalls(append(row.calls, 901)...)
 				row.change(f)

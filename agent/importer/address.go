@@ -22,15 +22,15 @@ func AllowedHosts(ctx context.Context, e Engine, mount string) []string {
 	return config.Hosts
 }
 
-// A role says whether a column or key can hold the address of the site that a login belongs to.
-type role int
+// An addressLikelihood says whether a column or key can hold the address of the site that a login belongs to.
+type addressLikelihood int
 
 const (
-	roleNone          role = iota // a note, or the address of something else, such as a runbook
-	roleUnknown                   // the label says nothing, so the value must be an address and nothing else
-	roleLikely                    // the label mentions an address, as in DB_HOST
-	roleAddress                   // the label means the login's address, as in URL
-	roleExportAddress             // a password manager's address column, in which even a single word is a host
+	addressRuledOut        addressLikelihood = iota // a note, or the address of something else, such as a runbook
+	addressPossible                                 // the label says nothing, so the value must be an address and nothing else
+	addressLikely                                   // the label mentions an address, as in DB_HOST
+	addressCertain                                  // the label means the login's address, as in URL
+	addressCertainInExport                          // a password manager's address column, in which even a single word is a host
 )
 
 var (
@@ -48,25 +48,27 @@ var (
 	webHost = regexp.MustCompile(`^www\.|\.(com|net|org|gov|edu|io|bank|cloud|example|invalid|local|internal|eu|de|fr|nl|ch|uk|jp|au|br)$`)
 )
 
-// words returns a label as lower-case words that are separated by spaces, so that dbHost and DB_HOST both become "db host".
-func words(label string) string { return strings.ToLower(wordStart.ReplaceAllString(label, "$1 $2")) }
+// splitLabelWords returns a label as lower-case words that are separated by spaces, so that dbHost and DB_HOST both become "db host".
+func splitLabelWords(label string) string {
+	return strings.ToLower(wordStart.ReplaceAllString(label, "$1 $2"))
+}
 
-// roleOf returns the role of a column or key. The field is the one that is read from it, or "" if it is ignored.
-func roleOf(label, field string) role {
+// addressLikelihoodOf returns the role of a column or key. The field is the one that is read from it, or "" if it is ignored.
+func addressLikelihoodOf(label, field string) addressLikelihood {
 	switch {
 	case !slices.Contains([]string{"", fieldName, fieldOwner, fieldDescription}, field):
-		return roleNone
-	case addressLabel.MatchString(fold(label)):
-		return roleAddress
-	case remarkWord.MatchString(words(label)):
-		return roleNone
-	case addressWord.MatchString(words(label)):
-		return roleLikely
+		return addressRuledOut
+	case addressLabel.MatchString(foldLabel(label)):
+		return addressCertain
+	case remarkWord.MatchString(splitLabelWords(label)):
+		return addressRuledOut
+	case addressWord.MatchString(splitLabelWords(label)):
+		return addressLikely
 	case field == fieldOwner, field == fieldDescription:
-		return roleNone
+		return addressRuledOut
 	}
 
-	return roleUnknown
+	return addressPossible
 }
 
 // A site is an address in a cell.
@@ -77,7 +79,7 @@ type site struct {
 
 // parseSite parses an address with or without a scheme. It returns false for a mail address, and for text that is no address in a cell
 // of the given role.
-func parseSite(text string, r role) (site, bool) {
+func parseSite(text string, r addressLikelihood) (site, bool) {
 	isJDBC := strings.HasPrefix(text, "jdbc:")
 	_, authority, hasScheme := strings.Cut(text, "://")
 	if !hasScheme {
@@ -104,9 +106,9 @@ func parseSite(text string, r role) (site, bool) {
 		return s, false
 	case isJDBC:
 		return s, true
-	case hasScheme, r == roleExportAddress:
-		return s, fold(s.host) != ""
-	case r == roleUnknown:
+	case hasScheme, r == addressCertainInExport:
+		return s, foldLabel(s.host) != ""
+	case r == addressPossible:
 		return s, hostName.MatchString(s.host) && webHost.MatchString(s.host)
 	}
 
@@ -114,25 +116,25 @@ func parseSite(text string, r role) (site, bool) {
 	return s, hostName.MatchString(s.host) || net.ParseIP(s.host) != nil || isWordWithPort
 }
 
-// sites returns the addresses in a cell. Bitwarden and 1Password put several into one.
-func sites(text string, r role) (found []site) {
-	if r == roleNone {
+// findSites returns the addresses in a cell. Bitwarden and 1Password put several into one.
+func findSites(text string, r addressLikelihood) (found []site) {
+	if r == addressRuledOut {
 		return nil
 	}
 
 	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(`,;| "<>()`, r) || isInvisible(r) }) {
 		if s, ok := parseSite(word, r); ok {
 			found = append(found, s)
-		} else if r == roleUnknown && len(found) == 0 { // a sentence that mentions an address
+		} else if r == addressPossible && len(found) == 0 { // a sentence that mentions an address
 			return nil
 		}
 	}
 	return found
 }
 
-// is reports whether s is the pod at serverURL. An address without a port matches any port.
-func (s site) is(serverURL string) bool {
-	pod, ok := parseSite(serverURL, roleAddress)
+// matchesURL reports whether s is the pod at serverURL. An address without a port matches any port.
+func (s site) matchesURL(serverURL string) bool {
+	pod, ok := parseSite(serverURL, addressCertain)
 	return ok && s.host == pod.host && (s.port == "" || s.port == pod.port || (s.port == "443" && pod.port == ""))
 }
 
@@ -149,18 +151,18 @@ func (o Options) defaultURL() string {
 
 // isOtherSite reports whether s is neither the host of --set server_url nor recognizable as a pod.
 func (o Options) isOtherSite(s site) bool {
-	return !site{host: s.host}.is(o.defaultURL()) && !s.resemblesPod()
+	return !site{host: s.host}.matchesURL(o.defaultURL()) && !s.resemblesPod()
 }
 
 // chooseAddress returns the pod among the addresses of a server_url cell. It prefers the pod of --set, and then a host that the mount
 // allows. The ambiguous result is true if another allowed host was as good as the chosen one.
 func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
-	found := sites(c.text, max(c.role, roleAddress)) // a cell that is read as server_url holds addresses, whatever its label
+	found := findSites(c.text, max(c.addressLikelihood, addressCertain)) // a cell that is read as server_url holds addresses, whatever its label
 	pod := o.defaultURL()
 	switch {
-	case len(found) == 0, len(found) == 1 && c.role != roleExportAddress:
+	case len(found) == 0, len(found) == 1 && c.addressLikelihood != addressCertainInExport:
 		return c.text, false
-	case slices.ContainsFunc(found, func(s site) bool { return s.is(pod) }):
+	case slices.ContainsFunc(found, func(s site) bool { return s.matchesURL(pod) }):
 		return pod, false
 	}
 
@@ -180,7 +182,7 @@ func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 	}
 
 	first := found[0]
-	isOtherHost := func(s site) bool { return !s.is("https://" + first.hostPort()) }
+	isOtherHost := func(s site) bool { return !s.matchesURL("https://" + first.hostPort()) }
 	return first.text, isAllowed(first) && slices.ContainsFunc(found, isOtherHost)
 }
 
@@ -191,16 +193,16 @@ func (s site) hostPort() string { return strings.TrimSuffix(net.JoinHostPort(s.h
 func (r record) checkSite(serverURL string) (namesPod bool, err error) {
 	namesPod = hasText(r.fields[fieldURL].text)
 	var other cell
-	for _, c := range r.others {
-		found := sites(c.text, c.role)
-		if slices.ContainsFunc(found, func(s site) bool { return s.is(serverURL) }) {
+	for _, c := range r.otherAddressCells {
+		found := findSites(c.text, c.addressLikelihood)
+		if slices.ContainsFunc(found, func(s site) bool { return s.matchesURL(serverURL) }) {
 			namesPod = true
-		} else if len(found) > 0 && c.role > other.role {
+		} else if len(found) > 0 && c.addressLikelihood > other.addressLikelihood {
 			other = c
 		}
 	}
 
-	if other.role == roleNone || (namesPod && other.role < roleAddress) {
+	if other.addressLikelihood == addressRuledOut || (namesPod && other.addressLikelihood < addressCertain) {
 		return namesPod, nil
 	}
 	return namesPod, otherSiteError(other.where)
@@ -214,7 +216,7 @@ func otherSiteError(where string) error {
 // skipOtherSites protects the logins of a password manager that --set server_url does not describe. If the export has logins of other
 // sites, a login without an address may belong to any site. And a mount that allows every host would send each login to its own site.
 func (o Options) skipOtherSites(users []User) {
-	isOther := func(u User) bool { return u.otherSite || u.unknownPod }
+	isOther := func(u User) bool { return u.otherSite || u.addressUnrecognized }
 	if o.defaultURL() == "" || !slices.ContainsFunc(users, isOther) {
 		return
 	}
@@ -226,9 +228,9 @@ func (o Options) skipOtherSites(users []User) {
 			u.otherSite = true
 			u.Err = skipf("has no address, and the export has logins of other sites, so the password was not sent: " +
 				"if this is a user of the pod, fill in its address")
-		case u.unknownPod && slices.Contains(o.AllowedHosts, "*"):
+		case u.addressUnrecognized && slices.Contains(o.AllowedHosts, "*"):
 			u.otherSite = true
-			u.Err = otherSiteError(u.places[fieldURL])
+			u.Err = otherSiteError(u.locationsByField[fieldURL])
 		}
 	}
 }

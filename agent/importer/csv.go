@@ -20,22 +20,22 @@ var (
 	// jsonStart matches the beginning of a JSON object, or of a list of objects.
 	jsonStart = regexp.MustCompile(`^\s*(\[\s*)?\{\s*("[^"\n]*"\s*:|\})`)
 
-	errTooMany = fmt.Errorf("the source has more than %d entries: import it in parts", MaxUsers)
+	errTooManyEntries = fmt.Errorf("the source has more than %d entries: import it in parts", MaxUsers)
 )
 
 // A sheet is a CSV file whose header has been read.
 type sheet struct {
 	scanner
-	header  []string
-	format  format
-	columns map[string][]int // by field
-	above   [][]string       // the rows before the header
+	header          []string
+	format          format
+	columnsByField  map[string][]int // by field
+	rowsAboveHeader [][]string       // the rows before the header
 
-	fields []string         // the field that is read from each column, or ""
-	roles  []role           // of each column
-	extras map[string][]int // the columns "port" and "secrettype" of CyberArk
+	fieldsByColumn     []string            // the field that is read from each column, or ""
+	addressLikelihoods []addressLikelihood // of each column
+	cyberArkColumns    map[string][]int    // the columns "port" and "secrettype" of CyberArk
 
-	doubt doubt
+	suspectRows suspectRowRange
 }
 
 // ReadCSV reads users from a spreadsheet that was saved as text. A mistake in one row is reported in that row's Err.
@@ -60,7 +60,7 @@ func ReadCSV(r io.Reader, o Options) (Source, error) {
 		return Source{}, err
 	}
 
-	s.prepare()
+	s.classifyColumns()
 	source, err := s.readRows(o)
 	if guessed {
 		source.Notes = append(source.Notes, `the file is not Unicode and was read as Windows-1252: if that is wrong, save it as "CSV UTF-8"`)
@@ -77,28 +77,28 @@ func (o Options) findHeader(text string) sheet {
 		separators = slices.Insert(separators, 0, m[1])
 	}
 
-	continuesCell := quotedLines(text, separators)
+	continuesCell := quotedOffsetPredicate(text, separators)
 	var best sheet
 	for _, separator := range separators {
 		// Each row in turn is taken for the header, until one has the columns of a login.
-		s := sheet{scanner: scanner{text: text, separator: separator}}
-		for s.text != "" && s.row <= maxTitleRows && !s.hasLogin() {
+		s := sheet{scanner: scanner{unreadText: text, separator: separator}}
+		for s.unreadText != "" && s.row <= maxTitleRows && !s.hasLogin() {
 			if s.header != nil {
-				s.above = append(s.above, s.header)
+				s.rowsAboveHeader = append(s.rowsAboveHeader, s.header)
 			}
 
-			offset := len(text) - len(s.text)
-			line, _, _ := strings.Cut(s.text, "\n")
+			offset := len(text) - len(s.unreadText)
+			line, _, _ := strings.Cut(s.unreadText, "\n")
 			s.header, _ = s.next()
 			if continuesCell(offset) {
 				continue
 			}
 
 			s.format = findFormat(s.header)
-			s.columns = s.format.match(s.header, o)
+			s.columnsByField = s.format.matchLabels(s.header, o)
 			if s.hasBetterHeader(&best) {
 				best = s
-				best.padded = isPadded(line, separator)
+				best.spaceAfterSeparator = isPadded(line, separator)
 			}
 		}
 	}
@@ -109,10 +109,10 @@ func (s *sheet) hasBetterHeader(other *sheet) bool {
 	if s.hasLogin() != other.hasLogin() {
 		return s.hasLogin()
 	}
-	if len(other.columns) == 0 && s.hasClientSecret() { // no field matches such a header, but checkHeader has advice for it
+	if len(other.columnsByField) == 0 && s.hasClientSecret() { // no field matches such a header, but checkHeader has advice for it
 		return true
 	}
-	return len(s.columns) > len(other.columns)
+	return len(s.columnsByField) > len(other.columnsByField)
 }
 
 // isPadded reports whether a space follows each separator between the cells of a line.
@@ -121,15 +121,15 @@ func isPadded(line, separator string) bool {
 	return strings.Count(line, separator) == strings.Count(line, separator+" ")
 }
 
-// quotedLines returns a function that reports whether the line at an offset continues a quoted cell, with any of the separators. Such a
+// quotedOffsetPredicate returns a function that reports whether the line at an offset continues a quoted cell, with any of the separators. Such a
 // line is no header, even if it looks like one with another separator.
-func quotedLines(text string, separators []string) func(offset int) bool {
+func quotedOffsetPredicate(text string, separators []string) func(offset int) bool {
 	var rows [][2]int
 	for _, separator := range separators {
-		for s := (scanner{text: text, separator: separator}); s.text != "" && s.row <= maxTitleRows; {
-			start := len(text) - len(s.text)
+		for s := (scanner{unreadText: text, separator: separator}); s.unreadText != "" && s.row <= maxTitleRows; {
+			start := len(text) - len(s.unreadText)
 			s.next()
-			rows = append(rows, [2]int{start, len(text) - len(s.text)})
+			rows = append(rows, [2]int{start, len(text) - len(s.unreadText)})
 		}
 	}
 
@@ -138,7 +138,7 @@ func quotedLines(text string, separators []string) func(offset int) bool {
 	}
 }
 
-func (s *sheet) has(field string) bool { return len(s.columns[field]) > 0 }
+func (s *sheet) has(field string) bool { return len(s.columnsByField[field]) > 0 }
 func (s *sheet) hasLogin() bool        { return s.has(fieldUsername) && s.has(fieldPassword) }
 
 func (s *sheet) hasClientSecret() bool {
@@ -157,13 +157,13 @@ func (s *sheet) checkHeader(o Options) error {
 			"and if other columns hold users with passwords, add --map username=COLUMN --map password=COLUMN", s.row)
 	}
 
-	if len(s.columns) == 0 {
+	if len(s.columnsByField) == 0 {
 		return errors.New("the file has no header: add a row such as name,server_url,username,password above the users, " +
 			"or name your columns with --map username=COLUMN --map password=COLUMN")
 	}
 
 	for _, f := range o.fields() {
-		columns := s.columns[f.name]
+		columns := s.columnsByField[f.name]
 		mayRepeat := f.name == fieldURL && s.format.isPasswordManager()
 
 		switch {
@@ -188,28 +188,28 @@ func (s *sheet) checkHeader(o Options) error {
 	return nil
 }
 
-// prepare derives from the header how to read the rows.
-func (s *sheet) prepare() {
-	s.escaped = s.format.name == keePass && s.hasKeePassEscapes()
-	fields := fieldsByIndex(s.columns)
+// classifyColumns derives from the header how to read the rows.
+func (s *sheet) classifyColumns() {
+	s.usesBackslashEscapes = s.format.name == keePass && s.hasKeePassEscapes()
+	fields := fieldsByIndex(s.columnsByField)
 	for i, label := range s.header {
-		s.fields = append(s.fields, fields[i])
-		s.roles = append(s.roles, roleOf(label, fields[i]))
+		s.fieldsByColumn = append(s.fieldsByColumn, fields[i])
+		s.addressLikelihoods = append(s.addressLikelihoods, addressLikelihoodOf(label, fields[i]))
 	}
 
 	if s.format.isPasswordManager() {
-		for _, i := range indexesOf(s.header, "url "+s.format.addresses) {
+		for _, i := range indexesOf(s.header, "url "+s.format.addressLabels) {
 			if fields[i] == "" || fields[i] == fieldURL {
-				s.roles[i] = roleExportAddress
+				s.addressLikelihoods[i] = addressCertainInExport
 			}
 		}
 		for _, i := range indexesOf(s.header, "note notes comments extra") { // people keep a login's address there
-			s.roles[i] = roleUnknown
+			s.addressLikelihoods[i] = addressPossible
 		}
 	}
 
 	if s.format.name == cyberArk {
-		s.extras = map[string][]int{"port": indexesOf(s.header, "port"), "secrettype": indexesOf(s.header, "secrettype")}
+		s.cyberArkColumns = map[string][]int{"port": indexesOf(s.header, "port"), "secrettype": indexesOf(s.header, "secrettype")}
 	}
 }
 
@@ -221,38 +221,38 @@ func (s *sheet) readRows(o Options) (Source, error) {
 	}
 
 	// A login above the header is reported, so that it is not left out silently.
-	for i, cells := range s.above {
+	for i, cells := range s.rowsAboveHeader {
 		if s.resemblesRow(cells) {
 			err := skipf("looks like a login, but is above the header in row %d: move the header to the top", s.row)
-			source.Users = append(source.Users, s.refuse(o, fmt.Sprintf("row %d", i+1), cells, err))
+			source.Users = append(source.Users, s.newFailedUser(o, fmt.Sprintf("row %d", i+1), cells, err))
 		}
 	}
 
-	width := s.usualWidth()
-	for count := 0; s.text != ""; {
-		unread := s.text
+	width := s.expectedCellCount()
+	for count := 0; s.unreadText != ""; {
+		unread := s.unreadText
 		cells, brokenCell := s.next()
 		if !slices.ContainsFunc(cells, hasText) {
 			continue
 		}
 		count++
 		if count > MaxUsers {
-			return Source{}, errTooMany
+			return Source{}, errTooManyEntries
 		}
 
 		// Unbalanced quotes put the following rows in doubt too.
 		where := fmt.Sprintf("row %d", s.row)
-		err := cmp.Or(s.doubt.check(s.row), s.checkShape(cells, brokenCell, width))
+		err := cmp.Or(s.suspectRows.errorIfContains(s.row), s.checkShape(cells, brokenCell, width))
 		if brokenCell >= 0 {
-			rowText := unread[:len(unread)-len(s.text)]
-			s.noteBroken(rowText, brokenCell)
+			rowText := unread[:len(unread)-len(s.unreadText)]
+			s.markSuspectRows(rowText, brokenCell)
 		}
 
 		switch {
 		case brokenCell < 0 && s.isDecoration(cells):
-			s.skipDecoration(&source, where, cells)
+			s.reportUserlessRow(&source, where, cells)
 		case err != nil:
-			source.Users = append(source.Users, s.refuse(o, where, cells, err))
+			source.Users = append(source.Users, s.newFailedUser(o, where, cells, err))
 		default:
 			source.Users = append(source.Users, s.readUser(o, where, cells))
 		}
@@ -270,7 +270,7 @@ func (s *sheet) readRows(o Options) (Source, error) {
 
 // ignoredColumns returns the names of the columns from which no field is read, with their headings if those are plain labels.
 func (s *sheet) ignoredColumns() (names []string) {
-	for _, i := range unmatched(s.header, s.columns) {
+	for _, i := range unmatched(s.header, s.columnsByField) {
 		name := columnName(i)
 		if label := trim(s.header[i]); plainLabel.MatchString(label) {
 			name += " (" + label + ")"
@@ -280,9 +280,9 @@ func (s *sheet) ignoredColumns() (names []string) {
 	return names
 }
 
-// skipDecoration adds a note about a row without a user to source, or a skipped user if a cell of the row seems to hold a login.
-func (s *sheet) skipDecoration(source *Source, where string, cells []string) {
-	column := s.findLogin(cells)
+// reportUserlessRow adds a note about a row without a user to source, or a skipped user if a cell of the row seems to hold a login.
+func (s *sheet) reportUserlessRow(source *Source, where string, cells []string) {
+	column := s.findStrayLoginColumn(cells)
 	if column < 0 {
 		source.Notes = append(source.Notes, where+" has no user and was skipped")
 		return
@@ -292,11 +292,11 @@ func (s *sheet) skipDecoration(source *Source, where string, cells []string) {
 	source.Users = append(source.Users, User{Where: where, Err: err})
 }
 
-// usualWidth returns the expected number of cells in a row, which is normally the header's width. If trailing separators make every row
-// wider than the header, usualWidth returns the width of the shortest row.
-func (s *sheet) usualWidth() int {
+// expectedCellCount returns the expected number of cells in a row, which is normally the header's width. If trailing separators make every row
+// wider than the header, expectedCellCount returns the width of the shortest row.
+func (s *sheet) expectedCellCount() int {
 	width := maxColumns
-	for ahead := s.scanner; ahead.text != "" && width > len(s.header); {
+	for ahead := s.scanner; ahead.unreadText != "" && width > len(s.header); {
 		if cells, _ := ahead.next(); len(cells) >= len(s.header) && slices.ContainsFunc(cells, hasText) {
 			width = min(width, len(cells))
 		}
@@ -305,7 +305,9 @@ func (s *sheet) usualWidth() int {
 }
 
 // value returns the text of a field in a row. If an export has several columns for the field, each becomes a line.
-func (s *sheet) value(cells []string, field string) string { return s.join(cells, s.columns[field]) }
+func (s *sheet) value(cells []string, field string) string {
+	return s.join(cells, s.columnsByField[field])
+}
 
 func (s *sheet) join(cells []string, columns []int) string {
 	var lines []string
@@ -319,12 +321,12 @@ func (s *sheet) join(cells []string, columns []int) string {
 
 // isDecoration reports whether a row is a repeated header, a subtitle, a total or a comment.
 func (s *sheet) isDecoration(cells []string) bool {
-	if slices.EqualFunc(cells, s.header, func(a, b string) bool { return fold(a) == fold(b) }) {
+	if slices.EqualFunc(cells, s.header, func(a, b string) bool { return foldLabel(a) == foldLabel(b) }) {
 		return true
 	}
 
 	if !slices.ContainsFunc(cells[1:], hasText) {
-		if strings.HasPrefix(cells[0], "#") || fold(cells[0]) == "" {
+		if strings.HasPrefix(cells[0], "#") || foldLabel(cells[0]) == "" {
 			return true
 		}
 		if strings.ContainsAny(cells[0], ",;|\t") { // probably a data row that uses a different separator
@@ -333,7 +335,7 @@ func (s *sheet) isDecoration(cells []string) bool {
 	}
 
 	isBlank := func(field string) bool {
-		return !hasText(s.value(cells, field)) || fold(s.value(cells, field)) == "total"
+		return !hasText(s.value(cells, field)) || foldLabel(s.value(cells, field)) == "total"
 	}
 	return isBlank(fieldUsername) && isBlank(fieldURL) && !hasText(s.value(cells, fieldPassword))
 }

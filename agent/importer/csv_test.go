@@ -103,7 +103,7 @@ func TestBadRowFailsAloneWithPosition(t *testing.T) {
 func TestDuplicates(t *testing.T) {
 	const text = "user,password,url\nA,1,\na,2,A.example.com:443/fscmUI\nB,1,\nB,1,b.example.com\n"
 	o := options()
-	o.Name = "{pod}-{name}"
+	o.NameTemplate = "{pod}-{name}"
 	equal(t, values(read(t, text, o), "name"), "error row 2 column A", "error row 3 column A", "a-b", "b-b")
 }
 
@@ -169,7 +169,7 @@ func TestDates(t *testing.T) {
 
 func TestPasswordInUserColumnIsRedacted(t *testing.T) {
 	u := read(t, "user,password\n"+canary+",Other-12345\n", options()).Users[0]
-	if text := u.label() + u.redact("integrations/"+u.name()+" has no user "+canary); u.Err != nil || showsCanary(text) {
+	if text := u.printableName() + u.redact("integrations/"+u.integrationName()+" has no user "+canary); u.Err != nil || showsCanary(text) {
 		t.Error(text, u.Err)
 	}
 }

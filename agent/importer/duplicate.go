@@ -8,20 +8,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// A mention is a user name with its password, as a row gives them. The row may have any number of mistakes.
-type mention struct {
-	field     string         // the field of the user name
-	username  secret.Value   // in the form used for comparison
-	pod       secret.Value   // the host and port, or "" if the row does not show them
-	passwords []secret.Value // one password, or every cell if the row's cells may be shifted
+// A sourceLogin is a user name with its password, as a row gives them. The row may have any number of mistakes.
+type sourceLogin struct {
+	usernameField string         // the field of the user name
+	username      secret.Value   // in the form used for comparison
+	pod           secret.Value   // the host and port, or "" if the row does not show them
+	passwords     []secret.Value // one password, or every cell if the row's cells may be shifted
 }
 
-func newMention(field, username, pod string, passwords ...secret.Value) mention {
-	return mention{field, secret.New(string(account.IDOf(normalize(username), ""))), secret.New(pod), passwords}
+func newSourceLogin(field, username, pod string, passwords ...secret.Value) sourceLogin {
+	return sourceLogin{field, secret.New(string(account.IDOf(normalizeUsername(username), ""))), secret.New(pod), passwords}
 }
 
 // contradicts reports whether m gives the account of other, which has one password, a different password.
-func (m mention) contradicts(other mention) bool {
+func (m sourceLogin) contradicts(other sourceLogin) bool {
 	password := other.passwords[0].Reveal()
 	samePod := m.pod.Reveal() == "" || m.pod.Reveal() == other.pod.Reveal()
 	return samePod && !slices.ContainsFunc(m.passwords, func(p secret.Value) bool { return p.Reveal() == password })
@@ -52,7 +52,7 @@ func markDuplicates(users []User) {
 // markContradictions sets Err on each user for whose account another row gives a different password. That row counts even if it has failed.
 func markContradictions(users []User) {
 	type mentionAt struct {
-		mention
+		sourceLogin
 		where string
 	}
 
@@ -62,7 +62,7 @@ func markContradictions(users []User) {
 		if u.otherSite {
 			continue
 		}
-		for _, m := range u.mentions {
+		for _, m := range u.sourceLogins {
 			byUsername[m.username.Reveal()] = append(byUsername[m.username.Reveal()], mentionAt{m, u.Where})
 		}
 	}
@@ -70,14 +70,14 @@ func markContradictions(users []User) {
 	// A user keeps its first error, and so a skipped login gets none here.
 	for i := range users {
 		u := &users[i]
-		for _, m := range u.mentions {
+		for _, m := range u.sourceLogins {
 			if u.Err != nil {
 				break
 			}
 
 			others := byUsername[m.username.Reveal()]
 			if at := slices.IndexFunc(others, func(other mentionAt) bool { return other.contradicts(m) }); at >= 0 {
-				u.Err = u.errorf(m.field, "has a duplicate with another password in %s: keep the right one", others[at].where)
+				u.Err = u.errorf(m.usernameField, "has a duplicate with another password in %s: keep the right one", others[at].where)
 			}
 		}
 	}

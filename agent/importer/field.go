@@ -53,8 +53,8 @@ func (o Options) fields() []field {
 		{fieldUsername, "user login oracleuser oraclefinancialsusername", parseUsername},
 		{fieldPassword, "pass passwd pwd pw oraclefinancialspassword", checkPassword},
 		{fieldDate, "passwordset passwordsetdate passwordchanged passwordlastchanged", o.parseDate},
-		{fieldOwner, "", parseLine},
-		{fieldDescription, "", parseLine},
+		{fieldOwner, "", collapseToLine},
+		{fieldDescription, "", collapseToLine},
 		{"modules", "module", parseModules},
 		{"policy", "", parseName},
 		{"directory", "", parseName},
@@ -63,15 +63,15 @@ func (o Options) fields() []field {
 		{fieldStandbyPassword, "", checkPassword},
 		{"timeout", "oraclefinancialstimeout", parseTimeout},
 		{"retry_attempts", "oraclefinancialsretryattempts", func(text string) (string, error) { return parseNumber(text, 0, 10) }},
-		{"proxy_url", "", parseLine},
+		{"proxy_url", "", collapseToLine},
 		{"ca_cert", "", parseCACert},
 	}
 }
 
 func isSecret(field string) bool { return field == fieldPassword || field == fieldStandbyPassword }
 
-// fold returns the letters and digits of a label in lower case, so that "Server URL" equals "server_url".
-func fold(label string) string {
+// foldLabel returns the letters and digits of a label in lower case, so that "Server URL" equals "server_url".
+func foldLabel(label string) string {
 	return strings.Map(func(r rune) rune {
 		if isLetterOrDigit(r) {
 			return unicode.ToLower(r)
@@ -80,12 +80,12 @@ func fold(label string) string {
 	}, norm.NFKC.String(label))
 }
 
-// match returns, for each field, the indexes of the labels (column headings or KV keys) that name the field. It looks for the label given
+// matchLabels returns, for each field, the indexes of the labels (column headings or KV keys) that name the field. It looks for the label given
 // in Options.Map, or else the field's name, or else its aliases. Several indexes mean that the labels are ambiguous.
-func (o Options) match(labels []string) map[string][]int {
+func (o Options) matchLabels(labels []string) map[string][]int {
 	indexes := map[string][]int{}
 	for i, label := range labels {
-		label = fold(label)
+		label = foldLabel(label)
 		if label != "" {
 			indexes[label] = append(indexes[label], i)
 		}
@@ -93,20 +93,20 @@ func (o Options) match(labels []string) map[string][]int {
 
 	found := map[string][]int{}
 	for name, label := range o.Map {
-		found[name] = indexes[fold(label)]
+		found[name] = indexes[foldLabel(label)]
 	}
 
 	// A mapped label is not available to the fields without a mapping. It is removed in a loop of its own, because several fields may be
 	// mapped to the same label.
 	for _, label := range o.Map {
-		delete(indexes, fold(label))
+		delete(indexes, foldLabel(label))
 	}
 
 	for _, f := range o.fields() {
 		if _, mapped := o.Map[f.name]; mapped {
 			continue
 		}
-		found[f.name] = indexes[fold(f.name)]
+		found[f.name] = indexes[foldLabel(f.name)]
 		if len(found[f.name]) == 0 {
 			for alias := range strings.FieldsSeq(f.aliases) {
 				found[f.name] = append(found[f.name], indexes[alias]...)
@@ -146,7 +146,7 @@ func (o Options) validate() error {
 	}
 
 	// The template is tried with parts that are valid themselves.
-	if part := secret.New("a"); !engine.ValidName(nameParts{part, part, part}.expand(o.Name)) {
+	if part := secret.New("a"); !engine.ValidName(nameParts{part, part, part}.expand(o.NameTemplate)) {
 		return errors.New(`--name must consist of {name}, {username}, {pod}, letters, digits, "_", "-" and "."`)
 	}
 	return nil

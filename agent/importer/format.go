@@ -10,11 +10,11 @@ import (
 // A format is the CSV layout of a password manager, or plainSheet. Its lists hold labels that are normalized by fold and separated by
 // spaces. They omit labels that the fields accept in any file.
 type format struct {
-	name      string
-	headers   []string // the format applies if the header has all labels of one of these lists
-	addresses string
-	usernames string
-	passwords string
+	name              string
+	identifyingLabels []string // the format applies if the header has all labels of one of these lists
+	addressLabels     string
+	usernameLabels    string
+	passwordLabels    string
 }
 
 // The formats that the package treats specially.
@@ -29,23 +29,23 @@ const (
 func findFormat(header []string) format {
 	labels := map[string]bool{}
 	for _, label := range header {
-		labels[fold(label)] = true
+		labels[foldLabel(label)] = true
 	}
 
 	hasAll := func(list string) bool {
 		return !slices.ContainsFunc(strings.Fields(list), func(label string) bool { return !labels[label] })
 	}
 	for _, f := range exportFormats() {
-		if slices.ContainsFunc(f.headers, hasAll) {
+		if slices.ContainsFunc(f.identifyingLabels, hasAll) {
 			return f
 		}
 	}
 
 	return format{
-		name:      plainSheet,
-		addresses: "website loginurl address",
-		usernames: "loginname loginusername",
-		passwords: "loginpassword",
+		name:           plainSheet,
+		addressLabels:  "website loginurl address",
+		usernameLabels: "loginname loginusername",
+		passwordLabels: "loginpassword",
 	}
 }
 
@@ -53,43 +53,43 @@ func findFormat(header []string) format {
 // "loginname website" stands for the two columns "Login Name" and "Web Site".
 func exportFormats() []format {
 	return []format{
-		{name: keePass, headers: []string{"loginname website"}, addresses: "website", usernames: "loginname"},
+		{name: keePass, identifyingLabels: []string{"loginname website"}, addressLabels: "website", usernameLabels: "loginname"},
 		{
-			name:      "Bitwarden",
-			headers:   []string{"loginuri"},
-			addresses: "loginuri",
-			usernames: "loginusername",
-			passwords: "loginpassword",
+			name:              "Bitwarden",
+			identifyingLabels: []string{"loginuri"},
+			addressLabels:     "loginuri",
+			usernameLabels:    "loginusername",
+			passwordLabels:    "loginpassword",
 		},
-		{name: lastPass, headers: []string{"url extra grouping"}},
+		{name: lastPass, identifyingLabels: []string{"url extra grouping"}},
 		{
-			name:      cyberArk,
-			headers:   []string{"address safe", "address safename", "address platformid", "address policyid", "targetsystemaddress"},
-			addresses: "address targetsystemaddress",
-			usernames: "targetsystemusername",
-			passwords: "secret",
+			name:              cyberArk,
+			identifyingLabels: []string{"address safe", "address safename", "address platformid", "address policyid", "targetsystemaddress"},
+			addressLabels:     "address targetsystemaddress",
+			usernameLabels:    "targetsystemusername",
+			passwordLabels:    "secret",
 		},
 		{
-			name:      "KeePassXC or 1Password",
-			headers:   []string{"title url", "title urls", "title website", "title loginurl"},
-			addresses: "urls website loginurl",
-			usernames: "loginusername",
-			passwords: "loginpassword",
+			name:              "KeePassXC or 1Password",
+			identifyingLabels: []string{"title url", "title urls", "title website", "title loginurl"},
+			addressLabels:     "urls website loginurl",
+			usernameLabels:    "loginusername",
+			passwordLabels:    "loginpassword",
 		},
-		{name: "Chrome", headers: []string{"name url username password note"}},
+		{name: "Chrome", identifyingLabels: []string{"name url username password note"}},
 	}
 }
 
 func (f format) isPasswordManager() bool { return f.name != plainSheet }
 
-// match is like Options.match, but also knows the labels of the format. In an export, several columns may hold the server_url.
-func (f format) match(header []string, o Options) map[string][]int {
-	columns := o.match(header)
+// matchLabels is like Options.matchLabels, but also knows the labels of the format. In an export, several columns may hold the server_url.
+func (f format) matchLabels(header []string, o Options) map[string][]int {
+	columns := o.matchLabels(header)
 	used := slices.Concat(slices.Collect(maps.Values(columns))...)
 
-	ownLabels := map[string]string{fieldURL: f.addresses, fieldUsername: f.usernames, fieldPassword: f.passwords}
+	ownLabels := map[string]string{fieldURL: f.addressLabels, fieldUsername: f.usernameLabels, fieldPassword: f.passwordLabels}
 	for field, labels := range ownLabels {
-		if !f.usesOwnLabels(field, header, columns[field], o) {
+		if !f.labelsApplyTo(field, header, columns[field], o) {
 			continue
 		}
 		for _, i := range indexesOf(header, labels) {
@@ -101,14 +101,14 @@ func (f format) match(header []string, o Options) map[string][]int {
 	return columns
 }
 
-// usesOwnLabels reports whether the format's labels count for a field, for which Options.match has found the given columns.
-func (f format) usesOwnLabels(field string, header []string, found []int, o Options) bool {
+// labelsApplyTo reports whether the format's labels count for a field, for which Options.matchLabels has found the given columns.
+func (f format) labelsApplyTo(field string, header []string, found []int, o Options) bool {
 	_, mapped := o.Map[field]
 	switch {
 	case mapped:
 		return false
 	case field == fieldURL && f.isPasswordManager(): // every address column counts, unless one is named server_url
-		return len(found) == 0 || fold(header[found[0]]) != fold(fieldURL)
+		return len(found) == 0 || foldLabel(header[found[0]]) != foldLabel(fieldURL)
 	case field == fieldURL: // in a plain sheet, "Address" may mean something else
 		return len(found) == 0 && o.Set[fieldURL] == ""
 	}
@@ -119,7 +119,7 @@ func (f format) usesOwnLabels(field string, header []string, found []int, o Opti
 func indexesOf(header []string, labels string) (indexes []int) {
 	wanted := strings.Fields(labels)
 	for i, label := range header {
-		if len(wanted) > 0 && slices.Contains(wanted, fold(label)) {
+		if len(wanted) > 0 && slices.Contains(wanted, foldLabel(label)) {
 			indexes = append(indexes, i)
 		}
 	}
@@ -151,10 +151,10 @@ var (
 // hasKeePassEscapes reports whether the remaining text uses the escapes of KeePass. Other programs write standard CSV under the same
 // header.
 func (s scanner) hasKeePassEscapes() bool {
-	if strings.Contains(keePassEscape.ReplaceAllString(s.text, ""), `\`) {
+	if strings.Contains(keePassEscape.ReplaceAllString(s.unreadText, ""), `\`) {
 		return false
 	}
 	escaped := s
-	escaped.escaped = true
-	return escaped.countBroken() <= s.countBroken()
+	escaped.usesBackslashEscapes = true
+	return escaped.countBadQuoteRows() <= s.countBadQuoteRows()
 }

@@ -13,12 +13,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// ignoredFields returns a result that warns of the values in which a stored user differs from the source. An import does not store them,
+// warnOfUnstoredValues returns a result that warns of the values in which a stored user differs from the source. An import does not store them,
 // because the source may be older than a change in Vault.
-func (t *target) ignoredFields(ctx context.Context, u User, s estate.Status) fleet.Result {
+func (t *target) warnOfUnstoredValues(ctx context.Context, u User, s estate.Status) fleet.Result {
 	result := fleet.Result{Outcome: fleet.Unchanged}
-	if u.hasOtherDate(s) {
-		command := estate.Command("set", t.mount, s.Name, fieldDate+"="+u.get(fieldDate))
+	if u.hasOtherPasswordDate(s) {
+		command := estate.AgentCommandLine("set", t.mount, s.Name, fieldDate+"="+u.get(fieldDate))
 		result.Warnings = append(result.Warnings, fmt.Sprintf("%s was not stored, so the password's age still counts from %s: "+
 			"if the source has the date of the stored password, run `%s`", fieldDate, clock.Stamp(*s.PasswordSet), command))
 	}
@@ -42,16 +42,16 @@ func (t *target) ignoredFields(ctx context.Context, u User, s estate.Status) fle
 	// The values are not shown, because a password may be in the wrong column.
 	if differing := fleet.ChangedFields(stored, settings); len(differing) > 0 {
 		result.Warnings = append(result.Warnings, fmt.Sprintf("the source has other values for %s, which were not stored: to change one, run `%s FIELD=VALUE`",
-			strings.Join(differing, ", "), estate.Command("set", t.mount, s.Name)))
+			strings.Join(differing, ", "), estate.AgentCommandLine("set", t.mount, s.Name)))
 	}
 	return result
 }
 
-// hasOtherDate reports whether the source dates the stored password differently, and neither the engine nor a directory knows better.
+// hasOtherPasswordDate reports whether the source dates the stored password differently, and neither the engine nor a directory knows better.
 // For a refused password, the date belongs to the one that the source offers in its place.
-func (u User) hasOtherDate(s estate.Status) bool {
+func (u User) hasOtherPasswordDate(s estate.Status) bool {
 	isCurrent := u.passwordField(account.IDOf(s.Username, s.ServerURL)) == fieldPassword
-	known := s.SetSource == account.DateFromEngine || s.SetSource == account.DateFromDirectory
+	known := s.PasswordSetSource == account.DateFromEngine || s.PasswordSetSource == account.DateFromDirectory
 	if !isCurrent || known || s.PasswordRefused || s.PasswordSet == nil || u.get(fieldDate) == "" {
 		return false
 	}

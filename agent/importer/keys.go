@@ -66,9 +66,9 @@ func addressCells(key, field string, values []leaf) (cells []cell) {
 		for ; len(values) > 0 && values[0].path == first.path; values = values[1:] {
 			lines = append(lines, values[0].text)
 		}
-		c := cell{strings.Join(lines, "\n"), "key " + first.path, roleOf(first.label, field)}
+		c := cell{strings.Join(lines, "\n"), "key " + first.path, addressLikelihoodOf(first.label, field)}
 		if first.path != key {
-			c.role = min(c.role, roleLikely)
+			c.addressLikelihood = min(c.addressLikelihood, addressLikely)
 		}
 		cells = append(cells, c)
 	}
@@ -77,48 +77,48 @@ func addressCells(key, field string, values []leaf) (cells []cell) {
 }
 
 var (
-	plainKey    = regexp.MustCompile(`^[\pL _.-]{1,40}\d?$`)
-	usernameKey = regexp.MustCompile(`(user|username|userid|benutzer|benutzername)\b|\b(login|account|usr|uid|email|principal)\b`)
-	passwordKey = regexp.MustCompile(`(password|passwd|passwort|kennwort|pwd|pass)s?\b|\b(pw|psw)\b`)
-	secretKey   = regexp.MustCompile(`\b(secret|credential|cred|passphrase|passcode)s?\b`)
-	otherKey    = regexp.MustCompile(`(key|token|name)s?\b|\b(id|arn|ocid|version|image)\b`)
+	plainKey       = regexp.MustCompile(`^[\pL _.-]{1,40}\d?$`)
+	usernameKey    = regexp.MustCompile(`(user|username|userid|benutzer|benutzername)\b|\b(login|account|usr|uid|email|principal)\b`)
+	passwordKey    = regexp.MustCompile(`(password|passwd|passwort|kennwort|pwd|pass)s?\b|\b(pw|psw)\b`)
+	secretKey      = regexp.MustCompile(`\b(secret|credential|cred|passphrase|passcode)s?\b`)
+	nonPasswordKey = regexp.MustCompile(`(key|token|name)s?\b|\b(id|arn|ocid|version|image)\b`)
 	// notPassword matches keys that only resemble a password's, such as password_policy.
 	notPassword = regexp.MustCompile(`\b(bypass|compass|policy|length|age|date|time|days|changed|set|` +
 		`expiry|expires|expiration|hint|url|file|path)\b`)
 )
 
 func isPasswordLabel(label string) bool {
-	return passwordKey.MatchString(words(label)) && !notPassword.MatchString(words(label))
+	return passwordKey.MatchString(splitLabelWords(label)) && !notPassword.MatchString(splitLabelWords(label))
 }
 
 // loginKeys are the paths of the keys that seem to hold a login.
-type loginKeys struct{ usernames, passwords, secrets, addresses, texts []string }
+type loginKeys struct{ usernames, passwords, possiblePasswords, addresses, embeddedLogins []string }
 
 func findLoginKeys(values []leaf) (k loginKeys) {
 	for _, v := range values {
-		switch label := words(v.label); {
-		case mentionsLogin(v.text), holdsPair(v):
-			k.texts = append(k.texts, v.path)
+		switch label := splitLabelWords(v.label); {
+		case mentionsLogin(v.text), holdsUserAndPassword(v):
+			k.embeddedLogins = append(k.embeddedLogins, v.path)
 		case isPasswordLabel(v.label):
 			k.passwords = append(k.passwords, v.path)
-		case roleOf(v.label, "") >= roleLikely && len(sites(v.text, roleLikely)) > 0:
+		case addressLikelihoodOf(v.label, "") >= addressLikely && len(findSites(v.text, addressLikely)) > 0:
 			k.addresses = append(k.addresses, v.path)
 		case secretKey.MatchString(label):
-			k.secrets = append(k.secrets, v.path)
+			k.possiblePasswords = append(k.possiblePasswords, v.path)
 		case usernameKey.MatchString(label):
 			k.usernames = append(k.usernames, v.path)
 		case input.ResemblesPassword(v.text) && !strings.Contains(v.text, " "):
-			k.secrets = append(k.secrets, v.path)
+			k.possiblePasswords = append(k.possiblePasswords, v.path)
 		}
 	}
 
 	return k
 }
 
-// holdsPair reports whether a value is "user:password", or a password whose key is the user name, such as INT_GL.
-func holdsPair(v leaf) bool {
-	label := words(v.label)
-	if strings.Contains(v.text, " ") || passwordKey.MatchString(label) || otherKey.MatchString(label) {
+// holdsUserAndPassword reports whether a value is "user:password", or a password whose key is the user name, such as INT_GL.
+func holdsUserAndPassword(v leaf) bool {
+	label := splitLabelWords(v.label)
+	if strings.Contains(v.text, " ") || passwordKey.MatchString(label) || nonPasswordKey.MatchString(label) {
 		return false
 	}
 	if username, password, ok := strings.Cut(v.text, ":"); ok {
@@ -128,35 +128,35 @@ func holdsPair(v leaf) bool {
 	return isUsername && input.ResemblesPassword(v.text) && !usernameKey.MatchString(label) && !secretKey.MatchString(label)
 }
 
-// found reports whether the keys amount to a login. With a signer, a user name is enough.
-func (k loginKeys) found(hasSigner bool) bool {
-	return len(k.passwords)+len(k.texts) > 0 || (len(k.usernames) > 0 && (hasSigner || len(k.secrets) > 0))
+// containLogin reports whether the keys amount to a login. With a signer, a user name is enough.
+func (k loginKeys) containLogin(hasSigner bool) bool {
+	return len(k.passwords)+len(k.embeddedLogins) > 0 || (len(k.usernames) > 0 && (hasSigner || len(k.possiblePasswords) > 0))
 }
 
-// describe names the keys, and says how to import them from the secret with the given data.
-func (k loginKeys) describe(data map[string]any) string {
+// importAdvice names the keys, and says how to import them from the secret with the given data.
+func (k loginKeys) importAdvice(data map[string]any) string {
 	if len(k.passwords) == 0 {
-		k.passwords = k.secrets
+		k.passwords = k.possiblePasswords
 	}
 
-	paths := slices.Compact(slices.Concat(k.usernames, k.passwords, k.texts))
+	paths := slices.Compact(slices.Concat(k.usernames, k.passwords, k.embeddedLogins))
 	problem := "seems to hold a login in " + strings.Join(paths[:min(len(paths), 10)], ", ")
-	if len(k.texts) > 0 || slices.ContainsFunc(paths, func(path string) bool { return data[path] == nil }) {
+	if len(k.embeddedLogins) > 0 || slices.ContainsFunc(paths, func(path string) bool { return data[path] == nil }) {
 		return problem + ": to import it, store username and password as keys of their own"
 	}
 
-	advice := "--map username=" + soleKey(k.usernames)
+	advice := "--map username=" + keyArgOrPlaceholder(k.usernames)
 	if len(k.passwords) > 0 {
-		advice += " --map password=" + soleKey(k.passwords)
+		advice += " --map password=" + keyArgOrPlaceholder(k.passwords)
 	}
 	if len(k.addresses) > 0 && data[k.addresses[0]] != nil {
-		advice += " --map server_url=" + soleKey(k.addresses)
+		advice += " --map server_url=" + keyArgOrPlaceholder(k.addresses)
 	}
 	return problem + ": to import it, run the import on this path with " + advice
 }
 
-// soleKey returns the only key as an argument for a shell, or KEY if there is a choice.
-func soleKey(keys []string) string {
+// keyArgOrPlaceholder returns the only key as an argument for a shell, or KEY if there is a choice.
+func keyArgOrPlaceholder(keys []string) string {
 	switch {
 	case len(keys) != 1 || !plainKey.MatchString(keys[0]):
 		return "KEY"

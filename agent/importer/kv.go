@@ -28,13 +28,13 @@ var errOddPath = errors.New(`the path has an empty part, "." or "..", and cannot
 
 // A kvReader collects the users of one KV mount. Its methods take paths relative to the mount.
 type kvReader struct {
-	vault     Vault
-	options   Options
-	mount     string
-	versioned bool
-	source    Source
-	entries   int // folders and secrets listed so far
-	ignored   map[string]bool
+	vault       Vault
+	options     Options
+	mount       string
+	versioned   bool
+	source      Source
+	listedCount int // folders and secrets listed so far
+	ignoredKeys map[string]bool
 }
 
 // ReadKV reads one secret, or all secrets below a folder, from a KV engine of version 1 or 2. The root path has the form that the
@@ -44,8 +44,8 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 		return Source{}, err
 	}
 
-	r := kvReader{vault: vault, options: o, ignored: map[string]bool{}}
-	folder, err := r.findMount(ctx, strings.Trim(root, "/"))
+	r := kvReader{vault: vault, options: o, ignoredKeys: map[string]bool{}}
+	folder, err := r.findMountAndSubpath(ctx, strings.Trim(root, "/"))
 	if err != nil {
 		return Source{}, err
 	}
@@ -59,18 +59,18 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 	// r.source.Users holds so far. Importing a single secret needs no permission to list.
 	foundNothing := len(secrets)+len(r.source.Users) == 0
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
-		if r.entries == 0 {
+		if r.listedCount == 0 {
 			r.source.Users = nil
 		}
-		r.add(folder, path.Base(folder), data)
+		r.addSecret(folder, path.Base(folder), data)
 	} else if err != nil && foundNothing && folder != "" {
 		return Source{}, kvError("read the path of --kv", err)
 	}
 
 	for i, secret := range secrets {
 		if data, err := r.read(ctx, secret); err == nil {
-			r.add(secret, strings.TrimPrefix(secret, folder), data)
-		} else if err := r.fail(secret, "read the secret", err); err != nil {
+			r.addSecret(secret, strings.TrimPrefix(secret, folder), data)
+		} else if err := r.recordOrReturnError(secret, "read the secret", err); err != nil {
 			return Source{}, err
 		}
 		progress(i+1, len(secrets), secret)
@@ -81,16 +81,16 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 			"and name other keys with --map username=KEY --map password=KEY")
 	}
 
-	if len(r.ignored) > 0 {
-		r.source.noteIgnored(slices.Sorted(maps.Keys(r.ignored)))
+	if len(r.ignoredKeys) > 0 {
+		r.source.noteIgnored(slices.Sorted(maps.Keys(r.ignoredKeys)))
 	}
 	markDuplicates(r.source.Users)
 	return r.source, nil
 }
 
-// findMount finds the KV mount that contains root, and returns root relative to that mount. It uses the same endpoint as Vault's
+// findMountAndSubpath finds the KV mount that contains root, and returns root relative to that mount. It uses the same endpoint as Vault's
 // CLI, which needs no extra permission.
-func (r *kvReader) findMount(ctx context.Context, root string) (string, error) {
+func (r *kvReader) findMountAndSubpath(ctx context.Context, root string) (string, error) {
 	found, err := r.vault.ReadSecret(ctx, "sys/internal/ui/mounts/"+root)
 	if err != nil {
 		return "", kvError("find the mount of --kv", err)
@@ -120,16 +120,16 @@ func (r *kvReader) apiPath(prefix, name string) string {
 func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 	listed, err := r.vault.ListSecrets(ctx, r.apiPath("metadata", folder))
 	if err != nil {
-		return nil, r.fail(folder, "list the folder", err)
+		return nil, r.recordOrReturnError(folder, "list the folder", err)
 	}
 	if listed == nil {
 		return nil, nil
 	}
 
 	keys, _ := listed.Data["keys"].([]any)
-	r.entries += len(keys)
-	if r.entries > MaxUsers {
-		return nil, errTooMany
+	r.listedCount += len(keys)
+	if r.listedCount > MaxUsers {
+		return nil, errTooManyEntries
 	}
 
 	var secrets []string
@@ -166,8 +166,8 @@ func (r *kvReader) read(ctx context.Context, name string) (map[string]any, error
 	return data, nil
 }
 
-// fail records a request that Vault refused as a User with Err set, and returns nil so the import continues. It returns other errors.
-func (r *kvReader) fail(name, action string, err error) error {
+// recordOrReturnError records a request that Vault refused as a User with Err set, and returns nil so the import continues. It returns other errors.
+func (r *kvReader) recordOrReturnError(name, action string, err error) error {
 	if vaultauth.Unavailable(err) != nil || !errors.As(err, new(*api.ResponseError)) {
 		return kvError(action, err)
 	}
@@ -195,8 +195,8 @@ func kvError(action string, err error) error {
 	return fmt.Errorf("%s: Vault returned %d: check Vault's log", action, response.StatusCode)
 }
 
-// add adds the user in a secret to r.source, or a note on why the secret has none. The data of a deleted secret is nil.
-func (r *kvReader) add(name, defaultName string, data map[string]any) {
+// addSecret adds the user in a secret to r.source, or a note on why the secret has none. The data of a deleted secret is nil.
+func (r *kvReader) addSecret(name, defaultName string, data map[string]any) {
 	where := r.mount + name
 	if data == nil {
 		r.source.Notes = append(r.source.Notes, where+" is deleted and was skipped")
@@ -205,14 +205,14 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 
 	// Any key may hold an address, and those that are not imported may hold another login.
 	keys := slices.Sorted(maps.Keys(data))
-	matches := r.options.match(keys)
+	matches := r.options.matchLabels(keys)
 	fields := fieldsByIndex(matches)
-	rec := record{where: where, path: defaultName}
+	rec := record{where: where, relativeKVPath: defaultName}
 	var notImported []leaf
 	for i, key := range keys {
 		values := leaves(key, key, data[key], 0)
-		if roleOf(key, fields[i]) != roleNone {
-			rec.others = append(rec.others, addressCells(key, fields[i], values)...)
+		if addressLikelihoodOf(key, fields[i]) != addressRuledOut {
+			rec.otherAddressCells = append(rec.otherAddressCells, addressCells(key, fields[i], values)...)
 		}
 		if fields[i] == "" {
 			notImported = append(notImported, values...)
@@ -222,8 +222,8 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 
 	if matches[fieldUsername] == nil && matches[fieldPassword] == nil {
 		hasSigner := r.options.Set[fieldSigner] != "" || matches[fieldSigner] != nil
-		if otherLogin.found(hasSigner) {
-			r.source.Users = append(r.source.Users, User{Where: where, Err: skipf("%s", otherLogin.describe(data))})
+		if otherLogin.containLogin(hasSigner) {
+			r.source.Users = append(r.source.Users, User{Where: where, Err: skipf("%s", otherLogin.importAdvice(data))})
 		} else {
 			r.source.Notes = append(r.source.Notes, where+" has no user and was skipped")
 		}
@@ -231,7 +231,7 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	}
 
 	for _, i := range unmatched(keys, matches) {
-		r.ignored["key "+keys[i]] = true
+		r.ignoredKeys["key "+keys[i]] = true
 	}
 
 	var err error
@@ -240,8 +240,8 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	user.Err = cmp.Or(err, user.Err)
 
 	hasUsernameAndPassword := len(otherLogin.usernames) > 0 && len(otherLogin.passwords) > 0
-	if hasUsernameAndPassword || len(otherLogin.texts) > 0 {
-		user.Warnings = append(user.Warnings, "the secret also "+otherLogin.describe(data))
+	if hasUsernameAndPassword || len(otherLogin.embeddedLogins) > 0 {
+		user.Warnings = append(user.Warnings, "the secret also "+otherLogin.importAdvice(data))
 	}
 	r.source.Users = append(r.source.Users, user)
 }

@@ -66,7 +66,7 @@ func TestSecretWithLoginIsReported(t *testing.T) {
 		source := readKV(t, fakeKV{"a": data})
 		equal(t, logins(source), "kv/a skipped")
 		for _, u := range source.Users {
-			if message := u.refusal().Message; !strings.Contains(message, want) || showsCanary(message) {
+			if message := u.errorResult().Message; !strings.Contains(message, want) || showsCanary(message) {
 				t.Errorf("%s: got %q, want %q", data, message, want)
 			}
 		}

@@ -57,16 +57,16 @@ func transliterate(text string) string {
 	return latinLetters.Replace(withoutAccents(spelled.String()))
 }
 
-// losesLetters reports whether text has a letter that cannot be spelled in a name.
-func losesLetters(text string) bool {
+// hasNonLatinLetters reports whether text has a letter that cannot be spelled in a name.
+func hasNonLatinLetters(text string) bool {
 	return strings.ContainsFunc(transliterate(text), func(r rune) bool {
 		return (r >= utf8.RuneSelf && isLetterOrDigit(r)) || r == utf8.RuneError
 	})
 }
 
-// joinTitle converts a name as people write it, such as "GL Zürich", to GL-Zurich.
-func joinTitle(text string) string {
-	words := slices.DeleteFunc(strings.Fields(withoutAccents(text)), func(word string) bool { return fold(word) == "" })
+// titleToName converts a name as people write it, such as "GL Zürich", to GL-Zurich.
+func titleToName(text string) string {
+	words := slices.DeleteFunc(strings.Fields(withoutAccents(text)), func(word string) bool { return foldLabel(word) == "" })
 	// A single word with punctuation is probably a misplaced password. Leave it unchanged, so that checkTitle rejects it.
 	if len(words) > 1 {
 		for i, word := range words {
@@ -76,138 +76,144 @@ func joinTitle(text string) string {
 	return strings.Join(words, "-")
 }
 
-// checkTitle returns text unchanged, or an error if joinTitle cannot make a name of it.
+// checkTitle returns text unchanged, or an error if titleToName cannot make a name of it.
 func checkTitle(text string) (string, error) {
-	if !engine.ValidName(joinTitle(transliterate(text))) {
+	if !engine.ValidName(titleToName(transliterate(text))) {
 		return "", errTitle
 	}
 	return text, nil
 }
 
 // nameParts are the values of the placeholders of --name.
-type nameParts struct{ name, username, pod secret.Value }
+type nameParts struct{ title, username, pod secret.Value }
 
 func (p nameParts) expand(template string) string {
-	return strings.NewReplacer("{name}", p.name.Reveal(), "{username}", p.username.Reveal(), "{pod}", p.pod.Reveal()).
+	return strings.NewReplacer("{name}", p.title.Reveal(), "{username}", p.username.Reveal(), "{pod}", p.pod.Reveal()).
 		Replace(cmp.Or(template, "{name}"))
 }
 
-func (o Options) usesTitle() bool { return o.Name == "" || strings.Contains(o.Name, "{name}") }
+func (o Options) usesTitle() bool {
+	return o.NameTemplate == "" || strings.Contains(o.NameTemplate, "{name}")
+}
 
 // setName replaces the title in the user's name field with the name of the integration. Without a title it uses the KV path, and then
 // the user name.
 func (o Options) setName(u *User, path string) {
-	title := u.name()
+	title := u.integrationName()
 	username := u.get(fieldUsername)
 	pod, _, _ := strings.Cut(oracle.Host(u.serverURL()), ".")
 
 	// The name is spelled in two ways, because older agents stored it without transliteration.
 	partsWith := func(spell func(string) string) nameParts {
 		user := strings.ToLower(slug(spell(username)))
-		name := cmp.Or(joinTitle(spell(title)), slug(spell(path)), user)
+		name := cmp.Or(titleToName(spell(title)), slug(spell(path)), user)
 		return nameParts{secret.New(name), secret.New(user), secret.New(slug(pod))}
 	}
 	u.parts = partsWith(transliterate)
-	u.values[fieldName] = secret.New(u.parts.expand(o.Name))
-	u.oldName = secret.New(partsWith(withoutAccents).expand(o.Name))
+	u.values[fieldName] = secret.New(u.parts.expand(o.NameTemplate))
+	u.untransliteratedName = secret.New(partsWith(withoutAccents).expand(o.NameTemplate))
 
 	hasPath := slug(transliterate(path)) != ""
 	switch {
-	case title == "" && !hasPath, strings.Contains(o.Name, "{username}"):
-		u.namedBy = fieldUsername
+	case title == "" && !hasPath, strings.Contains(o.NameTemplate, "{username}"):
+		u.nameSourceField = fieldUsername
 	case title != "":
-		u.namedBy = fieldName
+		u.nameSourceField = fieldName
 	}
 
 	const lost = "has letters that a name cannot hold: "
 	switch {
-	case u.namedBy == fieldUsername && losesLetters(username):
+	case u.nameSourceField == fieldUsername && hasNonLatinLetters(username):
 		u.nameErr = u.errorf(fieldUsername, lost+`give the user a "name" in Latin letters, and leave {username} out of --name`)
-	case losesLetters(title):
+	case hasNonLatinLetters(title):
 		u.nameErr = u.errorf(fieldName, lost+"write it in Latin letters, or add --name '{username}'")
-	case title == "" && o.usesTitle() && hasPath && losesLetters(path):
+	case title == "" && o.usesTitle() && hasPath && hasNonLatinLetters(path):
 		u.nameErr = errors.New("the path " + lost + `add a key "name" in Latin letters, or add --name '{username}'`)
 	}
 }
 
-// A nameList gives each name to the first new user that claims it. Users that are refused or already stored claim none.
-type nameList struct {
-	users   []User
-	claimed map[string]string // the position of the user, by name in lower case
-	wanted  map[string]int    // the number of users that want a name, by name in lower case
-	stored  map[string]string // the names of the stored integrations, by name in lower case
-	others  map[string]bool   // for each stored integration, whether its user is missing from the source
-	advice  func() string     // how to make the names unique
+// A nameAllocator gives each name to the first new user that claims it. Users that are refused or already stored claim none.
+type nameAllocator struct {
+	users             []User
+	claimantsByName   map[string]string // the position of the user, by name in lower case
+	userCountsByName  map[string]int    // the number of users that want a name, by name in lower case
+	storedNames       map[string]string // the names of the stored integrations, by name in lower case
+	missingFromSource map[string]bool   // for each stored integration, whether its user is missing from the source
+	uniqueNameAdvice  func() string     // how to make the names unique
 }
 
-func newNameList(mount estate.Mount, users []User) *nameList {
-	l := &nameList{
-		users:   users,
-		claimed: map[string]string{},
-		wanted:  map[string]int{},
-		stored:  map[string]string{},
-		others:  map[string]bool{},
+func newNameAllocator(mount estate.Mount, users []User) *nameAllocator {
+	l := &nameAllocator{
+		users:             users,
+		claimantsByName:   map[string]string{},
+		userCountsByName:  map[string]int{},
+		storedNames:       map[string]string{},
+		missingFromSource: map[string]bool{},
 	}
 
-	l.advice = sync.OnceValue(l.adviseTemplate)
+	l.uniqueNameAdvice = sync.OnceValue(l.adviseTemplate)
 	inSource := map[account.ID]bool{}
 	for _, u := range users {
-		l.wanted[strings.ToLower(u.name())]++
+		l.userCountsByName[strings.ToLower(u.integrationName())]++
 		for _, id := range u.accounts {
 			inSource[id] = true
 		}
 	}
 
 	for _, status := range mount.Statuses {
-		l.stored[strings.ToLower(status.Name)] = status.Name
-		l.others[status.Name] = !inSource[account.IDOf(status.Username, status.ServerURL)]
+		l.storedNames[strings.ToLower(status.Name)] = status.Name
+		l.missingFromSource[status.Name] = !inSource[account.IDOf(status.Username, status.ServerURL)]
 	}
 	return l
 }
 
 // claim reserves the name of a user that would be created, or returns why the user cannot have it.
-func (l *nameList) claim(u User) error {
-	key := strings.ToLower(u.name())
-	_, exists := l.others[u.name()]
+func (l *nameAllocator) claim(u User) error {
+	key := strings.ToLower(u.integrationName())
+	_, exists := l.missingFromSource[u.integrationName()]
 	switch {
-	case u.disallowed:
+	case u.hostDisallowed:
 		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to write the whole list with it")
 	case u.nameErr != nil:
 		return u.nameErr
-	case exists, l.others[u.oldName.Reveal()]: // an older agent may have stored this row, whose user or pod has been replaced since
+	case exists, l.missingFromSource[u.untransliteratedName.Reveal()]: // an older agent may have stored this row, whose user or pod has been replaced since
 		return l.errTaken(u)
-	case l.stored[key] != "":
-		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", l.stored[key], l.advice())
-	case l.claimed[key] != "":
-		return u.errorf(fieldName, "is a duplicate of %s: %s", l.claimed[key], l.advice())
+	case l.storedNames[key] != "":
+		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", l.storedNames[key], l.uniqueNameAdvice())
+	case l.claimantsByName[key] != "":
+		return u.errorf(fieldName, "is a duplicate of %s: %s", l.claimantsByName[key], l.uniqueNameAdvice())
 	}
 
-	l.claimed[key] = u.Where
+	l.claimantsByName[key] = u.Where
 	return nil
 }
 
-// isShared reports whether another user of the source has the same name as u.
-func (l *nameList) isShared(u User) bool { return l.wanted[strings.ToLower(u.name())] > 1 }
+// hasDuplicateName reports whether another user of the source has the same name as u.
+func (l *nameAllocator) hasDuplicateName(u User) bool {
+	return l.userCountsByName[strings.ToLower(u.integrationName())] > 1
+}
 
 // release undoes a claim.
-func (l *nameList) release(u User) { delete(l.claimed, strings.ToLower(u.name())) }
+func (l *nameAllocator) release(u User) {
+	delete(l.claimantsByName, strings.ToLower(u.integrationName()))
+}
 
 // errTaken returns the error for a user whose name belongs to a stored integration.
-func (l *nameList) errTaken(u User) error {
+func (l *nameAllocator) errTaken(u User) error {
 	return u.errorf(fieldName, "belongs to an integration with another user or pod: "+
-		"if the pod moved, correct server_url, or else %s", l.advice())
+		"if the pod moved, correct server_url, or else %s", l.uniqueNameAdvice())
 }
 
 // adviseTemplate returns advice with the first template that gives every user another name.
-func (l *nameList) adviseTemplate() string {
+func (l *nameAllocator) adviseTemplate() string {
 	for _, template := range []string{"{username}", "{pod}-{username}", "{name}-{username}"} {
 		seen := map[string]bool{}
 		clashes := slices.ContainsFunc(l.users, func(u User) bool {
-			if u.Err != nil || u.disallowed {
+			if u.Err != nil || u.hostDisallowed {
 				return false
 			}
 			name := strings.ToLower(u.parts.expand(template))
-			taken := seen[name] || l.others[l.stored[name]] || losesLetters(u.get(fieldUsername))
+			taken := seen[name] || l.missingFromSource[l.storedNames[name]] || hasNonLatinLetters(u.get(fieldUsername))
 			seen[name] = true
 			return taken
 		})

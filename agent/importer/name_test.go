@@ -10,7 +10,7 @@ import (
 
 // claims returns the name that each user gets in a mount with the given integrations, or the error.
 func claims(source Source, stored ...estate.Status) (names []string) {
-	list := newNameList(estate.Mount{Statuses: stored}, source.Users)
+	list := newNameAllocator(estate.Mount{Statuses: stored}, source.Users)
 	for _, u := range source.Users {
 		err := u.Err
 		if err == nil {
@@ -20,7 +20,7 @@ func claims(source Source, stored ...estate.Status) (names []string) {
 		if err != nil {
 			names = append(names, "error: "+err.Error())
 		} else {
-			names = append(names, u.name())
+			names = append(names, u.integrationName())
 		}
 	}
 
@@ -37,7 +37,7 @@ func followAdvice(t *testing.T, text, message string) []string {
 		t.Fatalf("%q advises no --name", message)
 	}
 	o := options()
-	o.Name = advice[1]
+	o.NameTemplate = advice[1]
 	return claims(read(t, text, o))
 }
 

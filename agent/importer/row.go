@@ -20,19 +20,19 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 
 	// Two stray quotes make one valid cell of several rows. Its text must not be stored, because it holds passwords.
 	for i, text := range cells[:min(len(cells), len(s.header))] {
-		if !s.holdsRow(text, i) {
-			if s.fields[i] == "" && mentionsLogin(text) {
+		if !s.cellContainsRow(text, i) {
+			if s.fieldsByColumn[i] == "" && mentionsLogin(text) {
 				warnings = append(warnings, columnName(i)+" also seems to hold a login, which was not imported: if you need it, give it a row")
 			}
 			continue
 		}
 
 		problem := columnName(i) + " has a line that looks like another login"
-		switch s.fields[i] {
+		switch s.fieldsByColumn[i] {
 		case "": // the column is not imported
 			warnings = append(warnings, problem+", which was not imported: if it should be a row, check the quotes")
 		case fieldOwner, fieldDescription:
-			delete(r.fields, s.fields[i])
+			delete(r.fields, s.fieldsByColumn[i])
 			warnings = append(warnings, problem+", so the whole cell was left out: if it should be a row, check the quotes")
 		default:
 			err = fmt.Errorf("%s: the cell has a line that looks like another login: check the quotes", columnName(i))
@@ -43,10 +43,10 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 	u.Warnings = append(u.Warnings, warnings...)
 	switch {
 	case err != nil:
-		return User{Where: where, Err: err, mentions: u.mentions, otherSite: u.otherSite}
+		return User{Where: where, Err: err, sourceLogins: u.sourceLogins, otherSite: u.otherSite}
 	case s.format.name == lastPass && slices.Contains(cells, secureNote):
 		return User{Where: where, Err: skipf("is a secure note, so its password was not sent: to import it, give it the pod's address")}
-	case strings.EqualFold(s.join(cells, s.extras["secrettype"]), "key"):
+	case strings.EqualFold(s.join(cells, s.cyberArkColumns["secrettype"]), "key"):
 		return User{Where: where, Err: skipf("has a key instead of a password, and cannot be a user of a pod")}
 	}
 
@@ -56,31 +56,31 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 // newRecord sorts the cells of a row into the fields, and the other cells that may hold an address.
 func (s *sheet) newRecord(where string, cells []string) record {
 	r := record{where: where, fields: map[string]cell{}}
-	for field, columns := range s.columns {
-		r.fields[field] = cell{s.value(cells, field), columnName(columns[0]), s.roles[columns[0]]}
+	for field, columns := range s.columnsByField {
+		r.fields[field] = cell{s.value(cells, field), columnName(columns[0]), s.addressLikelihoods[columns[0]]}
 	}
 
 	for i, text := range cells {
-		c := cell{text: text, role: roleUnknown}
+		c := cell{text: text, addressLikelihood: addressPossible}
 		if i < len(s.header) {
-			c.role = s.roles[i]
+			c.addressLikelihood = s.addressLikelihoods[i]
 		}
-		mayBeAddress := c.role != roleNone && text != "" && !s.format.isPlaceholder(text)
-		if mayBeAddress && !slices.Contains(s.columns[fieldURL], i) {
+		mayBeAddress := c.addressLikelihood != addressRuledOut && text != "" && !s.format.isPlaceholder(text)
+		if mayBeAddress && !slices.Contains(s.columnsByField[fieldURL], i) {
 			c.where = columnName(i)
-			r.others = append(r.others, c)
+			r.otherAddressCells = append(r.otherAddressCells, c)
 		}
 	}
 
 	// CyberArk has the port in a column of its own.
-	port, err := parseNumber(trim(s.join(cells, s.extras["port"])), 1, math.MaxUint16)
+	port, err := parseNumber(trim(s.join(cells, s.cyberArkColumns["port"])), 1, math.MaxUint16)
 	if c := r.fields[fieldURL]; err == nil && bareHost.MatchString(c.text) {
 		c.text += ":" + port
 		r.fields[fieldURL] = c
 	}
 
 	// A title in a password manager is free text, such as AP/AR. It is made a valid name, unless it may be a password or would lose letters.
-	if c := r.fields[fieldName]; s.format.isPasswordManager() && !input.ResemblesWeakPassword(c.text) && !losesLetters(c.text) {
+	if c := r.fields[fieldName]; s.format.isPasswordManager() && !input.ResemblesWeakPassword(c.text) && !hasNonLatinLetters(c.text) {
 		if _, err := checkTitle(c.text); err != nil {
 			c.text = slug(transliterate(c.text))
 			r.fields[fieldName] = c
@@ -89,10 +89,10 @@ func (s *sheet) newRecord(where string, cells []string) record {
 	return r
 }
 
-// refuse returns a failed user for a row that cannot be read with certainty. The row still counts as a duplicate of the users it names.
-func (s *sheet) refuse(o Options, where string, cells []string, err error) User {
+// newFailedUser returns a failed user for a row that cannot be read with certainty. The row still counts as a duplicate of the users it names.
+func (s *sheet) newFailedUser(o Options, where string, cells []string, err error) User {
 	read := o.newUser(s.newRecord(where, cells))
-	u := User{Where: where, Err: err, mentions: read.mentions, otherSite: read.otherSite}
+	u := User{Where: where, Err: err, sourceLogins: read.sourceLogins, otherSite: read.otherSite}
 	if len(cells) <= len(s.header) {
 		return u
 	}
@@ -102,15 +102,15 @@ func (s *sheet) refuse(o Options, where string, cells []string, err error) User 
 	pod := ""
 	for _, text := range cells {
 		passwords = append(passwords, secret.New(text))
-		if found := sites(text, roleUnknown); len(found) > 0 && pod == "" && s.has(fieldURL) {
+		if found := findSites(text, addressPossible); len(found) > 0 && pod == "" && s.has(fieldURL) {
 			pod = strings.TrimSuffix(found[0].hostPort(), ":443")
 		}
 	}
 
-	u.mentions = nil
+	u.sourceLogins = nil
 	u.otherSite = false
-	for _, text := range cells[s.columns[fieldUsername][0]:][:min(len(cells)-len(s.header), maxShift)+1] {
-		u.mentions = append(u.mentions, newMention(fieldUsername, text, pod, passwords...))
+	for _, text := range cells[s.columnsByField[fieldUsername][0]:][:min(len(cells)-len(s.header), maxShift)+1] {
+		u.sourceLogins = append(u.sourceLogins, newSourceLogin(fieldUsername, text, pod, passwords...))
 	}
 	return u
 }
@@ -132,7 +132,7 @@ func (s *sheet) resemblesRow(cells []string) bool {
 		return false
 	}
 	if hasText(address) {
-		return len(sites(address, roleAddress)) > 0 && len(sites(password, roleUnknown)) == 0
+		return len(findSites(address, addressCertain)) > 0 && len(findSites(password, addressPossible)) == 0
 	}
 
 	isMixed := strings.ContainsFunc(password, unicode.IsDigit) && strings.ContainsFunc(password, unicode.IsLetter)
@@ -142,8 +142,8 @@ func (s *sheet) resemblesRow(cells []string) bool {
 
 var mailAddress = regexp.MustCompile(`^[\w.+-]+@([\w-]+\.)+\pL{2,}$`)
 
-// holdsRow reports whether the cell in the given column has several lines, one of which looks like a row of the sheet.
-func (s *sheet) holdsRow(text string, column int) bool {
+// cellContainsRow reports whether the cell in the given column has several lines, one of which looks like a row of the sheet.
+func (s *sheet) cellContainsRow(text string, column int) bool {
 	if !strings.Contains(text, "\n") || !strings.Contains(text, s.separator) {
 		return false
 	}
@@ -158,25 +158,25 @@ func (s *sheet) holdsRow(text string, column int) bool {
 	return false
 }
 
-// A doubt is a range of rows that may be lines of a cell with unbalanced quotes.
-type doubt struct {
-	row, column int // the position of that cell
-	last        int // the last row of the range
-	lastOdd     int // the last row of the file with an odd number of quotes; set at the first such cell
+// A suspectRowRange is a range of rows that may be lines of a cell with unbalanced quotes.
+type suspectRowRange struct {
+	brokenCellRow, brokenCellColumn int // the position of that cell
+	lastRow                         int // the last row of the range
+	lastOddQuoteRow                 int // the last row of the file with an odd number of quotes; set at the first such cell
 }
 
-func (d doubt) check(row int) error {
-	if row > d.last {
+func (d suspectRowRange) errorIfContains(row int) error {
+	if row > d.lastRow {
 		return nil
 	}
-	return fmt.Errorf("may be a line of the cell in row %d, %s, whose quotes do not match: correct that cell", d.row, columnName(d.column))
+	return fmt.Errorf("may be a line of the cell in row %d, %s, whose quotes do not match: correct that cell", d.brokenCellRow, columnName(d.brokenCellColumn))
 }
 
-// noteBroken records which rows may belong to the cell with unbalanced quotes in the row that was just read, whose text is given.
+// markSuspectRows records which rows may belong to the cell with unbalanced quotes in the row that was just read, whose text is given.
 // Such a cell may end at any later stray quote. If it is still open and no such quote follows, it may end anywhere.
-func (s *sheet) noteBroken(text string, column int) {
+func (s *sheet) markSuspectRows(text string, column int) {
 	oneLine := []string{fieldName, fieldURL, fieldUsername, fieldPassword, fieldStandbyUsername, fieldStandbyPassword}
-	if s.row <= s.doubt.last || (column < len(s.fields) && slices.Contains(oneLine, s.fields[column])) {
+	if s.row <= s.suspectRows.lastRow || (column < len(s.fieldsByColumn) && slices.Contains(oneLine, s.fieldsByColumn[column])) {
 		return
 	}
 
@@ -185,20 +185,20 @@ func (s *sheet) noteBroken(text string, column int) {
 		return
 	}
 
-	if s.doubt.row == 0 {
-		s.doubt.lastOdd = s.lastOddRow()
+	if s.suspectRows.brokenCellRow == 0 {
+		s.suspectRows.lastOddQuoteRow = s.lastOddQuoteRow()
 	}
 
-	s.doubt.row = s.row
-	s.doubt.column = column
-	s.doubt.last = s.doubt.lastOdd
-	if open && s.doubt.last <= s.row {
-		s.doubt.last = math.MaxInt
+	s.suspectRows.brokenCellRow = s.row
+	s.suspectRows.brokenCellColumn = column
+	s.suspectRows.lastRow = s.suspectRows.lastOddQuoteRow
+	if open && s.suspectRows.lastRow <= s.row {
+		s.suspectRows.lastRow = math.MaxInt
 	}
 }
 
-// findLogin returns the first column that seems to hold a login in a row without a user, or -1.
-func (s *sheet) findLogin(cells []string) int {
+// findStrayLoginColumn returns the first column that seems to hold a login in a row without a user, or -1.
+func (s *sheet) findStrayLoginColumn(cells []string) int {
 	for i, text := range cells {
 		label := ""
 		if i < len(s.header) {
@@ -206,7 +206,7 @@ func (s *sheet) findLogin(cells []string) int {
 		}
 		// A password manager puts identifiers into its other columns, and never shifts a row.
 		isShifted := i > 0 && !s.format.isPasswordManager() && input.ResemblesPassword(text) && !strings.ContainsAny(text, " /") && hasText(cells[i-1])
-		isLabelled := isPasswordLabel(label) && input.ResemblesWeakPassword(text) && fold(text) != fold(label)
+		isLabelled := isPasswordLabel(label) && input.ResemblesWeakPassword(text) && foldLabel(text) != foldLabel(label)
 		if isShifted || isLabelled || mentionsLogin(text) {
 			return i
 		}

@@ -16,8 +16,8 @@ func logins(source Source, fields ...string) (rows []string) {
 	for _, u := range source.Users {
 		switch {
 		case u.Err != nil:
-			rows = append(rows, u.Where+" "+string(u.refusal().Outcome))
-		case u.disallowed:
+			rows = append(rows, u.Where+" "+string(u.errorResult().Outcome))
+		case u.hostDisallowed:
 			rows = append(rows, u.Where+" not allowed")
 		default:
 			rows = append(rows, values(Source{Users: []User{u}}, fields...)...)

@@ -17,21 +17,21 @@ import (
 type storedAccount struct {
 	estate.Status
 
-	id    account.ID
-	field string // the engine's field for the account's password
+	id            account.ID
+	passwordField string // the engine's field for the account's password
 }
 
 // storedAccounts returns the standby of a pair, and then the current account. Writing the passwords in this order keeps the
 // credential_version for both writes.
 func storedAccounts(s estate.Status) []storedAccount {
-	current := storedAccount{Status: s, id: account.IDOf(s.Username, s.ServerURL), field: fieldPassword}
+	current := storedAccount{Status: s, id: account.IDOf(s.Username, s.ServerURL), passwordField: fieldPassword}
 	if s.Standby == nil {
 		return []storedAccount{current}
 	}
 	standby := storedAccount{
-		Status: *s.Standby,
-		id:     account.IDOf(s.Standby.Username, s.ServerURL),
-		field:  fieldStandbyPassword,
+		Status:        *s.Standby,
+		id:            account.IDOf(s.Standby.Username, s.ServerURL),
+		passwordField: fieldStandbyPassword,
 	}
 	return []storedAccount{standby, current}
 }
@@ -53,12 +53,12 @@ func (u User) passwordField(id account.ID) string {
 	return ""
 }
 
-// update handles a user that is already stored. It replaces a password only if Oracle refuses the stored one.
-func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
+// replaceRefusedPasswords handles a user that is already stored. It replaces a password only if Oracle refuses the stored one.
+func (t *target) replaceRefusedPasswords(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
 	stored := storedAccounts(s)
 	if s.Access == account.AccessToken {
 		if stored[0].unusable() {
-			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message).WithAction(s.Action)
+			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message).WithRepairCommand(s.Action)
 		}
 		return fleet.Resultf(fleet.Unchanged, "is already stored without a password, and uses only tokens")
 	}
@@ -70,17 +70,17 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 			steps = append(steps, t.replacePassword(ctx, u, s, a, dryRun))
 		case a.unusable():
 			steps = append(steps, fleet.Resultf(fleet.Failed, "%s cannot log in, and no password was compared or taken: %s If the password changed, run %s",
-				a.Username, a.Message, t.patchCommand(s, a.field+"=@FILE")).WithAction(a.Action))
+				a.Username, a.Message, t.patchCommand(s, a.passwordField+"=@FILE")).WithRepairCommand(a.Action))
 		case field != "":
 			steps = append(steps, fleet.Resultf(fleet.Unchanged, "the password of %s was not compared: if it changed, run %s",
-				a.Username, t.patchCommand(s, a.field+"=@FILE")))
+				a.Username, t.patchCommand(s, a.passwordField+"=@FILE")))
 		}
 	}
 
 	// The source may name an account that the integration lacks.
 	for field, id := range u.accounts {
 		if !slices.ContainsFunc(stored, func(a storedAccount) bool { return a.id == id }) {
-			steps = append(steps, t.otherStandby(ctx, u, s, field))
+			steps = append(steps, t.reportUnknownStandby(ctx, u, s, field))
 		}
 	}
 	return fleet.Combine(steps)
@@ -89,8 +89,8 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 // replacePassword offers the source's password for an account whose stored password Oracle refuses. The engine decides whether to try it.
 func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a storedAccount, dryRun bool) fleet.Result {
 	field := u.passwordField(a.id)
-	body := engine.Fields{a.field: u.values[field], "if_refused": true, "cas": s.CredentialVersion}
-	if set := u.get(fieldDate); set != "" && field == fieldPassword && a.field == fieldPassword {
+	body := engine.Fields{a.passwordField: u.values[field], "if_refused": true, "cas": s.CredentialVersion}
+	if set := u.get(fieldDate); set != "" && field == fieldPassword && a.passwordField == fieldPassword {
 		body[fieldDate] = set
 	}
 
@@ -107,9 +107,9 @@ func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a
 	return result
 }
 
-// otherStandby returns the result for an account of the source that the integration lacks. An import never adds it, because it could
+// reportUnknownStandby returns the result for an account of the source that the integration lacks. An import never adds it, because it could
 // restore a pair that an operator has ended.
-func (t *target) otherStandby(ctx context.Context, u User, s estate.Status, field string) fleet.Result {
+func (t *target) reportUnknownStandby(ctx context.Context, u User, s estate.Status, field string) fleet.Result {
 	var entry struct {
 		Standby string   `json:"standby_username"`
 		Former  []string `json:"former_usernames"`

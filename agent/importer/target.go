@@ -24,11 +24,11 @@ type Engine interface {
 
 // A target is the mount to import into. It holds the mount's state from the start of the import.
 type target struct {
-	engine       Engine
-	mount        string
-	retryRefused bool
-	accounts     map[account.ID]estate.Status // the integration of each account
-	names        *nameList
+	engine        Engine
+	mount         string
+	retryRefused  bool
+	accounts      map[account.ID]estate.Status // the integration of each account
+	nameAllocator *nameAllocator
 }
 
 // Import creates an integration for each user that the mount lacks, and replaces stored passwords that Oracle refuses. With retryRefused,
@@ -37,16 +37,16 @@ func Import(
 	ctx context.Context, e Engine, mount estate.Mount, source Source, retryRefused bool, run func(context.Context, []fleet.Task) []fleet.Result,
 ) fleet.Report {
 	t := &target{
-		engine:       e,
-		mount:        mount.Path,
-		retryRefused: retryRefused,
-		accounts:     byAccount(mount),
-		names:        newNameList(mount, source.Users),
+		engine:        e,
+		mount:         mount.Path,
+		retryRefused:  retryRefused,
+		accounts:      byAccount(mount),
+		nameAllocator: newNameAllocator(mount, source.Users),
 	}
 
 	tasks := make([]fleet.Task, len(source.Users))
 	for i, u := range source.Users {
-		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.action(ctx, u)}
+		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.planUserImport(ctx, u)}
 	}
 
 	// The tasks are named after their rows. A result gets the integration's name where that can be shown.
@@ -58,13 +58,13 @@ func Import(
 		case found:
 			result.Name = s.Name
 		case result.Outcome == fleet.Done:
-			result.Name = u.name()
-			exampleName = u.name()
+			result.Name = u.integrationName()
+			exampleName = u.integrationName()
 		case result.Outcome == fleet.Planned:
-			result.Name = cmp.Or(u.label(), u.Where)
-			exampleName = cmp.Or(u.label(), "NAME")
+			result.Name = cmp.Or(u.printableName(), u.Where)
+			exampleName = cmp.Or(u.printableName(), "NAME")
 		default:
-			result.Name = cmp.Or(u.failedLabel(), u.Where)
+			result.Name = cmp.Or(u.printableNameOnFailure(), u.Where)
 		}
 
 		result.Warnings = slices.Concat(u.Warnings, result.Warnings)
@@ -75,7 +75,7 @@ func Import(
 
 	if exampleName != "" {
 		report.Notes = append(report.Notes, "Imported users do not rotate. Turn rotation on for each once its applications read from this "+
-			"engine, as in `"+estate.Command("set", t.mount, exampleName)+" auto_rotate=true`.")
+			"engine, as in `"+estate.AgentCommandLine("set", t.mount, exampleName)+" auto_rotate=true`.")
 	}
 	if slices.ContainsFunc(source.Users, t.getsDefaultModule) {
 		report.Notes = append(report.Notes, "The engine tries only the module GL for users without modules, and refuses those that may not read it. "+
@@ -107,32 +107,32 @@ func (t *target) integrationOf(u User) (estate.Status, bool) {
 		return estate.Status{}, false
 	}
 	for field, id := range u.accounts {
-		if s, found := t.accounts[id]; found && (field == fieldUsername || s.Name == u.name()) {
+		if s, found := t.accounts[id]; found && (field == fieldUsername || s.Name == u.integrationName()) {
 			return s, true
 		}
 	}
 	return estate.Status{}, false
 }
 
-// action returns the work for one user, and reserves the name of a new integration. Call it in the order of the source.
-func (t *target) action(ctx context.Context, u User) func(ctx context.Context, dryRun bool) fleet.Result {
+// planUserImport returns the work for one user, and reserves the name of a new integration. Call it in the order of the source.
+func (t *target) planUserImport(ctx context.Context, u User) func(ctx context.Context, dryRun bool) fleet.Result {
 	if s, found := t.integrationOf(u); found {
 		return func(ctx context.Context, dryRun bool) fleet.Result {
-			updated := t.update(ctx, u, s, dryRun)
-			return fleet.Combine([]fleet.Result{updated, t.ignoredFields(ctx, u, s)})
+			updated := t.replaceRefusedPasswords(ctx, u, s, dryRun)
+			return fleet.Combine([]fleet.Result{updated, t.warnOfUnstoredValues(ctx, u, s)})
 		}
 	}
 
 	if u.Err == nil {
-		u.Err = t.names.claim(u)
+		u.Err = t.nameAllocator.claim(u)
 	}
 	if u.Err != nil {
-		return func(context.Context, bool) fleet.Result { return u.refusal() }
+		return func(context.Context, bool) fleet.Result { return u.errorResult() }
 	}
 
-	if t.names.isShared(u) { // a user that the engine refuses must leave the name to the next one
+	if t.nameAllocator.hasDuplicateName(u) { // a user that the engine refuses must leave the name to the next one
 		if result := t.create(ctx, u, true); result.Outcome == fleet.Failed {
-			t.names.release(u)
+			t.nameAllocator.release(u)
 			return func(context.Context, bool) fleet.Result { return result }
 		}
 	}
@@ -140,7 +140,7 @@ func (t *target) action(ctx context.Context, u User) func(ctx context.Context, d
 }
 
 func (t *target) create(ctx context.Context, u User, dryRun bool) fleet.Result {
-	result := t.send(ctx, t.engine.Write, u, u.name(), u.request(), dryRun)
+	result := t.send(ctx, t.engine.Write, u, u.integrationName(), u.request(), dryRun)
 	if result.Outcome.Succeeded() && u.get(fieldPassword) == "" {
 		result.Warnings = append(result.Warnings, "the source has no password, so applications can use only tokens")
 	}
@@ -159,7 +159,7 @@ func (t *target) send(ctx context.Context, write fleet.Send, u User, name string
 	var written struct{ State account.State }
 	warnings, err := write(ctx, t.mount, "integrations/"+name, body, &written)
 	switch {
-	case engine.LacksField(err, "retry_refused"):
+	case engine.IsUnknownFieldError(err, "retry_refused"):
 		return fleet.Resultf(fleet.Failed, "this version of the engine cannot retry a rejected password: upgrade it, or omit --retry-refused")
 	case err != nil:
 		result := fleet.Failure(err)

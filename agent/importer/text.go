@@ -66,11 +66,11 @@ const maxColumns = 16384
 // A scanner splits text into rows. Unlike encoding/csv, it accepts a quote inside an unquoted password, and continues at the next
 // line after a quote that is never closed.
 type scanner struct {
-	text      string // the remaining input
-	separator string
-	padded    bool // a space follows each separator
-	escaped   bool // a backslash precedes each quote and backslash in a cell
-	row       int  // number of the row last read, starting at 1
+	unreadText           string // the remaining input
+	separator            string
+	spaceAfterSeparator  bool // a space follows each separator
+	usesBackslashEscapes bool // a backslash precedes each quote and backslash in a cell
+	row                  int  // number of the row last read, starting at 1
 }
 
 // next returns the cells of the next row, and the index of the first cell with unbalanced quotes, or -1 if there is none.
@@ -78,19 +78,19 @@ func (s *scanner) next() (cells []string, broken int) {
 	s.row++
 	broken = -1
 	for more := true; more; {
-		cell, quoted := s.quoted()
+		cell, quoted := s.readQuotedCell()
 		if !quoted {
-			end := strings.IndexAny(s.text, s.separator+"\n")
+			end := strings.IndexAny(s.unreadText, s.separator+"\n")
 			if end < 0 {
-				end = len(s.text)
+				end = len(s.unreadText)
 			}
 
-			cell = s.text[:end]
-			s.text = s.text[end:]
+			cell = s.unreadText[:end]
+			s.unreadText = s.unreadText[end:]
 			if broken < 0 && strings.HasPrefix(cell, `"`) {
 				broken = len(cells)
 			}
-			if s.escaped {
+			if s.usesBackslashEscapes {
 				cell = unescape.Replace(cell)
 			}
 		}
@@ -100,21 +100,21 @@ func (s *scanner) next() (cells []string, broken int) {
 			cells = append(cells, cell)
 		}
 
-		s.text, more = strings.CutPrefix(s.text, s.separator)
-		if more && s.padded {
-			s.text = strings.TrimPrefix(s.text, " ")
+		s.unreadText, more = strings.CutPrefix(s.unreadText, s.separator)
+		if more && s.spaceAfterSeparator {
+			s.unreadText = strings.TrimPrefix(s.unreadText, " ")
 		}
 	}
 
-	s.text = strings.TrimPrefix(s.text, "\n")
+	s.unreadText = strings.TrimPrefix(s.unreadText, "\n")
 	return cells, broken
 }
 
 var unescape = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `""`, `"`)
 
-// quoted reads the next cell if it is enclosed in quotes.
-func (s *scanner) quoted() (cell string, ok bool) {
-	body, ok := strings.CutPrefix(strings.TrimLeft(s.text, " "), `"`)
+// readQuotedCell reads the next cell if it is enclosed in quotes.
+func (s *scanner) readQuotedCell() (cell string, ok bool) {
+	body, ok := strings.CutPrefix(strings.TrimLeft(s.unreadText, " "), `"`)
 	if !ok {
 		return "", false
 	}
@@ -122,7 +122,7 @@ func (s *scanner) quoted() (cell string, ok bool) {
 	// Find the closing quote, skipping doubled and escaped ones.
 	end := 0
 	for ; end < len(body); end++ {
-		if (s.escaped && body[end] == '\\') || strings.HasPrefix(body[end:], `""`) {
+		if (s.usesBackslashEscapes && body[end] == '\\') || strings.HasPrefix(body[end:], `""`) {
 			end++
 		} else if body[end] == '"' {
 			break
@@ -139,16 +139,16 @@ func (s *scanner) quoted() (cell string, ok bool) {
 		return "", false
 	}
 
-	s.text = rest
-	if s.escaped {
+	s.unreadText = rest
+	if s.usesBackslashEscapes {
 		return unescape.Replace(cell), true
 	}
 	return strings.ReplaceAll(cell, `""`, `"`), true
 }
 
-// countBroken returns the number of remaining rows with unbalanced quotes.
-func (s scanner) countBroken() (count int) {
-	for s.text != "" {
+// countBadQuoteRows returns the number of remaining rows with unbalanced quotes.
+func (s scanner) countBadQuoteRows() (count int) {
+	for s.unreadText != "" {
 		if _, broken := s.next(); broken >= 0 {
 			count++
 		}
@@ -156,12 +156,12 @@ func (s scanner) countBroken() (count int) {
 	return count
 }
 
-// lastOddRow returns the number of the last row that has an odd number of quotes, or 0 if no remaining row has.
-func (s scanner) lastOddRow() (row int) {
-	for s.text != "" {
-		before := s.text
+// lastOddQuoteRow returns the number of the last row that has an odd number of quotes, or 0 if no remaining row has.
+func (s scanner) lastOddQuoteRow() (row int) {
+	for s.unreadText != "" {
+		before := s.unreadText
 		s.next()
-		if s.countQuotes(before[:len(before)-len(s.text)])%2 == 1 {
+		if s.countQuotes(before[:len(before)-len(s.unreadText)])%2 == 1 {
 			row = s.row
 		}
 	}
@@ -169,7 +169,7 @@ func (s scanner) lastOddRow() (row int) {
 }
 
 func (s scanner) countQuotes(text string) int {
-	if s.escaped {
+	if s.usesBackslashEscapes {
 		text = keePassEscape.ReplaceAllString(text, "")
 	}
 	return strings.Count(text, `"`)

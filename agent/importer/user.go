@@ -21,11 +21,11 @@ import (
 
 // Options describe how to read a source.
 type Options struct {
-	Set       map[string]string // default values, by field name
-	Map       map[string]string // the column or key to read each field from; "" means ignore the field
-	Name      string            // template for names, or empty for {name}
-	DateOrder string            // dmy, mdy or ymd, or empty to refuse ambiguous dates
-	Now       time.Time
+	Set          map[string]string // default values, by field name
+	Map          map[string]string // the column or key to read each field from; "" means ignore the field
+	NameTemplate string            // template for names, or empty for {name}
+	DateOrder    string            // dmy, mdy or ymd, or empty to refuse ambiguous dates
+	Now          time.Time
 
 	AllowedHosts []string // the mount's allowed_hosts, if known; they decide between several addresses in one cell
 }
@@ -46,34 +46,34 @@ type User struct {
 	Err      error  // why the user cannot be imported
 	Warnings []string
 
-	values   map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
-	places   map[string]string       // the column or key that each field was read from
-	aligned  bool                    // the cells seem to be in the right columns, because the password cell looks like a password
-	mentions []mention
+	values           map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
+	locationsByField map[string]string       // the column or key that each field was read from
+	columnsSeemRight bool                    // the cells seem to be in the right columns, because the password cell looks like a password
+	sourceLogins     []sourceLogin
 
-	hasAddress bool // the record itself has an address
-	unknownPod bool // that address is neither the host of --set nor recognizable as a pod
-	otherSite  bool // the login was skipped because it belongs, or may belong, to another site
-	disallowed bool // the mount does not allow the server_url
+	hasAddress          bool // the record itself has an address
+	addressUnrecognized bool // that address is neither the host of --set nor recognizable as a pod
+	otherSite           bool // the login was skipped because it belongs, or may belong, to another site
+	hostDisallowed      bool // the mount does not allow the server_url
 
-	parts   nameParts
-	namedBy string       // the field that supplied the integration's name; empty if a KV path supplied it
-	oldName secret.Value // the name without transliteration, as older agents stored it
-	nameErr error        // why the user cannot be created under its name; it does not matter if the user is already stored
+	parts                nameParts
+	nameSourceField      string       // the field that supplied the integration's name; empty if a KV path supplied it
+	untransliteratedName secret.Value // the name without transliteration, as older agents stored it
+	nameErr              error        // why the user cannot be created under its name; it does not matter if the user is already stored
 }
 
 // A record is one CSV row or one KV secret.
 type record struct {
-	where  string
-	path   string          // the secret's path below the imported folder, which is the default name
-	fields map[string]cell // by field
-	others []cell          // the cells besides server_url that may hold an address
+	where             string
+	relativeKVPath    string          // the secret's path below the imported folder, which is the default name
+	fields            map[string]cell // by field
+	otherAddressCells []cell          // the cells besides server_url that may hold an address
 }
 
 // A cell is a value with the name of its column or key.
 type cell struct {
-	text, where string
-	role        role
+	text, where       string
+	addressLikelihood addressLikelihood
 }
 
 // A skipError explains why something that looks like a login was left out, although it has no mistake.
@@ -81,8 +81,8 @@ type skipError struct{ error }
 
 func skipf(format string, args ...any) error { return skipError{fmt.Errorf(format, args...)} }
 
-// refusal returns the result of a user whose Err is set.
-func (u User) refusal() fleet.Result {
+// errorResult returns the result of a user whose Err is set.
+func (u User) errorResult() fleet.Result {
 	if errors.As(u.Err, new(skipError)) {
 		return fleet.Resultf(fleet.Skipped, "%v", u.Err)
 	}
@@ -97,14 +97,14 @@ func hasText(text string) bool { return trim(text) != "" }
 
 func (u User) get(field string) string { return u.values[field].Reveal() }
 
-// name returns the name of the integration. It could be a misplaced password, so print u.label() instead.
-func (u User) name() string { return u.get(fieldName) }
+// integrationName returns the name of the integration. It could be a misplaced password, so print u.label() instead.
+func (u User) integrationName() string { return u.get(fieldName) }
 
 func (u User) serverURL() string { return u.get(fieldURL) }
 
 // errorf returns an error about a field. The message starts with the field's column or key, if known.
 func (u User) errorf(field, format string, args ...any) error {
-	if place := u.places[field]; place != "" {
+	if place := u.locationsByField[field]; place != "" {
 		field = place + ": " + field
 	}
 	return fmt.Errorf("%s %w", field, fmt.Errorf(format, args...))
@@ -112,7 +112,7 @@ func (u User) errorf(field, format string, args ...any) error {
 
 // newUser parses the cells of one user. After a mistake it sets Err and continues, because a failed user still counts as a duplicate.
 func (o Options) newUser(r record) User {
-	u := User{Where: r.where, values: map[string]secret.Value{}, places: map[string]string{}}
+	u := User{Where: r.where, values: map[string]secret.Value{}, locationsByField: map[string]string{}}
 	u.Warnings = o.cleanCells(r.fields)
 
 	pod := o.setAddress(&u, r)
@@ -122,7 +122,7 @@ func (o Options) newUser(r record) User {
 	// That the login belongs to another site overrides any mistake in its fields.
 	if u.serverURL() != "" {
 		pod = oracle.Host(u.serverURL())
-		u.disallowed = o.AllowedHosts != nil && !oracle.HostAllowed(o.AllowedHosts, u.serverURL())
+		u.hostDisallowed = o.AllowedHosts != nil && !oracle.HostAllowed(o.AllowedHosts, u.serverURL())
 
 		var err error
 		if u.hasAddress, err = r.checkSite(u.serverURL()); err != nil {
@@ -130,11 +130,11 @@ func (o Options) newUser(r record) User {
 			u.Err = err
 		}
 	}
-	u.mentions = mentionsIn(r.fields, pod)
+	u.sourceLogins = sourceLoginsIn(r.fields, pod)
 
-	title := joinTitle(transliterate(u.name())) // kept for checkName, because setName overwrites the name field
-	o.setName(&u, r.path)
-	u.checkName(title, trim(r.fields[fieldPassword].text))
+	title := titleToName(transliterate(u.integrationName())) // kept for checkNameAndColumns, because setName overwrites the name field
+	o.setName(&u, r.relativeKVPath)
+	u.checkNameAndColumns(title, trim(r.fields[fieldPassword].text))
 	return u
 }
 
@@ -160,8 +160,8 @@ func (o Options) cleanCells(cells map[string]cell) (warnings []string) {
 	return warnings
 }
 
-// mentionsIn returns the accounts for which the cells have both a user name and a password.
-func mentionsIn(cells map[string]cell, pod string) (mentions []mention) {
+// sourceLoginsIn returns the accounts for which the cells have both a user name and a password.
+func sourceLoginsIn(cells map[string]cell, pod string) (mentions []sourceLogin) {
 	for _, login := range []struct{ usernameField, passwordField string }{
 		{fieldUsername, fieldPassword},
 		{fieldStandbyUsername, fieldStandbyPassword},
@@ -169,26 +169,26 @@ func mentionsIn(cells map[string]cell, pod string) (mentions []mention) {
 		username := cells[login.usernameField].text
 		password := cells[login.passwordField].text
 		if hasText(username) && hasText(password) {
-			mentions = append(mentions, newMention(login.usernameField, username, pod, secret.New(password)))
+			mentions = append(mentions, newSourceLogin(login.usernameField, username, pod, secret.New(password)))
 		}
 	}
 	return mentions
 }
 
-// checkName sets u.aligned, and sets Err if the user has no error yet and its name cannot be used.
-func (u *User) checkName(title, password string) {
-	nameSource := u.get(u.namedBy)
-	if u.namedBy == fieldName {
+// checkNameAndColumns sets u.aligned, and sets Err if the user has no error yet and its name cannot be used.
+func (u *User) checkNameAndColumns(title, password string) {
+	nameSource := u.get(u.nameSourceField)
+	if u.nameSourceField == fieldName {
 		nameSource = title
 	}
-	u.aligned = len(password) >= input.MinPassword && !resemblesUsername(password) && !strings.Contains(nameSource, password)
+	u.columnsSeemRight = len(password) >= input.MinPassword && !resemblesUsername(password) && !strings.Contains(nameSource, password)
 
 	switch {
 	case u.Err != nil:
-	case password != "" && !u.aligned && input.ResemblesPassword(nameSource):
+	case password != "" && !u.columnsSeemRight && input.ResemblesPassword(nameSource):
 		// The name goes into the request path, which Vault logs even if the Oracle login fails.
-		u.Err = u.errorf(u.namedBy, "looks more like a password than the password does: swap them, or fill a column \"name\" in lower case")
-	case !engine.ValidName(u.name()):
+		u.Err = u.errorf(u.nameSourceField, "looks more like a password than the password does: swap them, or fill a column \"name\" in lower case")
+	case !engine.ValidName(u.integrationName()):
 		u.Err = u.errorf(fieldName, "is missing and cannot be made from the user name: add it")
 	}
 }
@@ -210,12 +210,12 @@ func (o Options) setAddress(u *User, r record) string {
 
 	c.text = address
 	r.fields[fieldURL] = c
-	found := sites(address, max(c.role, roleAddress))
+	found := findSites(address, max(c.addressLikelihood, addressCertain))
 	if len(found) == 0 {
 		return ""
 	}
 
-	u.unknownPod = o.isOtherSite(found[0])
+	u.addressUnrecognized = o.isOtherSite(found[0])
 	return strings.TrimSuffix(found[0].hostPort(), ":443")
 }
 
@@ -230,7 +230,7 @@ func (o Options) parseFields(u *User, cells map[string]cell) {
 		if common := trim(o.Set[f.name]); c.text == "" && common != "" {
 			c.text = common
 		} else if found {
-			u.places[f.name] = c.where
+			u.locationsByField[f.name] = c.where
 		}
 
 		if c.text == "" {
@@ -256,7 +256,7 @@ func resemblesUsername(text string) bool {
 func (u User) checkFields() error {
 	// With a signer, the password is optional, unless the source has a column or key for it.
 	required := []string{fieldUsername, fieldURL}
-	if u.get(fieldSigner) == "" || u.places[fieldPassword] != "" {
+	if u.get(fieldSigner) == "" || u.locationsByField[fieldPassword] != "" {
 		required = append(required, fieldPassword)
 	}
 	if u.get(fieldStandbyUsername)+u.get(fieldStandbyPassword) != "" {
@@ -303,24 +303,24 @@ func (u User) request() engine.Fields {
 	return body
 }
 
-// label returns the integration's name for display, or "" if the name might be a password from the wrong column. Use it until a
+// printableName returns the integration's name for display, or "" if the name might be a password from the wrong column. Use it until a
 // successful login to Oracle has shown that the columns are right.
-func (u User) label() string {
-	origin := u.get(u.namedBy)
-	doubtful := (len(origin) >= input.MinPassword && !resemblesUsername(origin)) || (!u.aligned && input.ResemblesWeakPassword(origin))
-	if input.ResemblesPassword(origin) || (u.namedBy == fieldUsername && (doubtful || origin == "")) {
+func (u User) printableName() string {
+	origin := u.get(u.nameSourceField)
+	doubtful := (len(origin) >= input.MinPassword && !resemblesUsername(origin)) || (!u.columnsSeemRight && input.ResemblesWeakPassword(origin))
+	if input.ResemblesPassword(origin) || (u.nameSourceField == fieldUsername && (doubtful || origin == "")) {
 		return ""
 	}
-	return u.name()
+	return u.integrationName()
 }
 
-// failedLabel is like label, but for a user whose import failed. Swapped columns are a likely cause of failure, so failedLabel also
+// printableNameOnFailure is like label, but for a user whose import failed. Swapped columns are a likely cause of failure, so printableNameOnFailure also
 // returns "" unless the password cell looks like a password.
-func (u User) failedLabel() string {
-	if !u.aligned || u.namedBy == "" { // if the name came from a KV path, the caller shows that path instead
+func (u User) printableNameOnFailure() string {
+	if !u.columnsSeemRight || u.nameSourceField == "" { // if the name came from a KV path, the caller shows that path instead
 		return ""
 	}
-	return u.label()
+	return u.printableName()
 }
 
 // redact replaces the user's names and passwords in a message from Vault with placeholders such as PASSWORD.
@@ -334,7 +334,7 @@ func (u User) redact(message string) string {
 		// Skip short values and passwords that are plain words. They could match ordinary words of the message, and a reader could then
 		// guess the value from the words that were replaced.
 		isWord := isSecret(field) && strings.TrimFunc(value, unicode.IsLetter) == ""
-		if len(value) >= input.MinPassword && !isWord && !strings.EqualFold(value, u.failedLabel()) {
+		if len(value) >= input.MinPassword && !isWord && !strings.EqualFold(value, u.printableNameOnFailure()) {
 			pairs = append(pairs, strconv.Quote(value), mark, value, mark, strings.ToLower(value), mark)
 		}
 	}

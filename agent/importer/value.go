@@ -46,10 +46,10 @@ func parseUsername(text string) (string, error) {
 	if strings.Contains(text, ":") || strings.ContainsFunc(text, isInvisible) {
 		return "", errors.New("must not contain a colon or an invisible character")
 	}
-	return normalize(text), nil
+	return normalizeUsername(text), nil
 }
 
-func normalize(username string) string { return norm.NFC.String(trim(username)) }
+func normalizeUsername(username string) string { return norm.NFC.String(trim(username)) }
 
 var (
 	// mask matches what programs show in place of a password. A spreadsheet shows number signs for a value that is too wide.
@@ -77,8 +77,8 @@ func checkPassword(text string) (string, error) {
 	return text, nil
 }
 
-// parseLine collapses line breaks and other white space into single spaces, and rejects control characters.
-func parseLine(text string) (string, error) {
+// collapseToLine collapses line breaks and other white space into single spaces, and rejects control characters.
+func collapseToLine(text string) (string, error) {
 	text = norm.NFC.String(strings.Join(strings.Fields(text), " "))
 	if strings.ContainsFunc(text, unicode.IsControl) {
 		return "", errors.New("contains a control character: remove it")

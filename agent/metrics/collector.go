@@ -18,20 +18,20 @@ type Source interface {
 	Snapshot() estate.Snapshot
 	ReloadedOK() bool
 	TokenExpiry() (at time.Time, known bool)
-	Notifications() []Notification
-	Waiting() []Waiting
+	Notifications() []NotificationCount
+	Waiting() []ReceiverBacklog
 	Stored() bool // reports whether the record of sent notifications is on disk
 }
 
-// Waiting describes the pending messages of one receiver.
-type Waiting struct {
+// ReceiverBacklog describes the pending messages of one receiver.
+type ReceiverBacklog struct {
 	Receiver string
 	Count    int
 	Since    time.Time // time of the oldest message or of a failed probe, or zero
 }
 
-// Notification is the number of messages for one combination of receiver and delivery result.
-type Notification struct {
+// NotificationCount is the number of messages for one combination of receiver and delivery result.
+type NotificationCount struct {
 	Receiver string
 	Result   string
 	Count    int64 // since the agent started
@@ -74,32 +74,32 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 	s := scrape{collector: c, into: into, now: now, pairs: labelPairs{}, values: gaugeValues{}}
 
 	// A duplicate series would log an error at each scrape, so a repeated mount or receiver is skipped.
-	mounts := labels{}
+	mounts := seenLabelValues{}
 	for _, mount := range c.source.Snapshot().Mounts {
 		if label := mount.Path; mounts.add(label) {
-			s.mount(label, mount)
+			s.emitMount(label, mount)
 		}
 	}
 
-	s.notifications(c.source.Notifications())
-	receivers := labels{}
+	s.emitNotificationCounts(c.source.Notifications())
+	receivers := seenLabelValues{}
 	waiting := c.source.Waiting()
 	for _, backlog := range waiting {
 		if name := backlog.Receiver; receivers.add(name) {
-			s.gauge(c.descs.pending, float64(backlog.Count), name)
-			s.timestamp(c.descs.pendingSince, &backlog.Since, name)
+			s.emitGauge(c.descs.notificationsPending, float64(backlog.Count), name)
+			s.emitTimestamp(c.descs.notificationsPendingSince, &backlog.Since, name)
 		}
 	}
 
 	if hasReceivers := len(waiting) > 0; hasReceivers {
-		s.gauge(c.descs.stored, boolValue(c.source.Stored()))
+		s.emitGauge(c.descs.sentLogStored, boolValue(c.source.Stored()))
 	}
 	if at, known := c.source.TokenExpiry(); known {
-		s.timestamp(c.descs.tokenExpiry, &at)
+		s.emitTimestamp(c.descs.vaultTokenExpiry, &at)
 	}
 
-	s.gauge(c.descs.reloaded, boolValue(c.source.ReloadedOK()))
-	s.gauge(c.descs.build, 1, c.version.Version, c.version.Commit, runtime.Version())
+	s.emitGauge(c.descs.configReloadOK, boolValue(c.source.ReloadedOK()))
+	s.emitGauge(c.descs.build, 1, c.version.Version, c.version.Commit, runtime.Version())
 }
 
 // scrape holds the state of one call of Collect.
@@ -111,51 +111,51 @@ type scrape struct {
 	values gaugeValues
 }
 
-func (s scrape) mount(label string, mount estate.Mount) {
-	s.gauge(s.descs.sourceUp, boolValue(mount.Up), label)
+func (s scrape) emitMount(label string, mount estate.Mount) {
+	s.emitGauge(s.descs.sourceUp, boolValue(mount.Up), label)
 	if lag, known := sweepLag(mount, s.now); known {
-		s.gauge(s.descs.sweepLag, lag.Seconds(), label)
+		s.emitGauge(s.descs.sweepLag, lag.Seconds(), label)
 	}
 
-	names := labels{}
+	names := seenLabelValues{}
 	for _, status := range mount.Statuses {
 		if name := status.Name; names.add(name) {
-			s.credential(label, name, status)
+			s.emitIntegration(label, name, status)
 			if mount.ExpiringDirectory(status) != "" {
-				s.gauge(s.descs.directoryExpiring, 1, label, name)
+				s.emitGauge(s.descs.directoryExpiring, 1, label, name)
 			}
 		}
 	}
 
-	directories := labels{}
+	directories := seenLabelValues{}
 	for _, directory := range mount.Directories {
 		if name := directory.Name; directories.add(name) {
-			s.directory(label, name, directory)
+			s.emitDirectory(label, name, directory)
 		}
 	}
-	s.tokenMigration(label, mount)
+	s.emitTokenMigration(label, mount)
 }
 
-func (s scrape) directory(mount, name string, directory estate.Directory) {
+func (s scrape) emitDirectory(mount, name string, directory estate.Directory) {
 	for _, state := range estate.DirectoryStates() {
-		s.gauge(s.descs.directory, boolValue(directory.Standing() == state), mount, name, string(state))
+		s.emitGauge(s.descs.directoryState, boolValue(directory.DisplayState() == state), mount, name, string(state))
 	}
 	if directory.NeedsReminder(s.now) {
-		s.timestamp(s.descs.directoryExpiry, directory.Expiry, mount, name)
+		s.emitTimestamp(s.descs.directoryExpiry, directory.Expiry, mount, name)
 	}
 }
 
-// tokenMigration emits the metrics on signers and on the migration from passwords to tokens. It emits nothing for older engines, which do
+// emitTokenMigration emits the metrics on signers and on the migration from passwords to tokens. It emits nothing for older engines, which do
 // not report this data.
-func (s scrape) tokenMigration(label string, mount estate.Mount) {
+func (s scrape) emitTokenMigration(label string, mount estate.Mount) {
 	if mount.Access != nil {
 		for _, access := range account.AccessKinds() {
-			s.gauge(s.descs.access, float64(mount.Access[access]), label, string(access))
+			s.emitGauge(s.descs.integrationsByAccess, float64(mount.Access[access]), label, string(access))
 		}
 	}
 
-	s.timestamp(s.descs.passwordEnd, mount.PasswordEnd, label)
-	signers := labels{}
+	s.emitTimestamp(s.descs.passwordLoginDeadline, mount.PasswordLoginDeadline, label)
+	signers := seenLabelValues{}
 	severities := mount.SignerSeverities(s.now)
 	for _, signer := range mount.Signers {
 		name := signer.Name
@@ -163,59 +163,59 @@ func (s scrape) tokenMigration(label string, mount estate.Mount) {
 			continue
 		}
 		for _, state := range account.SignerStates() {
-			s.gauge(s.descs.signer, boolValue(signer.State == state), label, name, string(state))
+			s.emitGauge(s.descs.signerState, boolValue(signer.State == state), label, name, string(state))
 		}
-		s.gauge(s.descs.signerSeverity, 1, label, name, string(severities[signer.Name]))
-		s.timestamp(s.descs.signerExpiry, signer.CertificateEnds(), label, name)
-		s.timestamp(s.descs.signerDue, signer.CertificateDue(), label, name)
+		s.emitGauge(s.descs.signerSeverity, 1, label, name, string(severities[signer.Name]))
+		s.emitTimestamp(s.descs.certificateExpiry, signer.CertificateExpiry(), label, name)
+		s.emitTimestamp(s.descs.certificateWarnFrom, signer.CertificateWarnFrom(), label, name)
 	}
 }
 
-// credential sends the series of one integration.
-func (s scrape) credential(mount, name string, status estate.Status) {
+// emitIntegration sends the series of one integration.
+func (s scrape) emitIntegration(mount, name string, status estate.Status) {
 	for _, state := range s.states {
-		s.gauge(s.descs.state, boolValue(status.State == state), mount, name, string(state))
+		s.emitGauge(s.descs.state, boolValue(status.State == state), mount, name, string(state))
 	}
 
 	if status.Reason != "" {
-		s.gauge(s.descs.reason, 1, mount, name, string(status.Reason))
+		s.emitGauge(s.descs.reason, 1, mount, name, string(status.Reason))
 	}
 	if status.Severity != "" {
-		s.gauge(s.descs.severity, 1, mount, name, string(status.Severity))
+		s.emitGauge(s.descs.severity, 1, mount, name, string(status.Severity))
 	}
 
-	s.timestamp(s.descs.expiry, status.Expiry, mount, name)
-	s.timestamp(s.descs.secretExpiry, status.SecretExpiry, mount, name)
-	if status.OutlivesMaxAge() {
-		s.gauge(s.descs.unenforced, 1, mount, name)
+	s.emitTimestamp(s.descs.expiry, status.Expiry, mount, name)
+	s.emitTimestamp(s.descs.secretExpiry, status.SecretExpiry, mount, name)
+	if status.MaxAgeUnenforced() {
+		s.emitGauge(s.descs.maxAgeUnenforced, 1, mount, name)
 	}
 
-	s.timestamp(s.descs.lastCheck, status.LastCheck, mount, name)
-	s.timestamp(s.descs.lastSuccess, status.LastSuccess, mount, name)
-	s.timestamp(s.descs.nextCheck, status.NextCheck, mount, name)
-	s.timestamp(s.descs.lastRotation, status.LastRotation, mount, name)
-	s.timestamp(s.descs.rotationDue, status.NextRotation, mount, name)
+	s.emitTimestamp(s.descs.lastCheck, status.LastCheck, mount, name)
+	s.emitTimestamp(s.descs.lastSuccess, status.LastSuccess, mount, name)
+	s.emitTimestamp(s.descs.nextCheck, status.NextCheck, mount, name)
+	s.emitTimestamp(s.descs.lastRotation, status.LastRotation, mount, name)
+	s.emitTimestamp(s.descs.rotationDue, status.NextRotation, mount, name)
 
 	if status.RotationError != "" {
-		s.gauge(s.descs.rotationFailed, 1, mount, name)
+		s.emitGauge(s.descs.rotationFailed, 1, mount, name)
 	}
 	if status.InPlannedChange(s.now) {
-		s.timestamp(s.descs.plannedChange, status.Since, mount, name)
+		s.emitTimestamp(s.descs.plannedChange, status.StateSince, mount, name)
 	}
 	if status.Access != account.AccessToken {
-		s.timestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
+		s.emitTimestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
 	}
 	if status.NeedsPassword() {
-		s.gauge(s.descs.needsPassword, 1, mount, name)
+		s.emitGauge(s.descs.needsPassword, 1, mount, name)
 	}
 
-	s.gauge(s.descs.held, boolValue(status.HeldAt(s.now)), mount, name)
+	s.emitGauge(s.descs.held, boolValue(status.HeldAt(s.now)), mount, name)
 	for code, module := range status.Modules {
-		s.gauge(s.descs.module, boolValue(module.Accessible()), mount, name, code)
+		s.emitGauge(s.descs.moduleAccessible, boolValue(module.Accessible()), mount, name, code)
 	}
 }
 
-func (s scrape) notifications(all []Notification) {
+func (s scrape) emitNotificationCounts(all []NotificationCount) {
 	type series struct{ receiver, result string }
 	counts := map[series]int64{}
 	for _, n := range all {
@@ -226,14 +226,14 @@ func (s scrape) notifications(all []Notification) {
 	}
 }
 
-// timestamp emits a time, unless it is nil or zero.
-func (s scrape) timestamp(f *family, at *time.Time, labelValues ...string) {
+// emitTimestamp emits a time, unless it is nil or zero.
+func (s scrape) emitTimestamp(f *family, at *time.Time, labelValues ...string) {
 	if at != nil && !at.IsZero() {
-		s.gauge(f, float64(at.Unix()), labelValues...)
+		s.emitGauge(f, float64(at.Unix()), labelValues...)
 	}
 }
 
-func (s scrape) gauge(f *family, value float64, labelValues ...string) {
+func (s scrape) emitGauge(f *family, value float64, labelValues ...string) {
 	s.into <- gauge{desc: f.desc, labels: s.pairs.of(f.labels, labelValues), value: s.values.of(value)}
 }
 

@@ -21,18 +21,18 @@ type fakeSource struct {
 	mounts        []estate.Mount
 	badReload     bool
 	expiry        time.Time
-	notifications []metrics.Notification
-	waiting       []metrics.Waiting
+	notifications []metrics.NotificationCount
+	waiting       []metrics.ReceiverBacklog
 	unstored      bool
 }
 
-func (s *fakeSource) Snapshot() estate.Snapshot             { return estate.Snapshot{Mounts: s.mounts} }
-func (s *fakeSource) ReloadedOK() bool                      { return !s.badReload }
-func (s *fakeSource) TokenExpiry() (time.Time, bool)        { return s.expiry, !s.expiry.IsZero() }
-func (s *fakeSource) Notifications() []metrics.Notification { return s.notifications }
+func (s *fakeSource) Snapshot() estate.Snapshot                  { return estate.Snapshot{Mounts: s.mounts} }
+func (s *fakeSource) ReloadedOK() bool                           { return !s.badReload }
+func (s *fakeSource) TokenExpiry() (time.Time, bool)             { return s.expiry, !s.expiry.IsZero() }
+func (s *fakeSource) Notifications() []metrics.NotificationCount { return s.notifications }
 
-func (s *fakeSource) Waiting() []metrics.Waiting { return s.waiting }
-func (s *fakeSource) Stored() bool               { return !s.unstored }
+func (s *fakeSource) Waiting() []metrics.ReceiverBacklog { return s.waiting }
+func (s *fakeSource) Stored() bool                       { return !s.unstored }
 
 var build = metrics.Version{Version: "v1.2.3", Commit: "abcdef"}
 
@@ -47,7 +47,7 @@ func fullStatus(name string) estate.Status {
 		Mount: "m", Name: name, State: account.StateExpiring, Expiry: unixTime(1), LastCheck: unixTime(2), LastSuccess: unixTime(3),
 		NextCheck: unixTime(4), LastRotation: unixTime(5), NextRotation: unixTime(6), Held: true, Reason: account.ReasonExpiring,
 		Modules: map[string]estate.Module{"GL": {Result: "accessible"}, "AP": {Result: "empty"}, "AR": {Result: "forbidden"}},
-		Access:  account.AccessBoth, Usage: estate.Usage{LastRead: unixTime(7)}, Severity: account.SeverityWarning,
+		Access:  account.AccessBoth, Usage: estate.PasswordUsage{LastRead: unixTime(7)}, Severity: account.SeverityWarning,
 	}
 }
 
@@ -111,10 +111,10 @@ func TestOnlyDisabledAndPausedIntegrationIsInPlannedChange(t *testing.T) {
 	t.Parallel()
 	later := new(time.Now().Add(time.Hour))
 	series := scrape(t, &fakeSource{mounts: []estate.Mount{up("m",
-		estate.Status{Name: "both", Since: unixTime(9), Disabled: true, PausedUntil: later},
-		estate.Status{Name: "disabled", Since: unixTime(9), Disabled: true},
-		estate.Status{Name: "paused", Since: unixTime(9), PausedUntil: later},
-		estate.Status{Name: "ended", Since: unixTime(9), Disabled: true, PausedUntil: unixTime(10)},
+		estate.Status{Name: "both", StateSince: unixTime(9), Disabled: true, PausedUntil: later},
+		estate.Status{Name: "disabled", StateSince: unixTime(9), Disabled: true},
+		estate.Status{Name: "paused", StateSince: unixTime(9), PausedUntil: later},
+		estate.Status{Name: "ended", StateSince: unixTime(9), Disabled: true, PausedUntil: unixTime(10)},
 	)}})
 	expect(t, series, "credential_planned_change", map[string]string{"credential_planned_change_since_timestamp_seconds{mount=m,name=both}": "9"})
 }
@@ -122,21 +122,21 @@ func TestOnlyDisabledAndPausedIntegrationIsInPlannedChange(t *testing.T) {
 func TestScrapeHasEverySeries(t *testing.T) {
 	t.Parallel()
 	mount := up("team/m", fullStatus("gl.prod"))
-	mount.Sweep.Lag = 90
+	mount.Sweep.LagSeconds = 90
 
 	mount.Directories = []estate.Directory{
 		{Name: "prod", State: account.DirectoryRejected},
-		{Name: "test", State: account.DirectoryOK, Phase: account.PhaseUnresolved},
+		{Name: "test", State: account.DirectoryOK, RotationPhase: account.PhaseUnresolved},
 		{Name: "old", State: account.DirectoryOK, RotationError: "policy_refused: no"},
 	}
 
 	mount.Signers = []estate.Signer{signer("fin", account.SignerRefused, 2000), {Name: "new", State: account.SignerUnproven}}
-	mount.Access, mount.PasswordEnd = map[account.AccessKind]int{account.AccessBoth: 1}, unixTime(8)
+	mount.Access, mount.PasswordLoginDeadline = map[account.AccessKind]int{account.AccessBoth: 1}, unixTime(8)
 
 	series := scrape(t, &fakeSource{
 		mounts: []estate.Mount{mount}, expiry: time.Unix(99, 0),
-		notifications: []metrics.Notification{{Receiver: "ops", Result: "delivered", Count: 7}, {Receiver: "ops", Result: "failed"}},
-		waiting:       []metrics.Waiting{{Receiver: "ops", Count: 3, Since: time.Unix(77, 0)}, {Receiver: "idle"}},
+		notifications: []metrics.NotificationCount{{Receiver: "ops", Result: "delivered", Count: 7}, {Receiver: "ops", Result: "failed"}},
+		waiting:       []metrics.ReceiverBacklog{{Receiver: "ops", Count: 3, Since: time.Unix(77, 0)}, {Receiver: "idle"}},
 	})
 
 	want := map[string]string{
@@ -236,8 +236,8 @@ func TestUnknownValuesHaveNoSeries(t *testing.T) {
 func TestUnreadMountIsDownWithoutLag(t *testing.T) {
 	t.Parallel()
 	series := scrape(t, &fakeSource{
-		mounts: []estate.Mount{{Path: "m", Fault: "sealed"}}, badReload: true, unstored: true,
-		waiting: []metrics.Waiting{{Receiver: "a"}},
+		mounts: []estate.Mount{{Path: "m", ReadFault: "sealed"}}, badReload: true, unstored: true,
+		waiting: []metrics.ReceiverBacklog{{Receiver: "a"}},
 	})
 	expect(t, series, "notifications_stored", map[string]string{"notifications_stored{}": "0"})
 	expect(t, series, "source_up", map[string]string{"source_up{mount=m}": "0"})
@@ -294,7 +294,7 @@ func TestUnusualLabelValuesDoNotBreakScrape(t *testing.T) {
 
 	s := &fakeSource{
 		mounts:        []estate.Mount{up("odd", statuses...), up("odd", statuses...), up("other", statuses...)},
-		notifications: []metrics.Notification{{Receiver: "r", Result: "x", Count: 2}, {Receiver: "r", Result: "x", Count: 3}},
+		notifications: []metrics.NotificationCount{{Receiver: "r", Result: "x", Count: 2}, {Receiver: "r", Result: "x", Count: 3}},
 	}
 	series := scrape(t, s)
 	if got := series[`notifications_total{receiver=r,result=x}`]; got != "5" {
@@ -318,12 +318,12 @@ func TestMetricsPassPrometheusLint(t *testing.T) {
 			{
 				Path: "m", Revision: "r-1", Up: true, Statuses: []estate.Status{fullStatus("a")},
 				Directories: []estate.Directory{{Name: "d"}}, Signers: []estate.Signer{signer("fin", account.SignerOK, 900)},
-				Access: map[account.AccessKind]int{}, PasswordEnd: unixTime(9),
+				Access: map[account.AccessKind]int{}, PasswordLoginDeadline: unixTime(9),
 			},
 		},
 		expiry:        time.Unix(9, 0),
-		notifications: []metrics.Notification{{Receiver: "ops", Result: "delivered"}},
-		waiting:       []metrics.Waiting{{Receiver: "ops", Count: 1, Since: time.Unix(9, 0)}},
+		notifications: []metrics.NotificationCount{{Receiver: "ops", Result: "delivered"}},
+		waiting:       []metrics.ReceiverBacklog{{Receiver: "ops", Count: 1, Since: time.Unix(9, 0)}},
 	}
 
 	registry := register(t, s)

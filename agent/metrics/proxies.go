@@ -23,21 +23,21 @@ type ProxyName struct{ Mount, Name string }
 func NewProxyGauges(proxies map[ProxyName][]Proxy) prometheus.Collector {
 	labels := []string{"mount", "name"}
 	return proxyGauges{
-		proxies: proxies,
-		waiting: prometheus.NewDesc(prefix+"proxy_waiting_requests", "Requests that the proxy has not sent to Oracle yet.", labels, nil),
-		held:    prometheus.NewDesc(prefix+"proxy_held_paths", "Paths that the proxy holds after a 401.", labels, nil),
+		proxies:         proxies,
+		waitingRequests: prometheus.NewDesc(prefix+"proxy_waiting_requests", "Requests that the proxy has not sent to Oracle yet.", labels, nil),
+		heldPaths:       prometheus.NewDesc(prefix+"proxy_held_paths", "Paths that the proxy holds after a 401.", labels, nil),
 	}
 }
 
 type proxyGauges struct {
-	proxies       map[ProxyName][]Proxy
-	waiting, held *prometheus.Desc
+	proxies                    map[ProxyName][]Proxy
+	waitingRequests, heldPaths *prometheus.Desc
 }
 
 // Describe implements prometheus.Collector.
 func (g proxyGauges) Describe(out chan<- *prometheus.Desc) {
-	out <- g.waiting
-	out <- g.held
+	out <- g.waitingRequests
+	out <- g.heldPaths
 }
 
 // Collect implements prometheus.Collector.
@@ -49,7 +49,7 @@ func (g proxyGauges) Collect(out chan<- prometheus.Metric) {
 			waiting += p.Waiting()
 			held += p.HeldPaths()
 		}
-		out <- prometheus.MustNewConstMetric(g.waiting, prometheus.GaugeValue, float64(waiting), name.Mount, name.Name)
-		out <- prometheus.MustNewConstMetric(g.held, prometheus.GaugeValue, float64(held), name.Mount, name.Name)
+		out <- prometheus.MustNewConstMetric(g.waitingRequests, prometheus.GaugeValue, float64(waiting), name.Mount, name.Name)
+		out <- prometheus.MustNewConstMetric(g.heldPaths, prometheus.GaugeValue, float64(held), name.Mount, name.Name)
 	}
 }

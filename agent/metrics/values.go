@@ -12,18 +12,18 @@ func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool)
 	if mount.Revision == "" {
 		return 0, false
 	}
-	lag = time.Duration(mount.Sweep.Lag) * time.Second
+	lag = time.Duration(mount.Sweep.LagSeconds) * time.Second
 	if !mount.Up {
 		lag += max(now.Sub(mount.ReadAt), 0)
 	}
 	return lag, true
 }
 
-// labels is the set of label values that were already emitted. It prevents duplicate series, which would log an error at each scrape.
-type labels map[string]bool
+// seenLabelValues is the set of label values that were already emitted. It prevents duplicate series, which would log an error at each scrape.
+type seenLabelValues map[string]bool
 
 // add adds value to the set, and reports whether it is new.
-func (l labels) add(value string) bool {
+func (l seenLabelValues) add(value string) bool {
 	isNew := !l[value]
 	l[value] = true
 	return isNew

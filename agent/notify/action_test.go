@@ -96,7 +96,7 @@ func TestIncidentsOfSignersDirectoriesAndMountsHaveActions(t *testing.T) {
 	snapshot := withSigner(account.SignerRefused, 365*day)
 	mount := &snapshot.Mounts[0]
 	mount.Signers[0].Action = "the signer's"
-	mount.Sweep.Lag = 3600
+	mount.Sweep.LagSeconds = 3600
 	mount.Directories = []estate.Directory{
 		{Mount: "m", Name: "a", State: account.DirectoryRejected, Action: "the directory's"},
 		{Mount: "m", Name: "b", State: account.DirectoryOK, RotationError: "rejected: no"},

@@ -49,7 +49,7 @@ func alertsAfter(t *testing.T, steps []step) alertsByLabels {
 	}
 
 	var sentLog notify.SentLog
-	down := notify.Outages{}
+	down := notify.MountDownTimes{}
 	for _, s := range steps {
 		now := start.Add(s.at)
 		down = down.After(s.now, now)
@@ -62,7 +62,7 @@ func alertsAfter(t *testing.T, steps []step) alertsByLabels {
 				t.Fatal(err)
 			}
 		}
-		if err := refresher.Refresh(t.Context(), notify.Open(sentLog, findings, now)); err != nil {
+		if err := refresher.Refresh(t.Context(), notify.RebuildAlertMessages(sentLog, findings, now)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -96,7 +96,7 @@ func TestAlertKeepsServerLabelUntilItEnds(t *testing.T) {
 		"directory's outage": {directory(domain, account.DirectoryUnreachable, nil), domainHost},
 		"directory's expiry": {directory(pod, account.DirectoryOK, &soon), podHost},
 		"signer":             {withSigner(account.SignerRefused, 365*day), domainHost},
-		"mount":              {estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Fault: "sealed"}}}, ""},
+		"mount":              {estate.Snapshot{Mounts: []estate.Mount{{Path: "m", ReadFault: "sealed"}}}, ""},
 	} {
 		for ending, after := range map[string]estate.Snapshot{"repaired": repaired, "deleted": snapshotOf()} {
 			t.Run(name+" "+ending, func(t *testing.T) {

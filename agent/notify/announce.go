@@ -15,12 +15,12 @@ func (p *planner) announce(i Incident) {
 	i.Text += p.earlierProblemNote(i)
 
 	before := p.sentLog.Entries[i.Key]
-	e := p.announcedEntry(i, p.baseID(i))
-	e.Affected = affectedBy(i, before)
-	e.Named = keysOf(i.Members)
-	delete(e.Recent, podFingerprint)
-	if i.ReleasesPod {
-		e = e.markSent(podFingerprint, p.now)
+	e := p.entryForAnnouncement(i, p.baseID(i))
+	e.OutageMembers = affectedKeysAfter(i, before)
+	e.AnnouncedMembers = keysOf(i.Members)
+	delete(e.SentAtByFingerprint, recentPodAdviceKey)
+	if i.HasPodAdvice {
+		e = e.afterMessageSent(recentPodAdviceKey, p.now)
 	}
 	p.sentLog.Entries[i.Key] = e
 
@@ -29,23 +29,23 @@ func (p *planner) announce(i Incident) {
 	p.messages = append(p.messages, m)
 }
 
-// announcedEntry returns the sent log entry for an incident that is being announced. Its ID begins with baseID.
-func (p *planner) announcedEntry(i Incident, baseID string) SentIncident {
+// entryForAnnouncement returns the sent log entry for an incident that is being announced. Its ID begins with baseID.
+func (p *planner) entryForAnnouncement(i Incident, baseID string) SentIncident {
 	// The earlier entry's history carries over, so that a problem that comes and goes is recognized.
 	before := p.sentLog.Entries[i.Key]
 	fingerprint := i.fingerprint()
-	e := before.countFlap(fingerprint, p.now).markSent(fingerprint, p.now).withLastTry(i).withNewID(baseID).reopened()
+	e := before.withFlapCounted(fingerprint, p.now).afterMessageSent(fingerprint, p.now).withFailedRepairReported(i).withNewID(baseID).afterReopening()
 	if before.isCritical() && i.Severity != account.SeverityCritical {
-		e = e.markSent(easedFingerprint, p.now) // starts the cooldown for the next such drop in severity
+		e = e.afterMessageSent(recentEasedKey, p.now) // starts the cooldown for the next such drop in severity
 	}
 
 	// An expiry reminder stays open for weeks, so a lock or another problem in that time gets a thread of its own.
 	aboutExpiry := i.State == string(account.StateExpiring) || i.State == string(account.StateExpired)
 	e.Thread = before.openThread()
-	if before.isReminder() && !aboutExpiry {
+	if before.isExpiryReminder() && !aboutExpiry {
 		e.Thread = ""
 	}
-	e.Title, e.Quotation = e.subjectAfter(before, i.Title, i.quotation(), i.Severity)
+	e.Title, e.QuotedOracleText = e.titleAndQuotationAfter(before, i.Title, i.quotedOracleText(), i.Severity)
 
 	e.Fingerprint = fingerprint
 	e.State = i.State
@@ -55,30 +55,30 @@ func (p *planner) announcedEntry(i Incident, baseID string) SentIncident {
 	e.Name = i.Name
 	e.URL = i.URL
 	e.About = i.About
-	e.Onset = cmp.Or(i.Onset, p.startOf(i))
+	e.LatestOnsetAt = cmp.Or(i.LatestOnsetAt, p.startOf(i))
 	e.Since = i.Since
 	if e.Since.IsZero() {
 		e.Since = p.now
 	}
 	e.Members = nil
-	e.Named = nil
-	e.Day = ""
+	e.AnnouncedMembers = nil
+	e.ExpiryDate = ""
 
 	// This comes last, because it compares the new severity and kind with the earlier ones.
-	e.Ended = e.endedAfter(before, p.now)
+	e.EndedAlerts = e.endedAlertsAfter(before, p.now)
 	return e
 }
 
-// repeat adds a reminder for an open incident.
-func (p *planner) repeat(i Incident) {
-	e := p.sentLog.Entries[i.Key].markRepeated(i, p.now)
+// remindOfIncident adds a reminder for an open incident.
+func (p *planner) remindOfIncident(i Incident) {
+	e := p.sentLog.Entries[i.Key].afterRepeatSent(i, p.now)
 	p.sentLog.Entries[i.Key] = e
 
 	// During a repair, the reminder keeps the subject of the problem that is being repaired.
 	m := messageOf(i, receiver.Reminder, p.reminderID(e), e.thread(), p.now)
-	if e.continuedBy(i) {
+	if e.isCriticalUnderRepair(i) {
 		m.Title = e.Title
-		m.Quotation = e.Quotation
+		m.Quotation = e.QuotedOracleText
 	}
 	p.messages = append(p.messages, m)
 }
@@ -95,16 +95,16 @@ func (p *planner) reminderID(e SentIncident) string {
 func (p *planner) baseID(i Incident) string {
 	// A critical reminder may have replaced an earlier announcement of the same event, whose ID must not be used again.
 	before := p.sentLog.Entries[i.Key]
-	afterCriticalReminder := before.isReminder() && before.Severity == account.SeverityCritical
+	afterCriticalReminder := before.isExpiryReminder() && before.Severity == account.SeverityCritical
 	mayRepeatEvent := afterCriticalReminder && i.Severity != account.SeverityCritical
 
 	switch {
-	case i.Event == "", mayRepeatEvent:
+	case i.EventSequence == "", mayRepeatEvent:
 		return fmt.Sprintf("%s/%d", i.Key, p.now.Unix())
 	case i.Since.IsZero():
-		return strings.Join([]string{i.Mount, i.Name, i.Event}, "/")
+		return strings.Join([]string{i.Mount, i.Name, i.EventSequence}, "/")
 	}
-	return fmt.Sprintf("%s/%s/%s/%d", i.Mount, i.Name, i.Event, i.Since.Unix())
+	return fmt.Sprintf("%s/%s/%s/%d", i.Mount, i.Name, i.EventSequence, i.Since.Unix())
 }
 
 // messageOf returns a message about an incident. It lists at most receiver.MaxMembers members, and counts all.
@@ -116,7 +116,7 @@ func messageOf(i Incident, kind receiver.Kind, id, thread string, now time.Time)
 		Kind:            kind,
 		Severity:        i.Severity,
 		Title:           i.Title,
-		Quotation:       i.quotation(),
+		Quotation:       i.quotedOracleText(),
 		Text:            i.Text,
 		Action:          i.Action,
 		Time:            now,

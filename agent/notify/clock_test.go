@@ -29,10 +29,10 @@ func queuedAfterSteps(t *testing.T, snapshot estate.Snapshot, steps ...time.Dura
 	now := time.Now()
 	for _, step := range append([]time.Duration{start.Sub(now)}, steps...) {
 		now = clocktest.Stepped(t, now.Add(time.Minute), step)
-		n.Look(now)
+		n.QueueNewMessages(now)
 
 		// Nothing is delivered, so a new reminder replaces the one that waits.
-		all := int64(n.Waiting()[0].Count) + (&fixture{Notifier: n}).counts("mail")[notify.Dropped]
+		all := int64(n.Backlogs()[0].Count) + (&fixture{Notifier: n}).counts("mail")[notify.Dropped]
 		queued = append(queued, all-before)
 		before = all
 	}
@@ -50,7 +50,7 @@ func TestRemindersFollowWallClock(t *testing.T) {
 
 func TestStepOfWallClockDoesNotLengthenOutageOfVault(t *testing.T) {
 	t.Parallel()
-	down := estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Fault: "Vault is sealed"}}}
+	down := estate.Snapshot{Mounts: []estate.Mount{{Path: "m", ReadFault: "Vault is sealed"}}}
 
 	got := queuedAfterSteps(t, down, 9*time.Hour, 0, -9*time.Hour, 0, 0)
 

@@ -21,38 +21,38 @@ const (
 	FlapCooldown = 4 * time.Hour
 )
 
-// Besides fingerprints, SentIncident.Recent has these keys.
+// Besides fingerprints, SentIncident.SentAtByFingerprint has these keys.
 const (
-	resolvedFingerprint = "over"     // the incident was reported as resolved
-	easedFingerprint    = "easier"   // the incident was reported as no longer critical
-	releasedFingerprint = "released" // a rejection after a release was reported; see SentIncident.withLastTry
-	podFingerprint      = "pod"      // an outage was reported with the pod's release
+	recentResolvedKey      = "over"     // the incident was reported as resolved
+	recentEasedKey         = "easier"   // the incident was reported as no longer critical
+	recentFailedReleaseKey = "released" // a rejection after a release was reported; see SentIncident.withFailedRepairReported
+	recentPodAdviceKey     = "pod"      // an outage was reported with the pod's release
 )
 
-// markSent returns a copy of e that records a message with this fingerprint as sent now.
-func (e SentIncident) markSent(fingerprint string, now time.Time) SentIncident {
+// afterMessageSent returns a copy of e that records a message with this fingerprint as sent now.
+func (e SentIncident) afterMessageSent(fingerprint string, now time.Time) SentIncident {
 	recent := map[string]time.Time{fingerprint: now}
-	for other, at := range e.Recent {
+	for other, at := range e.SentAtByFingerprint {
 		if other != fingerprint && elapsed(at, now) < account.Day {
 			recent[other] = at
 		}
 	}
 
-	e.Recent = recent
-	e.At = now
-	e.Changed = now
-	e.Gone = time.Time{}
+	e.SentAtByFingerprint = recent
+	e.LastSentAt = now
+	e.ChangeSentAt = now
+	e.ProblemGoneSince = time.Time{}
 	return e
 }
 
 // sentWithin reports whether a message with this fingerprint was sent less than period ago.
 func (e SentIncident) sentWithin(period time.Duration, fingerprint string, now time.Time) bool {
-	at, sent := e.Recent[fingerprint]
+	at, sent := e.SentAtByFingerprint[fingerprint]
 	return sent && elapsed(at, now) < period
 }
 
-// countFlap returns e with Flaps incremented if the same problem was announced within the last day, and with Flaps reset otherwise.
-func (e SentIncident) countFlap(fingerprint string, now time.Time) SentIncident {
+// withFlapCounted returns e with Flaps incremented if the same problem was announced within the last day, and with Flaps reset otherwise.
+func (e SentIncident) withFlapCounted(fingerprint string, now time.Time) SentIncident {
 	if e.sentWithin(account.Day, fingerprint, now) {
 		e.Flaps++
 	} else {
@@ -80,34 +80,34 @@ func (e SentIncident) inCooldownFor(i Incident, now time.Time) bool {
 		return false
 	case !critical && e.isCritical():
 		// Its end waits if the last end was recent, or if the problem keeps coming back.
-		return e.sentWithin(Cooldown, easedFingerprint, now) || (e.flapping() && repeated)
+		return e.sentWithin(Cooldown, recentEasedKey, now) || (e.flapping() && repeated)
 	}
 	return repeated
 }
 
 // withoutCooldown returns e without the record of its last announcement, so that the same problem can be announced again at once.
 func (e SentIncident) withoutCooldown() SentIncident {
-	e.Recent = maps.Clone(e.Recent)
-	delete(e.Recent, e.Fingerprint)
+	e.SentAtByFingerprint = maps.Clone(e.SentAtByFingerprint)
+	delete(e.SentAtByFingerprint, e.Fingerprint)
 	return e
 }
 
-// withoutOtherWarnings returns e without the records of earlier warnings, so that they count as new when they return.
-func (e SentIncident) withoutOtherWarnings() SentIncident {
-	e.Recent = maps.Clone(e.Recent)
-	maps.DeleteFunc(e.Recent, func(fingerprint string, _ time.Time) bool {
+// withoutWarningHistory returns e without the records of earlier warnings, so that they count as new when they return.
+func (e SentIncident) withoutWarningHistory() SentIncident {
+	e.SentAtByFingerprint = maps.Clone(e.SentAtByFingerprint)
+	maps.DeleteFunc(e.SentAtByFingerprint, func(fingerprint string, _ time.Time) bool {
 		return fingerprint != e.Fingerprint && strings.HasSuffix(fingerprint, "/"+string(account.SeverityWarning))
 	})
 	return e
 }
 
-// clockSlack is how far a recorded time may lie in the future and still count as recent.
-const clockSlack = time.Hour
+// maxClockSkew is how far a recorded time may lie in the future and still count as recent.
+const maxClockSkew = time.Hour
 
 // elapsed returns the age of a timestamp. A timestamp far in the future came from a wrong clock, and counts as very old.
 func elapsed(at, now time.Time) time.Duration {
 	age := now.Sub(at)
-	if age < -clockSlack {
+	if age < -maxClockSkew {
 		return math.MaxInt64
 	}
 	return max(age, 0)

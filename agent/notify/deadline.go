@@ -13,25 +13,25 @@ import (
 // This file announces a mount's password_end_date. The incident names the integrations that still need a password, but unlike an outage
 // it sends nothing when they change.
 
-// deadlineInterval is the least time between two warnings of the deadline. Five of them fit into estate.DeadlineNotice.
-const deadlineInterval = 14 * account.Day
+// deadlineReminderInterval is the least time between two warnings of the deadline. Five of them fit into estate.DeadlineWarningPeriod.
+const deadlineReminderInterval = 14 * account.Day
 
-// unseenReaders qualifies the good news that ends the incident.
-const unseenReaders = " A password that is still stored counts as unused, because applications read tokens instead. " +
+// unusedPasswordCaveat qualifies the good news that ends the incident.
+const unusedPasswordCaveat = " A password that is still stored counts as unused, because applications read tokens instead. " +
 	"Vault cannot see copies of it, or a job that has not run lately."
 
 // deadlineKey returns the key of the incident. It has the date, so that another date ends the incident and may begin a new one.
-func deadlineKey(mount string, end time.Time) string { return keyOf("deadline", mount, dayOf(end)) }
+func deadlineKey(mount string, end time.Time) string { return keyOf("deadline", mount, isoDate(end)) }
 
 // addDeadline records the mount's deadline, and adds an incident if that is near and a password is still needed.
 func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
-	if mount.PasswordEnd == nil {
+	if mount.PasswordLoginDeadline == nil {
 		return
 	}
 
-	end := *mount.PasswordEnd
+	end := *mount.PasswordLoginDeadline
 	f.Deadlines[mount.Path] = end
-	begins := end.Add(-estate.DeadlineNotice)
+	begins := end.Add(-estate.DeadlineWarningPeriod)
 	if now.Before(begins) || !now.Before(end) {
 		return
 	}
@@ -59,18 +59,18 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 		State:    StatePasswordsEnding,
 		Severity: account.SeverityWarning,
 		Mount:    mount.Path,
-		Title:    mount.Path + ": password logins may end on " + dateOf(end),
+		Title:    mount.Path + ": password logins may end on " + displayDateText(end),
 		Since:    begins,
-		Text: "Applications that log in by password may lose access on " + dateOf(end) + ", the unconfirmed deadline for tokens. " +
+		Text: "Applications that log in by password may lose access on " + displayDateText(end) + ", the unconfirmed deadline for tokens. " +
 			"Give these integrations a signer and let their applications read tokens, or give connectors a client secret. " +
 			"Then remove the passwords. " +
 			"An administrator can change or clear password_end_date in the mount's config.",
 	}
-	f.Incidents = append(f.Incidents, incident.naming(members))
+	f.Incidents = append(f.Incidents, incident.withDeadlineMembers(members))
 }
 
-// naming returns the incident of a deadline with these members. It shows only their owner, so that its messages have one subject.
-func (i Incident) naming(members []Member) Incident {
+// withDeadlineMembers returns the incident of a deadline with these members. It shows only their owner, so that its messages have one subject.
+func (i Incident) withDeadlineMembers(members []Member) Incident {
 	i.Members = members
 	i.About = receiver.IntegrationInfo{Owner: sharedAbout(members).Owner}
 	return i
@@ -81,7 +81,7 @@ func (i Incident) naming(members []Member) Incident {
 func narrowDeadlines(incidents []Incident, s scope) []Incident {
 	for n, i := range incidents {
 		if i.State == StatePasswordsEnding {
-			incidents[n] = i.naming(filter(i.Members, func(m *Member) bool { return s[m.Key] }))
+			incidents[n] = i.withDeadlineMembers(filter(i.Members, func(m *Member) bool { return s[m.Key] }))
 		}
 	}
 	return slices.DeleteFunc(incidents, func(i Incident) bool { return i.State == StatePasswordsEnding && len(i.Members) == 0 })
@@ -94,14 +94,14 @@ func (p *planner) deadlineOutcome(key string, e SentIncident) (receiver.Outcome,
 	case !isSet:
 		return receiver.Closed, "The date was changed: the mount has no deadline for tokens any more."
 	case key != deadlineKey(e.Mount, end):
-		return receiver.Closed, "The date was changed: the deadline for tokens is " + dateOf(end) + "."
+		return receiver.Closed, "The date was changed: the deadline for tokens is " + displayDateText(end) + "."
 	case !p.now.Before(end):
 		return receiver.Closed, "The deadline for tokens has come, and some integrations may still need their passwords. " +
 			"If Oracle rejects one, a separate notification says so."
 	case p.findings.scope != nil:
-		return "", "No integration that this receiver's match selects needs a password any more." + unseenReaders
+		return "", "No integration that this receiver's match selects needs a password any more." + unusedPasswordCaveat
 	}
-	return "", "No integration needs a password any more." + unseenReaders
+	return "", "No integration needs a password any more." + unusedPasswordCaveat
 }
 
-func dateOf(at time.Time) string { return at.UTC().Format(clock.DateLayout) }
+func displayDateText(at time.Time) string { return at.UTC().Format(clock.DateLayout) }

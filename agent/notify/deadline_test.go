@@ -21,8 +21,8 @@ func onlyTokens(s *estate.Status)     { s.Access = account.AccessToken }
 // seeDeadline is like see, for a mount whose deadline is the given time after start.
 func (o *office) seeDeadline(after, deadline time.Duration, statuses ...estate.Status) {
 	o.snapshot = snapshotOf(statuses...)
-	o.snapshot.Mounts[0].PasswordEnd = new(start.Add(deadline))
-	o.Look(start.Add(after))
+	o.snapshot.Mounts[0].PasswordLoginDeadline = new(start.Add(deadline))
+	o.QueueNewMessages(start.Add(after))
 }
 
 func TestDeadlineIsAnnouncedSixTimesToEveryTypeOfReceiver(t *testing.T) {
@@ -134,7 +134,7 @@ func TestDeadlineStaysOpenWhileMountIsUnread(t *testing.T) {
 	}
 
 	o.snapshot = estate.Snapshot{Mounts: []estate.Mount{{Path: "m"}}}
-	o.Look(start.Add(day))
+	o.QueueNewMessages(start.Add(day))
 
 	for _, to := range receivers {
 		if got := o.Take(to); len(got) > 0 {
@@ -176,7 +176,7 @@ func TestReminderAdvisesNoNewPasswordIfLoginsMayHaveEnded(t *testing.T) {
 	t.Parallel()
 	const action = "vault write m/reconcile/gl action=release"
 	gl := integration("gl", rejected, 1, func(s *estate.Status) {
-		s.LoginsMayHaveEnded = true
+		s.PasswordLoginsMaybeEnded = true
 		s.Action = action
 		s.Expiry = new(start.Add(day / 2))
 		s.Directory = "domain"

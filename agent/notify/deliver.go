@@ -30,18 +30,18 @@ func (n *Notifier) Run(ctx context.Context) {
 	running := map[string]delivery{}
 	for ctx.Err() == nil {
 		n.mu.Lock()
-		g := n.generation
+		g := n.receiverSet
 		n.mu.Unlock()
 
 		n.changeDeliveries(ctx, running, g)
-		n.watch(ctx, g)
+		n.planLoop(ctx, g)
 	}
 
 	for _, d := range running {
 		<-d.ended
 	}
 	stopWriter() // makes writeLoop store the state one last time
-	pause(context.WithoutCancel(ctx), writerEnded, storeTimeout)
+	waitForWake(context.WithoutCancel(ctx), writerEnded, storeTimeout)
 }
 
 // delivery is the goroutine that sends the pending messages of one receiver.
@@ -53,7 +53,7 @@ type delivery struct {
 
 // changeDeliveries stops and starts delivery goroutines to match the receivers of g. The goroutine of an unchanged receiver keeps running.
 // Restarting it could send the current message twice, and would lose any delay that the receiver requested with Retry-After.
-func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]delivery, g *generation) {
+func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]delivery, g *receiverSet) {
 	unchanged := map[string]bool{}
 	for _, to := range g.receivers {
 		name := to.Settings.Name
@@ -88,18 +88,18 @@ func (n *Notifier) startDelivery(ctx context.Context, to Destination, wake <-cha
 	go func() {
 		defer close(d.ended)
 		defer stop()
-		n.deliver(ctx, to, wake)
+		n.deliveryLoop(ctx, to, wake)
 	}()
 	return d
 }
 
-// watch periodically queues new notifications, until ctx ends or a reload replaces the receiver list g.
-func (n *Notifier) watch(ctx context.Context, g *generation) {
-	ticker := time.NewTicker(n.options.Every)
+// planLoop periodically queues new notifications, until ctx ends or a reload replaces the receiver list g.
+func (n *Notifier) planLoop(ctx context.Context, g *receiverSet) {
+	ticker := time.NewTicker(n.options.PlanInterval)
 	defer ticker.Stop()
 
 	for {
-		n.Look(clock.Monotonic())
+		n.QueueNewMessages(clock.Monotonic())
 		select {
 		case <-ticker.C:
 		case <-g.replaced:
@@ -110,20 +110,20 @@ func (n *Notifier) watch(ctx context.Context, g *generation) {
 	}
 }
 
-// deliver sends the pending messages of one receiver, one at a time, until ctx ends. When none is due, it probes the receiver or resends
+// deliveryLoop sends the pending messages of one receiver, one at a time, until ctx ends. When none is due, it probes the receiver or resends
 // its open incidents, if the receiver needs that.
-func (n *Notifier) deliver(ctx context.Context, to Destination, wake <-chan struct{}) {
+func (n *Notifier) deliveryLoop(ctx context.Context, to Destination, wake <-chan struct{}) {
 	name := to.Settings.Name
-	var q queue
-	var probes probe
+	var q retryState
+	var probes probeSchedule
 	probes.to, _ = to.Receiver.(receiver.Prober)
-	refreshes := newRefresh(to, clock.Monotonic())
+	refreshes := newRefreshState(to, clock.Monotonic())
 
 	for ctx.Err() == nil {
 		now := clock.Monotonic()
 
 		// A due probe passes through the queue like a message, so that it is retried with the same delays.
-		pending := probes.orPending(n.pending(name), now)
+		pending := probes.pendingOrDueProbe(n.pending(name), now)
 		q = q.prune(pending)
 		m, found, wait := q.next(pending, now)
 
@@ -135,15 +135,15 @@ func (n *Notifier) deliver(ctx context.Context, to Destination, wake <-chan stru
 		case refreshes.due(now):
 			n.refresh(ctx, &refreshes, pending) // only one batch, so that new messages need not wait long
 		default:
-			wait = probes.soonest(wait, now)
-			wait = refreshes.soonest(wait, now)
-			pause(ctx, wake, wait)
+			wait = probes.capWaitAtNextProbe(wait, now)
+			wait = refreshes.capWaitAtNextRound(wait, now)
+			waitForWake(ctx, wake, wait)
 		}
 	}
 }
 
 // deliverMessage makes one attempt to send m, after waiting for it to be stored. It returns the updated queue.
-func (n *Notifier) deliverMessage(ctx context.Context, to Destination, m receiver.Message, q queue) queue {
+func (n *Notifier) deliverMessage(ctx context.Context, to Destination, m receiver.Message, q retryState) retryState {
 	name := to.Settings.Name
 	n.awaitStored(ctx, name, m.ID)
 	if ctx.Err() != nil {
@@ -157,8 +157,8 @@ func (n *Notifier) deliverMessage(ctx context.Context, to Destination, m receive
 	return n.recordDelivery(name, q, m, err)
 }
 
-// pause blocks until the wake channel fires, ctx ends or the duration has passed. A zero duration means no time limit.
-func pause(ctx context.Context, wake <-chan struct{}, wait time.Duration) {
+// waitForWake blocks until the wake channel fires, ctx ends or the duration has passed. A zero duration means no time limit.
+func waitForWake(ctx context.Context, wake <-chan struct{}, wait time.Duration) {
 	var over <-chan time.Time
 	if wait > 0 {
 		timer := time.NewTimer(wait)
@@ -180,7 +180,7 @@ func (n *Notifier) send(ctx context.Context, to Destination, m receiver.Message)
 }
 
 // recordDelivery counts and logs the result of a delivery, and returns the updated queue.
-func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err error) queue {
+func (n *Notifier) recordDelivery(name string, q retryState, m receiver.Message, err error) retryState {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	log := n.options.Log.With("receiver", name)
@@ -191,11 +191,11 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 		log.Error("notification not delivered to all recipients; will not retry", "id", m.ID, "error", err)
 		q = q.afterSuccess(m.ID)
 		n.dequeue(name, m.ID, q)
-		n.failures[name] = failure{since: n.failures[name].since, fault: err.Error()}
+		n.failures[name] = receiverFailure{since: n.failures[name].since, fault: err.Error()}
 		return q
 	}
 
-	q, shouldLog := q.after(m.ID, err, clock.Monotonic(), randomFraction())
+	q, shouldLog := q.afterAttempt(m.ID, err, clock.Monotonic(), randomFraction())
 	if err != nil {
 		n.count(name, Failed, 1)
 		n.failures[name] = n.failures[name].after(err, clock.Monotonic())
@@ -215,7 +215,7 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 
 // dequeue removes a delivered message from the pending messages of a receiver. The receiver works again if no other message in q has
 // failed. The caller must hold n.mu.
-func (n *Notifier) dequeue(name, id string, q queue) {
+func (n *Notifier) dequeue(name, id string, q retryState) {
 	if len(q.retries) == 0 {
 		delete(n.failures, name)
 	}

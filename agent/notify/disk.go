@@ -22,13 +22,13 @@ type Disk interface {
 }
 
 const (
-	fileName   = "notifications.json"
-	tempSuffix = ".tmp"
-	badName    = fileName + ".bad"
+	fileName           = "notifications.json"
+	tempSuffix         = ".tmp"
+	unreadableFileName = fileName + ".bad"
 )
 
-// maxBad is how many unreadable state files SetAside keeps. Once that many exist, SetAside overwrites the newest of them.
-const maxBad = 10
+// maxUnreadableFiles is how many unreadable state files SetAside keeps. Once that many exist, SetAside overwrites the newest of them.
+const maxUnreadableFiles = 10
 
 // staleTempAge is the age at which a temporary file is assumed to be left over from a killed process.
 const staleTempAge = time.Minute
@@ -48,7 +48,7 @@ func (d Dir) Read() ([]byte, error) {
 
 // Write implements Disk.
 func (d Dir) Write(data []byte) error {
-	d.clean(clock.Now())
+	d.removeStaleTempFiles(clock.Now())
 	temp, err := d.createTemp()
 	if err != nil {
 		return err
@@ -77,8 +77,8 @@ func (d Dir) createTemp() (*os.File, error) {
 	return temp, err
 }
 
-// clean removes stale temporary files. It ignores errors, because they must not prevent a write.
-func (d Dir) clean(now time.Time) {
+// removeStaleTempFiles removes stale temporary files. It ignores errors, because they must not prevent a write.
+func (d Dir) removeStaleTempFiles(now time.Time) {
 	entries, _ := os.ReadDir(string(d))
 	for _, entry := range entries {
 		if name := entry.Name(); !strings.HasPrefix(name, fileName+".") || !strings.HasSuffix(name, tempSuffix) {
@@ -92,9 +92,9 @@ func (d Dir) clean(now time.Time) {
 
 // SetAside implements Disk.
 func (d Dir) SetAside() (name string, err error) {
-	name = d.path(badName)
-	for n := 1; n < maxBad && exists(name); n++ {
-		name = d.path(fmt.Sprintf("%s.%d", badName, n))
+	name = d.path(unreadableFileName)
+	for n := 1; n < maxUnreadableFiles && exists(name); n++ {
+		name = d.path(fmt.Sprintf("%s.%d", unreadableFileName, n))
 	}
 	if err := os.Rename(d.path(fileName), name); err != nil {
 		return "", err

@@ -19,7 +19,7 @@ func TestStateSurvivesRoundTrip(t *testing.T) {
 	t.Parallel()
 	messages, told := runSteps(t, defaultReceiver(), []step{{0, snapshotOf(integration("gl", locked, 2),
 		integration("ok", ok, 1, expires(start.Add(2*day)))), []string{"trouble m/gl/2", "expiry m/ok/expiry/2026-03-04/3"}}})
-	want := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: told, Pending: messages}}}
+	want := notify.State{Receivers: map[string]notify.Outbox{"a": {SentLog: told, Pending: messages}}}
 	data, err := want.Encode()
 	if err != nil {
 		t.Fatal(err)

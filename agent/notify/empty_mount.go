@@ -2,11 +2,11 @@ package notify
 
 import "vault-plugin-secrets-oracle-financials/account"
 
-// emptiedMounts returns an incident for each mount that has had integrations, and has none. A new mount is empty too, so only the sent log
+// emptiedMountIncidents returns an incident for each mount that has had integrations, and has none. A new mount is empty too, so only the sent log
 // can tell the difference.
-func (p *planner) emptiedMounts() (incidents []Incident) {
-	for _, mount := range sortedKeys(p.findings.Empty) {
-		if p.sentLog.Filled[mount] {
+func (p *planner) emptiedMountIncidents() (incidents []Incident) {
+	for _, mount := range sortedKeys(p.findings.EmptyMounts) {
+		if p.sentLog.MountsEverPopulated[mount] {
 			incidents = append(incidents, Incident{
 				Key:      keyOf("empty", mount),
 				State:    StateMountEmpty,
@@ -23,11 +23,11 @@ func (p *planner) emptiedMounts() (incidents []Incident) {
 	return incidents
 }
 
-// filledMounts returns the next value of SentLog.Filled, which forgets the mounts that are no longer configured.
-func (p *planner) filledMounts() (filled map[string]bool) {
-	for mount := range p.findings.Mounts {
-		hasIntegrations := !p.findings.Unread[mount] && !p.findings.Empty[mount]
-		if !hasIntegrations && !p.sentLog.Filled[mount] {
+// mountsEverPopulated returns the next value of SentLog.MountsEverPopulated, which forgets the mounts that are no longer configured.
+func (p *planner) mountsEverPopulated() (filled map[string]bool) {
+	for mount := range p.findings.ConfiguredMounts {
+		hasIntegrations := !p.findings.UnreadMounts[mount] && !p.findings.EmptyMounts[mount]
+		if !hasIntegrations && !p.sentLog.MountsEverPopulated[mount] {
 			continue
 		}
 		if filled == nil {

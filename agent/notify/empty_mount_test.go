@@ -25,7 +25,7 @@ func TestEmptiedMountIsToldOnce(t *testing.T) {
 	}
 
 	_, sentLog := runSteps(t, onlyCritical(), emptied)
-	if open := notify.Open(sentLog, notify.FindingsOf(empty, nil, start), start); len(open) != 1 || open[0].Text == "" {
+	if open := notify.RebuildAlertMessages(sentLog, notify.FindingsOf(empty, nil, start), start); len(open) != 1 || open[0].Text == "" {
 		t.Errorf("Alertmanager is sent %+v", open)
 	}
 

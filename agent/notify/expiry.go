@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// expiring returns the upcoming expiry of the integration with this key, and reports whether there is one.
-func (f *Findings) expiring(key string) (ExpiringPassword, bool) {
+// expiringPassword returns the upcoming expiry of the integration with this key, and reports whether there is one.
+func (f *Findings) expiringPassword(key string) (ExpiringPassword, bool) {
 	at, found := slices.BinarySearchFunc(f.Expiries, key, func(e ExpiringPassword, key string) int { return strings.Compare(e.Key, key) })
 	if !found {
 		return ExpiringPassword{}, false
@@ -20,10 +20,10 @@ func (f *Findings) expiring(key string) (ExpiringPassword, bool) {
 	return f.Expiries[at], true
 }
 
-// stillDue reports whether the password with this key still expires on the given day, and has not expired yet.
-func (p *planner) stillDue(key, day string) bool {
-	due, found := p.findings.expiring(key)
-	return found && due.day() == day
+// stillExpiresOn reports whether the password with this key still expires on the given day, and has not expired yet.
+func (p *planner) stillExpiresOn(key, day string) bool {
+	due, found := p.findings.expiringPassword(key)
+	return found && due.expiryDate() == day
 }
 
 // remindOfExpiries adds a reminder for each password that has reached a new threshold, such as 14 or 7 days before its expiry. A password
@@ -32,19 +32,19 @@ func (p *planner) remindOfExpiries() {
 	var due []ExpiringPassword
 	alerted := p.criticalAlerts()
 	for _, password := range p.findings.Expiries {
-		password.repeated = p.reminded(password, password.Threshold)
-		if !p.needsReminder(password, alerted[password.Key]) {
+		password.alreadyReminded = p.reminded(password, password.ThresholdDays)
+		if !p.needsExpiryReminder(password, alerted[password.Key]) {
 			continue
 		}
 
 		// A warning that today's alert makes redundant is recorded too, so that it is skipped and not postponed.
-		p.recordReminder(password, password.Threshold)
+		p.recordReminder(password, password.ThresholdDays)
 		if password.Severity == account.SeverityCritical || !p.announcedToday(password.Key) {
 			due = append(due, password)
 		}
 	}
 
-	if p.sharesReminders() {
+	if p.receiverIsReadByPeople() {
 		p.remindByDate(due)
 		return
 	}
@@ -56,11 +56,11 @@ func (p *planner) remindOfExpiries() {
 // reminded reports whether the receiver has had the password's reminder for this threshold, or a later one.
 func (p *planner) reminded(password ExpiringPassword, threshold int) bool {
 	last := p.sentLog.Expiries[password.Key]
-	return last.Day == password.day() && last.Threshold <= threshold
+	return last.ExpiryDate == password.expiryDate() && last.ThresholdDays <= threshold
 }
 
 func (p *planner) recordReminder(password ExpiringPassword, threshold int) {
-	p.sentLog.Expiries[password.Key] = Reminded{Day: password.day(), Threshold: threshold, Mount: password.Mount}
+	p.sentLog.Expiries[password.Key] = SentExpiryReminder{ExpiryDate: password.expiryDate(), ThresholdDays: threshold, Mount: password.Mount}
 }
 
 // remindOfBatch adds one reminder for one or more passwords.
@@ -74,29 +74,29 @@ func (p *planner) remindOfBatch(passwords []ExpiringPassword) {
 
 // groupKey returns the key of the passwords that can share a reminder with e.
 func (e ExpiringPassword) groupKey() string {
-	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.day(), e.Threshold, e.OnlyMaxAge)
+	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.expiryDate(), e.ThresholdDays, e.ExpiresByPolicyOnly)
 }
 
-// needsReminder reports whether a reminder of the password's expiry is due for this receiver.
-func (p *planner) needsReminder(password ExpiringPassword, hasCriticalAlert bool) bool {
+// needsExpiryReminder reports whether a reminder of the password's expiry is due for this receiver.
+func (p *planner) needsExpiryReminder(password ExpiringPassword, hasCriticalAlert bool) bool {
 	switch {
-	case password.Silent, password.Threshold == 0, !p.wants(password.Severity):
+	case password.NeedsNoReminder, password.ThresholdDays == 0, !p.wants(password.Severity):
 		return false
 	case password.Severity == account.SeverityCritical:
 		// A critical reminder never waits, and is sent again whenever no critical alert is open.
-		return !password.repeated || !hasCriticalAlert
+		return !password.alreadyReminded || !hasCriticalAlert
 	}
-	return !password.repeated && !p.quiet && !p.postponed(password)
+	return !password.alreadyReminded && !p.quiet && !p.expiryReminderWaits(password)
 }
 
 // criticalAlerts returns the keys that have an open critical alert, either their own or the reminder of a group.
 func (p *planner) criticalAlerts() map[string]bool {
 	alerted := map[string]bool{}
 	for key, e := range p.sentLog.Entries {
-		if e.isCritical() || e.isCriticalReminder() {
+		if e.isCritical() || e.isCriticalExpiryReminder() {
 			alerted[key] = true
 		}
-		if e.isCriticalReminder() {
+		if e.isCriticalExpiryReminder() {
 			for _, member := range e.Members {
 				alerted[member] = true
 			}
@@ -106,8 +106,8 @@ func (p *planner) criticalAlerts() map[string]bool {
 	return alerted
 }
 
-// postponed reports whether a reminder that is only a warning should wait for a worse problem to end.
-func (p *planner) postponed(due ExpiringPassword) bool {
+// expiryReminderWaits reports whether a reminder that is only a warning should wait for a worse problem to end.
+func (p *planner) expiryReminderWaits(due ExpiringPassword) bool {
 	// It waits during another critical problem, until the receiver has been told of the end.
 	const expiring = string(account.ReasonExpiring)
 	if i := p.current[due.Key]; i.Severity == account.SeverityCritical && i.Reason != expiring {
@@ -118,55 +118,55 @@ func (p *planner) postponed(due ExpiringPassword) bool {
 	}
 
 	// It also waits while the pod is unreachable or the signer is failing, until the last days.
-	return p.findings.Covered[due.Key] && due.Threshold > estate.UrgentDays
+	return p.findings.InconclusiveKeys[due.Key] && due.ThresholdDays > estate.UrgentDays
 }
 
 // announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
 // date, so a reminder that is only a warning would be redundant.
 func (p *planner) announcedToday(key string) bool {
 	e, known := p.sentLog.Entries[key]
-	return known && e.hasOwnAlert() && e.Group == "" && !e.isReminder() && elapsed(e.Changed, p.now) < account.Day
+	return known && e.hasOwnAlert() && e.Group == "" && !e.isExpiryReminder() && elapsed(e.ChangeSentAt, p.now) < account.Day
 }
 
 // remindOfPassword adds the expiry reminder for one password.
 func (p *planner) remindOfPassword(due ExpiringPassword) {
 	e, known := p.sentLog.Entries[due.Key]
-	m := p.reminderOf(due)
+	m := p.expiryReminderOf(due)
 	m.Thread = e.openThread()
-	if due.repeated { // receivers may drop a message whose ID they have seen
+	if due.alreadyReminded { // receivers may drop a message whose ID they have seen
 		m.ID = fmt.Sprintf("%s/%d", m.ID, p.now.Unix())
 	}
 
 	// The reminder is recorded as an incident, which is resolved when the expiry date changes or passes.
-	hasOpenIncident := known && !e.Resolved && !e.isReminder()
+	hasOpenIncident := known && !e.Resolved && !e.isExpiryReminder()
 	moreSevere := m.Severity == account.SeverityCritical && !e.isCritical()
 	if !hasOpenIncident || moreSevere {
-		p.announceReminder(m, due.day(), nil)
+		p.announceExpiryReminder(m, due.expiryDate(), nil)
 		return
 	}
 
 	// Otherwise it joins the open incident. A member of a group has then had a message of its own, and needs its own end.
-	if e.Group != "" && e.Interrupted == nil {
-		e.Own = true
+	if e.Group != "" && e.SuspendedExpiryWarning == nil {
+		e.AlsoAnnouncedAlone = true
 		p.sentLog.Entries[due.Key] = e
 	}
 	p.messages = append(p.messages, m)
 }
 
-// reminderOf returns the reminder for one password.
-func (p *planner) reminderOf(due ExpiringPassword) receiver.Message {
+// expiryReminderOf returns the reminder for one password.
+func (p *planner) expiryReminderOf(due ExpiringPassword) receiver.Message {
 	verb := "expires"
-	if due.OnlyMaxAge {
+	if due.ExpiresByPolicyOnly {
 		verb = "reaches its maximum age"
 	}
 
 	m := receiver.Message{
-		ID:              fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold),
+		ID:              fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.expiryDate(), due.ThresholdDays),
 		Key:             due.Key,
 		Kind:            receiver.Expiry,
 		Severity:        due.Severity,
 		State:           StateExpiry,
-		Title:           fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.Threshold)),
+		Title:           fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.ThresholdDays)),
 		Text:            due.Text,
 		Action:          due.Action,
 		Time:            p.now,
@@ -174,9 +174,9 @@ func (p *planner) reminderOf(due ExpiringPassword) receiver.Message {
 		Mount:           due.Mount,
 		Name:            due.Name,
 		ServerURL:       due.URL,
-		Expiry:          &due.At,
-		ExpiryMisleads:  due.OnlyMaxAge,
-		ExpiryAssumed:   due.Assumed,
+		Expiry:          &due.ExpiresAt,
+		ExpiryMisleads:  due.ExpiresByPolicyOnly,
+		ExpiryAssumed:   due.ExpiryAssumed,
 		IntegrationInfo: due.About,
 	}
 
@@ -185,7 +185,7 @@ func (p *planner) reminderOf(due ExpiringPassword) receiver.Message {
 		m.State = i.State
 		m.Reason = i.Reason
 		m.Since = i.Since
-	} else if due.OnlyProblem && due.Severity == account.SeverityWarning && p.sharesReminders() { // see leftToReminders
+	} else if due.OnlyProblem && due.Severity == account.SeverityWarning && p.receiverIsReadByPeople() { // see coveredByExpiryReminders
 		m.State = string(account.StateExpiring)
 		m.Reason = string(account.ReasonExpiring)
 	}
@@ -216,17 +216,17 @@ func keysOfPasswords(passwords []ExpiringPassword) (keys []string) {
 
 // announceGroupReminder gives m an ID and the thread of its key, and announces it for the passwords with the given keys.
 func (p *planner) announceGroupReminder(m receiver.Message, first ExpiringPassword, keys []string) {
-	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.Threshold, p.now.Unix())
+	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.ThresholdDays, p.now.Unix())
 	m.Thread = p.sentLog.Entries[m.Key].openThread()
-	p.announceReminder(m, first.day(), keys)
+	p.announceExpiryReminder(m, first.expiryDate(), keys)
 }
 
 // groupReminderOf returns the reminder for a group of passwords, without an ID.
 func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message {
 	first := passwords[0]
-	key := keyOf("expiry", first.Mount, estate.PodOf(first.URL), first.day())
+	key := keyOf("expiry", first.Mount, estate.PodOf(first.URL), first.expiryDate())
 	verb := "expire"
-	if first.OnlyMaxAge {
+	if first.ExpiresByPolicyOnly {
 		key += "/max-age"
 		verb = "reach their maximum age"
 	}
@@ -250,7 +250,7 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 		Kind:            receiver.Expiry,
 		Severity:        first.Severity,
 		State:           StateExpiry,
-		Title:           fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.URL), len(passwords), verb, inDays(first.Threshold)),
+		Title:           fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.URL), len(passwords), verb, inDays(first.ThresholdDays)),
 		Text:            sharedText("", members),
 		Action:          sharedAction(members),
 		Time:            p.now,
@@ -258,21 +258,21 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 		Mount:           first.Mount,
 		ServerURL:       first.URL,
 		IntegrationInfo: sharedAbout(members),
-		Expiry:          &first.At,
-		ExpiryMisleads:  first.OnlyMaxAge,
-		ExpiryAssumed:   slices.ContainsFunc(passwords, func(e ExpiringPassword) bool { return e.Assumed }),
+		Expiry:          &first.ExpiresAt,
+		ExpiryMisleads:  first.ExpiresByPolicyOnly,
+		ExpiryAssumed:   slices.ContainsFunc(passwords, func(e ExpiringPassword) bool { return e.ExpiryAssumed }),
 		Members:         listedMembers(members),
 		MemberCount:     len(members),
 	}
 }
 
-// announceReminder adds the expiry reminder m, and records it as an open incident. For a group, members holds the keys of its passwords.
-func (p *planner) announceReminder(m receiver.Message, day string, members []string) {
+// announceExpiryReminder adds the expiry reminder m, and records it as an open incident. For a group, members holds the keys of its passwords.
+func (p *planner) announceExpiryReminder(m receiver.Message, day string, members []string) {
 	before := p.sentLog.Entries[m.Key]
 	fingerprint := StateExpiry + "/" + day
-	e := before.markSent(fingerprint, p.now).withNewID(m.ID).reopened()
+	e := before.afterMessageSent(fingerprint, p.now).withNewID(m.ID).afterReopening()
 	e.Thread = m.Thread
-	e.Title, e.Quotation = e.subjectAfter(before, m.Title, m.Quotation, m.Severity)
+	e.Title, e.QuotedOracleText = e.titleAndQuotationAfter(before, m.Title, m.Quotation, m.Severity)
 
 	e.Fingerprint = fingerprint
 	e.State = m.State
@@ -284,10 +284,10 @@ func (p *planner) announceReminder(m receiver.Message, day string, members []str
 	e.About = m.IntegrationInfo
 	e.Since = p.now
 	e.Members = members
-	e.Day = day
+	e.ExpiryDate = day
 
 	// This comes last, because it compares the new severity and kind with the earlier ones.
-	e.Ended = e.endedAfter(before, p.now)
+	e.EndedAlerts = e.endedAlertsAfter(before, p.now)
 	p.sentLog.Entries[m.Key] = e
 
 	m.ID = e.ID
@@ -302,4 +302,4 @@ func inDays(days int) string {
 	return fmt.Sprintf("within %d days", days)
 }
 
-func stamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
+func timestampText(at time.Time) string { return at.UTC().Format(time.RFC3339) }

@@ -12,8 +12,8 @@ import (
 // People change a pod's passwords in one sitting, so those expire minutes apart. A receiver that people read gets one reminder for all
 // of them, when the first reaches a threshold. Programs get each password's own events.
 
-// sharesReminders reports whether people read the receiver's messages.
-func (p *planner) sharesReminders() bool {
+// receiverIsReadByPeople reports whether people read the receiver's messages.
+func (p *planner) receiverIsReadByPeople() bool {
 	switch p.settings.Type { // without a default, so that the linter asks about a new type
 	case config.ReceiverEmail, config.ReceiverSlack, config.ReceiverTeams:
 		return true
@@ -22,13 +22,13 @@ func (p *planner) sharesReminders() bool {
 	return false
 }
 
-// leftToReminders reports whether i only warns of an expiry of which this receiver is reminded anyway.
-func (p *planner) leftToReminders(i Incident) bool {
-	if !p.sharesReminders() || i.Reason != string(account.ReasonExpiring) || !i.hasExpiryReminders() {
+// coveredByExpiryReminders reports whether i only warns of an expiry of which this receiver is reminded anyway.
+func (p *planner) coveredByExpiryReminders(i Incident) bool {
+	if !p.receiverIsReadByPeople() || i.Reason != string(account.ReasonExpiring) || !i.hasExpiryReminders() {
 		return false
 	}
-	password, _ := p.findings.expiring(i.Key)
-	return password.Threshold > 0 && !password.Silent
+	password, _ := p.findings.expiringPassword(i.Key)
+	return password.ThresholdDays > 0 && !password.NeedsNoReminder
 }
 
 // dateKey returns the key of the pod's integrations that expire on the same date as e. A directory needs other advice, so it has its own.
@@ -36,7 +36,7 @@ func (e ExpiringPassword) dateKey() string {
 	if e.OfDirectory {
 		return e.Key
 	}
-	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.day(), e.OnlyMaxAge)
+	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.expiryDate(), e.ExpiresByPolicyOnly)
 }
 
 // remindByDate adds one reminder for each pod and date of the due passwords. It includes the others that have yet to get that reminder.
@@ -51,41 +51,41 @@ func (p *planner) remindByDate(due []ExpiringPassword) {
 	}
 	others := map[string][]ExpiringPassword{}
 	for _, password := range p.findings.Expiries {
-		if key := password.dateKey(); !password.Silent && !isDue[password.Key] {
+		if key := password.dateKey(); !password.NeedsNoReminder && !isDue[password.Key] {
 			others[key] = append(others[key], password)
 		}
 	}
 
 	// The due password that expires first gives the message its threshold, its severity and its advice.
 	for _, passwords := range partition(due, ExpiringPassword.dateKey) {
-		slices.SortStableFunc(passwords, func(a, z ExpiringPassword) int { return a.At.Compare(z.At) })
+		slices.SortStableFunc(passwords, func(a, z ExpiringPassword) int { return a.ExpiresAt.Compare(z.ExpiresAt) })
 		first := passwords[0]
 		for _, other := range others[first.dateKey()] {
-			if !p.reminded(other, first.Threshold) {
+			if !p.reminded(other, first.ThresholdDays) {
 				passwords = append(passwords, other)
 			}
 		}
 
 		for _, password := range passwords {
-			p.recordReminder(password, first.Threshold)
+			p.recordReminder(password, first.ThresholdDays)
 		}
-		p.remindTogether(passwords)
+		p.remindInDateThread(passwords)
 	}
 }
 
-// remindTogether adds one reminder for passwords of one date. It continues the thread of that date, also for the last password.
-func (p *planner) remindTogether(passwords []ExpiringPassword) {
+// remindInDateThread adds one reminder for passwords of one date. It continues the thread of that date, also for the last password.
+func (p *planner) remindInDateThread(passwords []ExpiringPassword) {
 	first := passwords[0]
 	m := p.groupReminderOf(passwords)
 	group := p.sentLog.Entries[m.Key]
-	lowersSeverity := group.isCriticalReminder() && first.Severity != account.SeverityCritical
+	lowersSeverity := group.isCriticalExpiryReminder() && first.Severity != account.SeverityCritical
 	if !group.isOpen() || lowersSeverity || first.OfDirectory {
 		p.remindOfBatch(passwords)
 		return
 	}
 
 	if len(passwords) == 1 {
-		m.Title = p.reminderOf(first).Title
+		m.Title = p.expiryReminderOf(first).Title
 	}
 
 	// The end of the thread counts all passwords that its subject did. A critical reminder has a new subject.

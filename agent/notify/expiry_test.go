@@ -211,7 +211,7 @@ func TestAlertmanagerKeepsCriticalReminderFiring(t *testing.T) {
 	for _, n := range []int{1, 12} {
 		seen := notify.FindingsOf(snapshotOf(many(n, expiring, 2, expires(start.Add(2*day)))...), nil, start)
 		sent, sentLog := notify.NextMessages(notify.SentLog{}, seen, defaultReceiver(), start)
-		if diff := cmp.Diff(sent, notify.Open(sentLog, seen, start.Add(5*time.Hour)), cmp.FilterPath(isSince, cmp.Ignore())); diff != "" || len(sent) != 1 {
+		if diff := cmp.Diff(sent, notify.RebuildAlertMessages(sentLog, seen, start.Add(5*time.Hour)), cmp.FilterPath(isSince, cmp.Ignore())); diff != "" || len(sent) != 1 {
 			t.Errorf("%d passwords (-sent +resent):\n%s", n, diff)
 		}
 	}
@@ -243,7 +243,7 @@ func TestCriticalRemindersJoinACriticalProblem(t *testing.T) {
 
 func TestCriticalReminderReturnsWithItsDate(t *testing.T) {
 	t.Parallel()
-	for _, count := range []int{1, estate.GroupAbove + 1} {
+	for _, count := range []int{1, estate.MaxUngroupedProblems + 1} {
 		expiringOn := func(at time.Time) (all []estate.Status) {
 			for n := range count {
 				all = append(all, integration(fmt.Sprint("gl", n), expiring, 2, expires(at)))

@@ -9,16 +9,16 @@ import (
 )
 
 // Queue is the retry state of one receiver.
-type Queue = queue
+type Queue = retryState
 
 // Next exports queue.next.
-func (q queue) Next(pending []receiver.Message, now time.Time) (receiver.Message, bool, time.Duration) {
+func (q retryState) Next(pending []receiver.Message, now time.Time) (receiver.Message, bool, time.Duration) {
 	return q.next(pending, now)
 }
 
-// After exports queue.after.
-func (q queue) After(id string, err error, now time.Time, draw float64) (queue, bool) {
-	return q.after(id, err, now, draw)
+// After exports queue.afterAttempt.
+func (q retryState) After(id string, err error, now time.Time, draw float64) (retryState, bool) {
+	return q.afterAttempt(id, err, now, draw)
 }
 
 // With exports Outbox.with.
@@ -49,9 +49,9 @@ func (f Findings) AllIncidents() []Incident {
 // Take removes and returns the pending messages of a receiver. The notifier must not be running.
 func (n *Notifier) Take(name string) []receiver.Message {
 	box := n.state.Receivers[name]
-	n.state.Receivers[name] = Outbox{Ledger: box.Ledger}
+	n.state.Receivers[name] = Outbox{SentLog: box.SentLog}
 	return box.Pending
 }
 
 // Refreshed returns the messages that a receiver.Refresher is sent regularly.
-func (n *Notifier) Refreshed(name string) []receiver.Message { return n.open[name] }
+func (n *Notifier) Refreshed(name string) []receiver.Message { return n.messagesToResend[name] }

@@ -14,7 +14,7 @@ func (s *site) tries(first, end int, reason account.Reason) *site {
 		status := &s.statuses[i]
 		status.Reason = reason
 		status.PasswordRefused = true
-		status.ReleaseRefused = true
+		status.RefusedAfterRelease = true
 		status.LastCheck = new(start.Add(time.Duration(s.minute+10) * time.Minute))
 	}
 	return s
@@ -30,7 +30,7 @@ func TestRejectedReleaseWithoutARetryIsAnnounced(t *testing.T) {
 	third := s.at(100).tries(0, 1, account.ReasonLoginRefused).sends(1)
 
 	// A check without a response is no further rejection.
-	s.at(200).tries(0, 1, account.ReasonLoginRefused).statuses[0].Failures = 1
+	s.at(200).tries(0, 1, account.ReasonLoginRefused).statuses[0].InconclusiveCheckCount = 1
 	s.sends(0)
 
 	wantThread(t, first, second, third, s.at(300).set(0, 1, ok).sends(1))
@@ -73,10 +73,10 @@ func TestPairsRejectedRotationIsAnnouncedWhenTheEngineGivesUp(t *testing.T) {
 	s.set(0, 1, rejected, func(status *estate.Status) { status.PasswordRefused = true }).sends(1)
 
 	s.statuses[0].RotationError = string(account.NotProved) + ": the new password does not work"
-	s.statuses[0].Phase = account.PhaseUnverified
+	s.statuses[0].RotationPhase = account.PhaseUnverified
 	s.at(5).sends(0)
 
-	s.statuses[0].Phase = account.PhaseIdle
+	s.statuses[0].RotationPhase = account.PhaseIdle
 	s.at(65).sends(1)
 	s.at(66).sends(0)
 }
@@ -105,7 +105,7 @@ func TestGroupIsAnnouncedWithinAnHourOfAMembersFailedLogin(t *testing.T) {
 
 func TestFailedLoginAfterALockByAnExpiredPasswordIsAnnouncedOnce(t *testing.T) {
 	t.Parallel()
-	expired := func(s *estate.Status) { s.View.Expired = true }
+	expired := func(s *estate.Status) { s.DirectoryView.Expired = true }
 	s := newSite(t)
 	s.set(0, 1, account.StateLocked, expired).sends(1)
 

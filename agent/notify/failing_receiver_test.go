@@ -122,7 +122,7 @@ func TestReceiverThatRefusesOneMessageKeepsFailing(t *testing.T) {
 		from.set(integration("a", locked, 2), integration("b", ok, 3))
 		advance(3 * time.Minute)
 
-		if r := s.Snapshot().Notifications.Receivers[0]; !r.Down(time.Now()) || r.Waiting != 1 {
+		if r := s.Snapshot().Notifications.Receivers[0]; !r.FailingTooLong(time.Now()) || r.Waiting != 1 {
 			t.Errorf("got %+v", r)
 		}
 	})
@@ -140,7 +140,7 @@ func TestFailedResendingAndFailedWriteShow(t *testing.T) {
 		broken.Store(true)
 		advance(time.Minute)
 
-		if state := s.Snapshot().Notifications; !state.Receivers[0].Failing() || state.Receivers[0].Fault == "" || state.StateFault == "" {
+		if state := s.Snapshot().Notifications; !state.Receivers[0].Failing() || state.Receivers[0].Fault == "" || state.SentLogFault == "" {
 			t.Errorf("got %+v", state)
 		}
 	})

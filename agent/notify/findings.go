@@ -14,12 +14,12 @@ import (
 // SourceDownAfter is how long a mount may be unreadable before that becomes an incident. A failover of Vault takes less time.
 const SourceDownAfter = 5 * time.Minute
 
-// Outages maps each unreadable mount to the time at which the agent first found it unreadable.
-type Outages map[string]time.Time
+// MountDownTimes maps each unreadable mount to the time at which the agent first found it unreadable.
+type MountDownTimes map[string]time.Time
 
 // After returns the outages of the mounts that are down in snapshot. An outage that is already in o keeps its start time.
-func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
-	next := Outages{}
+func (o MountDownTimes) After(snapshot estate.Snapshot, now time.Time) MountDownTimes {
+	next := MountDownTimes{}
 	for _, mount := range snapshot.Mounts {
 		if mount.Up {
 			continue
@@ -34,20 +34,20 @@ func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 }
 
 // FindingsOf returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
-func FindingsOf(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
+func FindingsOf(snapshot estate.Snapshot, down MountDownTimes, now time.Time) Findings {
 	f := Findings{
-		Covered:    map[string]bool{},
-		Explained:  map[string]bool{},
-		Unread:     map[string]bool{},
-		Mounts:     map[string]bool{},
-		Empty:      map[string]bool{},
-		Verified:   map[string]time.Time{},
-		States:     map[string]string{},
-		Pauses:     map[string]string{},
-		Passwords:  map[string]Password{},
-		OnlyTokens: map[string]bool{},
-		Namespaces: map[string]string{},
-		Deadlines:  map[string]time.Time{},
+		InconclusiveKeys:     map[string]bool{},
+		ExplainedByDirectory: map[string]bool{},
+		UnreadMounts:         map[string]bool{},
+		ConfiguredMounts:     map[string]bool{},
+		EmptyMounts:          map[string]bool{},
+		VerifiedAt:           map[string]time.Time{},
+		States:               map[string]string{},
+		PauseMessages:        map[string]string{},
+		PasswordDatesByKey:   map[string]PasswordDates{},
+		OnlyTokens:           map[string]bool{},
+		Namespaces:           map[string]string{},
+		Deadlines:            map[string]time.Time{},
 	}
 
 	for _, mount := range snapshot.Mounts {
@@ -61,7 +61,7 @@ func FindingsOf(snapshot estate.Snapshot, down Outages, now time.Time) Findings 
 
 	slices.SortFunc(f.Incidents, byKey)
 	slices.SortFunc(f.Expiries, func(a, z ExpiringPassword) int { return strings.Compare(a.Key, z.Key) })
-	f.gathering = filter(f.Incidents, (*Incident).canShareCause)
+	f.causeSharingIncidents = filter(f.Incidents, (*Incident).canShareCause)
 	return f
 }
 
@@ -75,18 +75,18 @@ func (h failingByHost) add(i Incident) {
 
 // mountFaults holds what the whole mount shows about the problems of its integrations.
 type mountFaults struct {
-	signers      map[string]bool // the signers in trouble
-	shortModules map[string]bool // the integrations with a module's error that may be short
+	failingSigners    map[string]bool // the signers in trouble
+	briefModuleErrors map[string]bool // the integrations with a module's error that may be short
 }
 
 // addMount adds the problems of a mount and of all its entries.
-func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
-	f.Mounts[mount.Path] = true
+func (f *Findings) addMount(mount estate.Mount, down MountDownTimes, now time.Time) {
+	f.ConfiguredMounts[mount.Path] = true
 	f.Namespaces[mount.Path] = mount.Namespace
 	if mount.Revision == "" {
-		f.Unread[mount.Path] = true
+		f.UnreadMounts[mount.Path] = true
 	} else if len(mount.Statuses) == 0 {
-		f.Empty[mount.Path] = true
+		f.EmptyMounts[mount.Path] = true
 	}
 
 	if mount.Up {
@@ -94,13 +94,13 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 	} else {
 		f.addUnreadableMount(mount, down, now)
 	}
-	f.addStorage(mount)
+	f.addStorageFailure(mount)
 	f.addDeadline(mount, now)
 
 	// The order matters. A failing signer is reported in place of its integrations, and an unreachable directory waits for the checks of
 	// the integrations on its host.
 	failing := failingByHost{}
-	faults := mountFaults{signers: f.addSigners(mount, failing, now), shortModules: mount.ShortModuleFaults(now)}
+	faults := mountFaults{failingSigners: f.addSigners(mount, failing, now), briefModuleErrors: mount.TransientFaultIntegrations(now)}
 	for _, status := range mount.Statuses {
 		f.addIntegration(mount, status, failing, faults, now)
 		f.addRoleChange(status, now)
@@ -115,8 +115,8 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 }
 
 // addUnreadableMount adds an incident for a mount that is down, once it has been so for SourceDownAfter.
-func (f *Findings) addUnreadableMount(mount estate.Mount, down Outages, now time.Time) {
-	f.Covered[keyOf("sweep", mount.Path)] = true // it is unknown whether the checks are still late
+func (f *Findings) addUnreadableMount(mount estate.Mount, down MountDownTimes, now time.Time) {
+	f.InconclusiveKeys[keyOf("sweep", mount.Path)] = true // it is unknown whether the checks are still late
 
 	since, known := down[mount.Path]
 	if !known || now.Sub(since) < SourceDownAfter {
@@ -131,13 +131,13 @@ func (f *Findings) addUnreadableMount(mount estate.Mount, down Outages, now time
 		Title:    mount.Path + ": cannot be read",
 		Since:    since,
 		Text: "Applications may get no credentials, and a lock would go unnoticed, because the agent cannot read the mount. " +
-			mount.Fault,
+			mount.ReadFault,
 	})
 }
 
 // addLateSweep adds an incident if a check or rotation of the mount is overdue.
 func (f *Findings) addLateSweep(mount estate.Mount, now time.Time) {
-	lag := time.Duration(mount.Sweep.Lag) * time.Second
+	lag := time.Duration(mount.Sweep.LagSeconds) * time.Second
 	if mount.Revision == "" || lag <= account.OverdueDelay {
 		return
 	}
@@ -159,8 +159,8 @@ func (f *Findings) addLateSweep(mount estate.Mount, now time.Time) {
 	})
 }
 
-// addStorage adds one incident for a mount whose results cannot be stored. The engine records no event for that, so the incident has none.
-func (f *Findings) addStorage(mount estate.Mount) {
+// addStorageFailure adds one incident for a mount whose results cannot be stored. The engine records no event for that, so the incident has none.
+func (f *Findings) addStorageFailure(mount estate.Mount) {
 	first := slices.IndexFunc(mount.Statuses, func(s estate.Status) bool { return s.Reason == account.ReasonStorageFailing })
 	if first < 0 {
 		return
@@ -177,8 +177,8 @@ func (f *Findings) addStorage(mount estate.Mount) {
 		Text:     status.Message,
 		Action:   status.Action,
 	}
-	if status.Since != nil {
-		incident.Since = *status.Since
+	if status.StateSince != nil {
+		incident.Since = *status.StateSince
 	}
 
 	f.Incidents = append(f.Incidents, incident)
@@ -188,19 +188,19 @@ func (f *Findings) addStorage(mount estate.Mount) {
 func (f *Findings) addHost(mount, name string, failing []Incident) {
 	for _, i := range failing {
 		if i.State == string(account.StateUnreachable) {
-			f.Covered[i.Key] = true
+			f.InconclusiveKeys[i.Key] = true
 		}
 	}
 
-	causes := estate.Gather(symptomsOf(filter(failing, (*Incident).canShareCause)))
+	causes := estate.GroupByCause(symptomsOf(filter(failing, (*Incident).canShareCause)))
 	f.Hosts = append(f.Hosts, Host{Mount: mount, Name: name, Failing: failing, causes: causes})
 }
 
 // noteVerified records the latest of the times that are not nil.
 func (f *Findings) noteVerified(key string, times ...*time.Time) {
 	for _, at := range times {
-		if at != nil && at.After(f.Verified[key]) {
-			f.Verified[key] = *at
+		if at != nil && at.After(f.VerifiedAt[key]) {
+			f.VerifiedAt[key] = *at
 		}
 	}
 }

@@ -24,10 +24,10 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 	}
 
 	// An expiry has its reminders. Once it has passed, the last one stays open until a lookup shows whether Oracle enforces it.
-	standing := directory.Standing()
+	standing := directory.DisplayState()
 	if standing == estate.DirectoryExpiring && !answeredSinceExpiry(directory) {
 		if !now.Before(*directory.Expiry) {
-			f.Covered[key] = true
+			f.InconclusiveKeys[key] = true
 		}
 		return
 	}
@@ -57,7 +57,7 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 
 	// A directory is unreachable after one lookup. Its retry shows whether that lasts. While the checks of its pod fail too, they
 	// decide whether the pod has an outage.
-	incident.Suspected = directory.InShortFault(now) || slices.ContainsFunc(failing[estate.PodOf(directory.URL)], isSuspected)
+	incident.SuspectedUnreachable = directory.BrieflyUnreachable(now) || slices.ContainsFunc(failing[estate.PodOf(directory.URL)], isSuspected)
 	failing.add(incident)
 }
 

@@ -10,14 +10,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// Thresholds returns the days before an expiry on which reminders are sent, in descending order.
-func Thresholds() []int { return []int{30, 14, 7, 3, 1} }
+// ExpiryReminderDays returns the days before an expiry on which reminders are sent, in descending order.
+func ExpiryReminderDays() []int { return []int{30, 14, 7, 3, 1} }
 
 // addExpiry records the dates of an integration's password, and adds its expiry if that is near. It reports whether the expiry is critical.
 func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critical bool) {
 	// The message that resolves a problem names these dates, so only an expiry that Oracle will enforce counts.
-	if s.Expiry != nil && !s.OutlivesMaxAge() && !s.ExpiryMisleads(now) {
-		f.Passwords[key] = Password{Set: *cmp.Or(s.PasswordSet, &time.Time{}), Expiry: *s.Expiry, Assumed: s.ExpiryAssumed(now)}
+	if s.Expiry != nil && !s.MaxAgeUnenforced() && !s.UnusableBeforeExpiry(now) {
+		f.PasswordDatesByKey[key] = PasswordDates{SetAt: *cmp.Or(s.PasswordSet, &time.Time{}), Expiry: *s.Expiry, DatesAssumed: s.ExpiryAssumed(now)}
 	}
 
 	threshold, near := reachedThreshold(s.Expiry, now)
@@ -26,18 +26,18 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 	}
 
 	due := ExpiringPassword{
-		Key:         key,
-		At:          *s.Expiry,
-		Threshold:   threshold,
-		Severity:    account.SeverityWarning,
-		OnlyMaxAge:  s.OutlivesMaxAge(),
-		Assumed:     s.ExpiryAssumed(now),
-		OnlyProblem: s.Reason == account.ReasonExpiring && (s.Token == nil || s.Token.State != account.StateLimited),
-		Silent:      !s.NeedsReminder(now),
-		Mount:       s.Mount,
-		Name:        s.Name,
-		URL:         s.ServerURL,
-		About:       aboutOf(s),
+		Key:                 key,
+		ExpiresAt:           *s.Expiry,
+		ThresholdDays:       threshold,
+		Severity:            account.SeverityWarning,
+		ExpiresByPolicyOnly: s.MaxAgeUnenforced(),
+		ExpiryAssumed:       s.ExpiryAssumed(now),
+		OnlyProblem:         s.Reason == account.ReasonExpiring && (s.Token == nil || s.Token.State != account.StateLimited),
+		NeedsNoReminder:     !s.NeedsReminder(now),
+		Mount:               s.Mount,
+		Name:                s.Name,
+		URL:                 s.ServerURL,
+		About:               aboutOf(s),
 	}
 	due.Text, due.Action = expiryAdvice(s, now)
 	critical = s.ExpiryUrgent(now)
@@ -52,7 +52,7 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 // addDirectoryExpiry is like addExpiry, for a directory's own password.
 func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now time.Time) {
 	if d.Expiry != nil {
-		f.Passwords[key] = Password{Set: *cmp.Or(d.PasswordSet, &time.Time{}), Expiry: *d.Expiry}
+		f.PasswordDatesByKey[key] = PasswordDates{SetAt: *cmp.Or(d.PasswordSet, &time.Time{}), Expiry: *d.Expiry}
 	}
 
 	threshold, near := reachedThreshold(d.Expiry, now)
@@ -62,17 +62,17 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 
 	advice := wording.DirectoryExpiryAdvice(shell.Mount(d.Mount), d.Name, *d.Expiry, now)
 	due := ExpiringPassword{
-		Key:         key,
-		At:          *d.Expiry,
-		Threshold:   threshold,
-		Severity:    account.SeverityWarning,
-		OfDirectory: true,
-		Silent:      !d.NeedsReminder(now),
-		Text:        advice.Message,
-		Action:      advice.Action,
-		Mount:       d.Mount,
-		Name:        name,
-		URL:         d.URL,
+		Key:             key,
+		ExpiresAt:       *d.Expiry,
+		ThresholdDays:   threshold,
+		Severity:        account.SeverityWarning,
+		OfDirectory:     true,
+		NeedsNoReminder: !d.NeedsReminder(now),
+		Text:            advice.Message,
+		Action:          advice.Action,
+		Mount:           d.Mount,
+		Name:            name,
+		URL:             d.URL,
 	}
 	if d.ExpiryUrgent(now) {
 		due.Severity = account.SeverityCritical
@@ -81,7 +81,7 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 	f.Expiries = append(f.Expiries, due)
 }
 
-// reachedThreshold returns the days until expiry, rounded up to one of Thresholds. It reports false if expiry is nil, past or too far off.
+// reachedThreshold returns the days until expiry, rounded up to one of ExpiryReminderDays. It reports false if expiry is nil, past or too far off.
 // It returns 0 and true if the first threshold is reached later today, because that password can share the reminder of another.
 func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	if expiry == nil || !now.Before(*expiry) {
@@ -89,28 +89,28 @@ func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	}
 
 	// The thresholds descend, so the last one that is reached is the smallest.
-	for _, threshold := range Thresholds() {
+	for _, threshold := range ExpiryReminderDays() {
 		if expiry.Sub(now) <= time.Duration(threshold)*account.Day {
 			days = threshold
 		}
 	}
 
-	firstReminder := expiry.Add(-time.Duration(Thresholds()[0]) * account.Day)
+	firstReminder := expiry.Add(-time.Duration(ExpiryReminderDays()[0]) * account.Day)
 	return days, !now.Before(firstReminder.Truncate(account.Day))
 }
 
 // expiryAdvice returns the text and the command of an expiry reminder. Reminders begin before the engine's status mentions the expiry.
 func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
-	renewal := s.Renewal(now)
+	renewal := s.ReminderFacts(now)
 	switch {
-	case s.LoginsMayHaveEnded: // no new password may help
+	case s.PasswordLoginsMaybeEnded: // no new password may help
 		return s.Message, s.Action
 	case s.RotatesInTime(now): // nobody needs to act yet
 		return "Applications lose access if the next rotation fails. " + renewal.Cause() + " Vault is due to rotate it on " +
-			stamp(*s.NextRotation) + ".", ""
+			timestampText(*s.NextRotation) + ".", ""
 	case s.Reason == account.ReasonExpiring && s.Message != "": // the engine already gives the advice
 		return s.Message, s.Action
-	case s.Managed() && s.Severity != account.SeverityOK && s.Action != "": // a rotation might do harm before that repair
+	case s.ApplicationsFollowRotations() && s.Severity != account.SeverityOK && s.Action != "": // a rotation might do harm before that repair
 		return s.Message + " " + renewal.Cause(), s.Action
 	}
 

@@ -17,9 +17,9 @@ const unconfirmedAfter = 2 * time.Minute
 func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, failing failingByHost, faults mountFaults, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
 	f.States[key] = string(status.State)
-	f.noteVerified(key, status.Since, status.LastCheck)
+	f.noteVerified(key, status.StateSince, status.LastCheck)
 	if status.State == account.StatePaused {
-		f.Pauses[key] = status.Message
+		f.PauseMessages[key] = status.Message
 	}
 	if status.Access == account.AccessToken {
 		f.OnlyTokens[key] = true
@@ -35,18 +35,18 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 
 	signer := status.FaultySigner()
 	switch {
-	case isInconclusive(status, now), faults.shortModules[status.Name]:
-		f.Covered[key] = true
+	case isInconclusive(status, now), faults.briefModuleErrors[status.Name]:
+		f.InconclusiveKeys[key] = true
 	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now)):
 		// A critical reminder takes the warning's place, or nobody needs to act.
 	case mount.ExpiringDirectory(status) != "":
 		// The directory has the reminders.
-		f.Explained[key] = true
-	case faults.signers[signer]:
+		f.ExplainedByDirectory[key] = true
+	case faults.failingSigners[signer]:
 		// The signer is reported once, not for each of its integrations. An earlier incident of the integration stays open meanwhile,
 		// unless the integration is ok or expiring.
 		if status.State != account.StateOK && status.State != account.StateExpiring {
-			f.Covered[key] = true
+			f.InconclusiveKeys[key] = true
 		}
 	case status.State == account.StateUnreachable:
 		failing.add(hostIncidentOf(key, status, now))
@@ -57,7 +57,9 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 
 // isInconclusive reports whether a status is no incident yet, and no evidence that an earlier one is over.
 func isInconclusive(status estate.Status, now time.Time) bool {
-	beganWithin := func(period time.Duration) bool { return status.Since != nil && now.Sub(*status.Since) < period }
+	beganWithin := func(period time.Duration) bool {
+		return status.StateSince != nil && now.Sub(*status.StateSince) < period
+	}
 
 	switch {
 	case status.Reason == account.ReasonStorageFailing: // the mount has that incident
@@ -67,37 +69,37 @@ func isInconclusive(status estate.Status, now time.Time) bool {
 	case status.Reason == account.ReasonUnconfirmed && !status.Critical():
 		return beganWithin(unconfirmedAfter)
 	}
-	return status.InPlannedChange(now) && beganWithin(estate.PlannedFor)
+	return status.InPlannedChange(now) && beganWithin(estate.PlannedChangeTimeout)
 }
 
 // incidentOf returns the incident for the problem that a status shows.
 func incidentOf(key string, status estate.Status, now time.Time) Incident {
 	// A date that Oracle does not enforce is shown only if passing it is the problem.
-	unenforcedExpiry := status.OutlivesMaxAge() && status.Reason != account.ReasonPastMaxAge
+	unenforcedExpiry := status.MaxAgeUnenforced() && status.Reason != account.ReasonPastMaxAge
 
 	incident := Incident{
-		Key:            key,
-		Event:          strconv.FormatInt(status.Seq, 10),
-		State:          string(status.State),
-		Reason:         string(status.Reason),
-		Severity:       status.Severity,
-		Title:          titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
-		Text:           status.Message,
-		Action:         status.Action,
-		Mount:          status.Mount,
-		Name:           status.Name,
-		URL:            status.ServerURL,
-		About:          aboutOf(status),
-		Expiry:         status.Expiry,
-		Symptom:        status.Symptom(),
-		Groupable:      true,
-		ExpiryMisleads: status.ExpiryMisleads(now) || unenforcedExpiry,
-		ExpiryAssumed:  status.ExpiryAssumed(now),
-		PasswordEnded:  status.PasswordEnded(now),
-		Planned:        status.InPlannedChange(now),
+		Key:                       key,
+		EventSequence:             strconv.FormatInt(status.LastEventSeq, 10),
+		State:                     string(status.State),
+		Reason:                    string(status.Reason),
+		Severity:                  status.Severity,
+		Title:                     titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
+		Text:                      status.Message,
+		Action:                    status.Action,
+		Mount:                     status.Mount,
+		Name:                      status.Name,
+		URL:                       status.ServerURL,
+		About:                     aboutOf(status),
+		Expiry:                    status.Expiry,
+		Symptom:                   status.Symptom(),
+		Groupable:                 true,
+		ExpiryMisleads:            status.UnusableBeforeExpiry(now) || unenforcedExpiry,
+		ExpiryAssumed:             status.ExpiryAssumed(now),
+		PasswordExpiredOrReplaced: status.PasswordExpiredOrReplaced(now),
+		InPlannedChange:           status.InPlannedChange(now),
 	}
-	if status.Since != nil {
-		incident.Since = *status.Since
+	if status.StateSince != nil {
+		incident.Since = *status.StateSince
 	}
 
 	// During a hold without an end, no check verifies a new password before a person acts.
@@ -122,13 +124,13 @@ func aboutOf(status estate.Status) receiver.IntegrationInfo {
 // mayBeUnreachable reports whether the last check of an integration has failed, and further checks will show whether it is unreachable.
 func mayBeUnreachable(status estate.Status, now time.Time) bool {
 	checked := status.State.LoginWorks() || status.State == account.StateUnchecked
-	return status.Failures > 0 && checked && !status.HeldAt(now) && !status.PausedAt(now)
+	return status.InconclusiveCheckCount > 0 && checked && !status.HeldAt(now) && !status.PausedAt(now)
 }
 
 // suspectedIncidentOf returns a suspected integration as a member of its Host. It has the lowest severity, and begins with its last check.
 func suspectedIncidentOf(key string, status estate.Status, now time.Time) Incident {
 	incident := hostIncidentOf(key, status, now)
-	incident.Suspected = true
+	incident.SuspectedUnreachable = true
 	incident.Severity = account.SeverityOK
 	incident.Since = *cmp.Or(status.LastCheck, &now)
 	return incident

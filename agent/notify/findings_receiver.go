@@ -13,7 +13,7 @@ func (f *Findings) addReceiver(r estate.Receiver, now time.Time) {
 	key := receiverKey(r.Name)
 	f.States[key] = string(account.StateOK)
 	switch {
-	case r.Down(now):
+	case r.FailingTooLong(now):
 		f.Incidents = append(f.Incidents, Incident{
 			Key:      key,
 			State:    StateReceiverFailing,
@@ -23,6 +23,6 @@ func (f *Findings) addReceiver(r estate.Receiver, now time.Time) {
 			Text:     fmt.Sprintf("Notifications do not reach the receiver %s. The agent keeps them, and tries again.\n%s", r.Name, r.Fault),
 		})
 	case r.Waiting > 0, r.Untested, r.Failing(): // after a restart, only a delivery or a probe shows whether the receiver works again
-		f.Covered[key] = true
+		f.InconclusiveKeys[key] = true
 	}
 }

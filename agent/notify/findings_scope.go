@@ -5,9 +5,9 @@ import "vault-plugin-secrets-oracle-financials/account"
 // This file narrows the findings for a receiver with a match. Causes are judged on the whole mount first. From its own integrations alone,
 // a team could not tell a wrong password from a pod that rejects everybody.
 
-// within returns the findings for a receiver with the scope s. Its scope at the previous look is in last. The maps still describe the
+// withScope returns the findings for a receiver with the scope s. Its scope at the previous look is in last. The maps still describe the
 // whole mount, so an integration that leaves the scope does not seem deleted.
-func (f *Findings) within(s, last scope) Findings {
+func (f *Findings) withScope(s, last scope) Findings {
 	own := *f
 	if s == nil {
 		return own
@@ -31,7 +31,7 @@ func (f *Findings) within(s, last scope) Findings {
 
 	own.Hosts = nil
 	for _, host := range f.Hosts {
-		own.Hosts = append(own.Hosts, host.within(s))
+		own.Hosts = append(own.Hosts, host.withScope(s))
 	}
 	return own
 }
@@ -45,16 +45,16 @@ func (f *Findings) excludes(key string) bool {
 	return exists
 }
 
-// handedOver reports whether the subject with this key has just entered or left the scope.
-func (f *Findings) handedOver(key string) bool { return f.scope[key] != f.lastScope[key] }
+// enteredOrLeftScope reports whether the subject with this key has just entered or left the scope.
+func (f *Findings) enteredOrLeftScope(key string) bool { return f.scope[key] != f.lastScope[key] }
 
-// within returns the host with only the failing subjects that are in the scope.
-func (h Host) within(s scope) Host {
+// withScope returns the host with only the failing subjects that are in the scope.
+func (h Host) withScope(s scope) Host {
 	for n := range h.Failing {
 		i := &h.Failing[n]
-		isOther := !s[i.Key] && !i.Suspected && isIntegration(i.Key)
-		if isOther && (h.other == nil || i.Since.After(h.other.Since)) {
-			h.other = i
+		isOther := !s[i.Key] && !i.SuspectedUnreachable && isIntegration(i.Key)
+		if isOther && (h.latestOtherTeamIncident == nil || i.Since.After(h.latestOtherTeamIncident.Since)) {
+			h.latestOtherTeamIncident = i
 		}
 	}
 

@@ -15,7 +15,7 @@ import (
 )
 
 func startingAt(after time.Duration) func(*estate.Status) {
-	return func(s *estate.Status) { s.Since = new(start.Add(after)) }
+	return func(s *estate.Status) { s.StateSince = new(start.Add(after)) }
 }
 
 func loggedInAt(after time.Duration) func(*estate.Status) {
@@ -24,7 +24,7 @@ func loggedInAt(after time.Duration) func(*estate.Status) {
 
 func failedCheckAt(after time.Duration) func(*estate.Status) {
 	return func(s *estate.Status) {
-		s.Failures = 1
+		s.InconclusiveCheckCount = 1
 		s.LastCheck = new(start.Add(after))
 	}
 }
@@ -45,7 +45,7 @@ func TestTeamHearsOfItsDirectoriesSignersAndRoles(t *testing.T) {
 			mount.Directories = append(mount.Directories, estate.Directory{Mount: "m", Name: name, State: account.DirectoryHeld})
 			mount.Signers = append(mount.Signers, estate.Signer{Mount: "m", Name: name, State: account.SignerRefused})
 		}
-		o.Look(start.Add(after))
+		o.QueueNewMessages(start.Add(after))
 	}
 
 	seeWith("a", "b", 0)
@@ -70,8 +70,8 @@ func TestTroubleOfMountGoesToAll(t *testing.T) {
 
 	// After a restart, the mount has no integrations until it is read. That must not close the team's alert.
 	o.snapshot = estate.Snapshot{Mounts: []estate.Mount{{Path: "m"}}}
-	o.Look(start.Add(time.Minute))
-	o.Look(start.Add(7 * time.Minute))
+	o.QueueNewMessages(start.Add(time.Minute))
+	o.QueueNewMessages(start.Add(7 * time.Minute))
 
 	wantSubjects(t, o.Take("tax"), "03-02 11:07 critical m: cannot be read")
 	wantSubjects(t, o.Take("idle"), "03-02 11:07 critical m: cannot be read")
@@ -292,7 +292,7 @@ func TestRejectedReleaseCountsTheWholePod(t *testing.T) {
 	// The polls fall between the logins of the release, and between those an hour later.
 	for hour, reason := range []account.Reason{account.ReasonUnlockedWaiting, account.ReasonLoginRefused} {
 		for i := range statuses {
-			statuses[i].ReleaseRefused = true
+			statuses[i].RefusedAfterRelease = true
 			statuses[i].Reason = reason
 			o.see(time.Duration(hour*60+10+i)*time.Minute, statuses...)
 		}

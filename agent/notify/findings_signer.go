@@ -33,7 +33,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 		// An unreachable signer joins its host's outage, unless that message would omit an expiring certificate.
 		incident := signerIncident(key, signer, severity, integrations[signer.Name], now)
 		if standing == account.SignerUnreachable && !signer.CertificateUrgent(now) {
-			incident.Suspected = signer.InShortFault(now)
+			incident.SuspectedUnreachable = signer.BrieflyUnreachable(now)
 			failing.add(incident)
 		} else {
 			f.Incidents = append(f.Incidents, incident)
@@ -46,7 +46,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 func signerIncident(key string, signer estate.Signer, severity account.Severity, integrations int, now time.Time) Incident {
 	name := "signers/" + signer.Name
 	standing := signer.DisplayState(now)
-	if signer.InShortFault(now) && signer.CertificateUrgent(now) { // the alert about the certificate continues
+	if signer.BrieflyUnreachable(now) && signer.CertificateUrgent(now) { // the alert about the certificate continues
 		standing = estate.SignerCertificateExpiring
 	}
 
@@ -60,7 +60,7 @@ func signerIncident(key string, signer estate.Signer, severity account.Severity,
 		Mount:    signer.Mount,
 		Name:     name,
 		URL:      signer.URL,
-		Since:    signer.Since(now),
+		Since:    signer.DisplayStateSince(now),
 	}
 
 	// A certificate's last days are critical, like those of a password. If another state hides them, the text names the date.
@@ -70,7 +70,7 @@ func signerIncident(key string, signer estate.Signer, severity account.Severity,
 			incident.Reason = string(account.ReasonCertificateExpiring)
 		}
 		if signer.DisplayState(now) != estate.SignerCertificateExpiring {
-			incident.Text += " Its certificate expires on " + stamp(*signer.CertificateEnds()) + "."
+			incident.Text += " Its certificate expires on " + timestampText(*signer.CertificateExpiry()) + "."
 		}
 	}
 	return incident

@@ -22,7 +22,7 @@ func TestLookFindsIncidents(t *testing.T) {
 
 	directory := func(state account.DirectoryState, phase account.RotationPhase) estate.Snapshot {
 		return mount(func(m *estate.Mount) {
-			m.Directories = []estate.Directory{{Mount: "m", Name: "idm", URL: pod, State: state, Phase: phase, Message: "Do this."}}
+			m.Directories = []estate.Directory{{Mount: "m", Name: "idm", URL: pod, State: state, RotationPhase: phase, Message: "Do this."}}
 		})
 	}
 
@@ -73,20 +73,20 @@ func TestLookFindsIncidents(t *testing.T) {
 			"The directory's own password was not rotated: Oracle refused it: adjust the policy. Solve that, then let a Vault administrator rotate it again."},
 		"a mount that is away for a moment": {snapshot: mount(func(m *estate.Mount) { m.Up = false }), down: 5*time.Minute - 1},
 		"a mount that stays away": {
-			mount(func(m *estate.Mount) { m.Up, m.Fault = false, "Unseal it." }), 5 * time.Minute, "m: cannot be read",
+			mount(func(m *estate.Mount) { m.Up, m.ReadFault = false, "Unseal it." }), 5 * time.Minute, "m: cannot be read",
 			account.SeverityCritical, "Applications may get no credentials, and a lock would go unnoticed, because the agent cannot read the mount. Unseal it.",
 		},
-		"a sweep that is late by little": {snapshot: mount(func(m *estate.Mount) { m.Sweep.Lag = 900 })},
+		"a sweep that is late by little": {snapshot: mount(func(m *estate.Mount) { m.Sweep.LagSeconds = 900 })},
 		"a sweep that is late": {
-			mount(func(m *estate.Mount) { m.Sweep.Lag, m.SweepFault = 901, "Allow it." }), 0, "m: checks are late",
+			mount(func(m *estate.Mount) { m.Sweep.LagSeconds, m.SweepFault = 901, "Allow it." }), 0, "m: checks are late",
 			account.SeverityWarning,
 			"A problem of applications may go unnoticed, because a check or rotation has been waiting for 15m1s. The agent cannot start a sweep: Allow it.",
 		},
-		"a late sweep of a mount that is away": {snapshot: mount(func(m *estate.Mount) { m.Sweep.Lag, m.Up = 901, false })},
+		"a late sweep of a mount that is away": {snapshot: mount(func(m *estate.Mount) { m.Sweep.LagSeconds, m.Up = 901, false })},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			seen := notify.FindingsOf(row.snapshot, notify.Outages{"m": start.Add(-row.down)}, start)
+			seen := notify.FindingsOf(row.snapshot, notify.MountDownTimes{"m": start.Add(-row.down)}, start)
 			if row.title == "" {
 				if len(seen.AllIncidents()) > 0 {
 					t.Errorf("got %+v", seen.AllIncidents())
@@ -141,7 +141,7 @@ func TestExpiryThresholds(t *testing.T) {
 	} {
 		got := 0
 		for _, e := range notify.FindingsOf(snapshotOf(integration("gl", ok, 1, expires(start.Add(left)))), nil, start).Expiries {
-			got = e.Threshold
+			got = e.ThresholdDays
 		}
 		if got != want {
 			t.Errorf("%s left: the threshold is %d, want %d", left, got, want)
@@ -154,7 +154,7 @@ func TestOutageStartsWhenFirstSeen(t *testing.T) {
 	up, away := snapshotOf(), snapshotOf()
 	away.Mounts[0].Up = false
 
-	o := notify.Outages{}.After(away, start).After(away, start.Add(time.Hour))
+	o := notify.MountDownTimes{}.After(away, start).After(away, start.Add(time.Hour))
 	if !o["m"].Equal(start) {
 		t.Errorf("since %s", o["m"])
 	}
@@ -164,7 +164,7 @@ func TestOutageStartsWhenFirstSeen(t *testing.T) {
 		t.Errorf("an outage is left: %v", o)
 	}
 
-	o = (notify.Outages{"m": start.Add(day)}).After(away, start)
+	o = (notify.MountDownTimes{"m": start.Add(day)}).After(away, start)
 	if !o["m"].Equal(start) {
 		t.Errorf("a clock that was put back makes it begin in the future, at %s", o["m"])
 	}

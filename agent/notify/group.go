@@ -22,7 +22,7 @@ func (p *planner) announceNew() {
 		}
 
 		// Many share one message, whatever their causes.
-		if len(similar) > estate.GroupAbove {
+		if len(similar) > estate.MaxUngroupedProblems {
 			p.announceGroup(similar)
 			continue
 		}
@@ -37,16 +37,16 @@ func (i Incident) groupKey() string {
 	if !i.Groupable {
 		return i.Key
 	}
-	if i.Symptom.StoppedBy != account.NoFailure {
-		return keyOf("together", i.Mount, estate.PodOf(i.URL), i.fingerprint(), string(i.Symptom.StoppedBy))
+	if i.Symptom.RotationFailure != account.NoFailure {
+		return keyOf("together", i.Mount, estate.PodOf(i.URL), i.fingerprint(), string(i.Symptom.RotationFailure))
 	}
 	return keyOf("together", i.Mount, estate.PodOf(i.URL), i.fingerprint())
 }
 
 // canShareCause reports whether a fault of the pod can be the cause of i, so that i can join a group that began before it.
-func (i Incident) canShareCause() bool { return i.Groupable && i.gathers() }
+func (i Incident) canShareCause() bool { return i.Groupable && i.hasShareableProblem() }
 
-func (i Incident) gathers() bool {
+func (i Incident) hasShareableProblem() bool {
 	return estate.MayShareCause(account.State(i.State), account.Reason(i.Reason))
 }
 
@@ -65,8 +65,8 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 	var joining []Incident
 	for _, i := range similar {
 		symptom := p.symptomOf(i)
-		if cause := p.causeOf(i); group.admits(symptom) || (cause != nil && group.admits(cause[0])) {
-			group.Onset = clock.Later(group.Onset, symptom.Began)
+		if cause := p.causeOf(i); group.mayShareCauseWith(symptom) || (cause != nil && group.mayShareCauseWith(cause[0])) {
+			group.LatestOnsetAt = clock.Later(group.LatestOnsetAt, symptom.Began)
 			joining = append(joining, i)
 		} else {
 			others = append(others, i)
@@ -82,14 +82,14 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 func (p *planner) addMembers(key string, group SentIncident, joining []Incident) {
 	// A member that returns, or whose retry has failed, has to be named again if the problem is critical, or if its own end was announced.
 	joiningKeys := keysOf(membersOf(joining))
-	group = group.withoutNamed(key, func(member string) bool {
+	group = group.withMembersUnannounced(key, func(member string) bool {
 		e := p.sentLog.Entries[member]
-		neverLeft := e.isOpen() && e.Group == key && !e.missesLastTry(p.current[member], p.now)
-		return (group.isCritical() || e.Own) && !neverLeft && hasKey(joiningKeys, member)
+		neverLeft := e.isOpen() && e.Group == key && !e.hasUnreportedFailedRepair(p.current[member], p.now)
+		return (group.isCritical() || e.AlsoAnnouncedAlone) && !neverLeft && hasKey(joiningKeys, member)
 	})
 
 	group.Members = union(group.Members, joiningKeys)
-	group.Gone = time.Time{}
+	group.ProblemGoneSince = time.Time{}
 	p.sentLog.Entries[key] = group
 	p.recordMembers(key, joining)
 }
@@ -110,7 +110,7 @@ func (p *planner) announceGroup(incidents []Incident) {
 	aboutToEnd := before.isOpen() && len(p.remainingMembers(group.Key, before)) == 0
 	noNewMember := len(union(before.Members, members)) == len(before.Members)
 	if aboutToEnd && noNewMember {
-		before.Onset = group.Onset
+		before.LatestOnsetAt = group.LatestOnsetAt
 		p.addMembers(group.Key, before, incidents)
 		return
 	}
@@ -126,10 +126,10 @@ func (p *planner) announceGroup(incidents []Incident) {
 		group.Text += note
 	}
 
-	e := p.announcedEntry(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
+	e := p.entryForAnnouncement(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
 	e.Members = members
-	if p.causes.Released(symptomsOf(incidents)) { // the message has the advice that follows a release
-		e = e.markSent(releasedFingerprint, p.now)
+	if p.causes.AnyRefusedAfterRelease(symptomsOf(incidents)) { // the message has the advice that follows a release
+		e = e.afterMessageSent(recentFailedReleaseKey, p.now)
 	}
 	p.sentLog.Entries[group.Key] = e
 	p.recordMembers(group.Key, incidents)
@@ -142,21 +142,21 @@ func (p *planner) recordMembers(groupKey string, incidents []Incident) {
 		before := p.sentLog.Entries[i.Key]
 		member := before
 		if !p.announcedAlone(i) {
-			member = p.announcedEntry(i, p.baseID(i))
+			member = p.entryForAnnouncement(i, p.baseID(i))
 		}
 		member.Group = groupKey
 
 		// An open expiry warning is set aside until the member leaves the group. Any other open alert needs an end of its own.
 		if before.Group == "" && before.warnsOfExpiry() {
-			member.Interrupted = &before
+			member.SuspendedExpiryWarning = &before
 		} else {
-			member.Interrupted = before.Interrupted
-			member.Own = before.hasOwnAlert()
+			member.SuspendedExpiryWarning = before.SuspendedExpiryWarning
+			member.AlsoAnnouncedAlone = before.hasOwnAlert()
 		}
 
-		if member.Own {
+		if member.AlsoAnnouncedAlone {
 			member.Title = before.Title // its end has the subject of its own message
-			member.Quotation = before.Quotation
+			member.QuotedOracleText = before.QuotedOracleText
 		} else {
 			member.Thread = p.sentLog.Entries[groupKey].thread()
 		}
@@ -178,7 +178,7 @@ func (p *planner) mergeIncidents(incidents []Incident) Incident {
 
 	for _, i := range incidents {
 		group.Since = earliest(group.Since, i.Since)
-		group.Onset = clock.Later(group.Onset, p.startOf(i))
+		group.LatestOnsetAt = clock.Later(group.LatestOnsetAt, p.startOf(i))
 	}
 	return p.withMembers(group, incidents)
 }
@@ -187,7 +187,7 @@ func (p *planner) mergeIncidents(incidents []Incident) Incident {
 func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	// A group that can grow has no count in its title, so that its messages have one subject.
 	count := fmt.Sprint(len(members))
-	if i.gathers() {
+	if i.hasShareableProblem() {
 		count = "several integrations"
 	}
 	i.Title = fmt.Sprintf("%s: %s %s", estate.PodOf(i.URL), count, problemName(i.State, i.Reason))
@@ -216,7 +216,7 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 func (p *planner) followGroups() {
 	for _, key := range sortedKeys(p.sentLog.Entries) {
 		e := p.sentLog.Entries[key]
-		if !e.isGroup() || e.Resolved || p.findings.Unread[e.Mount] {
+		if !e.isGroup() || e.Resolved || p.findings.UnreadMounts[e.Mount] {
 			continue
 		}
 
@@ -224,16 +224,16 @@ func (p *planner) followGroups() {
 		switch {
 		case len(remaining) == 0:
 			p.resolve(key, e)
-		case e.isReminder(), e.State == string(account.StateExpiring):
+		case e.isExpiryReminder(), e.State == string(account.StateExpiring):
 			// An expiry has its reminders on fixed days.
-		case p.releaseLeftFew(key, e, remaining):
+		case p.releaseRejectedForFew(key, e, remaining):
 			p.splitGroup(key, e, remaining)
-		case p.releaseLeftMany(key, e, remaining):
+		case p.releaseRejectedForMany(key, e, remaining):
 			p.announceFailedRelease(key, e, remaining)
-		case p.namingDue(e, e.namedMembers(), remaining) && !p.releaseRuns(key, e, remaining):
-			p.announceAgain(p.groupIncident(key, e, remaining))
+		case p.newMembersNeedMessage(e, e.announcedMemberKeys(), remaining) && !p.releaseInProgress(key, e, remaining):
+			p.announceAgain(p.rebuildGroupIncident(key, e, remaining))
 		case p.reminderDue(e) && !p.shrankWithin(estate.CauseWindow, key, e):
-			p.repeat(p.groupIncident(key, e, remaining))
+			p.remindOfIncident(p.rebuildGroupIncident(key, e, remaining))
 		}
 	}
 }
@@ -241,8 +241,8 @@ func (p *planner) followGroups() {
 // remainingMembers returns the members that still have their group's problem.
 func (p *planner) remainingMembers(key string, group SentIncident) []string {
 	return slices.DeleteFunc(slices.Clone(group.Members), func(member string) bool {
-		if group.isReminder() {
-			return !p.stillDue(member, group.Day)
+		if group.isExpiryReminder() {
+			return !p.stillExpiresOn(member, group.ExpiryDate)
 		}
 		e, known := p.sentLog.Entries[member]
 		return !known || e.Group != key || e.Resolved
@@ -253,12 +253,12 @@ func (p *planner) remainingMembers(key string, group SentIncident) []string {
 func (p *planner) shrankWithin(period time.Duration, key string, group SentIncident) bool {
 	return slices.ContainsFunc(group.Members, func(member string) bool {
 		e := p.sentLog.Entries[member]
-		return e.Group == key && e.Resolved && elapsed(e.At, p.now) < period
+		return e.Group == key && e.Resolved && elapsed(e.LastSentAt, p.now) < period
 	})
 }
 
-// groupIncident rebuilds a group's incident from its sent log entry, with the remaining members, which still have the problem.
-func (p *planner) groupIncident(key string, e SentIncident, remaining []string) Incident {
+// rebuildGroupIncident rebuilds a group's incident from its sent log entry, with the remaining members, which still have the problem.
+func (p *planner) rebuildGroupIncident(key string, e SentIncident, remaining []string) Incident {
 	var members []Incident
 	for _, member := range remaining {
 		// Without current data, as while the pod is unreachable, the member has its last recorded state.
@@ -299,12 +299,12 @@ func partition[T any](items []T, key func(T) string) [][]T {
 	return all
 }
 
-// batches splits items into batches, each of which becomes one message. If more than estate.GroupAbove items have the same key, they share a
+// batches splits items into batches, each of which becomes one message. If more than estate.MaxUngroupedProblems items have the same key, they share a
 // batch. Every other item gets its own batch.
 func batches[T any](items []T, key func(T) string) [][]T {
 	var all [][]T
 	for _, similar := range partition(items, key) {
-		if len(similar) > estate.GroupAbove {
+		if len(similar) > estate.MaxUngroupedProblems {
 			all = append(all, similar)
 		} else {
 			all = slices.AppendSeq(all, slices.Chunk(similar, 1))

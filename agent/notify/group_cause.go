@@ -15,10 +15,10 @@ import (
 // findCauses returns the causes of all incidents, including those of other teams.
 func (p *planner) findCauses() estate.Causes {
 	var symptoms []estate.Symptom
-	for _, i := range p.findings.gathering {
+	for _, i := range p.findings.causeSharingIncidents {
 		symptoms = append(symptoms, p.symptomOf(i))
 	}
-	return estate.Gather(symptoms)
+	return estate.GroupByCause(symptoms)
 }
 
 func (p *planner) causeOf(i Incident) estate.Cause { return p.causes.Of(i.Mount, i.Name) }
@@ -38,14 +38,16 @@ func (p *planner) startOf(i Incident) time.Time {
 		return p.now
 	case !e.isOpen() || e.State != i.State: // the reason came with the state
 		return earliest(i.Since, p.now)
-	case e.Reason != i.Reason && !e.continuedBy(i): // the reason has just changed
+	case e.Reason != i.Reason && !e.isCriticalUnderRepair(i): // the reason has just changed
 		return p.now
 	}
-	return cmp.Or(e.Onset, e.Since)
+	return cmp.Or(e.LatestOnsetAt, e.Since)
 }
 
-// admits reports whether a problem can have the cause of the group or outage e, whose members may have recovered since.
-func (e SentIncident) admits(s estate.Symptom) bool { return s.Follows(cmp.Or(e.Onset, e.Since)) }
+// mayShareCauseWith reports whether a problem can have the cause of the group or outage e, whose members may have recovered since.
+func (e SentIncident) mayShareCauseWith(s estate.Symptom) bool {
+	return s.SharesEarlierCause(cmp.Or(e.LatestOnsetAt, e.Since))
+}
 
 // announceCauses announces a group for each cause of similar new incidents. It returns the incidents that have none.
 func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
@@ -77,12 +79,12 @@ func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
 	return rest
 }
 
-// lacksPodAdvice reports whether i was announced with advice of its own, which a fault of the pod has outdated. That is corrected when
+// needsPodAdviceUpdate reports whether i was announced with advice of its own, which a fault of the pod has outdated. That is corrected when
 // another team's integration shows the fault, or else in place of the reminder.
-func (p *planner) lacksPodAdvice(i Incident) bool {
+func (p *planner) needsPodAdviceUpdate(i Incident) bool {
 	e := p.sentLog.Entries[i.Key]
 	cause := p.causeOf(i)
-	if cause == nil || !p.announcedAlone(i) || e.continuedBy(i) {
+	if cause == nil || !p.announcedAlone(i) || e.isCriticalUnderRepair(i) {
 		return false
 	}
 
@@ -102,7 +104,7 @@ func (p *planner) causeOfAny(members []string) estate.Cause {
 	return nil
 }
 
-// onlyOthersRecovered reports whether the group e ends although all its members are still rejected, because other teams' no longer are.
-func (p *planner) onlyOthersRecovered(key string, e SentIncident) bool {
+// onlyOtherTeamsRecovered reports whether the group e ends although all its members are still rejected, because other teams' no longer are.
+func (p *planner) onlyOtherTeamsRecovered(key string, e SentIncident) bool {
 	return e.isGroup() && e.State == string(account.StateRejected) && len(p.remainingMembers(key, e)) == len(e.Members)
 }

@@ -194,7 +194,7 @@ func TestAlertsBeforeAGroupStayOpen(t *testing.T) {
 		now := start.Add(time.Duration(i) * time.Minute)
 		seen := notify.FindingsOf(snapshotOf(s.at(i).set(i, i+1, rejected).statuses...), nil, now)
 		_, sentLog = notify.NextMessages(sentLog, seen, defaultReceiver(), now)
-		open = notify.Open(sentLog, seen, now)
+		open = notify.RebuildAlertMessages(sentLog, seen, now)
 	}
 
 	if len(open) != 3 {
@@ -213,7 +213,7 @@ func TestGroupWhoseEndIsHeldBackIsResent(t *testing.T) {
 		var messages []receiver.Message
 		messages, sentLog = notify.NextMessages(sentLog, findings, defaultReceiver(), now)
 		announced = append(announced, messages...)
-		resent = notify.Open(sentLog, findings, now)
+		resent = notify.RebuildAlertMessages(sentLog, findings, now)
 	}
 
 	last := announced[len(announced)-1]
@@ -225,7 +225,7 @@ func TestGroupWhoseEndIsHeldBackIsResent(t *testing.T) {
 	}
 }
 
-func releaseRefused(s *estate.Status) { s.ReleaseRefused = true }
+func releaseRefused(s *estate.Status) { s.RefusedAfterRelease = true }
 
 func TestReleaseNamesThoseItLeavesRejected(t *testing.T) {
 	t.Parallel()

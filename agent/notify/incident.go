@@ -23,22 +23,22 @@ const (
 
 // Incident is a current problem, such as a locked account. The same incidents are used to plan the messages of every receiver.
 type Incident struct {
-	Key      string // identifies the affected integration, directory, signer, host or mount
-	Event    string // sequence number of the integration's last event in the engine, or empty
-	State    string
-	Reason   string
-	Severity account.Severity
-	Title    string
-	Text     string
-	Action   string    // the repair as a shell command, or empty
-	Since    time.Time // zero if unknown
-	Onset    time.Time // for a group, when its latest member got the problem
-	Mount    string
-	Name     string // empty for a group or a mount
-	URL      string // URL of the pod or identity domain
-	About    receiver.IntegrationInfo
-	Expiry   *time.Time
-	Members  []Member // set for a group, an outage or the deadline
+	Key           string // identifies the affected integration, directory, signer, host or mount
+	EventSequence string // sequence number of the integration's last event in the engine, or empty
+	State         string
+	Reason        string
+	Severity      account.Severity
+	Title         string
+	Text          string
+	Action        string    // the repair as a shell command, or empty
+	Since         time.Time // zero if unknown
+	LatestOnsetAt time.Time // for a group, when its latest member got the problem
+	Mount         string
+	Name          string // empty for a group or a mount
+	URL           string // URL of the pod or identity domain
+	About         receiver.IntegrationInfo
+	Expiry        *time.Time
+	Members       []Member // set for a group, an outage or the deadline
 	// Symptom is set for the problem of an integration.
 	Symptom estate.Symptom
 	// Groupable means that the incident may share one message with similar incidents.
@@ -47,19 +47,19 @@ type Incident struct {
 	ExpiryMisleads bool
 	// ExpiryAssumed means that the password may expire before Expiry.
 	ExpiryAssumed bool
-	// PasswordEnded means that the password has expired or was replaced.
-	PasswordEnded bool
-	// Planned means that the integration is both disabled and paused.
-	Planned bool
-	// Suspected means that a check of a member of a Host has failed, which is no problem of its own yet.
-	Suspected bool
-	// ReleasesPod means that an outage has the pod's advice in place of a member's.
-	ReleasesPod bool
+	// PasswordExpiredOrReplaced means that the password has expired or was replaced.
+	PasswordExpiredOrReplaced bool
+	// InPlannedChange means that the integration is both disabled and paused.
+	InPlannedChange bool
+	// SuspectedUnreachable means that a check of a member of a Host has failed, which is no problem of its own yet.
+	SuspectedUnreachable bool
+	// HasPodAdvice means that an outage has the pod's advice in place of a member's.
+	HasPodAdvice bool
 }
 
 func byKey(a, z Incident) int { return strings.Compare(a.Key, z.Key) }
 
-func isSuspected(i Incident) bool { return i.Suspected }
+func isSuspected(i Incident) bool { return i.SuspectedUnreachable }
 
 // Host holds the integrations, directories and signers of a mount that are unreachable on one host, or whose last check there has failed.
 type Host struct {
@@ -67,14 +67,14 @@ type Host struct {
 	Name    string
 	Failing []Incident
 
-	causes estate.Causes // among the failing subjects of all teams
-	other  *Incident     // the integration outside the receiver's scope that became unreachable last, or nil
+	causes                  estate.Causes // among the failing subjects of all teams
+	latestOtherTeamIncident *Incident     // the integration outside the receiver's scope that became unreachable last, or nil
 }
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
 
-// quotation returns Oracle's words in the text, for the subject of a mail. A group has none, because its members may get other words.
-func (i Incident) quotation() string {
+// quotedOracleText returns Oracle's words in the text, for the subject of a mail. A group has none, because its members may get other words.
+func (i Incident) quotedOracleText() string {
 	if i.isGroup() {
 		return ""
 	}
@@ -84,28 +84,28 @@ func (i Incident) quotation() string {
 // The fingerprints of a lock whose message asks for another password, of an integration that is both disabled and paused, and of another
 // program's failed logins.
 const (
-	lockedByEndedPassword = "locked/password_ended/critical"
-	plannedChange         = "disabled/paused/critical"
-	foreignFailures       = "ok/foreign_failed_logins/warning"
+	endedPasswordFingerprint   = "locked/password_ended/critical"
+	plannedChangeFingerprint   = "disabled/paused/critical"
+	foreignFailuresFingerprint = "ok/foreign_failed_logins/warning"
 )
 
 // fingerprint summarizes the incident's state, reason and severity. A changed fingerprint causes a new message. A group's fingerprint omits
-// the reason and the members, because they change often while a pod is down; see planner.namingDue.
+// the reason and the members, because they change often while a pod is down; see planner.newMembersNeedMessage.
 func (i Incident) fingerprint() string {
 	if i.isGroup() {
 		return i.State + "/" + string(i.Severity)
 	}
-	if i.Planned {
-		return plannedChange
+	if i.InPlannedChange {
+		return plannedChangeFingerprint
 	}
-	if i.Reason == string(account.ReasonLocked) && i.PasswordEnded {
-		return lockedByEndedPassword
+	if i.Reason == string(account.ReasonLocked) && i.PasswordExpiredOrReplaced {
+		return endedPasswordFingerprint
 	}
 	return i.State + "/" + i.Reason + "/" + string(i.Severity)
 }
 
 // hasExpiryReminders reports whether the incident is a non-critical password expiry. Reminders of such an incident are sent on fixed days
-// before the expiry (see Thresholds), instead of at the receiver's repeat_interval.
+// before the expiry (see ExpiryReminderDays), instead of at the receiver's repeat_interval.
 func (i Incident) hasExpiryReminders() bool {
 	dateAhead := i.Expiry != nil && i.Reason != string(account.ReasonPastMaxAge)
 	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && dateAhead
@@ -113,36 +113,36 @@ func (i Incident) hasExpiryReminders() bool {
 
 // ExpiringPassword is a password that expires soon.
 type ExpiringPassword struct {
-	Key         string
-	At          time.Time
-	Threshold   int // days until the expiry, rounded up to one of Thresholds; 0 if the first is reached later today
-	Severity    account.Severity
-	OnlyMaxAge  bool // Oracle does not expire the password, so At comes from the policy alone
-	Assumed     bool // the password may expire before At
-	OfDirectory bool
-	OnlyProblem bool // the status warns of the expiry, and so shows that logins and modules work
-	Silent      bool // no reminder is needed, because a rotation will replace the password or it is out of use
-	Text        string
-	Action      string // the shell command that renews the password, or empty
-	Mount       string
-	Name        string
-	URL         string
-	About       receiver.IntegrationInfo
+	Key                 string
+	ExpiresAt           time.Time
+	ThresholdDays       int // days until the expiry, rounded up to one of ExpiryReminderDays; 0 if the first is reached later today
+	Severity            account.Severity
+	ExpiresByPolicyOnly bool // Oracle does not expire the password, so At comes from the policy alone
+	ExpiryAssumed       bool // the password may expire before At
+	OfDirectory         bool
+	OnlyProblem         bool // the status warns of the expiry, and so shows that logins and modules work
+	NeedsNoReminder     bool // no reminder is needed, because a rotation will replace the password or it is out of use
+	Text                string
+	Action              string // the shell command that renews the password, or empty
+	Mount               string
+	Name                string
+	URL                 string
+	About               receiver.IntegrationInfo
 
-	repeated bool // the receiver has had the reminder for this day and threshold; set by planner.remindOfExpiries
+	alreadyReminded bool // the receiver has had the reminder for this day and threshold; set by planner.remindOfExpiries
 }
 
-// day returns the expiry date without the time, so that a small correction of the time causes no new reminder.
-func (e ExpiringPassword) day() string { return dayOf(e.At) }
+// expiryDate returns the expiry date without the time, so that a small correction of the time causes no new reminder.
+func (e ExpiringPassword) expiryDate() string { return isoDate(e.ExpiresAt) }
 
-// dayOf returns the date in UTC, in a form that sorts by time.
-func dayOf(at time.Time) string { return at.UTC().Format(time.DateOnly) }
+// isoDate returns the date in UTC, in a form that sorts by time.
+func isoDate(at time.Time) string { return at.UTC().Format(time.DateOnly) }
 
-// Password holds the dates of a password.
-type Password struct {
-	Set     time.Time // zero if unknown
-	Expiry  time.Time
-	Assumed bool // both dates may be earlier
+// PasswordDates holds the dates of a password.
+type PasswordDates struct {
+	SetAt        time.Time // zero if unknown
+	Expiry       time.Time
+	DatesAssumed bool // both dates may be earlier
 }
 
 // Findings holds the problems that FindingsOf found in a snapshot.
@@ -152,26 +152,26 @@ type Findings struct {
 	Hosts     []Host
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident
-	// Covered is the set of keys whose state is hidden, as by an unreachable host, a failing signer or an unreadable mount, or is no
+	// InconclusiveKeys is the set of keys whose state is hidden, as by an unreachable host, a failing signer or an unreadable mount, or is no
 	// incident yet. An earlier incident with such a key stays open.
-	Covered map[string]bool
-	// Explained is the set of integrations whose configuration trouble is left to the expiry of their directory. Only an earlier incident
+	InconclusiveKeys map[string]bool
+	// ExplainedByDirectory is the set of integrations whose configuration trouble is left to the expiry of their directory. Only an earlier incident
 	// with that reason stays open.
-	Explained map[string]bool
-	// Unread is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
-	Unread map[string]bool
-	// Mounts is the set of configured mounts.
-	Mounts map[string]bool
-	// Empty is the set of mounts that have been read, and have no integration.
-	Empty map[string]bool
-	// Verified holds the time of Oracle's latest answer that the state of an integration, directory or signer rests on, by key.
-	Verified map[string]time.Time
+	ExplainedByDirectory map[string]bool
+	// UnreadMounts is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
+	UnreadMounts map[string]bool
+	// ConfiguredMounts is the set of configured mounts.
+	ConfiguredMounts map[string]bool
+	// EmptyMounts is the set of mounts that have been read, and have no integration.
+	EmptyMounts map[string]bool
+	// VerifiedAt holds the time of Oracle's latest answer that the state of an integration, directory or signer rests on, by key.
+	VerifiedAt map[string]time.Time
 	// States are the states of all integrations, directories and signers that exist, by key.
 	States map[string]string
-	// Pauses holds the engine's message about each paused integration, by key. It says until when and why.
-	Pauses map[string]string
-	// Passwords holds the dates of each password that Oracle will expire, by key.
-	Passwords map[string]Password
+	// PauseMessages holds the engine's message about each paused integration, by key. It says until when and why.
+	PauseMessages map[string]string
+	// PasswordDatesByKey holds the dates of each password that Oracle will expire, by key.
+	PasswordDatesByKey map[string]PasswordDates
 	// OnlyTokens is the set of integrations that have no password.
 	OnlyTokens map[string]bool
 	// Namespaces holds the Vault namespace in which the agent reads each mount, by mount.
@@ -179,7 +179,7 @@ type Findings struct {
 	// Deadlines holds the password_end_date of each mount that has one, by mount.
 	Deadlines map[string]time.Time
 
-	gathering []Incident // those of all teams that can share a cause
-	scope     scope      // nil unless the findings were narrowed for a receiver
-	lastScope scope      // that of the previous look
+	causeSharingIncidents []Incident // those of all teams that can share a cause
+	scope                 scope      // nil unless the findings were narrowed for a receiver
+	lastScope             scope      // that of the previous look
 }

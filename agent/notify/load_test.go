@@ -56,7 +56,7 @@ func TestFailingMessageDoesNotDelayOthers(t *testing.T) {
 					advance(time.Duration(n) * 3 * time.Minute)
 					all = append(all, integration(fmt.Sprintf("b%02d", n), locked, 2))
 					from.set(append(slices.Clone(all), integration("a", limited, 2))...)
-					advance(notify.LookEvery + 6*time.Minute) // Retry-After can delay other messages by five minutes
+					advance(notify.DefaultPlanInterval + 6*time.Minute) // Retry-After can delay other messages by five minutes
 					if got := r.messages(); len(got) != n+2 {
 						t.Fatalf("of %d messages %d are told", n+2, len(got))
 					}

@@ -15,7 +15,7 @@ import (
 // without a match. It is nil for those receivers. It is never modified once it is shared.
 type scope map[string]bool
 
-// Includes implements estate.Scope.
+// Includes implements estate.ReceiverScope.
 func (s scope) Includes(mount, name string) bool {
 	return s == nil || s[keyOf("integration", mount, name)]
 }
@@ -46,7 +46,7 @@ func (m *matcher) apply(snapshot estate.Snapshot) map[string]selection {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	unchanged := m.selections != nil && slices.EqualFunc(m.mounts, snapshot.Mounts, selectAlike)
+	unchanged := m.selections != nil && slices.EqualFunc(m.mounts, snapshot.Mounts, equalForMatching)
 	m.mounts = snapshot.Mounts
 	if unchanged {
 		return m.selections
@@ -56,7 +56,7 @@ func (m *matcher) apply(snapshot estate.Snapshot) map[string]selection {
 	m.selections = selectFor(m.receivers, snapshot)
 	for _, name := range sortedKeys(m.selections) {
 		switch fault := m.selections[name].fault; {
-		case fault == before[name].fault, !snapshot.Read():
+		case fault == before[name].fault, !snapshot.AllMountsRead():
 		case fault == "":
 			m.log.Info("receiver's match setting selects integrations again", "receiver", name)
 		default:
@@ -68,8 +68,8 @@ func (m *matcher) apply(snapshot estate.Snapshot) map[string]selection {
 
 func (to Destination) hasMatch() bool { return !to.Settings.Match.IsZero() }
 
-// selectAlike reports whether two states of a mount agree in all that selectFor reads.
-func selectAlike(a, z estate.Mount) bool {
+// equalForMatching reports whether two states of a mount agree in all that selectFor reads.
+func equalForMatching(a, z estate.Mount) bool {
 	if a.Path != z.Path || (a.Revision == "") != (z.Revision == "") {
 		return false
 	}
@@ -82,7 +82,7 @@ func selectAlike(a, z estate.Mount) bool {
 
 // selectFor returns the selection of each receiver that has a match, by name.
 func selectFor(receivers []Destination, snapshot estate.Snapshot) map[string]selection {
-	all := snapshot.All()
+	all := snapshot.Statuses()
 	names := estate.NameFinder(all)
 	pods := estate.PodFinder(all)
 	owners := estate.OwnerFinder(all)
@@ -101,7 +101,7 @@ func selectFor(receivers []Destination, snapshot estate.Snapshot) map[string]sel
 		)
 
 		result := selection{scope: scopeOf(selected, receivers)}
-		if snapshot.Read() { // otherwise an unread mount may have the missing integrations
+		if snapshot.AllMountsRead() { // otherwise an unread mount may have the missing integrations
 			result.fault = matchFault(len(selected), misses)
 		}
 		selections[to.Settings.Name] = result

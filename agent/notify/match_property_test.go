@@ -46,7 +46,7 @@ func newRandomMount(seed uint64) *randomMount {
 
 func (m *randomMount) setState(i int, state account.State) {
 	s := m.statuses[i]
-	m.statuses[i] = integration(s.Name, state, s.Seq+1, on(s.ServerURL), ofTeam(s.Owner), expires(*s.Expiry), startingAt(m.elapsed))
+	m.statuses[i] = integration(s.Name, state, s.LastEventSeq+1, on(s.ServerURL), ofTeam(s.Owner), expires(*s.Expiry), startingAt(m.elapsed))
 }
 
 // change lets up to 90 minutes pass, and makes one change.
@@ -71,7 +71,7 @@ func (m *randomMount) change() {
 	case 4:
 		failedCheckAt(m.elapsed)(s)
 	case 5:
-		s.ReleaseRefused = s.State == rejected
+		s.RefusedAfterRelease = s.State == rejected
 	default:
 		m.setState(i, state)
 	}

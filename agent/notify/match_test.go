@@ -56,7 +56,7 @@ func (o *office) reload(others ...config.Receiver) {
 // see looks at a mount with the statuses, at the given time after start.
 func (o *office) see(after time.Duration, statuses ...estate.Status) {
 	o.snapshot = snapshotOf(slices.Clone(statuses)...)
-	o.Look(start.Add(after))
+	o.QueueNewMessages(start.Add(after))
 }
 
 func matching(name string, match config.Match) config.Receiver {
@@ -118,8 +118,8 @@ func TestMatchSelectsAsBulkCommandsDo(t *testing.T) {
 		}
 
 		shown := o.Snapshot().Notifications.Receivers[1]
-		if !strings.Contains(shown.MatchFault, test.fault) || (shown.MatchFault == "") != (test.fault == "") {
-			t.Errorf("%+v has the fault %q, want %q", test.match, shown.MatchFault, test.fault)
+		if !strings.Contains(shown.EmptyMatchWarning, test.fault) || (shown.EmptyMatchWarning == "") != (test.fault == "") {
+			t.Errorf("%+v has the fault %q, want %q", test.match, shown.EmptyMatchWarning, test.fault)
 		}
 		for _, s := range statuses {
 			if got, want := shown.HearsOf(s), slices.Contains(told, s.Name); got != want {
@@ -140,7 +140,7 @@ func TestMatchThatSelectsNothingIsLoggedOnce(t *testing.T) {
 	}
 
 	o.snapshot = estate.Snapshot{Mounts: []estate.Mount{{Path: "m"}}}
-	if fault := o.Snapshot().Notifications.Receivers[1].MatchFault; fault != "" {
+	if fault := o.Snapshot().Notifications.Receivers[1].EmptyMatchWarning; fault != "" {
 		t.Errorf("before the first read, the fault is %q, want none", fault)
 	}
 	o.see(0, integration("gl", ok, 1))

@@ -104,28 +104,28 @@ func sharedText(advice string, members []Member) string {
 	return shared
 }
 
-// namedMembers returns the members of the group e that a message has named.
-func (e SentIncident) namedMembers() []string {
-	if e.Named == nil { // nothing has joined the group
+// announcedMemberKeys returns the members of the group e that a message has named.
+func (e SentIncident) announcedMemberKeys() []string {
+	if e.AnnouncedMembers == nil { // nothing has joined the group
 		return e.Members
 	}
-	return e.Named
+	return e.AnnouncedMembers
 }
 
-// withoutNamed returns the group e, which has the given key, with some members counted as not named.
-func (e SentIncident) withoutNamed(key string, drop func(member string) bool) SentIncident {
-	e.Named = slices.DeleteFunc(slices.Clone(e.namedMembers()), drop)
-	if len(e.Named) == 0 { // an empty list would be stored like none, which means all
-		e.Named = []string{key}
+// withMembersUnannounced returns the group e, which has the given key, with some members counted as not named.
+func (e SentIncident) withMembersUnannounced(key string, drop func(member string) bool) SentIncident {
+	e.AnnouncedMembers = slices.DeleteFunc(slices.Clone(e.announcedMemberKeys()), drop)
+	if len(e.AnnouncedMembers) == 0 { // an empty list would be stored like none, which means all
+		e.AnnouncedMembers = []string{key}
 	}
 	return e
 }
 
-// namingDue reports whether it is time to announce the members of the open group or outage e that are not among those named.
-func (p *planner) namingDue(e SentIncident, named, members []string) bool {
+// newMembersNeedMessage reports whether it is time to announce the members of the open group or outage e that are not among those named.
+func (p *planner) newMembersNeedMessage(e SentIncident, named, members []string) bool {
 	// After a handover, the team must learn at once which integrations its alert stands for.
-	handover := slices.ContainsFunc(members, p.findings.handedOver) || slices.ContainsFunc(named, p.findings.handedOver)
-	tooSoon := elapsed(e.At, p.now) < estate.CauseWindow && !handover
+	handover := slices.ContainsFunc(members, p.findings.enteredOrLeftScope) || slices.ContainsFunc(named, p.findings.enteredOrLeftScope)
+	tooSoon := elapsed(e.LastSentAt, p.now) < estate.CauseWindow && !handover
 	if p.quietFor(e.Severity) || tooSoon {
 		return false
 	}
@@ -137,7 +137,7 @@ func (p *planner) namingDue(e SentIncident, named, members []string) bool {
 func (p *planner) announceAgain(i Incident) {
 	e := p.sentLog.Entries[i.Key]
 	e.Thread = e.thread()
-	e = e.withNewID(e.Base).markRepeated(i, p.now)
+	e = e.withNewID(e.BaseID).afterRepeatSent(i, p.now)
 	p.sentLog.Entries[i.Key] = e
 	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now))
 }

@@ -75,7 +75,7 @@ func TestRecreatedIntegrationGetsNewMessageIDs(t *testing.T) {
 	t.Parallel()
 	id := func(since time.Time) string {
 		status := integration("gl", locked, 2)
-		status.Since = &since
+		status.StateSince = &since
 		messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(snapshotOf(status), nil, start), defaultReceiver(), start)
 		return messages[0].ID
 	}
@@ -156,7 +156,7 @@ func TestOpenOmitsExpiryReminders(t *testing.T) {
 	t.Parallel()
 	seen := notify.FindingsOf(snapshotOf(integration("gl", ok, 1, expires(start.Add(7*day))), integration("ap", locked, 1)), nil, start)
 	_, told := notify.NextMessages(notify.SentLog{}, seen, defaultReceiver(), start)
-	if open := notify.Open(told, seen, start); len(open) != 1 || open[0].Name != "ap" {
+	if open := notify.RebuildAlertMessages(told, seen, start); len(open) != 1 || open[0].Name != "ap" {
 		t.Errorf("%d stand: %v", len(open), open)
 	}
 }

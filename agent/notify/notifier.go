@@ -17,29 +17,31 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// Result is the outcome of a message, as shown in metrics.
-type Result string
+// DeliveryResult is the outcome of a message, as shown in metrics.
+type DeliveryResult string
 
 // The values of Result.
 const (
-	Delivered Result = "delivered" // the receiver accepted the message
-	Failed    Result = "failed"    // an attempt failed and will be retried, or an e-mail reached only some recipients
-	Dropped   Result = "dropped"   // a newer message replaced the message, or the queue was full
-	Unstored  Result = "unstored"  // the message was sent before it was stored, so a crash could have lost it
+	Delivered DeliveryResult = "delivered" // the receiver accepted the message
+	Failed    DeliveryResult = "failed"    // an attempt failed and will be retried, or an e-mail reached only some recipients
+	Dropped   DeliveryResult = "dropped"   // a newer message replaced the message, or the queue was full
+	Unstored  DeliveryResult = "unstored"  // the message was sent before it was stored, so a crash could have lost it
 )
 
-// Results lists every result.
-func Results() []Result { return []Result{Delivered, Failed, Dropped, Unstored} }
+// AllDeliveryResults lists every result.
+func AllDeliveryResults() []DeliveryResult {
+	return []DeliveryResult{Delivered, Failed, Dropped, Unstored}
+}
 
-// Count is the number of a receiver's messages with one result since the agent started.
-type Count struct {
+// DeliveryCount is the number of a receiver's messages with one result since the agent started.
+type DeliveryCount struct {
 	Receiver string
-	Result   Result
+	Result   DeliveryResult
 	Count    int64
 }
 
-// LookEvery is the default interval between checks for new notifications.
-const LookEvery = 10 * time.Second
+// DefaultPlanInterval is the default interval between checks for new notifications.
+const DefaultPlanInterval = 10 * time.Second
 
 // Destination is a receiver with its configuration.
 type Destination struct {
@@ -49,44 +51,44 @@ type Destination struct {
 
 // Options configures a Notifier. Source, Disk and Log are required.
 type Options struct {
-	Source func() estate.Snapshot
-	Disk   Disk
-	Log    hclog.Logger
-	Link   func(mount, name string) string // optional; returns the URL of an integration's page, or of the overview if name is empty
-	Every  time.Duration                   // defaults to LookEvery
+	Source       func() estate.Snapshot
+	Disk         Disk
+	Log          hclog.Logger
+	Link         func(mount, name string) string // optional; returns the URL of an integration's page, or of the overview if name is empty
+	PlanInterval time.Duration                   // defaults to DefaultPlanInterval
 }
 
 // Notifier sends notifications to receivers. It is safe for concurrent use.
 type Notifier struct {
 	options Options
 
-	lookMu     sync.Mutex // serializes calls of Notifier.Look; must be locked before mu
-	down       Outages
-	selections map[string]selection // those of the previous look
+	planMu          sync.Mutex // serializes calls of Notifier.QueueNewMessages; must be locked before mu
+	mountsDownSince MountDownTimes
+	selections      map[string]selection // those of the previous look
 
-	mu              sync.Mutex // never held during planning or I/O
-	generation      *generation
-	state           State
-	store           store
-	counts          map[string]map[Result]int64
-	open            map[string][]receiver.Message // messages that must be resent regularly, by receiver
-	full            map[string]bool               // receivers whose queue has overflowed
-	failures        map[string]failure            // failed deliveries and probes, by receiver
-	passed          map[string]bool               // receivers that have passed a probe since the start
-	refreshFailures map[string]refreshFailures    // failures to resend open messages, by receiver
+	mu               sync.Mutex // never held during planning or I/O
+	receiverSet      *receiverSet
+	state            State
+	writeTracker     writeTracker
+	counts           map[string]map[DeliveryResult]int64
+	messagesToResend map[string][]receiver.Message // messages that must be resent regularly, by receiver
+	queueOverflowed  map[string]bool               // receivers whose queue has overflowed
+	failures         map[string]receiverFailure    // failed deliveries and probes, by receiver
+	probePassed      map[string]bool               // receivers that have passed a probe since the start
+	refreshFailures  map[string]refreshFailures    // failures to resend open messages, by receiver
 }
 
-// generation is the list of receivers from one configuration.
-type generation struct {
+// receiverSet is the list of receivers from one configuration.
+type receiverSet struct {
 	receivers []Destination
 	matcher   *matcher
 	wake      map[string]chan struct{} // signals new messages, by receiver
 	replaced  chan struct{}            // closed when a reload replaces the list
 }
 
-// newGeneration returns a generation for the receivers. It reuses the wake channels in before, because goroutines may be waiting on them.
-func newGeneration(receivers []Destination, before map[string]chan struct{}, log hclog.Logger) *generation {
-	g := &generation{
+// newReceiverSet returns a generation for the receivers. It reuses the wake channels in before, because goroutines may be waiting on them.
+func newReceiverSet(receivers []Destination, before map[string]chan struct{}, log hclog.Logger) *receiverSet {
+	g := &receiverSet{
 		receivers: slices.Clone(receivers),
 		wake:      map[string]chan struct{}{},
 		replaced:  make(chan struct{}),
@@ -108,8 +110,8 @@ func New(options Options, receivers []Destination) (*Notifier, error) {
 	if options.Source == nil || options.Disk == nil || options.Log == nil {
 		return nil, errors.New("a notifier needs a Source, a Disk and a Log")
 	}
-	if options.Every == 0 {
-		options.Every = LookEvery
+	if options.PlanInterval == 0 {
+		options.PlanInterval = DefaultPlanInterval
 	}
 
 	state, warning, mustRename := load(options.Disk)
@@ -119,17 +121,17 @@ func New(options Options, receivers []Destination) (*Notifier, error) {
 	options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}
 
 	n := &Notifier{
-		options:         options,
-		down:            Outages{},
-		generation:      newGeneration(receivers, nil, options.Log),
-		state:           state,
-		store:           newStore(),
-		counts:          map[string]map[Result]int64{},
-		open:            map[string][]receiver.Message{},
-		full:            map[string]bool{},
-		failures:        map[string]failure{},
-		passed:          map[string]bool{},
-		refreshFailures: map[string]refreshFailures{},
+		options:          options,
+		mountsDownSince:  MountDownTimes{},
+		receiverSet:      newReceiverSet(receivers, nil, options.Log),
+		state:            state,
+		writeTracker:     newWriteTracker(),
+		counts:           map[string]map[DeliveryResult]int64{},
+		messagesToResend: map[string][]receiver.Message{},
+		queueOverflowed:  map[string]bool{},
+		failures:         map[string]receiverFailure{},
+		probePassed:      map[string]bool{},
+		refreshFailures:  map[string]refreshFailures{},
 	}
 
 	// Write at once, so that an unwritable folder is reported before the first incident.
@@ -145,101 +147,101 @@ func (n *Notifier) SetReceivers(receivers []Destination) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
-	close(n.generation.replaced)
-	n.generation = newGeneration(receivers, n.generation.wake, n.options.Log)
+	close(n.receiverSet.replaced)
+	n.receiverSet = newReceiverSet(receivers, n.receiverSet.wake, n.options.Log)
 
-	removed := func(name string) bool { return n.generation.wake[name] == nil }
-	maps.DeleteFunc(n.failures, func(name string, _ failure) bool { return removed(name) })
+	removed := func(name string) bool { return n.receiverSet.wake[name] == nil }
+	maps.DeleteFunc(n.failures, func(name string, _ receiverFailure) bool { return removed(name) })
 	maps.DeleteFunc(n.refreshFailures, func(name string, _ refreshFailures) bool { return removed(name) })
 }
 
 // Counts returns the message counts for every receiver and result, including zeros.
-func (n *Notifier) Counts() []Count {
+func (n *Notifier) Counts() []DeliveryCount {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
 	// A receiver that a reload has removed keeps its counts.
 	names := slices.Collect(maps.Keys(n.counts))
-	for _, to := range n.generation.receivers {
+	for _, to := range n.receiverSet.receivers {
 		names = append(names, to.Settings.Name)
 	}
 	slices.Sort(names)
 
-	var all []Count
+	var all []DeliveryCount
 	for _, name := range slices.Compact(names) {
-		for _, result := range Results() {
-			all = append(all, Count{Receiver: name, Result: result, Count: n.counts[name][result]})
+		for _, result := range AllDeliveryResults() {
+			all = append(all, DeliveryCount{Receiver: name, Result: result, Count: n.counts[name][result]})
 		}
 	}
 	return all
 }
 
-// Fault describes why the state cannot be stored, or returns "" if it can.
-func (n *Notifier) Fault() string {
+// StateWriteFault describes why the state cannot be stored, or returns "" if it can.
+func (n *Notifier) StateWriteFault() string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.store.fault
+	return n.writeTracker.fault
 }
 
-// update holds the new messages and the new sent log of one receiver.
-type update struct {
-	name     string
-	sentLog  SentLog
-	messages []receiver.Message
-	open     []receiver.Message // what a receiver.Refresher is sent regularly
-	changed  bool               // the sent log has changed
+// receiverUpdate holds the new messages and the new sent log of one receiver.
+type receiverUpdate struct {
+	name             string
+	sentLog          SentLog
+	messages         []receiver.Message
+	messagesToResend []receiver.Message // what a receiver.Refresher is sent regularly
+	changed          bool               // the sent log has changed
 }
 
-// Look takes a snapshot and queues the new messages for every receiver. The monotonic reading of now measures how long a mount or a
+// QueueNewMessages takes a snapshot and queues the new messages for every receiver. The monotonic reading of now measures how long a mount or a
 // receiver has been failing. Reminders follow the wall clock.
-func (n *Notifier) Look(now time.Time) {
-	n.lookMu.Lock()
-	defer n.lookMu.Unlock()
+func (n *Notifier) QueueNewMessages(now time.Time) {
+	n.planMu.Lock()
+	defer n.planMu.Unlock()
 
 	n.mu.Lock()
-	g := n.generation
+	g := n.receiverSet
 	state := n.state
 	n.mu.Unlock()
 
 	// Plan without n.mu, so that deliveries continue.
 	snapshot, selections := n.snapshotFor(g)
-	n.down = n.down.After(snapshot, now)
-	findings := FindingsOf(snapshot, n.down, now)
-	var updates []update
+	n.mountsDownSince = n.mountsDownSince.After(snapshot, now)
+	findings := FindingsOf(snapshot, n.mountsDownSince, now)
+	var updates []receiverUpdate
 	for _, to := range g.receivers {
 		name := to.Settings.Name
-		own := findings.within(selections[name].scope, n.selections[name].scope)
+		own := findings.withScope(selections[name].scope, n.selections[name].scope)
 		updates = append(updates, n.updateFor(to, state, own, clock.Wall(now)))
 	}
 
 	// If the receivers have changed meanwhile, the updates are dropped, and Run computes them again.
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.generation == g {
+	if n.receiverSet == g {
 		n.selections = selections
 		n.enqueue(updates, now)
 	}
 }
 
-// updateFor plans the messages for one receiver. It can run without n.mu: only Notifier.Look changes sent logs, and calls of Look
+// updateFor plans the messages for one receiver. It can run without n.mu: only Notifier.QueueNewMessages changes sent logs, and calls of QueueNewMessages
 // never overlap.
-func (n *Notifier) updateFor(to Destination, state State, findings Findings, now time.Time) update {
+func (n *Notifier) updateFor(to Destination, state State, findings Findings, now time.Time) receiverUpdate {
 	box, known := state.Receivers[to.Settings.Name]
-	u := update{name: to.Settings.Name}
-	u.messages, u.sentLog = NextMessages(box.Ledger, findings, to.Settings, now)
-	u.changed = !known || !reflect.DeepEqual(box.Ledger, u.sentLog)
-	n.addLocations(u.messages, findings)
+	u := receiverUpdate{name: to.Settings.Name}
+	u.messages, u.sentLog = NextMessages(box.SentLog, findings, to.Settings, now)
+	u.changed = !known || !reflect.DeepEqual(box.SentLog, u.sentLog)
+	n.addNamespacesAndLinks(u.messages, findings)
 
 	if _, refreshes := to.Receiver.(receiver.Refresher); refreshes {
-		u.open = Open(u.sentLog, findings, now)
-		n.addLocations(u.open, findings)
+		u.messagesToResend = RebuildAlertMessages(u.sentLog, findings, now)
+		n.addNamespacesAndLinks(u.messagesToResend, findings)
 	}
 	return u
 }
 
 // enqueue adds each receiver's new messages and sent log to the state. It then wakes the goroutines that store and send the messages. The
 // caller must hold n.mu.
-func (n *Notifier) enqueue(updates []update, now time.Time) {
+func (n *Notifier) enqueue(updates []receiverUpdate, now time.Time) {
 	// The outboxes of receivers that are no longer configured are dropped.
 	var names []string
 	for _, u := range updates {
@@ -251,9 +253,9 @@ func (n *Notifier) enqueue(updates []update, now time.Time) {
 	hasMessages := false
 	for _, u := range updates {
 		box, replaced, lost := next.Receivers[u.name].with(u.messages)
-		box.Ledger = u.sentLog
+		box.SentLog = u.sentLog
 		next.Receivers[u.name] = box
-		n.open[u.name] = u.open
+		n.messagesToResend[u.name] = u.messagesToResend
 		n.count(u.name, Dropped, replaced+lost)
 		n.logOverflow(u.name, len(box.Pending), lost)
 
@@ -261,7 +263,7 @@ func (n *Notifier) enqueue(updates []update, now time.Time) {
 		hasMessages = hasMessages || len(u.messages) > 0
 	}
 
-	lastWriteFailed := n.store.fault != ""
+	lastWriteFailed := n.writeTracker.fault != ""
 	if !changed && !hasMessages && !lastWriteFailed {
 		return
 	}
@@ -270,9 +272,9 @@ func (n *Notifier) enqueue(updates []update, now time.Time) {
 	n.state = next
 	n.requestWrite(hasMessages)
 	for _, u := range updates {
-		n.store.markUnstored(u.name, u.messages, now)
+		n.writeTracker.markUnstored(u.name, u.messages, now)
 		if len(u.messages) > 0 {
-			signal(n.generation.wake[u.name])
+			signal(n.receiverSet.wake[u.name])
 		}
 	}
 }
@@ -280,17 +282,17 @@ func (n *Notifier) enqueue(updates []update, now time.Time) {
 // logOverflow logs that a receiver's full queue has lost messages. It logs again only after the queue has had free space.
 func (n *Notifier) logOverflow(name string, waiting, lost int) {
 	switch {
-	case lost > 0 && !n.full[name]:
-		n.full[name] = true
+	case lost > 0 && !n.queueOverflowed[name]:
+		n.queueOverflowed[name] = true
 		n.options.Log.Error("too many notifications are pending, so the oldest were discarded: check why the receiver does not accept them",
 			"receiver", name, "waiting", waiting, "lost", lost)
 	case waiting < MaxPending:
-		delete(n.full, name)
+		delete(n.queueOverflowed, name)
 	}
 }
 
-// addLocations adds the Vault namespace and the link to the status page to each message.
-func (n *Notifier) addLocations(messages []receiver.Message, findings Findings) {
+// addNamespacesAndLinks adds the Vault namespace and the link to the status page to each message.
+func (n *Notifier) addNamespacesAndLinks(messages []receiver.Message, findings Findings) {
 	for i, m := range messages {
 		messages[i].Namespace = findings.Namespaces[m.Mount]
 		if n.options.Link != nil {
@@ -299,9 +301,9 @@ func (n *Notifier) addLocations(messages []receiver.Message, findings Findings) 
 	}
 }
 
-func (n *Notifier) count(name string, result Result, by int) {
+func (n *Notifier) count(name string, result DeliveryResult, by int) {
 	if n.counts[name] == nil {
-		n.counts[name] = map[Result]int64{}
+		n.counts[name] = map[DeliveryResult]int64{}
 	}
 	n.counts[name][result] += int64(by)
 }

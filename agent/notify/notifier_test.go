@@ -246,8 +246,8 @@ func advance(d time.Duration) {
 	synctest.Wait()
 }
 
-func (s *fixture) counts(name string) map[notify.Result]int64 {
-	all := map[notify.Result]int64{}
+func (s *fixture) counts(name string) map[notify.DeliveryResult]int64 {
+	all := map[notify.DeliveryResult]int64{}
 	for _, c := range s.Counts() {
 		if c.Receiver == name && c.Count > 0 {
 			all[c.Result] = c.Count
@@ -386,16 +386,16 @@ func TestFullDiskIsReportedAndDoesNotStopDelivery(t *testing.T) {
 		if diff := cmp.Diff([]string{"m/a/2"}, ids(r.messages())); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
-		if got := s.counts("a"); got[notify.Unstored] != 1 || !strings.Contains(s.Fault(), "state_dir") || strings.Count(s.log.String(), "not stored") != 1 {
-			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.Fault(), s.log)
+		if got := s.counts("a"); got[notify.Unstored] != 1 || !strings.Contains(s.StateWriteFault(), "state_dir") || strings.Count(s.log.String(), "not stored") != 1 {
+			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.StateWriteFault(), s.log)
 		}
 
 		disk.mu.Lock()
 		disk.fault = nil
 		disk.mu.Unlock()
 		advance(time.Minute)
-		if s.Fault() != "" || disk.data == nil {
-			t.Errorf("with room again: %q", s.Fault())
+		if s.StateWriteFault() != "" || disk.data == nil {
+			t.Errorf("with room again: %q", s.StateWriteFault())
 		}
 		s.stop()
 	})
@@ -432,14 +432,14 @@ func TestUnreadableStateIsNotOverwritten(t *testing.T) {
 
 		disk.setAsideErr = nil
 		disk.mu.Unlock()
-		if !strings.Contains(s.Fault(), "rename the unreadable record") {
-			t.Errorf("the fault is %q", s.Fault())
+		if !strings.Contains(s.StateWriteFault(), "rename the unreadable record") {
+			t.Errorf("the fault is %q", s.StateWriteFault())
 		}
 
 		advance(time.Minute)
 		s.stop()
-		if disk.kept != "precious" || len(disk.data) == 0 || s.Fault() != "" {
-			t.Errorf("kept is %q, stored %q, the fault %q", disk.kept, disk.data, s.Fault())
+		if disk.kept != "precious" || len(disk.data) == 0 || s.StateWriteFault() != "" {
+			t.Errorf("kept is %q, stored %q, the fault %q", disk.kept, disk.data, s.StateWriteFault())
 		}
 	})
 }
@@ -601,10 +601,10 @@ func TestPartlyDeliveredMessageIsReportedAndNotRepeated(t *testing.T) {
 		s.source.set(integration("gl", ok, 2))
 		advance(3 * time.Hour)
 
-		if diff := cmp.Diff(map[notify.Result]int64{notify.Failed: 2}, s.counts("mail")); diff != "" {
+		if diff := cmp.Diff(map[notify.DeliveryResult]int64{notify.Failed: 2}, s.counts("mail")); diff != "" {
 			t.Errorf("the problem and its end (-want +got):\n%s", diff)
 		}
-		if waiting := s.Waiting()[0].Count; waiting != 0 || strings.Count(s.log.String(), "[ERROR]") != 2 {
+		if waiting := s.Backlogs()[0].Count; waiting != 0 || strings.Count(s.log.String(), "[ERROR]") != 2 {
 			t.Errorf("%d are waiting, and the log is\n%s", waiting, s.log)
 		}
 	})

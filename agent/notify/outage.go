@@ -24,7 +24,7 @@ func (p *planner) outages(host Host) []Incident {
 	members := map[string][]Incident{}
 	var newcomers []Incident
 	for _, i := range host.Failing {
-		if key, found := p.findEntry(openKeys, func(e SentIncident) bool { return e.hasNamed(i.Key) }); found {
+		if key, found := p.findEntry(openKeys, func(e SentIncident) bool { return e.hasAnnouncedMember(i.Key) }); found {
 			members[key] = append(members[key], i)
 		} else {
 			newcomers = append(newcomers, i)
@@ -51,7 +51,7 @@ func (p *planner) assignToOutages(host Host, newcomers []Incident, baseKey strin
 		switch {
 		case found:
 			assigned[key] = append(assigned[key], i)
-		case !i.Suspected, isIntegration(i.Key) && host.failsForOthers(i.Since):
+		case !i.SuspectedUnreachable, isIntegration(i.Key) && host.failsForOtherTeam(i.Since):
 			return map[string][]Incident{p.freeKey(baseKey): newcomers}
 		}
 	}
@@ -70,8 +70,8 @@ func (p *planner) findEntry(keys []string, matches func(SentIncident) bool) (str
 
 // joinsOutage reports whether i has the cause of the open outage e. Directories, signers and mixed outages have no reason.
 func (p *planner) joinsOutage(i Incident, e SentIncident) bool {
-	sameReason := i.Suspected || i.Reason == "" || e.Reason == "" || i.Reason == e.Reason
-	return sameReason && e.admits(p.symptomOf(i))
+	sameReason := i.SuspectedUnreachable || i.Reason == "" || e.Reason == "" || i.Reason == e.Reason
+	return sameReason && e.mayShareCauseWith(p.symptomOf(i))
 }
 
 // outage returns the incident for members of a host. It has the advice of the most severe member, or that of the pod.
@@ -99,18 +99,18 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 
 	// The reason and the times come from the members that are known to be unreachable. If their reasons differ, the outage has none.
 	for _, i := range members {
-		if i.Suspected {
+		if i.SuspectedUnreachable {
 			continue
 		}
 		if i.Reason != outage.Reason {
 			outage.Reason = ""
 		}
 		outage.Since = earliest(outage.Since, i.Since)
-		outage.Onset = clock.Later(outage.Onset, p.startOf(i))
+		outage.LatestOnsetAt = clock.Later(outage.LatestOnsetAt, p.startOf(i))
 	}
 
 	e := p.sentLog.Entries[key]
-	outage = host.withPodAdvice(host.withOtherTeams(outage, members, e), members)
+	outage = host.withPodAdvice(host.withOtherTeamEvidence(outage, members, e), members)
 
 	// An outage is not less severe while the checks of some members have yet to show that it is over.
 	wasWorse := e.isOpen() && estate.CompareSeverities(e.Severity, outage.Severity) > 0
@@ -127,44 +127,44 @@ func (h Host) withPodAdvice(outage Incident, members []Incident) Incident {
 			outage.Text = advice.Message
 			outage.Action = advice.Action
 			outage.Members[n].Action = advice.Action
-			outage.ReleasesPod = true
+			outage.HasPodAdvice = true
 		}
 	}
 	return outage
 }
 
-// failsForOthers reports whether a failure at the given time can have the cause for which another team's integration is unreachable.
-func (h Host) failsForOthers(at time.Time) bool {
-	return h.other != nil && estate.Symptom{Began: at}.Follows(h.other.Since)
+// failsForOtherTeam reports whether a failure at the given time can have the cause for which another team's integration is unreachable.
+func (h Host) failsForOtherTeam(at time.Time) bool {
+	return h.latestOtherTeamIncident != nil && estate.Symptom{Began: at}.SharesEarlierCause(h.latestOtherTeamIncident.Since)
 }
 
-// withOtherTeams returns the outage of members with what another team's integration shows about its cause. The outage has the entry e.
-func (h Host) withOtherTeams(outage Incident, members []Incident, e SentIncident) Incident {
+// withOtherTeamEvidence returns the outage of members with what another team's integration shows about its cause. The outage has the entry e.
+func (h Host) withOtherTeamEvidence(outage Incident, members []Incident, e SentIncident) Incident {
 	began := e.Since
 	if !e.isOpen() {
 		began = slices.MinFunc(members, func(a, z Incident) int { return a.Since.Compare(z.Since) }).Since
 	}
-	if !h.failsForOthers(began) {
+	if !h.failsForOtherTeam(began) {
 		return outage
 	}
 
 	// The other integration extends the time in which the next member can join, as a member does.
-	if !e.isOpen() || e.admits(h.other.Symptom) {
+	if !e.isOpen() || e.mayShareCauseWith(h.latestOtherTeamIncident.Symptom) {
 		outage.Title = titleOf(h.Name, outage.State)
 		outage.About = receiver.IntegrationInfo{Owner: outage.About.Owner}
-		outage.Onset = clock.Later(outage.Onset, h.other.Since)
+		outage.LatestOnsetAt = clock.Later(outage.LatestOnsetAt, h.latestOtherTeamIncident.Since)
 	}
 
 	first := slices.IndexFunc(members, func(i Incident) bool { return isIntegration(i.Key) })
-	if first < 0 || !members[0].Suspected {
+	if first < 0 || !members[0].SuspectedUnreachable {
 		return outage
 	}
 
 	// No member has advice about the outage yet, and the other's text may be about its own user.
-	outage.Reason = h.other.Reason
-	outage.Severity = h.other.Severity
-	outage.Text = wording.OutageMessage(account.Reason(h.other.Reason), h.other.URL)
-	outage.Since = earliest(began, h.other.Since)
+	outage.Reason = h.latestOtherTeamIncident.Reason
+	outage.Severity = h.latestOtherTeamIncident.Severity
+	outage.Text = wording.OutageMessage(account.Reason(h.latestOtherTeamIncident.Reason), h.latestOtherTeamIncident.URL)
+	outage.Since = earliest(began, h.latestOtherTeamIncident.Since)
 
 	// A message shows the first member's command.
 	lead := outage.Members[first]
@@ -174,35 +174,35 @@ func (h Host) withOtherTeams(outage Incident, members []Incident, e SentIncident
 	return outage
 }
 
-// hasNamed reports whether the outage e has named a subject that has been failing ever since.
-func (e SentIncident) hasNamed(key string) bool {
-	if e.Named == nil { // the entry was stored without Named
-		return hasKey(e.Affected, key)
+// hasAnnouncedMember reports whether the outage e has named a subject that has been failing ever since.
+func (e SentIncident) hasAnnouncedMember(key string) bool {
+	if e.AnnouncedMembers == nil { // the entry was stored without AnnouncedMembers
+		return hasKey(e.OutageMembers, key)
 	}
-	return hasKey(e.Named, key)
+	return hasKey(e.AnnouncedMembers, key)
 }
 
 // withMembersOf returns e with the current members of the outage i. A member that has recovered no longer counts as named.
 func (e SentIncident) withMembersOf(i Incident) SentIncident {
-	named := slices.DeleteFunc(keysOf(i.Members), func(key string) bool { return !hasKey(e.Affected, key) })
+	named := slices.DeleteFunc(keysOf(i.Members), func(key string) bool { return !hasKey(e.OutageMembers, key) })
 	if len(named) > 0 { // an empty list would be stored like none
-		e.Named = named
+		e.AnnouncedMembers = named
 	}
 
-	e.Onset = clock.Later(e.Onset, i.Onset)
+	e.LatestOnsetAt = clock.Later(e.LatestOnsetAt, i.LatestOnsetAt)
 	return e
 }
 
-// affectedBy returns the value of SentIncident.Affected after a message about i: its members, and those that the entry has recorded if it is
+// affectedKeysAfter returns the value of SentIncident.OutageMembers after a message about i: its members, and those that the entry has recorded if it is
 // still open.
-func affectedBy(i Incident, e SentIncident) []string {
+func affectedKeysAfter(i Incident, e SentIncident) []string {
 	switch {
 	case !i.isGroup():
 		return nil
 	case e.Resolved:
 		return keysOf(i.Members)
 	}
-	return union(e.Affected, keysOf(i.Members))
+	return union(e.OutageMembers, keysOf(i.Members))
 }
 
 // earliest returns the earlier of two times, of which a zero one is unknown.

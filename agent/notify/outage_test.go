@@ -34,10 +34,10 @@ func (s *site) at(minute int) *site {
 func (s *site) set(first, end int, state account.State, changes ...func(*estate.Status)) *site {
 	for i := first; i < end; i++ {
 		before := s.statuses[i]
-		next := integration(before.Name, state, before.Seq+1, changes...)
+		next := integration(before.Name, state, before.LastEventSeq+1, changes...)
 		next.Username = before.Username
-		next.Since = new(start.Add(time.Duration(s.minute) * time.Minute))
-		next.LastCheck = next.Since
+		next.StateSince = new(start.Add(time.Duration(s.minute) * time.Minute))
+		next.LastCheck = next.StateSince
 		if state == unreachable {
 			next.Severity = account.SeverityCritical
 		}
@@ -52,7 +52,7 @@ func (s *site) sends(n int) []receiver.Message {
 	return s.plan(n, time.Duration(s.minute)*time.Minute, s.statuses...)
 }
 
-func failedOnce(s *estate.Status) { s.Failures = 1 }
+func failedOnce(s *estate.Status) { s.InconclusiveCheckCount = 1 }
 
 func because(reason account.Reason) func(*estate.Status) {
 	return func(s *estate.Status) { s.Reason = reason }
@@ -137,7 +137,7 @@ func TestOutageThatAnEarlierAgentAnnouncedIsNotRepeated(t *testing.T) {
 	seen := notify.FindingsOf(snapshotOf(newSite(t).set(0, 3, unreachable).statuses...), nil, start)
 	_, sentLog := notify.NextMessages(notify.SentLog{}, seen, onlyCritical(), start)
 	for key, e := range sentLog.Entries {
-		e.Named = nil
+		e.AnnouncedMembers = nil
 		sentLog.Entries[key] = e
 	}
 	if sent, _ := notify.NextMessages(sentLog, seen, onlyCritical(), start.Add(time.Hour)); len(sent) > 0 {

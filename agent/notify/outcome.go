@@ -11,9 +11,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// provesOver reports whether the current state is evidence that a problem with the earlier state is over. The states limited and expiring
+// stateProvesRecovery reports whether the current state is evidence that a problem with the earlier state is over. The states limited and expiring
 // prove that the login works, but may hide a problem that does not concern the login.
-func provesOver(earlier, current string) bool {
+func stateProvesRecovery(earlier, current string) bool {
 	loginRecovered := account.State(current).LoginWorks() && !account.State(earlier).LoginWorks()
 	return current == string(account.StateOK) || loginRecovered
 }
@@ -26,9 +26,9 @@ func (p *planner) outcomeFor(subject string, e SentIncident) receiver.Outcome {
 		return receiver.Deleted
 	case p.findings.excludes(subject):
 		return receiver.Closed
-	case p.mayBeHidden(subject, e):
+	case p.warningMayBeMasked(subject, e):
 		return receiver.Changed
-	case e.isReminder(), provesOver(e.State, state), p.onlyExpiryRemains(subject, e):
+	case e.isExpiryReminder(), stateProvesRecovery(e.State, state), p.onlyExpiryRemains(subject, e):
 		return ""
 	case state == string(account.StatePaused):
 		return receiver.Paused
@@ -39,10 +39,10 @@ func (p *planner) outcomeFor(subject string, e SentIncident) receiver.Outcome {
 	return receiver.Changed
 }
 
-// mayBeHidden reports whether e is a warning that may still hold, because the subject has an incident with the state ok.
-func (p *planner) mayBeHidden(subject string, e SentIncident) bool {
+// warningMayBeMasked reports whether e is a warning that may still hold, because the subject has an incident with the state ok.
+func (p *planner) warningMayBeMasked(subject string, e SentIncident) bool {
 	at, found := slices.BinarySearchFunc(p.findings.Incidents, Incident{Key: subject}, byKey)
-	isWarning := e.Severity == account.SeverityWarning && e.State != string(account.StateUnreachable) && !e.isReminder()
+	isWarning := e.Severity == account.SeverityWarning && e.State != string(account.StateUnreachable) && !e.isExpiryReminder()
 	return isWarning && found && p.findings.Incidents[at].State == string(account.StateOK)
 }
 
@@ -50,7 +50,7 @@ func (p *planner) mayBeHidden(subject string, e SentIncident) bool {
 func (p *planner) onlyExpiryRemains(subject string, e SentIncident) bool {
 	reason := account.Reason(e.Reason)
 	shownFirst := e.State == string(account.StateLimited) || reason == account.ReasonForeignFailedLogins || reason == account.ReasonLoginsHeld
-	password, _ := p.findings.expiring(subject)
+	password, _ := p.findings.expiringPassword(subject)
 	return shownFirst && password.OnlyProblem
 }
 
@@ -79,13 +79,13 @@ func (p *planner) outcome(key string, e SentIncident) (receiver.Outcome, string)
 		return receiver.Closed, "The receiver was removed from the agent's configuration."
 	case e.State == StateReceiverFailing:
 		return "", "Notifications reach the receiver again."
-	case !p.findings.Mounts[e.Mount]:
+	case !p.findings.ConfiguredMounts[e.Mount]:
 		return receiver.Closed, "The agent does not monitor this mount any more, so it sends no further notifications about it."
 	case e.State == StatePasswordsEnding:
 		return p.deadlineOutcome(key, e)
 	case p.expiryReached(key, e):
 		return receiver.Closed, "The expiry date has been reached. If the password has expired, a separate notification says so."
-	case p.onlyOthersRecovered(key, e):
+	case p.onlyOtherTeamsRecovered(key, e):
 		return receiver.Changed, "The problem no longer points to a fault of the pod. Each user that Oracle still rejects is reported separately."
 	case e.State == StateSourceDown:
 		return "", "The mount can be read again."
@@ -101,7 +101,7 @@ func (p *planner) outcome(key string, e SentIncident) (receiver.Outcome, string)
 
 // expiryReached reports whether e is a reminder that ends because its date has come, and not because the password was replaced.
 func (p *planner) expiryReached(key string, e SentIncident) bool {
-	if !e.isReminder() || e.Day > dayOf(p.now) {
+	if !e.isExpiryReminder() || e.ExpiryDate > isoDate(p.now) {
 		return false
 	}
 	return !p.firstToExpire(e.subjects(key)).Expiry.After(p.now)
@@ -110,13 +110,13 @@ func (p *planner) expiryReached(key string, e SentIncident) bool {
 // subjectsOutcome is like outcome, for a problem of integrations, directories or signers. Only their states can show that it is over.
 func (p *planner) subjectsOutcome(subjects []string, e SentIncident) (receiver.Outcome, string) {
 	isOver := func(subject string) bool { return p.outcomeFor(subject, e) == "" }
-	mayWork := func(subject string) bool { return !p.current[subject].Symptom.ReleaseRefused }
+	mayWork := func(subject string) bool { return !p.current[subject].Symptom.RefusedAfterRelease }
 	unproven := slices.DeleteFunc(slices.Clone(subjects), isOver)
 	problem := problemName(e.State, e.Reason)
 	notKnown := fmt.Sprintf("It is not known whether the problem (%s) is over.", problem)
 
 	switch {
-	case len(subjects) == 0: // the entry was stored without Affected
+	case len(subjects) == 0: // the entry was stored without OutageMembers
 		return receiver.Closed, notKnown
 	case len(unproven) == len(subjects):
 		outcome, text := p.explainUnproven(unproven, e)
@@ -126,7 +126,7 @@ func (p *planner) subjectsOutcome(subjects []string, e SentIncident) (receiver.O
 			problem, len(subjects)-len(unproven), len(subjects))
 	case len(unproven) > 0:
 		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is over for %d of %d. That is not known for the rest: %s.",
-			problem, len(subjects)-len(unproven), len(subjects), p.countStates(unproven))
+			problem, len(subjects)-len(unproven), len(subjects), p.stateCountsText(unproven))
 	}
 	return "", p.recoveryText(subjects, e)
 }
@@ -138,7 +138,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 		sentences = append(sentences, "Applications can log in.")
 	}
 
-	aboutExpiry := e.isReminder() || e.State == string(account.StateExpiring)
+	aboutExpiry := e.isExpiryReminder() || e.State == string(account.StateExpiring)
 	over := "The problem (" + problemName(e.State, e.Reason) + ") is over"
 	hasPassword := func(key string) bool { return !p.findings.OnlyTokens[key] }
 	switch {
@@ -166,10 +166,10 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 }
 
 // expirySentence returns a sentence about the password that expires first among the subjects of e.
-func expirySentence(first Password, subjects int, e SentIncident) string {
+func expirySentence(first PasswordDates, subjects int, e SentIncident) string {
 	// The start of a problem in the state ok is not known, so it cannot show whether the password is new.
-	isNew := first.Set.After(e.Since) && e.State != string(account.StateOK)
-	date := stamp(first.Expiry) + account.OrEarlier(first.Assumed)
+	isNew := first.SetAt.After(e.Since) && e.State != string(account.StateOK)
+	date := timestampText(first.Expiry) + account.OrEarlier(first.DatesAssumed)
 
 	switch {
 	case subjects > 1:
@@ -189,17 +189,17 @@ func (p *planner) applicationsLogIn(subjects []string) bool {
 
 // firstToExpire returns the password of the subjects that expires first, or zero if none expires. Its date counts as assumed if
 // that of any subject is.
-func (p *planner) firstToExpire(subjects []string) (first Password) {
+func (p *planner) firstToExpire(subjects []string) (first PasswordDates) {
 	assumed := false
 	for _, subject := range subjects {
-		password, expires := p.findings.Passwords[subject]
+		password, expires := p.findings.PasswordDatesByKey[subject]
 		if expires && (first.Expiry.IsZero() || password.Expiry.Before(first.Expiry)) {
 			first = password
 		}
-		assumed = assumed || password.Assumed
+		assumed = assumed || password.DatesAssumed
 	}
 
-	first.Assumed = assumed
+	first.DatesAssumed = assumed
 	return first
 }
 
@@ -208,12 +208,12 @@ func (p *planner) explainUnproven(subjects []string, e SentIncident) (receiver.O
 	// An outcome, or the engine's message about a pause, is used only if all subjects have the same.
 	first := subjects[0]
 	outcome := p.outcomeFor(first, e)
-	pauseMessage := p.findings.Pauses[first]
+	pauseMessage := p.findings.PauseMessages[first]
 	for _, subject := range subjects {
 		if p.outcomeFor(subject, e) != outcome {
 			outcome = receiver.Closed
 		}
-		if p.findings.Pauses[subject] != pauseMessage {
+		if p.findings.PauseMessages[subject] != pauseMessage {
 			pauseMessage = ""
 		}
 	}
@@ -222,15 +222,15 @@ func (p *planner) explainUnproven(subjects []string, e SentIncident) (receiver.O
 	case pauseMessage != "":
 		return outcome, pauseMessage
 	case len(subjects) > 1:
-		return outcome, "Their states have changed: " + p.countStates(subjects) + "."
+		return outcome, "Their states have changed: " + p.stateCountsText(subjects) + "."
 	case outcome == receiver.Deleted:
 		return outcome, "It was deleted from Vault."
 	}
 	return outcome, fmt.Sprintf("The state is %s.", withSpaces(p.findings.States[first]))
 }
 
-// countStates returns a list such as "1 deleted, 2 paused".
-func (p *planner) countStates(subjects []string) string {
+// stateCountsText returns a list such as "1 deleted, 2 paused".
+func (p *planner) stateCountsText(subjects []string) string {
 	counts := map[string]int{}
 	for _, subject := range subjects {
 		state, exists := p.findings.States[subject]
@@ -252,7 +252,7 @@ func (p *planner) countStates(subjects []string) string {
 // earlierProblemNote returns a space and a sentence about the more severe problem that i replaces. It returns "" if there is none.
 func (p *planner) earlierProblemNote(i Incident) string {
 	before, known := p.sentLog.Entries[i.Key]
-	wasOpen := known && !before.Resolved && !before.isReminder()
+	wasOpen := known && !before.Resolved && !before.isExpiryReminder()
 	if !wasOpen || estate.CompareSeverities(before.Severity, i.Severity) <= 0 {
 		return ""
 	}
@@ -261,7 +261,7 @@ func (p *planner) earlierProblemNote(i Incident) string {
 	switch {
 	case problem == problemName(i.State, i.Reason):
 		return " The problem is less severe than before."
-	case provesOver(before.State, i.State):
+	case stateProvesRecovery(before.State, i.State):
 		return fmt.Sprintf(" The earlier problem (%s) is over.", problem)
 	}
 	return fmt.Sprintf(" It is not known whether the earlier problem (%s) is over.", problem)

@@ -125,7 +125,7 @@ func TestLesserProblemSaysWhatBecameOfTheWorseOne(t *testing.T) {
 func TestUnreadableMountDoesNotResolveLateChecks(t *testing.T) {
 	t.Parallel()
 	late, down := snapshotOf(), snapshotOf()
-	late.Mounts[0].Sweep.Lag, down.Mounts[0].Sweep.Lag, down.Mounts[0].Up = 3600, 3600, false
+	late.Mounts[0].Sweep.LagSeconds, down.Mounts[0].Sweep.LagSeconds, down.Mounts[0].Up = 3600, 3600, false
 	first, told := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(late, nil, start), defaultReceiver(), start)
 	if then, _ := notify.NextMessages(told, notify.FindingsOf(down, nil, start), defaultReceiver(), start); len(first) != 1 || len(then) != 0 {
 		t.Errorf("got %v, and then %v", first, then)

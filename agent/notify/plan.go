@@ -12,11 +12,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// renewalInterval is the least time between two warnings that a signer's next certificate needs its import. People have weeks for that.
-const renewalInterval = 7 * account.Day
+// certReminderInterval is the least time between two warnings that a signer's next certificate needs its import. People have weeks for that.
+const certReminderInterval = 7 * account.Day
 
-// secretInterval is the least time between two warnings of an old client secret. Oracle does not expire it.
-const secretInterval = 30 * account.Day
+// secretReminderInterval is the least time between two warnings of an old client secret. Oracle does not expire it.
+const secretReminderInterval = 30 * account.Day
 
 // planner holds the state of one call of NextMessages.
 type planner struct {
@@ -25,36 +25,36 @@ type planner struct {
 	now      time.Time
 	quiet    bool // now is within the receiver's quiet hours
 
-	sentLog     SentLog
-	causes      estate.Causes
-	current     map[string]Incident // incidents that reach the receiver's minimum severity, by key
-	held        map[string]bool     // keys whose open alert stays as it is, whatever their status says
-	unannounced []Incident          // new or changed incidents, which announceNew sends alone or in groups
-	messages    []receiver.Message
+	sentLog        SentLog
+	causes         estate.Causes
+	current        map[string]Incident // incidents that reach the receiver's minimum severity, by key
+	alertsKeptOpen map[string]bool     // keys whose open alert stays as it is, whatever their status says
+	unannounced    []Incident          // new or changed incidents, which announceNew sends alone or in groups
+	messages       []receiver.Message
 }
 
 // NextMessages returns the new messages for a receiver, in sending order, and its updated sent log.
 func NextMessages(sentLog SentLog, findings Findings, settings config.Receiver, now time.Time) ([]receiver.Message, SentLog) {
 	p := &planner{
-		findings: findings,
-		settings: settings,
-		now:      now,
-		quiet:    Quiet(settings.QuietHours, now),
-		sentLog:  sentLog.clone(),
-		current:  map[string]Incident{},
-		held:     map[string]bool{},
+		findings:       findings,
+		settings:       settings,
+		now:            now,
+		quiet:          InQuietHours(settings.QuietHours, now),
+		sentLog:        sentLog.clone(),
+		current:        map[string]Incident{},
+		alertsKeptOpen: map[string]bool{},
 	}
-	p.sentLog.Filled = p.filledMounts()
+	p.sentLog.MountsEverPopulated = p.mountsEverPopulated()
 	p.causes = p.findCauses()
 
 	// Select the incidents for this receiver. Its own failure is reported only to the others.
 	for _, incident := range p.incidents() {
-		if p.wants(incident.Severity) && incident.Key != receiverKey(settings.Name) && !p.leftToReminders(incident) {
+		if p.wants(incident.Severity) && incident.Key != receiverKey(settings.Name) && !p.coveredByExpiryReminders(incident) {
 			p.current[incident.Key] = incident
 		}
 	}
-	p.holdForeignFailures()
-	p.holdCriticalReminders()
+	p.keepForeignFailureAlerts()
+	p.keepCriticalRemindersOpen()
 
 	// New incidents are collected first, because similar ones share a message.
 	for _, key := range sortedKeys(p.current) {
@@ -74,61 +74,61 @@ func NextMessages(sentLog SentLog, findings Findings, settings config.Receiver, 
 
 // incidents returns the current incidents, including emptied mounts and outages, which depend on the sent log.
 func (p *planner) incidents() []Incident {
-	all := slices.Concat(p.findings.Incidents, p.emptiedMounts())
+	all := slices.Concat(p.findings.Incidents, p.emptiedMountIncidents())
 	for _, host := range p.findings.Hosts {
 		all = append(all, p.outages(host)...)
 	}
 	return all
 }
 
-// hold keeps the open alert with this key as it is.
-func (p *planner) hold(key string) {
-	p.held[key] = true
+// keepAlertOpen keeps the open alert with this key as it is.
+func (p *planner) keepAlertOpen(key string) {
+	p.alertsKeptOpen[key] = true
 	delete(p.current, key)
 }
 
-// holdForeignFailures keeps each warning about another program's failed logins open until a day has passed without one. Each check resets
+// keepForeignFailureAlerts keeps each warning about another program's failed logins open until a day has passed without one. Each check resets
 // Oracle's count, so the status shows them only until the next check. Another warning is announced once meanwhile, and then left to the
 // reminders, which name both.
-func (p *planner) holdForeignFailures() {
+func (p *planner) keepForeignFailureAlerts() {
 	const reason = string(account.ReasonForeignFailedLogins)
 	for key, e := range p.sentLog.Entries {
 		// The usual rules apply while the status shows the failed logins or a critical problem, and once it is no longer watched.
 		i, current := p.current[key]
-		isWarning := e.isOpen() && e.Severity == account.SeverityWarning && e.Name != "" && !e.isReminder()
-		if !isWarning || p.findings.Unread[e.Mount] || i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
+		isWarning := e.isOpen() && e.Severity == account.SeverityWarning && e.Name != "" && !e.isExpiryReminder()
+		if !isWarning || p.findings.UnreadMounts[e.Mount] || i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
 			continue
 		}
 
 		// If another warning has taken over the alert, its end waits for the same day.
 		if e.Reason != reason {
-			if !current && e.Group == "" && e.sentWithin(account.Day, foreignFailures, p.now) {
-				p.hold(key)
+			if !current && e.Group == "" && e.sentWithin(account.Day, foreignFailuresFingerprint, p.now) {
+				p.keepAlertOpen(key)
 			}
 			continue
 		}
 
-		e.Gone = cmp.Or(e.Gone, p.now)
-		_, announced := e.Recent[i.fingerprint()]
+		e.ProblemGoneSince = cmp.Or(e.ProblemGoneSince, p.now)
+		_, announced := e.SentAtByFingerprint[i.fingerprint()]
 		isNew := current && !announced && i.Reason != string(account.ReasonExpiring) // an expiry has its own reminders
 		if isNew {
-			e.Recent = e.markSent(foreignFailures, e.Gone).Recent
+			e.SentAtByFingerprint = e.afterMessageSent(foreignFailuresFingerprint, e.ProblemGoneSince).SentAtByFingerprint
 		} else if !current && p.findings.States[key] == string(account.StateOK) && !e.flapping() {
-			e = e.withoutOtherWarnings()
+			e = e.withoutWarningHistory()
 		}
 		p.sentLog.Entries[key] = e
-		if !isNew && elapsed(e.Gone, p.now) < account.Day {
-			p.hold(key)
+		if !isNew && elapsed(e.ProblemGoneSince, p.now) < account.Day {
+			p.keepAlertOpen(key)
 		}
 	}
 }
 
-// holdCriticalReminders keeps the critical reminder of an expiry open while somebody changes that password.
-func (p *planner) holdCriticalReminders() {
+// keepCriticalRemindersOpen keeps the critical reminder of an expiry open while somebody changes that password.
+func (p *planner) keepCriticalRemindersOpen() {
 	alerted := p.criticalAlerts()
 	for key, i := range p.current {
-		if i.Planned && alerted[key] && !p.sentLog.Entries[key].isCritical() {
-			p.hold(key)
+		if i.InPlannedChange && alerted[key] && !p.sentLog.Entries[key].isCritical() {
+			p.keepAlertOpen(key)
 		}
 	}
 }
@@ -147,20 +147,20 @@ func (p *planner) quietFor(severity account.Severity) bool {
 func (p *planner) planIncident(i Incident) {
 	// A member that no longer has its group's problem returns to the expiry warning that the group interrupted.
 	e, known := p.sentLog.Entries[i.Key]
-	if e.Interrupted != nil && !e.hasAnnounced(i) && !e.continuedBy(i) {
-		e = *e.Interrupted
+	if e.SuspendedExpiryWarning != nil && !e.hasAnnounced(i) && !e.isCriticalUnderRepair(i) {
+		e = *e.SuspendedExpiryWarning
 	}
 	if known {
-		e = e.updatedBy(i)
+		e = e.withUpdatesFrom(i)
 		p.sentLog.Entries[i.Key] = e
 	}
 
 	switch {
-	case e.replacesWarning(i) && p.stillDue(i.Key, e.Day):
+	case e.replacesWarning(i) && p.stillExpiresOn(i.Key, e.ExpiryDate):
 		// The critical reminder stands for the warning, which is announced again if it outlasts the password.
 	case p.quietFor(i.Severity):
 		// The first plan after the quiet hours decides.
-	case p.lacksPodAdvice(i):
+	case p.needsPodAdviceUpdate(i):
 		p.unannounced = append(p.unannounced, i)
 	case known && e.hasAnnounced(i):
 		p.followUp(i, e)
@@ -177,7 +177,7 @@ func (p *planner) planIncident(i Incident) {
 
 // awaitsRestOfPod reports whether i is the failed rotation of an integration that has just recovered, while others on its pod have not.
 func (p *planner) awaitsRestOfPod(i Incident) bool {
-	if i.Symptom.StoppedBy == account.NoFailure || elapsed(i.Since, p.now) >= estate.CauseWindow {
+	if i.Symptom.RotationFailure == account.NoFailure || elapsed(i.Since, p.now) >= estate.CauseWindow {
 		return false
 	}
 	return slices.ContainsFunc(p.findings.Hosts, func(h Host) bool { return h.Mount == i.Mount && h.Name == estate.PodOf(i.URL) })
@@ -186,12 +186,12 @@ func (p *planner) awaitsRestOfPod(i Incident) bool {
 // followUp adds the message that is due for an announced incident, if any: one that names an outage's new members, or a reminder.
 func (p *planner) followUp(i Incident, e SentIncident) {
 	switch {
-	case e.missesLastTry(i, p.now):
-		p.announceLastTry(i, e)
-	case i.ReleasesPod && e.Recent[podFingerprint].IsZero(): // the earlier advice may have been to change a password
-		p.sentLog.Entries[i.Key] = e.markSent(podFingerprint, p.now)
+	case e.hasUnreportedFailedRepair(i, p.now):
+		p.announceFailedRepair(i, e)
+	case i.HasPodAdvice && e.SentAtByFingerprint[recentPodAdviceKey].IsZero(): // the earlier advice may have been to change a password
+		p.sentLog.Entries[i.Key] = e.afterMessageSent(recentPodAdviceKey, p.now)
 		p.announceAgain(i)
-	case i.State != StatePasswordsEnding && p.namingDue(e, e.Affected, keysOf(i.Members)):
+	case i.State != StatePasswordsEnding && p.newMembersNeedMessage(e, e.OutageMembers, keysOf(i.Members)):
 		p.announceAgain(i)
 	case e.Group != "":
 		// The group has the reminders.
@@ -200,7 +200,7 @@ func (p *planner) followUp(i Incident, e SentIncident) {
 	case i.State == StateMountEmpty:
 		// Somebody may have emptied the mount on purpose.
 	case p.reminderDue(e):
-		p.repeat(i)
+		p.remindOfIncident(i)
 	}
 }
 
@@ -208,28 +208,28 @@ func (p *planner) followUp(i Incident, e SentIncident) {
 func (p *planner) reminderDue(e SentIncident) bool {
 	interval := p.settings.RepeatInterval
 	if e.State == string(estate.SignerCertificateExpiring) && !e.isCritical() {
-		interval = max(interval, renewalInterval)
+		interval = max(interval, certReminderInterval)
 	}
 	if e.Reason == string(account.ReasonClientSecretOld) {
-		interval = max(interval, secretInterval)
+		interval = max(interval, secretReminderInterval)
 	}
 	if e.State == StatePasswordsEnding {
-		interval = max(interval, deadlineInterval)
+		interval = max(interval, deadlineReminderInterval)
 	}
-	return p.settings.RepeatInterval > 0 && !p.quiet && elapsed(e.At, p.now) >= interval
+	return p.settings.RepeatInterval > 0 && !p.quiet && elapsed(e.LastSentAt, p.now) >= interval
 }
 
 // prune deletes obsolete sent log records: incidents resolved at least a day ago, and reminders for past dates or for integrations
 // that are deleted or outside the scope.
 func (p *planner) prune() {
 	maps.DeleteFunc(p.sentLog.Entries, func(_ string, e SentIncident) bool {
-		return e.Resolved && elapsed(e.At, p.now) >= account.Day
+		return e.Resolved && elapsed(e.LastSentAt, p.now) >= account.Day
 	})
 
-	today := dayOf(p.now)
-	maps.DeleteFunc(p.sentLog.Expiries, func(key string, r Reminded) bool {
+	today := isoDate(p.now)
+	maps.DeleteFunc(p.sentLog.Expiries, func(key string, r SentExpiryReminder) bool {
 		_, exists := p.findings.States[key]
-		deleted := !exists && !p.findings.Unread[r.Mount]
-		return r.Day < today || deleted || p.findings.excludes(key)
+		deleted := !exists && !p.findings.UnreadMounts[r.Mount]
+		return r.ExpiryDate < today || deleted || p.findings.excludes(key)
 	})
 }

@@ -16,30 +16,30 @@ import (
 // probeID is the ID and the key of the message that stands for a probe.
 const probeID = "probe"
 
-// probe is the schedule of one receiver's probes.
-type probe struct {
-	to receiver.Prober // nil if the receiver has no probe
-	at time.Time       // when the next probe is due; zero for the first
+// probeSchedule is the schedule of one receiver's probes.
+type probeSchedule struct {
+	to          receiver.Prober // nil if the receiver has no probe
+	nextProbeAt time.Time       // when the next probe is due; zero for the first
 }
 
-// orPending returns the pending messages or, if there are none and a probe is due, the message that stands for it.
-func (p probe) orPending(pending []receiver.Message, now time.Time) []receiver.Message {
-	if p.to == nil || len(pending) > 0 || now.Before(p.at) {
+// pendingOrDueProbe returns the pending messages or, if there are none and a probe is due, the message that stands for it.
+func (p probeSchedule) pendingOrDueProbe(pending []receiver.Message, now time.Time) []receiver.Message {
+	if p.to == nil || len(pending) > 0 || now.Before(p.nextProbeAt) {
 		return pending
 	}
 	return []receiver.Message{{ID: probeID, Key: probeID}}
 }
 
-// soonest returns wait or the time until the next probe, whichever is shorter. A wait of zero counts as infinite.
-func (p probe) soonest(wait time.Duration, now time.Time) time.Duration {
-	if until := p.at.Sub(now); until > 0 && (wait == 0 || until < wait) {
+// capWaitAtNextProbe returns wait or the time until the next probe, whichever is shorter. A wait of zero counts as infinite.
+func (p probeSchedule) capWaitAtNextProbe(wait time.Duration, now time.Time) time.Duration {
+	if until := p.nextProbeAt.Sub(now); until > 0 && (wait == 0 || until < wait) {
 		return until
 	}
 	return wait
 }
 
 // runProbe probes the named receiver and records the result. It returns the updated queue.
-func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue) queue {
+func (n *Notifier) runProbe(ctx context.Context, name string, p *probeSchedule, q retryState) retryState {
 	probeCtx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	err := p.to.Probe(probeCtx)
@@ -48,7 +48,7 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue)
 	}
 
 	now := clock.Monotonic()
-	q, shouldLog := q.after(probeID, err, now, randomFraction())
+	q, shouldLog := q.afterAttempt(probeID, err, now, randomFraction())
 	log := n.options.Log.With("receiver", name)
 
 	n.mu.Lock()
@@ -68,11 +68,11 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue)
 		return q
 	}
 
-	n.passed[name] = true
-	p.at = now.Add(account.Day)
+	n.probePassed[name] = true
+	p.nextProbeAt = now.Add(account.Day)
 
 	// A probe ends a failure or a deferral. The fault of a message that missed some recipients has neither time, and stays.
-	if !before.since.IsZero() || !before.deferred.IsZero() {
+	if !before.since.IsZero() || !before.probesDeferredSince.IsZero() {
 		delete(n.failures, name)
 		log.Info("receiver test passed")
 	}

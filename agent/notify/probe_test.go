@@ -42,8 +42,8 @@ func TestReceiverIsProbedAtTheStartAndDaily(t *testing.T) {
 		}
 
 		advance(time.Hour)
-		if r := s.Snapshot().Notifications.Receivers[0]; !r.Down(time.Now()) || r.Waiting > 0 || s.Waiting()[0].Since != r.FailingSince {
-			t.Errorf("got %+v and %+v", r, s.Waiting())
+		if r := s.Snapshot().Notifications.Receivers[0]; !r.FailingTooLong(time.Now()) || r.Waiting > 0 || s.Backlogs()[0].Since != r.FailingSince {
+			t.Errorf("got %+v and %+v", r, s.Backlogs())
 		}
 		if n := mail.probes.Load(); n < 10 || n > 30 {
 			t.Errorf("%d probes, want one every few minutes", n)

@@ -63,7 +63,7 @@ func (r *reader) read(m receiver.Message) {
 		r.t.Errorf("%s reminds of what was not told", m.ID)
 	}
 
-	if notify.Quiet(r.to.QuietHours, m.Time) {
+	if notify.InQuietHours(r.to.QuietHours, m.Time) {
 		endsCritical := m.Kind == receiver.Resolved && r.critical[m.Key]
 		if m.Severity != account.SeverityCritical && !endsCritical {
 			r.t.Errorf("got %s (%s, %s) in quiet hours, want only critical messages and their resolutions", m.ID, m.Kind, m.Severity)
@@ -140,7 +140,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 
 		become := func(i int, state account.State) {
 			before := all[i].State
-			all[i] = integration(all[i].Name, state, all[i].Seq+1, on(all[i].ServerURL), expires(*all[i].Expiry))
+			all[i] = integration(all[i].Name, state, all[i].LastEventSeq+1, on(all[i].ServerURL), expires(*all[i].Expiry))
 			if all[i].Critical() && state != before { // a critical group names a member again that returns
 				r.forgetMember(all[i].Name)
 			}
@@ -176,7 +176,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 		}
 
 		for i := range all {
-			all[i] = integration(all[i].Name, ok, all[i].Seq+1, on(all[i].ServerURL))
+			all[i] = integration(all[i].Name, ok, all[i].LastEventSeq+1, on(all[i].ServerURL))
 		}
 		for range 60 { // resolved incidents are forgotten after a day
 			now = now.Add(time.Hour)

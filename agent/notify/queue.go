@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	// firstWait and maxWait bound the delay before a failed message is retried. The values avoid overloading a struggling receiver, yet
-	// resume delivery within minutes after an outage. A failure also pauses the receiver's other messages for about firstWait. A
-	// Retry-After header can extend that pause up to maxWait.
-	firstWait = 5 * time.Second
-	maxWait   = 5 * time.Minute
-	// maxFailures is the number of failures at which the backoff reaches maxWait.
-	maxFailures = 7
+	// minRetryDelay and maxRetryDelay bound the delay before a failed message is retried. The values avoid overloading a struggling receiver, yet
+	// resume delivery within minutes after an outage. A failure also pauses the receiver's other messages for about minRetryDelay. A
+	// Retry-After header can extend that pause up to maxRetryDelay.
+	minRetryDelay = 5 * time.Second
+	maxRetryDelay = 5 * time.Minute
+	// failuresAtMaxDelay is the number of failures at which the backoff reaches maxRetryDelay.
+	failuresAtMaxDelay = 7
 	// maxLoggedRefusals limits how many refused messages are logged, because a wrong URL makes every message fail.
 	maxLoggedRefusals = 10
 	// maxRetryAfter is the longest time by which a Retry-After header can delay the retry of a message.
@@ -26,54 +26,54 @@ const (
 	jitter = 0.25
 )
 
-// queue is the retry state of one receiver. It is immutable. It exists only in memory, so a restart cancels all retry delays.
+// retryState is the retry state of one receiver. It is immutable. It exists only in memory, so a restart cancels all retry delays.
 //
 // Each message has its own backoff, because a receiver may reject one message and accept all others.
-type queue struct {
-	nextSend  time.Time        // no message, whether new or retried, is sent before this time
-	nextRetry time.Time        // no retry is sent before this time; limits requests to a receiver that is down
-	logged    bool             // a failure has been logged since the last success
-	retries   map[string]retry // failed messages, by ID
+type retryState struct {
+	nextSend      time.Time                 // no message, whether new or retried, is sent before this time
+	nextRetry     time.Time                 // no retry is sent before this time; limits requests to a receiver that is down
+	failureLogged bool                      // a failure has been logged since the last success
+	retries       map[string]messageBackoff // failed messages, by ID
 }
 
-// retry is the backoff state of one failed message.
-type retry struct {
-	failures int       // consecutive failures
-	until    time.Time // earliest time of the next attempt
-	// A failed message gets one early retry, as soon as another message gets through. keepDelay is set if the message has had that
+// messageBackoff is the backoff state of one failed message.
+type messageBackoff struct {
+	failures      int       // consecutive failures
+	nextAttemptAt time.Time // earliest time of the next attempt
+	// A failed message gets one early retry, as soon as another message gets through. noEarlyRetry is set if the message has had that
 	// retry, or if the receiver sent Retry-After.
-	keepDelay bool
-	logged    bool
+	noEarlyRetry  bool
+	failureLogged bool
 }
 
-// before orders retries: fewer failures first, then the earlier due time.
-func (r retry) before(other retry) bool {
+// hasPriorityOver orders retries: fewer failures first, then the earlier due time.
+func (r messageBackoff) hasPriorityOver(other messageBackoff) bool {
 	if r.failures != other.failures {
 		return r.failures < other.failures
 	}
-	return r.until.Before(other.until)
+	return r.nextAttemptAt.Before(other.nextAttemptAt)
 }
 
 // next returns the message to send now. If no message is due, wait is the time until one is, or zero if nothing is pending. New messages go
 // before retries. Messages about the same incident keep their order, because an alert would stay open if its end arrived before its
 // announcement.
-func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Message, found bool, wait time.Duration) {
-	var soonest time.Time // when the first message that has to wait is due
-	var best retry        // the state of m, the retry that goes first among those that are due
+func (q retryState) next(pending []receiver.Message, now time.Time) (m receiver.Message, found bool, wait time.Duration) {
+	var soonest time.Time   // when the first message that has to wait is due
+	var best messageBackoff // the state of m, the retry that goes first among those that are due
 	for queued := range firstOfEachKey(pending) {
 		r, failed := q.retries[queued.ID]
 		due := q.nextSend
 		if failed {
-			due = latest(q.nextSend, q.nextRetry, r.until)
+			due = latest(q.nextSend, q.nextRetry, r.nextAttemptAt)
 		}
 
-		delayCancelled := r.until.IsZero() // another message has been delivered since it failed
+		delayCancelled := r.nextAttemptAt.IsZero() // another message has been delivered since it failed
 		switch {
 		case due.After(now):
 			soonest = earliest(soonest, due)
 		case !failed, delayCancelled: // these go in the order of the queue
 			return queued, true, 0
-		case !found || r.before(best):
+		case !found || r.hasPriorityOver(best):
 			m = queued
 			best = r
 			found = true
@@ -99,11 +99,11 @@ func firstOfEachKey(pending []receiver.Message) iter.Seq[receiver.Message] {
 	}
 }
 
-// after returns the queue updated with a delivery's result, and whether to log that result. The random argument, from 0 to 1, adds jitter.
-func (q queue) after(id string, err error, now time.Time, random float64) (next queue, shouldLog bool) {
+// afterAttempt returns the queue updated with a delivery's result, and whether to log that result. The random argument, from 0 to 1, adds jitter.
+func (q retryState) afterAttempt(id string, err error, now time.Time, random float64) (next retryState, shouldLog bool) {
 	r, failedBefore := q.retries[id]
 	if err == nil {
-		return q.afterSuccess(id), q.logged || r.logged
+		return q.afterSuccess(id), q.failureLogged || r.failureLogged
 	}
 
 	var permanent bool
@@ -116,41 +116,41 @@ func (q queue) after(id string, err error, now time.Time, random float64) (next 
 	// A refusal is logged for each message, up to a limit. Transient failures are logged once, until a delivery succeeds.
 	next = q
 	if permanent {
-		shouldLog = !failedBefore && q.loggedCount() < maxLoggedRefusals
+		shouldLog = !failedBefore && q.loggedFailureCount() < maxLoggedRefusals
 	} else {
-		shouldLog = !failedBefore && !q.logged
-		next.logged = q.logged || shouldLog
+		shouldLog = !failedBefore && !q.failureLogged
+		next.failureLogged = q.failureLogged || shouldLog
 	}
 
-	r.failures = min(r.failures+1, maxFailures)
-	r.until = now.Add(max(backoff(r.failures, random), retryAfter))
-	r.keepDelay = r.keepDelay || retryAfter > 0
-	r.logged = r.logged || shouldLog
+	r.failures = min(r.failures+1, failuresAtMaxDelay)
+	r.nextAttemptAt = now.Add(max(backoff(r.failures, random), retryAfter))
+	r.noEarlyRetry = r.noEarlyRetry || retryAfter > 0
+	r.failureLogged = r.failureLogged || shouldLog
 
-	next.retries = map[string]retry{}
+	next.retries = map[string]messageBackoff{}
 	maps.Copy(next.retries, q.retries)
 	next.retries[id] = r
 
 	// Every failure pauses the receiver's other messages briefly, and delays their retries.
-	next.nextSend = now.Add(max(backoff(1, random), min(retryAfter, maxWait)))
+	next.nextSend = now.Add(max(backoff(1, random), min(retryAfter, maxRetryDelay)))
 	next.nextRetry = now.Add(backoff(next.leastFailures(), random))
 	return next, shouldLog
 }
 
 // leastFailures returns the lowest failure count among the failed messages. If even the lowest count is high, all of
 // these messages keep failing, so the receiver is probably down.
-func (q queue) leastFailures() int {
-	least := maxFailures
+func (q retryState) leastFailures() int {
+	least := failuresAtMaxDelay
 	for _, r := range q.retries {
 		least = min(least, r.failures)
 	}
 	return least
 }
 
-// loggedCount returns the number of pending messages whose failure has been logged.
-func (q queue) loggedCount() (count int) {
+// loggedFailureCount returns the number of pending messages whose failure has been logged.
+func (q retryState) loggedFailureCount() (count int) {
 	for _, r := range q.retries {
-		if r.logged {
+		if r.failureLogged {
 			count++
 		}
 	}
@@ -159,15 +159,15 @@ func (q queue) loggedCount() (count int) {
 
 // afterSuccess returns the queue after a successful delivery. The receiver works again, so the retry delays of the other messages are
 // cancelled, at most once for each message.
-func (q queue) afterSuccess(id string) queue {
-	next := queue{retries: map[string]retry{}}
+func (q retryState) afterSuccess(id string) retryState {
+	next := retryState{retries: map[string]messageBackoff{}}
 	for other, r := range q.retries {
 		if other == id {
 			continue
 		}
-		if !r.keepDelay {
-			r.keepDelay = true
-			r.until = time.Time{}
+		if !r.noEarlyRetry {
+			r.noEarlyRetry = true
+			r.nextAttemptAt = time.Time{}
 		}
 		next.retries[other] = r
 	}
@@ -175,7 +175,7 @@ func (q queue) afterSuccess(id string) queue {
 }
 
 // prune drops the retry state of messages that are no longer pending.
-func (q queue) prune(pending []receiver.Message) queue {
+func (q retryState) prune(pending []receiver.Message) retryState {
 	if len(q.retries) == 0 {
 		return q
 	}
@@ -184,7 +184,7 @@ func (q queue) prune(pending []receiver.Message) queue {
 		queued[m.ID] = true
 	}
 	q.retries = maps.Clone(q.retries)
-	maps.DeleteFunc(q.retries, func(id string, _ retry) bool { return !queued[id] })
+	maps.DeleteFunc(q.retries, func(id string, _ messageBackoff) bool { return !queued[id] })
 	return q
 }
 
@@ -192,9 +192,9 @@ func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Ti
 
 // backoff returns the delay after a number of consecutive failures, shortened by jitter. The random argument is from 0 to 1.
 func backoff(failures int, random float64) time.Duration {
-	delay := firstWait
-	for n := 1; n < failures && delay < maxWait; n++ { // double in a loop, because delay << failures could overflow
+	delay := minRetryDelay
+	for n := 1; n < failures && delay < maxRetryDelay; n++ { // double in a loop, because delay << failures could overflow
 		delay *= 2
 	}
-	return time.Duration(float64(min(delay, maxWait)) * (1 - jitter*random))
+	return time.Duration(float64(min(delay, maxRetryDelay)) * (1 - jitter*random))
 }

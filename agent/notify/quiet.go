@@ -7,17 +7,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// Quiet reports whether now is within the quiet hours. It uses wall-clock time, so a daylight saving change makes a period an hour shorter
+// InQuietHours reports whether now is within the quiet hours. It uses wall-clock time, so a daylight saving change makes a period an hour shorter
 // or longer. It skips periods with an unknown time zone, which a valid configuration never has.
-func Quiet(hours []config.QuietHours, now time.Time) bool {
+func InQuietHours(hours []config.QuietHours, now time.Time) bool {
 	return slices.ContainsFunc(hours, func(span config.QuietHours) bool {
 		zone, err := time.LoadLocation(span.TimeZone)
-		return err == nil && within(span, now.In(zone))
+		return err == nil && inQuietSpan(span, now.In(zone))
 	})
 }
 
-// within reports whether a time in the span's zone is within the span.
-func within(span config.QuietHours, local time.Time) bool {
+// inQuietSpan reports whether a time in the span's zone is within the span.
+func inQuietSpan(span config.QuietHours, local time.Time) bool {
 	at := config.TimeOfDay(local.Hour()*60 + local.Minute())
 	today := config.Day(local.Weekday())
 	if span.From <= span.To {

@@ -47,15 +47,15 @@ func TestQuietHoursUseLocalTime(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := notify.Quiet([]config.QuietHours{row.hours}, at); got != row.want {
+		if got := notify.InQuietHours([]config.QuietHours{row.hours}, at); got != row.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}
 
-	if notify.Quiet(nil, start) {
+	if notify.InQuietHours(nil, start) {
 		t.Error("quiet without quiet hours")
 	}
-	if at := time.Date(2026, 3, 3, 2, 0, 0, 0, time.UTC); !notify.Quiet([]config.QuietHours{weekend, night}, at) {
+	if at := time.Date(2026, 3, 3, 2, 0, 0, 0, time.UTC); !notify.InQuietHours([]config.QuietHours{weekend, night}, at) {
 		t.Error("the second span is not looked at")
 	}
 }

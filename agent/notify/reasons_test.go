@@ -30,7 +30,7 @@ func TestBriefUnconfirmedRotationIsNoIncident(t *testing.T) {
 	t.Parallel()
 	began := time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 	status := integration("gl", account.StateUnverified, 1, warnsOf(account.ReasonUnconfirmed))
-	status.Since = &began
+	status.StateSince = &began
 	for age, want := range map[time.Duration]int{time.Minute: 0, 2 * time.Minute: 1} {
 		if got := notify.FindingsOf(snapshotOf(status), nil, began.Add(age)).Incidents; len(got) != want {
 			t.Errorf("after %s: %d incidents, want %d", age, len(got), want)

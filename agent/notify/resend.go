@@ -8,9 +8,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// Open returns the messages for open and recently resolved incidents, with their original IDs. They are resent regularly to a
+// RebuildAlertMessages returns the messages for open and recently resolved incidents, with their original IDs. They are resent regularly to a
 // receiver.Refresher such as Alertmanager, which would otherwise treat the open incidents as resolved.
-func Open(sentLog SentLog, findings Findings, now time.Time) []receiver.Message {
+func RebuildAlertMessages(sentLog SentLog, findings Findings, now time.Time) []receiver.Message {
 	p := &planner{findings: findings, now: now, sentLog: sentLog, current: map[string]Incident{}}
 	p.causes = p.findCauses()
 	for _, i := range p.incidents() {
@@ -21,7 +21,7 @@ func Open(sentLog SentLog, findings Findings, now time.Time) []receiver.Message 
 	for _, key := range sortedKeys(sentLog.Entries) {
 		e := sentLog.Entries[key]
 		for _, ending := range e.recentlyEnded(now, receiver.AlertClass{}) {
-			messages = append(messages, p.rebuildEnding(key, e, ending))
+			messages = append(messages, p.rebuildEndedAlert(key, e, ending))
 		}
 		if m, open := p.rebuildAlert(key, e); open {
 			messages = append(messages, m)
@@ -30,8 +30,8 @@ func Open(sentLog SentLog, findings Findings, now time.Time) []receiver.Message 
 	return messages
 }
 
-// rebuildEnding returns the message that resolved an alert, with the original end time.
-func (p *planner) rebuildEnding(key string, e SentIncident, ending Ending) receiver.Message {
+// rebuildEndedAlert returns the message that resolved an alert, with the original end time.
+func (p *planner) rebuildEndedAlert(key string, e SentIncident, ending EndedAlert) receiver.Message {
 	m := p.resolvedMessage(key, e)
 	m.Was = ending.AlertClass
 	m.Time = ending.At
@@ -52,23 +52,23 @@ func (p *planner) rebuildAlert(key string, e SentIncident) (receiver.Message, bo
 	}
 
 	// An expiry reminder is resent only if it is critical.
-	if e.isReminder() {
+	if e.isExpiryReminder() {
 		m, due := p.rebuildReminder(key, e)
 		return m, due && e.Severity == account.SeverityCritical
 	}
 
-	i := p.openIncident(key, e)
-	if e.continuedBy(i) {
+	i := p.rebuildOpenIncident(key, e)
+	if e.isCriticalUnderRepair(i) {
 		i.Title = e.Title
 	}
 	return messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now), true
 }
 
-// openIncident returns the incident of the open entry e. If the findings do not show it, it has only what the entry has recorded.
-func (p *planner) openIncident(key string, e SentIncident) Incident {
+// rebuildOpenIncident returns the incident of the open entry e. If the findings do not show it, it has only what the entry has recorded.
+func (p *planner) rebuildOpenIncident(key string, e SentIncident) Incident {
 	// A group has no member left while its end is held back.
 	if remaining := p.remainingMembers(key, e); len(remaining) > 0 {
-		return p.groupIncident(key, e, remaining)
+		return p.rebuildGroupIncident(key, e, remaining)
 	}
 	if i, current := p.current[key]; current {
 		return i
@@ -91,7 +91,7 @@ func (p *planner) openIncident(key string, e SentIncident) Incident {
 func (p *planner) rebuildReminder(key string, e SentIncident) (receiver.Message, bool) {
 	var remaining []ExpiringPassword
 	for _, subject := range e.subjects(key) {
-		if due, _ := p.findings.expiring(subject); due.day() == e.Day {
+		if due, _ := p.findings.expiringPassword(subject); due.expiryDate() == e.ExpiryDate {
 			remaining = append(remaining, due)
 		}
 	}
@@ -104,7 +104,7 @@ func (p *planner) rebuildReminder(key string, e SentIncident) (receiver.Message,
 		m = p.groupReminderOf(remaining)
 		m.ServerURL = e.URL // it identifies the alert, also after the first member has moved to another pod
 	} else {
-		m = p.reminderOf(remaining[0])
+		m = p.expiryReminderOf(remaining[0])
 	}
 
 	m.ID = e.ID

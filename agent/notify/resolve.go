@@ -8,30 +8,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// uncheckedAfter is how long the end of an incident waits for the result of a check. The engine stores a login before that result, and
+// checkResultTimeout is how long the end of an incident waits for the result of a check. The engine stores a login before that result, and
 // an account that has recovered is unchecked between the two writes. At the default interval, the agent reads it again in this time.
-const uncheckedAfter = 2 * time.Minute
+const checkResultTimeout = 2 * time.Minute
 
-// criticalUncheckedAfter takes the place of uncheckedAfter for a critical incident, whose advice may have stopped applications until the
+// criticalCheckResultTimeout takes the place of checkResultTimeout for a critical incident, whose advice may have stopped applications until the
 // engine has logged in. That can take the delay after an unlock, the operators' login window and a period of checks.
-const criticalUncheckedAfter = 3 * time.Hour
+const criticalCheckResultTimeout = 3 * time.Hour
 
 // resolveEnded resolves the incidents that have disappeared. It leaves groups to followGroups.
 func (p *planner) resolveEnded() {
 	for _, key := range sortedKeys(p.sentLog.Entries) {
 		e := p.sentLog.Entries[key]
-		if e.Resolved || e.isGroup() || p.mayContinue(key, e) {
+		if e.Resolved || e.isGroup() || p.problemMayPersist(key, e) {
 			continue
 		}
 
 		switch {
-		case e.Interrupted != nil:
+		case e.SuspendedExpiryWarning != nil:
 			// The member leaves its group, and its earlier expiry warning continues.
-			p.sentLog.Entries[key] = *e.Interrupted
+			p.sentLog.Entries[key] = *e.SuspendedExpiryWarning
 		case !e.hasOwnAlert():
 			// Only its group was announced, so the member ends without a message.
 			e.Resolved = true
-			e.At = p.now
+			e.LastSentAt = p.now
 			p.sentLog.Entries[key] = p.resetCooldownIfUnwatched(key, e)
 		default:
 			p.resolve(key, e)
@@ -39,26 +39,26 @@ func (p *planner) resolveEnded() {
 	}
 }
 
-// mayContinue reports whether the problem of the open entry e still exists, or the findings cannot show that it is over.
-func (p *planner) mayContinue(key string, e SentIncident) bool {
+// problemMayPersist reports whether the problem of the open entry e still exists, or the findings cannot show that it is over.
+func (p *planner) problemMayPersist(key string, e SentIncident) bool {
 	if p.findings.excludes(key) {
 		return false
 	}
 
 	_, current := p.current[key]
-	if current || p.held[key] || p.stillExpires(key, e) {
+	if current || p.alertsKeptOpen[key] || p.stillExpires(key, e) {
 		return true
 	}
 
-	leftToDirectory := p.findings.Explained[key] && e.Reason == string(account.ReasonConfigurationTrouble)
-	return p.findings.Covered[key] || leftToDirectory || p.findings.Unread[e.Mount] || p.stateIsOutdated(key, e)
+	leftToDirectory := p.findings.ExplainedByDirectory[key] && e.Reason == string(account.ReasonConfigurationTrouble)
+	return p.findings.InconclusiveKeys[key] || leftToDirectory || p.findings.UnreadMounts[e.Mount] || p.stateIsOutdated(key, e)
 }
 
 // stillExpires reports whether e is a reminder or a warning of an expiry that still lies ahead. Such an entry stays open when a rotation
 // is scheduled, until that has replaced the password.
 func (p *planner) stillExpires(key string, e SentIncident) bool {
-	if e.isReminder() {
-		return p.stillDue(key, e.Day)
+	if e.isExpiryReminder() {
+		return p.stillExpiresOn(key, e.ExpiryDate)
 	}
 
 	isWarning := e.Reason == string(account.ReasonExpiring) && e.Severity != account.SeverityCritical
@@ -68,32 +68,32 @@ func (p *planner) stillExpires(key string, e SentIncident) bool {
 // stateIsOutdated reports whether Vault knows a subject of the open incident e only from before that began, as it does after a restore.
 // Such a state does not show that the problem is over.
 func (p *planner) stateIsOutdated(key string, e SentIncident) bool {
-	wrongClock := e.Since.After(p.now.Add(clockSlack))
-	if e.Resolved || !e.reportedByOracle() || wrongClock {
+	wrongClock := e.Since.After(p.now.Add(maxClockSkew))
+	if e.Resolved || !e.needsOracleAnswerToEnd() || wrongClock {
 		return false
 	}
 
 	began := e.Since.Truncate(time.Second)
 	return slices.ContainsFunc(e.subjects(key), func(subject string) bool {
-		verified, known := p.findings.Verified[subject]
+		verified, known := p.findings.VerifiedAt[subject]
 		return known && verified.Before(began) && !p.findings.excludes(subject)
 	})
 }
 
 // resolve ends the alert of an incident whose problem has disappeared, unless that has to wait.
 func (p *planner) resolve(key string, e SentIncident) {
-	if e.Gone.IsZero() {
-		e.Gone = p.now
+	if e.ProblemGoneSince.IsZero() {
+		e.ProblemGoneSince = p.now
 		p.sentLog.Entries[key] = e
 	}
 	if p.resolutionWaits(key, e) {
 		return
 	}
 
-	e = p.resetCooldownIfUnwatched(key, e).markSent(resolvedFingerprint, p.now)
+	e = p.resetCooldownIfUnwatched(key, e).afterMessageSent(recentResolvedKey, p.now)
 	e.Resolved = true
 	if p.settings.SendResolved {
-		e.Ended = e.withEnding(e.alert(), p.now)
+		e.EndedAlerts = e.endedAlertsIncluding(e.alert(), p.now)
 		p.messages = append(p.messages, p.resolvedMessage(key, e))
 	}
 	p.sentLog.Entries[key] = e
@@ -105,19 +105,19 @@ func (p *planner) resolutionWaits(key string, e SentIncident) bool {
 		return p.quietFor(e.Severity)
 	}
 
-	resolvedRecently := e.sentWithin(Cooldown, resolvedFingerprint, p.now)
-	mayComeBack := e.flapping() && elapsed(e.Gone, p.now) < FlapCooldown
+	resolvedRecently := e.sentWithin(Cooldown, recentResolvedKey, p.now)
+	mayComeBack := e.flapping() && elapsed(e.ProblemGoneSince, p.now) < FlapCooldown
 	return p.quietFor(e.Severity) || resolvedRecently || mayComeBack || p.awaitsCheck(key, e)
 }
 
 // awaitsCheck reports whether the problem of e has only just disappeared, and left one of its subjects unchecked.
 func (p *planner) awaitsCheck(key string, e SentIncident) bool {
 	unchecked := func(subject string) bool { return p.outcomeFor(subject, e) == receiver.Unchecked }
-	limit := uncheckedAfter
+	limit := checkResultTimeout
 	if e.isCritical() {
-		limit = criticalUncheckedAfter
+		limit = criticalCheckResultTimeout
 	}
-	return elapsed(e.Gone, p.now) < limit && slices.ContainsFunc(e.subjects(key), unchecked)
+	return elapsed(e.ProblemGoneSince, p.now) < limit && slices.ContainsFunc(e.subjects(key), unchecked)
 }
 
 // resetCooldownIfUnwatched returns e without its cooldown if it ended because a subject is no longer watched. Such a problem did not come
@@ -141,7 +141,7 @@ func (p *planner) resolvedMessage(key string, e SentIncident) receiver.Message {
 		Severity:        account.SeverityOK,
 		State:           p.findings.States[key],
 		Title:           e.Title,
-		Quotation:       e.Quotation,
+		Quotation:       e.QuotedOracleText,
 		Time:            p.now,
 		Since:           e.Since,
 		Mount:           e.Mount,
@@ -154,9 +154,9 @@ func (p *planner) resolvedMessage(key string, e SentIncident) receiver.Message {
 	m.Outcome, m.Text = p.outcome(key, e)
 
 	knownToBeOver := m.Outcome == ""
-	if password, expires := p.findings.Passwords[key]; expires && knownToBeOver {
+	if password, expires := p.findings.PasswordDatesByKey[key]; expires && knownToBeOver {
 		m.Expiry = &password.Expiry
-		m.ExpiryAssumed = password.Assumed
+		m.ExpiryAssumed = password.DatesAssumed
 	}
 	return m
 }

@@ -11,7 +11,7 @@ import (
 
 // restored makes a status that of a snapshot from an hour before the problem.
 func restored(s *estate.Status) {
-	s.Since = new(start.Add(-day))
+	s.StateSince = new(start.Add(-day))
 	s.LastCheck = new(start.Add(-time.Hour))
 }
 

@@ -55,7 +55,7 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 
 // announceRoleChanges announces each role change once. The same change of many users on a pod becomes one message.
 func (p *planner) announceRoleChanges() {
-	messages := slices.Clone(p.sentLog.Delayed)
+	messages := slices.Clone(p.sentLog.DelayedRoleMessages)
 	sameChange := func(i Incident) string { return keyOf("roles", i.Mount, estate.PodOf(i.URL), i.Text) }
 	for _, batch := range batches(p.recordNewRoleChanges(), sameChange) {
 		i := batch[0]
@@ -70,30 +70,30 @@ func (p *planner) announceRoleChanges() {
 	// During quiet hours the finished messages wait in the sent log. The engine reports only a user's last change, so building them later
 	// would miss a role that was granted and revoked overnight.
 	if p.quiet {
-		p.sentLog.Delayed = messages
+		p.sentLog.DelayedRoleMessages = messages
 		return
 	}
 
 	p.messages = append(p.messages, messages...)
-	p.sentLog.Delayed = nil
+	p.sentLog.DelayedRoleMessages = nil
 }
 
 // recordNewRoleChanges adds the role changes that are new to the receiver to the sent log, and returns them. It forgets those that are too
 // old to be found again.
 func (p *planner) recordNewRoleChanges() (changes []Incident) {
-	maps.DeleteFunc(p.sentLog.Roles, func(_ string, at time.Time) bool {
+	maps.DeleteFunc(p.sentLog.RoleChangeTimes, func(_ string, at time.Time) bool {
 		return p.now.Sub(at) > roleChangeMaxAge+account.Day
 	})
 
 	for _, i := range p.findings.RoleChanges {
-		if _, recorded := p.sentLog.Roles[i.Key]; recorded || !p.wants(i.Severity) {
+		if _, recorded := p.sentLog.RoleChangeTimes[i.Key]; recorded || !p.wants(i.Severity) {
 			continue
 		}
 
-		if p.sentLog.Roles == nil {
-			p.sentLog.Roles = map[string]time.Time{}
+		if p.sentLog.RoleChangeTimes == nil {
+			p.sentLog.RoleChangeTimes = map[string]time.Time{}
 		}
-		p.sentLog.Roles[i.Key] = i.Since
+		p.sentLog.RoleChangeTimes[i.Key] = i.Since
 		changes = append(changes, i)
 	}
 	return changes

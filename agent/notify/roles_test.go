@@ -19,8 +19,8 @@ func newRestartingPlanner(t *testing.T, to config.Receiver) func(n int, after ti
 	return func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message {
 		t.Helper()
 		now := start.Add(after)
-		messages, sentLog := notify.NextMessages(state.Receivers["a"].Ledger, notify.FindingsOf(snapshotOf(statuses...), nil, now), to, now)
-		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: sentLog}}}.Encode()
+		messages, sentLog := notify.NextMessages(state.Receivers["a"].SentLog, notify.FindingsOf(snapshotOf(statuses...), nil, now), to, now)
+		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {SentLog: sentLog}}}.Encode()
 		if err == nil {
 			state, err = notify.Decode(data)
 		}

@@ -13,14 +13,14 @@ import (
 
 // SentLog records what one receiver has been notified of. It is immutable: Next returns an updated copy.
 type SentLog struct {
-	Entries  map[string]SentIncident `json:"entries,omitempty"`  // by incident key
-	Expiries map[string]Reminded     `json:"expiries,omitempty"` // by incident key
-	// Roles holds the time of each change of a user's Oracle roles, by incident key. It prevents a second message about a change.
-	Roles map[string]time.Time `json:"roles,omitempty"`
-	// Filled is the set of mounts that have had an integration.
-	Filled map[string]bool `json:"filled,omitempty"`
-	// Delayed holds the messages about role changes until the quiet hours end.
-	Delayed []receiver.Message `json:"delayed,omitempty"`
+	Entries  map[string]SentIncident       `json:"entries,omitempty"`  // by incident key
+	Expiries map[string]SentExpiryReminder `json:"expiries,omitempty"` // by incident key
+	// RoleChangeTimes holds the time of each change of a user's Oracle roles, by incident key. It prevents a second message about a change.
+	RoleChangeTimes map[string]time.Time `json:"roles,omitempty"`
+	// MountsEverPopulated is the set of mounts that have had an integration.
+	MountsEverPopulated map[string]bool `json:"filled,omitempty"`
+	// DelayedRoleMessages holds the messages about role changes until the quiet hours end.
+	DelayedRoleMessages []receiver.Message `json:"delayed,omitempty"`
 }
 
 // SentIncident records what a receiver was last told about one incident.
@@ -36,41 +36,41 @@ type SentIncident struct {
 	URL         string                   `json:"url,omitempty"`
 	About       receiver.IntegrationInfo `json:"about,omitzero"` // for the end of the incident, when the integration may be deleted
 	Since       time.Time                `json:"since,omitzero"`
-	Day         string                   `json:"day,omitempty"` // the date of the expiry, only if the entry was created for its reminder
+	ExpiryDate  string                   `json:"day,omitempty"` // the date of the expiry, only if the entry was created for its reminder
 
 	// The alert and its thread.
 
-	ID        string   `json:"id"`                  // ID of the message that opened the incident
-	Thread    string   `json:"thread,omitempty"`    // ID of the first message about the problem, if that is not ID
-	Base      string   `json:"base"`                // the prefix of ID; see baseID
-	Turn      int      `json:"turn,omitempty"`      // number of earlier messages with the same Base
-	Title     string   `json:"title"`               // of the message that began the alert; its end has the same
-	Quotation string   `json:"quotation,omitempty"` // likewise
-	Resolved  bool     `json:"over,omitempty"`
-	Ended     []Ending `json:"ended,omitempty"` // recently resolved alerts, whose ends are resent in case the receiver missed them
+	ID               string       `json:"id"`                  // ID of the message that opened the incident
+	Thread           string       `json:"thread,omitempty"`    // ID of the first message about the problem, if that is not ID
+	BaseID           string       `json:"base"`                // the prefix of ID; see baseID
+	BaseIDReuseCount int          `json:"turn,omitempty"`      // number of earlier messages with the same BaseID
+	Title            string       `json:"title"`               // of the message that began the alert; its end has the same
+	QuotedOracleText string       `json:"quotation,omitempty"` // likewise
+	Resolved         bool         `json:"over,omitempty"`
+	EndedAlerts      []EndedAlert `json:"ended,omitempty"` // recently resolved alerts, whose ends are resent in case the receiver missed them
 
 	// The times that pace reminders, and limit the messages about a problem that comes and goes.
 
-	At      time.Time            `json:"at"`               // time of the last message, including reminders
-	Changed time.Time            `json:"changed"`          // time of the last message that reported a change
-	Gone    time.Time            `json:"gone,omitzero"`    // when the problem disappeared; set only while its end is held back
-	Flaps   int                  `json:"flaps,omitempty"`  // how often in a row it came back within a day of its previous announcement
-	Recent  map[string]time.Time `json:"recent,omitempty"` // when each Fingerprint of the day up to Changed was announced
+	LastSentAt          time.Time            `json:"at"`               // time of the last message, including reminders
+	ChangeSentAt        time.Time            `json:"changed"`          // time of the last message that reported a change
+	ProblemGoneSince    time.Time            `json:"gone,omitzero"`    // when the problem disappeared; set only while its end is held back
+	Flaps               int                  `json:"flaps,omitempty"`  // how often in a row it came back within a day of its previous announcement
+	SentAtByFingerprint map[string]time.Time `json:"recent,omitempty"` // when each Fingerprint of the day up to ChangeSentAt was announced
 
 	// Groups and outages. A group's members are announced together and resolved together, but each has an entry too.
 
-	Onset    time.Time `json:"onset,omitzero"`     // when the incident, or the latest member of its group or outage, got its reason
-	Members  []string  `json:"members,omitempty"`  // of a group: the keys of all that have joined it
-	Affected []string  `json:"affected,omitempty"` // of an outage: the keys of all that its messages have named
-	Named    []string  `json:"told,omitempty"`     // those in Affected that have been failing ever since, or those in Members that were named
-	Group    string    `json:"group,omitempty"`    // of a member: the key of its group
-	Own      bool      `json:"own,omitempty"`      // the member was also announced alone, so it must also be resolved alone
-	// Interrupted is the warning of an expiry that the member had when it joined. That alert continues when the member leaves.
-	Interrupted *SentIncident `json:"interrupted,omitempty"`
+	LatestOnsetAt      time.Time `json:"onset,omitzero"`     // when the incident, or the latest member of its group or outage, got its reason
+	Members            []string  `json:"members,omitempty"`  // of a group: the keys of all that have joined it
+	OutageMembers      []string  `json:"affected,omitempty"` // of an outage: the keys of all that its messages have named
+	AnnouncedMembers   []string  `json:"told,omitempty"`     // those in OutageMembers that have been failing ever since, or those in Members that were named
+	Group              string    `json:"group,omitempty"`    // of a member: the key of its group
+	AlsoAnnouncedAlone bool      `json:"own,omitempty"`      // the member was also announced alone, so it must also be resolved alone
+	// SuspendedExpiryWarning is the warning of an expiry that the member had when it joined. That alert continues when the member leaves.
+	SuspendedExpiryWarning *SentIncident `json:"interrupted,omitempty"`
 }
 
-// Ending records when an alert ended.
-type Ending struct {
+// EndedAlert records when an alert ended.
+type EndedAlert struct {
 	receiver.AlertClass
 	At time.Time `json:"at"`
 }
@@ -81,47 +81,49 @@ func (e SentIncident) isOpen() bool { return e.ID != "" && !e.Resolved }
 // isGroup reports whether e is the entry of a group of incidents or passwords. That of an outage is not.
 func (e SentIncident) isGroup() bool { return len(e.Members) > 0 }
 
-// isReminder reports whether e was created for the reminder of an expiry.
-func (e SentIncident) isReminder() bool { return e.Day != "" }
+// isExpiryReminder reports whether e was created for the reminder of an expiry.
+func (e SentIncident) isExpiryReminder() bool { return e.ExpiryDate != "" }
 
 // isCritical reports whether e is an open critical incident, other than a reminder of an expiry.
 func (e SentIncident) isCritical() bool {
-	return !e.Resolved && !e.isReminder() && e.Severity == account.SeverityCritical
+	return !e.Resolved && !e.isExpiryReminder() && e.Severity == account.SeverityCritical
 }
 
-// isCriticalReminder reports whether e is an open critical reminder of an expiry.
-func (e SentIncident) isCriticalReminder() bool {
-	return !e.Resolved && e.isReminder() && e.Severity == account.SeverityCritical
+// isCriticalExpiryReminder reports whether e is an open critical reminder of an expiry.
+func (e SentIncident) isCriticalExpiryReminder() bool {
+	return !e.Resolved && e.isExpiryReminder() && e.Severity == account.SeverityCritical
 }
 
 // warnsOfExpiry reports whether e is an open warning or reminder of an expiry, and is not critical.
 func (e SentIncident) warnsOfExpiry() bool {
-	aboutExpiry := e.isReminder() || e.Reason == string(account.ReasonExpiring)
+	aboutExpiry := e.isExpiryReminder() || e.Reason == string(account.ReasonExpiring)
 	return e.isOpen() && aboutExpiry && e.Severity != account.SeverityCritical
 }
 
 // hasOwnAlert reports whether the receiver has an open alert for this incident alone, as opposed to an alert for its group.
-func (e SentIncident) hasOwnAlert() bool { return e.isOpen() && (e.Group == "" || e.Own) }
+func (e SentIncident) hasOwnAlert() bool {
+	return e.isOpen() && (e.Group == "" || e.AlsoAnnouncedAlone)
+}
 
 // subjects returns the keys of the integrations, directories and signers that had the problem of the entry with this key.
 func (e SentIncident) subjects(key string) []string {
 	if e.Name != "" {
 		return []string{key}
 	}
-	return slices.Concat(e.Members, e.Affected)
+	return slices.Concat(e.Members, e.OutageMembers)
 }
 
 // alert returns the kind and severity with which the entry was last announced.
 func (e SentIncident) alert() receiver.AlertClass {
-	if e.isReminder() {
+	if e.isExpiryReminder() {
 		return receiver.AlertClass{Kind: receiver.Expiry, Severity: e.Severity}
 	}
 	return receiver.AlertClass{Kind: receiver.Trouble, Severity: e.Severity}
 }
 
-// withEnding returns a new value for e.Ended: the recently ended alerts, plus the given alert with now as its end time.
-func (e SentIncident) withEnding(alert receiver.AlertClass, now time.Time) []Ending {
-	return append(e.recentlyEnded(now, alert), Ending{AlertClass: alert, At: now})
+// endedAlertsIncluding returns a new value for e.Ended: the recently ended alerts, plus the given alert with now as its end time.
+func (e SentIncident) endedAlertsIncluding(alert receiver.AlertClass, now time.Time) []EndedAlert {
+	return append(e.recentlyEnded(now, alert), EndedAlert{AlertClass: alert, At: now})
 }
 
 // replacedAlert returns the receiver's open alert that e replaces, or zero if there is none or e continues it.
@@ -132,20 +134,20 @@ func (e SentIncident) replacedAlert(before SentIncident) receiver.AlertClass {
 	return before.alert()
 }
 
-// endedAfter returns the value of Ended for an entry that follows before. Alertmanager treats each kind and severity as a separate alert,
+// endedAlertsAfter returns the value of EndedAlerts for an entry that follows before. Alertmanager treats each kind and severity as a separate alert,
 // so the replaced one must be ended. A reminder that is only a warning ends by itself.
-func (e SentIncident) endedAfter(before SentIncident, now time.Time) []Ending {
+func (e SentIncident) endedAlertsAfter(before SentIncident, now time.Time) []EndedAlert {
 	if was := e.replacedAlert(before); was.Kind == receiver.Trouble || was.Severity == account.SeverityCritical {
-		e.Ended = before.withEnding(was, now)
+		e.EndedAlerts = before.endedAlertsIncluding(was, now)
 	}
 	return e.recentlyEnded(now, e.alert())
 }
 
-// reportedByOracle reports whether e is a problem that only another answer of Oracle can end, as opposed to a change in Vault.
-func (e SentIncident) reportedByOracle() bool {
+// needsOracleAnswerToEnd reports whether e is a problem that only another answer of Oracle can end, as opposed to a change in Vault.
+func (e SentIncident) needsOracleAnswerToEnd() bool {
 	reason := account.Reason(e.Reason)
 	causedInVault := reason == account.ReasonHostNotAllowed || reason == account.ReasonNotSigned
-	if e.isReminder() || causedInVault {
+	if e.isExpiryReminder() || causedInVault {
 		return false
 	}
 
@@ -164,14 +166,14 @@ func (e SentIncident) reportedByOracle() bool {
 	return reason == account.ReasonInactive || slices.Contains(oracleStates, e.State)
 }
 
-// continuedBy reports whether e is a critical problem, and i a part of its repair: the wait after an unlock, or a planned change.
-func (e SentIncident) continuedBy(i Incident) bool {
-	return (i.Reason == string(account.ReasonUnlockedWaiting) || i.Planned) && e.isCritical()
+// isCriticalUnderRepair reports whether e is a critical problem, and i a part of its repair: the wait after an unlock, or a planned change.
+func (e SentIncident) isCriticalUnderRepair(i Incident) bool {
+	return (i.Reason == string(account.ReasonUnlockedWaiting) || i.InPlannedChange) && e.isCritical()
 }
 
-// updatedBy returns e with what the current incident i changes without a message.
-func (e SentIncident) updatedBy(i Incident) SentIncident {
-	e.Gone = time.Time{}
+// withUpdatesFrom returns e with what the current incident i changes without a message.
+func (e SentIncident) withUpdatesFrom(i Incident) SentIncident {
+	e.ProblemGoneSince = time.Time{}
 	if i.isGroup() {
 		e = e.withMembersOf(i)
 	} else {
@@ -181,53 +183,53 @@ func (e SentIncident) updatedBy(i Incident) SentIncident {
 
 	// A step of the repair counts as announced. What follows it, such as the next lock or the end of the pause, is then a change, and is
 	// announced at once.
-	if e.continuedBy(i) && !e.hasAnnounced(i) {
+	if e.isCriticalUnderRepair(i) && !e.hasAnnounced(i) {
 		e = e.withoutCooldown()
 		e.Fingerprint = i.fingerprint()
 	}
 	return e
 }
 
-// reopened returns e as an open entry that belongs to no group.
-func (e SentIncident) reopened() SentIncident {
+// afterReopening returns e as an open entry that belongs to no group.
+func (e SentIncident) afterReopening() SentIncident {
 	e.Resolved = false
 	e.Group = ""
-	e.Own = false
-	e.Interrupted = nil
+	e.AlsoAnnouncedAlone = false
+	e.SuspendedExpiryWarning = nil
 	return e
 }
 
-// subjectAfter returns the values of Title and Quotation for an entry that follows before, with a message of the given title, quotation
+// titleAndQuotationAfter returns the values of Title and QuotedOracleText for an entry that follows before, with a message of the given title, quotation
 // and severity. Another thread or severity begins another alert.
-func (e SentIncident) subjectAfter(before SentIncident, title, quotation string, severity account.Severity) (string, string) {
+func (e SentIncident) titleAndQuotationAfter(before SentIncident, title, quotation string, severity account.Severity) (string, string) {
 	if e.Thread != "" && before.hasOwnAlert() && before.Severity == severity {
-		return before.Title, before.Quotation
+		return before.Title, before.QuotedOracleText
 	}
 	return title, quotation
 }
 
 // announcedBefore reports whether the member e was announced alone before its group was.
 func (e SentIncident) announcedBefore(group SentIncident) bool {
-	return e.Own && e.Changed.Before(group.Changed)
+	return e.AlsoAnnouncedAlone && e.ChangeSentAt.Before(group.ChangeSentAt)
 }
 
 // hasAnnounced reports whether e is open, and its message has said what i would. Programs that send an expired or replaced password lock
 // the account again after each automatic unlock, so one message covers all those locks and the times between them.
 func (e SentIncident) hasAnnounced(i Incident) bool {
-	sameCause := e.Fingerprint == lockedByEndedPassword && (i.PasswordEnded || i.Reason == string(account.ReasonLocked))
+	sameCause := e.Fingerprint == endedPasswordFingerprint && (i.PasswordExpiredOrReplaced || i.Reason == string(account.ReasonLocked))
 	return !e.Resolved && (sameCause || e.Fingerprint == i.fingerprint())
 }
 
 // replacesWarning reports whether e is an open critical reminder that has taken the place of the warning i.
 func (e SentIncident) replacesWarning(i Incident) bool {
 	sameProblem := e.State == i.State && e.Reason == i.Reason && i.Severity != account.SeverityCritical
-	return e.isCriticalReminder() && sameProblem
+	return e.isCriticalExpiryReminder() && sameProblem
 }
 
 // recentlyEnded returns the alerts that ended less than receiver.EndsFor ago. It omits alerts whose kind and severity equal except.
-func (e SentIncident) recentlyEnded(now time.Time, except receiver.AlertClass) []Ending {
-	var recent []Ending
-	for _, ending := range e.Ended {
+func (e SentIncident) recentlyEnded(now time.Time, except receiver.AlertClass) []EndedAlert {
+	var recent []EndedAlert
+	for _, ending := range e.EndedAlerts {
 		if ending.AlertClass != except && elapsed(ending.At, now) < receiver.EndsFor {
 			recent = append(recent, ending)
 		}
@@ -235,37 +237,37 @@ func (e SentIncident) recentlyEnded(now time.Time, except receiver.AlertClass) [
 	return recent
 }
 
-// Reminded records the last expiry reminder for a password.
-type Reminded struct {
-	Day       string `json:"day"`
-	Threshold int    `json:"threshold"` // days that were left at the reminder, rounded up to one of Thresholds
-	Mount     string `json:"mount"`
+// SentExpiryReminder records the last expiry reminder for a password.
+type SentExpiryReminder struct {
+	ExpiryDate    string `json:"day"`
+	ThresholdDays int    `json:"threshold"` // days that were left at the reminder, rounded up to one of ExpiryReminderDays
+	Mount         string `json:"mount"`
 }
 
 // clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
 func (l SentLog) clone() SentLog {
-	// Filled and Delayed stay shared, because NextMessages only replaces them as a whole.
+	// Filled and DelayedRoleMessages stay shared, because NextMessages only replaces them as a whole.
 	l.Entries = maps.Clone(l.Entries)
 	l.Expiries = maps.Clone(l.Expiries)
-	l.Roles = maps.Clone(l.Roles)
+	l.RoleChangeTimes = maps.Clone(l.RoleChangeTimes)
 
 	if l.Entries == nil {
 		l.Entries = map[string]SentIncident{}
 	}
 	if l.Expiries == nil {
-		l.Expiries = map[string]Reminded{}
+		l.Expiries = map[string]SentExpiryReminder{}
 	}
 	return l
 }
 
-// markRepeated returns a copy of e that records another message about i, sent now, and the members that it names.
-func (e SentIncident) markRepeated(i Incident, now time.Time) SentIncident {
-	e.At = now
+// afterRepeatSent returns a copy of e that records another message about i, sent now, and the members that it names.
+func (e SentIncident) afterRepeatSent(i Incident, now time.Time) SentIncident {
+	e.LastSentAt = now
 	if e.isGroup() {
-		e.Named = union(e.namedMembers(), keysOf(i.Members))
+		e.AnnouncedMembers = union(e.announcedMemberKeys(), keysOf(i.Members))
 	} else { // an outage, or an incident without members
-		e.Named = keysOf(i.Members)
-		e.Affected = affectedBy(i, e)
+		e.AnnouncedMembers = keysOf(i.Members)
+		e.OutageMembers = affectedKeysAfter(i, e)
 	}
 	return e
 }
@@ -284,14 +286,14 @@ func (e SentIncident) openThread() string {
 // withNewID returns e with an ID for a new message. If the previous ID had the same base, the new ID gets a counter as a suffix,
 // because receivers may drop a message whose ID they have already seen.
 func (e SentIncident) withNewID(base string) SentIncident {
-	if e.Base != base {
-		e.Base = base
-		e.Turn = 0
+	if e.BaseID != base {
+		e.BaseID = base
+		e.BaseIDReuseCount = 0
 		e.ID = base
 		return e
 	}
 
-	e.Turn++
-	e.ID = fmt.Sprintf("%s/t%d", base, e.Turn)
+	e.BaseIDReuseCount++
+	e.ID = fmt.Sprintf("%s/t%d", base, e.BaseIDReuseCount)
 	return e
 }

@@ -25,7 +25,7 @@ type State struct {
 
 // Outbox holds the sent log and the pending messages of one receiver.
 type Outbox struct {
-	Ledger  SentLog            `json:"told"`
+	SentLog SentLog            `json:"told"`
 	Pending []receiver.Message `json:"pending,omitempty"` // the oldest first
 }
 
@@ -111,7 +111,7 @@ func replaces(m, older receiver.Message) bool {
 	case receiver.Trouble:
 		return true
 	case receiver.Reminder, receiver.Expiry:
-		return older.Kind == receiver.Reminder || (older.Kind == receiver.Expiry && !namesOthers(m, older))
+		return older.Kind == receiver.Reminder || (older.Kind == receiver.Expiry && !listsOnlyNewMembers(m, older))
 	case receiver.Resolved:
 		return older.Kind == receiver.Reminder
 	case receiver.Roles, receiver.Test:
@@ -119,8 +119,8 @@ func replaces(m, older receiver.Message) bool {
 	return false
 }
 
-// namesOthers reports whether m names only members that the older message does not, as for a password that has joined a date's thread.
-func namesOthers(m, older receiver.Message) bool {
+// listsOnlyNewMembers reports whether m names only members that the older message does not, as for a password that has joined a date's thread.
+func listsOnlyNewMembers(m, older receiver.Message) bool {
 	isNamed := func(member receiver.Member) bool {
 		return slices.ContainsFunc(older.Members, func(named receiver.Member) bool { return named.Name == member.Name })
 	}

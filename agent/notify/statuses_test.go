@@ -52,7 +52,7 @@ func integration(name string, state account.State, seq int64, change ...func(*es
 
 	since := start.Add(-time.Minute)
 	status := estate.Status{
-		Mount: "m", Name: name, State: state, Severity: severities[state], Reason: reasons[state], Seq: seq, Since: &since,
+		Mount: "m", Name: name, State: state, Severity: severities[state], Reason: reasons[state], LastEventSeq: seq, StateSince: &since,
 		Message: "What to do about " + name + ".", ServerURL: pod,
 	}
 	for _, c := range change {
@@ -96,7 +96,7 @@ type step struct {
 // runSteps checks the messages of each step. It returns all messages and the final sent log.
 func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Message, told notify.SentLog) {
 	t.Helper()
-	down := notify.Outages{}
+	down := notify.MountDownTimes{}
 	for _, s := range steps {
 		now := start.Add(s.at)
 		down = down.After(s.now, now)

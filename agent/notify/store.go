@@ -22,50 +22,50 @@ const (
 
 var errDiskHangs = errors.New("the disk does not respond")
 
-// store tracks which version of the state is on disk. Only writeLoop writes the state, so other goroutines never block on disk I/O.
-type store struct {
-	wanted   int64                       // the newest version of the state; incremented by each write request
-	tried    int64                       // the version of the last finished write, successful or not
-	ended    chan struct{}               // closed and replaced after each write
-	last     time.Time                   // when the last write finished
-	now      chan struct{}               // requests an immediate write
-	soon     chan struct{}               // requests a delayed write
-	unstored map[string]map[string]added // messages that are not on disk yet, by receiver and ID
-	fault    string                      // why the last write failed, or empty
+// writeTracker tracks which version of the state is on disk. Only writeLoop writes the state, so other goroutines never block on disk I/O.
+type writeTracker struct {
+	requestedVersion    int64                                 // the newest version of the state; incremented by each write request
+	lastTriedVersion    int64                                 // the version of the last finished write, successful or not
+	writeFinishedSignal chan struct{}                         // closed and replaced after each write
+	lastWriteAt         time.Time                             // when the last write finished
+	writeNowSignal      chan struct{}                         // requests an immediate write
+	writeSoonSignal     chan struct{}                         // requests a delayed write
+	unstored            map[string]map[string]unstoredMessage // messages that are not on disk yet, by receiver and ID
+	fault               string                                // why the last write failed, or empty
 }
 
-// added records when a message was queued, and the first version of the state that contains the message.
-type added struct {
-	version int64
-	at      time.Time
+// unstoredMessage records when a message was queued, and the first version of the state that contains the message.
+type unstoredMessage struct {
+	firstStateVersion int64
+	queuedAt          time.Time
 }
 
-func newStore() store {
-	return store{
-		ended:    make(chan struct{}),
-		now:      make(chan struct{}, 1),
-		soon:     make(chan struct{}, 1),
-		unstored: map[string]map[string]added{},
+func newWriteTracker() writeTracker {
+	return writeTracker{
+		writeFinishedSignal: make(chan struct{}),
+		writeNowSignal:      make(chan struct{}, 1),
+		writeSoonSignal:     make(chan struct{}, 1),
+		unstored:            map[string]map[string]unstoredMessage{},
 	}
 }
 
 // requestWrite asks the writer goroutine to store the current state. The caller must hold n.mu.
 func (n *Notifier) requestWrite(urgent bool) {
-	n.store.wanted++
+	n.writeTracker.requestedVersion++
 	if urgent {
-		signal(n.store.now)
+		signal(n.writeTracker.writeNowSignal)
 	} else {
-		signal(n.store.soon)
+		signal(n.writeTracker.writeSoonSignal)
 	}
 }
 
 // markUnstored marks messages as not yet stored.
-func (s *store) markUnstored(receiver string, messages []receiver.Message, now time.Time) {
+func (s *writeTracker) markUnstored(receiver string, messages []receiver.Message, now time.Time) {
 	if len(messages) > 0 && s.unstored[receiver] == nil {
-		s.unstored[receiver] = map[string]added{}
+		s.unstored[receiver] = map[string]unstoredMessage{}
 	}
 	for _, m := range messages {
-		s.unstored[receiver][m.ID] = added{version: s.wanted, at: now}
+		s.unstored[receiver][m.ID] = unstoredMessage{firstStateVersion: s.requestedVersion, queuedAt: now}
 	}
 }
 
@@ -74,9 +74,9 @@ func (n *Notifier) writeLoop(ctx context.Context) {
 	var took time.Duration
 	for ctx.Err() == nil {
 		select {
-		case <-n.store.now:
-		case <-n.store.soon:
-			pause(ctx, n.store.now, max(storeDelay, storeDelayFactor*took))
+		case <-n.writeTracker.writeNowSignal:
+		case <-n.writeTracker.writeSoonSignal:
+			waitForWake(ctx, n.writeTracker.writeNowSignal, max(storeDelay, storeDelayFactor*took))
 		case <-ctx.Done():
 			continue
 		}
@@ -92,8 +92,8 @@ func (n *Notifier) writeLoop(ctx context.Context) {
 func (n *Notifier) write() {
 	n.mu.Lock()
 	state := n.state
-	version := n.store.wanted
-	due := n.store.tried < version
+	version := n.writeTracker.requestedVersion
+	due := n.writeTracker.lastTriedVersion < version
 	n.mu.Unlock()
 	if !due {
 		return
@@ -106,23 +106,23 @@ func (n *Notifier) write() {
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.store.tried = version
-	n.store.last = clock.Monotonic()
+	n.writeTracker.lastTriedVersion = version
+	n.writeTracker.lastWriteAt = clock.Monotonic()
 	if err == nil {
-		n.store.markStored(version)
+		n.writeTracker.markStored(version)
 	}
 	n.setStoreFault(err)
 
 	// Wake the deliveries that wait in awaitStored.
-	close(n.store.ended)
-	n.store.ended = make(chan struct{})
+	close(n.writeTracker.writeFinishedSignal)
+	n.writeTracker.writeFinishedSignal = make(chan struct{})
 }
 
 // markStored records that all messages queued up to the given state version are on disk.
-func (s *store) markStored(version int64) {
+func (s *writeTracker) markStored(version int64) {
 	for _, messages := range s.unstored {
 		for id, queued := range messages {
-			if queued.version <= version {
+			if queued.firstStateVersion <= version {
 				delete(messages, id)
 			}
 		}
@@ -131,14 +131,14 @@ func (s *store) markStored(version int64) {
 
 // setStoreFault records the result of a write, and logs when writes begin to fail or recover.
 func (n *Notifier) setStoreFault(err error) {
-	before := n.store.fault
-	n.store.fault = ""
+	before := n.writeTracker.fault
+	n.writeTracker.fault = ""
 	switch {
 	case err != nil:
-		n.store.fault = fmt.Sprintf("the record of sent notifications cannot be stored, "+
+		n.writeTracker.fault = fmt.Sprintf("the record of sent notifications cannot be stored, "+
 			"so a restart of the agent may lose or repeat notifications: check state_dir: %v", err)
 		if before == "" {
-			n.options.Log.Error("failed to save notification state", "error", n.store.fault)
+			n.options.Log.Error("failed to save notification state", "error", n.writeTracker.fault)
 		}
 	case before != "":
 		n.options.Log.Info("saving of notification state recovered")
@@ -152,16 +152,16 @@ func (n *Notifier) awaitStored(ctx context.Context, name, id string) {
 	defer n.mu.Unlock()
 
 	for ctx.Err() == nil {
-		queued, unstored := n.store.unstored[name][id]
+		queued, unstored := n.writeTracker.unstored[name][id]
 		if !unstored {
 			return
 		}
 
 		// After a failed or hanging write the message is sent anyway, because a duplicate is better than no message.
-		writeFailed := n.store.tried >= queued.version
-		timeLeft := time.Until(latest(queued.at, n.store.last).Add(storeTimeout))
+		writeFailed := n.writeTracker.lastTriedVersion >= queued.firstStateVersion
+		timeLeft := time.Until(latest(queued.queuedAt, n.writeTracker.lastWriteAt).Add(storeTimeout))
 		if writeFailed || timeLeft <= 0 {
-			delete(n.store.unstored[name], id)
+			delete(n.writeTracker.unstored[name], id)
 			n.count(name, Unstored, 1)
 			if !writeFailed {
 				n.setStoreFault(errDiskHangs)
@@ -169,9 +169,9 @@ func (n *Notifier) awaitStored(ctx context.Context, name, id string) {
 			return
 		}
 
-		writeEnded := n.store.ended
+		writeEnded := n.writeTracker.writeFinishedSignal
 		n.mu.Unlock()
-		pause(ctx, writeEnded, timeLeft)
+		waitForWake(ctx, writeEnded, timeLeft)
 		n.mu.Lock()
 	}
 }

@@ -33,16 +33,16 @@ func TestHangingDiskDelaysMessagesOnlyBriefly(t *testing.T) {
 		if r.asked[0] > 6*time.Second || r.asked[2] > 16*time.Second {
 			t.Errorf("sent after %v", r.asked)
 		}
-		if got := s.counts("a"); got[notify.Unstored] != 3 || !strings.Contains(s.Fault(), "state_dir") || strings.Count(s.log.String(), "not stored") != 1 {
-			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.Fault(), s.log)
+		if got := s.counts("a"); got[notify.Unstored] != 3 || !strings.Contains(s.StateWriteFault(), "state_dir") || strings.Count(s.log.String(), "not stored") != 1 {
+			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.StateWriteFault(), s.log)
 		}
 
 		close(disk.hangs)
 		advance(time.Minute)
-		if s.Fault() != "" || strings.Count(s.log.String(), "stored again") != 1 {
-			t.Errorf("when the disk is back: fault %q, the log:\n%s", s.Fault(), s.log)
+		if s.StateWriteFault() != "" || strings.Count(s.log.String(), "stored again") != 1 {
+			t.Errorf("when the disk is back: fault %q, the log:\n%s", s.StateWriteFault(), s.log)
 		}
-		if state, err := notify.Decode(disk.data); err != nil || len(state.Receivers["a"].Ledger.Entries) != 3 || len(state.Receivers["a"].Pending) > 0 {
+		if state, err := notify.Decode(disk.data); err != nil || len(state.Receivers["a"].SentLog.Entries) != 3 || len(state.Receivers["a"].Pending) > 0 {
 			t.Errorf("stored is %v, %v", state, err)
 		}
 		s.stop()
@@ -95,7 +95,7 @@ func TestMessageQueuedDuringSlowWriteIsStored(t *testing.T) {
 		s := run(t, disk, from, to("a", r)) // starts the first write
 		advance(time.Second)
 		from.set(integration("a", locked, 2))
-		s.Look(time.Now())
+		s.QueueNewMessages(time.Now())
 		advance(10 * time.Second)
 		if got := s.counts("a"); got[notify.Delivered] != 1 || got[notify.Unstored] != 0 || s.log.String() != "" {
 			t.Errorf("counted %v, the log:\n%s", got, s.log)

@@ -120,7 +120,7 @@ func TestLocksByEndedPasswordAreOneIncident(t *testing.T) {
 		between account.Reason
 		ended   func(*estate.Status)
 	}{
-		{account.ReasonExpired, func(s *estate.Status) { s.View.Expired = true }},
+		{account.ReasonExpired, func(s *estate.Status) { s.DirectoryView.Expired = true }},
 		{account.ReasonSetElsewhere, func(s *estate.Status) { s.PasswordReplaced = new(true) }},
 		{account.ReasonSetElsewhere, func(s *estate.Status) { s.Action = "vault patch m/integrations/gl password=-" }}, // an older engine
 	} {

@@ -65,7 +65,7 @@ func TestStateOf26a7c401SendsNothingTwice(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	sentLog := state.Receivers["a"].Ledger
+	sentLog := state.Receivers["a"].SentLog
 	next := func(snapshot estate.Snapshot, after time.Duration) (sent []receiver.Message) {
 		now := start.Add(after)
 		sent, sentLog = notify.NextMessages(sentLog, notify.FindingsOf(snapshot, nil, now), defaultReceiver(), now)
@@ -107,7 +107,7 @@ func TestStateOf26a7c401SendsNothingTwice(t *testing.T) {
 func remindedEstate(now time.Time) estate.Snapshot {
 	statuses := []estate.Status{integration("module", limited, 2, func(s *estate.Status) {
 		s.Reason = account.ReasonModuleError
-		s.LastSuccess = s.Since
+		s.LastSuccess = s.StateSince
 	})}
 	statuses = append(statuses, afternoon("early", 3, start.Add(20*day), now)...)
 	statuses = append(statuses, afternoon("many", 12, start.Add(12*day), now)...)
@@ -129,7 +129,7 @@ func TestStateOf7e167ad5SendsNothingTwice(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	to := subscriber{kind: config.ReceiverEmail, sentLog: state.Receivers["a"].Ledger, now: start}
+	to := subscriber{kind: config.ReceiverEmail, sentLog: state.Receivers["a"].SentLog, now: start}
 
 	// Only the three passwords that had no reminder yet get one.
 	sent := to.follow(20*time.Hour, func(now time.Time) estate.Snapshot {
@@ -161,7 +161,7 @@ func overlappingProblems(after time.Duration) (statuses []estate.Status) {
 		for i, s := range many(n, state, 2, changes...) {
 			began := -time.Duration(i)*gap - 2*time.Hour
 			s.Name = prefix + s.Name
-			s.Since = new(start.Add(began))
+			s.StateSince = new(start.Add(began))
 			if i == n-1 {
 				s.Owner = "tax"
 			}
@@ -194,7 +194,7 @@ func explainedProblems(after time.Duration) []estate.Status {
 // undatedProblems is like explainedProblems, for the agent of commit ad3cd29c. That agent stored that the age of the password named undated
 // is assumed, and announced storedDeadline.
 func undatedProblems(after time.Duration) []estate.Status {
-	assumed := func(s *estate.Status) { s.SetSource = account.DateAssumed }
+	assumed := func(s *estate.Status) { s.PasswordSetSource = account.DateAssumed }
 	return append(explainedProblems(after), integration("undated", ok, 1, expires(start.Add(20*day)), assumed))
 }
 
@@ -386,8 +386,8 @@ func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) 
 	t.Helper()
 	see := func(after time.Duration, statuses []estate.Status) {
 		o.snapshot = snapshotOf(slices.Clone(statuses)...)
-		o.snapshot.Mounts[0].PasswordEnd = deadline
-		o.Look(start.Add(after))
+		o.snapshot.Mounts[0].PasswordLoginDeadline = deadline
+		o.QueueNewMessages(start.Add(after))
 	}
 
 	open := map[string]bool{}

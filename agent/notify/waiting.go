@@ -8,22 +8,22 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// Waiting describes the pending messages of one receiver.
-type Waiting struct {
+// Backlog describes the pending messages of one receiver.
+type Backlog struct {
 	Receiver string
 	Count    int       // pending messages, plus open incidents that could not be resent
 	Since    time.Time // time of the oldest message or failure, which may be that of a probe; otherwise zero
 }
 
-// failure describes the failed deliveries to a receiver since it last worked. It is zero if there are none.
-type failure struct {
-	since    time.Time
-	deferred time.Time // when a mail server first deferred a probe
-	fault    string    // the last error
+// receiverFailure describes the failed deliveries to a receiver since it last worked. It is zero if there are none.
+type receiverFailure struct {
+	since               time.Time
+	probesDeferredSince time.Time // when a mail server first deferred a probe
+	fault               string    // the last error
 }
 
 // after returns f with one more failed delivery.
-func (f failure) after(err error, now time.Time) failure {
+func (f receiverFailure) after(err error, now time.Time) receiverFailure {
 	if f.since.IsZero() {
 		f.since = now
 	}
@@ -31,50 +31,50 @@ func (f failure) after(err error, now time.Time) failure {
 	return f
 }
 
-// greylistedFor is how long a mail server may defer probes before the receiver counts as failing. Greylisting commonly lasts up to
+// greylistingPeriod is how long a mail server may defer probes before the receiver counts as failing. Greylisting commonly lasts up to
 // 15 minutes.
-const greylistedFor = 20 * time.Minute
+const greylistingPeriod = 20 * time.Minute
 
 // afterDeferral returns f with one more probe that a mail server deferred. The fault shows at once, but the receiver is failing only if
 // the deferrals outlast greylisting, or if it was down before.
-func (f failure) afterDeferral(err error, now time.Time) failure {
-	if f.deferred.IsZero() {
-		f.deferred = now
+func (f receiverFailure) afterDeferral(err error, now time.Time) receiverFailure {
+	if f.probesDeferredSince.IsZero() {
+		f.probesDeferredSince = now
 	}
 	f.fault = err.Error()
 
 	switch {
-	case estate.Receiver{FailingSince: f.since}.Down(now): // a deferral does not show that it works again
-	case now.Sub(f.deferred) < greylistedFor:
+	case estate.Receiver{FailingSince: f.since}.FailingTooLong(now): // a deferral does not show that it works again
+	case now.Sub(f.probesDeferredSince) < greylistingPeriod:
 		f.since = time.Time{}
 	default:
-		f.since = f.deferred
+		f.since = f.probesDeferredSince
 	}
 	return f
 }
 
 // refreshFailures counts the open incidents that could not be resent to a receiver.
 type refreshFailures struct {
-	failure
+	receiverFailure
 	count int
 }
 
-// Waiting returns the backlog of every configured receiver, including empty ones.
-func (n *Notifier) Waiting() []Waiting {
+// Backlogs returns the backlog of every configured receiver, including empty ones.
+func (n *Notifier) Backlogs() []Backlog {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	var all []Waiting
-	for _, to := range n.generation.receivers {
+	var all []Backlog
+	for _, to := range n.receiverSet.receivers {
 		all = append(all, n.backlog(to.Settings.Name))
 	}
 	return all
 }
 
 // backlog returns what waits for one receiver. The caller must hold n.mu.
-func (n *Notifier) backlog(name string) Waiting {
+func (n *Notifier) backlog(name string) Backlog {
 	pending := n.state.Receivers[name].Pending
 	unrefreshed := n.refreshFailures[name]
-	backlog := Waiting{Receiver: name, Count: len(pending) + unrefreshed.count, Since: unrefreshed.since}
+	backlog := Backlog{Receiver: name, Count: len(pending) + unrefreshed.count, Since: unrefreshed.since}
 	if backlog.Count == 0 {
 		backlog.Since = n.failures[name].since // that of a probe
 	}
@@ -90,7 +90,7 @@ func (n *Notifier) backlog(name string) Waiting {
 // Snapshot returns the snapshot of Options.Source, with the state of the notifications added.
 func (n *Notifier) Snapshot() estate.Snapshot {
 	n.mu.Lock()
-	g := n.generation
+	g := n.receiverSet
 	n.mu.Unlock()
 
 	snapshot, _ := n.snapshotFor(g)
@@ -98,26 +98,26 @@ func (n *Notifier) Snapshot() estate.Snapshot {
 }
 
 // snapshotFor is like Snapshot, for the receivers of g. It also returns what their matches select in that snapshot.
-func (n *Notifier) snapshotFor(g *generation) (estate.Snapshot, map[string]selection) {
+func (n *Notifier) snapshotFor(g *receiverSet) (estate.Snapshot, map[string]selection) {
 	snapshot := n.options.Source()
 	selections := g.matcher.apply(snapshot)
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	state := estate.Notifications{StateFault: n.store.fault}
+	state := estate.NotifierStatus{SentLogFault: n.writeTracker.fault}
 	for _, to := range g.receivers {
 		name := to.Settings.Name
 		oldest := n.oldestFailure(name)
 		_, hasProbe := to.Receiver.(receiver.Prober)
 		state.Receivers = append(state.Receivers, estate.Receiver{
-			Name:         name,
-			Waiting:      n.backlog(name).Count,
-			FailingSince: oldest.since,
-			Fault:        oldest.fault,
-			Untested:     hasProbe && !n.passed[name],
-			MinSeverity:  to.Settings.MinSeverity,
-			Scope:        selections[name].scope,
-			MatchFault:   selections[name].fault,
+			Name:              name,
+			Waiting:           n.backlog(name).Count,
+			FailingSince:      oldest.since,
+			Fault:             oldest.fault,
+			Untested:          hasProbe && !n.probePassed[name],
+			MinSeverity:       to.Settings.MinSeverity,
+			Scope:             selections[name].scope,
+			EmptyMatchWarning: selections[name].fault,
 		})
 	}
 
@@ -126,11 +126,11 @@ func (n *Notifier) snapshotFor(g *generation) (estate.Snapshot, map[string]selec
 }
 
 // oldestFailure returns the failure of a receiver's deliveries or that of its refreshes, whichever began first. The caller must hold n.mu.
-func (n *Notifier) oldestFailure(name string) failure {
+func (n *Notifier) oldestFailure(name string) receiverFailure {
 	deliveries := n.failures[name]
 	refreshes := n.refreshFailures[name]
 	if refreshes.count > 0 && (deliveries.since.IsZero() || refreshes.since.Before(deliveries.since)) {
-		return refreshes.failure
+		return refreshes.receiverFailure
 	}
 	return deliveries
 }
@@ -143,5 +143,5 @@ func (n *Notifier) setRefreshFailures(name string, count int, err error) {
 		delete(n.refreshFailures, name)
 		return
 	}
-	n.refreshFailures[name] = refreshFailures{failure: n.refreshFailures[name].after(err, clock.Monotonic()), count: count}
+	n.refreshFailures[name] = refreshFailures{receiverFailure: n.refreshFailures[name].after(err, clock.Monotonic()), count: count}
 }

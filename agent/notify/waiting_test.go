@@ -10,10 +10,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-func waitingOf(s *fixture) notify.Waiting {
-	all := s.Waiting()
+func waitingOf(s *fixture) notify.Backlog {
+	all := s.Backlogs()
 	if len(all) != 1 {
-		return notify.Waiting{}
+		return notify.Backlog{}
 	}
 	return all[0]
 }
@@ -27,7 +27,7 @@ func TestWaitingReportsCountAndAgeOfPendingMessages(t *testing.T) {
 		from.set(integration("a", ok, 2))
 		s := run(t, disk, from, to("r", r))
 		advance(time.Minute)
-		if got := waitingOf(s); got != (notify.Waiting{Receiver: "r"}) {
+		if got := waitingOf(s); got != (notify.Backlog{Receiver: "r"}) {
 			t.Errorf("with nothing to tell %+v", got)
 		}
 

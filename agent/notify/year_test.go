@@ -58,8 +58,8 @@ func (y *year) at(at time.Time, do func(y *year)) { y.events = append(y.events, 
 // setState changes an integration's state. If its pod is down, the change shows after the outage.
 func (y *year) setState(i int, at time.Time, state account.State, change ...func(*estate.Status)) {
 	before := y.actual[i]
-	next := integration(nameOf(i), state, y.all[i].Seq+1, append([]func(*estate.Status){on(serverOf(i)), func(s *estate.Status) {
-		s.Expiry, s.Since = before.Expiry, &at
+	next := integration(nameOf(i), state, y.all[i].LastEventSeq+1, append([]func(*estate.Status){on(serverOf(i)), func(s *estate.Status) {
+		s.Expiry, s.StateSince = before.Expiry, &at
 	}}, change...)...)
 	y.actual[i] = next
 	y.show(i, at)
@@ -69,9 +69,9 @@ func (y *year) setState(i int, at time.Time, state account.State, change ...func
 func (y *year) show(i int, at time.Time) {
 	next := y.actual[i]
 	if y.down[podOf(i)] {
-		next = integration(nameOf(i), unreachable, y.all[i].Seq+1, on(serverOf(i)), func(s *estate.Status) { s.Expiry = next.Expiry })
+		next = integration(nameOf(i), unreachable, y.all[i].LastEventSeq+1, on(serverOf(i)), func(s *estate.Status) { s.Expiry = next.Expiry })
 	}
-	next.Seq = y.all[i].Seq + 1
+	next.LastEventSeq = y.all[i].LastEventSeq + 1
 	y.all[i] = next
 
 	if g := y.current[i]; g != nil {
@@ -190,7 +190,7 @@ func TestYearWithThousandIntegrations(t *testing.T) {
 		chatting.Settings.QuietHours = []config.QuietHours{{From: 20 * 60, To: 7 * 60, TimeZone: "Europe/Berlin"}}
 		paging.Settings.MinSeverity = account.SeverityCritical
 		n, err := notify.New(notify.Options{
-			Source: y.snapshot, Disk: notify.NopDisk{}, Log: hclog.NewNullLogger(), Every: 2 * time.Hour,
+			Source: y.snapshot, Disk: notify.NopDisk{}, Log: hclog.NewNullLogger(), PlanInterval: 2 * time.Hour,
 		}, []notify.Destination{chatting, paging})
 		if err != nil {
 			t.Fatal(err)
@@ -199,9 +199,9 @@ func TestYearWithThousandIntegrations(t *testing.T) {
 		defer cancel()
 		n.Run(ctx)
 
-		changes := y.all[0].Seq
+		changes := y.all[0].LastEventSeq
 		for _, s := range y.all[1:] {
-			changes += s.Seq
+			changes += s.LastEventSeq
 		}
 		t.Logf("a year, %d integrations, %d changes of state, %d of them critical", integrations, changes, len(y.criticals))
 		for _, person := range []struct {

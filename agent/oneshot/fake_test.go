@@ -13,7 +13,7 @@ import (
 
 // fakeEngine is an engine that calls a function for each request, and records the requests.
 type fakeEngine struct {
-	report func(ctx context.Context, mount, after string) (estate.Report, error)
+	report func(ctx context.Context, mount, after string) (estate.ReportPage, error)
 	sweep  func(ctx context.Context, mount string, n int) (estate.SweepProgress, error)
 	status func(mount, name string, n int) (estate.Status, error)
 	check  func(ctx context.Context, mount, name string) (estate.Status, []string, error)
@@ -40,7 +40,7 @@ func (f *fakeEngine) record(words ...string) int {
 	return n
 }
 
-func (f *fakeEngine) Report(ctx context.Context, mount, since, after string) (estate.Report, error) {
+func (f *fakeEngine) Report(ctx context.Context, mount, since, after string) (estate.ReportPage, error) {
 	f.record("report", mount, since, after)
 	return f.report(ctx, mount, after)
 }
@@ -68,7 +68,9 @@ func (f *fakeEngine) Rotate(ctx context.Context, mount, name string) (estate.Sta
 }
 
 // fault returns a fault of the kind.
-func fault(kind engine.Kind) error { return &engine.Fault{Kind: kind, Text: string(kind) + " it is"} }
+func fault(kind engine.FaultKind) error {
+	return &engine.Fault{Kind: kind, Text: string(kind) + " it is"}
+}
 
 // delay simulates a response time of d. It returns a fault if ctx ends first.
 func delay(ctx context.Context, d time.Duration) error {

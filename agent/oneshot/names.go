@@ -32,7 +32,7 @@ func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]Integrati
 // CorrectCase returns texts with each name that no integration has exactly replaced by the one name that differs only in letter case. It
 // leaves all other texts to Resolve, also if the caller may not read the report.
 func CorrectCase(ctx context.Context, e Engine, mounts, texts []string) []string {
-	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.All() })
+	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.Statuses() })
 	texts = slices.Clone(texts)
 	for i, text := range texts {
 		name, err := split(mounts, text)

@@ -17,15 +17,15 @@ func Read(ctx context.Context, e Engine, mounts []string) []estate.Mount {
 			read = append(read, mount.WithReadFault(err.Error()))
 			continue
 		}
-		read = append(read, mount.With(pages...))
+		read = append(read, mount.WithReport(pages...))
 	}
 
 	return read
 }
 
 // readPages reads all pages of a mount's report.
-func readPages(ctx context.Context, e Engine, mount string) ([]estate.Report, error) {
-	var read []estate.Report
+func readPages(ctx context.Context, e Engine, mount string) ([]estate.ReportPage, error) {
+	var read []estate.ReportPage
 	after := ""
 	rows := 0
 	for {
@@ -38,15 +38,15 @@ func readPages(ctx context.Context, e Engine, mount string) ([]estate.Report, er
 		rows += len(page.Statuses)
 		// Stop when the rows reach the total and the page is not full. The count alone could stop too early, because the total drops if
 		// someone deletes an integration that was already read.
-		if len(page.Statuses) == 0 || (engine.IsLast(page) && rows >= total(page)) {
+		if len(page.Statuses) == 0 || (engine.IsLast(page) && rows >= integrationCount(page)) {
 			return read, nil
 		}
 		after = page.Statuses[len(page.Statuses)-1].Name
 	}
 }
 
-// total returns the number of integrations in the mount.
-func total(page estate.Report) int {
+// integrationCount returns the number of integrations in the mount.
+func integrationCount(page estate.ReportPage) int {
 	sum := 0
 	for _, n := range page.Counts {
 		sum += n

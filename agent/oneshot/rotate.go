@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// rotatePause is the interval at which Rotate polls the status of an unfinished rotation.
-const rotatePause = 2 * time.Second
+// rotationPollInterval is the interval at which Rotate polls the status of an unfinished rotation.
+const rotationPollInterval = 2 * time.Second
 
 // Outcome is how a rotation ended.
 type Outcome string
@@ -26,20 +26,20 @@ const (
 
 // Rotation is the result of Rotate.
 type Rotation struct {
-	Status  estate.Status
-	Outcome Outcome
-	Changed bool // the credential's version is not the one from before the rotation
+	Status                   estate.Status
+	Outcome                  Outcome
+	CredentialVersionChanged bool // the credential's version is not the one from before the rotation
 }
 
-// Update reports a new phase of a rotation. The first update also carries the warnings of the engine's response.
-type Update struct {
+// RotationProgress reports a new phase of a rotation. The first update also carries the warnings of the engine's response.
+type RotationProgress struct {
 	Phase    account.RotationPhase
 	Warnings []string
 }
 
 // Rotate rotates an integration's password, and waits until the rotation ends or needs a person, or until ctx ends. It calls report for
 // each new phase. An error means that the rotation did not start, or that its result is unknown.
-func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(Update)) (Rotation, error) {
+func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(RotationProgress)) (Rotation, error) {
 	before, err := e.Status(ctx, name.Mount, name.Name)
 	if err != nil {
 		return Rotation{}, err
@@ -50,36 +50,36 @@ func Rotate(ctx context.Context, e Engine, name IntegrationRef, report func(Upda
 		return outcomeOfError(ctx, e, name, report, err)
 	}
 
-	report(Update{status.Phase, warnings})
-	phase := status.Phase
-	hasToWait := status.RotationOpen()
+	report(RotationProgress{status.RotationPhase, warnings})
+	phase := status.RotationPhase
+	hasToWait := status.RotationInProgress()
 
 	keepWaiting := func(s estate.Status) bool {
-		if s.Phase != phase {
-			phase = s.Phase
-			report(Update{Phase: phase})
+		if s.RotationPhase != phase {
+			phase = s.RotationPhase
+			report(RotationProgress{Phase: phase})
 		}
 		return !awaitsPerson(s)
 	}
 
 	// The wait outlasts an outage or a failover of Vault.
-	status, err = AwaitRotation(ctx, e, name, status, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.StandbyNode)
-	return Rotation{Status: status, Outcome: OutcomeOf(before, status, hasToWait), Changed: status.CredentialVersion != before.CredentialVersion}, err
+	status, err = AwaitRotation(ctx, e, name, status, rotationPollInterval, keepWaiting, engine.Unreachable, engine.Sealed, engine.StandbyNode)
+	return Rotation{Status: status, Outcome: OutcomeOf(before, status, hasToWait), CredentialVersionChanged: status.CredentialVersion != before.CredentialVersion}, err
 }
 
 // awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.
 func awaitsPerson(s estate.Status) bool {
 	rotating := cmp.Or(s.Standby, &s)
-	return s.Phase == account.PhaseUnverified && rotating.Held && (rotating.HeldUntil == nil || rotating.State == account.StateLocked)
+	return s.RotationPhase == account.PhaseUnverified && rotating.Held && (rotating.HeldUntil == nil || rotating.State == account.StateLocked)
 }
 
 // AwaitRotation polls an integration whose status is s until its rotation is no longer open, keepWaiting returns false, or ctx ends.
 // It calls keepWaiting with every status, and returns the last one. A failed read ends the wait unless its kind is tolerated.
 func AwaitRotation(
 	ctx context.Context, e Engine, name IntegrationRef, s estate.Status,
-	interval time.Duration, keepWaiting func(estate.Status) bool, tolerated ...engine.Kind,
+	interval time.Duration, keepWaiting func(estate.Status) bool, tolerated ...engine.FaultKind,
 ) (estate.Status, error) {
-	for keepWaiting(s) && s.RotationOpen() && Sleep(ctx, interval) {
+	for keepWaiting(s) && s.RotationInProgress() && Sleep(ctx, interval) {
 		now, err := e.Status(ctx, name.Mount, name.Name)
 		if err == nil {
 			s = now
@@ -92,16 +92,16 @@ func AwaitRotation(
 
 // outcomeOfError returns the outcome NotRotated if the rotation started and failed, which the integration's status then records. Otherwise
 // it returns rotateErr.
-func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report func(Update), rotateErr error) (Rotation, error) {
+func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report func(RotationProgress), rotateErr error) (Rotation, error) {
 	fault := engine.FaultOf(rotateErr)
 	if fault.Kind != engine.Refused {
 		return Rotation{}, rotateErr
 	}
 	now, err := e.Status(ctx, name.Mount, name.Name)
-	if err != nil || !fault.RecordedIn(now) {
+	if err != nil || !fault.IsRotationFailureIn(now) {
 		return Rotation{}, rotateErr // rotateErr is more useful than an error from reading the status
 	}
-	report(Update{Phase: now.Phase, Warnings: []string{rotateErr.Error()}})
+	report(RotationProgress{Phase: now.RotationPhase, Warnings: []string{rotateErr.Error()}})
 	return Rotation{Status: now, Outcome: NotRotated}, nil
 }
 
@@ -109,25 +109,25 @@ func outcomeOfError(ctx context.Context, e Engine, name IntegrationRef, report f
 // a higher version proves nothing, because a person may have ended the rotation by storing a password.
 func OutcomeOf(before, now estate.Status, waited bool) Outcome {
 	switch {
-	case now.Phase == account.PhaseUnresolved:
+	case now.RotationPhase == account.PhaseUnresolved:
 		return Unresolved
-	case now.RotationOpen():
+	case now.RotationInProgress():
 		return Running
 	case now.RotationError != "": // the version also rises if a rotation serves its password and then takes it back
 		return NotRotated
-	case promoted(before, now), verified(before, now), !waited && now.CredentialVersion > before.CredentialVersion:
+	case hasNewerRotation(before, now), wasServedPasswordVerified(before, now), !waited && now.CredentialVersion > before.CredentialVersion:
 		return Rotated
 	}
 
 	return NotRotated
 }
 
-func promoted(before, now estate.Status) bool {
+func hasNewerRotation(before, now estate.Status) bool {
 	return now.LastRotation != nil && (before.LastRotation == nil || now.LastRotation.After(*before.LastRotation))
 }
 
-// verified reports whether a login has verified the password that an earlier rotation was already serving.
-func verified(before, now estate.Status) bool {
-	served := before.Phase == account.PhaseUnverified && before.Standby == nil && before.LastRotation != nil
+// wasServedPasswordVerified reports whether a login has verified the password that an earlier rotation was already serving.
+func wasServedPasswordVerified(before, now estate.Status) bool {
+	served := before.RotationPhase == account.PhaseUnverified && before.Standby == nil && before.LastRotation != nil
 	return served && now.CredentialVersion == before.CredentialVersion && now.LastSuccess != nil && !now.LastSuccess.Before(*before.LastRotation)
 }

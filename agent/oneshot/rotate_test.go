@@ -17,7 +17,7 @@ import (
 
 // statusIn returns a status with the phase and credential version, after applying each change.
 func statusIn(phase account.RotationPhase, version int64, change ...func(*estate.Status)) estate.Status {
-	s := estate.Status{Phase: phase, CredentialVersion: version}
+	s := estate.Status{RotationPhase: phase, CredentialVersion: version}
 	for _, c := range change {
 		c(&s)
 	}
@@ -147,7 +147,7 @@ func TestRotate(t *testing.T) {
 				start := time.Now()
 
 				var reported []string
-				result, err := oneshot.Rotate(ctx, e, oneshot.IntegrationRef{Mount: "of", Name: "gl"}, func(s oneshot.Update) {
+				result, err := oneshot.Rotate(ctx, e, oneshot.IntegrationRef{Mount: "of", Name: "gl"}, func(s oneshot.RotationProgress) {
 					reported = append(reported, string(s.Phase)+strings.Join(s.Warnings, ""))
 				})
 
@@ -193,7 +193,7 @@ func TestRecordedRotationFailureIsNotRotated(t *testing.T) {
 		}
 
 		reported := ""
-		result, err := oneshot.Rotate(t.Context(), e, oneshot.IntegrationRef{Mount: "of", Name: "gl"}, func(s oneshot.Update) { reported += strings.Join(s.Warnings, "") })
+		result, err := oneshot.Rotate(t.Context(), e, oneshot.IntegrationRef{Mount: "of", Name: "gl"}, func(s oneshot.RotationProgress) { reported += strings.Join(s.Warnings, "") })
 		if result.Outcome != want || (err == nil) != (want == oneshot.NotRotated) || (reported == why.Text) != (want == oneshot.NotRotated) {
 			t.Errorf("%q: outcome %q, error %v, reported %q", stored, result.Outcome, err, reported)
 		}

@@ -12,7 +12,7 @@ import (
 
 // Engine is the part of engine.Client that this package uses.
 type Engine interface {
-	Report(ctx context.Context, mount, since, after string) (estate.Report, error)
+	Report(ctx context.Context, mount, since, after string) (estate.ReportPage, error)
 	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.SweepProgress, error)
 	Status(ctx context.Context, mount, name string) (estate.Status, error)
 	Check(ctx context.Context, mount, name string) (estate.Status, []string, error)
@@ -24,8 +24,8 @@ var _ Engine = (*engine.Client)(nil)
 // IntegrationRef identifies an integration.
 type IntegrationRef struct{ Mount, Name string }
 
-// Answer is the result of a request for one integration.
-type Answer struct {
+// StatusResult is the result of a request for one integration.
+type StatusResult struct {
 	IntegrationRef
 	Status   estate.Status
 	Warnings []string
@@ -44,14 +44,14 @@ func WhyEnded(ctx context.Context) string {
 }
 
 // Statuses returns the last known status of each integration, in the order of names.
-func Statuses(ctx context.Context, e Engine, names []IntegrationRef) []Answer {
-	answers := make([]Answer, len(names))
+func Statuses(ctx context.Context, e Engine, names []IntegrationRef) []StatusResult {
+	answers := make([]StatusResult, len(names))
 	var group errgroup.Group
 	group.SetLimit(maxReads)
 	for i, name := range names {
 		group.Go(func() error {
 			status, err := e.Status(ctx, name.Mount, name.Name)
-			answers[i] = answer(ctx, name, status, nil, err)
+			answers[i] = newStatusResult(ctx, name, status, nil, err)
 			return nil
 		})
 	}
@@ -61,13 +61,13 @@ func Statuses(ctx context.Context, e Engine, names []IntegrationRef) []Answer {
 }
 
 // Check checks one integration in Oracle now.
-func Check(ctx context.Context, e Engine, name IntegrationRef) Answer {
+func Check(ctx context.Context, e Engine, name IntegrationRef) StatusResult {
 	status, warnings, err := e.Check(ctx, name.Mount, name.Name)
-	return answer(ctx, name, status, warnings, err)
+	return newStatusResult(ctx, name, status, warnings, err)
 }
 
-func answer(ctx context.Context, name IntegrationRef, status estate.Status, warnings []string, err error) Answer {
-	a := Answer{IntegrationRef: name, Status: status, Warnings: warnings}
+func newStatusResult(ctx context.Context, name IntegrationRef, status estate.Status, warnings []string, err error) StatusResult {
+	a := StatusResult{IntegrationRef: name, Status: status, Warnings: warnings}
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:

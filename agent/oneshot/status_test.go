@@ -28,7 +28,7 @@ func names(n int) []oneshot.IntegrationRef {
 }
 
 // checkAll checks the integrations as the command does, eight at a time.
-func checkAll(ctx context.Context, e oneshot.Engine, names []oneshot.IntegrationRef, progress func(string)) []oneshot.Answer {
+func checkAll(ctx context.Context, e oneshot.Engine, names []oneshot.IntegrationRef, progress func(string)) []oneshot.StatusResult {
 	var selected []estate.Status
 	for _, name := range names {
 		selected = append(selected, estate.Status{Mount: name.Mount, Name: name.Name})
@@ -75,7 +75,7 @@ func TestCheckLimitsConcurrencyAndKeepsOrder(t *testing.T) {
 
 		for i, a := range answers {
 			name := names(20)[i]
-			want := oneshot.Answer{IntegrationRef: name}
+			want := oneshot.StatusResult{IntegrationRef: name}
 			if i == 3 {
 				want.Fault = "not_found it is"
 			} else {
@@ -171,18 +171,18 @@ func TestStatuses(t *testing.T) {
 func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 	t.Parallel()
 	counts := map[account.State]int{account.StateOK: 2, account.StateLocked: 1}
-	page := func(names ...string) estate.Report {
-		r := estate.Report{Revision: "r", Full: true, Counts: counts}
+	page := func(names ...string) estate.ReportPage {
+		r := estate.ReportPage{Revision: "r", Full: true, Counts: counts}
 		for _, name := range names {
 			r.Statuses = append(r.Statuses, estate.Status{Mount: "of", Name: name})
 		}
 		return r
 	}
 
-	e := &fakeEngine{report: func(_ context.Context, mount, after string) (estate.Report, error) {
+	e := &fakeEngine{report: func(_ context.Context, mount, after string) (estate.ReportPage, error) {
 		switch {
 		case mount == "og":
-			return estate.Report{}, fault(engine.Sealed)
+			return estate.ReportPage{}, fault(engine.Sealed)
 
 		case mount == "oh": // somebody deleted the last ones between two pages
 			if after != "" {
@@ -191,9 +191,9 @@ func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 			return page("a"), nil
 
 		case mount == "oi":
-			return estate.Report{Revision: "r", Full: true}, nil
+			return estate.ReportPage{Revision: "r", Full: true}, nil
 		case mount == "oj" && after == "b":
-			return estate.Report{}, fault(engine.StandbyNode)
+			return estate.ReportPage{}, fault(engine.StandbyNode)
 		case after == "":
 			return page("a", "b"), nil
 		}
@@ -204,7 +204,7 @@ func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 	mounts := oneshot.Read(t.Context(), e, []string{"of", "og", "oh", "oi", "oj"})
 	var got []string
 	for _, m := range mounts {
-		got = append(got, fmt.Sprint(m.Path, " ", m.Up, " ", len(m.Statuses), " ", m.Fault))
+		got = append(got, fmt.Sprint(m.Path, " ", m.Up, " ", len(m.Statuses), " ", m.ReadFault))
 	}
 
 	want := []string{"of true 3 ", "og false 0 sealed it is", "oh true 1 ", "oi true 0 ", "oj false 0 standby it is"}
@@ -221,7 +221,7 @@ func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 // The counts may be out of date by the next page, so Read requests another page after a full one whatever they are.
 func TestReadContinuesAfterFullPage(t *testing.T) {
 	t.Parallel()
-	full := estate.Report{Revision: "r", Full: true, Counts: map[account.State]int{account.StateOK: engine.PageSize}}
+	full := estate.ReportPage{Revision: "r", Full: true, Counts: map[account.State]int{account.StateOK: engine.PageSize}}
 	for i := range engine.PageSize {
 		full.Statuses = append(full.Statuses, estate.Status{Mount: "of", Name: fmt.Sprintf("i%03d", i)})
 	}
@@ -229,7 +229,7 @@ func TestReadContinuesAfterFullPage(t *testing.T) {
 	last := full
 	last.Statuses = []estate.Status{{Mount: "of", Name: "z"}}
 
-	e := &fakeEngine{report: func(_ context.Context, _, after string) (estate.Report, error) {
+	e := &fakeEngine{report: func(_ context.Context, _, after string) (estate.ReportPage, error) {
 		if after == "" {
 			return full, nil
 		}
@@ -314,8 +314,8 @@ func TestCaseIsIgnoredOnlyWithoutExactMatch(t *testing.T) {
 			}
 			return estate.Status{}, nil
 		},
-		report: func(context.Context, string, string) (estate.Report, error) {
-			return estate.Report{Full: true, Statuses: stored}, nil
+		report: func(context.Context, string, string) (estate.ReportPage, error) {
+			return estate.ReportPage{Full: true, Statuses: stored}, nil
 		},
 	}
 

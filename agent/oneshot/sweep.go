@@ -14,8 +14,8 @@ import (
 const (
 	// sweepWait is how long the engine may wait for the sweep before it responds. The engine accepts no larger value.
 	sweepWait = 10 * time.Second
-	// sweepPause is the shortest interval between two requests for a sweep's progress.
-	sweepPause = time.Second
+	// sweepPollInterval is the shortest interval between two requests for a sweep's progress.
+	sweepPollInterval = time.Second
 )
 
 // SweepResult is the result of one mount's sweep.
@@ -63,7 +63,7 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 		if dryRun || progress.Remaining == 0 {
 			return swept
 		}
-		if !Sleep(ctx, sweepPause-time.Since(begun)) {
+		if !Sleep(ctx, sweepPollInterval-time.Since(begun)) {
 			swept.Fault = whyUnfinished(ctx, true, ctx.Err())
 			return swept
 		}

@@ -12,10 +12,10 @@ const NotifyTestSchema = "oracle-financials.notify-test/v1"
 
 // Delivery is the result of sending a test message to a receiver.
 type Delivery struct {
-	Receiver string `json:"name"`
-	Type     string `json:"type"`
-	Taken    bool   `json:"delivered"`
-	Message  string `json:"message,omitempty"` // the error message if the delivery failed
+	Receiver     string `json:"name"`
+	Type         string `json:"type"`
+	Delivered    bool   `json:"delivered"`
+	ErrorMessage string `json:"message,omitempty"` // the error message if the delivery failed
 }
 
 // Deliveries holds the test results of all receivers.
@@ -26,16 +26,16 @@ type Deliveries struct {
 
 // ExitCode returns ExitOK if every receiver accepted its message, and otherwise ExitUnknown.
 func (d Deliveries) ExitCode() int {
-	if d.taken() < len(d.All) {
+	if d.deliveredCount() < len(d.All) {
 		return ExitUnknown
 	}
 	return ExitOK
 }
 
-func (d Deliveries) taken() int {
+func (d Deliveries) deliveredCount() int {
 	n := 0
 	for _, delivery := range d.All {
-		if delivery.Taken {
+		if delivery.Delivered {
 			n++
 		}
 	}
@@ -54,13 +54,13 @@ func (d Deliveries) Write(w io.Writer, f Format) error {
 
 	var text strings.Builder
 	if f == Nagios {
-		fmt.Fprintf(&text, "%s - %d of %d receivers accepted a test message\n", service(d.ExitCode()), d.taken(), len(d.All))
+		fmt.Fprintf(&text, "%s - %d of %d receivers accepted a test message\n", nagiosStatusPrefix(d.ExitCode()), d.deliveredCount(), len(d.All))
 	}
 
 	for _, delivery := range d.All {
 		result := "delivered"
-		if !delivery.Taken {
-			result = "not delivered: " + plain(delivery.Message)
+		if !delivery.Delivered {
+			result = "not delivered: " + printableLine(delivery.ErrorMessage)
 		}
 		line := fmt.Sprintf("%s (%s): %s", delivery.Receiver, delivery.Type, result)
 		if f == Nagios {

@@ -58,7 +58,7 @@ func TestStatusThatIsNoJSONObjectFails(t *testing.T) {
 func sampleSweep(t *testing.T) output.Sweep {
 	t.Helper()
 	return output.Sweep{
-		Estate: sampleEstate(t),
+		StatusAfter: sampleEstate(t),
 		Progresses: []estate.SweepProgress{
 			{Mount: "of", Due: 9, Checked: 4, Rotated: 1, Failed: 2, Skipped: 1, Remaining: 2, Results: []estate.SweepResult{
 				{Name: "ap", Action: "check", State: account.StateExpired, Reason: "past_age", DueSince: at(-2 * time.Hour)},
@@ -109,7 +109,7 @@ ar              skip    paused   paused     -`
 		t.Error(diff)
 	}
 
-	done.Estate = output.StatusView{Now: now()}
+	done.StatusAfter = output.StatusView{Now: now()}
 	if text := write(done); !strings.HasSuffix(text, "\nog: 0 due\n") {
 		t.Errorf("without an estate: %s", text)
 	}
@@ -124,7 +124,7 @@ ar              skip    paused   paused     -`
 func TestSweepAsJSON(t *testing.T) {
 	t.Parallel()
 	s := sampleSweep(t)
-	s.Estate.Faults = []output.Fault{{Mount: "oh", Message: "away"}}
+	s.StatusAfter.Faults = []output.Fault{{Mount: "oh", Message: "away"}}
 	s.Progresses[0].Results = s.Progresses[0].Results[1:3]
 	text := renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
 
@@ -142,7 +142,7 @@ func TestSweepAsJSON(t *testing.T) {
 		},
 	}
 
-	writeEstate := func(w io.Writer, f output.Format) error { return s.Estate.Write(w, f, output.Style{}) }
+	writeEstate := func(w io.Writer, f output.Format) error { return s.StatusAfter.Write(w, f, output.Style{}) }
 	want["integrations"] = decodeJSON(t, renderWith(t, writeEstate, output.JSON))["integrations"]
 	if diff := cmp.Diff(want, decodeJSON(t, text)); diff != "" {
 		t.Error(diff)
@@ -162,7 +162,7 @@ func TestSweepAsNagios(t *testing.T) {
 func TestSweepWithoutReadableMountIsUnknown(t *testing.T) {
 	t.Parallel()
 	s := sampleSweep(t)
-	s.Estate.Statuses, s.Estate.Faults = nil, []output.Fault{{Mount: "of", Message: "away"}}
+	s.StatusAfter.Statuses, s.StatusAfter.Faults = nil, []output.Fault{{Mount: "of", Message: "away"}}
 	text := renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
 	if got := decodeJSON(t, text)["severity"]; got != "unknown" {
 		t.Errorf("the severity is %v", got)
@@ -175,7 +175,7 @@ func TestPolicyMatchesShippedFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(string(shipped), output.Policy([]string{"oracle-financials"})); diff != "" {
+	if diff := cmp.Diff(string(shipped), output.AgentVaultPolicy([]string{"oracle-financials"})); diff != "" {
 		t.Errorf("copy deploy/policies/agent.hcl over agent/output/agent.hcl, or back:\n%s", diff)
 	}
 }
@@ -186,23 +186,23 @@ func TestProxyPolicyMatchesShippedFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(string(shipped), output.ProxyPolicy("oracle-financials", "gl-prod")); diff != "" {
+	if diff := cmp.Diff(string(shipped), output.ProxyVaultPolicy("oracle-financials", "gl-prod")); diff != "" {
 		t.Errorf("copy deploy/policies/proxy.hcl over agent/output/proxy.hcl, or back:\n%s", diff)
 	}
 
 	want := strings.NewReplacer("oracle-financials/", "team/of/", `/gl-prod"`, `/ap"`).Replace(string(shipped))
-	if diff := cmp.Diff(want, output.ProxyPolicy("team/of", "ap")); diff != "" {
+	if diff := cmp.Diff(want, output.ProxyVaultPolicy("team/of", "ap")); diff != "" {
 		t.Error(diff)
 	}
 }
 
 func TestPolicyOfSeveralMounts(t *testing.T) {
 	t.Parallel()
-	one := output.Policy([]string{"oracle-financials"})
+	one := output.AgentVaultPolicy([]string{"oracle-financials"})
 	heading, paths, _ := strings.Cut(one, "\n\n")
 	want := heading + "\n\n" + strings.ReplaceAll(paths, `"oracle-financials/`, `"team-a/of/`) +
 		"\n" + strings.ReplaceAll(paths, `"oracle-financials/`, `"a\"b\\/`)
-	if diff := cmp.Diff(want, output.Policy([]string{"team-a/of", `a"b\`})); diff != "" {
+	if diff := cmp.Diff(want, output.AgentVaultPolicy([]string{"team-a/of", `a"b\`})); diff != "" {
 		t.Error(diff)
 	}
 	if n := strings.Count(one, `path "`); n < 5 || n != strings.Count(one, `path "oracle-financials/`) {

@@ -31,8 +31,8 @@ type StatusView struct {
 
 	Causes estate.Causes // those of the whole mounts, if Statuses is a selection
 
-	Services            []estate.Service // the directories and signers in trouble
-	ServicesSetExitCode bool             // Services affect the exit code; otherwise they are only shown
+	TroubledServices    []estate.ServiceStatus // the directories and signers in trouble
+	ServicesSetExitCode bool                   // Services affect the exit code; otherwise they are only shown
 
 	Deadlines []estate.Deadline // those of the whole mounts; only the table names them, and they do not affect the exit code
 
@@ -49,16 +49,16 @@ type Style struct {
 func (e StatusView) Write(w io.Writer, f Format, style Style) error {
 	switch f {
 	case JSON:
-		return e.json(w)
+		return e.writeJSON(w)
 	case Nagios:
-		return e.nagios(w, nil)
+		return e.writeNagios(w, nil)
 	case Text:
 	}
-	return e.text(w, style)
+	return e.writeText(w, style)
 }
 
 // ExitCode returns the exit code for the worst severity.
-func (e StatusView) ExitCode() int { return codeOf(e.severity()) }
+func (e StatusView) ExitCode() int { return exitCodeOf(e.severity()) }
 
 // severity returns the worst severity. If a request failed, it returns "unknown" in place of "ok" or "warning", because the status
 // that could not be read may be critical.
@@ -69,7 +69,7 @@ func (e StatusView) severity() account.Severity {
 
 	worst := estate.Worst(e.Statuses)
 	if e.ServicesSetExitCode {
-		worst = estate.Worst(e.Statuses, e.Services...)
+		worst = estate.Worst(e.Statuses, e.TroubledServices...)
 	}
 
 	if len(e.Faults) > 0 && worst != account.SeverityCritical {
@@ -81,9 +81,9 @@ func (e StatusView) severity() account.Severity {
 // label returns an integration's name in the form that commands accept: NAME, or MOUNT/NAME if there are several mounts.
 func (e StatusView) label(mount, name string) string {
 	if e.severalMounts() && mount != "" {
-		return plain(mount + "/" + name)
+		return printableLine(mount + "/" + name)
 	}
-	return plain(name)
+	return printableLine(name)
 }
 
 func (e StatusView) severalMounts() bool {
@@ -97,13 +97,13 @@ func (e StatusView) severalMounts() bool {
 func (e StatusView) tally() map[account.Severity]int {
 	counts := map[account.Severity]int{}
 	for _, status := range e.Statuses {
-		counts[estate.KnownSeverity(status.Severity)]++
+		counts[estate.NormalizeSeverity(status.Severity)]++
 	}
 	return counts
 }
 
-// count formats n with the singular or plural of noun.
-func count(n int, noun string) string {
+// countText formats n with the singular or plural of noun.
+func countText(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}

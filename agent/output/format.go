@@ -47,9 +47,9 @@ const (
 )
 
 // ExitCode returns the exit code for the worst severity of the statuses.
-func ExitCode(statuses []estate.Status) int { return codeOf(estate.Worst(statuses)) }
+func ExitCode(statuses []estate.Status) int { return exitCodeOf(estate.Worst(statuses)) }
 
-func codeOf(severity account.Severity) int {
+func exitCodeOf(severity account.Severity) int {
 	switch severity {
 	case account.SeverityCritical:
 		return ExitCritical

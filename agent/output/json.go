@@ -18,12 +18,12 @@ const (
 )
 
 type statusDocument struct {
-	Schema       string                       `json:"schema"`
-	Generated    string                       `json:"generated_time"`
-	Integrations []map[string]json.RawMessage `json:"integrations"`
-	Faults       []Fault                      `json:"faults,omitempty"`
-	Problems     []problemDocument            `json:"shared_problems,omitempty"`  // problems of two or more integrations
-	Services     []estate.Service             `json:"service_problems,omitempty"` // directories and signers in trouble
+	Schema          string                       `json:"schema"`
+	Generated       string                       `json:"generated_time"`
+	Integrations    []map[string]json.RawMessage `json:"integrations"`
+	Faults          []Fault                      `json:"faults,omitempty"`
+	Problems        []problemDocument            `json:"shared_problems,omitempty"`  // problems of two or more integrations
+	ServiceProblems []estate.ServiceStatus       `json:"service_problems,omitempty"` // directories and signers in trouble
 }
 
 type problemDocument struct {
@@ -35,13 +35,13 @@ type problemDocument struct {
 	Names    []string         `json:"names"`
 }
 
-func (e StatusView) json(w io.Writer) error {
+func (e StatusView) writeJSON(w io.Writer) error {
 	document := statusDocument{
-		Schema:       StatusSchema,
-		Generated:    stamp(e.Now),
-		Integrations: []map[string]json.RawMessage{},
-		Faults:       e.Faults,
-		Services:     e.Services,
+		Schema:          StatusSchema,
+		Generated:       stamp(e.Now),
+		Integrations:    []map[string]json.RawMessage{},
+		Faults:          e.Faults,
+		ServiceProblems: e.TroubledServices,
 	}
 
 	for _, status := range e.Statuses {

@@ -29,17 +29,17 @@ const (
 	lineBytes     = 600  // for each line of the long text
 )
 
-// nagios writes the summary line, followed by the services and problems, the failed requests, the caller's extra lines, and the notes.
-func (e StatusView) nagios(w io.Writer, more []string) error {
+// writeNagios writes the summary line, followed by the services and problems, the failed requests, the caller's extra lines, and the notes.
+func (e StatusView) writeNagios(w io.Writer, more []string) error {
 	var details []string
-	for _, s := range e.Services {
+	for _, s := range e.TroubledServices {
 		details = append(details, fmt.Sprintf("%s is %s (%s): %s", e.label(s.Mount, s.Path()), s.State, s.Severity, s.Message))
 		if s.Action != "" {
 			details = append(details, nagiosLine(line{text: s.Action, command: true}, s.Mount))
 		}
 	}
 
-	for _, p := range estate.GroupCauses(e.Statuses) {
+	for _, p := range estate.GroupProblemsByCause(e.Statuses) {
 		verb := "is"
 		if len(p) > 1 {
 			verb = "are"
@@ -53,7 +53,7 @@ func (e StatusView) nagios(w io.Writer, more []string) error {
 	}
 
 	for _, fault := range e.Faults {
-		details = append(details, e.fault(fault))
+		details = append(details, e.faultText(fault))
 		if fault.Action != "" {
 			details = append(details, nagiosLine(line{text: fault.Action, command: true}, fault.Mount, fault.Name))
 		}
@@ -64,8 +64,8 @@ func (e StatusView) nagios(w io.Writer, more []string) error {
 		details = append(details, note.text)
 	}
 
-	first := fmt.Sprintf("%s - %s | %s\n", service(e.ExitCode()), clipBytes(nagiosText(e.headline()), headlineBytes), e.perfData())
-	_, err := io.WriteString(w, first+longText(details, outputBytes-len(first)))
+	first := fmt.Sprintf("%s - %s | %s\n", nagiosStatusPrefix(e.ExitCode()), clipBytes(nagiosText(e.headline()), headlineBytes), e.perfData())
+	_, err := io.WriteString(w, first+nagiosLongText(details, outputBytes-len(first)))
 	return err
 }
 
@@ -80,13 +80,13 @@ func nagiosLine(l line, mount string, name ...string) string {
 	}
 	const label = "What to do: "
 	if strings.ContainsAny(l.text, nagiosSpecial) || len(label+l.text) > lineBytes {
-		return label + estate.Command("status", mount, name...)
+		return label + estate.AgentCommandLine("status", mount, name...)
 	}
 	return label + l.text
 }
 
-// longText joins as many lines as fit into the given number of bytes. If some do not fit, the text ends with "and N more".
-func longText(lines []string, room int) string {
+// nagiosLongText joins as many lines as fit into the given number of bytes. If some do not fit, the text ends with "and N more".
+func nagiosLongText(lines []string, room int) string {
 	const rest = "and %d more: run oracle-financials-agent status to see all\n"
 	var text strings.Builder
 	for i, line := range lines {
@@ -117,13 +117,13 @@ func clipBytes(text string, most int) string {
 	return text[:at] + "…"
 }
 
-// NagiosFault writes an UNKNOWN line for a command that failed before it got any status.
-func NagiosFault(w io.Writer, sentence string) error {
-	_, err := fmt.Fprintf(w, "%s - %s\n", service(ExitUnknown), nagiosText(sentence))
+// WriteNagiosFault writes an UNKNOWN line for a command that failed before it got any status.
+func WriteNagiosFault(w io.Writer, sentence string) error {
+	_, err := fmt.Fprintf(w, "%s - %s\n", nagiosStatusPrefix(ExitUnknown), nagiosText(sentence))
 	return err
 }
 
-func service(code int) string {
+func nagiosStatusPrefix(code int) string {
 	words := map[int]string{ExitOK: "OK", ExitWarning: "WARNING", ExitCritical: "CRITICAL"}
 	word, known := words[code]
 	if !known {
@@ -133,7 +133,7 @@ func service(code int) string {
 }
 
 // nagiosText returns text as one printable line. It replaces "|", which Nagios reads as the start of the performance data.
-func nagiosText(text string) string { return strings.ReplaceAll(plain(text), "|", "/") }
+func nagiosText(text string) string { return strings.ReplaceAll(printableLine(text), "|", "/") }
 
 // headline returns the text of the summary line: urgent expiries, problems, failed requests and services in trouble.
 func (e StatusView) headline() string {
@@ -154,7 +154,7 @@ func (e StatusView) headline() string {
 		if e.Faults[0].NoResult {
 			what = "not verified: "
 		}
-		parts = append(parts, what+e.fault(e.Faults[0]))
+		parts = append(parts, what+e.faultText(e.Faults[0]))
 	}
 
 	switch {
@@ -166,8 +166,8 @@ func (e StatusView) headline() string {
 		parts = append(parts, fmt.Sprintf("%d of %d ok", len(e.Statuses), len(e.Statuses)))
 	}
 
-	if len(e.Services) > 0 {
-		parts = append(parts, "in trouble: "+e.serviceNames(maxHeadlineNames))
+	if len(e.TroubledServices) > 0 {
+		parts = append(parts, "in trouble: "+e.troubledServiceNames(maxHeadlineNames))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -181,11 +181,11 @@ func (e StatusView) urgentNames(n int) string {
 	return shortList(names, maxHeadlineNames)
 }
 
-func (e StatusView) fault(f Fault) string {
+func (e StatusView) faultText(f Fault) string {
 	if f.Name == "" {
-		return plain(f.Mount) + ": " + plain(f.Message)
+		return printableLine(f.Mount) + ": " + printableLine(f.Message)
 	}
-	return e.label(f.Mount, f.Name) + ": " + plain(f.Message)
+	return e.label(f.Mount, f.Name) + ": " + printableLine(f.Message)
 }
 
 // perfData returns the performance data: the count of each severity, and the days until each known password expiry.
@@ -204,11 +204,11 @@ func (e StatusView) perfData() string {
 	for _, s := range e.Statuses { // not sorted by urgency, because graphs need a stable order
 		// A negative number of days is critical, unless Oracle does not expire the password.
 		critical := "0:" // the Nagios threshold for under 0
-		if s.OutlivesMaxAge() {
+		if s.MaxAgeUnenforced() {
 			critical = ""
 		}
 		if s.ExpiryDays != nil {
-			data = append(data, fmt.Sprintf("%s=%d;%s;%s", perfLabel(e.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, warnFrom(s), critical))
+			data = append(data, fmt.Sprintf("%s=%d;%s;%s", perfLabel(e.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, nagiosExpiryThreshold(s), critical))
 		}
 	}
 
@@ -222,10 +222,10 @@ func perfLabel(label string) string {
 	return "'" + strings.NewReplacer("'", "''", "=", "_").Replace(nagiosText(label)) + "'"
 }
 
-// warnFrom returns the integration's expiry_warning as a Nagios threshold, such as "14:" for under 14 days, or "" if it is unknown.
-func warnFrom(s estate.Status) string {
-	if s.Rules.Warning == nil {
+// nagiosExpiryThreshold returns the integration's expiry_warning as a Nagios threshold, such as "14:" for under 14 days, or "" if it is unknown.
+func nagiosExpiryThreshold(s estate.Status) string {
+	if s.Rules.ExpiryWarningSeconds == nil {
 		return ""
 	}
-	return fmt.Sprintf("%d:", time.Duration(*s.Rules.Warning)*time.Second/account.Day)
+	return fmt.Sprintf("%d:", time.Duration(*s.Rules.ExpiryWarningSeconds)*time.Second/account.Day)
 }

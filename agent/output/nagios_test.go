@@ -186,7 +186,7 @@ func TestNagiosLongText(t *testing.T) {
 func TestNagiosFault(t *testing.T) {
 	t.Parallel()
 	var text strings.Builder
-	if err := output.NagiosFault(&text, "Vault | is\naway."); err != nil || text.String() != "ORACLE-FINANCIALS UNKNOWN - Vault / is away.\n" {
+	if err := output.WriteNagiosFault(&text, "Vault | is\naway."); err != nil || text.String() != "ORACLE-FINANCIALS UNKNOWN - Vault / is away.\n" {
 		t.Errorf("%q, %v", &text, err)
 	}
 }

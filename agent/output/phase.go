@@ -19,5 +19,5 @@ func DescribePhase(phase account.RotationPhase) string {
 		return "it is not known which password is current, and an operator must find out (unresolved)"
 	}
 
-	return plain(string(phase))
+	return printableLine(string(phase))
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// shippedMount is the mount path in the embedded Vault policies. Policy and ProxyPolicy replace it with the real path.
+// shippedMount is the mount path in the embedded Vault policies. Policy and ProxyVaultPolicy replace it with the real path.
 const shippedMount = "oracle-financials"
 
 // agentPolicy is a copy of deploy/policies/agent.hcl. A test compares the two.
@@ -18,13 +18,13 @@ var agentPolicy string
 //go:embed proxy.hcl
 var proxyPolicy string
 
-// ProxyPolicy returns the Vault policy for an integration's proxy.
-func ProxyPolicy(mount, name string) string {
+// ProxyVaultPolicy returns the Vault policy for an integration's proxy.
+func ProxyVaultPolicy(mount, name string) string {
 	return strings.NewReplacer(`"`+shippedMount+"/", `"`+escapeHCL(mount)+"/", `/gl-prod"`, "/"+escapeHCL(name)+`"`).Replace(proxyPolicy)
 }
 
-// Policy returns the Vault policy that the agent needs for the mounts.
-func Policy(mounts []string) string {
+// AgentVaultPolicy returns the Vault policy that the agent needs for the mounts.
+func AgentVaultPolicy(mounts []string) string {
 	heading, paths, _ := strings.Cut(agentPolicy, "\n\n")
 	text := heading + "\n"
 	for _, mount := range mounts {

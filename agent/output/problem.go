@@ -30,11 +30,11 @@ func (e StatusView) names(statuses []estate.Status) string {
 	return shortList(labels, maxListed)
 }
 
-// serviceNames joins the paths and states of the first limit directories and signers in trouble, and counts the rest.
-func (e StatusView) serviceNames(limit int) string {
+// troubledServiceNames joins the paths and states of the first limit directories and signers in trouble, and counts the rest.
+func (e StatusView) troubledServiceNames(limit int) string {
 	var names []string
-	for _, s := range e.Services {
-		names = append(names, e.label(s.Mount, s.Path())+" "+plain(s.State))
+	for _, s := range e.TroubledServices {
+		names = append(names, e.label(s.Mount, s.Path())+" "+printableLine(s.State))
 	}
 	return shortList(names, limit)
 }
@@ -88,7 +88,7 @@ func (e StatusView) explain(p estate.Problem) []line {
 func (e StatusView) notes() []line {
 	var noResult, rotationOff, rolesChanged []estate.Status
 	for _, s := range e.Statuses {
-		if s.Failures > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
+		if s.InconclusiveCheckCount > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
 			noResult = append(noResult, s)
 		}
 		if s.RotationOff() {
@@ -105,12 +105,12 @@ func (e StatusView) notes() []line {
 	}
 	if len(noResult) > 0 {
 		notes = append(notes, line{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",
-			count(len(noResult), "integration"), e.names(noResult))})
+			countText(len(noResult), "integration"), e.names(noResult))})
 	}
 
 	if len(rotationOff) > 0 {
 		notes = append(notes, line{text: fmt.Sprintf("Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
-			"from this engine:", count(len(rotationOff), "integration"), e.names(rotationOff))})
+			"from this engine:", countText(len(rotationOff), "integration"), e.names(rotationOff))})
 		turnOn := shell.Mount(rotationOff[0].Mount).Patch("integrations/"+rotationOff[0].Name, "auto_rotate=true")
 		notes = append(notes, line{text: turnOn, command: true})
 	}
@@ -122,7 +122,7 @@ func (e StatusView) notes() []line {
 
 	for _, s := range rolesChanged {
 		notes = append(notes, line{text: fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
-			e.label(s.Mount, s.Name), date(s.RolesChange.Time), s.RolesChange)})
+			e.label(s.Mount, s.Name), dateText(s.RolesChange.Time), s.RolesChange)})
 	}
 	return notes
 }
@@ -131,7 +131,7 @@ func (e StatusView) notes() []line {
 func (e StatusView) deadlineNotes() (notes []line) {
 	for _, d := range e.Deadlines {
 		if d.Urgent(e.Now) {
-			notes = append(notes, line{text: d.Sentence(e.Now) + " In all, applications may still need " + count(d.Needed, "password") +
+			notes = append(notes, line{text: d.CountdownText(e.Now) + " In all, applications may still need " + countText(d.NeedsPasswordCount, "password") +
 				". The guide is docs/move-off-passwords.md."})
 		}
 	}

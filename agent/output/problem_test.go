@@ -69,7 +69,7 @@ func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 	}
 
 	e.Detailed = true
-	narrow := output.Line(render(t, e, output.Text, output.Style{Width: 30}))
+	narrow := output.PrintableLine(render(t, e, output.Text, output.Style{Width: 30}))
 	for _, want := range []string{"auto_rotate=false", "Zoë", description, "added Auditor"} {
 		if strings.Count(narrow, want) != 1 {
 			t.Errorf("%q does not have %q once", narrow, want)
@@ -111,7 +111,7 @@ func TestOnlyTheTableNamesANearDeadline(t *testing.T) {
 		"past":                  {-3, 1, true},
 		"no password is needed": {2, 0, false},
 	} {
-		e.Deadlines = []estate.Deadline{{End: now().AddDate(0, 0, c.days), Needed: c.needed}}
+		e.Deadlines = []estate.Deadline{{End: now().AddDate(0, 0, c.days), NeedsPasswordCount: c.needed}}
 
 		if got := strings.Contains(render(t, e, output.Text, output.Style{}), sentence); got != c.want {
 			t.Errorf("%s: the table names the deadline = %t, want %t", name, got, c.want)

@@ -48,8 +48,8 @@ func (p *Progress) Set(done, total int, name string) {
 	p.draw(name)
 }
 
-// End erases the bar, so that later output starts on an empty line.
-func (p *Progress) End() {
+// Erase erases the bar, so that later output starts on an empty line.
+func (p *Progress) Erase() {
 	if p == nil {
 		return
 	}
@@ -59,7 +59,7 @@ func (p *Progress) End() {
 }
 
 func (p *Progress) draw(name string) {
-	fmt.Fprint(p.w, "\r\x1b[K"+clip(bar(p.done, p.total, plain(name)), max(1, p.width-1)))
+	fmt.Fprint(p.w, "\r\x1b[K"+clip(bar(p.done, p.total, printableLine(name)), max(1, p.width-1)))
 }
 
 // bar returns a line such as "[######..................] 3/12 gl-prod".

@@ -16,7 +16,7 @@ func TestProgress(t *testing.T) {
 	p.Add("a-name-that-is-longer")
 	p.Set(3, 6, "x\x1b[2Jy")
 	p.Set(0, 0, "")
-	p.End()
+	p.Erase()
 	want := []string{
 		"", "[........................] 0/4", "[######..................] 1/4 gl-prod", "[############............] 2/4 a-name-…",
 		"[############............] 3/6 x [2Jy", "[########################] 0/0", "",
@@ -38,7 +38,7 @@ func TestNilProgressDoesNothing(t *testing.T) {
 	var none *output.Progress
 	none.Add("x")
 	none.Set(1, 2, "x")
-	none.End()
+	none.Erase()
 }
 
 func TestDescribePhase(t *testing.T) {

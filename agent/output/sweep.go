@@ -13,34 +13,34 @@ import (
 
 // Sweep holds the results of a sweep or dry run, and the statuses after it.
 type Sweep struct {
-	Progresses []estate.SweepProgress // one for each mount that responded
-	DryRun     bool
-	Estate     StatusView
+	Progresses  []estate.SweepProgress // one for each mount that responded
+	DryRun      bool
+	StatusAfter StatusView
 }
 
 // Write writes the results in format f.
 func (s Sweep) Write(w io.Writer, f Format, style Style) error {
 	switch f {
 	case JSON:
-		return s.json(w)
+		return s.writeJSON(w)
 	case Nagios:
 		var lines []string
 		for _, progress := range s.Progresses {
-			lines = append(lines, s.sentence(progress))
+			lines = append(lines, s.summaryLine(progress))
 		}
-		return s.Estate.nagios(w, lines)
+		return s.StatusAfter.writeNagios(w, lines)
 	case Text:
 	}
 
-	return s.text(w, style)
+	return s.writeText(w, style)
 }
 
-func (s Sweep) text(w io.Writer, style Style) error {
+func (s Sweep) writeText(w io.Writer, style Style) error {
 	for i, progress := range s.Progresses {
 		if i > 0 {
 			fmt.Fprintln(w)
 		}
-		if _, err := fmt.Fprintln(w, s.sentence(progress)); err != nil {
+		if _, err := fmt.Fprintln(w, s.summaryLine(progress)); err != nil {
 			return err
 		}
 
@@ -52,18 +52,18 @@ func (s Sweep) text(w io.Writer, style Style) error {
 		}
 	}
 
-	if len(s.Estate.Statuses) == 0 {
-		_, err := io.WriteString(w, s.Estate.serviceParagraphs(style))
+	if len(s.StatusAfter.Statuses) == 0 {
+		_, err := io.WriteString(w, s.StatusAfter.serviceParagraphs(style))
 		return err
 	}
-	return s.Estate.writeProblems(w, style)
+	return s.StatusAfter.writeProblems(w, style)
 }
 
-func (s Sweep) sentence(p estate.SweepProgress) string {
+func (s Sweep) summaryLine(p estate.SweepProgress) string {
 	parts := []string{fmt.Sprintf("%d due", p.Due)}
 	if s.DryRun {
 		parts = append(parts, fmt.Sprintf("%d skipped", p.Skipped))
-		return plain(p.Mount) + ": " + strings.Join(parts, ", ") + "; nothing was changed"
+		return printableLine(p.Mount) + ": " + strings.Join(parts, ", ") + "; nothing was changed"
 	}
 
 	for _, done := range []struct {
@@ -81,7 +81,7 @@ func (s Sweep) sentence(p estate.SweepProgress) string {
 		}
 	}
 
-	return plain(p.Mount) + ": " + strings.Join(parts, ", ")
+	return printableLine(p.Mount) + ": " + strings.Join(parts, ", ")
 }
 
 // table lists the sweep's actions. Except in a dry run, it omits checks that found no problem.
@@ -100,7 +100,7 @@ func (s Sweep) table(p estate.SweepProgress) table {
 			continue
 		}
 		t.rows = append(t.rows, row{cells: []string{
-			plain(r.Name), plain(r.Action), plain(string(r.State)), plain(r.Reason), ago(r.DueSince, s.Estate.Now),
+			printableLine(r.Name), printableLine(r.Action), printableLine(string(r.State)), printableLine(r.Reason), timeAgoText(r.DueSince, s.StatusAfter.Now),
 		}})
 	}
 	return t
@@ -121,18 +121,18 @@ type sweepDocument struct {
 	Severity  account.Severity `json:"severity"` // the worst severity after the sweep
 	Mounts    []sweptMount     `json:"mounts"`
 	// Integrations holds the statuses after the sweep, which determine Severity and the exit code.
-	Integrations []map[string]json.RawMessage `json:"integrations"`
-	Faults       []Fault                      `json:"faults,omitempty"`
-	Services     []estate.Service             `json:"service_problems,omitempty"`
+	Integrations    []map[string]json.RawMessage `json:"integrations"`
+	Faults          []Fault                      `json:"faults,omitempty"`
+	ServiceProblems []estate.ServiceStatus       `json:"service_problems,omitempty"`
 }
 
 type sweptMount struct {
 	Mount string `json:"mount"`
 	estate.SweepProgress
-	Results []sweptName `json:"results"`
+	Results []sweptIntegration `json:"results"`
 }
 
-type sweptName struct {
+type sweptIntegration struct {
 	Name     string        `json:"name"`
 	Action   string        `json:"action"`
 	State    account.State `json:"state"`
@@ -140,19 +140,19 @@ type sweptName struct {
 	DueSince string        `json:"due_since,omitempty"`
 }
 
-func (s Sweep) json(w io.Writer) error {
+func (s Sweep) writeJSON(w io.Writer) error {
 	document := sweepDocument{
-		Schema:       SweepSchema,
-		Generated:    stamp(s.Estate.Now),
-		DryRun:       s.DryRun,
-		Mounts:       []sweptMount{},
-		Faults:       s.Estate.Faults,
-		Severity:     s.Estate.severity(),
-		Integrations: []map[string]json.RawMessage{},
-		Services:     s.Estate.Services,
+		Schema:          SweepSchema,
+		Generated:       stamp(s.StatusAfter.Now),
+		DryRun:          s.DryRun,
+		Mounts:          []sweptMount{},
+		Faults:          s.StatusAfter.Faults,
+		Severity:        s.StatusAfter.severity(),
+		Integrations:    []map[string]json.RawMessage{},
+		ServiceProblems: s.StatusAfter.TroubledServices,
 	}
 
-	for _, status := range s.Estate.Statuses {
+	for _, status := range s.StatusAfter.Statuses {
 		integration, err := jsonFields(status)
 		if err != nil {
 			return err
@@ -161,9 +161,9 @@ func (s Sweep) json(w io.Writer) error {
 	}
 
 	for _, progress := range s.Progresses {
-		mount := sweptMount{Mount: progress.Mount, SweepProgress: progress, Results: []sweptName{}}
+		mount := sweptMount{Mount: progress.Mount, SweepProgress: progress, Results: []sweptIntegration{}}
 		for _, r := range progress.Results {
-			swept := sweptName{Name: r.Name, Action: r.Action, State: r.State, Reason: r.Reason}
+			swept := sweptIntegration{Name: r.Name, Action: r.Action, State: r.State, Reason: r.Reason}
 			if r.DueSince != nil {
 				swept.DueSince = stamp(*r.DueSince)
 			}

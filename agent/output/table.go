@@ -37,20 +37,20 @@ func (t table) write(w io.Writer, style Style) error {
 	kept := t.visibleColumns(style.Width)
 	widths := t.widths()
 	var text strings.Builder
-	t.line(&text, row{cells: t.headings}, kept, widths)
+	t.writeRow(&text, row{cells: t.headings}, kept, widths)
 
 	for _, r := range t.rows {
 		if !style.Colour {
 			r.colour = ""
 		}
-		t.line(&text, r, kept, widths)
+		t.writeRow(&text, r, kept, widths)
 	}
 
 	_, err := io.WriteString(w, text.String())
 	return err
 }
 
-func (t table) line(text *strings.Builder, r row, kept, widths []int) {
+func (t table) writeRow(text *strings.Builder, r row, kept, widths []int) {
 	var cells []string
 	for _, column := range kept {
 		cells = append(cells, pad(r.cells[column], widths[column]))
@@ -65,9 +65,9 @@ func (t table) line(text *strings.Builder, r row, kept, widths []int) {
 func (t table) widths() []int {
 	widths := make([]int, len(t.headings))
 	for column, heading := range t.headings {
-		widths[column] = columns(heading)
+		widths[column] = displayWidth(heading)
 		for _, r := range t.rows {
-			widths[column] = max(widths[column], columns(r.cells[column]))
+			widths[column] = max(widths[column], displayWidth(r.cells[column]))
 		}
 	}
 	return widths
@@ -84,7 +84,7 @@ func (t table) visibleColumns(bound int) []int {
 		}
 	}
 
-	for i := len(kept) - 1; i > 0 && bound > 0 && total(kept, widths) > bound; i-- {
+	for i := len(kept) - 1; i > 0 && bound > 0 && tableWidth(kept, widths) > bound; i-- {
 		if t.isOptional(kept[i]) {
 			kept = append(kept[:i], kept[i+1:]...)
 		}
@@ -92,7 +92,7 @@ func (t table) visibleColumns(bound int) []int {
 	return kept
 }
 
-func total(kept, widths []int) int {
+func tableWidth(kept, widths []int) int {
 	sum := len(gap) * (len(kept) - 1)
 	for _, column := range kept {
 		sum += widths[column]

@@ -10,19 +10,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// Line returns text as a single line that is safe to print.
-func Line(text string) string { return plain(text) }
+// PrintableLine returns text as a single line that is safe to print.
+func PrintableLine(text string) string { return printableLine(text) }
 
-// Command returns a shell command as a single line that is safe to print. Unlike Line, it keeps the spaces within quotes.
-func Command(text string) string { return printable(text) }
+// PrintableCommand returns a shell command as a single line that is safe to print. Unlike PrintableLine, it keeps the spaces within quotes.
+func PrintableCommand(text string) string { return printable(text) }
 
-// Paragraph is like Line, but formats times for people, indents the text, and wraps it at width, unless that is 0.
+// Paragraph is like PrintableLine, but formats times for people, indents the text, and wraps it at width, unless that is 0.
 func Paragraph(text, indent string, width int) string {
-	return wrap(plain(clock.ReadableIn(text)), indent, width)
+	return wrap(printableLine(clock.ReadableIn(text)), indent, width)
 }
 
-// plain is like printable, but also collapses white space.
-func plain(text string) string { return strings.Join(strings.Fields(printable(text)), " ") }
+// printableLine is like printable, but also collapses white space.
+func printableLine(text string) string { return strings.Join(strings.Fields(printable(text)), " ") }
 
 // printable replaces line breaks and other control and format characters, including bidirectional marks, with spaces.
 func printable(text string) string {
@@ -34,16 +34,16 @@ func printable(text string) string {
 	}, strings.ToValidUTF8(text, "\uFFFD"))
 }
 
-// columns returns the width of text in terminal columns.
-func columns(text string) int {
+// displayWidth returns the width of text in terminal columns.
+func displayWidth(text string) int {
 	n := 0
 	for _, r := range text {
-		n += runeColumns(r)
+		n += runeWidth(r)
 	}
 	return n
 }
 
-func runeColumns(r rune) int {
+func runeWidth(r rune) int {
 	if unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf) {
 		return 0
 	}
@@ -56,18 +56,18 @@ func runeColumns(r rune) int {
 }
 
 func pad(text string, to int) string {
-	return text + strings.Repeat(" ", max(0, to-columns(text)))
+	return text + strings.Repeat(" ", max(0, to-displayWidth(text)))
 }
 
 // clip truncates text to the given width, and marks the cut with an ellipsis.
 func clip(text string, to int) string {
-	if columns(text) <= to {
+	if displayWidth(text) <= to {
 		return text
 	}
 
 	used := 1 // reserve one column for the ellipsis
 	for i, r := range text {
-		used += runeColumns(r)
+		used += runeWidth(r)
 		if used > to {
 			return text[:i] + "…"
 		}
@@ -90,7 +90,7 @@ func wrap(text, indent string, bound int) string {
 		switch {
 		case line == "":
 			line = indent + word
-		case columns(line)+1+columns(word) > bound:
+		case displayWidth(line)+1+displayWidth(word) > bound:
 			lines = append(lines, line)
 			line = indent + word
 		default:

@@ -11,9 +11,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func (e StatusView) text(w io.Writer, style Style) error {
+func (e StatusView) writeText(w io.Writer, style Style) error {
 	if len(e.Statuses) == 0 {
-		if err := e.empty(w); err != nil {
+		if err := e.writeEmptyMessage(w); err != nil {
 			return err
 		}
 		_, err := io.WriteString(w, e.serviceParagraphs(style))
@@ -21,7 +21,7 @@ func (e StatusView) text(w io.Writer, style Style) error {
 	}
 
 	if e.Detailed {
-		return e.writeViews(w, style)
+		return e.writeDetails(w, style)
 	}
 	if err := e.table().write(w, style); err != nil {
 		return err
@@ -29,8 +29,8 @@ func (e StatusView) text(w io.Writer, style Style) error {
 	return e.writeProblems(w, style)
 }
 
-// empty writes the message for a result without integrations.
-func (e StatusView) empty(w io.Writer) error {
+// writeEmptyMessage writes the message for a result without integrations.
+func (e StatusView) writeEmptyMessage(w io.Writer) error {
 	if len(e.Faults) > 0 {
 		return nil // the integrations may exist but could not be read
 	}
@@ -38,8 +38,8 @@ func (e StatusView) empty(w io.Writer) error {
 	where := ""
 	mount := "oracle-financials"
 	if len(e.Mounts) > 0 {
-		where = " in " + plain(strings.Join(e.Mounts, ", "))
-		mount = plain(e.Mounts[0])
+		where = " in " + printableLine(strings.Join(e.Mounts, ", "))
+		mount = printableLine(e.Mounts[0])
 	}
 
 	_, err := fmt.Fprintf(w, "There are no integrations%s yet. Add the first one:\n"+
@@ -55,9 +55,9 @@ func (e StatusView) table() table {
 	for _, s := range estate.ByUrgency(e.Statuses) {
 		t.rows = append(t.rows, row{
 			cells: []string{
-				e.label(s.Mount, s.Name), plain(string(s.State)), plain(string(s.Severity)),
-				expiry(s, e.Now), ago(s.LastSuccess, e.Now), ahead(s.NextCheck, e.Now),
-				plain(string(s.Access)), plain(s.Username), rotationCell(s, e.Now), textCell(s.Owner), textCell(s.Description),
+				e.label(s.Mount, s.Name), printableLine(string(s.State)), printableLine(string(s.Severity)),
+				expiryCell(s, e.Now), timeAgoText(s.LastSuccess, e.Now), timeUntilText(s.NextCheck, e.Now),
+				printableLine(string(s.Access)), printableLine(s.Username), rotationCell(s, e.Now), textCell(s.Owner), textCell(s.Description),
 			},
 			colour: colourOf(s.Severity),
 		})
@@ -71,11 +71,11 @@ func rotationCell(s estate.Status, now time.Time) string {
 	if s.RotationOff() {
 		return "off"
 	}
-	return ahead(s.NextRotation, now)
+	return timeUntilText(s.NextRotation, now)
 }
 
 // textCell shortens free text such as a description, so that one long value does not widen every row.
-func textCell(text string) string { return cmp.Or(clip(plain(text), 40), unknownCell) }
+func textCell(text string) string { return cmp.Or(clip(printableLine(text), 40), unknownCell) }
 
 func colourOf(severity account.Severity) colour {
 	switch severity {
@@ -94,8 +94,8 @@ func colourOf(severity account.Severity) colour {
 func (e StatusView) writeProblems(w io.Writer, style Style) error {
 	var text strings.Builder
 	text.WriteString(e.serviceParagraphs(style))
-	for _, p := range estate.GroupCauses(e.Statuses) {
-		fmt.Fprintf(&text, "\n%s\n", plain(e.subject(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
+	for _, p := range estate.GroupProblemsByCause(e.Statuses) {
+		fmt.Fprintf(&text, "\n%s\n", printableLine(e.subject(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
 		for _, line := range e.explain(p) {
 			fmt.Fprintln(&text, line.format("  ", style))
 		}
@@ -109,8 +109,8 @@ func (e StatusView) writeProblems(w io.Writer, style Style) error {
 	}
 
 	fmt.Fprintf(&text, "\n%s.\n", e.summary())
-	if len(e.Services) > 0 {
-		fmt.Fprintf(&text, "In trouble: %s.\n", e.serviceNames(maxListed))
+	if len(e.TroubledServices) > 0 {
+		fmt.Fprintf(&text, "In trouble: %s.\n", e.troubledServiceNames(maxListed))
 	}
 
 	_, err := io.WriteString(w, text.String())
@@ -120,8 +120,8 @@ func (e StatusView) writeProblems(w io.Writer, style Style) error {
 // serviceParagraphs returns a paragraph for each directory and signer in trouble.
 func (e StatusView) serviceParagraphs(style Style) string {
 	var text strings.Builder
-	for _, s := range e.Services {
-		fmt.Fprintf(&text, "\n%s: %s, %s\n", e.label(s.Mount, s.Path()), plain(s.State), s.Severity)
+	for _, s := range e.TroubledServices {
+		fmt.Fprintf(&text, "\n%s: %s, %s\n", e.label(s.Mount, s.Path()), printableLine(s.State), s.Severity)
 		fmt.Fprintln(&text, line{text: s.Message}.format("  ", style))
 		if s.Action != "" {
 			fmt.Fprintln(&text, line{text: s.Action, command: true}.format("  ", style))
@@ -139,5 +139,5 @@ func (e StatusView) summary() string {
 			parts = append(parts, fmt.Sprintf("%d %s", n, severity))
 		}
 	}
-	return count(len(e.Statuses), "integration") + ": " + strings.Join(parts, ", ")
+	return countText(len(e.Statuses), "integration") + ": " + strings.Join(parts, ", ")
 }

@@ -178,7 +178,7 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 	}
 
 	swept := output.Sweep{
-		Estate: e,
+		StatusAfter: e,
 		Progresses: []estate.SweepProgress{
 			{Mount: evil, Results: []estate.SweepResult{{Name: evil, Action: evil, State: evil, Reason: evil}}},
 		},
@@ -186,7 +186,7 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 
 	for _, format := range []output.Format{output.Text, output.Nagios} {
 		for _, text := range []string{
-			output.Line(evil),
+			output.PrintableLine(evil),
 			render(t, output.StatusView{Statuses: e.Statuses, Detailed: true}, format, output.Style{}),
 			render(t, e, format, output.Style{}),
 			renderWith(t, func(w io.Writer, f output.Format) error { return swept.Write(w, f, output.Style{}) }, format),

@@ -11,8 +11,8 @@ import (
 // unknownCell fills a cell that has no value.
 const unknownCell = "-"
 
-// span formats d in a single unit, rounded down.
-func span(d time.Duration) string {
+// durationText formats d in a single unit, rounded down.
+func durationText(d time.Duration) string {
 	switch {
 	case d < time.Minute:
 		return fmt.Sprintf("%ds", int(d/time.Second))
@@ -24,55 +24,55 @@ func span(d time.Duration) string {
 	return fmt.Sprintf("%dd", int(d/account.Day))
 }
 
-// ago formats a past time, such as "5m ago".
-func ago(at *time.Time, now time.Time) string {
+// timeAgoText formats a past time, such as "5m ago".
+func timeAgoText(at *time.Time, now time.Time) string {
 	if at == nil {
 		return unknownCell
 	}
-	return span(max(0, now.Sub(*at))) + " ago"
+	return durationText(max(0, now.Sub(*at))) + " ago"
 }
 
-// ahead formats a scheduled time, such as "in 5m", or returns "due" if it has passed.
-func ahead(at *time.Time, now time.Time) string {
+// timeUntilText formats a scheduled time, such as "in 5m", or returns "due" if it has passed.
+func timeUntilText(at *time.Time, now time.Time) string {
 	switch {
 	case at == nil:
 		return unknownCell
 	case !at.After(now):
 		return "due"
 	}
-	return "in " + span(at.Sub(now))
+	return "in " + durationText(at.Sub(now))
 }
 
-// scheduled formats the time of a check or rotation, such as "2026-11-23 12:05 UTC, in 5m".
-func scheduled(at, now time.Time) string {
+// scheduledTimeText formats the time of a check or rotation, such as "2026-11-23 12:05 UTC, in 5m".
+func scheduledTimeText(at, now time.Time) string {
 	if !at.After(now) {
 		return "due now"
 	}
-	return minute(at) + ", " + ahead(&at, now)
+	return dateTimeText(at) + ", " + timeUntilText(&at, now)
 }
 
-func minute(at time.Time) string { return at.UTC().Format("2006-01-02 15:04 MST") }
+func dateTimeText(at time.Time) string { return at.UTC().Format("2006-01-02 15:04 MST") }
 
-func date(at time.Time) string { return at.UTC().Format(time.DateOnly) }
+func dateText(at time.Time) string { return at.UTC().Format(time.DateOnly) }
 
 // dateAndDistance formats a time as a UTC date and a relative time, such as "2026-11-26, in 3d".
 func dateAndDistance(at, now time.Time) string {
 	if at.After(now) {
-		return date(at) + ", " + ahead(&at, now)
+		return dateText(at) + ", " + timeUntilText(&at, now)
 	}
-	return date(at) + ", " + ago(&at, now)
+	return dateText(at) + ", " + timeAgoText(&at, now)
 }
 
-// expiry returns the table's cell for the password's expiry.
-func expiry(s estate.Status, now time.Time) string {
+// expiryCell returns the table's cell for the password's expiry.
+func expiryCell(s estate.Status, now time.Time) string {
 	orEarlier := account.OrEarlier(s.ExpiryAssumed(now))
 	switch {
-	case s.Expiry == nil, s.ExpiryMisleads(now):
+	case s.Expiry == nil, s.UnusableBeforeExpiry(now):
 		return unknownCell
-	case s.PastMaxAge(now):
+	case s.PastUnenforcedExpiry(now):
 		return "past max age"
-	case s.OutlivesMaxAge():
-		return "never (max age " + ahead(s.Expiry, now) + orEarlier + ")"
+	case s.MaxAgeUnenforced():
+		return "never (max age " + timeUntilText(s.Expiry, now) + orEarlier + ")"
 	}
 	return dateAndDistance(*s.Expiry, now) + orEarlier
 }

@@ -22,12 +22,12 @@ type field struct {
 	command     bool // text is a shell command, which must stay on one line
 }
 
-// writeViews writes the view of each integration, and a summary if there are several.
-func (e StatusView) writeViews(w io.Writer, style Style) error {
+// writeDetails writes the view of each integration, and a summary if there are several.
+func (e StatusView) writeDetails(w io.Writer, style Style) error {
 	var views []string
 	for _, s := range estate.ByUrgency(e.Statuses) {
 		var view strings.Builder
-		for _, f := range e.fields(s) {
+		for _, f := range e.detailFields(s) {
 			view.WriteString(f.format(style))
 		}
 		views = append(views, view.String())
@@ -55,8 +55,8 @@ func (f field) format(style Style) string {
 	return pad(f.label, labelColumns) + text + "\n"
 }
 
-// fields returns the lines of the view of s.
-func (e StatusView) fields(s estate.Status) []field {
+// detailFields returns the lines of the view of s.
+func (e StatusView) detailFields(s estate.Status) []field {
 	fields := []field{
 		{label: "Name", text: e.label(s.Mount, s.Name)},
 		{label: "Namespace", text: e.Namespace},
@@ -79,7 +79,7 @@ func (e StatusView) fields(s estate.Status) []field {
 	}
 
 	if change := s.RolesChange; change != nil {
-		fields = append(fields, field{label: "Roles", text: fmt.Sprintf("changed in Oracle on %s: %s", date(change.Time), change)})
+		fields = append(fields, field{label: "Roles", text: fmt.Sprintf("changed in Oracle on %s: %s", dateText(change.Time), change)})
 	}
 	return fields
 }
@@ -97,8 +97,8 @@ func verdictText(state account.State, severity account.Severity, reason account.
 
 func stateText(s estate.Status, now time.Time) string {
 	text := verdictText(s.State, s.Severity, s.Reason)
-	if s.Since != nil && s.State != account.StateOK {
-		text += ", for " + span(max(0, now.Sub(*s.Since)))
+	if s.StateSince != nil && s.State != account.StateOK {
+		text += ", for " + durationText(max(0, now.Sub(*s.StateSince)))
 	}
 	return text
 }
@@ -113,21 +113,21 @@ func expiryText(s estate.Status, now time.Time) string {
 	case s.HasClientSecret():
 		return "none in Oracle; client_secret_max_age ends on " + dateAndDistance(*s.SecretExpiry, now)
 	case s.Token != nil && (s.Access == account.AccessToken || aboutCertificate):
-		return expires("the signer's certificate", s.Token.CertificateEnd, now)
-	case s.ExpiryMisleads(now):
+		return expirySentence("the signer's certificate", s.Token.CertificateExpiry, now)
+	case s.UnusableBeforeExpiry(now):
 		return ""
-	case s.Expiry != nil && s.OutlivesMaxAge():
+	case s.Expiry != nil && s.MaxAgeUnenforced():
 		return "none in Oracle; password_max_age ends on " + dateAndDistance(*s.Expiry, now) + account.OrEarlier(s.ExpiryAssumed(now))
 	case s.Reason == account.ReasonPastExpiry && s.Expiry != nil: // the password still works
 		return "the password was due to expire on " + dateAndDistance(*s.Expiry, now)
 	case s.ExpiryAssumed(now):
-		return expires("the password", s.Expiry, now) + ", or earlier if it was not new when it was stored"
+		return expirySentence("the password", s.Expiry, now) + ", or earlier if it was not new when it was stored"
 	}
 
-	return expires("the password", s.Expiry, now)
+	return expirySentence("the password", s.Expiry, now)
 }
 
-func expires(subject string, at *time.Time, now time.Time) string {
+func expirySentence(subject string, at *time.Time, now time.Time) string {
 	switch {
 	case at == nil:
 		return ""
@@ -145,8 +145,8 @@ func lastCheckText(s estate.Status, now time.Time) string {
 		return "none yet"
 	}
 
-	text := minute(*s.LastCheck) + ", " + ago(s.LastCheck, now)
-	if s.Failures > 0 {
+	text := dateTimeText(*s.LastCheck) + ", " + timeAgoText(s.LastCheck, now)
+	if s.InconclusiveCheckCount > 0 {
 		text += ", without a result"
 	}
 	return text
@@ -154,7 +154,7 @@ func lastCheckText(s estate.Status, now time.Time) string {
 
 func nextCheckText(s estate.Status, now time.Time) string {
 	switch {
-	case s.NextCheck == nil && s.RotationOpen():
+	case s.NextCheck == nil && s.RotationInProgress():
 		return "after the rotation"
 	case s.NextCheck == nil && s.OK():
 		return "none is scheduled"
@@ -162,7 +162,7 @@ func nextCheckText(s estate.Status, now time.Time) string {
 		return "none until a person acts"
 	}
 
-	text := scheduled(*s.NextCheck, now)
+	text := scheduledTimeText(*s.NextCheck, now)
 	if s.HeldAt(now) && s.HeldAt(*s.NextCheck) {
 		text += "; the lockout guard holds logins with this password"
 	}
@@ -174,8 +174,8 @@ func rotationText(s estate.Status, now time.Time) string {
 	_, failure := estate.ParseRotationError(s.RotationError)
 	onSchedule := !s.HeldAt(now) && !s.Critical() && (s.OK() || s.State == account.StateExpiring)
 	switch {
-	case DescribePhase(s.Phase) != "":
-		return DescribePhase(s.Phase)
+	case DescribePhase(s.RotationPhase) != "":
+		return DescribePhase(s.RotationPhase)
 	case s.Access == account.AccessToken:
 		return ""
 	case failure != "" && !strings.Contains(s.Message, failure):
@@ -183,7 +183,7 @@ func rotationText(s estate.Status, now time.Time) string {
 	case s.RotationOff():
 		return "off (auto_rotate=false)"
 	case s.NextRotation != nil && onSchedule:
-		return scheduled(*s.NextRotation, now)
+		return scheduledTimeText(*s.NextRotation, now)
 	}
 
 	return ""
@@ -213,7 +213,7 @@ func tokenFields(s estate.Status) []field {
 	text := "from the signer " + token.Signer
 	switch {
 	case s.HasClientSecret() && s.SecretSet != nil:
-		return []field{{label: "Tokens", text: "from a client secret of " + date(*s.SecretSet)}}
+		return []field{{label: "Tokens", text: "from a client secret of " + dateText(*s.SecretSet)}}
 	case s.Access == account.AccessToken:
 		return []field{{label: "Tokens", text: text + "; no password is stored"}}
 	case s.State == account.StateLocked, s.State == account.StateDisabled:

@@ -109,7 +109,7 @@ func TestTableQualifiesAssumedExpiry(t *testing.T) {
 	t.Parallel()
 	for source, want := range map[string]bool{account.DateAssumed: true, account.DateFromDirectory: false} {
 		s := status(t, "m", "gl", account.SeverityOK, account.StateOK, `"password_expiry_time":"2027-02-08T12:00:00Z"`)
-		s.SetSource = source
+		s.PasswordSetSource = source
 		got := render(t, output.StatusView{Statuses: []estate.Status{s}}, output.Text, output.Style{})
 		if strings.Contains(got, "in 77d or earlier") != want {
 			t.Errorf("with a date from %s:\n%s", source, got)

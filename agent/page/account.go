@@ -12,23 +12,23 @@ import (
 // accountCard is the template data for an integration's current or standby account.
 type accountCard struct {
 	diagnosis
-	Mark       mark
-	Username   string
-	Host       string
-	Verdict    string
-	Reason     string
-	Confidence string
-	Since      moment
-	Checklist  []checkItem
-	Modules    []moduleLine
-	Excess     []string
-	ExcessRead bool // Excess, the unneeded modules that the user can access, has been determined by a check
-	View       []fact
-	Facts      []fact // set only for a standby account
+	Badge                badge
+	Username             string
+	Host                 string
+	Verdict              string
+	Reason               string
+	Confidence           string
+	BadgeSince           moment
+	Checklist            []checkItem
+	Modules              []moduleLine
+	ExcessModules        []string
+	ExcessModulesChecked bool // Excess, the unneeded modules that the user can access, has been determined by a check
+	DirectoryFacts       []fact
+	StandbyFacts         []fact // set only for a standby account
 }
 
 type checkItem struct {
-	Word   string
+	Label  string
 	Result string
 	Tone   tone
 }
@@ -41,33 +41,33 @@ type moduleLine struct {
 	Probe       string
 }
 
-func accountOf(r row, s details, now time.Time) accountCard {
+func accountOf(r statusRow, s statusDetails, now time.Time) accountCard {
 	a := accountCard{
-		diagnosis:  diagnosisOf(r.Message, r.Action, r.Warnings),
-		Mark:       badgeOf(r),
-		Username:   r.Username,
-		Host:       oracle.Host(r.ServerURL),
-		Verdict:    verdictWords(r),
-		Reason:     string(r.Reason),
-		Confidence: confidenceWords(r.Confidence),
-		Since:      momentOf(badgeSince(r), now),
-		Checklist:  s.items(loginWorks(r)),
-		Modules:    moduleLines(r),
-		View:       s.observations(now),
+		diagnosis:      diagnosisOf(r.Message, r.Action, r.Warnings),
+		Badge:          badgeOf(r),
+		Username:       r.Username,
+		Host:           oracle.Host(r.ServerURL),
+		Verdict:        verdictText(r),
+		Reason:         string(r.Reason),
+		Confidence:     confidenceText(r.Confidence),
+		BadgeSince:     momentOf(badgeSince(r), now),
+		Checklist:      s.checklistItems(loginWorks(r)),
+		Modules:        moduleLines(r),
+		DirectoryFacts: s.observations(now),
 	}
-	if viewOutdated(r, s) {
-		outdate(a.View)
+	if directoryViewOutdated(r, s) {
+		markProblemsAsPast(a.DirectoryFacts)
 	}
-	if s.Excess != nil {
-		a.Excess = *s.Excess
-		a.ExcessRead = true
+	if s.ExcessModules != nil {
+		a.ExcessModules = *s.ExcessModules
+		a.ExcessModulesChecked = true
 	}
 
 	return a
 }
 
-// outdate marks the problems among the directory's facts as past.
-func outdate(facts []fact) {
+// markProblemsAsPast marks the problems among the directory's facts as past.
+func markProblemsAsPast(facts []fact) {
 	for i := range facts {
 		if facts[i].Tone == toneCritical {
 			facts[i].Tone = toneQuiet
@@ -76,9 +76,9 @@ func outdate(facts []fact) {
 	}
 }
 
-// items returns the account's setup checklist in a fixed order, followed by any items added by a newer engine. Unless the login works,
+// checklistItems returns the account's setup checklist in a fixed order, followed by any items added by a newer engine. Unless the login works,
 // an item that only a login can pass is shown as a past result.
-func (s details) items(loginWorks bool) []checkItem {
+func (s statusDetails) checklistItems(loginWorks bool) []checkItem {
 	words := map[string]string{
 		"account_active":     "The account is usable",
 		"role_assigned":      "A role is assigned",
@@ -103,7 +103,7 @@ func (s details) items(loginWorks bool) []checkItem {
 			continue
 		}
 
-		item := checkItem{Word: words[name], Result: result, Tone: toneUnknown}
+		item := checkItem{Label: words[name], Result: result, Tone: toneUnknown}
 		needsLogin := name == "rest_privilege" || name == "api_tested" || name == "modules_accessible"
 		switch {
 		case result == "pass" && needsLogin && !loginWorks:
@@ -122,8 +122,8 @@ func (s details) items(loginWorks bool) []checkItem {
 }
 
 // moduleLines returns the selected modules, followed by any other modules that have a result.
-func moduleLines(r row) []moduleLine {
-	codes := slices.Clone(r.Selected)
+func moduleLines(r statusRow) []moduleLine {
+	codes := slices.Clone(r.SelectedModules)
 	for _, code := range slices.Sorted(maps.Keys(r.Modules)) {
 		if !slices.Contains(codes, code) {
 			codes = append(codes, code)
@@ -134,7 +134,7 @@ func moduleLines(r row) []moduleLine {
 	for _, code := range codes {
 		l := moduleLine{Code: code, Title: oracle.Module(code).Title(), Result: "not known", Tone: toneUnknown}
 		if m, probed := r.Modules[code]; probed {
-			l.Result = resultWords(m.Result)
+			l.Result = moduleResultText(m.Result)
 			l.HTTP = m.HTTPStatus
 			l.Probe = m.Probe
 			switch {
@@ -155,7 +155,7 @@ func moduleLines(r row) []moduleLine {
 	return lines
 }
 
-func resultWords(result string) string {
+func moduleResultText(result string) string {
 	switch result {
 	case "accessible":
 		return "available"

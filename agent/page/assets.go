@@ -17,13 +17,13 @@ var files embed.FS
 // assets holds the style sheet and the icon. Their names contain a hash of their content, so browsers can cache them forever and
 // still load new ones after an upgrade.
 type assets struct {
-	style, icon string
-	byName      map[string]asset
+	styleFileName, iconFileName string
+	byName                      map[string]asset
 }
 
 type asset struct {
-	kind    string
-	content []byte
+	contentType string
+	content     []byte
 }
 
 // styles lists the files that are concatenated into the style sheet.
@@ -36,10 +36,10 @@ func loadAssets() assets {
 	}
 
 	icon := mustRead("assets/icon.svg")
-	loaded := assets{style: "page." + digest(style) + ".css", icon: "icon." + digest(icon) + ".svg"}
+	loaded := assets{styleFileName: "page." + digest(style) + ".css", iconFileName: "icon." + digest(icon) + ".svg"}
 	loaded.byName = map[string]asset{
-		loaded.style: {kind: "text/css; charset=utf-8", content: style},
-		loaded.icon:  {kind: "image/svg+xml", content: icon},
+		loaded.styleFileName: {contentType: "text/css; charset=utf-8", content: style},
+		loaded.iconFileName:  {contentType: "image/svg+xml", content: icon},
 	}
 	return loaded
 }
@@ -59,7 +59,7 @@ func (p *pages) asset(w http.ResponseWriter, r *http.Request) {
 		p.notFound(w, r)
 		return
 	}
-	w.Header().Set("Content-Type", found.kind)
+	w.Header().Set("Content-Type", found.contentType)
 	w.Header().Set("Cache-Control", "public, max-age=31536000, immutable")
 	p.write(w, r, http.StatusOK, found.content)
 }

@@ -35,7 +35,7 @@ func (a axis) at(t time.Time) float64 {
 // pin is a numbered marker on the axis, explained in the legend.
 type pin struct {
 	Number int
-	Word   string
+	Label  string
 	At     moment
 	Tone   tone
 	X      float64
@@ -79,7 +79,7 @@ func pinAt(word string, at *time.Time, now time.Time, t tone) pin {
 	if at == nil || at.IsZero() {
 		return pin{}
 	}
-	return pin{Word: word, At: momentOf(at, now), Tone: t, time: *at}
+	return pin{Label: word, At: momentOf(at, now), Tone: t, time: *at}
 }
 
 // tick is a date or hour under the axis.
@@ -180,7 +180,7 @@ func (a axis) states(events []estate.Event, now time.Time) []segment {
 			continue
 		}
 		part := a.segment(e.Time, until, stateTone(e.ToState))
-		part.Title = stateWord(e.ToState) + " from " + e.Time.UTC().Format("2 Jan 2006, 15:04")
+		part.Title = stateLabel(e.ToState) + " from " + e.Time.UTC().Format("2 Jan 2006, 15:04")
 		parts = append(parts, part)
 	}
 

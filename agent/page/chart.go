@@ -10,17 +10,17 @@ import (
 
 // chart is a timeline with numbered markers (pins), and a legend that explains each marker.
 type chart struct {
-	ID      string // the HTML id of the legend
-	Summary string // a description for screen readers
-	Caption string
-	Pins    []pin
-	Ticks   []tick
-	Now     float64
-	Bars    []segment // the password's lifetime; optional
-	States  []segment // the state over time; optional
+	LegendID     string // the HTML id of the legend
+	AltText      string // a description for screen readers
+	Caption      string
+	Pins         []pin
+	Ticks        []tick
+	NowX         float64
+	LifetimeBars []segment // the password's lifetime; optional
+	States       []segment // the state over time; optional
 	// Vertical positions, in pixels from the top.
-	PinY                             []int
-	BarTop, StatesFoot, AxisY, Total int
+	PinY                              []int
+	BarTop, StatesFoot, AxisY, Height int
 }
 
 // The heights of a chart's parts, in pixels.
@@ -44,7 +44,7 @@ func (c chart) layout() *chart {
 	}
 
 	y := lanes*laneHeight + 10
-	if len(c.Bars) > 0 {
+	if len(c.LifetimeBars) > 0 {
 		c.BarTop = y
 		y += barHeight + 6
 	}
@@ -56,7 +56,7 @@ func (c chart) layout() *chart {
 	}
 
 	c.AxisY = y + 2
-	c.Total = c.AxisY + axisHeight
+	c.Height = c.AxisY + axisHeight
 	return &c
 }
 
@@ -69,26 +69,26 @@ func (c *chart) StateTop(s segment) int { return c.StatesFoot - s.Height }
 // DateY returns the baseline of the tick labels.
 func (c *chart) DateY() int { return c.AxisY + 17 }
 
-// lifeOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
-func lifeOf(r row, events []estate.Event, now time.Time) *chart {
-	expiryApplies := r.PasswordFault(now) == estate.NoPasswordFault
+// lifetimeChartOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
+func lifetimeChartOf(r statusRow, events []estate.Event, now time.Time) *chart {
+	expiryApplies := r.FaultBeforeExpiry(now) == estate.NoPasswordFault
 	var expires *time.Time
 	if expiryApplies {
 		expires = r.Expiry
 	}
 
 	assumed := ""
-	if r.SetSource == account.DateAssumed {
+	if r.PasswordSetSource == account.DateAssumed {
 		assumed = " (assumed)"
 	}
 
 	endPin := pinAt("Expiry date"+assumed, expires, now, toneCritical)
-	if r.OutlivesMaxAge() {
+	if r.MaxAgeUnenforced() {
 		endPin = pinAt("Maximum age"+assumed, expires, now, toneWarning)
 	}
 	pins := []pin{
 		pinAt("Password set"+assumed, r.PasswordSet, now, toneQuiet),
-		pinAt("Last rotation", distinct(r.LastRotation, r.PasswordSet, time.Hour), now, toneOK),
+		pinAt("Last rotation", timeUnlessNear(r.LastRotation, r.PasswordSet, time.Hour), now, toneOK),
 		pinAt("Next rotation", r.NextRotation, now, toneOK),
 		pinAt("Warning begins", warnFrom(r, expires), now, toneWarning),
 		endPin,
@@ -100,37 +100,37 @@ func lifeOf(r row, events []estate.Event, now time.Time) *chart {
 	}
 
 	c := chart{
-		ID:      "life-points",
-		Pins:    a.placePins(pins),
-		Ticks:   a.ticks(),
-		Now:     a.at(now),
-		States:  a.states(events, now),
-		Summary: fmt.Sprintf("Time axis of the password from %s to %s", day(a.from), day(a.to)),
-		Caption: lifeWords(r, now),
+		LegendID: "life-points",
+		Pins:     a.placePins(pins),
+		Ticks:    a.ticks(),
+		NowX:     a.at(now),
+		States:   a.states(events, now),
+		AltText:  fmt.Sprintf("Time axis of the password from %s to %s", formatDate(a.from), formatDate(a.to)),
+		Caption:  lifetimeCaption(r, now),
 	}
 	if r.PasswordSet != nil && expiryApplies {
-		c.addLifeBars(a, r, now)
+		c.addLifetimeBars(a, r, now)
 	}
 	return c.layout()
 }
 
-// addLifeBars adds three bars, each drawn over the one before: the password's whole life, the time of the warning, and the time so far.
-func (c *chart) addLifeBars(a axis, r row, now time.Time) {
+// addLifetimeBars adds three bars, each drawn over the one before: the password's whole life, the time of the warning, and the time so far.
+func (c *chart) addLifetimeBars(a axis, r statusRow, now time.Time) {
 	end := a.to
 	if r.Expiry != nil {
 		end = *r.Expiry
 	}
-	c.Bars = append(c.Bars, a.segment(*r.PasswordSet, end, toneQuiet))
+	c.LifetimeBars = append(c.LifetimeBars, a.segment(*r.PasswordSet, end, toneQuiet))
 
 	if warn := warnFrom(r, r.Expiry); warn != nil && warn.Before(end) {
-		c.Bars = append(c.Bars, a.segment(*warn, end, toneWarning))
+		c.LifetimeBars = append(c.LifetimeBars, a.segment(*warn, end, toneWarning))
 	}
 
 	spent := end
 	if now.Before(end) {
 		spent = now
 	}
-	c.Bars = append(c.Bars, a.segment(*r.PasswordSet, spent, toneOK))
+	c.LifetimeBars = append(c.LifetimeBars, a.segment(*r.PasswordSet, spent, toneOK))
 }
 
 // axisFor returns an axis that spans now and the pins, and reports whether any pin has a time.
@@ -148,17 +148,17 @@ func axisFor(pins []pin, now time.Time) (axis, bool) {
 	return newAxis(times...), true
 }
 
-// distinct returns its first argument, or nil if the two times are less than gap apart, so that a chart marks one event only once.
-func distinct(at, other *time.Time, gap time.Duration) *time.Time {
+// timeUnlessNear returns its first argument, or nil if the two times are less than gap apart, so that a chart marks one event only once.
+func timeUnlessNear(at, other *time.Time, gap time.Duration) *time.Time {
 	if at == nil || other == nil || at.Sub(*other).Abs() >= gap {
 		return at
 	}
 	return nil
 }
 
-// lifeWords returns the caption of the chart of a password's life.
-func lifeWords(r row, now time.Time) string {
-	switch r.PasswordFault(now) {
+// lifetimeCaption returns the caption of the chart of a password's life.
+func lifetimeCaption(r statusRow, now time.Time) string {
+	switch r.FaultBeforeExpiry(now) {
 	case estate.PasswordExpired:
 		return "The password has expired, whatever its age."
 	case estate.PasswordMustChange:
@@ -175,19 +175,19 @@ func lifeWords(r row, now time.Time) string {
 		return "The integration has no password."
 	case r.Expiry == nil:
 		return "The expiry date of this password is unknown."
-	case r.PastMaxAge(now):
+	case r.PastUnenforcedExpiry(now):
 		return "The password reached its maximum age " + relative(*r.Expiry, now) + "."
-	case r.OutlivesMaxAge():
+	case r.MaxAgeUnenforced():
 		when := relative(*r.Expiry, now) + account.OrEarlier(r.ExpiryAssumed(now))
 		return "The password reaches its maximum age " + when + ", but Oracle does not expire it."
 	case r.PastExpiry(now) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
 		return "The password passed its expiry date " + relative(*r.Expiry, now) + "."
 	case r.PastExpiry(now):
-		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlier(r.SetSource == account.DateAssumed) + "."
+		return "The password expired " + relative(*r.Expiry, now) + account.OrEarlier(r.PasswordSetSource == account.DateAssumed) + "."
 	case r.ExpiryAssumed(now):
-		return "The password expires " + expiryOf(r, now).Word + ", because it was stored without its date and may be older."
+		return "The password expires " + expiryOf(r, now).Label + ", because it was stored without its date and may be older."
 	case r.PasswordSet == nil || !r.PasswordSet.Before(*r.Expiry):
-		return "The password expires " + expiryOf(r, now).Word + "."
+		return "The password expires " + expiryOf(r, now).Label + "."
 	}
 
 	whole := int(r.Expiry.Sub(*r.PasswordSet) / account.Day)
@@ -196,13 +196,13 @@ func lifeWords(r row, now time.Time) string {
 }
 
 // checksOf returns a chart of the last and next checks, or nil if no time is known.
-func checksOf(r row, now time.Time) *chart {
+func checksOf(r statusRow, now time.Time) *chart {
 	pins := []pin{
-		pinAt("Last accepted login", distinct(r.LastSuccess, r.LastCheck, time.Minute), now, toneOK),
+		pinAt("Last accepted login", timeUnlessNear(r.LastSuccess, r.LastCheck, time.Minute), now, toneOK),
 		pinAt("Last check", r.LastCheck, now, toneQuiet),
 		pinAt("Next check", r.NextCheck, now, toneOK),
 	}
-	if guardRank(r, now) == guardHolds {
+	if guardRank(r, now) == guardHeldUntilTime {
 		pins = append(pins, pinAt("Logins resume", r.HeldUntil, now, toneWarning))
 	}
 
@@ -212,17 +212,17 @@ func checksOf(r row, now time.Time) *chart {
 	}
 
 	c := chart{
-		ID:      "check-points",
-		Pins:    a.placePins(pins),
-		Ticks:   a.ticks(),
-		Now:     a.at(now),
-		Summary: fmt.Sprintf("Time axis of the checks from %s to %s", hour(a.from), hour(a.to)),
-		Caption: checkWords(r, now),
+		LegendID: "check-points",
+		Pins:     a.placePins(pins),
+		Ticks:    a.ticks(),
+		NowX:     a.at(now),
+		AltText:  fmt.Sprintf("Time axis of the checks from %s to %s", formatDateTime(a.from), formatDateTime(a.to)),
+		Caption:  nextCheckCaption(r, now),
 	}
 	return c.layout()
 }
 
-func checkWords(r row, now time.Time) string {
+func nextCheckCaption(r statusRow, now time.Time) string {
 	switch {
 	case r.NextCheck == nil:
 		return "No check is scheduled."
@@ -232,5 +232,5 @@ func checkWords(r row, now time.Time) string {
 	return "The next check is " + relative(*r.NextCheck, now) + "."
 }
 
-func day(t time.Time) string  { return t.UTC().Format("2 Jan 2006") }
-func hour(t time.Time) string { return t.UTC().Format("2 Jan 2006, 15:04") }
+func formatDate(t time.Time) string     { return t.UTC().Format("2 Jan 2006") }
+func formatDateTime(t time.Time) string { return t.UTC().Format("2 Jan 2006, 15:04") }

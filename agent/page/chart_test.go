@@ -25,13 +25,13 @@ func drawTime(t *rapid.T, label string) *time.Time {
 // For any times in the status, the parts of a chart stay inside it, are in chronological order, and do not overlap.
 func TestChartIsValidForAnyTimes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		r := row{mount: &estate.Mount{}, Status: &estate.Status{
+		r := statusRow{mount: &estate.Mount{}, Status: &estate.Status{
 			Expiry: drawTime(t, "expiry"), LastRotation: drawTime(t, "last rotation"), NextRotation: drawTime(t, "next rotation"),
 			LastCheck: drawTime(t, "last check"), LastSuccess: drawTime(t, "last success"), NextCheck: drawTime(t, "next check"),
 			Held: true, HeldUntil: drawTime(t, "held until"),
 		}}
 
-		r.PasswordSet, r.Rules.Warning = drawTime(t, "set"), new(rapid.Int64Range(0, 400*86400).Draw(t, "warning"))
+		r.PasswordSet, r.Rules.ExpiryWarningSeconds = drawTime(t, "set"), new(rapid.Int64Range(0, 400*86400).Draw(t, "warning"))
 		var events []estate.Event
 		for i := range rapid.IntRange(0, 6).Draw(t, "events") {
 			at := drawTime(t, "event")
@@ -41,7 +41,7 @@ func TestChartIsValidForAnyTimes(t *testing.T) {
 			events = append(events, estate.Event{Seq: int64(i), Time: *at, ToState: rapid.SampledFrom(account.States()).Draw(t, "state")})
 		}
 
-		for _, c := range []*chart{lifeOf(r, events, now), checksOf(r, now)} {
+		for _, c := range []*chart{lifetimeChartOf(r, events, now), checksOf(r, now)} {
 			if c != nil {
 				checkChart(t, c)
 			}
@@ -56,18 +56,18 @@ func checkChart(t *rapid.T, c *chart) {
 		}
 	}
 
-	inside("now", c.Now)
+	inside("now", c.NowX)
 	for i, p := range c.Pins {
-		inside(p.Word, p.X)
+		inside(p.Label, p.X)
 		if p.Number != i+1 || i > 0 && p.time.Before(c.Pins[i-1].time) {
-			t.Fatalf("%s has the number %d", p.Word, p.Number)
+			t.Fatalf("%s has the number %d", p.Label, p.Number)
 		}
 		if y := c.Y(p); y < laneHeight/2 || y >= c.AxisY {
-			t.Fatalf("%s stands at %d of %d", p.Word, y, c.AxisY)
+			t.Fatalf("%s stands at %d of %d", p.Label, y, c.AxisY)
 		}
 		for _, other := range c.Pins[:i] {
 			if len(c.Pins) <= lanes && other.Lane == p.Lane && p.X-other.X < pinGap {
-				t.Fatalf("%s hides %s", p.Word, other.Word)
+				t.Fatalf("%s hides %s", p.Label, other.Label)
 			}
 		}
 	}
@@ -83,7 +83,7 @@ func checkChart(t *rapid.T, c *chart) {
 		}
 	}
 
-	for _, part := range append(c.Bars, c.States...) {
+	for _, part := range append(c.LifetimeBars, c.States...) {
 		inside(part.Title, part.X)
 		inside(part.Title, part.X+part.Width)
 		if part.Width < 0 {
@@ -100,11 +100,11 @@ func checkChart(t *rapid.T, c *chart) {
 
 func TestPasswordLifeChart(t *testing.T) {
 	m := pagetest.Mount(t, "m", nil, pagetest.OK("gl"))
-	r := row{Status: &m.Statuses[0], mount: &m}
-	c := lifeOf(r, shortHistory(), now)
+	r := statusRow{Status: &m.Statuses[0], mount: &m}
+	c := lifetimeChartOf(r, shortHistory(), now)
 	var words []string
 	for _, p := range c.Pins {
-		words = append(words, p.Word)
+		words = append(words, p.Label)
 	}
 	if got, want := strings.Join(words, ", "), "Password set, Next rotation, Warning begins, Expiry date"; got != want {
 		t.Errorf("got %s", got)
@@ -113,11 +113,11 @@ func TestPasswordLifeChart(t *testing.T) {
 		t.Errorf("got %q", c.Caption)
 	}
 
-	set, expires, spent := c.Pins[0].X, c.Pins[3].X, c.Bars[2]
-	if math.Abs(c.Bars[0].X-set) > 0.01 || math.Abs(c.Bars[0].X+c.Bars[0].Width-expires) > 0.01 || math.Abs(spent.X+spent.Width-c.Now) > 0.01 {
-		t.Errorf("the life is drawn from %v, over %v", c.Bars[0], spent)
+	set, expires, spent := c.Pins[0].X, c.Pins[3].X, c.LifetimeBars[2]
+	if math.Abs(c.LifetimeBars[0].X-set) > 0.01 || math.Abs(c.LifetimeBars[0].X+c.LifetimeBars[0].Width-expires) > 0.01 || math.Abs(spent.X+spent.Width-c.NowX) > 0.01 {
+		t.Errorf("the life is drawn from %v, over %v", c.LifetimeBars[0], spent)
 	}
-	if last := c.States[len(c.States)-1]; last.Tone != toneCritical || math.Abs(last.X+last.Width-c.Now) > 0.01 || last.Height <= c.States[0].Height {
+	if last := c.States[len(c.States)-1]; last.Tone != toneCritical || math.Abs(last.X+last.Width-c.NowX) > 0.01 || last.Height <= c.States[0].Height {
 		t.Errorf("it is now %+v", last)
 	}
 }
@@ -135,7 +135,7 @@ func TestPasswordLifeCaption(t *testing.T) {
 		"set at expiry":  {&soon, &soon, "The password expires in 10 days."},
 		"nothing at all": {nil, nil, "The expiry date of this password is unknown."},
 	} {
-		if got := lifeWords(row{Status: &estate.Status{Expiry: tt.expiry, PasswordSet: tt.set}}, now); got != tt.want {
+		if got := lifetimeCaption(statusRow{Status: &estate.Status{Expiry: tt.expiry, PasswordSet: tt.set}}, now); got != tt.want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}

@@ -12,12 +12,12 @@ import (
 // this file decide which of those still hold, so that the page shows nothing that contradicts the state.
 
 // loginWorks reports whether the state says that the pod accepts a login.
-func loginWorks(r row) bool {
+func loginWorks(r statusRow) bool {
 	return r.State == account.StateOK || r.State == account.StateLimited || r.State == account.StateExpiring
 }
 
-// faultWords returns the words that are shown in place of an expiry date that does not apply.
-func faultWords(fault estate.PasswordFault) string {
+// passwordFaultText returns the words that are shown in place of an expiry date that does not apply.
+func passwordFaultText(fault estate.PasswordFault) string {
 	switch fault {
 	case estate.PasswordExpired:
 		return "already expired"
@@ -33,10 +33,10 @@ func faultWords(fault estate.PasswordFault) string {
 	return ""
 }
 
-// passwordEnd returns the time by which passwords are sorted: the expiry date, now if Oracle has ended the password before that date, or
+// effectivePasswordExpiry returns the time by which passwords are sorted: the expiry date, now if Oracle has ended the password before that date, or
 // nil if there is no date that applies.
-func passwordEnd(r row, now time.Time) *time.Time {
-	switch r.PasswordFault(now) {
+func effectivePasswordExpiry(r statusRow, now time.Time) *time.Time {
+	switch r.FaultBeforeExpiry(now) {
 	case estate.NoPasswordFault:
 		return r.Expiry
 	case estate.PasswordExpired, estate.PasswordMustChange:
@@ -46,8 +46,8 @@ func passwordEnd(r row, now time.Time) *time.Time {
 	return nil
 }
 
-// aboutPassword reports whether the reason concerns the password alone, so that tokens may still work.
-func aboutPassword(reason account.Reason) bool {
+// affectsOnlyPassword reports whether the reason concerns the password alone, so that tokens may still work.
+func affectsOnlyPassword(reason account.Reason) bool {
 	switch reason { //nolint:exhaustive // the others can stop tokens too
 	case account.ReasonExpired, account.ReasonLoginRefusedPastAge, account.ReasonMustChange, account.ReasonWrongPassword, account.ReasonSetElsewhere,
 		account.ReasonPasswordLoginsEnded, account.ReasonUnresolved, account.ReasonUnsettled, account.ReasonUnverified, account.ReasonUnconfirmed:
@@ -58,8 +58,8 @@ func aboutPassword(reason account.Reason) bool {
 
 // tokenInDoubt reports whether the integration has a problem that its token's last success does not rule out. A refused login without
 // a known cause is such a problem, because the user may be locked, and a token that was issued before the lock may still be accepted.
-func tokenInDoubt(r row) bool {
-	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !loginWorks(r) && !aboutPassword(r.Reason)
+func tokenInDoubt(r statusRow) bool {
+	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !loginWorks(r) && !affectsOnlyPassword(r.Reason)
 }
 
 // stepRepair replaces a step of the move to tokens while the integration has a problem that must be repaired first.
@@ -67,20 +67,20 @@ const stepRepair estate.MigrationStep = "repair"
 
 // steps returns the steps that the page shows, in their order.
 func steps() []estate.MigrationStep {
-	return append([]estate.MigrationStep{stepRepair}, estate.Steps()...)
+	return append([]estate.MigrationStep{stepRepair}, estate.MigrationSteps()...)
 }
 
-// needsWorkingToken reports whether an integration reaches the step only after its token has worked.
-func needsWorkingToken(step estate.MigrationStep) bool {
+// impliesWorkingToken reports whether an integration reaches the step only after its token has worked.
+func impliesWorkingToken(step estate.MigrationStep) bool {
 	return step == estate.StepReaders || step == estate.StepWait || step == estate.StepRemove || step == estate.StepDone
 }
 
 // stepOf returns the next step of the move to tokens. It returns stepRepair in place of a step that says that the token works while
 // applications may be unable to log in. A password that Oracle no longer accepts needs no repair, because the move is the repair.
-func stepOf(r row, now time.Time) estate.MigrationStep {
+func stepOf(r statusRow, now time.Time) estate.MigrationStep {
 	step := r.NextStep(now)
 	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
-	if needsWorkingToken(step) && failing && r.Reason != account.ReasonPasswordLoginsEnded {
+	if impliesWorkingToken(step) && failing && r.Reason != account.ReasonPasswordLoginsEnded {
 		return stepRepair
 	}
 	return step
@@ -88,24 +88,24 @@ func stepOf(r row, now time.Time) estate.MigrationStep {
 
 // badgeSince returns when the condition in the badge began. That is known only if the badge names the state, because a state can be much
 // older than its present reason.
-func badgeSince(r row) *time.Time {
-	if !strings.HasPrefix(badgeOf(r).Word, stateWord(r.State)) {
+func badgeSince(r statusRow) *time.Time {
+	if !strings.HasPrefix(badgeOf(r).Label, stateLabel(r.State)) {
 		return nil
 	}
-	return r.Since
+	return r.StateSince
 }
 
 // attemptsLeft returns the failed logins that remain before a lockout, or nil if that is unknown or the account is locked already.
-func attemptsLeft(r row) *int {
+func attemptsLeft(r statusRow) *int {
 	if r.State == account.StateLocked || r.Reason == account.ReasonInactive {
 		return nil
 	}
 	return r.AttemptsLeft
 }
 
-// viewOutdated reports whether a login has worked since the directory was last read, and the state still says so.
-func viewOutdated(r row, s details) bool {
-	text, _ := s.View["observed_time"].(string)
+// directoryViewOutdated reports whether a login has worked since the directory was last read, and the state still says so.
+func directoryViewOutdated(r statusRow, s statusDetails) bool {
+	text, _ := s.DirectoryView["observed_time"].(string)
 	observed, err := time.Parse(time.RFC3339, text)
 	return err == nil && loginWorks(r) && r.LastSuccess != nil && r.LastSuccess.After(observed)
 }

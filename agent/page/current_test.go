@@ -117,7 +117,7 @@ func TestLockOfPasswordAndTokenHasOneCommand(t *testing.T) {
 func TestTokenCountsAsWorkingDespiteExpiryButNotDespiteLock(t *testing.T) {
 	for reason, want := range map[account.Reason]string{account.ReasonExpired: "1", account.ReasonLocked: "0"} {
 		v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, readyToRetire().With(pagetest.Because(reason)))))
-		if got := v.Move.Figures[0].Count; got != want {
+		if got := v.Migration.Figures[0].Count; got != want {
 			t.Errorf("%s: %s tokens work, want %s", reason, got, want)
 		}
 	}

@@ -10,10 +10,10 @@ import (
 
 // deadline is the view of a date on which Oracle may end password logins.
 type deadline struct {
-	Text     string
-	Headline string // the page's heading, if nothing else is wrong
-	Tone     tone
-	Needed   int // see estate.Deadline
+	Text                string
+	Headline            string // the page's heading, if nothing else is wrong
+	Tone                tone
+	NeededPasswordCount int // see estate.Deadline
 }
 
 // deadlinesOf returns a deadline for each date that the mounts have, the earliest first.
@@ -25,7 +25,7 @@ func deadlinesOf(mounts []estate.Mount, now time.Time) (deadlines []deadline) {
 }
 
 func deadlineOf(from estate.Deadline, now time.Time) deadline {
-	d := deadline{Text: from.Sentence(now), Tone: toneCritical, Needed: from.Needed}
+	d := deadline{Text: from.CountdownText(now), Tone: toneCritical, NeededPasswordCount: from.NeedsPasswordCount}
 	switch days := account.DaysUntil(from.End, now); {
 	case !now.Before(from.End):
 		d.Headline = "Password logins may end at any time."
@@ -37,7 +37,7 @@ func deadlineOf(from estate.Deadline, now time.Time) deadline {
 	}
 
 	switch {
-	case from.Needed == 0:
+	case from.NeedsPasswordCount == 0:
 		d.Tone = toneOK
 	case !from.Urgent(now):
 		d.Tone = toneQuiet
@@ -53,5 +53,5 @@ func nextDeadline(deadlines []deadline) deadline {
 	if len(deadlines) == 0 {
 		return deadline{}
 	}
-	return deadlines[max(0, slices.IndexFunc(deadlines, func(d deadline) bool { return d.Needed > 0 }))]
+	return deadlines[max(0, slices.IndexFunc(deadlines, func(d deadline) bool { return d.NeededPasswordCount > 0 }))]
 }

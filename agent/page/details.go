@@ -10,14 +10,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// details holds the status fields that only an integration's own page needs.
-type details struct {
-	HeldSince *time.Time        `json:"held_since"`
-	Excess    *[]string         `json:"excess_modules"` // unneeded modules that the user can access; nil if not checked yet
-	Checklist map[string]string `json:"checklist"`
-	View      map[string]any    `json:"directory_view"`
-	Usage     *usage            `json:"usage"`
-	Standby   json.RawMessage   `json:"standby"`
+// statusDetails holds the status fields that only an integration's own page needs.
+type statusDetails struct {
+	HeldSince     *time.Time        `json:"held_since"`
+	ExcessModules *[]string         `json:"excess_modules"` // unneeded modules that the user can access; nil if not checked yet
+	Checklist     map[string]string `json:"checklist"`
+	DirectoryView map[string]any    `json:"directory_view"`
+	Usage         *usage            `json:"usage"`
+	Standby       json.RawMessage   `json:"standby"`
 }
 
 type usage struct {
@@ -27,19 +27,19 @@ type usage struct {
 	Since    *time.Time `json:"since"`
 }
 
-// parseDetails parses the status's raw JSON. It ignores errors, so that a field changed by a newer engine does not break the page.
-func parseDetails(status *estate.Status) details {
-	var s details
+// parseStatusDetails parses the status's raw JSON. It ignores errors, so that a field changed by a newer engine does not break the page.
+func parseStatusDetails(status *estate.Status) statusDetails {
+	var s statusDetails
 	_ = json.Unmarshal(status.Raw, &s)
 	return s
 }
 
 // warnFrom returns the time at which the engine starts to warn of the expiry, or nil if that is unknown.
-func warnFrom(r row, expiry *time.Time) *time.Time {
-	if expiry == nil || r.Rules.Warning == nil || *r.Rules.Warning <= 0 {
+func warnFrom(r statusRow, expiry *time.Time) *time.Time {
+	if expiry == nil || r.Rules.ExpiryWarningSeconds == nil || *r.Rules.ExpiryWarningSeconds <= 0 {
 		return nil
 	}
-	from := expiry.Add(-time.Duration(*r.Rules.Warning) * time.Second)
+	from := expiry.Add(-time.Duration(*r.Rules.ExpiryWarningSeconds) * time.Second)
 	return &from
 }
 
@@ -56,12 +56,12 @@ type fact struct {
 }
 
 // observations returns the directory's data about the user in a fixed order, followed by any fields added by a newer engine.
-func (s details) observations(now time.Time) []fact {
+func (s statusDetails) observations(now time.Time) []fact {
 	order := []string{
 		"observed_time", "found", "active", "locked", "lock_reason", "locked_since", "expired", "must_change", "cannot_expire",
 		"password_set_time", "login_attempts", "roles",
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.View)) {
+	for _, name := range slices.Sorted(maps.Keys(s.DirectoryView)) {
 		if !slices.Contains(order, name) {
 			order = append(order, name)
 		}
@@ -69,7 +69,7 @@ func (s details) observations(now time.Time) []fact {
 
 	var facts []fact
 	for _, name := range order {
-		if value, known := s.View[name]; known {
+		if value, known := s.DirectoryView[name]; known {
 			facts = append(facts, observation(name, value, now))
 		}
 	}

@@ -17,29 +17,29 @@ func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, in
 			severity := d.Severity()
 			message, action := d.Advice()
 			view := directoryLine{
-				Mark: mark{
-					Tone: toneOf("", severity),
-					Word: directoryWord(d.Standing()),
-					Says: string(severity),
+				Badge: badge{
+					Tone:             toneOf("", severity),
+					Label:            directoryStateLabel(d.DisplayState()),
+					ScreenReaderText: string(severity),
 				},
-				Name:        d.Name,
-				Mount:       m.Path,
-				Type:        directoryTypeWords(d.Type),
-				Host:        oracle.Host(d.URL),
-				diagnosis:   diagnosisOf(message, action, d.Warnings),
-				LastSuccess: momentOf(d.LastSuccess, now),
-				HeldSince:   momentOf(d.HeldSince, now),
-				Stale:       m.Stale,
-				Trouble:     estate.NeedsAttention(severity),
+				Name:          d.Name,
+				Mount:         m.Path,
+				Type:          directoryTypeText(d.Type),
+				Host:          oracle.Host(d.URL),
+				diagnosis:     diagnosisOf(message, action, d.Warnings),
+				LastSuccess:   momentOf(d.LastSuccess, now),
+				HeldSince:     momentOf(d.HeldSince, now),
+				StaleDataText: m.StaleDataText,
+				HasProblem:    estate.NeedsAttention(severity),
 			}
-			if d.Standing() != estate.DirectoryRotationFailed { // otherwise the message has the error
+			if d.DisplayState() != estate.DirectoryRotationFailed { // otherwise the message has the error
 				_, failure := estate.ParseRotationError(d.RotationError)
 				view.RotationError = cmp.Or(failure, d.RotationError)
 			}
-			if d.Phase != "" && d.Phase != account.PhaseIdle {
-				view.Rotation = phaseWords(d.Phase)
+			if d.RotationPhase != "" && d.RotationPhase != account.PhaseIdle {
+				view.RotationPhaseText = phaseText(d.RotationPhase)
 			}
-			if view.Trouble {
+			if view.HasProblem {
 				inTrouble++
 			}
 
@@ -47,16 +47,16 @@ func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, in
 		}
 	}
 
-	slices.SortStableFunc(lines, func(a, z directoryLine) int { return toneRank(a.Mark.Tone) - toneRank(z.Mark.Tone) })
+	slices.SortStableFunc(lines, func(a, z directoryLine) int { return toneRank(a.Badge.Tone) - toneRank(z.Badge.Tone) })
 	return lines, inTrouble
 }
 
 type directoryLine struct {
 	diagnosis
-	Mark                    mark
-	Name, Mount, Type, Host string
-	Rotation, RotationError string // both empty unless a rotation is in progress or has failed
-	LastSuccess, HeldSince  moment
-	Stale                   string
-	Trouble                 bool
+	Badge                            badge
+	Name, Mount, Type, Host          string
+	RotationPhaseText, RotationError string // both empty unless a rotation is in progress or has failed
+	LastSuccess, HeldSince           moment
+	StaleDataText                    string
+	HasProblem                       bool
 }

@@ -7,14 +7,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// expiries is a histogram of password expiries by week.
-type expiries struct {
-	Weeks        []week
-	Past         int // passwords that have expired
-	Later        int // passwords that expire after the last week
-	NoDate       int
-	Unenforced   int    // passwords that Oracle does not expire
-	Last, ByDate string // the histogram's end date, and a link to the list sorted by expiry
+// expiryHistogram is a histogram of password expiries by week.
+type expiryHistogram struct {
+	Weeks                         []week
+	Past                          int // passwords that have expired
+	Later                         int // passwords that expire after the last week
+	NoDate                        int
+	Unenforced                    int    // passwords that Oracle does not expire
+	EndDateText, SortByExpiryLink string // the histogram's end date, and a link to the list sorted by expiry
 }
 
 // week is one bar of the histogram.
@@ -32,17 +32,17 @@ const (
 	aWeek      = 7 * account.Day
 )
 
-// expiriesOf returns the histogram, or nil if it would have no bar.
-func expiriesOf(all []row, q query, now time.Time) *expiries {
-	h := expiries{Weeks: make([]week, weeksAhead), ByDate: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.link()}
+// expiryHistogramOf returns the histogram, or nil if it would have no bar.
+func expiryHistogramOf(all []statusRow, q query, now time.Time) *expiryHistogram {
+	h := expiryHistogram{Weeks: make([]week, weeksAhead), SortByExpiryLink: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.listLink()}
 	highest := 0
 	for _, r := range all {
-		end := passwordEnd(r, now)
+		end := effectivePasswordExpiry(r, now)
 		switch {
 		case r.Access == account.AccessToken: // no password
-		case r.OutlivesMaxAge():
+		case r.MaxAgeUnenforced():
 			h.Unenforced++
-		case end == nil || end.IsZero() || r.PasswordFault(now) == estate.PasswordMustChange:
+		case end == nil || end.IsZero() || r.FaultBeforeExpiry(now) == estate.PasswordMustChange:
 			h.NoDate++
 		case !now.Before(*end):
 			h.Past++
@@ -70,7 +70,7 @@ func expiriesOf(all []row, q query, now time.Time) *expiries {
 		}
 	}
 	h.Weeks[0].Soonest = true
-	h.Last = now.Add(weeksAhead * aWeek).UTC().Format("2 Jan 2006")
+	h.EndDateText = now.Add(weeksAhead * aWeek).UTC().Format("2 Jan 2006")
 	return &h
 }
 

@@ -17,7 +17,7 @@ func newPanel(title string, facts ...fact) panel {
 }
 
 // credentialFacts returns the panel of the password or the client secret.
-func credentialFacts(r row, now time.Time) panel {
+func credentialFacts(r statusRow, now time.Time) panel {
 	if r.HasClientSecret() {
 		return secretFacts(r, now)
 	}
@@ -26,16 +26,16 @@ func credentialFacts(r row, now time.Time) panel {
 	}
 
 	e := expiryOf(r, now)
-	expires := fact{Term: "Expiry", At: e.At, Tone: e.Tone, Note: agedWords(r.Rules)}
+	expires := fact{Term: "Expiry", At: e.At, Tone: e.Tone, Note: maxAgeText(r.Rules)}
 	if !e.At.Known {
-		expires.Text = e.Word
+		expires.Text = e.Label
 		expires.Note = ""
-	} else if r.OutlivesMaxAge() {
+	} else if r.MaxAgeUnenforced() {
 		expires.Term = "Maximum age"
 		expires.Note = "Oracle does not expire this password."
 	}
 	if e.At.Known {
-		expires.Text = account.OrEarlier(r.SetSource == account.DateAssumed)
+		expires.Text = account.OrEarlier(r.PasswordSetSource == account.DateAssumed)
 	}
 
 	version := ""
@@ -45,14 +45,14 @@ func credentialFacts(r row, now time.Time) panel {
 
 	return newPanel("Password",
 		expires,
-		fact{Term: "Set", At: momentOf(r.PasswordSet, now), Note: sourceWords(r.SetSource)},
+		fact{Term: "Set", At: momentOf(r.PasswordSet, now), Note: passwordDateSourceText(r.PasswordSetSource)},
 		fact{Term: "Version", Text: version},
 		fact{Term: "Policy", Text: r.Policy, Code: true},
 	)
 }
 
 // secretFacts returns the Client secret panel.
-func secretFacts(r row, now time.Time) panel {
+func secretFacts(r statusRow, now time.Time) panel {
 	e := secretExpiryOf(r, now)
 	limit := fact{Term: "Maximum age", At: e.At, Tone: e.Tone, Note: "Oracle does not expire this secret."}
 	if !e.At.Known {
@@ -68,16 +68,16 @@ func secretFacts(r row, now time.Time) panel {
 	)
 }
 
-// agedWords describes the maximum password age and its source.
-func agedWords(rules estate.Rules) string {
+// maxAgeText describes the maximum password age and its source.
+func maxAgeText(rules estate.PasswordRules) string {
 	if rules.MaxAge <= 0 {
 		return ""
 	}
 	return fmt.Sprintf("at an age of %s, from the %s", span(time.Duration(rules.MaxAge)*time.Second), rules.Source)
 }
 
-// sourceWords describes the source of password_set_time.
-func sourceWords(source string) string {
+// passwordDateSourceText describes the source of password_set_time.
+func passwordDateSourceText(source string) string {
 	switch source {
 	case "operator":
 		return "date from an operator"
@@ -92,7 +92,7 @@ func sourceWords(source string) string {
 	return source
 }
 
-func checkFacts(r row, now time.Time) panel {
+func checkFacts(r statusRow, now time.Time) panel {
 	next := fact{Term: "Next check", At: momentOf(r.NextCheck, now)}
 	if !next.At.Known {
 		next.Text = "none is scheduled"
@@ -104,8 +104,8 @@ func checkFacts(r row, now time.Time) panel {
 	}
 
 	failures := fact{Term: "Oracle unreachable", Tone: toneWarning}
-	if r.Failures > 0 {
-		failures.Text = count(r.Failures, "check in a row", "checks in a row")
+	if r.InconclusiveCheckCount > 0 {
+		failures.Text = count(r.InconclusiveCheckCount, "check in a row", "checks in a row")
 	}
 	if r.FailingURL != "" {
 		failures.Term = "Domain unreachable"
@@ -115,11 +115,11 @@ func checkFacts(r row, now time.Time) panel {
 }
 
 // guardFacts returns the panel of the lockout guard.
-func guardFacts(r row, s details, now time.Time) panel {
+func guardFacts(r statusRow, s statusDetails, now time.Time) panel {
 	var facts []fact
-	if g := guardOf(r, now); g.Word == engineWaits {
+	if g := guardOf(r, now); g.Label == holdLabel {
 		facts = []fact{
-			{Term: "Hold", Text: g.Word, Note: "with its own logins, to avoid further failures"},
+			{Term: "Hold", Text: g.Label, Note: "with its own logins, to avoid further failures"},
 			{Term: "Since", At: momentOf(s.HeldSince, now)},
 			{Term: "Until", At: g.Until},
 		}
@@ -130,11 +130,11 @@ func guardFacts(r row, s details, now time.Time) panel {
 		facts = append(facts, fact{Term: "Failed in a row", Text: count(r.RefusedLogins, "login", "logins")})
 	}
 
-	if r.Foreign != nil && (*r.Foreign > 0 || loginWorks(r)) {
+	if r.ForeignFailedLogins != nil && (*r.ForeignFailedLogins > 0 || loginWorks(r)) {
 		facts = append(facts, fact{
 			Term: "Failed from other clients",
-			Text: count(*r.Foreign, "login", "logins"),
-			Tone: toneOfCount(*r.Foreign),
+			Text: count(*r.ForeignFailedLogins, "login", "logins"),
+			Tone: toneOfCount(*r.ForeignFailedLogins),
 		})
 	}
 
@@ -152,7 +152,7 @@ func toneOfCount(n int) tone {
 }
 
 // rotationFacts returns the Rotation panel.
-func rotationFacts(r row, now time.Time) panel {
+func rotationFacts(r statusRow, now time.Time) panel {
 	directory := fact{Term: "Directory", Text: r.Directory, Code: true}
 	if r.Access == account.AccessToken && r.RotationError == "" && !rotating(r) {
 		return newPanel("Rotation", fact{Term: "Next rotation", Text: "none: there is no password"}, directory)
@@ -167,10 +167,10 @@ func rotationFacts(r row, now time.Time) panel {
 	if r.RotationOff() {
 		next.Text = "not rotating yet"
 		next.Note = "Once applications read the password from this engine, run:"
-		next.Command = command{Line: r.vault().Patch("integrations/"+r.Name, "auto_rotate=true"), Plain: true}
+		next.Command = command{Line: r.vault().Patch("integrations/"+r.Name, "auto_rotate=true"), NoHighlight: true}
 	}
 
-	phase := fact{Term: "Now", Text: phaseWords(r.Phase)}
+	phase := fact{Term: "Now", Text: phaseText(r.RotationPhase)}
 	if rotating(r) {
 		phase.Tone = rotation.Tone
 	}
@@ -185,19 +185,19 @@ func rotationFacts(r row, now time.Time) panel {
 }
 
 // tokenFacts returns the Token panel, which is empty if the integration has neither a signer nor a client secret.
-func tokenFacts(r row, now time.Time) panel {
+func tokenFacts(r statusRow, now time.Time) panel {
 	if r.Token == nil {
 		return panel{}
 	}
 
-	ends := fact{Term: "Certificate expiry", At: momentOf(r.Token.CertificateEnd, now)}
+	ends := fact{Term: "Certificate expiry", At: momentOf(r.Token.CertificateExpiry, now)}
 	if r.Token.Reason == account.ReasonCertificateExpiring || r.Token.Reason == account.ReasonCertificateExpired {
 		ends.Tone = toneWarning
 	}
 
 	state := fact{
 		Term: "State",
-		Text: stateWord(r.Token.State),
+		Text: stateLabel(r.Token.State),
 		Note: humanize(string(r.Token.Reason)),
 		Tone: toneOf(r.Token.State, r.Token.Severity),
 	}
@@ -213,7 +213,7 @@ func tokenFacts(r row, now time.Time) panel {
 }
 
 // usageFacts returns the Use panel. It is empty for a client secret without a read, because an older engine counts none.
-func usageFacts(r row, s details, now time.Time) panel {
+func usageFacts(r statusRow, s statusDetails, now time.Time) panel {
 	if s.Usage == nil || (r.HasClientSecret() && s.Usage.LastRead == nil) {
 		return panel{}
 	}

@@ -81,8 +81,8 @@ func TestStepDoneNeedsWorkingToken(t *testing.T) {
 		f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(fields{
 			"access": "token", "token": fields{"state": state, "severity": severity, "reason": reason, "last_success_time": pagetest.In(-time.Hour)},
 		})))
-		wantText(t, byClass(f.page(t, "/"), "steps")[0], stepWord(want))
-		wantText(t, f.page(t, "/integrations/m/gl"), stepWord(want), "The integration has no password.")
+		wantText(t, byClass(f.page(t, "/"), "steps")[0], stepLabel(want))
+		wantText(t, f.page(t, "/integrations/m/gl"), stepLabel(want), "The integration has no password.")
 	}
 }
 
@@ -146,7 +146,7 @@ func TestInvalidationIsAdvisedUntilDone(t *testing.T) {
 
 func TestAdviceForAPodQuotesOracle(t *testing.T) {
 	var all []fields
-	for i := range estate.GatherFrom {
+	for i := range estate.MinProblemsPerCause {
 		all = append(all, pagetest.OK(fmt.Sprint("u", i)).With(pagetest.Because(account.ReasonLoginRefused)))
 	}
 	all[1]["oracle_message"] = "<b>Suspended</b>"

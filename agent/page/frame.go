@@ -10,13 +10,13 @@ import (
 type frame struct {
 	Title string
 	// Root is the URL of the index. It is relative, so that the page also works under a reverse proxy's path prefix.
-	Root        string
-	Style, Icon string // the names of the assets, with their hashes
-	Refresh     bool   // the page reloads every RefreshSeconds
-	// RefreshLink is the URL that turns automatic reloading on or off.
-	RefreshLink    string
-	RefreshSeconds int
-	Namespace      string // the Vault namespace that the page's commands need, or ""
+	Root                        string
+	StyleFileName, IconFileName string // the names of the assets, with their hashes
+	Refresh                     bool   // the page reloads every RefreshSeconds
+	// ToggleRefreshLink is the URL that turns automatic reloading on or off.
+	ToggleRefreshLink string
+	RefreshSeconds    int
+	Namespace         string // the Vault namespace that the page's commands need, or ""
 }
 
 const refreshSeconds = 60
@@ -43,13 +43,13 @@ func (p *pages) frame(r *http.Request, refresh bool) frame {
 	}
 
 	return frame{
-		Root:           root,
-		Style:          p.assets.style,
-		Icon:           p.assets.icon,
-		Refresh:        refresh,
-		RefreshLink:    "?" + toggled.Encode(),
-		RefreshSeconds: refreshSeconds,
-		Namespace:      p.source.Snapshot().Namespace(),
+		Root:              root,
+		StyleFileName:     p.assets.styleFileName,
+		IconFileName:      p.assets.iconFileName,
+		Refresh:           refresh,
+		ToggleRefreshLink: "?" + toggled.Encode(),
+		RefreshSeconds:    refreshSeconds,
+		Namespace:         p.source.Snapshot().Namespace(),
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 
 // guard is the view of an account's lockout guard.
 type guard struct {
-	Word   string // empty if the guard has nothing to report
+	Label  string // empty if the guard has nothing to report
 	Until  moment // when logins resume; zero if an operator must release the hold
 	Detail string // the counts of failed logins; may be empty
 	Tone   tone
@@ -16,37 +16,37 @@ type guard struct {
 
 // The states of the lockout guard, numbered so that the most urgent sorts first.
 const (
-	guardWaits = iota // logins are suspended until an operator releases the hold
-	guardHolds        // logins are suspended until HeldUntil
-	guardCounts
-	guardFree
+	guardHeldUntilRelease = iota // logins are suspended until an operator releases the hold
+	guardHeldUntilTime           // logins are suspended until HeldUntil
+	guardHasFailedLogins
+	guardNoFailedLogins
 )
 
 // guardRank returns the lockout guard's state as a sort key.
-func guardRank(r row, now time.Time) int {
+func guardRank(r statusRow, now time.Time) int {
 	switch {
 	case r.Held && r.HeldUntil == nil:
-		return guardWaits
+		return guardHeldUntilRelease
 	case r.HeldAt(now):
-		return guardHolds
-	case r.RefusedLogins > 0 || (r.Foreign != nil && *r.Foreign > 0):
-		return guardCounts
+		return guardHeldUntilTime
+	case r.RefusedLogins > 0 || (r.ForeignFailedLogins != nil && *r.ForeignFailedLogins > 0):
+		return guardHasFailedLogins
 	}
-	return guardFree
+	return guardNoFailedLogins
 }
 
-// engineWaits describes a hold. It has no colour of its own, because a hold is the result of a problem and not its cause.
-const engineWaits = "the engine waits"
+// holdLabel describes a hold. It has no colour of its own, because a hold is the result of a problem and not its cause.
+const holdLabel = "the engine waits"
 
-func guardOf(r row, now time.Time) guard {
+func guardOf(r statusRow, now time.Time) guard {
 	counts := failureCounts(r)
 	g := guard{Detail: strings.Join(counts, ", "), Tone: toneQuiet}
 	switch guardRank(r, now) {
-	case guardWaits, guardHolds:
-		g.Word = engineWaits
+	case guardHeldUntilRelease, guardHeldUntilTime:
+		g.Label = holdLabel
 		g.Until = momentOf(r.HeldUntil, now)
-	case guardCounts:
-		g.Word = counts[0]
+	case guardHasFailedLogins:
+		g.Label = counts[0]
 		g.Detail = strings.Join(counts[1:], ", ")
 		g.Tone = toneWarning
 	}
@@ -54,13 +54,13 @@ func guardOf(r row, now time.Time) guard {
 	return g
 }
 
-func failureCounts(r row) []string {
+func failureCounts(r statusRow) []string {
 	var parts []string
 	if r.RefusedLogins > 0 {
 		parts = append(parts, count(r.RefusedLogins, "failed login", "failed logins"))
 	}
-	if r.Foreign != nil && *r.Foreign > 0 {
-		parts = append(parts, fmt.Sprintf("%d failed from other clients", *r.Foreign))
+	if r.ForeignFailedLogins != nil && *r.ForeignFailedLogins > 0 {
+		parts = append(parts, fmt.Sprintf("%d failed from other clients", *r.ForeignFailedLogins))
 	}
 	if left := attemptsLeft(r); left != nil && len(parts) > 0 {
 		parts = append(parts, fmt.Sprintf("%d left before lockout", *left))

@@ -5,29 +5,29 @@ import (
 	"unicode/utf8"
 )
 
-// replaceHidden replaces control characters and bidirectional marks with U+FFFD. It runs on the rendered page, so that no untrusted
+// replaceControlChars replaces control characters and bidirectional marks with U+FFFD. It runs on the rendered page, so that no untrusted
 // field can be missed. The templates contain no such characters.
-func replaceHidden(page []byte) []byte {
-	if !containsHidden(page) {
+func replaceControlChars(page []byte) []byte {
+	if !containsControlChars(page) {
 		return page
 	}
 	return bytes.Map(func(r rune) rune {
-		if hidden(r) {
+		if isControlChar(r) {
 			return utf8.RuneError
 		}
 		return r
 	}, page)
 }
 
-// containsHidden reports whether page contains a rune that replaceHidden must replace. It has a fast path for printable ASCII.
-func containsHidden(page []byte) bool {
+// containsControlChars reports whether page contains a rune that replaceControlChars must replace. It has a fast path for printable ASCII.
+func containsControlChars(page []byte) bool {
 	for i := 0; i < len(page); {
 		if plain := page[i]; (plain >= ' ' && plain < 0x7f) || plain == '\n' {
 			i++
 			continue
 		}
 		r, width := utf8.DecodeRune(page[i:])
-		if hidden(r) {
+		if isControlChar(r) {
 			return true
 		}
 		i += width
@@ -36,8 +36,8 @@ func containsHidden(page []byte) bool {
 	return false
 }
 
-// hidden reports whether r is a control character other than white space, or changes the direction of text.
-func hidden(r rune) bool {
+// isControlChar reports whether r is a control character other than white space, or changes the direction of text.
+func isControlChar(r rune) bool {
 	switch {
 	case r == '\n', r == '\t', r == '\r':
 		return false

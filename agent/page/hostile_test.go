@@ -53,7 +53,7 @@ func TestHostileTextIsEscaped(t *testing.T) {
 				t.Error("the hostile text is not on the page, so this test proves nothing")
 			}
 			for _, r := range body {
-				if hidden(r) {
+				if isControlChar(r) {
 					t.Fatalf("%U is on the page", r)
 				}
 			}
@@ -109,7 +109,7 @@ func TestHiddenCharactersAreReplaced(t *testing.T) {
 		"\u2028\ufeff\u061c":    "\uFFFD\uFFFD\uFFFD",
 		"שלום é 👩‍🔧":            "שלום é 👩‍🔧",
 	} {
-		if got := string(replaceHidden([]byte(text))); got != want {
+		if got := string(replaceControlChars([]byte(text))); got != want {
 			t.Errorf("%q is shown as %q", text, got)
 		}
 	}

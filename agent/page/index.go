@@ -12,46 +12,46 @@ import (
 
 // indexView is the data for the index template.
 type indexView struct {
-	Frame       frame
-	Headline    string
-	Subline     string // the text below the headline; if empty, the next password expiry is shown there
-	Next        *line  // the integration whose password expires next
-	Undated     string // a sentence about the passwords whose expiry is assumed
-	Tallies     []tally
-	Notes       []note
-	Unread      []mountLine // mounts that cannot be read
-	Deadlines   []deadline
-	StepsLink   string // a link to the integrations that have not finished the move to tokens
-	Pod         string // the host of the only pod, or "" if there are several
-	Troubles    []trouble
-	More        int // the number of integrations whose problems are omitted because of maxItems
-	MoreLink    string
-	Expiries    *expiries
-	Move        *migration // nil if no engine supports tokens
-	List        list
-	Directories []directoryLine
-	Signers     []signerLine
-	Mounts      []mountLine
-	Example     bool // show an example of how to add the first integration
-	Now         moment
+	Frame                    frame
+	Headline                 string
+	Subline                  string           // the text below the headline; if empty, the next password expiry is shown there
+	NextToExpire             *integrationLine // the integration whose password expires next
+	AssumedExpiryText        string           // a sentence about the passwords whose expiry is assumed
+	SeverityTallies          []severityTally
+	KeywordTallies           []keywordTally
+	Unread                   []mountLine // mounts that cannot be read
+	Deadlines                []deadline
+	UnfinishedMigrationsLink string // a link to the integrations that have not finished the move to tokens
+	OnlyPodHost              string // the host of the only pod, or "" if there are several
+	Problems                 []problemEntry
+	OmittedProblemCount      int // the number of integrations whose problems are omitted because of maxIntegrationProblems
+	AllProblemsLink          string
+	Expiries                 *expiryHistogram
+	Migration                *migration // nil if no engine supports tokens
+	List                     integrationList
+	Directories              []directoryLine
+	Signers                  []signerLine
+	Mounts                   []mountLine
+	ShowGettingStarted       bool // show an example of how to add the first integration
+	Now                      moment
 
 	Notifications notifications
 }
 
 type mountLine struct {
-	mount    estate.Mount
-	Path     string
-	Up       bool
-	Read     bool   // the mount has been read at least once
-	Fault    string // the error message of the last read
-	AsOf     moment
-	Stale    string // the age of the data, if the mount cannot be read
-	Count    int
-	Version  string
-	Finished moment // when the engine's last sweep finished
-	Due      int
-	Lag      string // the age of the oldest overdue task, or empty
-	Late     bool   // the lag is at least lateLag
+	mount            estate.Mount
+	Path             string
+	Up               bool
+	EverRead         bool   // the mount has been read at least once
+	Fault            string // the error message of the last read
+	AsOf             moment
+	StaleDataText    string // the age of the data, if the mount cannot be read
+	IntegrationCount int
+	Version          string
+	SweepFinishedAt  moment // when the engine's last sweep finished
+	DueTaskCount     int
+	SweepLagText     string // the age of the oldest overdue task, or empty
+	SweepIsLate      bool   // the lag is at least lateLag
 }
 
 // lateLag is how long one of the engine's checks or rotations may be overdue before the page shows a warning.
@@ -62,23 +62,23 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 	var lines []mountLine
 	for _, m := range s.Mounts {
 		l := mountLine{
-			mount:    m,
-			Path:     m.Path,
-			Up:       m.Up,
-			Read:     m.Revision != "",
-			Fault:    m.Fault,
-			AsOf:     momentOf(&m.Generated, now),
-			Count:    len(m.Statuses),
-			Version:  m.Version,
-			Finished: momentOf(m.Sweep.Finished, now),
-			Due:      m.Sweep.Due,
+			mount:            m,
+			Path:             m.Path,
+			Up:               m.Up,
+			EverRead:         m.Revision != "",
+			Fault:            m.ReadFault,
+			AsOf:             momentOf(&m.Generated, now),
+			IntegrationCount: len(m.Statuses),
+			Version:          m.Version,
+			SweepFinishedAt:  momentOf(m.Sweep.Finished, now),
+			DueTaskCount:     m.Sweep.Due,
 		}
-		if lag := time.Duration(m.Sweep.Lag) * time.Second; lag > 0 {
-			l.Lag = span(lag)
-			l.Late = lag >= lateLag
+		if lag := time.Duration(m.Sweep.LagSeconds) * time.Second; lag > 0 {
+			l.SweepLagText = span(lag)
+			l.SweepIsLate = lag >= lateLag
 		}
-		if !l.Up && l.Read {
-			l.Stale = "as of " + relative(m.Generated, now)
+		if !l.Up && l.EverRead {
+			l.StaleDataText = "as of " + relative(m.Generated, now)
 		}
 
 		lines = append(lines, l)
@@ -91,12 +91,12 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	all := rowsOf(s)
 	v := indexView{
-		Frame:         f,
-		Mounts:        mountLines(s, now),
-		Now:           momentAt(now, now),
-		Notifications: notificationsOf(s.Notifications, now),
-		Deadlines:     deadlinesOf(s.Mounts, now),
-		StepsLink:     query{Step: stepOpen, Size: q.Size, Refresh: q.Refresh}.link(),
+		Frame:                    f,
+		Mounts:                   mountLines(s, now),
+		Now:                      momentAt(now, now),
+		Notifications:            notificationsOf(s.Notifications, now),
+		Deadlines:                deadlinesOf(s.Mounts, now),
+		UnfinishedMigrationsLink: query{Step: stepUnfinished, Size: q.Size, Refresh: q.Refresh}.listLink(),
 	}
 	for _, m := range v.Mounts {
 		if !m.Up {
@@ -108,27 +108,27 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	var troubledDirectories, troubledSigners int
 	v.Directories, troubledDirectories = directoriesOf(v.Mounts, now)
 	v.Signers, troubledSigners = signersOf(v.Mounts, now)
-	v.Troubles, v.More = troublesOf(s, v, all, q, now)
+	v.Problems, v.OmittedProblemCount = problemEntriesOf(s, v, all, q, now)
 	v.Directories = slices.DeleteFunc(v.Directories, func(l directoryLine) bool { return !q.matchesDirectory(l) })
 	v.Signers = slices.DeleteFunc(v.Signers, func(l signerLine) bool { return !q.matchesSigner(l) })
 
-	allProblems := q.at(1)
+	allProblems := q.withPage(1)
 	allProblems.Severity = cmp.Or(q.Severity, severityAttention)
-	v.MoreLink = allProblems.link()
+	v.AllProblemsLink = allProblems.listLink()
 
-	v.Notes = notesOf(all, q)
-	v.Tallies = talliesOf(all, q)
-	v.List = listOf(s, all, q, now)
-	v.Next = nextExpiry(all, now)
-	v.Undated = undatedWords(all, now)
+	v.KeywordTallies = keywordTalliesOf(all, q)
+	v.SeverityTallies = severityTalliesOf(all, q)
+	v.List = integrationListOf(s, all, q, now)
+	v.NextToExpire = nextExpiry(all, now)
+	v.AssumedExpiryText = assumedExpiryText(all, now)
 	v.nameOnlyPodOnce(all)
 
 	// If the mounts were read and are empty, the page shows how to add the first integration.
-	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
+	v.ShowGettingStarted = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.AllMountsRead()
 
 	if !q.filtered() { // these summarize all integrations, and would stand between a search and its results
-		v.Expiries = expiriesOf(all, q, now)
-		v.Move = moveOf(nextDeadline(v.Deadlines), all, q, now)
+		v.Expiries = expiryHistogramOf(all, q, now)
+		v.Migration = migrationOf(nextDeadline(v.Deadlines), all, q, now)
 	}
 
 	// The headline gives the all-clear only if neither the mounts nor the notifications have a problem, and no deadline is near.
@@ -140,7 +140,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 			v.Headline = next.Headline
 		}
 	}
-	if v.Subline == "" && v.Next == nil {
+	if v.Subline == "" && v.NextToExpire == nil {
 		v.Subline = "No password has a future expiry date."
 	}
 
@@ -149,14 +149,14 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 }
 
 // nameOnlyPodOnce moves the pod's host from the lines of v to v.Pod, if all integrations have the same one.
-func (v *indexView) nameOnlyPodOnce(all []row) {
-	if len(all) == 0 || slices.ContainsFunc(all, func(r row) bool { return r.ServerURL != all[0].ServerURL }) {
+func (v *indexView) nameOnlyPodOnce(all []statusRow) {
+	if len(all) == 0 || slices.ContainsFunc(all, func(r statusRow) bool { return r.ServerURL != all[0].ServerURL }) {
 		return
 	}
 
-	v.Pod = all[0].Pod()
+	v.OnlyPodHost = all[0].Pod()
 	omit := func(host *string) {
-		if *host == v.Pod {
+		if *host == v.OnlyPodHost {
 			*host = ""
 		}
 	}
@@ -166,10 +166,10 @@ func (v *indexView) nameOnlyPodOnce(all []row) {
 	for i := range v.Directories {
 		omit(&v.Directories[i].Host)
 	}
-	for _, t := range v.Troubles {
+	for _, t := range v.Problems {
 		switch {
-		case t.Item != nil:
-			omit(&t.Item.Host)
+		case t.IntegrationProblem != nil:
+			omit(&t.IntegrationProblem.Host)
 		case t.Directory != nil:
 			omit(&t.Directory.Host)
 		}
@@ -177,10 +177,10 @@ func (v *indexView) nameOnlyPodOnce(all []row) {
 }
 
 // headline returns the page's heading, or "" if the mounts have no problem. If there are no integrations to show, it also returns a hint.
-func headline(s estate.Snapshot, all []row, affected, signers, directories int) (first, then string) {
+func headline(s estate.Snapshot, all []statusRow, affected, signers, directories int) (first, then string) {
 	down := 0
 	for _, m := range s.Mounts {
-		if !m.Up && m.Fault != "" {
+		if !m.Up && m.ReadFault != "" {
 			down++
 		}
 	}
@@ -190,7 +190,7 @@ func headline(s estate.Snapshot, all []row, affected, signers, directories int) 
 		return "No mount is configured.", "Add the mounts of the engine under mounts in the agent's configuration, and reload it."
 	case len(all) == 0 && down > 0:
 		return "No mount can be read.", "The reasons are shown below."
-	case len(all) == 0 && !s.Read():
+	case len(all) == 0 && !s.AllMountsRead():
 		return "The agent is reading the integrations.", "Reload this page in a moment."
 	case len(all) == 0:
 		return "There are no integrations yet.", "This page shows an integration as soon as it is written to the engine."
@@ -217,9 +217,9 @@ func headline(s estate.Snapshot, all []row, affected, signers, directories int) 
 }
 
 // allClear returns the heading of a page without problems.
-func allClear(all []row) string {
+func allClear(all []statusRow) string {
 	switch {
-	case countRows(all, func(r row) bool { return !r.OK() || r.State == account.StatePaused }) > 0:
+	case countRows(all, func(r statusRow) bool { return !r.OK() || r.State == account.StatePaused }) > 0:
 		return "No integration has a problem."
 	case len(all) == 1:
 		return "The only integration is OK."
@@ -228,7 +228,7 @@ func allClear(all []row) string {
 }
 
 // countRows returns the number of rows for which match returns true.
-func countRows(all []row, match func(row) bool) int {
+func countRows(all []statusRow, match func(statusRow) bool) int {
 	n := 0
 	for _, r := range all {
 		if match(r) {
@@ -238,9 +238,11 @@ func countRows(all []row, match func(row) bool) int {
 	return n
 }
 
-// undatedWords returns a sentence about the passwords that may expire before the date by which the page orders and counts them, or "".
-func undatedWords(all []row, now time.Time) string {
-	n := countRows(all, func(r row) bool { return r.ExpiryAssumed(now) && !r.ExpiryMisleads(now) && !r.OutlivesMaxAge() })
+// assumedExpiryText returns a sentence about the passwords that may expire before the date by which the page orders and counts them, or "".
+func assumedExpiryText(all []statusRow, now time.Time) string {
+	n := countRows(all, func(r statusRow) bool {
+		return r.ExpiryAssumed(now) && !r.UnusableBeforeExpiry(now) && !r.MaxAgeUnenforced()
+	})
 	if n == 0 {
 		return ""
 	}
@@ -248,10 +250,10 @@ func undatedWords(all []row, now time.Time) string {
 }
 
 // nextExpiry returns the integration whose password expires next, or nil if no expiry is in the future.
-func nextExpiry(all []row, now time.Time) *line {
-	var next *row
+func nextExpiry(all []statusRow, now time.Time) *integrationLine {
+	var next *statusRow
 	for i, r := range all {
-		if end := passwordEnd(r, now); end != nil && now.Before(*end) && !r.OutlivesMaxAge() && (next == nil || end.Before(*next.Expiry)) {
+		if end := effectivePasswordExpiry(r, now); end != nil && now.Before(*end) && !r.MaxAgeUnenforced() && (next == nil || end.Before(*next.Expiry)) {
 			next = &all[i]
 		}
 	}
@@ -260,6 +262,6 @@ func nextExpiry(all []row, now time.Time) *line {
 		return nil
 	}
 
-	l := lineOf(*next, now)
+	l := integrationLineOf(*next, now)
 	return &l
 }

@@ -63,19 +63,19 @@ func TestUnreachablePodIsOneProblem(t *testing.T) {
 		down("unanswered-1", "one", "login_unanswered"), down("unanswered-2", "one", "login_unanswered"), locked("gl"))
 	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, all...), pagetest.Mount(t, "m2", nil, down("other-mount", "one", "timeout"))))
 	var got []string
-	for _, each := range v.Troubles {
-		got = append(got, fmt.Sprintf("%s×%d", each.Item.Name, each.Item.Count()))
+	for _, each := range v.Problems {
+		got = append(got, fmt.Sprintf("%s×%d", each.IntegrationProblem.Name, each.IntegrationProblem.IntegrationCount()))
 	}
 	if want := "gl×1 n000×200 unanswered-1×2 other-pod×1 other-reason×1 other-mount×1"; strings.Join(got, " ") != want {
 		t.Errorf("the troubles are %s", got)
 	}
 
-	pod := v.Troubles[1].Item
-	if len(pod.Others) != maxNamed || pod.OthersMore != 200-1-maxNamed {
-		t.Errorf("%d are named, and %d more", len(pod.Others), pod.OthersMore)
+	pod := v.Problems[1].IntegrationProblem
+	if len(pod.OtherIntegrations) != maxNamesPerProblem || pod.OmittedIntegrationCount != 200-1-maxNamesPerProblem {
+		t.Errorf("%d are named, and %d more", len(pod.OtherIntegrations), pod.OmittedIntegrationCount)
 	}
-	if want := "?mount=m&q=one+timeout&severity=warning&state=unreachable#integrations"; pod.OthersLink != want {
-		t.Errorf("the others are at %s", pod.OthersLink)
+	if want := "?mount=m&q=one+timeout&severity=warning&state=unreachable#integrations"; pod.AllAffectedLink != want {
+		t.Errorf("the others are at %s", pod.AllAffectedLink)
 	}
 }
 
@@ -95,11 +95,11 @@ func TestProblemsAreOrderedByUrgency(t *testing.T) {
 	)))
 
 	var got []string
-	for _, each := range v.Troubles {
+	for _, each := range v.Problems {
 		if each.Directory != nil {
 			got = append(got, "directory "+each.Directory.Name)
 		} else {
-			got = append(got, each.Item.Name)
+			got = append(got, each.IntegrationProblem.Name)
 		}
 	}
 
@@ -114,8 +114,8 @@ func TestExcessProblemsAreLinked(t *testing.T) {
 		all = append(all, locked(fmt.Sprintf("n%02d", i)).With(fields{"server_url": fmt.Sprintf("https://pod%d", i)}))
 	}
 	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, all...)))
-	if len(v.Troubles) != maxItems || v.More != 40-maxItems || v.MoreLink != "?severity=hand#integrations" {
-		t.Errorf("%d are shown, %d more at %s", len(v.Troubles), v.More, v.MoreLink)
+	if len(v.Problems) != maxIntegrationProblems || v.OmittedProblemCount != 40-maxIntegrationProblems || v.AllProblemsLink != "?severity=hand#integrations" {
+		t.Errorf("%d are shown, %d more at %s", len(v.Problems), v.OmittedProblemCount, v.AllProblemsLink)
 	}
 }
 
@@ -165,7 +165,7 @@ func TestListRowCells(t *testing.T) {
 	for label, want := range map[string]string{
 		"State": "Rejected (critical)", "Account": "svc_cm_treasury fa-eqxz-prod.fa.ocs.oraclecloud.com",
 		"Password expiry": "in 36 days 30 Dec", "Last check": "22 minutes ago 09:19 today",
-		"Lockout guard": engineWaits + " until 24 Nov, 06:41 1 failed login", "Rotation": "scheduled 15 Dec",
+		"Lockout guard": holdLabel + " until 24 Nov, 06:41 1 failed login", "Rotation": "scheduled 15 Dec",
 	} {
 		if cells[label] != want {
 			t.Errorf("%s is %q", label, cells[label])
@@ -221,9 +221,9 @@ func TestPageRefreshesOnlyOnRequest(t *testing.T) {
 func TestTallyBarPartsFillWidth(t *testing.T) {
 	v := indexViewOf(many(t, 2100).Snapshot())
 	x := 0.0
-	for _, part := range v.Tallies {
+	for _, part := range v.SeverityTallies {
 		if part.Width < 1 || part.X < x-0.001 {
-			t.Errorf("%s is %.2f wide at %.2f", part.Word, part.Width, part.X)
+			t.Errorf("%s is %.2f wide at %.2f", part.Label, part.Width, part.X)
 		}
 		x = part.X + part.Width
 	}

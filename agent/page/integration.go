@@ -16,20 +16,20 @@ type historyResult struct {
 
 // integrationView is the data for the integration template.
 type integrationView struct {
-	Frame      frame
-	Line       line
-	Read       string // the command that reads the status
-	Receivers  []string
-	Mount      mountLine
-	Account    accountCard
-	Standby    *accountCard
-	Life       *chart
-	Checks     *chart
-	Step       *advice // nil if the engine does not support tokens
-	Facts      []panel
-	Roles      fact // the last change of roles; zero if there is none
-	NoPassword bool
-	History    []eventLine
+	Frame             frame
+	Line              integrationLine
+	ReadStatusCommand string // the command that reads the status
+	Receivers         []string
+	Mount             mountLine
+	Account           accountCard
+	Standby           *accountCard
+	LifetimeChart     *chart
+	ChecksChart       *chart
+	Step              *migrationAdvice // nil if the engine does not support tokens
+	Facts             []panel
+	LastRolesChange   fact // the last change of roles; zero if there is none
+	NoPassword        bool
+	History           []eventLine
 	// HistoryFault is the error message if the history could not be read.
 	HistoryFault string
 	Now          moment
@@ -42,31 +42,31 @@ type panel struct {
 }
 
 type eventLine struct {
-	Seq       int64
-	At        moment
-	Kind      string
-	Tone      tone
-	From, To  *mark
-	Reason    string
-	Version   int64
-	Actor     string
-	SameState bool
-	Result    *mark // a rotation's result, or nil
-	Account   string
-	Roles     string
+	Seq             int64
+	At              moment
+	Kind            string
+	Tone            tone
+	From, To        *badge
+	Reason          string
+	Version         int64
+	Actor           string
+	SameState       bool
+	Result          *badge // a rotation's result, or nil
+	Account         string
+	RolesChangeText string
 }
 
 // integrationOf returns the view of an integration's own page.
-func integrationOf(r row, history historyResult, now time.Time, f frame) integrationView {
-	s := parseDetails(r.Status)
+func integrationOf(r statusRow, history historyResult, now time.Time, f frame) integrationView {
+	s := parseStatusDetails(r.Status)
 	v := integrationView{
-		Frame:   f,
-		Line:    lineOf(r, now),
-		Account: accountOf(r, s, now),
-		Now:     momentAt(now, now),
-		Mount:   mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
-		Life:    lifeOf(r, history.events, now),
-		Checks:  checksOf(r, now),
+		Frame:         f,
+		Line:          integrationLineOf(r, now),
+		Account:       accountOf(r, s, now),
+		Now:           momentAt(now, now),
+		Mount:         mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
+		LifetimeChart: lifetimeChartOf(r, history.events, now),
+		ChecksChart:   checksOf(r, now),
 		Facts: []panel{
 			credentialFacts(r, now),
 			checkFacts(r, now),
@@ -75,18 +75,18 @@ func integrationOf(r row, history historyResult, now time.Time, f frame) integra
 			usageFacts(r, s, now),
 			tokenFacts(r, now),
 		},
-		History:    eventLines(history.events, now),
-		NoPassword: r.Access == account.AccessToken,
-		Read:       r.vault().Read("status/" + r.Name),
+		History:           eventLines(history.events, now),
+		NoPassword:        r.Access == account.AccessToken,
+		ReadStatusCommand: r.vault().Read("status/" + r.Name),
 	}
 
 	v.Facts = slices.DeleteFunc(v.Facts, func(p panel) bool { return len(p.Facts) == 0 })
 
 	// If the engine supports tokens, the page shows the next step of the move to them.
 	if r.Access != "" {
-		step := adviceOf(r, now, len(r.Usage.Readers))
+		step := migrationAdviceOf(r, now, len(r.Usage.Readers))
 		repairComesFirst := r.Action != "" || needsAttention(r)
-		step.Action.Plain = step.Action.Plain || repairComesFirst // a plain command is not highlighted
+		step.Action.NoHighlight = step.Action.NoHighlight || repairComesFirst // a plain command is not highlighted
 		if step.aboutToken() && r.Token.Reason == r.Reason {
 			step.diagnosis = diagnosis{Message: "The cause and its repair are at the top of this page."}
 		}
@@ -94,7 +94,7 @@ func integrationOf(r row, history historyResult, now time.Time, f frame) integra
 	}
 
 	if c := r.RolesChange; c != nil {
-		v.Roles = fact{Term: c.Account, Text: c.String(), At: momentAt(c.Time, now)}
+		v.LastRolesChange = fact{Term: c.Account, Text: c.String(), At: momentAt(c.Time, now)}
 	}
 	if history.fault != nil {
 		v.HistoryFault = history.fault.Error()
@@ -103,10 +103,10 @@ func integrationOf(r row, history historyResult, now time.Time, f frame) integra
 		v.Standby = standbyOf(r, s, now)
 	}
 	if v.Step != nil && v.Standby != nil && v.Standby.Action.Line != "" {
-		v.Step.Action.Plain = true // the repair of the standby comes before the move to tokens
+		v.Step.Action.NoHighlight = true // the repair of the standby comes before the move to tokens
 	}
 
-	v.Frame.Title = r.Name + ": " + v.Line.Mark.Word
+	v.Frame.Title = r.Name + ": " + v.Line.Badge.Label
 	return v
 }
 
@@ -137,24 +137,24 @@ func (v integrationView) Oldest() eventLine {
 }
 
 // standbyOf returns the view of a pair's standby account, or nil if its status cannot be parsed.
-func standbyOf(r row, s details, now time.Time) *accountCard {
+func standbyOf(r statusRow, s statusDetails, now time.Time) *accountCard {
 	status, err := estate.ReadStatus(r.mount.Path, r.Name, s.Standby)
 	if err != nil {
 		return nil
 	}
 
 	status.ServerURL = cmp.Or(status.ServerURL, r.ServerURL)
-	status.Selected = r.Selected
-	other := row{Status: &status, mount: r.mount}
-	extra := parseDetails(&status)
+	status.SelectedModules = r.SelectedModules
+	other := statusRow{Status: &status, mount: r.mount}
+	extra := parseStatusDetails(&status)
 	a := accountOf(other, extra, now)
-	a.Action.Plain = r.Action != ""
-	a.Facts = slices.Concat(credentialFacts(other, now).Facts, checkFacts(other, now).Facts, guardFacts(other, extra, now).Facts)
+	a.Action.NoHighlight = r.Action != ""
+	a.StandbyFacts = slices.Concat(credentialFacts(other, now).Facts, checkFacts(other, now).Facts, guardFacts(other, extra, now).Facts)
 	return &a
 }
 
-// actorWords describes who caused an event.
-func actorWords(actor string) string {
+// actorText describes who caused an event.
+func actorText(actor string) string {
 	switch actor {
 	case account.ActorEngine:
 		return "the engine"
@@ -170,23 +170,23 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 	slices.SortStableFunc(events, func(a, z estate.Event) int { return cmp.Compare(z.Seq, a.Seq) })
 	var shown []eventLine
 	for _, e := range events {
-		to := markOf(e.ToState, usualSeverity(e.ToState))
+		to := stateBadge(e.ToState, usualSeverity(e.ToState))
 		view := eventLine{
-			Seq:       e.Seq,
-			At:        momentOf(&e.Time, now),
-			Kind:      kindWords(e.Kind),
-			To:        &to,
-			Reason:    string(e.Reason),
-			Version:   e.CredentialVersion,
-			Actor:     actorWords(e.Actor),
-			SameState: e.FromState == e.ToState,
-			Account:   e.Account,
-			Roles:     estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(),
-			Tone:      to.Tone,
+			Seq:             e.Seq,
+			At:              momentOf(&e.Time, now),
+			Kind:            eventKindText(e.Kind),
+			To:              &to,
+			Reason:          string(e.Reason),
+			Version:         e.CredentialVersion,
+			Actor:           actorText(e.Actor),
+			SameState:       e.FromState == e.ToState,
+			Account:         e.Account,
+			RolesChangeText: estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(),
+			Tone:            to.Tone,
 		}
 
 		if e.Result != "" {
-			view.Result = &mark{Word: e.Result, Tone: toneOK}
+			view.Result = &badge{Label: e.Result, Tone: toneOK}
 			if e.Result != string(account.ResultRotated) {
 				view.Result.Tone = toneWarning
 			}
@@ -196,7 +196,7 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 		}
 
 		if e.FromState != "" && !view.SameState {
-			from := markOf(e.FromState, usualSeverity(e.FromState))
+			from := stateBadge(e.FromState, usualSeverity(e.FromState))
 			view.From = &from
 		}
 		shown = append(shown, view)

@@ -67,7 +67,7 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 		"Facts": {
 			"Expiry 30 Dec 2026, 04:41 in 36 days at an age of 90 days, from the directory",
 			"Set 1 Oct 2026, 04:41 53 days ago by the engine", "Policy default",
-			engineWaits, "Since 23 Nov 2026, 08:54", "Failed in a row 1 login", "Failed from other clients 4 logins",
+			holdLabel, "Since 23 Nov 2026, 08:54", "Failed in a row 1 login", "Failed from other clients 4 logins",
 			"Next rotation 15 Dec 2026, 09:41", "1,312 reads by 4 readers",
 			"Last accepted login 23 Nov 2026, 07:41",
 		},
@@ -91,7 +91,7 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 
 	pair := text(section(t, f.page(t, "/integrations/oracle-financials/gl-pair"), "The standby account"))
 	for _, part := range []string{
-		"svc_gl_pair_b", "Oracle rejects the login.", "gave no reason", engineWaits, "A REST call succeeds fail",
+		"svc_gl_pair_b", "Oracle rejects the login.", "gave no reason", holdLabel, "A REST call succeeds fail",
 		"Rejected (critical)",
 	} {
 		if !strings.Contains(pair, part) {
@@ -169,7 +169,7 @@ func TestFieldsOfUnexpectedTypeAreSkipped(t *testing.T) {
 			if !strings.Contains(facts, "Last check 23 Nov 2026, 09:19") {
 				t.Errorf("the facts are %q", facts)
 			}
-			if strings.Contains(raw, "excess") && parseDetails(status).Excess == nil {
+			if strings.Contains(raw, "excess") && parseStatusDetails(status).ExcessModules == nil {
 				t.Error("what could be read is gone, too")
 			}
 		})
@@ -239,7 +239,7 @@ func TestPageShowsEachTextThatLineSharesWithStatus(t *testing.T) {
 	f := fixtureOf(pagetest.Mount(t, "oracle-financials", nil, pagetest.OK("gl-prod")))
 	status := reflect.ValueOf(&f.Mounts[0].Statuses[0]).Elem()
 	want := map[string]string{}
-	for field := range reflect.TypeFor[line]().Fields() {
+	for field := range reflect.TypeFor[integrationLine]().Fields() {
 		source := status.FieldByName(field.Name)
 		if !source.IsValid() || source.Type() != reflect.TypeFor[string]() {
 			continue

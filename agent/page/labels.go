@@ -20,11 +20,11 @@ const (
 	toneQuiet    tone = "quiet" // no emphasis
 )
 
-// mark is a state badge with an icon and a label.
-type mark struct {
-	Tone tone
-	Word string
-	Says string // the severity, for screen readers
+// badge is a state badge with an icon and a label.
+type badge struct {
+	Tone             tone
+	Label            string
+	ScreenReaderText string // the severity, for screen readers
 }
 
 func toneOf(state account.State, severity account.Severity) tone {
@@ -45,19 +45,19 @@ func toneOf(state account.State, severity account.Severity) tone {
 	return toneUnknown
 }
 
-func markOf(state account.State, severity account.Severity) mark {
-	return mark{Tone: toneOf(state, severity), Word: stateWord(state), Says: string(severity)}
+func stateBadge(state account.State, severity account.Severity) badge {
+	return badge{Tone: toneOf(state, severity), Label: stateLabel(state), ScreenReaderText: string(severity)}
 }
 
 // badgeOf returns the badge of an integration. It names the state, unless the state's name would mislead.
-func badgeOf(r row) mark {
-	m := markOf(r.State, severityOf(r))
-	if word := reasonWord(r.Reason); word != "" {
-		m.Word = word
+func badgeOf(r statusRow) badge {
+	m := stateBadge(r.State, severityOf(r))
+	if word := reasonLabel(r.Reason); word != "" {
+		m.Label = word
 	} else if r.State == account.StateOK && needsAttention(r) {
-		m.Word = "Needs attention"
-	} else if r.Reason == account.ReasonExpiring && r.OutlivesMaxAge() {
-		m.Word = "Near maximum age"
+		m.Label = "Needs attention"
+	} else if r.Reason == account.ReasonExpiring && r.MaxAgeUnenforced() {
+		m.Label = "Near maximum age"
 	}
 	return m
 }
@@ -65,8 +65,8 @@ func badgeOf(r row) mark {
 // disabledInVault is the badge of an integration or signer that an operator has disabled.
 const disabledInVault = "Disabled in Vault"
 
-// reasonWord returns a label for a problem in the state ok, or for one that its state does not describe well. Otherwise it returns "".
-func reasonWord(reason account.Reason) string {
+// reasonLabel returns a label for a problem in the state ok, or for one that its state does not describe well. Otherwise it returns "".
+func reasonLabel(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state names the others
 	case account.ReasonDisabledInVault:
 		return disabledInVault
@@ -101,7 +101,7 @@ func reasonWord(reason account.Reason) string {
 	return ""
 }
 
-func stateWord(s account.State) string {
+func stateLabel(s account.State) string {
 	switch s {
 	case account.StateOK:
 		return "OK"
@@ -122,7 +122,7 @@ func humanize(code string) string {
 	return string(unicode.ToUpper(first)) + text[width:]
 }
 
-func confidenceWords(c account.Confidence) string {
+func confidenceText(c account.Confidence) string {
 	switch c {
 	case account.Confirmed:
 		return "as observed"
@@ -134,7 +134,7 @@ func confidenceWords(c account.Confidence) string {
 	return string(c)
 }
 
-func phaseWords(p account.RotationPhase) string {
+func phaseText(p account.RotationPhase) string {
 	switch p {
 	case account.PhasePrepared:
 		return "Prepared: the new password is stored, but not sent to Oracle"
@@ -151,7 +151,7 @@ func phaseWords(p account.RotationPhase) string {
 	return humanize(string(p))
 }
 
-func kindWords(k account.EventKind) string {
+func eventKindText(k account.EventKind) string {
 	switch k {
 	case account.EventWrite:
 		return "Written"
@@ -192,7 +192,7 @@ func stateTone(s account.State) tone {
 	return toneUnknown
 }
 
-func directoryWord(s account.DirectoryState) string {
+func directoryStateLabel(s account.DirectoryState) string {
 	switch s {
 	case account.DirectoryOK:
 		return "OK"
@@ -203,7 +203,7 @@ func directoryWord(s account.DirectoryState) string {
 	}
 }
 
-func directoryTypeWords(kind string) string {
+func directoryTypeText(kind string) string {
 	switch kind {
 	case "fusion":
 		return "Fusion SCIM"

@@ -11,14 +11,14 @@ import (
 
 func TestEveryStateHasDistinctText(t *testing.T) {
 	seen := map[string]account.State{}
-	unknown := verdictWords(row{Status: &estate.Status{State: "of tomorrow"}})
+	unknown := verdictText(statusRow{Status: &estate.Status{State: "of tomorrow"}})
 	for _, s := range account.States() {
-		words := verdictWords(row{Status: &estate.Status{State: s, Severity: account.SeverityOK}})
+		words := verdictText(statusRow{Status: &estate.Status{State: s, Severity: account.SeverityOK}})
 		if other, same := seen[words]; same || words == "" || words == unknown {
 			t.Errorf("%s is %q, as %s", s, words, other)
 		}
 		seen[words] = s
-		if stateWord(s) == "" {
+		if stateLabel(s) == "" {
 			t.Errorf("%s has no word", s)
 		}
 	}
@@ -46,17 +46,17 @@ func TestToneFollowsSeverity(t *testing.T) {
 
 func TestEveryEnumValueHasTextOrTone(t *testing.T) {
 	for _, p := range account.RotationPhases() {
-		if words := phaseWords(p); words == "" || p != account.PhaseIdle && words == humanize(string(p)) {
+		if words := phaseText(p); words == "" || p != account.PhaseIdle && words == humanize(string(p)) {
 			t.Errorf("the phase %s is %q", p, words)
 		}
 	}
 	for _, k := range account.EventKinds() {
-		if kindWords(k) == "" {
+		if eventKindText(k) == "" {
 			t.Errorf("the event %s has no words", k)
 		}
 	}
 	for _, c := range []account.Confidence{account.Confirmed, account.Inferred, account.NoConfidence} {
-		if words := confidenceWords(c); words == string(c) {
+		if words := confidenceText(c); words == string(c) {
 			t.Errorf("the confidence %s has no words", c)
 		}
 	}
@@ -101,14 +101,14 @@ func TestDaysUntilExpiryUseCurrentTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			at := now.Add(tt.away)
-			got := expiryOf(row{Status: &estate.Status{Expiry: &at, ExpiryDays: &stale}}, now)
-			if got.Days != tt.days || got.Word != tt.word || got.Tone != tt.tone {
-				t.Errorf("got %d days, %q, %s", got.Days, got.Word, got.Tone)
+			got := expiryOf(statusRow{Status: &estate.Status{Expiry: &at, ExpiryDays: &stale}}, now)
+			if got.Days != tt.days || got.Label != tt.word || got.Tone != tt.tone {
+				t.Errorf("got %d days, %q, %s", got.Days, got.Label, got.Tone)
 			}
 		})
 	}
 
-	if got := expiryOf(row{Status: &estate.Status{}}, now); got.At.Known || got.Word != "date unknown" {
+	if got := expiryOf(statusRow{Status: &estate.Status{}}, now); got.At.Known || got.Label != "date unknown" {
 		t.Errorf("no date is %+v", got)
 	}
 }
@@ -125,18 +125,18 @@ func TestGuardOf(t *testing.T) {
 		"free": {estate.Status{AttemptsLeft: &five}, "", "", toneQuiet},
 		"waits for an operator": {
 			estate.Status{Held: true, RefusedLogins: 2, AttemptsLeft: &five},
-			engineWaits, "2 failed logins, 5 left before lockout", toneQuiet,
+			holdLabel, "2 failed logins, 5 left before lockout", toneQuiet,
 		},
-		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, RefusedLogins: 1}, engineWaits, "1 failed login", toneQuiet},
+		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, RefusedLogins: 1}, holdLabel, "1 failed login", toneQuiet},
 		"a hold that is over":    {estate.Status{Held: true, HeldUntil: &past, RefusedLogins: 1}, "1 failed login", "", toneWarning},
 		"an end without a hold":  {estate.Status{HeldUntil: &later}, "", "", toneQuiet},
-		"other clients failed":   {estate.Status{Foreign: &two, AttemptsLeft: &two}, "2 failed from other clients", "2 left before lockout", toneWarning},
+		"other clients failed":   {estate.Status{ForeignFailedLogins: &two, AttemptsLeft: &two}, "2 failed from other clients", "2 left before lockout", toneWarning},
 		"hold over, no failures": {estate.Status{Held: true, HeldUntil: &past}, "", "", toneQuiet},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := guardOf(row{Status: &tt.status}, now)
-			if got.Word != tt.word || got.Detail != tt.detail || got.Tone != tt.tone {
-				t.Errorf("it %q, %q, %s", got.Word, got.Detail, got.Tone)
+			got := guardOf(statusRow{Status: &tt.status}, now)
+			if got.Label != tt.word || got.Detail != tt.detail || got.Tone != tt.tone {
+				t.Errorf("it %q, %q, %s", got.Label, got.Detail, got.Tone)
 			}
 			if got.Until.Known != (name == "timed hold") {
 				t.Errorf("until %+v", got.Until)
@@ -159,9 +159,9 @@ func TestBadgeOfProblemDoesNotSayOK(t *testing.T) {
 		if reason == "of_tomorrow" {
 			state, severity = account.StateOK, account.SeverityWarning
 		}
-		badge := badgeOf(row{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
-		if severity != account.SeverityOK && strings.Contains(badge.Word, "OK") || strings.ContainsAny(badge.Word, ",_") {
-			t.Errorf("%s has the badge %q", reason, badge.Word)
+		badge := badgeOf(statusRow{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
+		if severity != account.SeverityOK && strings.Contains(badge.Label, "OK") || strings.ContainsAny(badge.Label, ",_") {
+			t.Errorf("%s has the badge %q", reason, badge.Label)
 		}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// line is the template data for one row in the table of integrations.
-type line struct {
-	Mark               mark
+// integrationLine is the template data for one row in the table of integrations.
+type integrationLine struct {
+	Badge              badge
 	Name, Link         string
 	Mount              string
 	Username, Host     string
@@ -17,44 +17,44 @@ type line struct {
 	RolesChanged       bool
 	Expiry             expiry
 	LastCheck          moment
-	Overdue            bool // the next check is late
+	CheckOverdue       bool // the next check is late
 	Guard              guard
 	Rotation           rotationView
-	Stale              string // the age of the data, if the mount cannot be read
-	Step               advice // set only if the list shows migration steps
+	StaleDataText      string          // the age of the data, if the mount cannot be read
+	Step               migrationAdvice // set only if the list shows migration steps
 }
 
 type rotationView struct {
-	Word string
-	Next moment
-	Tone tone
+	Label string
+	Next  moment
+	Tone  tone
 }
 
 // overdueAfter is the delay after which a check counts as late rather than in progress.
 const overdueAfter = 10 * time.Minute
 
-func lineOf(r row, now time.Time) line {
-	return line{
-		Mark:         badgeOf(r),
-		Name:         r.Name,
-		Link:         pathOf(r.mount.Path, r.Name),
-		Mount:        r.mount.Path,
-		Username:     r.Username,
-		Host:         oracle.Host(r.ServerURL),
-		Owner:        r.Owner,
-		Description:  r.Description,
-		RolesChanged: r.RolesChange != nil,
-		Expiry:       expiryOf(r, now),
-		LastCheck:    momentOf(r.LastCheck, now),
-		Overdue:      r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
-		Guard:        guardOf(r, now),
-		Rotation:     rotationOf(r, now),
-		Stale:        staleness(r, now),
+func integrationLineOf(r statusRow, now time.Time) integrationLine {
+	return integrationLine{
+		Badge:         badgeOf(r),
+		Name:          r.Name,
+		Link:          pathOf(r.mount.Path, r.Name),
+		Mount:         r.mount.Path,
+		Username:      r.Username,
+		Host:          oracle.Host(r.ServerURL),
+		Owner:         r.Owner,
+		Description:   r.Description,
+		RolesChanged:  r.RolesChange != nil,
+		Expiry:        expiryOf(r, now),
+		LastCheck:     momentOf(r.LastCheck, now),
+		CheckOverdue:  r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
+		Guard:         guardOf(r, now),
+		Rotation:      rotationOf(r, now),
+		StaleDataText: staleDataText(r, now),
 	}
 }
 
-// staleness describes the age of the data if the mount cannot be read, and otherwise returns "".
-func staleness(r row, now time.Time) string {
+// staleDataText describes the age of the data if the mount cannot be read, and otherwise returns "".
+func staleDataText(r statusRow, now time.Time) string {
 	if r.mount.Up {
 		return ""
 	}
@@ -62,27 +62,27 @@ func staleness(r row, now time.Time) string {
 }
 
 // rotating reports whether a rotation has begun and not ended.
-func rotating(r row) bool { return r.Phase != "" && r.Phase != account.PhaseIdle }
+func rotating(r statusRow) bool { return r.RotationPhase != "" && r.RotationPhase != account.PhaseIdle }
 
-func rotationOf(r row, now time.Time) rotationView {
-	t := rotationView{Word: "not scheduled", Tone: toneQuiet, Next: momentOf(r.NextRotation, now)}
+func rotationOf(r statusRow, now time.Time) rotationView {
+	t := rotationView{Label: "not scheduled", Tone: toneQuiet, Next: momentOf(r.NextRotation, now)}
 	switch {
-	case r.Phase == account.PhaseUnresolved:
-		t.Word = "unresolved"
+	case r.RotationPhase == account.PhaseUnresolved:
+		t.Label = "unresolved"
 		t.Tone = toneCritical
 	case rotating(r):
-		t.Word = "in progress"
+		t.Label = "in progress"
 		t.Tone = toneWarning
 	case r.RotationError != "":
-		t.Word = "last rotation failed"
+		t.Label = "last rotation failed"
 		t.Tone = toneWarning
 	case r.RotationOff():
-		t.Word = "not rotating yet"
+		t.Label = "not rotating yet"
 		t.Tone = tonePaused
 	case t.Next.Known:
-		t.Word = "scheduled"
+		t.Label = "scheduled"
 	case r.Access == account.AccessToken:
-		t.Word = "not needed"
+		t.Label = "not needed"
 	}
 
 	return t

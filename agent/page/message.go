@@ -20,12 +20,12 @@ func diagnosisOf(message, action string, warnings []string) diagnosis {
 
 // command is a shell line that the reader can copy.
 type command struct {
-	Line  string // empty if there is none
-	Plain bool   // turns off the highlight, because another step comes first
+	Line        string // empty if there is none
+	NoHighlight bool   // turns off the highlight, because another step comes first
 }
 
-// phrase is a part of an engine message: text, a time or a command.
-type phrase struct {
+// messagePart is a part of an engine message: text, a time or a command.
+type messagePart struct {
 	Text    string
 	At      moment
 	Command string
@@ -33,11 +33,11 @@ type phrase struct {
 
 // splitMessage splits a message into phrases, so that the page can format all times alike and make commands easy to copy. A time
 // inside a command stays as it is.
-func splitMessage(message string) []phrase {
-	var phrases []phrase
+func splitMessage(message string) []messagePart {
+	var phrases []messagePart
 	from := 0
 	for _, place := range clock.StampOrCommand.FindAllStringIndex(message, -1) {
-		var p phrase
+		var p messagePart
 		if match := message[place[0]:place[1]]; match[0] == '`' {
 			p.Command = match[1 : len(match)-1]
 		} else if at, err := time.Parse(time.RFC3339, match); err == nil {
@@ -45,9 +45,9 @@ func splitMessage(message string) []phrase {
 		} else {
 			continue
 		}
-		phrases = append(phrases, phrase{Text: message[from:place[0]]}, p)
+		phrases = append(phrases, messagePart{Text: message[from:place[0]]}, p)
 		from = place[1]
 	}
 
-	return append(phrases, phrase{Text: message[from:]})
+	return append(phrases, messagePart{Text: message[from:]})
 }

@@ -9,40 +9,40 @@ import (
 
 // notifications is the template data for the daemon's own notifications.
 type notifications struct {
-	Failing    []receiverLine
-	Incomplete []receiverLine // their last message missed some recipients, or their test is deferred
-	Unmatched  []receiverLine // their match, or a part of it, selects nothing
-	StateFault string
-	NoReceiver bool
+	Failing         []receiverLine
+	PartlyDelivered []receiverLine // their last message missed some recipients, or their test is deferred
+	Unmatched       []receiverLine // their match, or a part of it, selects nothing
+	StateSaveFault  string
+	NoReceiver      bool
 }
 
 // receiverLine is a receiver with a fault.
 type receiverLine struct {
-	Name, Fault string
-	Since       moment
-	Waiting     int
+	Name, Fault  string
+	FailingSince moment
+	Waiting      int
 }
 
-func notificationsOf(n *estate.Notifications, now time.Time) notifications {
+func notificationsOf(n *estate.NotifierStatus, now time.Time) notifications {
 	if n == nil {
 		return notifications{}
 	}
 
-	v := notifications{StateFault: n.StateFault, NoReceiver: len(n.Receivers) == 0}
+	v := notifications{StateSaveFault: n.SentLogFault, NoReceiver: len(n.Receivers) == 0}
 	for _, r := range n.Receivers {
 		if r.Failing() {
 			v.Failing = append(v.Failing, receiverLine{
-				Name:    r.Name,
-				Fault:   r.Fault,
-				Since:   momentAt(r.FailingSince, now),
-				Waiting: r.Waiting,
+				Name:         r.Name,
+				Fault:        r.Fault,
+				FailingSince: momentAt(r.FailingSince, now),
+				Waiting:      r.Waiting,
 			})
 		} else if r.Fault != "" {
-			v.Incomplete = append(v.Incomplete, receiverLine{Name: r.Name, Fault: r.Fault})
+			v.PartlyDelivered = append(v.PartlyDelivered, receiverLine{Name: r.Name, Fault: r.Fault})
 		}
 
-		if r.MatchFault != "" {
-			v.Unmatched = append(v.Unmatched, receiverLine{Name: r.Name, Fault: r.MatchFault})
+		if r.EmptyMatchWarning != "" {
+			v.Unmatched = append(v.Unmatched, receiverLine{Name: r.Name, Fault: r.EmptyMatchWarning})
 		}
 	}
 
@@ -54,14 +54,14 @@ func (n notifications) headline() string {
 	switch {
 	case len(n.Failing) > 0:
 		return count(len(n.Failing), "receiver is failing.", "receivers are failing.")
-	case n.StateFault != "":
+	case n.StateSaveFault != "":
 		return "Notifications cannot be recorded."
 	}
 	return ""
 }
 
 // receiversOf returns the names of the receivers that are told of an integration's problems, each with what limits that.
-func receiversOf(n *estate.Notifications, s estate.Status) (names []string) {
+func receiversOf(n *estate.NotifierStatus, s estate.Status) (names []string) {
 	if n == nil {
 		return nil
 	}

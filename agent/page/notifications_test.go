@@ -8,14 +8,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-// scopeOfOne is an estate.Scope with one integration, as MOUNT/NAME.
+// scopeOfOne is an estate.ReceiverScope with one integration, as MOUNT/NAME.
 type scopeOfOne string
 
 func (s scopeOfOne) Includes(mount, name string) bool { return string(s) == mount+"/"+name }
 
 func TestIntegrationNamesItsReceivers(t *testing.T) {
 	agent := pagetest.Healthy(t)
-	agent.Notifications = &estate.Notifications{Receivers: []estate.Receiver{
+	agent.Notifications = &estate.NotifierStatus{Receivers: []estate.Receiver{
 		{Name: "on-call", Scope: scopeOfOne("oracle-financials/gl-prod"), MinSeverity: account.SeverityCritical},
 		{Name: "treasury", Scope: scopeOfOne("oracle-financials/cm-treasury"), FailingSince: now},
 		{Name: "admins"},
@@ -32,7 +32,7 @@ func TestIntegrationNamesItsReceivers(t *testing.T) {
 
 func TestMatchThatSelectsNothingShows(t *testing.T) {
 	agent := pagetest.Healthy(t)
-	agent.Notifications = &estate.Notifications{Receivers: []estate.Receiver{{Name: "admins"}, {Name: "tax", MatchFault: "Nothing matches."}}}
+	agent.Notifications = &estate.NotifierStatus{Receivers: []estate.Receiver{{Name: "admins"}, {Name: "tax", EmptyMatchWarning: "Nothing matches."}}}
 
 	notices := byClass(fixture{agent}.page(t, "/"), "notice")
 

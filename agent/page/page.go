@@ -35,8 +35,8 @@ type pages struct {
 	templates *template.Template
 	assets    assets
 
-	// indexTurn admits one request at a time to indexOf, which makes several copies of each status with a problem.
-	indexTurn chan struct{}
+	// indexSemaphore admits one request at a time to indexOf, which makes several copies of each status with a problem.
+	indexSemaphore chan struct{}
 }
 
 // New returns the handler for /, /integrations/ and /assets/.
@@ -47,13 +47,13 @@ func New(source Source, history History, log hclog.Logger) http.Handler {
 // NewAt is like New, but calls now to get the current time. Tests and screenshots use a fixed time.
 func NewAt(source Source, history History, log hclog.Logger, now func() time.Time) http.Handler {
 	p := &pages{
-		source:    source,
-		history:   history,
-		log:       log,
-		now:       now,
-		templates: parseTemplates(),
-		assets:    loadAssets(),
-		indexTurn: make(chan struct{}, 1),
+		source:         source,
+		history:        history,
+		log:            log,
+		now:            now,
+		templates:      parseTemplates(),
+		assets:         loadAssets(),
+		indexSemaphore: make(chan struct{}, 1),
 	}
 
 	mux := http.NewServeMux()
@@ -86,8 +86,8 @@ func (p *pages) index(w http.ResponseWriter, r *http.Request) {
 // buildIndex waits for its turn, and returns the view of the index page. It reports false if the client has left before that.
 func (p *pages) buildIndex(r *http.Request) (indexView, bool) {
 	select {
-	case p.indexTurn <- struct{}{}:
-		defer func() { <-p.indexTurn }()
+	case p.indexSemaphore <- struct{}{}:
+		defer func() { <-p.indexSemaphore }()
 	case <-r.Context().Done():
 		return indexView{}, false
 	}

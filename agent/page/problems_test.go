@@ -34,7 +34,7 @@ func TestOnlyOneCauseOrManyMembersShareRow(t *testing.T) {
 		{account.ReasonStorageFailing, 2, 1},
 		{account.ReasonPasswordLoginsEnded, 2, 1},
 	} {
-		if got := len(indexViewOf(snapshotOf(alike(t, tt.members, tt.reason))).Troubles); got != tt.rows {
+		if got := len(indexViewOf(snapshotOf(alike(t, tt.members, tt.reason))).Problems); got != tt.rows {
 			t.Errorf("%d integrations with %s have %d rows, want %d", tt.members, tt.reason, got, tt.rows)
 		}
 	}
@@ -134,7 +134,7 @@ func TestFailingNotificationsShowWhateverTheFilter(t *testing.T) {
 
 func TestMissedRecipientShows(t *testing.T) {
 	agent := pagetest.FailingReceiver(t)
-	agent.Notifications = &estate.Notifications{Receivers: []estate.Receiver{{Name: "mail", Fault: "<b>@example.com is suppressed"}}}
+	agent.Notifications = &estate.NotifierStatus{Receivers: []estate.Receiver{{Name: "mail", Fault: "<b>@example.com is suppressed"}}}
 	wantText(t, byClass(fixture{agent}.page(t, "/"), "notice")[0], "every recipient of mail", "<b>@example.com is suppressed")
 }
 
@@ -143,15 +143,15 @@ func TestTitleTellsOfNotifications(t *testing.T) {
 	well, unwell := alike(t, 2, account.ReasonLoggedIn), alike(t, 2, account.ReasonLocked)
 	for _, tt := range []struct {
 		mount         estate.Mount
-		notifications *estate.Notifications
+		notifications *estate.NotifierStatus
 		want          string
 	}{
 		{well, nil, "All 2 integrations are OK."},
-		{well, &estate.Notifications{}, "All 2 integrations are OK."},
-		{well, &estate.Notifications{Receivers: []estate.Receiver{working}}, "All 2 integrations are OK."},
-		{well, &estate.Notifications{Receivers: []estate.Receiver{working, failing}}, "1 receiver is failing."},
-		{well, &estate.Notifications{Receivers: []estate.Receiver{working}, StateFault: "full"}, "Notifications cannot be recorded."},
-		{unwell, &estate.Notifications{Receivers: []estate.Receiver{failing, failing}}, "All 2 integrations have problems. 2 receivers are failing."},
+		{well, &estate.NotifierStatus{}, "All 2 integrations are OK."},
+		{well, &estate.NotifierStatus{Receivers: []estate.Receiver{working}}, "All 2 integrations are OK."},
+		{well, &estate.NotifierStatus{Receivers: []estate.Receiver{working, failing}}, "1 receiver is failing."},
+		{well, &estate.NotifierStatus{Receivers: []estate.Receiver{working}, SentLogFault: "full"}, "Notifications cannot be recorded."},
+		{unwell, &estate.NotifierStatus{Receivers: []estate.Receiver{failing, failing}}, "All 2 integrations have problems. 2 receivers are failing."},
 	} {
 		f := fixtureOf(tt.mount)
 		f.Notifications = tt.notifications
@@ -173,7 +173,7 @@ func TestLockedUserStandsAboveWhatSomebodyDisabled(t *testing.T) {
 	all := []fields{locked("z-locked").With(fields{"password_expiry_time": pagetest.In(80 * day24)})}
 	for i := range 30 {
 		one := pagetest.OK(fmt.Sprintf("a-%02d", i)).With(pagetest.Because(account.ReasonDisabledInVault)).With(fields{"disabled": true})
-		if i < 2*maxItems {
+		if i < 2*maxIntegrationProblems {
 			one["server_url"] = fmt.Sprintf("https://pod-%d", i)
 		}
 		all = append(all, one)

@@ -49,40 +49,40 @@ func columns() []column {
 // severityAttention is the filter value that selects all integrations that need attention.
 const severityAttention = "hand"
 
-// stepOpen is the filter value that selects all integrations whose migration to tokens is not finished.
-const stepOpen = "open"
+// stepUnfinished is the filter value that selects all integrations whose migration to tokens is not finished.
+const stepUnfinished = "open"
 
 const (
-	defaultSize = 50
-	maxText     = 200 // the maximum length of a search, in runes
+	defaultSize    = 50
+	maxSearchRunes = 200 // the maximum length of a search, in runes
 )
 
-// sizes returns the allowed page sizes. They are limited because browsers are slow with thousands of rows.
-func sizes() []int { return []int{25, defaultSize, 100, 250, 500} }
+// pageSizes returns the allowed page sizes. They are limited because browsers are slow with thousands of rows.
+func pageSizes() []int { return []int{25, defaultSize, 100, 250, 500} }
 
 // query holds the filters, and the list's order and page. By default it selects all integrations, the most urgent first.
 type query struct {
-	Text     string
-	State    string
-	Severity string // an account.Severity or severityAttention
-	Mount    string
-	Step     string // an estate.MigrationStep or stepOpen; if set, the list shows migration steps
-	Sort     column
-	Down     bool // descending order
-	Page     int  // starts at 1
-	Size     int
-	Refresh  bool
+	SearchText string
+	State      string
+	Severity   string // an account.Severity or severityAttention
+	Mount      string
+	Step       string // an estate.MigrationStep or stepUnfinished; if set, the list shows migration steps
+	Sort       column
+	Descending bool // descending order
+	Page       int  // starts at 1
+	Size       int
+	Refresh    bool
 }
 
 // readQuery parses the query parameters. It ignores invalid values, so that old bookmarks keep working.
 func readQuery(values url.Values) query {
 	q := query{
-		Text:    firstRunes(strings.TrimSpace(values.Get(keyText)), maxText),
-		State:   values.Get(keyState),
-		Mount:   values.Get(keyMount),
-		Page:    1,
-		Size:    defaultSize,
-		Refresh: values.Get(keyRefresh) == refreshOn,
+		SearchText: firstRunes(strings.TrimSpace(values.Get(keyText)), maxSearchRunes),
+		State:      values.Get(keyState),
+		Mount:      values.Get(keyMount),
+		Page:       1,
+		Size:       defaultSize,
+		Refresh:    values.Get(keyRefresh) == refreshOn,
 	}
 
 	switch severity := values.Get(keySeverity); severity {
@@ -90,7 +90,7 @@ func readQuery(values url.Values) query {
 		q.Severity = severity
 	}
 
-	if step := values.Get(keyStep); step == stepOpen || slices.Contains(steps(), estate.MigrationStep(step)) {
+	if step := values.Get(keyStep); step == stepUnfinished || slices.Contains(steps(), estate.MigrationStep(step)) {
 		q.Step = step
 	}
 
@@ -98,7 +98,7 @@ func readQuery(values url.Values) query {
 	for _, known := range columns() {
 		if name != "" && column(name) == known {
 			q.Sort = known
-			q.Down = down
+			q.Descending = down
 		}
 	}
 
@@ -106,7 +106,7 @@ func readQuery(values url.Values) query {
 		q.Page = n
 	}
 
-	for _, size := range sizes() {
+	for _, size := range pageSizes() {
 		if values.Get(keySize) == strconv.Itoa(size) {
 			q.Size = size
 		}
@@ -121,11 +121,11 @@ func firstRunes(text string, n int) string {
 	return text
 }
 
-// link returns the URL of q's list of integrations, relative to the index.
-func (q query) link() string { return q.top() + "#integrations" }
+// listLink returns the URL of q's list of integrations, relative to the index.
+func (q query) listLink() string { return q.topOfPageLink() + "#integrations" }
 
-// top is like link, but leads to the top of the page, where the filters and the problems are.
-func (q query) top() string {
+// topOfPageLink is like link, but leads to the top of the page, where the filters and the problems are.
+func (q query) topOfPageLink() string {
 	values := url.Values{}
 	set := func(key, value string) {
 		if value != "" {
@@ -133,7 +133,7 @@ func (q query) top() string {
 		}
 	}
 
-	set(keyText, q.Text)
+	set(keyText, q.SearchText)
 	set(keyState, q.State)
 	set(keySeverity, q.Severity)
 	set(keyMount, q.Mount)
@@ -154,33 +154,33 @@ func (q query) top() string {
 }
 
 func (q query) sortText() string {
-	if q.Down && q.Sort != byUrgency {
+	if q.Descending && q.Sort != byUrgency {
 		return descendingTag + string(q.Sort)
 	}
 	return string(q.Sort)
 }
 
-// sorted returns a query for the first page, sorted by the given column. If q already sorts by that column, the order is reversed.
-func (q query) sorted(by column) query {
-	q.Down = q.Sort == by && !q.Down
+// withSortToggled returns a query for the first page, sorted by the given column. If q already sorts by that column, the order is reversed.
+func (q query) withSortToggled(by column) query {
+	q.Descending = q.Sort == by && !q.Descending
 	q.Sort = by
 	q.Page = 1
 	return q
 }
 
-func (q query) at(page int) query {
+func (q query) withPage(page int) query {
 	q.Page = page
 	return q
 }
 
-func (q query) filtered() bool { return q.Text != "" || q.menuChosen() }
+func (q query) filtered() bool { return q.SearchText != "" || q.hasDropdownFilter() }
 
-// menuChosen reports whether q has a filter other than the search.
-func (q query) menuChosen() bool {
+// hasDropdownFilter reports whether q has a filter other than the search.
+func (q query) hasDropdownFilter() bool {
 	return q.State != "" || q.Severity != "" || q.Mount != "" || q.Step != ""
 }
 
-// unfiltered returns a copy of q that has no filters and asks for the first page.
-func (q query) unfiltered() query {
-	return query{Sort: q.Sort, Down: q.Down, Page: 1, Size: q.Size, Refresh: q.Refresh}
+// withoutFilters returns a copy of q that has no filters and asks for the first page.
+func (q query) withoutFilters() query {
+	return query{Sort: q.Sort, Descending: q.Descending, Page: 1, Size: q.Size, Refresh: q.Refresh}
 }

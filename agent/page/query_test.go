@@ -34,51 +34,51 @@ func TestInvalidQueryFallsBackToDefault(t *testing.T) {
 }
 
 func TestLongSearchTextIsCutAtRuneBoundary(t *testing.T) {
-	q := readQuery(url.Values{keyText: {strings.Repeat("ä", maxText+5)}})
-	if q.Text != strings.Repeat("ä", maxText) {
-		t.Errorf("got %d bytes long: %q", len(q.Text), q.Text)
+	q := readQuery(url.Values{keyText: {strings.Repeat("ä", maxSearchRunes+5)}})
+	if q.SearchText != strings.Repeat("ä", maxSearchRunes) {
+		t.Errorf("got %d bytes long: %q", len(q.SearchText), q.SearchText)
 	}
 }
 
 func TestQueryLinkRoundTrips(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		q := query{
-			Text:     strings.TrimSpace(firstRunes(rapid.String().Draw(t, "text"), maxText)),
-			State:    rapid.SampledFrom([]string{"", "locked", "ok", "a state of tomorrow"}).Draw(t, "state"),
-			Severity: rapid.SampledFrom([]string{"", severityAttention, "critical", "warning", "unknown", "ok"}).Draw(t, "severity"),
-			Mount:    rapid.SampledFrom([]string{"", "oracle-financials", "team b/oracle&financials"}).Draw(t, "mount"),
-			Sort:     rapid.SampledFrom(columns()).Draw(t, "sort"),
-			Down:     rapid.Bool().Draw(t, "down"),
-			Page:     rapid.IntRange(1, 400).Draw(t, "page"),
-			Size:     rapid.SampledFrom(sizes()).Draw(t, "size"),
-			Refresh:  rapid.Bool().Draw(t, "refresh"),
+			SearchText: strings.TrimSpace(firstRunes(rapid.String().Draw(t, "text"), maxSearchRunes)),
+			State:      rapid.SampledFrom([]string{"", "locked", "ok", "a state of tomorrow"}).Draw(t, "state"),
+			Severity:   rapid.SampledFrom([]string{"", severityAttention, "critical", "warning", "unknown", "ok"}).Draw(t, "severity"),
+			Mount:      rapid.SampledFrom([]string{"", "oracle-financials", "team b/oracle&financials"}).Draw(t, "mount"),
+			Sort:       rapid.SampledFrom(columns()).Draw(t, "sort"),
+			Descending: rapid.Bool().Draw(t, "down"),
+			Page:       rapid.IntRange(1, 400).Draw(t, "page"),
+			Size:       rapid.SampledFrom(pageSizes()).Draw(t, "size"),
+			Refresh:    rapid.Bool().Draw(t, "refresh"),
 		}
 
 		if q.Sort == byUrgency {
-			q.Down = false
+			q.Descending = false
 		}
 
-		link, err := url.Parse(q.link())
+		link, err := url.Parse(q.listLink())
 		if err != nil {
 			t.Fatal(err)
 		}
 		if got := readQuery(link.Query()); got != q {
-			t.Fatalf("%s\nis read as %+v\nand was     %+v", q.link(), got, q)
+			t.Fatalf("%s\nis read as %+v\nand was     %+v", q.listLink(), got, q)
 		}
 	})
 }
 
 func TestChangingSortReturnsToFirstPage(t *testing.T) {
-	q := query{Sort: byName, Page: 7, Size: 100, Mount: "m", Text: "x"}
+	q := query{Sort: byName, Page: 7, Size: 100, Mount: "m", SearchText: "x"}
 
-	want := query{Sort: byName, Down: true, Page: 1, Size: 100, Mount: "m", Text: "x"}
-	if got := q.sorted(byName); got != want {
+	want := query{Sort: byName, Descending: true, Page: 1, Size: 100, Mount: "m", SearchText: "x"}
+	if got := q.withSortToggled(byName); got != want {
 		t.Errorf("sorted by the same column = %+v, want %+v", got, want)
 	}
-	if up := q.sorted(byName).sorted(byName); up.Down {
+	if up := q.withSortToggled(byName).withSortToggled(byName); up.Descending {
 		t.Errorf("the same column twice is %+v", up)
 	}
-	if other := q.sorted(byName).sorted(byExpiry); other.Down || other.Sort != byExpiry {
+	if other := q.withSortToggled(byName).withSortToggled(byExpiry); other.Descending || other.Sort != byExpiry {
 		t.Errorf("another column is %+v", other)
 	}
 }

@@ -11,11 +11,11 @@ import (
 	"github.com/klauspost/compress/gzhttp"
 )
 
-// policy is the Content-Security-Policy. It allows only styles, images and form targets of the same origin.
-const policy = "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
+// contentSecurityPolicy is the Content-Security-Policy. It allows only styles, images and form targets of the same origin.
+const contentSecurityPolicy = "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
 func setSecurityHeaders(h http.Header) {
-	h.Set("Content-Security-Policy", policy)
+	h.Set("Content-Security-Policy", contentSecurityPolicy)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("X-Frame-Options", "DENY")
 	h.Set("Referrer-Policy", "no-referrer")
@@ -35,7 +35,7 @@ func (p *pages) render(w http.ResponseWriter, r *http.Request, status int, name 
 	h := w.Header()
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Cache-Control", "private, no-cache")
-	p.write(w, r, status, replaceHidden(body.Bytes()))
+	p.write(w, r, status, replaceControlChars(body.Bytes()))
 }
 
 // write sends body, or 304 if the client's ETag matches.

@@ -34,7 +34,7 @@ func TestEveryResponseHasSecurityHeaders(t *testing.T) {
 	for _, target := range []string{"/", "/integrations/oracle-financials/gl-prod", "/integrations/none", "/assets/" + style, "/assets/none.css", "/nowhere"} {
 		h := f.get(t, target).Header()
 		for key, want := range map[string]string{
-			"Content-Security-Policy": policy, "X-Content-Type-Options": "nosniff", "X-Frame-Options": "DENY", "Referrer-Policy": "no-referrer",
+			"Content-Security-Policy": contentSecurityPolicy, "X-Content-Type-Options": "nosniff", "X-Frame-Options": "DENY", "Referrer-Policy": "no-referrer",
 			"Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Resource-Policy": "same-origin",
 		} {
 			if h.Get(key) != want {
@@ -47,13 +47,13 @@ func TestEveryResponseHasSecurityHeaders(t *testing.T) {
 		"default-src 'none'", "style-src 'self'", "img-src 'self'", "form-action 'self'", "base-uri 'none'",
 		"frame-ancestors 'none'",
 	} {
-		if !strings.Contains(policy, part) {
+		if !strings.Contains(contentSecurityPolicy, part) {
 			t.Errorf("the policy is without %s", part)
 		}
 	}
 
-	if strings.Contains(policy, "unsafe") || strings.Contains(policy, "script-src") {
-		t.Errorf("the policy allows more than the page needs: %s", policy)
+	if strings.Contains(contentSecurityPolicy, "unsafe") || strings.Contains(contentSecurityPolicy, "script-src") {
+		t.Errorf("the policy allows more than the page needs: %s", contentSecurityPolicy)
 	}
 }
 

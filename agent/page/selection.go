@@ -11,32 +11,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// row points to an integration and its mount in a snapshot. Neither may be modified.
-type row struct {
+// statusRow points to an integration and its mount in a snapshot. Neither may be modified.
+type statusRow struct {
 	*estate.Status
 	mount *estate.Mount
 }
 
 // vault returns the builder of commands for the integration's mount.
-func (r row) vault() shell.Mount { return shell.Mount(r.mount.Path) }
+func (r statusRow) vault() shell.Mount { return shell.Mount(r.mount.Path) }
 
-func rowsOf(s estate.Snapshot) []row {
+func rowsOf(s estate.Snapshot) []statusRow {
 	n := 0
 	for i := range s.Mounts {
 		n += len(s.Mounts[i].Statuses)
 	}
 
-	rows := make([]row, 0, n)
+	rows := make([]statusRow, 0, n)
 	for i := range s.Mounts {
 		for k := range s.Mounts[i].Statuses {
-			rows = append(rows, row{Status: &s.Mounts[i].Statuses[k], mount: &s.Mounts[i]})
+			rows = append(rows, statusRow{Status: &s.Mounts[i].Statuses[k], mount: &s.Mounts[i]})
 		}
 	}
 	return rows
 }
 
 // find looks up an integration by "mount/name". Both parts may contain slashes.
-func find(s estate.Snapshot, path string) (row, bool) {
+func find(s estate.Snapshot, path string) (statusRow, bool) {
 	for i := range s.Mounts {
 		name, under := strings.CutPrefix(path, s.Mounts[i].Path+"/")
 		if !under {
@@ -44,28 +44,28 @@ func find(s estate.Snapshot, path string) (row, bool) {
 		}
 		for k := range s.Mounts[i].Statuses {
 			if s.Mounts[i].Statuses[k].Name == name {
-				return row{Status: &s.Mounts[i].Statuses[k], mount: &s.Mounts[i]}, true
+				return statusRow{Status: &s.Mounts[i].Statuses[k], mount: &s.Mounts[i]}, true
 			}
 		}
 	}
 
-	return row{}, false
+	return statusRow{}, false
 }
 
 // selection is one page of a query's results.
 type selection struct {
-	rows  []row
+	rows  []statusRow
 	total int // the number of matches on all pages
 	page  int // the requested page number, clamped to the last page
 	pages int // at least 1
 }
 
 // words returns the search words in lower case.
-func (q query) words() []string { return strings.Fields(strings.ToLower(q.Text)) }
+func (q query) words() []string { return strings.Fields(strings.ToLower(q.SearchText)) }
 
 // filter returns the rows that match q.
-func (q query) filter(all []row, now time.Time) []row {
-	var kept []row
+func (q query) filter(all []statusRow, now time.Time) []statusRow {
+	var kept []statusRow
 	words := q.words()
 	for _, r := range all {
 		if q.matches(r, words, now) {
@@ -75,8 +75,8 @@ func (q query) filter(all []row, now time.Time) []row {
 	return kept
 }
 
-// choose filters and sorts the rows, and returns the requested page.
-func choose(all []row, q query, now time.Time) selection {
+// selectResultPage filters and sorts the rows, and returns the requested page.
+func selectResultPage(all []statusRow, q query, now time.Time) selection {
 	kept := q.filter(all, now)
 	size := cmp.Or(q.Size, defaultSize)
 	chosen := selection{total: len(kept), pages: max(1, (len(kept)+size-1)/size)}
@@ -89,7 +89,7 @@ func choose(all []row, q query, now time.Time) selection {
 }
 
 // matches reports whether r passes the filters and contains all search words.
-func (q query) matches(r row, words []string, now time.Time) bool {
+func (q query) matches(r statusRow, words []string, now time.Time) bool {
 	switch {
 	case q.State != "" && string(r.State) != q.State:
 		return false
@@ -107,7 +107,7 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 
 	fields := []string{
 		r.Name, r.Username, r.ServerURL, r.mount.Path, r.Policy, string(r.State), string(r.Reason),
-		r.Owner, r.Description, r.Directory, reasonWord(r.Reason),
+		r.Owner, r.Description, r.Directory, reasonLabel(r.Reason),
 	}
 	if r.Token != nil {
 		fields = append(fields, r.Token.Signer)
@@ -125,16 +125,16 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 }
 
 func (q query) matchesSigner(l signerLine) bool {
-	return q.matchesService(l.Mount, l.Mark.Tone, "signer", l.Name, l.Host, l.Mark.Word)
+	return q.matchesSignerOrDirectory(l.Mount, l.Badge.Tone, "signer", l.Name, l.Host, l.Badge.Label)
 }
 
 func (q query) matchesDirectory(l directoryLine) bool {
-	return q.matchesService(l.Mount, l.Mark.Tone, "directory", l.Name, l.Host, l.Mark.Word)
+	return q.matchesSignerOrDirectory(l.Mount, l.Badge.Tone, "directory", l.Name, l.Host, l.Badge.Label)
 }
 
-// matchesService reports whether a directory or a signer passes the filters, and whether its texts contain all search words.
+// matchesSignerOrDirectory reports whether a directory or a signer passes the filters, and whether its texts contain all search words.
 // The filters for states and steps select only integrations.
-func (q query) matchesService(mount string, severity tone, texts ...string) bool {
+func (q query) matchesSignerOrDirectory(mount string, severity tone, texts ...string) bool {
 	switch {
 	case q.State != "", q.Step != "", q.Mount != "" && mount != q.Mount:
 		return false
@@ -153,20 +153,20 @@ const (
 	keywordRoles       = "roles:changed"
 )
 
-func (r row) hasKeyword(word string) bool {
+func (r statusRow) hasKeyword(word string) bool {
 	return (word == keywordRotationOff && r.RotationOff()) || (word == keywordRoles && r.RolesChange != nil)
 }
 
-func (q query) matchesStep(r row, now time.Time) bool {
+func (q query) matchesStep(r statusRow, now time.Time) bool {
 	if q.Step == "" {
 		return true
 	}
 	step := stepOf(r, now)
-	return string(step) == q.Step || (q.Step == stepOpen && step != estate.StepDone && step != estate.StepUnknown)
+	return string(step) == q.Step || (q.Step == stepUnfinished && step != estate.StepDone && step != estate.StepUnknown)
 }
 
 // needsAttention reports whether r's severity is critical or warning, or is unknown while no check is scheduled.
-func needsAttention(r row) bool {
+func needsAttention(r statusRow) bool {
 	switch severityOf(r) {
 	case account.SeverityCritical, account.SeverityWarning:
 		return true
@@ -178,38 +178,40 @@ func needsAttention(r row) bool {
 }
 
 // severityOf returns r's severity, or unknown if the agent does not recognize it.
-func severityOf(r row) account.Severity { return estate.KnownSeverity(r.Severity) }
+func severityOf(r statusRow) account.Severity { return estate.NormalizeSeverity(r.Severity) }
 
 // order returns the comparison function for q. Ties are broken by urgency, mount and name, always in ascending order.
-func (q query) order(now time.Time) func(a, z row) int {
-	by := q.column(now)
-	return func(a, z row) int {
+func (q query) order(now time.Time) func(a, z statusRow) int {
+	by := q.columnComparator(now)
+	return func(a, z statusRow) int {
 		return cmp.Or(by(a, z), urgency(a, z), strings.Compare(a.mount.Path, z.mount.Path), strings.Compare(a.Name, z.Name))
 	}
 }
 
-// column returns a function that compares rows by the sort column only.
-func (q query) column(now time.Time) func(a, z row) int {
+// columnComparator returns a function that compares rows by the sort column only.
+func (q query) columnComparator(now time.Time) func(a, z statusRow) int {
 	switch q.Sort {
 	case byState:
-		return func(a, z row) int { return q.directed(stateRank(a.State) - stateRank(z.State)) }
+		return func(a, z statusRow) int { return q.negateIfDescending(stateRank(a.State) - stateRank(z.State)) }
 	case byName:
-		return func(a, z row) int { return q.directed(strings.Compare(a.Name, z.Name)) }
+		return func(a, z statusRow) int { return q.negateIfDescending(strings.Compare(a.Name, z.Name)) }
 	case byAccount:
-		return func(a, z row) int {
-			return q.directed(cmp.Or(strings.Compare(a.ServerURL, z.ServerURL), strings.Compare(a.Username, z.Username)))
+		return func(a, z statusRow) int {
+			return q.negateIfDescending(cmp.Or(strings.Compare(a.ServerURL, z.ServerURL), strings.Compare(a.Username, z.Username)))
 		}
 	case byExpiry:
-		return func(a, z row) int { return q.compareTimes(passwordEnd(a, now), passwordEnd(z, now)) }
+		return func(a, z statusRow) int {
+			return q.compareTimes(effectivePasswordExpiry(a, now), effectivePasswordExpiry(z, now))
+		}
 	case byLastCheck:
-		return func(a, z row) int { return q.compareTimes(a.LastCheck, z.LastCheck) }
+		return func(a, z statusRow) int { return q.compareTimes(a.LastCheck, z.LastCheck) }
 	case byNextCheck:
-		return func(a, z row) int { return q.compareTimes(a.NextCheck, z.NextCheck) }
+		return func(a, z statusRow) int { return q.compareTimes(a.NextCheck, z.NextCheck) }
 	case byGuard:
-		return func(a, z row) int { return q.directed(guardRank(a, now) - guardRank(z, now)) }
+		return func(a, z statusRow) int { return q.negateIfDescending(guardRank(a, now) - guardRank(z, now)) }
 	case byRotation:
-		return func(a, z row) int {
-			return cmp.Or(q.directed(phaseRank(a)-phaseRank(z)), q.compareTimes(a.NextRotation, z.NextRotation))
+		return func(a, z statusRow) int {
+			return cmp.Or(q.negateIfDescending(phaseRank(a)-phaseRank(z)), q.compareTimes(a.NextRotation, z.NextRotation))
 		}
 	case byUrgency:
 	}
@@ -217,9 +219,9 @@ func (q query) column(now time.Time) func(a, z row) int {
 	return urgency
 }
 
-// directed negates the comparison result d if the order is descending.
-func (q query) directed(d int) int {
-	if q.Down {
+// negateIfDescending negates the comparison result d if the order is descending.
+func (q query) negateIfDescending(d int) int {
+	if q.Descending {
 		return -d
 	}
 	return d
@@ -230,11 +232,11 @@ func (q query) compareTimes(a, z *time.Time) int {
 	if a == nil || z == nil {
 		return estate.CompareTimes(a, z)
 	}
-	return q.directed(a.Compare(*z))
+	return q.negateIfDescending(a.Compare(*z))
 }
 
 // urgency compares rows by estate.CompareUrgency, and then by expiry.
-func urgency(a, z row) int {
+func urgency(a, z statusRow) int {
 	return cmp.Or(estate.CompareUrgency(a.Status, z.Status), estate.CompareTimes(a.Expiry, z.Expiry))
 }
 
@@ -242,7 +244,7 @@ func urgency(a, z row) int {
 func stateRank(s account.State) int { return slices.Index(account.States(), s) }
 
 // phaseRank sorts rotations in progress first, then failed rotations, then all other rows.
-func phaseRank(r row) int {
+func phaseRank(r statusRow) int {
 	switch {
 	case rotating(r):
 		return 0

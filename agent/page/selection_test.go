@@ -14,7 +14,7 @@ import (
 )
 
 // rowNames returns the names of the rows, separated by spaces.
-func rowNames(rows []row) string {
+func rowNames(rows []statusRow) string {
 	var names []string
 	for _, r := range rows {
 		names = append(names, r.Name)
@@ -28,10 +28,10 @@ func ago(d time.Duration) *time.Time {
 }
 
 // sampleRows returns rows that differ in every field that the list can filter or sort by.
-func sampleRows() []row {
+func sampleRows() []statusRow {
 	a, b := &estate.Mount{Path: "a", Up: true}, &estate.Mount{Path: "b/c", Up: true}
 	two := 2
-	return []row{
+	return []statusRow{
 		{
 			mount: b,
 			Status: &estate.Status{
@@ -51,7 +51,7 @@ func sampleRows() []row {
 			mount: a,
 			Status: &estate.Status{
 				Name: "limited", State: account.StateLimited, Severity: account.SeverityWarning, Username: "svc_m",
-				ServerURL: "https://one", Expiry: ago(-70 * day24), Foreign: &two, NextCheck: ago(-2 * time.Hour),
+				ServerURL: "https://one", Expiry: ago(-70 * day24), ForeignFailedLogins: &two, NextCheck: ago(-2 * time.Hour),
 				RotationError: "x",
 			},
 		},
@@ -60,7 +60,7 @@ func sampleRows() []row {
 			Status: &estate.Status{
 				Name: "soon", State: account.StateExpiring, Severity: account.SeverityWarning, Username: "svc_s",
 				ServerURL: "https://two", Expiry: ago(-3 * day24), LastCheck: ago(2 * time.Hour), NextCheck: ago(-3 * time.Hour),
-				Phase: account.PhaseSent,
+				RotationPhase: account.PhaseSent,
 			},
 		},
 		{
@@ -92,30 +92,30 @@ func TestChooseFiltersAndSorts(t *testing.T) {
 		"needs attention":                           {query{Severity: severityAttention}, "locked soon limited stuck"},
 		"one mount":                                 {query{Mount: "a"}, "locked soon limited"},
 		"a mount prefix does not match":             {query{Mount: "b"}, ""},
-		"a part of a name":                          {query{Text: "lock"}, "locked"},
-		"an account, whatever its case":             {query{Text: "SVC_w"}, "well"},
-		"a pod":                                     {query{Text: "https://two"}, "locked soon"},
-		"a reason":                                  {query{Text: "account_locked"}, "locked"},
-		"a mount in the text":                       {query{Text: "b/c"}, "new stuck well"},
-		"two words, both of them":                   {query{Text: "svc two"}, "locked soon"},
-		"two words that no integration has both of": {query{Text: "well two"}, ""},
-		"a word does not span two fields":           {query{Text: "wellsvc"}, ""},
-		"several filters at once":                   {query{Text: "one", Mount: "a", Severity: "warning"}, "limited"},
+		"a part of a name":                          {query{SearchText: "lock"}, "locked"},
+		"an account, whatever its case":             {query{SearchText: "SVC_w"}, "well"},
+		"a pod":                                     {query{SearchText: "https://two"}, "locked soon"},
+		"a reason":                                  {query{SearchText: "account_locked"}, "locked"},
+		"a mount in the text":                       {query{SearchText: "b/c"}, "new stuck well"},
+		"two words, both of them":                   {query{SearchText: "svc two"}, "locked soon"},
+		"two words that no integration has both of": {query{SearchText: "well two"}, ""},
+		"a word does not span two fields":           {query{SearchText: "wellsvc"}, ""},
+		"several filters at once":                   {query{SearchText: "one", Mount: "a", Severity: "warning"}, "limited"},
 		"by state":                                  {query{Sort: byState}, "locked limited soon well new stuck"},
 		"by name":                                   {query{Sort: byName}, "limited locked new soon stuck well"},
-		"by name, descending":                       {query{Sort: byName, Down: true}, "well stuck soon new locked limited"},
+		"by name, descending":                       {query{Sort: byName, Descending: true}, "well stuck soon new locked limited"},
 		"by pod and account":                        {query{Sort: byAccount}, "new well limited stuck locked soon"},
 		"by expiry, no date last":                   {query{Sort: byExpiry}, "soon locked limited well new stuck"},
-		"by expiry descending, no date last":        {query{Sort: byExpiry, Down: true}, "well limited locked soon new stuck"},
+		"by expiry descending, no date last":        {query{Sort: byExpiry, Descending: true}, "well limited locked soon new stuck"},
 		"by last check, the longest ago first":      {query{Sort: byLastCheck}, "well soon locked limited new stuck"},
 		"by next check, none last":                  {query{Sort: byNextCheck}, "well limited soon new locked stuck"},
-		"by next check descending, none last":       {query{Sort: byNextCheck, Down: true}, "new soon limited well locked stuck"},
+		"by next check descending, none last":       {query{Sort: byNextCheck, Descending: true}, "new soon limited well locked stuck"},
 		"by guard: operator, timed hold, failures":  {query{Sort: byGuard}, "locked stuck limited soon new well"},
 		"by rotation: open, failed, then the next":  {query{Sort: byRotation}, "soon limited well locked new stuck"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tt.q.Size = 50
-			if got := rowNames(choose(sampleRows(), tt.q, now).rows); got != tt.want {
+			if got := rowNames(selectResultPage(sampleRows(), tt.q, now).rows); got != tt.want {
 				t.Errorf("got %q, not %q", got, tt.want)
 			}
 		})
@@ -125,7 +125,7 @@ func TestChooseFiltersAndSorts(t *testing.T) {
 func TestEveryColumnHasDistinctOrder(t *testing.T) {
 	seen := map[string]column{}
 	for _, c := range columns() {
-		order := rowNames(choose(sampleRows(), query{Sort: c, Size: 50}, now).rows)
+		order := rowNames(selectResultPage(sampleRows(), query{Sort: c, Size: 50}, now).rows)
 		if other, same := seen[order]; same {
 			t.Errorf("%q and %q give the same order", c, other)
 		}
@@ -134,14 +134,14 @@ func TestEveryColumnHasDistinctOrder(t *testing.T) {
 }
 
 func TestPagination(t *testing.T) {
-	var all []row
+	var all []statusRow
 	m := &estate.Mount{Path: "m"}
 	for i := range 103 {
-		all = append(all, row{mount: m, Status: &estate.Status{Name: fmt.Sprintf("%03d", i)}})
+		all = append(all, statusRow{mount: m, Status: &estate.Status{Name: fmt.Sprintf("%03d", i)}})
 	}
 
 	for name, tt := range map[string]struct {
-		all         []row
+		all         []statusRow
 		page, size  int
 		first, last string
 		here, pages int
@@ -157,7 +157,7 @@ func TestPagination(t *testing.T) {
 		"nothing":            {nil, 4, 25, "", "", 1, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := choose(tt.all, query{Sort: byName, Page: tt.page, Size: tt.size}, now)
+			got := selectResultPage(tt.all, query{Sort: byName, Page: tt.page, Size: tt.size}, now)
 			if got.page != tt.here || got.pages != tt.pages || got.total != len(tt.all) {
 				t.Errorf("it is page %d of %d, of %d rows", got.page, got.pages, got.total)
 			}
@@ -170,23 +170,23 @@ func TestPagination(t *testing.T) {
 
 func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var all []row
+		var all []statusRow
 		for i := range rapid.IntRange(0, 120).Draw(t, "rows") {
 			base := sampleRows()[rapid.IntRange(0, 5).Draw(t, "kind")]
 			status := *base.Status
 			status.Name = fmt.Sprintf("%s-%d", status.Name, i)
-			all = append(all, row{Status: &status, mount: base.mount})
+			all = append(all, statusRow{Status: &status, mount: base.mount})
 		}
 
 		q := query{
-			Sort: rapid.SampledFrom(columns()).Draw(t, "sort"), Down: rapid.Bool().Draw(t, "down"), Size: 25,
+			Sort: rapid.SampledFrom(columns()).Draw(t, "sort"), Descending: rapid.Bool().Draw(t, "down"), Size: 25,
 			Severity: rapid.SampledFrom([]string{"", severityAttention, "warning"}).Draw(t, "severity"),
 		}
 
 		seen := map[string]int{}
-		first := choose(all, q, now)
+		first := selectResultPage(all, q, now)
 		for page := range first.pages {
-			for _, r := range choose(all, q.at(page+1), now).rows {
+			for _, r := range selectResultPage(all, q.withPage(page+1), now).rows {
 				seen[r.Name]++
 			}
 		}
@@ -210,7 +210,7 @@ func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 func TestChooseDoesNotReorderInput(t *testing.T) {
 	all := sampleRows()
 	before := rowNames(all)
-	choose(all, query{Sort: byName, Size: 50}, now)
+	selectResultPage(all, query{Sort: byName, Size: 50}, now)
 	if after := rowNames(all); after != before {
 		t.Errorf("the estate is now in the order %q", after)
 	}

@@ -11,13 +11,13 @@ import (
 
 type signerLine struct {
 	diagnosis
-	Mark              mark
-	Name, Mount, Host string
-	LastSuccess, Ends moment // Ends is the certificate's expiry
-	EndsTone          tone
-	Users             int // the number of integrations that use the signer
-	Stale             string
-	Trouble, Disabled bool
+	Badge                          badge
+	Name, Mount, Host              string
+	LastSuccess, CertificateExpiry moment // Ends is the certificate's expiry
+	CertificateExpiryTone          tone
+	IntegrationCount               int // the number of integrations that use the signer
+	StaleDataText                  string
+	HasProblem, Disabled           bool
 }
 
 // signersOf returns the signers of all mounts, the worst first, and the number that have a problem.
@@ -33,23 +33,23 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 			standing := s.DisplayState(now)
 			severity := severities[s.Name]
 			view := signerLine{
-				Mark:        mark{Tone: toneOf("", severity), Word: signerWord(standing), Says: string(severity)},
-				Name:        s.Name,
-				Mount:       m.Path,
-				Host:        oracle.Host(s.URL),
-				LastSuccess: momentOf(s.LastSuccess, now),
-				Ends:        momentOf(s.CertificateEnds(), now),
-				EndsTone:    toneQuiet,
-				Users:       users[s.Name],
-				Stale:       m.Stale,
-				diagnosis:   diagnosisOf(s.Message, s.Action, s.Warnings),
-				Trouble:     estate.NeedsAttention(severity),
-				Disabled:    s.Disabled,
+				Badge:                 badge{Tone: toneOf("", severity), Label: signerStateLabel(standing), ScreenReaderText: string(severity)},
+				Name:                  s.Name,
+				Mount:                 m.Path,
+				Host:                  oracle.Host(s.URL),
+				LastSuccess:           momentOf(s.LastSuccess, now),
+				CertificateExpiry:     momentOf(s.CertificateExpiry(), now),
+				CertificateExpiryTone: toneQuiet,
+				IntegrationCount:      users[s.Name],
+				StaleDataText:         m.StaleDataText,
+				diagnosis:             diagnosisOf(s.Message, s.Action, s.Warnings),
+				HasProblem:            estate.NeedsAttention(severity),
+				Disabled:              s.Disabled,
 			}
 			if standing == estate.SignerCertificateExpiring || standing == estate.SignerCertificateExpired {
-				view.EndsTone = view.Mark.Tone
+				view.CertificateExpiryTone = view.Badge.Tone
 			}
-			if view.Trouble {
+			if view.HasProblem {
 				inTrouble++
 			}
 
@@ -57,11 +57,11 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 		}
 	}
 
-	slices.SortStableFunc(lines, func(a, z signerLine) int { return toneRank(a.Mark.Tone) - toneRank(z.Mark.Tone) })
+	slices.SortStableFunc(lines, func(a, z signerLine) int { return toneRank(a.Badge.Tone) - toneRank(z.Badge.Tone) })
 	return lines, inTrouble
 }
 
-func signerWord(s account.SignerState) string {
+func signerStateLabel(s account.SignerState) string {
 	switch s {
 	case account.SignerOK:
 		return "OK"

@@ -8,17 +8,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// advice is the view of an integration's next migration step.
-type advice struct {
+// migrationAdvice is the view of an integration's next migration step.
+type migrationAdvice struct {
 	instruction
-	Secret  *instruction // the other way, for an integration that has neither a signer nor a client secret
-	Step    estate.MigrationStep
-	Tone    tone
-	Access  string
-	Word    string
-	Readers []reader // recent readers of the password, the latest first
-	More    int      // the number of readers that are not listed
-	Last    moment   // when the password was last read
+	ClientSecretAlternative *instruction // the other way, for an integration that has neither a signer nor a client secret
+	Step                    estate.MigrationStep
+	Tone                    tone
+	Access                  string
+	StepLabel               string
+	Readers                 []reader // recent readers of the password, the latest first
+	OmittedReaderCount      int      // the number of readers that are not listed
+	LastPasswordRead        moment   // when the password was last read
 }
 
 type reader struct {
@@ -26,22 +26,22 @@ type reader struct {
 	At           moment
 }
 
-// adviceOf returns the advice for r. The readers argument limits the number of readers listed.
-func adviceOf(r row, now time.Time, readers int) advice {
-	n := advice{Step: stepOf(r, now), Access: accessWords(r.Access), Last: momentOf(r.Usage.LastRead, now)}
-	n.Word = stepWord(n.Step)
+// migrationAdviceOf returns the advice for r. The readers argument limits the number of readers listed.
+func migrationAdviceOf(r statusRow, now time.Time, readers int) migrationAdvice {
+	n := migrationAdvice{Step: stepOf(r, now), Access: accessText(r.Access), LastPasswordRead: momentOf(r.Usage.LastRead, now)}
+	n.StepLabel = stepLabel(n.Step)
 	n.Tone = stepTone(n.Step)
 	n.instruction = instructionFor(r, n.Step)
 
 	recent := r.Usage.RecentReaders(now)
 	for _, each := range recent[:min(len(recent), readers)] {
-		n.Readers = append(n.Readers, reader{Name: each.Name, Entity: each.Entity, At: momentAt(each.Time, now)})
+		n.Readers = append(n.Readers, reader{Name: each.Name, Entity: each.Entity, At: momentAt(each.LastReadAt, now)})
 	}
-	n.More = len(recent) - len(n.Readers)
+	n.OmittedReaderCount = len(recent) - len(n.Readers)
 
 	switch {
 	case n.Step == estate.StepSigner:
-		n.Secret = new(secretInstruction(r))
+		n.ClientSecretAlternative = new(secretInstruction(r))
 	case n.aboutToken():
 		n.Warnings = wording.WarningsForAgent(r.Token.Warnings)
 	case n.Step == estate.StepDone && len(recent) > 0:
@@ -52,9 +52,11 @@ func adviceOf(r row, now time.Time, readers int) advice {
 }
 
 // aboutToken reports whether the advice is the engine's diagnosis of the token.
-func (a advice) aboutToken() bool { return a.Step == estate.StepToken || a.Step == estate.StepVerify }
+func (a migrationAdvice) aboutToken() bool {
+	return a.Step == estate.StepToken || a.Step == estate.StepVerify
+}
 
-func stepWord(s estate.MigrationStep) string {
+func stepLabel(s estate.MigrationStep) string {
 	switch s {
 	case stepRepair:
 		return "Repair first"
@@ -91,7 +93,7 @@ func stepTone(s estate.MigrationStep) tone {
 	return toneQuiet
 }
 
-func accessWords(a account.AccessKind) string {
+func accessText(a account.AccessKind) string {
 	switch a {
 	case account.AccessPassword:
 		return "password"

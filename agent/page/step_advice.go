@@ -29,7 +29,7 @@ func instruct(message string, action command, g guide) instruction {
 }
 
 // instructionFor returns what to do at a step.
-func instructionFor(r row, step estate.MigrationStep) instruction {
+func instructionFor(r statusRow, step estate.MigrationStep) instruction {
 	tokenRepairs := guide{"docs/runbook/tokens.md", "A user gets no working token"}
 	retirement := tokenGuide("6. Retire the password")
 
@@ -55,7 +55,7 @@ func instructionFor(r row, step estate.MigrationStep) instruction {
 		return instruct("The token works, and no read of the password is known, but a monthly job may still need it. "+
 			"After 35 days without a read, this step has the command that removes it.", command{}, retirement)
 	case estate.StepRemove:
-		return instruct(removalText(r), retireCommand(r), retirement)
+		return instruct(passwordRemovalAdvice(r), retireCommand(r), retirement)
 	case estate.StepDone:
 		return doneInstruction(r)
 	case estate.StepUnknown:
@@ -65,7 +65,7 @@ func instructionFor(r row, step estate.MigrationStep) instruction {
 }
 
 // signerInstruction returns how an integration without a signer gets one.
-func signerInstruction(r row) instruction {
+func signerInstruction(r statusRow) instruction {
 	const needs = "It needs a signer, or a client secret if a connector cannot read Vault. "
 	users := "its user"
 	if r.Standby != nil {
@@ -99,7 +99,7 @@ func signerInstruction(r row) instruction {
 }
 
 // secretInstruction returns how an integration moves from its password to a client secret.
-func secretInstruction(r row) instruction {
+func secretInstruction(r statusRow) instruction {
 	fields := []string{"password=null", "replace_user=true"}
 	if r.Standby != nil {
 		fields = append(fields, "standby_username=null")
@@ -113,12 +113,12 @@ func secretInstruction(r row) instruction {
 		"If you stored them as another integration, remove this one when nothing uses its user. "+
 		"Otherwise replace the password, which its readers then lose. Set the guide's variables, and run this dry run, which names the readers. "+
 		"When none needs the password, repeat it without dry_run:",
-		command{Line: r.vault().Patch("integrations/"+r.Name, fields...), Plain: true},
+		command{Line: r.vault().Patch("integrations/"+r.Name, fields...), NoHighlight: true},
 		guide{"docs/client-secret.md", "Move between a password, a secret and a signer"})
 }
 
-// removalText returns the advice for a password that is no longer read.
-func removalText(r row) string {
+// passwordRemovalAdvice returns the advice for a password that is no longer read.
+func passwordRemovalAdvice(r statusRow) string {
 	needer := "a quarterly or yearly job needs it"
 	if r.NeedsPassword() { // no token was read either
 		needer = "an application keeps a copy, or a quarterly or yearly job needs it"
@@ -134,7 +134,7 @@ func removalText(r row) string {
 	return text + ". The directory sets a password that nobody knows, so old copies stop working:"
 }
 
-func retireCommand(r row) command {
+func retireCommand(r statusRow) command {
 	if r.Directory == "" {
 		return command{Line: r.vault().Write("retire/" + r.Name)}
 	}
@@ -142,7 +142,7 @@ func retireCommand(r row) command {
 }
 
 // doneInstruction returns what is left to do in Oracle for an integration without a password.
-func doneInstruction(r row) instruction {
+func doneInstruction(r statusRow) instruction {
 	const (
 		done   = "The token works, and Vault stores no password. "
 		copies = "Vault cannot see an application that still sends a copy. "
@@ -150,12 +150,12 @@ func doneInstruction(r row) instruction {
 	retirement := tokenGuide("6. Retire the password")
 
 	switch {
-	case r.HasClientSecret() && len(r.FormerUsernames) > 0 && !r.Invalidated:
+	case r.HasClientSecret() && len(r.FormerUsernames) > 0 && !r.PasswordInvalidated:
 		return instruct(done+"An earlier password or secret of "+strings.Join(r.FormerUsernames, " or ")+" may still work in Oracle. "+copies+
 			"When every connector has the new secret, end the old login in Oracle.", command{}, guide{"docs/runbook/repairs.md", "Former users"})
 	case r.HasClientSecret():
 		return instruct(done+"The integration has a client secret.", command{}, guide{"docs/client-secret.md", "Store a new secret"})
-	case r.Invalidated:
+	case r.PasswordInvalidated:
 		return instruct(done+"The old password no longer works in Oracle.", command{}, retirement)
 	case r.Directory != "":
 		return instruct(done+"An old password may still work in Oracle. "+copies+"When none does, replace it with one that nobody knows:",

@@ -1,9 +1,9 @@
 package page
 
-// tally is one section of the summary bar: the number of integrations that are critical, paused, OK and so on.
-type tally struct {
+// severityTally is one section of the summary bar: the number of integrations that are critical, paused, OK and so on.
+type severityTally struct {
 	Tone  tone
-	Word  string
+	Label string
 	Count string
 	Link  string
 	// X and Width position the tally's section of the bar, in percent.
@@ -13,8 +13,8 @@ type tally struct {
 // minTallyWidth keeps small counts visible in the bar. It is a percentage of the bar's width.
 const minTallyWidth = 1.5
 
-// talliesOf counts the integrations by severity, the worst first. It counts paused integrations separately and omits counts of zero.
-func talliesOf(all []row, q query) []tally {
+// severityTalliesOf counts the integrations by severity, the worst first. It counts paused integrations separately and omits counts of zero.
+func severityTalliesOf(all []statusRow, q query) []severityTally {
 	kinds := []struct {
 		tone tone
 		word string
@@ -32,7 +32,7 @@ func talliesOf(all []row, q query) []tally {
 		counts[toneOf(r.State, severityOf(r))]++
 	}
 
-	var tallies []tally
+	var tallies []severityTally
 	totalWidth := 0.0
 	for _, kind := range kinds {
 		n := counts[kind.tone]
@@ -44,11 +44,11 @@ func talliesOf(all []row, q query) []tally {
 		kind.q.Refresh = q.Refresh
 		width := max(minTallyWidth, 100*float64(n)/float64(len(all)))
 
-		tallies = append(tallies, tally{
+		tallies = append(tallies, severityTally{
 			Tone:  kind.tone,
-			Word:  kind.word,
+			Label: kind.word,
 			Count: formatInt(n),
-			Link:  kind.q.top(),
+			Link:  kind.q.topOfPageLink(),
 			Width: width,
 		})
 
@@ -65,12 +65,12 @@ func talliesOf(all []row, q query) []tally {
 	return tallies
 }
 
-// note is an informational count of integrations, such as "3 with changed roles", with a link to their list.
-type note struct{ Count, Text, Link string }
+// keywordTally is an informational count of integrations, such as "3 with changed roles", with a link to their list.
+type keywordTally struct{ Count, Text, Link string }
 
-// notesOf counts the integrations whose scheduled rotation is off, and the integrations whose roles changed.
-func notesOf(all []row, q query) []note {
-	var notes []note
+// keywordTalliesOf counts the integrations whose scheduled rotation is off, and the integrations whose roles changed.
+func keywordTalliesOf(all []statusRow, q query) []keywordTally {
+	var notes []keywordTally
 	for _, kind := range []struct{ keyword, text string }{{keywordRotationOff, "not rotating yet"}, {keywordRoles, "with changed roles"}} {
 		n := 0
 		for _, r := range all {
@@ -79,7 +79,7 @@ func notesOf(all []row, q query) []note {
 			}
 		}
 		if n > 0 {
-			notes = append(notes, note{formatInt(n), kind.text, query{Text: kind.keyword, Size: q.Size, Refresh: q.Refresh}.top()})
+			notes = append(notes, keywordTally{formatInt(n), kind.text, query{SearchText: kind.keyword, Size: q.Size, Refresh: q.Refresh}.topOfPageLink()})
 		}
 	}
 

@@ -92,42 +92,42 @@ func span(d time.Duration) string {
 
 // expiry is the view of a password's expiry, or of a client secret's maximum age.
 type expiry struct {
-	At   moment
-	Days int    // remaining days, rounded down; negative after the expiry
-	Word string // such as "in 12 days" or "3 days ago"
-	Tone tone
+	At    moment
+	Days  int    // remaining days, rounded down; negative after the expiry
+	Label string // such as "in 12 days" or "3 days ago"
+	Tone  tone
 }
 
 // expiryOf returns the template data for the password's expiry. It recomputes the days left, because r.ExpiryDays can be stale: the engine
 // sends no new status when only the date changes.
-func expiryOf(r row, now time.Time) expiry {
+func expiryOf(r statusRow, now time.Time) expiry {
 	if r.HasClientSecret() {
 		return secretExpiryOf(r, now)
 	}
 	if r.Access == account.AccessToken {
-		return expiry{Word: "no password", Tone: toneQuiet}
+		return expiry{Label: "no password", Tone: toneQuiet}
 	}
-	if fault := r.PasswordFault(now); fault != estate.NoPasswordFault {
-		return expiry{Word: faultWords(fault), Tone: toneOf(r.State, severityOf(r))}
+	if fault := r.FaultBeforeExpiry(now); fault != estate.NoPasswordFault {
+		return expiry{Label: passwordFaultText(fault), Tone: toneOf(r.State, severityOf(r))}
 	}
 	if r.Expiry == nil || r.Expiry.IsZero() {
-		return expiry{Word: "date unknown", Tone: toneQuiet}
+		return expiry{Label: "date unknown", Tone: toneQuiet}
 	}
 
 	e := expiry{At: momentOf(r.Expiry, now), Days: account.DaysUntil(*r.Expiry, now), Tone: toneQuiet}
-	e.Word = e.At.Relative
+	e.Label = e.At.Relative
 	switch {
-	case r.PastMaxAge(now):
-		e.Word = "past its maximum age"
+	case r.PastUnenforcedExpiry(now):
+		e.Label = "past its maximum age"
 		e.Tone = toneWarning
 	case e.Days < 0:
 		e.Tone = toneCritical
-	case r.OutlivesMaxAge():
-		e.Word = "none; maximum age " + e.Word
+	case r.MaxAgeUnenforced():
+		e.Label = "none; maximum age " + e.Label
 	case e.Days > 1 && e.Days < 2*365:
-		e.Word = "in " + count(e.Days, "day", "days")
+		e.Label = "in " + count(e.Days, "day", "days")
 	}
-	e.Word += account.OrEarlier(r.ExpiryAssumed(now))
+	e.Label += account.OrEarlier(r.ExpiryAssumed(now))
 
 	if e.Days >= 0 && e.Days <= soonDays {
 		e.Tone = toneWarning
@@ -136,10 +136,10 @@ func expiryOf(r row, now time.Time) expiry {
 }
 
 // secretExpiryOf is like expiryOf, for the date at which a client secret reaches the policy's client_secret_max_age.
-func secretExpiryOf(r row, now time.Time) expiry {
-	e := expiry{At: momentOf(r.SecretExpiry, now), Word: "client secret", Tone: toneQuiet}
+func secretExpiryOf(r statusRow, now time.Time) expiry {
+	e := expiry{At: momentOf(r.SecretExpiry, now), Label: "client secret", Tone: toneQuiet}
 	if e.At.Known {
-		e.Word += "; maximum age " + e.At.Relative
+		e.Label += "; maximum age " + e.At.Relative
 	}
 	if e.At.Past || r.Reason == account.ReasonClientSecretOld {
 		e.Tone = toneWarning

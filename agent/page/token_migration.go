@@ -13,58 +13,58 @@ import (
 
 // migration is the view of the migration from passwords to tokens.
 type migration struct {
-	Deadline deadline // the zero value if no deadline is set
-	Figures  []figure
-	Parts    []part
-	Steps    []stepLine
-	Readers  []readerLine
-	Folded   []readerLine // further readers, collapsed at first
-	More     int          // the number of readers that are not listed
+	Deadline           deadline // the zero value if no deadline is set
+	Figures            []figure
+	ProgressSegments   []progressSegment
+	Steps              []stepLine
+	Readers            []readerLine
+	Folded             []readerLine // further readers, collapsed at first
+	OmittedReaderCount int          // the number of readers that are not listed
 }
 
 // figure is a statistic such as "3 of 10 passwords are still needed".
 type figure struct {
-	Count, Of string
-	Word      string
-	Tone      tone
+	Count, Total string
+	Label        string
+	Tone         tone
 }
 
-// part is a section of the progress bar, measured in percent of its width.
-type part struct {
+// progressSegment is a section of the progress bar, measured in percent of its width.
+type progressSegment struct {
 	Tone     string
 	X, Width float64
 }
 
 // stepLine counts the integrations at one migration step.
 type stepLine struct {
-	Tone        tone
-	Count, Word string
-	Text        string
-	Link        string
+	Tone         tone
+	Count, Label string
+	Text         string
+	Link         string
 }
 
 // readerLine counts the passwords that one client reads.
 type readerLine struct {
-	Name   string
-	Entity string // set only if another reader has the same name
-	Count  string
-	Link   string
+	Name              string
+	Entity            string // set only if another reader has the same name
+	PasswordCountText string
+	Link              string
 }
 
 // readerID identifies a Vault client that reads passwords. It includes the entity ID, because display names need not be unique.
 type readerID struct {
 	name, entity string
-	step         string // the filter that finds the integrations: stepOpen, or estate.StepDone if their passwords have been removed
+	step         string // the filter that finds the integrations: stepUnfinished, or estate.StepDone if their passwords have been removed
 }
 
 const (
-	// The index page lists at most maxReaders clients that read passwords. It shows the first openReaders and collapses the rest.
-	openReaders = 8
-	maxReaders  = 200
+	// The index page lists at most maxReaders clients that read passwords. It shows the first maxExpandedReaders and collapses the rest.
+	maxExpandedReaders = 8
+	maxReaders         = 200
 )
 
-// moveOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
-func moveOf(next deadline, all []row, q query, now time.Time) *migration {
+// migrationOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
+func migrationOf(next deadline, all []statusRow, q query, now time.Time) *migration {
 	counts := map[estate.MigrationStep]int{}
 	readers := map[readerID]int{}
 	total := 0
@@ -79,12 +79,12 @@ func moveOf(next deadline, all []row, q query, now time.Time) *migration {
 		total++
 		step := stepOf(r, now)
 		counts[step]++
-		onlyPasswordNeedsRepair := step == stepRepair && aboutPassword(r.Reason) // stepRepair replaces a step at which the token has worked
-		if needsWorkingToken(step) || onlyPasswordNeedsRepair {
+		onlyPasswordNeedsRepair := step == stepRepair && affectsOnlyPassword(r.Reason) // stepRepair replaces a step at which the token has worked
+		if impliesWorkingToken(step) || onlyPasswordNeedsRepair {
 			withToken++
 		}
 
-		filter := stepOpen
+		filter := stepUnfinished
 		if step == estate.StepDone {
 			filter = string(step)
 		}
@@ -109,25 +109,25 @@ func moveOf(next deadline, all []row, q query, now time.Time) *migration {
 	m := migration{
 		Deadline: next,
 		Figures: []figure{
-			{Count: formatInt(withToken), Of: formatInt(total), Word: "integrations have a working token"},
-			{Count: formatInt(needed), Of: formatInt(passwords), Word: "passwords are still needed"},
-			{Count: formatInt(total - passwords), Of: formatInt(total), Word: "integrations have no password any more"},
+			{Count: formatInt(withToken), Total: formatInt(total), Label: "integrations have a working token"},
+			{Count: formatInt(needed), Total: formatInt(passwords), Label: "passwords are still needed"},
+			{Count: formatInt(total - passwords), Total: formatInt(total), Label: "integrations have no password any more"},
 		},
-		Parts: partsOf(total, done, withToken-done),
+		ProgressSegments: progressSegmentsOf(total, done, withToken-done),
 	}
 
 	m.Steps = stepLines(counts, q)
 	lines := readerLines(readers, q)
-	shown := min(len(lines), openReaders)
+	shown := min(len(lines), maxExpandedReaders)
 	m.Readers = lines[:shown]
 	m.Folded = lines[shown:]
-	m.More = len(readers) - len(lines)
+	m.OmittedReaderCount = len(readers) - len(lines)
 	return &m
 }
 
-// partsOf divides the progress bar into three groups of integrations: fully migrated, with both password and token, and the rest.
-func partsOf(all, done, both int) []part {
-	var parts []part
+// progressSegmentsOf divides the progress bar into three groups of integrations: fully migrated, with both password and token, and the rest.
+func progressSegmentsOf(all, done, both int) []progressSegment {
+	var parts []progressSegment
 	x := 0.0
 	for _, each := range []struct {
 		tone string
@@ -135,7 +135,7 @@ func partsOf(all, done, both int) []part {
 	}{{"ok", done}, {"both", both}, {"rest", all - done - both}} {
 		if each.n > 0 {
 			width := 100 * float64(each.n) / float64(all)
-			parts = append(parts, part{Tone: each.tone, X: x, Width: width})
+			parts = append(parts, progressSegment{Tone: each.tone, X: x, Width: width})
 			x += width
 		}
 	}
@@ -163,9 +163,9 @@ func stepLines(counts map[estate.MigrationStep]int, q query) []stepLine {
 			lines = append(lines, stepLine{
 				Tone:  stepTone(step),
 				Count: formatInt(n),
-				Word:  stepWord(step),
+				Label: stepLabel(step),
 				Text:  words[step],
-				Link:  query{Step: string(step), Size: q.Size, Refresh: q.Refresh}.link(),
+				Link:  query{Step: string(step), Size: q.Size, Refresh: q.Refresh}.listLink(),
 			})
 		}
 	}
@@ -190,17 +190,17 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 	var lines []readerLine
 	for _, id := range ids[:min(len(ids), maxReaders)] {
 		l := readerLine{
-			Name:  cmp.Or(id.name, "unnamed"),
-			Count: count(counts[id], "password", "passwords"),
+			Name:              cmp.Or(id.name, "unnamed"),
+			PasswordCountText: count(counts[id], "password", "passwords"),
 			Link: query{
-				Step:    id.step,
-				Text:    strings.TrimSpace(id.name + " " + id.entity),
-				Size:    q.Size,
-				Refresh: q.Refresh,
-			}.link(),
+				Step:       id.step,
+				SearchText: strings.TrimSpace(id.name + " " + id.entity),
+				Size:       q.Size,
+				Refresh:    q.Refresh,
+			}.listLink(),
 		}
-		if id.step != stepOpen {
-			l.Count = count(counts[id], "removed password", "removed passwords")
+		if id.step != stepUnfinished {
+			l.PasswordCountText = count(counts[id], "removed password", "removed passwords")
 		}
 		if ambiguous[id.name] {
 			l.Entity = id.entity

@@ -85,26 +85,26 @@ func TestPasswordReadersAreNamed(t *testing.T) {
 }
 
 func TestMoveProgress(t *testing.T) {
-	m := indexViewOf(moving(t).Snapshot()).Move
-	if got := []string{m.Figures[0].Count, m.Figures[1].Count, m.Figures[1].Of, m.Figures[2].Count}; strings.Join(got, " ") != "4 6 6 1" {
+	m := indexViewOf(moving(t).Snapshot()).Migration
+	if got := []string{m.Figures[0].Count, m.Figures[1].Count, m.Figures[1].Total, m.Figures[2].Count}; strings.Join(got, " ") != "4 6 6 1" {
 		t.Errorf("with a working token, still needed, of those with a password, done: %v", got)
 	}
 	if want := "127 days until the reported deadline for password logins, on 31 March 2027."; m.Deadline.Text != want || m.Deadline.Tone != toneQuiet {
 		t.Errorf("got %+v", m.Deadline)
 	}
-	if m.Readers[0].Name != "approle" || m.Readers[0].Count != "2 passwords" || len(m.Readers) != 5 {
+	if m.Readers[0].Name != "approle" || m.Readers[0].PasswordCountText != "2 passwords" || len(m.Readers) != 5 {
 		t.Errorf("they are read by %v", m.Readers)
 	}
 
 	width := 0.0
-	for _, each := range m.Parts {
+	for _, each := range m.ProgressSegments {
 		width += each.Width
 	}
 
-	if len(m.Parts) != 3 || width < 99.9 || width > 100.1 {
-		t.Errorf("the bar is %v", m.Parts)
+	if len(m.ProgressSegments) != 3 || width < 99.9 || width > 100.1 {
+		t.Errorf("the bar is %v", m.ProgressSegments)
 	}
-	if old := indexViewOf(healthy(t).Snapshot()).Move; old != nil {
+	if old := indexViewOf(healthy(t).Snapshot()).Migration; old != nil {
 		t.Errorf("an engine without tokens has a move: %+v", old)
 	}
 }
@@ -121,8 +121,8 @@ func TestFailingSignerIsOneProblem(t *testing.T) {
 	refused := pagetest.Signer("fin").With(fields{"state": "refused", "message": "The identity domain gives no tokens."})
 	s := fixtureOf(pagetest.MountWith(t, "m", fields{"signers": []fields{refused, pagetest.Signer("hr")}}, all...))
 	v := indexViewOf(s.Snapshot())
-	if len(v.Troubles) != 1 || v.Troubles[0].Signer == nil || v.Troubles[0].Signer.Users != 3 {
-		t.Errorf("the troubles are %+v", v.Troubles)
+	if len(v.Problems) != 1 || v.Problems[0].Signer == nil || v.Problems[0].Signer.IntegrationCount != 3 {
+		t.Errorf("the troubles are %+v", v.Problems)
 	}
 
 	page := s.page(t, "/")
@@ -148,8 +148,8 @@ func TestEndedPasswordLoginsAreOneProblemPerPod(t *testing.T) {
 	ended := fields{"access": "both", "state": "rejected", "severity": "warning", "reason": "password_logins_ended", "message": "Oracle refused the password."}
 	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a").With(ended), pagetest.OK("b").With(ended))))
 	const want = "?mount=m&q=fa-eqxz-prod.fa.ocs.oraclecloud.com+password_logins_ended&severity=warning&state=rejected#integrations"
-	if len(v.Troubles) != 1 || v.Troubles[0].Item.OthersLink != want {
-		t.Errorf("the troubles are %+v", v.Troubles)
+	if len(v.Problems) != 1 || v.Problems[0].IntegrationProblem.AllAffectedLink != want {
+		t.Errorf("the troubles are %+v", v.Problems)
 	}
 }
 
@@ -172,8 +172,8 @@ func TestEveryTokenReasonHasVerdictText(t *testing.T) {
 		account.ReasonCertificateExpiring, account.ReasonCertificateExpired,
 	} {
 		state, severity := reason.ShownAs()
-		words := verdictWords(row{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
-		general := verdictWords(row{Status: &estate.Status{State: state, Severity: severity}})
+		words := verdictText(statusRow{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
+		general := verdictText(statusRow{Status: &estate.Status{State: state, Severity: severity}})
 
 		if words == "" || words == general {
 			t.Errorf("verdict of %s = %q, want a sentence of its own", reason, words)

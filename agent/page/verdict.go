@@ -2,12 +2,12 @@ package page
 
 import "vault-plugin-secrets-oracle-financials/account"
 
-// verdictWords describes the integration's state in one sentence.
-func verdictWords(r row) string {
+// verdictText describes the integration's state in one sentence.
+func verdictText(r statusRow) string {
 	if r.Reason == account.ReasonTokenDenied && r.HasClientSecret() {
 		return "The identity domain issues no token for its client secret."
 	}
-	if words := reasonWords(r.Reason); words != "" {
+	if words := reasonText(r.Reason); words != "" {
 		return words
 	}
 
@@ -34,7 +34,7 @@ func verdictWords(r row) string {
 		if r.Severity == account.SeverityCritical {
 			return "The password is past its expiry date, but still works."
 		}
-		if r.OutlivesMaxAge() {
+		if r.MaxAgeUnenforced() {
 			return "The password reaches its maximum age soon, but Oracle does not expire it."
 		}
 		return "The password expires soon."
@@ -42,7 +42,7 @@ func verdictWords(r row) string {
 		if r.Severity != account.SeverityOK {
 			return "The login works, but there is another problem."
 		}
-		if r.Failures > 0 || r.RotationError != "" || len(r.Warnings) > 0 {
+		if r.InconclusiveCheckCount > 0 || r.RotationError != "" || len(r.Warnings) > 0 {
 			return "The last login worked."
 		}
 		return "No problems."
@@ -55,8 +55,8 @@ func verdictWords(r row) string {
 	return "The engine reports the state " + string(r.State) + ", which this version of the agent does not know."
 }
 
-// reasonWords returns a sentence specific to the reason, or "" if the general sentence for the state is good enough.
-func reasonWords(reason account.Reason) string {
+// reasonText returns a sentence specific to the reason, or "" if the general sentence for the state is good enough.
+func reasonText(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state describes the others
 	case account.ReasonDisabledInVault:
 		return "The integration is disabled in Vault."

@@ -14,11 +14,11 @@ import (
 
 // A body is a request body whose beginning is buffered.
 type body struct {
-	upload *upload
-	head   []byte
-	whole  bool           // head contains the entire body
-	soap   *message.SOAP  // nil if the body is not SOAP
-	coding message.Coding // set only for a SOAP message
+	upload        *upload
+	head          []byte
+	fullyBuffered bool           // head contains the entire body
+	soap          *message.SOAP  // nil if the body is not SOAP
+	coding        message.Coding // set only for a SOAP message
 
 	pages    []byte      // the result of allocate, if head lies in it
 	reserved reservation // the memory of head
@@ -28,8 +28,8 @@ type body struct {
 
 // read buffers the beginning of the body. If the body is SOAP, read also finds the user names and passwords in it.
 func (b *body) read(ctx context.Context, t *ticket, service message.Service, header http.Header) error {
-	b.whole = b.upload.length == 0
-	if b.whole {
+	b.fullyBuffered = b.upload.length == 0
+	if b.fullyBuffered {
 		return nil
 	}
 
@@ -46,7 +46,7 @@ func (b *body) read(ctx context.Context, t *ticket, service message.Service, hea
 		if !service.MayBeSOAP(header) {
 			return nil
 		}
-		if err := b.inspectInTurn(ctx, t, class, service, header); !errors.Is(err, message.ErrShort) {
+		if err := b.inspectInTurn(ctx, t, class, service, header); !errors.Is(err, message.ErrNeedMoreData) {
 			return err
 		}
 	}
@@ -64,7 +64,7 @@ func (b *body) inspectInTurn(ctx context.Context, t *ticket, class bufferClass, 
 
 // fill reads until head has the whole body, or more than class.limit bytes.
 func (b *body) fill(ctx context.Context, t *ticket, class bufferClass) error {
-	for !b.whole && len(b.head) <= class.limit && ctx.Err() == nil {
+	for !b.fullyBuffered && len(b.head) <= class.limit && ctx.Err() == nil {
 		if len(b.head) == cap(b.head) {
 			if err := b.grow(ctx, t, class); err != nil {
 				return err
@@ -72,8 +72,8 @@ func (b *body) fill(ctx context.Context, t *ticket, class bufferClass) error {
 		}
 		n, err := b.upload.Read(b.head[len(b.head):cap(b.head)])
 		b.head = b.head[:len(b.head)+n]
-		b.whole = errors.Is(err, io.EOF)
-		if err != nil && !b.whole {
+		b.fullyBuffered = errors.Is(err, io.EOF)
+		if err != nil && !b.fullyBuffered {
 			return err
 		}
 	}
@@ -93,7 +93,7 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 	doubled := 2*len(b.head) - 1 // the extra byte is not doubled
 	size := min(max(doubled, smallBody+1), len(b.head)+normalBuffer, finalSize)
 	if size > smallBody+1 {
-		if err := b.reserved.grow(ctx, t, class.reserve, size, finalSize); err != nil {
+		if err := b.reserved.grow(ctx, t, class.fallbackMemory, size, finalSize); err != nil {
 			return err
 		}
 	}
@@ -114,13 +114,13 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 	return nil
 }
 
-// finish frees the body's memory as soon as the transport has no more use for it. The request cannot be repeated afterwards.
-func (b *body) finish() {
+// releaseBuffers frees the body's memory as soon as the transport has no more use for it. The request cannot be repeated afterwards.
+func (b *body) releaseBuffers() {
 	b.head = nil
 	b.pages = nil
 	b.reserved.free()
 	if b.replay != nil {
-		b.replay.finish()
+		b.replay.freeAfterLastAttempt()
 	}
 }
 
@@ -129,7 +129,7 @@ func (b *body) close() {
 	if b.replay != nil {
 		b.replay.latest.close()
 	}
-	b.finish()
+	b.releaseBuffers()
 }
 
 // inspect decompresses up to limit bytes of the buffered body. If the body is SOAP, inspect stores its logins in b.soap.
@@ -140,20 +140,20 @@ func (b *body) inspect(service message.Service, header http.Header, limit int) e
 	}
 
 	text := b.head
-	textIsWhole := b.whole
+	textIsWhole := b.fullyBuffered
 	var err error
 	if coding != "" {
 		buffer, free := allocate(limit + 1)
 		defer free()
 		text, err = decodeInto(buffer, coding, b.head)
-		textIsWhole = b.whole && len(text) <= limit
+		textIsWhole = b.fullyBuffered && len(text) <= limit
 
 		// If only the decompressed text is too long, the rest can still be checked for damage.
-		if b.whole && !textIsWhole && err == nil {
+		if b.fullyBuffered && !textIsWhole && err == nil {
 			_, err = io.Copy(io.Discard, coding.Verify(bytes.NewReader(b.head)))
 		}
 
-		endOfBuffer := !b.whole && errors.Is(err, io.ErrUnexpectedEOF)
+		endOfBuffer := !b.fullyBuffered && errors.Is(err, io.ErrUnexpectedEOF)
 		if err != nil && !endOfBuffer {
 			return errDamaged
 		}
@@ -163,7 +163,7 @@ func (b *body) inspect(service message.Service, header http.Header, limit int) e
 	if b.soap != nil {
 		b.coding = coding
 	}
-	if err != nil && !errors.Is(err, message.ErrShort) {
+	if err != nil && !errors.Is(err, message.ErrNeedMoreData) {
 		return invalid(http.StatusBadRequest, "the SOAP message cannot be inspected for a login, because %v: correct the message", err)
 	}
 	return err
@@ -200,7 +200,7 @@ func decode(coding message.Coding, raw []byte, limit int) ([]byte, error) {
 
 // rewind returns the original body from its start, and its length or -1. Unless the body is small, the reader is an *attempt. It returns
 // errRefused if an earlier attempt sent bytes that were not kept.
-func (b *body) rewind(m *memory) (io.Reader, int64, error) {
+func (b *body) rewind(m *memoryLimiter) (io.Reader, int64, error) {
 	if b.replay == nil && b.reserved.size == 0 {
 		return bytes.NewReader(b.head), int64(len(b.head)), nil
 	}
@@ -222,7 +222,7 @@ func (b *body) edit(original io.Reader, length int64, login message.Login) (io.R
 	edits := b.soap.Edits(login)
 	switch {
 	case len(edits) == 0:
-		return b.checked(b.coding.Verify(original)), length, nil
+		return b.flagDecompressErrors(b.coding.Verify(original)), length, nil
 	case b.coding == "" && length >= 0:
 		return message.Splice(original, edits), length + int64(message.Growth(edits)), nil
 	}
@@ -232,8 +232,8 @@ func (b *body) edit(original io.Reader, length int64, login message.Login) (io.R
 	if err != nil {
 		return nil, 0, errDamaged
 	}
-	edited := b.coding.Encode(message.Splice(b.checked(decoded), edits))
-	if !b.whole {
+	edited := b.coding.Encode(message.Splice(b.flagDecompressErrors(decoded), edits))
+	if !b.fullyBuffered {
 		return io.MultiReader(edited, original), -1, nil // the decompressor may leave trailing bytes unread
 	}
 	if length > normalBuffer {
@@ -248,9 +248,9 @@ func (b *body) edit(original io.Reader, length int64, login message.Login) (io.R
 	return bytes.NewReader(head), int64(len(head)), err
 }
 
-// checked wraps the decompressor r so that a read error sets b.damaged. Without that flag, a corrupt body would be reported as a broken
+// flagDecompressErrors wraps the decompressor r so that a read error sets b.damaged. Without that flag, a corrupt body would be reported as a broken
 // connection.
-func (b *body) checked(r io.Reader) io.Reader {
+func (b *body) flagDecompressErrors(r io.Reader) io.Reader {
 	if b.coding == "" {
 		return r
 	}

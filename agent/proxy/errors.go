@@ -31,9 +31,9 @@ const reportService = "/xmlpserver/services/ExternalReportWSSService"
 var (
 	errRefused = &statusError{http.StatusBadGateway, Refused, "oracle rejected the integration's credential and did not process the request: " +
 		"send the request again later, and check the integration's status in Vault"}
-	errWithheld = &statusError{http.StatusBadGateway, Refused, "the integration's credential was rejected or replaced, and the proxy does not " +
+	errCredentialWithheld = &statusError{http.StatusBadGateway, Refused, "the integration's credential was rejected or replaced, and the proxy does not " +
 		"send it, because failed logins lock the account: follow the integration's status in Vault, or force a check if checks are paused"}
-	errExpectRefused = &statusError{http.StatusServiceUnavailable, Failed, "a gateway refused the proxy's Expect header after it had read " +
+	errExpectRejected = &statusError{http.StatusServiceUnavailable, Failed, "a gateway refused the proxy's Expect header after it had read " +
 		"the body, and Oracle did not process the request: send it again, and the proxy will omit that header"}
 
 	errStalled       = invalid(http.StatusRequestTimeout, "the upload sent nothing for %s: send the request again", stallLimit)
@@ -45,14 +45,14 @@ var (
 		"send files as MTOM attachments after the envelope, or use %s", largeBuffer>>20, reportService)
 	errNeedsPassword = invalid(http.StatusBadRequest, "this operation logs in by password, but the integration uses tokens: use %s instead", reportService)
 
-	errEchoed              = errors.New("oracle's fault contains the integration's password: check the types of the login parameters")
-	errSwitched            = errors.New("the server switched protocols, although the proxy forwards no Upgrade: check the gateway in front of Oracle")
-	errNoDescription       = errors.New("oracle did not send the service description within a minute: try again later, or use a local copy")
+	errPasswordInResponse  = errors.New("oracle's fault contains the integration's password: check the types of the login parameters")
+	errProtocolSwitched    = errors.New("the server switched protocols, although the proxy forwards no Upgrade: check the gateway in front of Oracle")
+	errDescriptionTimeout  = errors.New("oracle did not send the service description within a minute: try again later, or use a local copy")
 	errDescriptionTooLarge = fmt.Errorf("the service description or feed is larger than %d MiB: use a local copy, or ask for smaller pages", largeBuffer>>20)
 )
 
 func (p *Proxy) errDenied() error {
-	return &statusError{http.StatusUnauthorized, Denied, "it requires the user name and password that connector/" + p.options.Config.Name +
+	return &statusError{http.StatusUnauthorized, Denied, "it requires the user name and password that connector/" + p.options.Config.Integration +
 		" shows in Vault: send them as Basic authentication, or as plain text in the SOAP message"}
 }
 
@@ -67,7 +67,7 @@ func classify(err error) (answer *statusError, retryAfter time.Duration) {
 	case errors.As(err, &held):
 		return &statusError{http.StatusBadGateway, Refused, held.Error()}, time.Until(held.Until)
 	case errors.Is(err, client.ErrRefused):
-		return errWithheld, 0
+		return errCredentialWithheld, 0
 	}
 
 	return &statusError{http.StatusBadGateway, Failed, err.Error()}, 0
@@ -91,7 +91,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	answer, retryAfter := classify(err)
 	p.count(answer.result)
 	if answer.result == Denied {
-		w.Header().Set("WWW-Authenticate", fmt.Sprintf(`Basic realm="proxy of %s"`, p.options.Config.Name))
+		w.Header().Set("WWW-Authenticate", fmt.Sprintf(`Basic realm="proxy of %s"`, p.options.Config.Integration))
 	} else {
 		p.log.Warn("request not forwarded to Oracle", "method", r.Method, "path", r.URL.EscapedPath(), "error", answer)
 	}
@@ -106,7 +106,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 		w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(retryAfter.Seconds()))))
 	}
 
-	sentence := fmt.Sprintf("The proxy of %s could not forward this request: %v.", p.options.Config.Name, answer)
+	sentence := fmt.Sprintf("The proxy of %s could not forward this request: %v.", p.options.Config.Integration, answer)
 	contentType := "text/plain; charset=utf-8"
 	text := sentence + "\n"
 	if x.body.soap != nil || x.service.DeclaresSOAP(r.Header) {

@@ -37,7 +37,7 @@ func writeCertificate(t *testing.T, file string, certificate *x509.Certificate) 
 func listen(t *testing.T, server string, authority *x509.Certificate) net.Conn {
 	t.Helper()
 	socket := filepath.Join(testenv.SocketDir(t), "s")
-	c := config.Proxy{Name: "gl", Mount: "m", Listen: "unix:" + socket}
+	c := config.Proxy{Integration: "gl", Mount: "m", Listen: "unix:" + socket}
 	if authority != nil {
 		c.ServerCACert = writeCertificate(t, socket+".pem", authority)
 	}

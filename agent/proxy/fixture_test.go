@@ -88,10 +88,10 @@ func run(t *testing.T, c config.Proxy, test func(*testing.T, *fixture)) {
 		f.pod = memnet.Serve(f)
 		transport := proxy.NewTransport(nil)
 		transport.DialTLSContext = f.pod.Dial
-		c.Mount, c.Name = "m", "gl"
+		c.Mount, c.Integration = "m", "gl"
 		var err error
 		f.proxy, err = proxy.New(proxy.Options{
-			Config: c, Vault: f, Transport: transport, Local: true, Log: hclog.New(&hclog.LoggerOptions{Output: &f.log, Mutex: &f.mu}),
+			Config: c, Vault: f, Transport: transport, RestrictHostHeader: true, Log: hclog.New(&hclog.LoggerOptions{Output: &f.log, Mutex: &f.mu}),
 			Count: func(r proxy.Result) { f.set(func() { f.results = append(f.results, r) }) },
 		})
 		if err != nil {

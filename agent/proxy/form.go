@@ -34,7 +34,7 @@ func (x *exchange) checkLoginPage() error {
 
 // checkForm returns an error if the buffered part of a form has a login. It makes the upload search the rest while that is forwarded.
 func (b *body) checkForm(service message.Service, header http.Header) error {
-	form := message.NewForm(service, header)
+	form := message.NewFormScanner(service, header)
 	if form == nil || b.soap != nil || len(b.head) == 0 {
 		return nil
 	}
@@ -48,25 +48,25 @@ func (b *body) checkForm(service message.Service, header http.Header) error {
 
 	coding, known := message.CodingOf(header)
 	if coding == "" {
-		b.upload.search = search
+		b.upload.checkForLogin = search
 		return search(b.head)
 	}
 
 	// The rest of a compressed form cannot be searched on the way, because a decompressor reads ahead of its output.
 	decoded, err := coding.Decode(bytes.NewReader(b.head))
 	if err == nil {
-		_, err = io.Copy(searchWriter(search), decoded)
+		_, err = io.Copy(writerFunc(search), decoded)
 	}
 
 	// A form that could not be searched to its end is refused, unless it may hold files.
 	switch {
 	case errors.Is(err, errLoginParameter):
 		return err
-	case form.Files:
+	case form.MayHoldFiles:
 		return nil
 	case !known:
 		return errUnknownCoding
-	case !b.whole:
+	case !b.fullyBuffered:
 		return errCompressedForm
 	case err != nil:
 		return errDamaged
@@ -75,6 +75,6 @@ func (b *body) checkForm(service message.Service, header http.Header) error {
 	return nil
 }
 
-type searchWriter func([]byte) error
+type writerFunc func([]byte) error
 
-func (search searchWriter) Write(p []byte) (int, error) { return len(p), search(p) }
+func (search writerFunc) Write(p []byte) (int, error) { return len(p), search(p) }

@@ -38,16 +38,16 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 	reverse.Transport = roundTripFunc(func(r *http.Request) (*http.Response, error) {
 		// Use ctx instead of r's context, which carries ReverseProxy's hook for relaying 1xx responses. The proxy sends its own 100
 		// Continue, and some programs fail on a second 100 Continue from the pod.
-		return x.roundTrip(r.WithContext(context.WithValue(evidence.WithSender(ctx, x.sender()), exchangeKey{}, x)))
+		return x.roundTrip(r.WithContext(context.WithValue(evidence.WithSender(ctx, x.evidenceSender()), exchangeKey{}, x)))
 	})
 	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
 
 	var awaitUpload func() // set if the pod answers before the upload has ended
 	reverse.ModifyResponse = func(response *http.Response) error {
-		if err := x.accept(response); err != nil {
+		if err := x.prepareFinalResponse(response); err != nil {
 			return err
 		}
-		if x.buffered {
+		if x.responseBuffered {
 			reverse.FlushInterval = 0 // there is nothing to wait for, and setting a timer often wakes another thread
 		}
 
@@ -57,7 +57,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 
 		if !x.body.upload.complete() {
 			w.Header().Set("Connection", "close") // otherwise net/http discards the rest of the upload while it is being forwarded
-			awaitUpload = x.answerEarly(response)
+			awaitUpload = x.prepareEarlyResponse(response)
 			if response.StatusCode >= http.StatusMultipleChoices {
 				reverse.FlushInterval = 0 // awaitUpload flushes
 			}
@@ -83,13 +83,13 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 	return err
 }
 
-// accept takes the pod's response as the final one, and prepares it for the program.
-func (x *exchange) accept(response *http.Response) error {
+// prepareFinalResponse takes the pod's response as the final one, and prepares it for the program.
+func (x *exchange) prepareFinalResponse(response *http.Response) error {
 	if response.StatusCode == http.StatusSwitchingProtocols {
-		return errSwitched
+		return errProtocolSwitched
 	}
 
-	x.body.finish()
+	x.body.releaseBuffers()
 	x.ticket.leave()
 
 	x.trackSession(response)
@@ -97,9 +97,9 @@ func (x *exchange) accept(response *http.Response) error {
 	return x.replaceLinks(response)
 }
 
-// answerEarly prepares a response that arrived before the end of the upload, and discards what the pod does not take of that upload. The
+// prepareEarlyResponse prepares a response that arrived before the end of the upload, and discards what the pod does not take of that upload. The
 // handler must call wait before it returns.
-func (x *exchange) answerEarly(response *http.Response) (wait func()) {
+func (x *exchange) prepareEarlyResponse(response *http.Response) (wait func()) {
 	if x.body.replay == nil {
 		return x.body.upload.discard(nil)
 	}
@@ -163,9 +163,9 @@ func rewrite(r *httputil.ProxyRequest) {
 func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 	// Package client adds the credential and the pod's address, so an anonymous request goes around it.
 	var transport http.RoundTripper = x.proxy.client
-	if x.anonymous {
+	if x.omitsCredential {
 		transport = upstream{x.proxy.options.Transport}
-		r.URL.Scheme, r.URL.Host, _ = strings.Cut(x.serverURL, "://")
+		r.URL.Scheme, r.URL.Host, _ = strings.Cut(x.noCredentialServerURL, "://")
 	}
 
 	response, err := transport.RoundTrip(r)
@@ -182,13 +182,13 @@ func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 // reasonToWithhold returns the error that the program gets in place of the response, or nil if it may have the response.
 func (x *exchange) reasonToWithhold(r *http.Request, response *http.Response) error {
 	switch {
-	case x.lostTo417:
-		return errExpectRefused
-	case x.echoed:
-		return errEchoed
+	case x.cannotResendAfter417:
+		return errExpectRejected
+	case x.responseHasPassword:
+		return errPasswordInResponse
 	case response.StatusCode != http.StatusUnauthorized:
 		return nil
-	case x.anonymous: // no credential was sent, so the program has to log in
+	case x.omitsCredential: // no credential was sent, so the program has to log in
 		return x.proxy.errDenied()
 	}
 

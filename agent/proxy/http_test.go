@@ -50,7 +50,7 @@ func TestAbsoluteURLKeepsItsPathAndQuery(t *testing.T) {
 // proxyOf returns a proxy for a pod on a real socket.
 func proxyOf(t *testing.T, pod *httptest.Server, c config.Proxy) *proxy.Proxy {
 	t.Helper()
-	c.Mount, c.Name = "m", "gl"
+	c.Mount, c.Integration = "m", "gl"
 	roots := x509.NewCertPool()
 	roots.AddCert(pod.Certificate())
 	vault := &fixture{reads: map[string]int{}, settings: settings{server: pod.URL}}

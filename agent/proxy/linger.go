@@ -30,14 +30,14 @@ func (l lingeringListener) Accept() (net.Conn, error) {
 
 type lingeringConn struct {
 	halfCloser
-	reading sync.Mutex
-	closed  atomic.Bool
+	readMu sync.Mutex
+	closed atomic.Bool
 }
 
 // Read implements io.Reader.
 func (c *lingeringConn) Read(p []byte) (n int, err error) {
-	c.reading.Lock()
-	defer c.reading.Unlock()
+	c.readMu.Lock()
+	defer c.readMu.Unlock()
 	if !c.closed.Load() {
 		n, err = c.halfCloser.Read(p)
 	}
@@ -55,8 +55,8 @@ func (c *lingeringConn) Close() error {
 
 	_ = c.SetDeadline(clock.Monotonic()) // interrupts Read and Write
 	go func() {
-		c.reading.Lock()
-		c.reading.Unlock() //nolint:staticcheck // SA2001: this only waits for a running Read
+		c.readMu.Lock()
+		c.readMu.Unlock() //nolint:staticcheck // SA2001: this only waits for a running Read
 		_, _ = io.Copy(io.Discard, readerFunc(func(p []byte) (int, error) {
 			_ = c.SetReadDeadline(clock.Monotonic().Add(stallLimit))
 			return c.halfCloser.Read(p)

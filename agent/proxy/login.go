@@ -24,12 +24,12 @@ import (
 )
 
 const (
-	// connectorAge is how long the proxy caches the login that programs must send, which it reads from Vault's connector/ path.
-	connectorAge = 10 * time.Second
-	// connectorGap is the minimum time between two reads of Vault, however many wrong logins arrive.
-	connectorGap = time.Second
-	// connectorLimit is the timeout for one read of Vault.
-	connectorLimit = 5 * time.Second
+	// connectorCacheTTL is how long the proxy caches the login that programs must send, which it reads from Vault's connector/ path.
+	connectorCacheTTL = 10 * time.Second
+	// minConnectorReadInterval is the minimum time between two reads of Vault, however many wrong logins arrive.
+	minConnectorReadInterval = time.Second
+	// connectorReadTimeout is the timeout for one read of Vault.
+	connectorReadTimeout = 5 * time.Second
 	// maxUserChecks is how many logins of one request are compared with the users of the web config file. Each comparison is slow.
 	maxUserChecks = 3
 )
@@ -42,32 +42,32 @@ var (
 
 // A caller is a login that the proxy has accepted.
 type caller struct {
-	generation int    // of the connector's login at that time
-	user, hash string // a user of the web config file with the password's hash; empty for the connector's login
+	loginGeneration    int    // of the connector's login at that time
+	user, passwordHash string // a user of the web config file with the password's hash; empty for the connector's login
 }
 
 // authenticate checks the program's login to the proxy, in the Authorization header or in the SOAP message, or else its session.
 func (x *exchange) authenticate(ctx context.Context) error {
 	p := x.proxy
-	if p.connector == nil { // the proxy requires no login
-		return x.checkTestedNames(ctx)
+	if p.loginCache == nil { // the proxy requires no login
+		return x.checkValidateLoginUsers(ctx)
 	}
 
 	// SOAP clients fetch the WSDL before they log in, so such a request is forwarded without a credential.
 	logins := x.logins()
 	if len(logins) == 0 && x.asksForDescription() {
 		credential, err := p.client.Credential(ctx)
-		x.anonymous = true
-		x.serverURL = credential.ServerURL
-		return cmp.Or(err, x.hideConnectorPassword(p.connector.recent(ctx)))
+		x.omitsCredential = true
+		x.noCredentialServerURL = credential.ServerURL
+		return cmp.Or(err, x.stripConnectorPassword(p.loginCache.recent(ctx)))
 	}
 
 	arrived := clock.Monotonic()
 	var cached *connectorLogin
 	if len(logins) > 0 {
-		cached = p.connector.recent(ctx)
+		cached = p.loginCache.recent(ctx)
 		if who, ok := p.identify(ctx, cached, logins); ok {
-			return x.admit(ctx, cached, who)
+			return x.finishAuthentication(ctx, cached, who)
 		}
 	}
 
@@ -83,10 +83,10 @@ func (x *exchange) authenticate(ctx context.Context) error {
 	if cached.unreachable && cached.err == nil {
 		return p.errDenied()
 	}
-	current := p.connector.get(ctx, arrived)
+	current := p.loginCache.get(ctx, arrived)
 	if current.generation != cached.generation {
 		if who, ok := p.identify(ctx, current, logins); ok {
-			return x.admit(ctx, current, who)
+			return x.finishAuthentication(ctx, current, who)
 		}
 	}
 	return cmp.Or(current.err, p.errDenied())
@@ -113,7 +113,7 @@ func (x *exchange) asksForDescription() bool {
 // identify reports whether one of the logins is the connector's, or that of a user in the web config file.
 func (p *Proxy) identify(ctx context.Context, known *connectorLogin, sent []message.Login) (caller, bool) {
 	if known.err != nil || slices.ContainsFunc(sent, known.accepts) {
-		return caller{generation: known.generation}, known.err == nil
+		return caller{loginGeneration: known.generation}, known.err == nil
 	}
 	for _, login := range sent[:min(len(sent), maxUserChecks)] {
 		if hash, ok := p.users.Verify(ctx, login.Username, login.Password.Reveal()); ok {
@@ -123,23 +123,23 @@ func (p *Proxy) identify(ctx context.Context, known *connectorLogin, sent []mess
 	return caller{}, false
 }
 
-// admit finishes the checks of a request with a valid login. Oracle gets the integration's login in place of one that the request tests,
+// finishAuthentication finishes the checks of a request with a valid login. Oracle gets the integration's login in place of one that the request tests,
 // and would confirm it. So each tested login must be valid itself.
-func (x *exchange) admit(ctx context.Context, known *connectorLogin, who caller) error {
+func (x *exchange) finishAuthentication(ctx context.Context, known *connectorLogin, who caller) error {
 	x.caller = who
 	if x.body.soap != nil {
-		for _, login := range x.body.soap.Tested {
+		for _, login := range x.body.soap.ValidateOnlyLogins {
 			if _, ok := x.proxy.identify(ctx, known, []message.Login{login}); !ok {
 				return errWrongLogin
 			}
 		}
 	}
-	return x.hideConnectorPassword(known)
+	return x.stripConnectorPassword(known)
 }
 
-// hideConnectorPassword keeps the connector's password out of the forwarded request. A program may repeat it where Oracle expects
+// stripConnectorPassword keeps the connector's password out of the forwarded request. A program may repeat it where Oracle expects
 // no login, and Oracle would log it.
-func (x *exchange) hideConnectorPassword(known *connectorLogin) error {
+func (x *exchange) stripConnectorPassword(known *connectorLogin) error {
 	if known.err != nil {
 		return nil //nolint:nilerr // there is no password to hide
 	}
@@ -157,10 +157,10 @@ func (x *exchange) hideConnectorPassword(known *connectorLogin) error {
 	return nil
 }
 
-// checkTestedNames returns an error if the request tests the login of a user who is not the integration's. The password is not compared,
+// checkValidateLoginUsers returns an error if the request tests the login of a user who is not the integration's. The password is not compared,
 // because programs keep their old one.
-func (x *exchange) checkTestedNames(ctx context.Context) error {
-	if x.body.soap == nil || len(x.body.soap.Tested) == 0 {
+func (x *exchange) checkValidateLoginUsers(ctx context.Context) error {
+	if x.body.soap == nil || len(x.body.soap.ValidateOnlyLogins) == 0 {
 		return nil
 	}
 
@@ -169,7 +169,7 @@ func (x *exchange) checkTestedNames(ctx context.Context) error {
 		return err
 	}
 
-	for _, login := range x.body.soap.Tested {
+	for _, login := range x.body.soap.ValidateOnlyLogins {
 		name := login.Username
 		if name == "" || (!strings.EqualFold(name, credential.Username) && !strings.EqualFold(name, credential.StandbyUsername)) {
 			return &statusError{http.StatusForbidden, Denied, "it tests the login of another user than the integration's, " +
@@ -179,8 +179,8 @@ func (x *exchange) checkTestedNames(ctx context.Context) error {
 	return nil
 }
 
-// A connector caches the login that programs must send to the proxy. The login comes from Vault's connector/ path.
-type connector struct {
+// A connectorLoginCache caches the login that programs must send to the proxy. The login comes from Vault's connector/ path.
+type connectorLoginCache struct {
 	vault client.Vault
 	path  string
 	reads singleflight.Group
@@ -202,14 +202,14 @@ func (l *connectorLogin) accepts(sent message.Login) bool {
 	return l.err == nil && strings.EqualFold(sent.Username, l.Username) && l.Password.Equal(sent.Password)
 }
 
-// recent returns a login that is at most connectorAge old.
-func (c *connector) recent(ctx context.Context) *connectorLogin {
-	return c.get(ctx, clock.Monotonic().Add(-connectorAge))
+// recent returns a login that is at most connectorCacheTTL old.
+func (c *connectorLoginCache) recent(ctx context.Context) *connectorLogin {
+	return c.get(ctx, clock.Monotonic().Add(-connectorCacheTTL))
 }
 
 // get returns the cached login, after refreshing it from Vault if it was read before since. If Vault was unreachable a moment ago, get
 // returns the old login at once and refreshes it in the background.
-func (c *connector) get(ctx context.Context, since time.Time) *connectorLogin {
+func (c *connectorLoginCache) get(ctx context.Context, since time.Time) *connectorLogin {
 	for {
 		last := c.last.Load()
 		if last != nil && !last.readAt.Before(since) {
@@ -221,7 +221,7 @@ func (c *connector) get(ctx context.Context, since time.Time) *connectorLogin {
 			return nil, nil
 		})
 
-		if last != nil && last.unreachable && last.err == nil && time.Since(last.readAt) < 2*connectorAge {
+		if last != nil && last.unreachable && last.err == nil && time.Since(last.readAt) < 2*connectorCacheTTL {
 			return last
 		}
 
@@ -233,15 +233,15 @@ func (c *connector) get(ctx context.Context, since time.Time) *connectorLogin {
 	}
 }
 
-// read reads the login from Vault, at least connectorGap after the last read. While Vault is unreachable, the last login stays valid.
-func (c *connector) read(ctx context.Context) *connectorLogin {
+// read reads the login from Vault, at least minConnectorReadInterval after the last read. While Vault is unreachable, the last login stays valid.
+func (c *connectorLoginCache) read(ctx context.Context) *connectorLogin {
 	last := c.last.Load()
 	hadLogin := last != nil && last.err == nil
-	if last != nil && time.Since(last.readAt) < connectorGap {
-		<-time.After(connectorGap - time.Since(last.readAt))
+	if last != nil && time.Since(last.readAt) < minConnectorReadInterval {
+		<-time.After(minConnectorReadInterval - time.Since(last.readAt))
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, connectorLimit)
+	ctx, cancel := context.WithTimeout(ctx, connectorReadTimeout)
 	defer cancel()
 	next := &connectorLogin{readAt: clock.Monotonic()}
 	answer, err := c.vault.ReadWithContext(ctx, c.path)
@@ -249,7 +249,7 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 	// After a 403, the agent's Vault token may only have expired. Wait for its next login to Vault, and read once more.
 	// A second 403 means that access was withdrawn, which ends every session.
 	if refusal, ok := errors.AsType[*api.ResponseError](err); ok && refusal.StatusCode == http.StatusForbidden && hadLogin {
-		<-time.After(connectorGap)
+		<-time.After(minConnectorReadInterval)
 		answer, err = c.vault.ReadWithContext(ctx, c.path)
 	}
 

@@ -20,13 +20,13 @@ const (
 
 	// sharedMemory is how many bytes the buffers may take in steps, as their bodies arrive.
 	sharedMemory = 3 << 20
-	// keptMemory is how many bytes of sent bodies are kept for another attempt: a normal buffer for each request that a token allows.
-	keptMemory = 32 * (normalBuffer + 1)
-	// keptLongMemory is the part of keptMemory that the streamed rest of bodies may fill.
-	keptLongMemory = 6 << 20
+	// replayMemory is how many bytes of sent bodies are kept for another attempt: a normal buffer for each request that a token allows.
+	replayMemory = 32 * (normalBuffer + 1)
+	// streamedReplayMemory is the part of replayMemory that the streamed rest of bodies may fill.
+	streamedReplayMemory = 6 << 20
 )
 
-// A memory limits the bytes that the buffers of all request bodies hold.
+// A memoryLimiter limits the bytes that the buffers of all request bodies hold.
 //
 // A buffer grows in the shared memory, so a slow upload holds little more than it has sent. No buffer waits for shared memory, because
 // buffers that are half full would wait for each other forever. If it is used up, a buffer waits until the reserve of its class has room
@@ -34,77 +34,77 @@ const (
 //
 // A normal buffer that is being sent moves to the kept memory, for which nobody waits. Any other buffer that has been sent stays only
 // until another one needs memory.
-type memory struct {
-	shared        *semaphore.Weighted
-	normal, large bufferClass
-	kept          atomic.Int64
+type memoryLimiter struct {
+	shared          *semaphore.Weighted
+	normal, large   bufferClass
+	replayBytesUsed atomic.Int64
 
-	mu    sync.Mutex       // taken after the lock of a replay
-	spare map[*replay]bool // sent bodies that hold shared or reserved memory
-	short int              // buffers that lack memory
+	mu                 sync.Mutex       // taken after the lock of a replay
+	reclaimable        map[*replay]bool // sent bodies that hold shared or reserved memory
+	waitingBufferCount int              // buffers that lack memory
 }
 
 // A bufferClass has the limits for buffers of up to limit bytes.
 type bufferClass struct {
-	limit      int
-	reserve    *semaphore.Weighted
-	inspecting *semaphore.Weighted // inspecting a body may take several times limit, so bodies take turns
+	limit          int
+	fallbackMemory *semaphore.Weighted
+	inspecting     *semaphore.Weighted // inspecting a body may take several times limit, so bodies take turns
 }
 
-func newMemory() *memory {
+func newMemoryLimiter() *memoryLimiter {
 	class := func(limit, buffers int) bufferClass {
 		return bufferClass{limit, semaphore.NewWeighted(int64(buffers * (limit + 1))), semaphore.NewWeighted(1)}
 	}
 	// The large reserve has room for two buffers, so that one slow upload cannot occupy it.
-	return &memory{
-		shared: semaphore.NewWeighted(sharedMemory),
-		normal: class(normalBuffer, 16),
-		large:  class(largeBuffer, 2),
-		spare:  map[*replay]bool{},
+	return &memoryLimiter{
+		shared:      semaphore.NewWeighted(sharedMemory),
+		normal:      class(normalBuffer, 16),
+		large:       class(largeBuffer, 2),
+		reclaimable: map[*replay]bool{},
 	}
 }
 
-// keep reserves n bytes of the kept memory, and reports whether that left at most limit bytes in use.
-func (m *memory) keep(n, limit int) bool {
-	if m.kept.Add(int64(n)) <= int64(limit) {
+// tryReserveForReplay reserves n bytes of the kept memory, and reports whether that left at most limit bytes in use.
+func (m *memoryLimiter) tryReserveForReplay(n, limit int) bool {
+	if m.replayBytesUsed.Add(int64(n)) <= int64(limit) {
 		return true
 	}
-	m.kept.Add(-int64(n))
+	m.replayBytesUsed.Add(-int64(n))
 	return false
 }
 
-// offer notes that r has been sent and can give up its memory. It returns false if a buffer is waiting for memory already.
-func (m *memory) offer(r *replay) bool {
+// tryMarkReclaimable notes that r has been sent and can give up its memory. It returns false if a buffer is waiting for memory already.
+func (m *memoryLimiter) tryMarkReclaimable(r *replay) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.short == 0 {
-		m.spare[r] = true
+	if m.waitingBufferCount == 0 {
+		m.reclaimable[r] = true
 	}
-	return m.short == 0
+	return m.waitingBufferCount == 0
 }
 
-// withdraw undoes offer.
-func (m *memory) withdraw(r *replay) {
+// unmarkReclaimable undoes offer.
+func (m *memoryLimiter) unmarkReclaimable(r *replay) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	delete(m.spare, r)
+	delete(m.reclaimable, r)
 }
 
-// reclaim frees the memory that was offered. Further offers fail until done is called.
-func (m *memory) reclaim() (done func()) {
+// reclaimSentBodies frees the memory that was offered. Further offers fail until done is called.
+func (m *memoryLimiter) reclaimSentBodies() (done func()) {
 	m.mu.Lock()
-	m.short++
-	spare := slices.Collect(maps.Keys(m.spare))
+	m.waitingBufferCount++
+	spare := slices.Collect(maps.Keys(m.reclaimable))
 	m.mu.Unlock()
 
 	for _, r := range spare {
-		r.giveUp()
+		r.freeIfFullySent()
 	}
 
 	return func() {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		m.short--
+		m.waitingBufferCount--
 	}
 }
 
@@ -121,7 +121,7 @@ func (r *reservation) grow(ctx context.Context, t *ticket, reserve *semaphore.We
 	if size <= r.size || r.growShared(m, size) {
 		return nil
 	}
-	defer m.reclaim()()
+	defer m.reclaimSentBodies()()
 
 	if r.growShared(m, size) {
 		return nil
@@ -136,7 +136,7 @@ func (r *reservation) grow(ctx context.Context, t *ticket, reserve *semaphore.We
 	return nil
 }
 
-func (r *reservation) growShared(m *memory, size int) bool {
+func (r *reservation) growShared(m *memoryLimiter, size int) bool {
 	held := 0
 	if r.from == m.shared {
 		held = r.size

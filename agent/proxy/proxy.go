@@ -25,9 +25,9 @@ type Options struct {
 	Vault  client.Vault
 	// Transport is the result of NewTransport.
 	Transport *http.Transport
-	// Local rejects requests whose Host header does not name this machine. Set it for a loopback proxy that requires no login.
-	Local bool
-	Log   hclog.Logger
+	// RestrictHostHeader rejects requests whose Host header does not name this machine. Set it for a loopback proxy that requires no login.
+	RestrictHostHeader bool
+	Log                hclog.Logger
 	// Count, if not nil, is called once for each request.
 	Count func(Result)
 }
@@ -49,28 +49,28 @@ func Results() []Result { return []Result{Answered, Refused, Failed, Denied, Inv
 
 // A Proxy is the HTTP handler for one integration.
 type Proxy struct {
-	options   Options
-	log       hclog.Logger
-	client    *client.Client
-	connector *connector // nil if programs need no login
-	users     *web.Users // whom the proxy accepts beside the connector's login
-	sessions  sessionTable
-	queue     *queue
-	reverse   httputil.ReverseProxy
+	options    Options
+	log        hclog.Logger
+	client     *client.Client
+	loginCache *connectorLoginCache // nil if programs need no login
+	users      *web.Users           // whom the proxy accepts beside the connector's login
+	sessions   sessionTable
+	queue      *queue
+	reverse    httputil.ReverseProxy
 
-	warnedOfCookie atomic.Bool
-	expectRefused  atomic.Pointer[time.Time] // when a request last got a 417 for the proxy's Expect header
+	warnedOfCookie   atomic.Bool
+	expectRejectedAt atomic.Pointer[time.Time] // when a request last got a 417 for the proxy's Expect header
 }
 
 // New returns a proxy. It does not read Vault yet.
 func New(o Options) (*Proxy, error) {
-	path := func(kind string) string { return o.Config.Mount + "/" + kind + "/" + o.Config.Name }
+	path := func(kind string) string { return o.Config.Mount + "/" + kind + "/" + o.Config.Integration }
 	o.Transport = withoutWriteErrors(o.Transport)
-	p := &Proxy{options: o, log: o.Log.With("integration", o.Config.Name)}
+	p := &Proxy{options: o, log: o.Log.With("integration", o.Config.Integration)}
 	p.queue = newQueue(p.log)
 	p.reverse = newReverseProxy(p.log)
 	if o.Config.Login == config.LoginConnector {
-		p.connector = &connector{vault: o.Vault, path: path("connector")}
+		p.loginCache = &connectorLoginCache{vault: o.Vault, path: path("connector")}
 		p.users = web.NewUsers(o.Config.WebConfigFile)
 	}
 
@@ -96,18 +96,18 @@ func (p *Proxy) HeldPaths() int { return len(p.client.HeldPaths()) }
 
 // An exchange is the state of one request.
 type exchange struct {
-	proxy     *Proxy
-	request   *http.Request
-	service   message.Service
-	ticket    *ticket
-	body      *body
-	anonymous bool   // the request is sent without the credential
-	buffered  bool   // the whole response is in memory
-	serverURL string // where an anonymous request is sent
-	caller    caller // who logged in to the proxy
-	attempts  int    // how often http.Transport has tried the current send; used to stop its retries
-	echoed    bool   // the response contains the password
-	lostTo417 bool   // the response is a 417 for the proxy's Expect header, and the body cannot be sent again
+	proxy                 *Proxy
+	request               *http.Request
+	service               message.Service
+	ticket                *ticket
+	body                  *body
+	omitsCredential       bool   // the request is sent without the credential
+	responseBuffered      bool   // the whole response is in memory
+	noCredentialServerURL string // where an anonymous request is sent
+	caller                caller // who logged in to the proxy
+	transportTries        int    // how often http.Transport has tried the current send; used to stop its retries
+	responseHasPassword   bool   // the response contains the password
+	cannotResendAfter417  bool   // the response is a 417 for the proxy's Expect header, and the body cannot be sent again
 }
 
 // ServeHTTP implements http.Handler.
@@ -149,7 +149,7 @@ func (x *exchange) handle(ctx context.Context, w http.ResponseWriter) error {
 		return err
 	}
 
-	x.ticket.awaitTurn()
+	x.ticket.markReadyToSend()
 	if err := x.authenticate(ctx); err != nil {
 		return err
 	}
@@ -169,7 +169,7 @@ func (x *exchange) checkTarget() error {
 		return invalid(http.StatusMethodNotAllowed, "a server may return the credential in its response to TRACE: use another method")
 	case new(http.CrossOriginProtection).Check(&unsafe) != nil:
 		return invalid(http.StatusForbidden, "it comes from a web page of another site: use an application instead of a browser")
-	case x.proxy.options.Local && !x.proxy.isOwnHost(r.Host):
+	case x.proxy.options.RestrictHostHeader && !x.proxy.isOwnHost(r.Host):
 		return invalid(http.StatusForbidden,
 			"the host name %q is not allowed: use localhost, or start the proxy with --public-url or --login connector", r.Host)
 	}

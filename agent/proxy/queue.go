@@ -25,27 +25,27 @@ const (
 // A queue limits how many requests wait to be sent, how long they wait, and how much memory they use. Package client decides which request
 // is sent next.
 type queue struct {
-	log     hclog.Logger
-	logged  rate.Sometimes
-	memory  *memory
-	waiting atomic.Int64 // requests that have not been sent
-	ready   atomic.Int64 // those of them that need no more of their upload to be sent
-	sent    atomic.Int64 // requests with a credential that wait for Oracle's answer
+	log              hclog.Logger
+	warningLimiter   rate.Sometimes
+	memory           *memoryLimiter
+	waiting          atomic.Int64 // requests that have not been sent
+	readyToSendCount atomic.Int64 // those of them that need no more of their upload to be sent
+	inFlightCount    atomic.Int64 // requests with a credential that wait for Oracle's answer
 }
 
 func newQueue(log hclog.Logger) *queue {
-	return &queue{log: log, logged: rate.Sometimes{Interval: 10 * time.Second}, memory: newMemory()}
+	return &queue{log: log, warningLimiter: rate.Sometimes{Interval: 10 * time.Second}, memory: newMemoryLimiter()}
 }
 
 // A ticket tracks one request's place in the queue. Only one goroutine at a time uses it.
 type ticket struct {
-	queue         *queue
-	cancel        context.CancelCauseFunc
-	queued, ready bool
-	waited        time.Duration // before since
-	since         time.Time
-	slow, expired *time.Timer // nil while the request's time does not count
-	unanswered    atomic.Bool // the request was sent without a credential, and keeps its place until it is answered
+	queue                     *queue
+	cancel                    context.CancelCauseFunc
+	queued, readyToSend       bool
+	waited                    time.Duration // before since
+	waitingSince              time.Time
+	warningTimer, expiryTimer *time.Timer // nil while the request's time does not count
+	sentWithoutCredential     atomic.Bool // the request was sent without a credential, and keeps its place until it is answered
 }
 
 // admit adds a request to the queue, and calls cancel if it waits too long.
@@ -61,9 +61,9 @@ func (q *queue) admit(cancel context.CancelCauseFunc) (*ticket, error) {
 func (q *queue) overloaded(problem string) error {
 	cause := "earlier requests wait for Oracle: try again later, send fewer at a time, or raise max_in_flight if the integration uses tokens"
 	switch {
-	case q.ready.Load() == 0:
+	case q.readyToSendCount.Load() == 0:
 		cause = "other uploads are still on their way: try again later, or send fewer slow uploads at a time"
-	case q.sent.Load() == 0:
+	case q.inFlightCount.Load() == 0:
 		cause = "the proxy waits for a credential that it can use: try again later, and check the integration's status in Vault"
 	}
 	return &statusError{http.StatusServiceUnavailable, Failed, problem + ", and Oracle did not process this one, because " + cause}
@@ -71,34 +71,34 @@ func (q *queue) overloaded(problem string) error {
 
 func (q *queue) waitedTooLong() error { return q.overloaded("requests have waited for a minute") }
 
-func (q *queue) report() {
-	q.logged.Do(func() {
+func (q *queue) logSlowWait() {
+	q.warningLimiter.Do(func() {
 		q.log.Warn("requests are queued behind earlier requests or a rotation", "waiting", q.waiting.Load())
 	})
 }
 
 func (t *ticket) startTimers() {
-	t.since = clock.Monotonic()
-	t.slow = time.AfterFunc(slowWait-t.waited, t.queue.report)
-	t.expired = time.AfterFunc(maxWait-t.waited, t.expire)
+	t.waitingSince = clock.Monotonic()
+	t.warningTimer = time.AfterFunc(slowWait-t.waited, t.queue.logSlowWait)
+	t.expiryTimer = time.AfterFunc(maxWait-t.waited, t.expire)
 }
 
 // stopTimers returns false if maxWait has already passed.
 func (t *ticket) stopTimers() bool {
-	if t.expired == nil {
+	if t.expiryTimer == nil {
 		return true
 	}
-	t.slow.Stop()
-	inTime := t.expired.Stop()
-	t.slow = nil
-	t.expired = nil
-	t.waited += time.Since(t.since)
+	t.warningTimer.Stop()
+	inTime := t.expiryTimer.Stop()
+	t.warningTimer = nil
+	t.expiryTimer = nil
+	t.waited += time.Since(t.waitingSince)
 	return inTime
 }
 
 func (t *ticket) expire() {
-	if t.unanswered.Load() {
-		t.cancel(errNoDescription)
+	if t.sentWithoutCredential.Load() {
+		t.cancel(errDescriptionTimeout)
 		return
 	}
 	t.cancel(t.queue.waitedTooLong())
@@ -114,10 +114,10 @@ func (t *ticket) acquire(ctx context.Context, s *semaphore.Weighted, n int) erro
 	return s.Acquire(ctx, int64(n))
 }
 
-// awaitTurn notes that the request can be sent. All time until leave counts towards maxWait.
-func (t *ticket) awaitTurn() {
-	t.ready = true
-	t.queue.ready.Add(1)
+// markReadyToSend notes that the request can be sent. All time until leave counts towards maxWait.
+func (t *ticket) markReadyToSend() {
+	t.readyToSend = true
+	t.queue.readyToSendCount.Add(1)
 	t.startTimers()
 }
 
@@ -127,7 +127,7 @@ func (t *ticket) rejoin() {
 		t.queue.waiting.Add(1)
 		t.queued = true
 		t.waited = 0
-		t.awaitTurn()
+		t.markReadyToSend()
 	}
 }
 
@@ -137,10 +137,10 @@ func (t *ticket) leave() bool {
 	if t.queued {
 		t.queue.waiting.Add(-1)
 	}
-	if t.ready {
-		t.queue.ready.Add(-1)
+	if t.readyToSend {
+		t.queue.readyToSendCount.Add(-1)
 	}
 	t.queued = false
-	t.ready = false
+	t.readyToSend = false
 	return inTime
 }

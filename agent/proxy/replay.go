@@ -11,40 +11,40 @@ import (
 const (
 	// pieceSize is how many bytes of kept memory a streamed body takes at a time.
 	pieceSize = 32 << 10
-	// verdictWait is how long an attempt with Expect waits for the pod's reaction before it sends bytes that cannot be sent again.
-	verdictWait = 5 * time.Second
-	// shortVerdictWait replaces verdictWait once more has been sent than sockets can hold, which shows that the pod reads the body.
-	shortVerdictWait = 100 * time.Millisecond
-	socketBuffers    = 5 << 20
+	// expectTimeout is how long an attempt with Expect waits for the pod's reaction before it sends bytes that cannot be sent again.
+	expectTimeout = 5 * time.Second
+	// shortExpectTimeout replaces expectTimeout once more has been sent than sockets can hold, which shows that the pod reads the body.
+	shortExpectTimeout = 100 * time.Millisecond
+	socketBuffers      = 5 << 20
 )
 
 // A replay provides a request body for each attempt to send it. It keeps what was sent, as far as memory allows, so that the request can
 // be repeated after a 401 or 417. The transport reads it in a goroutine that may outlive the attempt and the handler.
 type replay struct {
-	upload *upload
-	memory *memory
-	length int64         // -1 if unknown
-	whole  bool          // the first piece is the entire body
-	turn   chan struct{} // full while an attempt reads, because an old attempt may still be waiting for bytes that the new one needs
+	upload        *upload
+	memory        *memoryLimiter
+	length        int64         // -1 if unknown
+	fullyBuffered bool          // the first piece is the entire body
+	readLock      chan struct{} // full while an attempt reads, because an old attempt may still be waiting for bytes that the new one needs
 
-	mu       sync.Mutex
-	pieces   [][]byte    // the body from its start; nil once it cannot be sent again
-	reserved reservation // for the first piece, unless it has moved to the kept memory
-	kept     int         // bytes of the kept memory
-	latest   *attempt
-	final    bool // no further attempt will start
+	mu              sync.Mutex
+	pieces          [][]byte    // the body from its start; nil once it cannot be sent again
+	reserved        reservation // for the first piece, unless it has moved to the kept memory
+	replayBytesUsed int         // bytes of the kept memory
+	latest          *attempt
+	noMoreAttempts  bool // no further attempt will start
 }
 
 // newReplay takes over the buffer of b.
-func newReplay(b *body, m *memory) *replay {
-	r := &replay{upload: b.upload, memory: m, length: b.upload.length, whole: b.whole, turn: make(chan struct{}, 1)}
+func newReplay(b *body, m *memoryLimiter) *replay {
+	r := &replay{upload: b.upload, memory: m, length: b.upload.length, fullyBuffered: b.fullyBuffered, readLock: make(chan struct{}, 1)}
 	r.pieces = [][]byte{b.head}
 	r.reserved = b.reserved
-	if b.whole {
+	if b.fullyBuffered {
 		r.length = int64(len(b.head))
 	}
-	if r.reserved.freePages == nil && m.keep(r.reserved.size, keptMemory) {
-		r.kept = r.reserved.size
+	if r.reserved.freePages == nil && m.tryReserveForReplay(r.reserved.size, replayMemory) {
+		r.replayBytesUsed = r.reserved.size
 		r.reserved.shrink(0)
 	}
 
@@ -59,8 +59,8 @@ func (r *replay) start() *attempt {
 	if r.latest != nil {
 		r.latest.close()
 		// Wait for a running Read. At the end of the upload it fills in the trailers, which the transport reads at the start of an attempt.
-		r.turn <- struct{}{}
-		<-r.turn
+		r.readLock <- struct{}{}
+		<-r.readLock
 	}
 
 	r.mu.Lock()
@@ -71,47 +71,47 @@ func (r *replay) start() *attempt {
 	}
 
 	r.latest = &attempt{replay: r, done: make(chan struct{})}
-	r.latest.mayBeLost = !r.whole || (r.reserved.size > 0 && len(r.pieces[0]) > normalBuffer)
+	r.latest.mayPreventRetry = !r.fullyBuffered || (r.reserved.size > 0 && len(r.pieces[0]) > normalBuffer)
 	return r.latest
 }
 
-// finish frees the memory as soon as the latest attempt has no more use for it.
-func (r *replay) finish() {
+// freeAfterLastAttempt frees the memory as soon as the latest attempt has no more use for it.
+func (r *replay) freeAfterLastAttempt() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.final = true
+	r.noMoreAttempts = true
 	if r.latest.ended || r.latest.atEnd() {
-		r.forget()
+		r.freeBuffersLocked()
 	}
 }
 
-// giveUp frees the memory, unless another attempt has started since it was offered.
-func (r *replay) giveUp() {
+// freeIfFullySent frees the memory, unless another attempt has started since it was offered.
+func (r *replay) freeIfFullySent() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.latest.ended && r.latest.atEnd() {
-		r.forget()
+		r.freeBuffersLocked()
 	}
 }
 
-// forget frees the pieces. The lock is held.
-func (r *replay) forget() {
+// freeBuffersLocked frees the pieces. The lock is held.
+func (r *replay) freeBuffersLocked() {
 	if r.reserved.size > 0 {
-		r.memory.withdraw(r)
+		r.memory.unmarkReclaimable(r)
 		r.reserved.free()
 	}
-	r.memory.kept.Add(-int64(r.kept))
+	r.memory.replayBytesUsed.Add(-int64(r.replayBytesUsed))
 	r.pieces = nil
-	r.kept = 0
+	r.replayBytesUsed = 0
 }
 
 // An attempt reads a body from its start.
 type attempt struct {
 	*replay
-	mayBeLost bool            // the body is longer than normalBuffer, and sending it may rule out another attempt
-	verdict   <-chan struct{} // if not nil, it is closed when the pod has reacted to Expect
-	done      chan struct{}   // closed when the attempt has ended
-	paused    atomic.Bool     // Read blocks until then; an error would make the transport drop the rest of the response
+	mayPreventRetry bool            // the body is longer than normalBuffer, and sending it may rule out another attempt
+	expectAnswered  <-chan struct{} // if not nil, it is closed when the pod has reacted to Expect
+	done            chan struct{}   // closed when the attempt has ended
+	paused          atomic.Bool     // Read blocks until then; an error would make the transport drop the rest of the response
 
 	// The lock of the replay guards these fields.
 	piece, offset int
@@ -120,8 +120,8 @@ type attempt struct {
 
 // Read implements io.Reader.
 func (a *attempt) Read(p []byte) (int, error) {
-	a.turn <- struct{}{}
-	defer func() { <-a.turn }()
+	a.readLock <- struct{}{}
+	defer func() { <-a.readLock }()
 
 	n, err := a.read(p)
 	if a.paused.Load() {
@@ -143,12 +143,12 @@ func (a *attempt) read(p []byte) (int, error) {
 
 	if room := a.makeRoom(); room != nil {
 		n, err := a.upload.Read(room[:min(len(room), len(p))])
-		a.extend(n)
+		a.extendLastPiece(n)
 		return copy(p, room[:n]), err
 	}
 
-	a.awaitVerdict()
-	if !a.giveUpPieces() {
+	a.awaitExpectAnswer()
+	if !a.tryStopBuffering() {
 		return 0, net.ErrClosed
 	}
 	return a.upload.Read(p)
@@ -170,7 +170,7 @@ func (a *attempt) readPiece(p []byte) (int, error) {
 		n := copy(p, a.pieces[a.piece][a.offset:]) // 0 only for an empty last piece
 		a.offset += n
 		return n, nil
-	case a.whole:
+	case a.fullyBuffered:
 		return 0, io.EOF
 	}
 
@@ -187,15 +187,15 @@ func (a *attempt) makeRoom() []byte {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	if a.pieces == nil || a.final || a.reserved.size > 0 {
+	if a.pieces == nil || a.noMoreAttempts || a.reserved.size > 0 {
 		return nil
 	}
 
 	if a.offset == cap(a.pieces[a.piece]) {
-		if !a.memory.keep(pieceSize, keptLongMemory) {
+		if !a.memory.tryReserveForReplay(pieceSize, streamedReplayMemory) {
 			return nil
 		}
-		a.kept += pieceSize
+		a.replayBytesUsed += pieceSize
 		a.pieces = append(a.pieces, make([]byte, 0, pieceSize))
 		a.piece++
 		a.offset = 0
@@ -204,8 +204,8 @@ func (a *attempt) makeRoom() []byte {
 	return a.pieces[a.piece][a.offset:cap(a.pieces[a.piece])]
 }
 
-// extend adds n bytes of the room that makeRoom returned to the last piece.
-func (a *attempt) extend(n int) {
+// extendLastPiece adds n bytes of the room that makeRoom returned to the last piece.
+func (a *attempt) extendLastPiece(n int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.pieces != nil {
@@ -214,33 +214,33 @@ func (a *attempt) extend(n int) {
 	}
 }
 
-// awaitVerdict gives the pod a last chance to refuse the request while it can be repeated.
-func (a *attempt) awaitVerdict() {
-	if a.verdict == nil {
+// awaitExpectAnswer gives the pod a last chance to refuse the request while it can be repeated.
+func (a *attempt) awaitExpectAnswer() {
+	if a.expectAnswered == nil {
 		return
 	}
 
-	wait := verdictWait
+	wait := expectTimeout
 	a.mu.Lock()
-	if a.kept >= socketBuffers {
-		wait = shortVerdictWait
+	if a.replayBytesUsed >= socketBuffers {
+		wait = shortExpectTimeout
 	}
 
 	a.mu.Unlock()
 	select {
-	case <-a.verdict:
+	case <-a.expectAnswered:
 	case <-a.done:
 	case <-time.After(wait):
 	}
-	a.verdict = nil
+	a.expectAnswered = nil
 }
 
-// giveUpPieces rules out another attempt, so that this one can read on without keeping anything. It returns false if this one has ended.
-func (a *attempt) giveUpPieces() bool {
+// tryStopBuffering rules out another attempt, so that this one can read on without keeping anything. It returns false if this one has ended.
+func (a *attempt) tryStopBuffering() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if !a.ended {
-		a.forget()
+		a.freeBuffersLocked()
 	}
 	return !a.ended
 }
@@ -249,8 +249,8 @@ func (a *attempt) giveUpPieces() bool {
 func (a *attempt) close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !a.ended && (a.final || (a.whole && a.reserved.size > 0 && a.atEnd() && !a.memory.offer(a.replay))) {
-		a.forget()
+	if !a.ended && (a.noMoreAttempts || (a.fullyBuffered && a.reserved.size > 0 && a.atEnd() && !a.memory.tryMarkReclaimable(a.replay))) {
+		a.freeBuffersLocked()
 	}
 	a.end()
 }

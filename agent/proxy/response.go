@@ -22,8 +22,8 @@ type readCloser struct {
 // replaceLinks replaces the pod's URL in a response with the proxy's. Otherwise a program could follow a link and send its old
 // password directly to the pod.
 func (x *exchange) replaceLinks(response *http.Response) error {
-	links := message.Links{Pod: strings.TrimSuffix(response.Request.URL.Host, ":443"), Proxy: x.publicURL()}
-	links.Header(response.Header)
+	links := message.LinkRewriter{PodHost: strings.TrimSuffix(response.Request.URL.Host, ":443"), ProxyURL: x.publicURL()}
+	links.RewriteHeader(response.Header)
 
 	format := x.service.FormatOf(x.request.URL.RawQuery, response)
 	coding, known := message.CodingOf(response.Header)
@@ -38,8 +38,8 @@ func (x *exchange) replaceLinks(response *http.Response) error {
 }
 
 // replaceXMLLinks edits a service description or a feed, which must fit into largeBuffer.
-func replaceXMLLinks(response *http.Response, links message.Links, coding message.Coding) error {
-	text, complete, err := readShort(response, coding, largeBuffer)
+func replaceXMLLinks(response *http.Response, links message.LinkRewriter, coding message.Coding) error {
+	text, complete, err := peekDecompressed(response, coding, largeBuffer)
 	if err != nil {
 		return nil //nolint:nilerr // the program gets the same damaged response as without the proxy
 	}
@@ -47,24 +47,24 @@ func replaceXMLLinks(response *http.Response, links message.Links, coding messag
 		return errDescriptionTooLarge
 	}
 
-	edits := links.XML(text, response.Header.Get("Content-Type"))
+	edits := links.XMLEdits(text, response.Header.Get("Content-Type"))
 	edited := bytes.NewBuffer(make([]byte, 0, len(text)+message.Growth(edits)+bytes.MinRead))
 	_, _ = edited.ReadFrom(message.Splice(bytes.NewReader(text), edits)) // reading from memory cannot fail
-	return setShort(response, coding, text, edited.Bytes())
+	return replaceBodyIfChanged(response, coding, text, edited.Bytes())
 }
 
 // replaceJSONLinks edits a short JSON body in memory, and any other while it is streamed.
-func (x *exchange) replaceJSONLinks(response *http.Response, links message.Links, coding message.Coding) error {
+func (x *exchange) replaceJSONLinks(response *http.Response, links message.LinkRewriter, coding message.Coding) error {
 	// A body that was edited in memory can be sent with a Content-Length, and is not recompressed if it has no links.
 	worthWaiting := response.ContentLength > 0 || coding != "" || noTransform(x.request.Header, response.Header)
 	if response.ContentLength <= normalBuffer && worthWaiting {
-		text, complete, err := readShort(response, coding, normalBuffer)
+		text, complete, err := peekDecompressed(response, coding, normalBuffer)
 		if err != nil {
 			return nil //nolint:nilerr // the program gets the same damaged response as without the proxy
 		}
 		if complete {
-			x.buffered = true
-			return setShort(response, coding, text, links.WholeJSON(x.service, text))
+			x.responseBuffered = true
+			return replaceBodyIfChanged(response, coding, text, links.RewriteJSON(x.service, text))
 		}
 	}
 
@@ -75,7 +75,7 @@ func (x *exchange) replaceJSONLinks(response *http.Response, links message.Links
 	}
 
 	// Read response.Body to its end to receive the trailers. The decompressor may stop earlier.
-	setContent(response, io.MultiReader(coding.Encode(links.JSON(x.service, decoded)), response.Body), -1)
+	setContent(response, io.MultiReader(coding.Encode(links.RewriteJSONStream(x.service, decoded)), response.Body), -1)
 	return nil
 }
 
@@ -86,16 +86,16 @@ func noTransform(request, response http.Header) bool {
 		httpguts.HeaderValuesContainsToken(response["Cache-Control"], "no-transform")
 }
 
-// readShort returns the decompressed body without consuming it, and reports whether it is within limit.
-func readShort(response *http.Response, coding message.Coding, limit int) (text []byte, complete bool, err error) {
+// peekDecompressed returns the decompressed body without consuming it, and reports whether it is within limit.
+func peekDecompressed(response *http.Response, coding message.Coding, limit int) (text []byte, complete bool, err error) {
 	if text, err = peek(response, limit); err == nil && len(text) <= limit && coding != "" {
 		text, err = decode(coding, text, limit)
 	}
 	return text, len(text) <= limit, err
 }
 
-// setShort replaces the response body with edited, compressed with coding. It does nothing if edited equals the original text.
-func setShort(response *http.Response, coding message.Coding, text, edited []byte) (err error) {
+// replaceBodyIfChanged replaces the response body with edited, compressed with coding. It does nothing if edited equals the original text.
+func replaceBodyIfChanged(response *http.Response, coding message.Coding, text, edited []byte) (err error) {
 	if bytes.Equal(edited, text) {
 		return nil
 	}

@@ -20,29 +20,29 @@ const expectPause = time.Hour
 
 // send takes the request out of the queue, and sends r with the program's body. In a SOAP body, login replaces the program's own login.
 func (x *exchange) send(transport http.RoundTripper, r *http.Request, login message.Login) (*http.Response, error) {
-	if x.anonymous { // it stays in the queue, as MaxInFlight does not limit it
-		x.ticket.unanswered.Store(true)
+	if x.omitsCredential { // it stays in the queue, as MaxInFlight does not limit it
+		x.ticket.sentWithoutCredential.Store(true)
 	} else {
 		if inTime := x.ticket.leave(); !inTime {
 			return nil, x.ticket.queue.waitedTooLong()
 		}
-		x.ticket.queue.sent.Add(1)
-		defer x.ticket.queue.sent.Add(-1)
+		x.ticket.queue.inFlightCount.Add(1)
+		defer x.ticket.queue.inFlightCount.Add(-1)
 	}
 
-	refusedAt := x.proxy.expectRefused.Load()
+	refusedAt := x.proxy.expectRejectedAt.Load()
 	mayExpect := refusedAt == nil || time.Since(*refusedAt) >= expectPause
 	response, err := x.sendOnce(transport, r, login, mayExpect)
 
 	// A gateway that refuses the header Expect gets the request again without it (RFC 9110, section 10.1.1).
-	if err == nil && refusesExpect(response) {
-		x.proxy.expectRefused.Store(new(clock.Monotonic()))
+	if err == nil && rejectsExpect(response) {
+		x.proxy.expectRejectedAt.Store(new(clock.Monotonic()))
 		refusal := response
 		_ = refusal.Body.Close()
 
 		response, err = x.sendOnce(transport, r, login, false)
 		if errors.Is(err, errRefused) { // rewind returns it if the body was not kept
-			x.lostTo417 = true
+			x.cannotResendAfter417 = true
 			refusal.Body = http.NoBody
 			return refusal, nil
 		}
@@ -55,7 +55,7 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 	return response, err
 }
 
-func refusesExpect(response *http.Response) bool {
+func rejectsExpect(response *http.Response) bool {
 	return response.StatusCode == http.StatusExpectationFailed && response.Request.Header.Get("Expect") != ""
 }
 
@@ -72,7 +72,7 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 
 	// A long body may not be kept for a second attempt, so the pod gets the chance to refuse the credential before it is sent.
 	replayed, _ := original.(*attempt) // nil for a small body
-	if replayed != nil && replayed.mayBeLost && mayExpect {
+	if replayed != nil && replayed.mayPreventRetry && mayExpect {
 		var reacted func()
 		r, reacted = withExpect(r, replayed)
 		defer reacted()
@@ -101,13 +101,13 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 		r.TransferEncoding = []string{"identity"} // keeps Content-Length: 0 on a DELETE
 	}
 
-	x.attempts = 0 // NewTransport counts from here, to stop the retries of http.Transport
+	x.transportTries = 0 // NewTransport counts from here, to stop the retries of http.Transport
 	response, err := transport.RoundTrip(r)
 	if err != nil {
-		return nil, describe(r.URL.Host, err)
+		return nil, explainTransportError(r.URL.Host, err)
 	}
 
-	if replayed != nil && (response.StatusCode == http.StatusUnauthorized || refusesExpect(response)) {
+	if replayed != nil && (response.StatusCode == http.StatusUnauthorized || rejectsExpect(response)) {
 		replayed.close() // sending more could only rule out the next attempt
 	}
 	return response, nil
@@ -117,7 +117,7 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 // caller must call reacted once the pod has answered.
 func withExpect(r *http.Request, a *attempt) (_ *http.Request, reacted func()) {
 	verdict := make(chan struct{})
-	a.verdict = verdict
+	a.expectAnswered = verdict
 	reacted = sync.OnceFunc(func() { close(verdict) })
 	r = r.Clone(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{Got100Continue: reacted}))
 	r.Header.Set("Expect", "100-continue")
@@ -169,7 +169,7 @@ func withoutWriteErrors(transport *http.Transport) *http.Transport {
 			if err != nil {
 				return nil, err
 			}
-			return &quietConn{Conn: conn}, nil
+			return &ignoreWriteErrorsConn{Conn: conn}, nil
 		}
 	}
 
@@ -179,14 +179,14 @@ func withoutWriteErrors(transport *http.Transport) *http.Transport {
 	return transport
 }
 
-// A quietConn ignores write errors until it is closed. Whatever breaks writing also ends reading, after the bytes that have arrived.
-type quietConn struct {
+// An ignoreWriteErrorsConn ignores write errors until it is closed. Whatever breaks writing also ends reading, after the bytes that have arrived.
+type ignoreWriteErrorsConn struct {
 	net.Conn
 	closed atomic.Bool
 }
 
 // Write implements io.Writer.
-func (c *quietConn) Write(p []byte) (int, error) {
+func (c *ignoreWriteErrorsConn) Write(p []byte) (int, error) {
 	if n, err := c.Conn.Write(p); err != nil && c.closed.Load() {
 		return n, err
 	}
@@ -194,7 +194,7 @@ func (c *quietConn) Write(p []byte) (int, error) {
 }
 
 // Close implements io.Closer.
-func (c *quietConn) Close() error {
+func (c *ignoreWriteErrorsConn) Close() error {
 	c.closed.Store(true)
 	return c.Conn.Close()
 }

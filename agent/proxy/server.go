@@ -36,7 +36,7 @@ func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Log
 
 	tcp, isTCP := s.listener.Addr().(*net.TCPAddr)
 	local := isTCP && tcp.IP.IsLoopback() && c.Login == config.LoginNone && c.WebConfigFile == ""
-	if s.Proxy, err = New(Options{Config: c, Vault: vault, Transport: NewTransport(roots), Local: local, Log: log, Count: count}); err != nil {
+	if s.Proxy, err = New(Options{Config: c, Vault: vault, Transport: NewTransport(roots), RestrictHostHeader: local, Log: log, Count: count}); err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -50,38 +50,38 @@ func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Log
 // Close closes the listener of a server that is not running.
 func (s *Server) Close() { _ = s.listener.Close() }
 
-// Ready reads Vault once to detect a missing permission at startup, and logs who can use the proxy. If Oracle refuses the password,
-// Ready only logs a warning, because the proxy resumes once the password is corrected.
-func (s *Server) Ready(ctx context.Context) error {
+// CheckVaultAccess reads Vault once to detect a missing permission at startup, and logs who can use the proxy. If Oracle refuses the password,
+// CheckVaultAccess only logs a warning, because the proxy resumes once the password is corrected.
+func (s *Server) CheckVaultAccess(ctx context.Context) error {
 	credential, err := s.client.Credential(ctx)
 	if errors.Is(err, client.ErrRefused) {
-		s.log.Warn("the proxy cannot forward requests yet", "error", errWithheld)
+		s.log.Warn("the proxy cannot forward requests yet", "error", errCredentialWithheld)
 		err = nil
 	}
 
-	if err == nil && s.connector != nil {
-		login := s.connector.get(ctx, clock.Monotonic())
+	if err == nil && s.loginCache != nil {
+		login := s.loginCache.get(ctx, clock.Monotonic())
 		if err = login.err; login.serverURL != "" && login.serverURL == credential.ServerURL {
 			s.log.Warn("applications log in to the proxy with the Oracle password, which each rotation changes: set proxy_url for the integration")
 		}
 	}
 
 	if err != nil {
-		return fmt.Errorf("start the proxy of %s: %w", s.config.Name, err)
+		return fmt.Errorf("start the proxy of %s: %w", s.config.Integration, err)
 	}
 
 	s.log.Info("the proxy is listening", "address", s.listener.Addr().String(),
-		"server", credential.ServerURL, "user", credential.Username, "for", s.audience())
+		"server", credential.ServerURL, "user", credential.Username, "for", s.allowedUsersText())
 	return nil
 }
 
 // Run serves requests until ctx ends.
 func (s *Server) Run(ctx context.Context) error {
-	return web.ServeStreams(ctx, lingeringListener{s.listener}, s.config.WebConfigFile, s.Proxy, s.connector != nil, s.options.Log)
+	return web.ServeStreams(ctx, lingeringListener{s.listener}, s.config.WebConfigFile, s.Proxy, s.loginCache != nil, s.options.Log)
 }
 
-// audience describes who can use the proxy to act as the integration user.
-func (s *Server) audience() string {
+// allowedUsersText describes who can use the proxy to act as the integration user.
+func (s *Server) allowedUsersText() string {
 	tcp, isTCP := s.listener.Addr().(*net.TCPAddr)
 	who := "everyone who can reach this address"
 	switch {
@@ -91,13 +91,13 @@ func (s *Server) audience() string {
 		who = "every user of this machine"
 	}
 
-	if s.connector != nil {
-		who += ", with the user name and password from connector/" + s.config.Name
+	if s.loginCache != nil {
+		who += ", with the user name and password from connector/" + s.config.Integration
 	}
 
 	switch {
 	case s.config.WebConfigFile == "":
-	case s.connector != nil:
+	case s.loginCache != nil:
 		who += " or of a user in the web config file, if that file allows the connection"
 	default:
 		who += ", if the web config file allows it"

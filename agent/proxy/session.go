@@ -28,7 +28,7 @@ const (
 // findSession returns the session of a request that has no valid login, or nil. Every session ID in a SOAP message must be known.
 // Cookies count only if the message has none.
 func (x *exchange) findSession() *session {
-	application := x.service.Application()
+	application := x.service.PodComponent()
 	sessions := &x.proxy.sessions
 	if application == "" {
 		return nil
@@ -59,7 +59,7 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 
-	login := p.connector.recent(ctx)
+	login := p.loginCache.recent(ctx)
 	if login.err != nil {
 		return false, login.err
 	}
@@ -73,8 +73,8 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 	}
 
 	// A session ends when its user's password, the proxy's password or the pod's address changes.
-	userChanged := s.caller.hash != "" && p.users.Hash(s.caller.user) != s.caller.hash
-	if userChanged || s.caller.generation != login.generation || s.serverURL != serverURL {
+	userChanged := s.caller.passwordHash != "" && p.users.Hash(s.caller.user) != s.caller.passwordHash
+	if userChanged || s.caller.loginGeneration != login.generation || s.serverURL != serverURL {
 		p.sessions.end(s)
 		return false, nil
 	}
@@ -84,16 +84,16 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 	}
 
 	p.sessions.use(s)
-	x.anonymous = true
-	x.serverURL = serverURL
-	return true, x.hideConnectorPassword(login)
+	x.omitsCredential = true
+	x.noCredentialServerURL = serverURL
+	return true, x.stripConnectorPassword(login)
 }
 
 // trackSession records the session that Oracle's response opens or closes.
 func (x *exchange) trackSession(response *http.Response) {
-	application := x.service.Application()
+	application := x.service.PodComponent()
 	soap := x.body.soap
-	if x.proxy.connector == nil || application == "" || response.StatusCode >= http.StatusBadRequest {
+	if x.proxy.loginCache == nil || application == "" || response.StatusCode >= http.StatusBadRequest {
 		return
 	}
 
@@ -104,7 +104,7 @@ func (x *exchange) trackSession(response *http.Response) {
 			x.proxy.sessions.end(s)
 		}
 		return
-	case x.anonymous: // only a request with the credential can open a session
+	case x.omitsCredential: // only a request with the credential can open a session
 		return
 	case soap != nil && soap.OpensSession:
 		coding, _ := message.CodingOf(response.Header)
@@ -128,7 +128,7 @@ func (x *exchange) trackSession(response *http.Response) {
 	x.proxy.sessions.add(&session{
 		caller:    x.caller,
 		serverURL: response.Request.URL.Scheme + "://" + response.Request.URL.Host,
-		group:     sessionGroup{host: host, user: x.caller.user, application: application},
+		group:     sessionGroup{clientIP: host, user: x.caller.user, podComponent: application},
 	}, ids[:min(len(ids), maxSessionIDs)])
 }
 
@@ -159,16 +159,16 @@ type session struct {
 // A sessionKey is the hash of an application's name and a session ID. The ID itself is not kept.
 type sessionKey [sha256.Size]byte
 
-func keyOf(application message.Application, id secret.Value) sessionKey {
+func keyOf(application message.PodComponent, id secret.Value) sessionKey {
 	return sha256.Sum256([]byte(string(application) + "\x00" + id.Reveal()))
 }
 
 // A sessionGroup is the unit of eviction: the largest group gives up a session first. Programs on one machine look alike, so sessions
 // that were used are apart from those that were only opened. A program that logs in endlessly then displaces only unused sessions.
 type sessionGroup struct {
-	host, user  string
-	application message.Application
-	used        bool
+	clientIP, user string
+	podComponent   message.PodComponent
+	wasResumed     bool
 }
 
 // A sessionTable holds at most maxSessions sessions. Its zero value is empty.
@@ -179,7 +179,7 @@ type sessionTable struct {
 	groups map[sessionGroup]*list.List // each list starts with its least recently used session
 }
 
-func (t *sessionTable) find(application message.Application, id secret.Value) *session {
+func (t *sessionTable) find(application message.PodComponent, id secret.Value) *session {
 	key := keyOf(application, id)
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -208,7 +208,7 @@ func (t *sessionTable) add(s *session, ids []secret.Value) {
 	}
 
 	for _, id := range ids {
-		key := keyOf(s.group.application, id)
+		key := keyOf(s.group.podComponent, id)
 		s.keys = append(s.keys, key)
 		t.byKey[key] = s
 	}
@@ -221,7 +221,7 @@ func (t *sessionTable) use(s *session) {
 	defer t.mu.Unlock()
 	if s.place != nil {
 		t.unlink(s)
-		s.group.used = true
+		s.group.wasResumed = true
 		t.link(s)
 	}
 }

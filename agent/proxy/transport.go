@@ -37,8 +37,8 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 		// retries. But the transport calls Proxy before each attempt, so an error here stops the second attempt.
 		Proxy: func(r *http.Request) (*url.URL, error) {
 			if x := exchangeOf(r); x != nil {
-				x.attempts++
-				if x.attempts > 1 {
+				x.transportTries++
+				if x.transportTries > 1 {
 					return nil, errBroken
 				}
 			}
@@ -84,14 +84,14 @@ func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
 		coding, _ := message.CodingOf(response.Header)
 		raw, _ := peek(response, faultBuffer)
 		text, _ := decode(coding, raw, faultBuffer) // after an error, use the part that was decompressed
-		x.echoed = strings.Contains(html.UnescapeString(string(text)), password)
+		x.responseHasPassword = strings.Contains(html.UnescapeString(string(text)), password)
 	}
 
 	return response, nil
 }
 
-// sender returns what package client needs to know to judge the exchange.
-func (x *exchange) sender() *evidence.Sender {
+// evidenceSender returns what package client needs to know to judge the exchange.
+func (x *exchange) evidenceSender() *evidence.Sender {
 	return &evidence.Sender{BodyLogin: x.body.soap != nil && x.body.soap.BodyLogin, Decompress: decompress}
 }
 
@@ -103,8 +103,8 @@ func decompress(header http.Header, body io.Reader) (io.Reader, error) {
 	return coding.Decode(body)
 }
 
-// describe returns an error that says why the pod did not answer, and what to do.
-func describe(server string, err error) error {
+// explainTransportError returns an error that says why the pod did not answer, and what to do.
+func explainTransportError(server string, err error) error {
 	var (
 		network     net.Error
 		lookup      *net.DNSError

@@ -27,12 +27,12 @@ const (
 // An upload reads a request body from the program, with a time limit for each read. The transport reads it in a goroutine that
 // may outlive the handler.
 type upload struct {
-	body       io.Reader
-	length     int64 // -1 if unknown
-	controller *http.ResponseController
-	http2      bool
-	turn       chan struct{}      // full while body is being read
-	search     func([]byte) error // if not nil, it sees each piece first; its error ends the upload without that piece
+	body          io.Reader
+	length        int64 // -1 if unknown
+	controller    *http.ResponseController
+	http2         bool
+	readLock      chan struct{}      // full while body is being read
+	checkForLogin func([]byte) error // if not nil, it sees each piece first; its error ends the upload without that piece
 
 	mu     sync.Mutex
 	err    error // io.EOF at the end
@@ -50,35 +50,35 @@ func newUpload(w http.ResponseWriter, r *http.Request) *upload {
 	if u.length == 0 {
 		u.err = io.EOF
 	} else {
-		u.turn = make(chan struct{}, 1)
+		u.readLock = make(chan struct{}, 1)
 	}
 	return u
 }
 
 // Read implements io.Reader.
 func (u *upload) Read(p []byte) (n int, err error) {
-	u.turn <- struct{}{}
-	defer func() { <-u.turn }()
+	u.readLock <- struct{}{}
+	defer func() { <-u.readLock }()
 	for more := true; more; {
-		step := u.step(p[n:])
+		step := u.limitReadBuffer(p[n:])
 		var read int
-		read, err = u.readStep(step)
+		read, err = u.readWithTimeout(step)
 		n += read
 		more = err == nil && read == len(step) && n < len(p)
 	}
 	return n, err
 }
 
-// step returns the part of p that one read of the body may fill.
-func (u *upload) step(p []byte) []byte {
+// limitReadBuffer returns the part of p that one read of the body may fill.
+func (u *upload) limitReadBuffer(p []byte) []byte {
 	if u.length < 0 && !u.http2 {
 		return p[:min(len(p), chunkStep)]
 	}
 	return p
 }
 
-func (u *upload) readStep(p []byte) (int, error) {
-	if err := u.update(nil, clock.Monotonic().Add(stallLimit)); err != nil {
+func (u *upload) readWithTimeout(p []byte) (int, error) {
+	if err := u.setErrorAndDeadline(nil, clock.Monotonic().Add(stallLimit)); err != nil {
 		return 0, err
 	}
 
@@ -90,17 +90,17 @@ func (u *upload) readStep(p []byte) (int, error) {
 		err = errCutOff
 	}
 
-	if u.search != nil {
-		if found := u.search(p[:n]); found != nil {
+	if u.checkForLogin != nil {
+		if found := u.checkForLogin(p[:n]); found != nil {
 			n = 0
 			err = found
 		}
 	}
-	return n, u.update(err, time.Time{})
+	return n, u.setErrorAndDeadline(err, time.Time{})
 }
 
-// update sets the read deadline and records err, unless an error is already recorded. It returns the recorded error.
-func (u *upload) update(err error, deadline time.Time) error {
+// setErrorAndDeadline sets the read deadline and records err, unless an error is already recorded. It returns the recorded error.
+func (u *upload) setErrorAndDeadline(err error, deadline time.Time) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.closed && u.err == nil {
@@ -170,8 +170,8 @@ func (u *upload) drain() {
 		_ = u.controller.SetReadDeadline(clock.Monotonic().Add(limit)) // for a running Read
 	}
 
-	u.turn <- struct{}{}
-	defer func() { <-u.turn }()
+	u.readLock <- struct{}{}
+	defer func() { <-u.readLock }()
 
 	if u.complete() {
 		return
@@ -179,7 +179,7 @@ func (u *upload) drain() {
 
 	_, err := io.Copy(io.Discard, readerFunc(func(p []byte) (int, error) {
 		_ = u.controller.SetReadDeadline(clock.Monotonic().Add(limit))
-		return u.body.Read(u.step(p))
+		return u.body.Read(u.limitReadBuffer(p))
 	}))
-	_ = u.update(cmp.Or(err, io.EOF), time.Time{})
+	_ = u.setErrorAndDeadline(cmp.Or(err, io.EOF), time.Time{})
 }

@@ -36,7 +36,7 @@ func TestUsersOfTheWebConfigFile(t *testing.T) {
 		t.Cleanup(pod.Close)
 		f.server = pod.URL
 		socket := filepath.Join(testenv.SocketDir(t), "s")
-		c := config.Proxy{Name: "gl", Mount: "m", Listen: "unix:" + socket, Login: login, WebConfigFile: socket + ".yaml"}
+		c := config.Proxy{Integration: "gl", Mount: "m", Listen: "unix:" + socket, Login: login, WebConfigFile: socket + ".yaml"}
 		c.ServerCACert = writeCertificate(t, socket+".pem", pod.Certificate())
 		writeUser(t, c.WebConfigFile, "first", "http_server_config: {headers: {X-Frame-Options: deny}}")
 

@@ -53,7 +53,7 @@ func TestEmailIsGroupedDelayedAndRetriedByTheNotifier(t *testing.T) {
 		var snapshot atomic.Pointer[estate.Snapshot]
 		snapshot.Store(twelve(account.StateLimited, account.SeverityWarning))
 		notifier, err := notify.New(notify.Options{
-			Source: func() estate.Snapshot { return *snapshot.Load() }, Disk: notify.Dir(t.TempDir()), Log: hclog.NewNullLogger(), Every: time.Minute,
+			Source: func() estate.Snapshot { return *snapshot.Load() }, Disk: notify.Dir(t.TempDir()), Log: hclog.NewNullLogger(), PlanInterval: time.Minute,
 		}, []notify.Destination{{Receiver: s.receiver(config.TLSStart), Settings: config.Receiver{
 			Name: "ops", MinSeverity: account.SeverityWarning, RepeatInterval: 3 * time.Hour, SendResolved: true,
 			QuietHours: []config.QuietHours{{From: 0, To: 7 * 60, TimeZone: "UTC"}},

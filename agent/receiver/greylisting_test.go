@@ -108,7 +108,7 @@ func (c *onCall) after(wait time.Duration) (calls, fault string) {
 	}
 	c.mu.Unlock()
 
-	if since := c.Waiting()[0].Since; !since.IsZero() && time.Since(since) > 15*time.Minute {
+	if since := c.Backlogs()[0].Since; !since.IsZero() && time.Since(since) > 15*time.Minute {
 		all = append(all, "prometheus")
 	}
 	return strings.Join(all, " "), c.Snapshot().Notifications.Receivers[0].Fault

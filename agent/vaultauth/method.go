@@ -16,7 +16,7 @@ import (
 // method is an auth method with the properties that the session needs.
 type method struct {
 	api.AuthMethod
-	name config.Method
+	name config.AuthMethod
 	// files lists the files that the method reads to log in. A refused login is retried as soon as one of the files changes.
 	files []string
 	// external means that the token was supplied to the agent, so the agent cannot log in to get a new token.

@@ -116,7 +116,7 @@ func openBaoToken() (*cliToken, error) {
 
 	text, err := os.ReadFile(configFile) //nolint:gosec // the user names the file
 	unreadable := err != nil && !errors.Is(err, fs.ErrNotExist)
-	if unreadable || hcl.Unmarshal(config.Text(text), &settings) != nil {
+	if unreadable || hcl.Unmarshal(config.ToUTF8(text), &settings) != nil {
 		return nil, fmt.Errorf("cannot read OpenBao's configuration %s: run bao token lookup to see the reason, or set BAO_TOKEN", configFile)
 	}
 	if settings.Helper == "" {

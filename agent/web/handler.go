@@ -36,15 +36,15 @@ func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog
 	}))
 
 	for _, path := range []string{"/-/healthy", "/healthz"} {
-		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { healthy(w, agent) })
+		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { serveHealth(w, agent) })
 	}
 
 	for _, path := range []string{"/-/ready", "/readyz"} {
-		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { ready(w, agent) })
+		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { serveReadiness(w, agent) })
 	}
 
-	mux.HandleFunc("GET /api/v1/report", func(w http.ResponseWriter, _ *http.Request) { report(w, agent.Snapshot(), log) })
-	mux.HandleFunc("POST /-/reload", func(w http.ResponseWriter, r *http.Request) { reload(w, r, agent) })
+	mux.HandleFunc("GET /api/v1/report", func(w http.ResponseWriter, _ *http.Request) { serveReport(w, agent.Snapshot(), log) })
+	mux.HandleFunc("POST /-/reload", func(w http.ResponseWriter, r *http.Request) { serveReload(w, r, agent) })
 	return withSecurityHeaders(mux)
 }
 

@@ -64,9 +64,9 @@ func TestRoutes(t *testing.T) {
 	t.Parallel()
 	healthy := &fakeAgent{healthy: true, ready: true}
 	unhealthy := &fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{
-		{Path: "m", Fault: "Vault is sealed: unseal it."},
-		{Path: "n", Revision: "r", Fault: "it hangs"},
-		{Path: "team/o", Fault: "the mount has not been read yet"},
+		{Path: "m", ReadFault: "Vault is sealed: unseal it."},
+		{Path: "n", Revision: "r", ReadFault: "it hangs"},
+		{Path: "team/o", ReadFault: "the mount has not been read yet"},
 	}}}
 
 	starting := &fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Revision: "r"}}}}
@@ -164,7 +164,7 @@ func TestReloadIsRefusedToBrowsers(t *testing.T) {
 func TestReportKeepsEngineFields(t *testing.T) {
 	t.Parallel()
 	started := time.Date(2026, 11, 23, 7, 59, 30, 0, time.UTC)
-	lag := estate.Sweep{Lag: 3, Due: 1, Started: &started}
+	lag := estate.Sweep{LagSeconds: 3, Due: 1, Started: &started}
 
 	expiry := started.Add(6*24*time.Hour + time.Hour)
 	ends := time.Date(2027, 3, 31, 0, 0, 0, 0, time.UTC)
@@ -179,9 +179,9 @@ func TestReportKeepsEngineFields(t *testing.T) {
 			},
 			Directories: []estate.Directory{{Name: "idm", State: account.DirectoryHeld, Raw: []byte(`{"type": "fusion"}`)}},
 			Signers:     []estate.Signer{{Name: "fin", State: account.SignerOK, Raw: []byte(`{"state": "ok"}`)}},
-			Access:      map[account.AccessKind]int{account.AccessBoth: 3}, PasswordEnd: &ends,
+			Access:      map[account.AccessKind]int{account.AccessBoth: 3}, PasswordLoginDeadline: &ends,
 		},
-		{Path: "n", Fault: "sealed"},
+		{Path: "n", ReadFault: "sealed"},
 	}}
 
 	answer := send(handler(&fakeAgent{snapshot: snapshot}), "GET", "/api/v1/report")
@@ -234,8 +234,8 @@ func TestEmptyReportHasEmptyLists(t *testing.T) {
 func TestReportShowsFailingNotifications(t *testing.T) {
 	t.Parallel()
 	since := time.Date(2026, 11, 23, 9, 0, 0, 5, time.FixedZone("CET", 3600))
-	snapshot := estate.Snapshot{Notifications: &estate.Notifications{
-		Receivers: []estate.Receiver{{Name: "mail", Waiting: 2, FailingSince: since, Fault: "refused"}, {Name: "pager"}}, StateFault: "disk full",
+	snapshot := estate.Snapshot{Notifications: &estate.NotifierStatus{
+		Receivers: []estate.Receiver{{Name: "mail", Waiting: 2, FailingSince: since, Fault: "refused"}, {Name: "pager"}}, SentLogFault: "disk full",
 	}}
 	want := `"notifications":{"receivers":[{"name":"mail","waiting":2,"failing_since":"2026-11-23T08:00:00Z","fault":"refused"},` +
 		`{"name":"pager","waiting":0}],"state_fault":"disk full"}}`

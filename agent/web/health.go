@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func healthy(w http.ResponseWriter, agent Agent) {
+func serveHealth(w http.ResponseWriter, agent Agent) {
 	if !agent.Healthy() {
 		http.Error(w, "The agent's main loop has stopped: restart the agent, and keep its log.", http.StatusServiceUnavailable)
 		return
@@ -16,7 +16,7 @@ func healthy(w http.ResponseWriter, agent Agent) {
 	fmt.Fprintln(w, "The agent's main loop is running.")
 }
 
-func ready(w http.ResponseWriter, agent Agent) {
+func serveReadiness(w http.ResponseWriter, agent Agent) {
 	if !agent.Ready() {
 		http.Error(w, notReadyText(agent.Snapshot()), http.StatusServiceUnavailable)
 		return
@@ -28,7 +28,7 @@ func notReadyText(snapshot estate.Snapshot) string {
 	var waiting []string
 	for _, mount := range snapshot.Mounts {
 		if mount.Revision == "" {
-			waiting = append(waiting, fmt.Sprintf("%s: %s", mount.Path, mount.Fault))
+			waiting = append(waiting, fmt.Sprintf("%s: %s", mount.Path, mount.ReadFault))
 		}
 	}
 	if len(waiting) == 0 {
@@ -37,8 +37,8 @@ func notReadyText(snapshot estate.Snapshot) string {
 	return "Not ready yet, because a mount has not been read since the start. " + strings.Join(waiting, "; ")
 }
 
-// reload reloads the configuration. It rejects requests from browsers, to prevent cross-site request forgery and DNS rebinding attacks.
-func reload(w http.ResponseWriter, r *http.Request, agent Agent) {
+// serveReload reloads the configuration. It rejects requests from browsers, to prevent cross-site request forgery and DNS rebinding attacks.
+func serveReload(w http.ResponseWriter, r *http.Request, agent Agent) {
 	if r.Header.Get("Origin") != "" || r.Header.Get("Sec-Fetch-Site") != "" {
 		http.Error(w, "Browsers are not allowed to reload the agent: use curl -X POST, or send SIGHUP to the process.", http.StatusForbidden)
 		return

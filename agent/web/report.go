@@ -27,29 +27,29 @@ type reportHead struct {
 
 // reportedMount is one mount in the report. Unknown values are omitted.
 type reportedMount struct {
-	Mount       string                `json:"mount"`
-	Up          bool                  `json:"up"`
-	Fault       string                `json:"fault,omitempty"`
-	SweepFault  string                `json:"sweep_fault,omitempty"`
-	Revision    string                `json:"revision,omitempty"`
-	Version     string                `json:"version,omitempty"`
-	Generated   *time.Time            `json:"generated_time,omitempty"` // time of the last report, by the engine's clock
-	Sweep       *estate.Sweep         `json:"sweep,omitempty"`
-	Counts      map[account.State]int `json:"counts,omitempty"`
-	Directories []row                 `json:"directories"`
+	Mount          string                `json:"mount"`
+	Up             bool                  `json:"up"`
+	Fault          string                `json:"fault,omitempty"`
+	SweepFault     string                `json:"sweep_fault,omitempty"`
+	ReportRevision string                `json:"revision,omitempty"`
+	Version        string                `json:"version,omitempty"`
+	Generated      *time.Time            `json:"generated_time,omitempty"` // time of the last report, by the engine's clock
+	Sweep          *estate.Sweep         `json:"sweep,omitempty"`
+	Counts         map[account.State]int `json:"counts,omitempty"`
+	Directories    []row                 `json:"directories"`
 
-	Signers     []row                      `json:"signers"`
-	Access      map[account.AccessKind]int `json:"access,omitempty"` // number of integrations that use a password, a token or both
-	PasswordEnd *time.Time                 `json:"password_end_time,omitempty"`
+	Signers               []row                      `json:"signers"`
+	Access                map[account.AccessKind]int `json:"access,omitempty"` // number of integrations that use a password, a token or both
+	PasswordLoginDeadline *time.Time                 `json:"password_end_time,omitempty"`
 }
 
 // row holds the JSON fields of one integration, directory or signer from the engine's report, plus "mount" and "name".
 type row map[string]json.RawMessage
 
-// report sends the report, which has the engine's own fields of each entry and those that the agent derives. It sends each integration as
+// serveReport sends the report, which has the engine's own fields of each entry and those that the agent derives. It sends each integration as
 // soon as it is encoded, so that a reader costs little memory however many there are.
-func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
-	before, after, err := encodeFrame(snapshot)
+func serveReport(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
+	before, after, err := encodeReportEnvelope(snapshot)
 	if err != nil {
 		log.Error("failed to serve the status report", "error", err)
 		http.Error(w, "The failed to serve the status report: see the agent's log.", http.StatusInternalServerError)
@@ -77,8 +77,8 @@ func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
 	_, _ = io.WriteString(w, after)
 }
 
-// encodeFrame returns the report's JSON before the first integration and after the last.
-func encodeFrame(snapshot estate.Snapshot) (before, after string, err error) {
+// encodeReportEnvelope returns the report's JSON before the first integration and after the last.
+func encodeReportEnvelope(snapshot estate.Snapshot) (before, after string, err error) {
 	head := reportHead{Schema: Schema, Generated: snapshot.Taken.UTC().Truncate(time.Second), Mounts: []reportedMount{}}
 	for _, mount := range snapshot.Mounts {
 		reported, err := newReportedMount(mount, snapshot.Taken)
@@ -103,17 +103,17 @@ func encodeFrame(snapshot estate.Snapshot) (before, after string, err error) {
 // newReportedMount returns a mount with its directories and signers, to each of which it adds the severity.
 func newReportedMount(mount estate.Mount, now time.Time) (reportedMount, error) {
 	m := reportedMount{
-		Mount:       mount.Path,
-		Up:          mount.Up,
-		Fault:       mount.Fault,
-		SweepFault:  mount.SweepFault,
-		Directories: []row{},
-		Signers:     []row{},
-		Revision:    mount.Revision,
-		Version:     mount.Version,
-		Counts:      mount.Counts,
-		Access:      mount.Access,
-		PasswordEnd: mount.PasswordEnd,
+		Mount:                 mount.Path,
+		Up:                    mount.Up,
+		Fault:                 mount.ReadFault,
+		SweepFault:            mount.SweepFault,
+		Directories:           []row{},
+		Signers:               []row{},
+		ReportRevision:        mount.Revision,
+		Version:               mount.Version,
+		Counts:                mount.Counts,
+		Access:                mount.Access,
+		PasswordLoginDeadline: mount.PasswordLoginDeadline,
 	}
 	if mount.Revision != "" { // the mount has been read
 		m.Generated = &mount.Generated
@@ -159,8 +159,8 @@ func encodeStatus(mount string, status *estate.Status, now time.Time) ([]byte, e
 }
 
 // reportedNotifications returns a copy of n whose list is never nil, and whose times have the form of the report's other times.
-func reportedNotifications(n *estate.Notifications) estate.Notifications {
-	var reported estate.Notifications
+func reportedNotifications(n *estate.NotifierStatus) estate.NotifierStatus {
+	var reported estate.NotifierStatus
 	if n != nil {
 		reported = *n
 	}

@@ -14,13 +14,13 @@ import (
 
 // Users checks logins against the users of a web config file. It reads the file for each check, so changes need no restart.
 type Users struct {
-	file     string
-	turn     chan struct{} // lets one bcrypt comparison run at a time, because each takes a core for a while
-	verified sync.Map      // for each user name, the SHA-256 of the bcrypt hash and the password that last matched it
+	file            string
+	bcryptSemaphore chan struct{} // lets one bcrypt comparison run at a time, because each takes a core for a while
+	verified        sync.Map      // for each user name, the SHA-256 of the bcrypt hash and the password that last matched it
 }
 
 // NewUsers returns the users of a web config file. If file is "", there are none.
-func NewUsers(file string) *Users { return &Users{file: file, turn: make(chan struct{}, 1)} }
+func NewUsers(file string) *Users { return &Users{file: file, bcryptSemaphore: make(chan struct{}, 1)} }
 
 // Hash returns the bcrypt hash of a user's password. It returns "" if the file has no such user or cannot be read.
 func (u *Users) Hash(name string) string {
@@ -52,8 +52,8 @@ func (u *Users) Verify(ctx context.Context, name, password string) (hash string,
 	}
 
 	select {
-	case u.turn <- struct{}{}:
-		defer func() { <-u.turn }()
+	case u.bcryptSemaphore <- struct{}{}:
+		defer func() { <-u.bcryptSemaphore }()
 	case <-ctx.Done():
 		return "", false
 	}

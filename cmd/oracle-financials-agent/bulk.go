@@ -87,7 +87,7 @@ func (s *settings) bulk(cmd *cobra.Command, work func(context.Context, *connecti
 // runTasks runs tasks within the mounts' concurrency limits, and shows progress on a terminal.
 func (c *connection) runTasks(ctx context.Context, tasks []fleet.Task) []fleet.Result {
 	bar := c.progress(len(tasks))
-	defer bar.End()
+	defer bar.Erase()
 	runner := fleet.Runner{DryRun: c.dryRun, Progress: bar.Add}
 	if len(tasks) > 1 {
 		runner.Limits = fleet.ReadLimits(ctx, c.engine, c.config.Mounts)
@@ -100,7 +100,7 @@ func (c *connection) readMounts(ctx context.Context) (estate.Snapshot, error) {
 	mounts := oneshot.Read(ctx, c.engine, c.config.Mounts)
 	for _, mount := range mounts {
 		if !mount.Up {
-			return estate.Snapshot{}, fmt.Errorf("%s: %s", mount.Path, mount.Fault)
+			return estate.Snapshot{}, fmt.Errorf("%s: %s", mount.Path, mount.ReadFault)
 		}
 	}
 	return estate.Snapshot{Mounts: mounts}, nil
@@ -142,7 +142,7 @@ func (s *settings) onSelection(selection *fleet.Selection, work selectionWork) f
 			if err != nil {
 				return fleet.Report{}, err
 			}
-			selected, err := selection.Select(all.All())
+			selected, err := selection.Select(all.Statuses())
 			if err != nil {
 				return fleet.Report{}, err
 			}

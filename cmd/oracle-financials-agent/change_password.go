@@ -88,7 +88,7 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	if t.all, err = c.readMounts(ctx); err != nil {
 		return err
 	}
-	if t.selected, err = (fleet.Selection{Names: args}).Select(t.all.All()); err != nil {
+	if t.selected, err = (fleet.Selection{Names: args}).Select(t.all.Statuses()); err != nil {
 		return err
 	}
 	if len(t.selected) > 1 {
@@ -97,13 +97,13 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 
 	// If the pod refuses several users, this password may be right.
 	symptom := t.selected[0].Symptom()
-	if advice, refused := estate.CausesIn(t.all.All()).PodAdvice(symptom.Reason, []estate.Symptom{symptom}); refused {
+	if advice, refused := estate.CausesIn(t.all.Statuses()).PodAdvice(symptom.Reason, []estate.Symptom{symptom}); refused {
 		c.warn("%s", advice.Message)
 	}
 
 	width, isTerminal := terminalWidth(s.proc.out)
 	person := byhand.NewTerminal(s.proc.in, s.proc.out, width, isTerminal && takesEscapes(runtime.GOOS, s.proc.environ))
-	if code := byhand.Change(ctx, c.engine, person, t.selected[0], t.vaultTime()); code != output.ExitOK {
+	if code := byhand.ChangePassword(ctx, c.engine, person, t.selected[0], t.vaultTime()); code != output.ExitOK {
 		return exitError(code)
 	}
 	return nil

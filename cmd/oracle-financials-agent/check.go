@@ -90,7 +90,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	answers := fleet.Check(ctx, c.engine, selected.Statuses, c.runTasks)
 	var unverified []output.Fault
 	for _, answer := range answers {
-		if answer.Status.NoResult && !answer.Status.Critical() {
+		if answer.Status.CheckInconclusive && !answer.Status.Critical() {
 			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+answer.Status.Message)
 			fault := output.Fault{Mount: answer.Mount, Name: answer.IntegrationRef.Name, Message: why, NoResult: true}
 			if answer.Status.OK() { // other statuses are printed too, with their action
@@ -107,7 +107,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 
 	// A problem from before is still worth showing, but an ok from before would pass for the result of this check.
 	shown := c.estateOfAnswers(answers)
-	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.NoResult && s.OK() })
+	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.CheckInconclusive && s.OK() })
 	shown.Faults = slices.Concat(selected.Faults, shown.Faults, unverified)
 	if selection.OnlyNames() {
 		return c.show(c.detailed(ctx, shown))
@@ -115,10 +115,10 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 
 	// The checks have asked the directories and signers, so their states from before are outdated.
 	whole := c.estateOfMounts(oneshot.Read(ctx, c.engine, c.config.Mounts))
-	shown.Services = whole.Services
+	shown.TroubledServices = whole.TroubledServices
 	if !selection.All {
 		shown.Causes = estate.CausesIn(whole.Statuses)
-		shown.Services = usedBy(selected.Statuses, shown.Services)
+		shown.TroubledServices = usedBy(selected.Statuses, shown.TroubledServices)
 	}
 	return c.show(shown)
 }

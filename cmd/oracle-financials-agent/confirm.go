@@ -32,7 +32,7 @@ func (s *settings) confirm(ctx context.Context, question, verb string) error {
 		return fmt.Errorf("nothing was %s, because there is no terminal to ask for confirmation: use --yes to confirm", verb)
 	}
 
-	fmt.Fprintf(s.proc.err, "%s Enter yes to confirm: ", output.Line(question))
+	fmt.Fprintf(s.proc.err, "%s Enter yes to confirm: ", output.PrintableLine(question))
 	confirmed := make(chan bool, 1)
 	go func() { // read in a goroutine, because Ctrl-C cancels ctx but does not interrupt the read
 		line, err := bufio.NewReader(s.proc.in).ReadString('\n')

@@ -49,7 +49,7 @@ The exit code is 0 if the files were written, even if some users did not comply.
 				}
 
 				bar := c.progress(1)
-				defer bar.End()
+				defer bar.Erase()
 
 				x := export.Export{Engine: c.engine, Mounts: snapshot.Mounts, Period: period, Progress: bar.Set}
 				if s.dryRun {

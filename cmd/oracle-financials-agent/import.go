@@ -111,7 +111,7 @@ func importCommand(s *settings) *cobra.Command {
 	flags.StringVar(&kv, "kv", "", "import the secret or folder at `PATH`, as \"vault kv\" takes it")
 	flags.StringArrayVar(&set, "set", nil, "set `FIELD=VALUE` for users that lack the field; ca_cert=@FILE reads a file; can be repeated")
 	flags.StringArrayVar(&mapped, "map", nil, "`FIELD=LABEL` reads the field from the column or key LABEL, and FIELD= ignores it; can be repeated")
-	flags.StringVar(&options.Name, "name", "", "`TEMPLATE` for the names of integrations, with {name}, {username} and {pod} (default {name})")
+	flags.StringVar(&options.NameTemplate, "name", "", "`TEMPLATE` for the names of integrations, with {name}, {username} and {pod} (default {name})")
 	flags.StringVar(&options.DateOrder, "date-order", "", "`ORDER` of dates such as 03/11/2026: dmy, mdy or ymd (default: refuse ambiguous dates)")
 	flags.BoolVar(&retry, "retry-refused", false, "try again the passwords that Oracle has rejected, as far as operator_login_budget allows")
 	s.dryRunFlag(cmd)
@@ -186,6 +186,6 @@ func (s *settings) readFile(ctx context.Context, path string) (_ []byte, err err
 
 func (c *connection) readKV(ctx context.Context, path string, options importer.Options) (importer.Source, error) {
 	bar := c.progress(1)
-	defer bar.End()
+	defer bar.Erase()
 	return importer.ReadKV(ctx, c.engine, path, options, bar.Set)
 }

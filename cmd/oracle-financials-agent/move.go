@@ -76,12 +76,12 @@ func (c *connection) move(ctx context.Context, name, to string, fingerprints []s
 	if err != nil {
 		return fleet.Report{}, err
 	}
-	if err := c.confirm(ctx, fmt.Sprintf("Send the logins of %s to %s?", move.From, move.Target()), "moved"); err != nil {
+	if err := c.confirm(ctx, fmt.Sprintf("Send the logins of %s to %s?", move.From, move.TargetText()), "moved"); err != nil {
 		return fleet.Report{}, err
 	}
 
-	bar := c.progress(move.Size(all.Mounts[0]))
-	defer bar.End()
+	bar := c.progress(move.RemainingEntryCount(all.Mounts[0]))
+	defer bar.Erase()
 
 	return move.Run(ctx, c.engine, c.dryRun, bar.Add), nil
 }

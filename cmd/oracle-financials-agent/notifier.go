@@ -37,11 +37,11 @@ func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, 
 	}
 
 	a.notifier, err = notify.New(notify.Options{
-		Source: daemon.Snapshot,
-		Disk:   diskOf(loaded.StateDir),
-		Log:    log,
-		Link:   a.link,
-		Every:  min(notify.LookEvery, loaded.Interval), // look for new notifications at least once per polling interval
+		Source:       daemon.Snapshot,
+		Disk:         diskOf(loaded.StateDir),
+		Log:          log,
+		Link:         a.link,
+		PlanInterval: min(notify.DefaultPlanInterval, loaded.Interval), // look for new notifications at least once per polling interval
 	}, to)
 	return a, err
 }
@@ -120,22 +120,22 @@ func (a *notifyingAgent) run(ctx context.Context) error {
 func (a *notifyingAgent) Snapshot() estate.Snapshot { return a.notifier.Snapshot() }
 
 // Waiting implements metrics.Source.
-func (a *notifyingAgent) Waiting() []metrics.Waiting {
-	var all []metrics.Waiting
-	for _, w := range a.notifier.Waiting() {
-		all = append(all, metrics.Waiting{Receiver: w.Receiver, Count: w.Count, Since: w.Since})
+func (a *notifyingAgent) Waiting() []metrics.ReceiverBacklog {
+	var all []metrics.ReceiverBacklog
+	for _, w := range a.notifier.Backlogs() {
+		all = append(all, metrics.ReceiverBacklog{Receiver: w.Receiver, Count: w.Count, Since: w.Since})
 	}
 	return all
 }
 
 // Stored implements metrics.Source.
-func (a *notifyingAgent) Stored() bool { return a.notifier.Fault() == "" }
+func (a *notifyingAgent) Stored() bool { return a.notifier.StateWriteFault() == "" }
 
 // Notifications implements metrics.Source.
-func (a *notifyingAgent) Notifications() []metrics.Notification {
-	var all []metrics.Notification
+func (a *notifyingAgent) Notifications() []metrics.NotificationCount {
+	var all []metrics.NotificationCount
 	for _, c := range a.notifier.Counts() {
-		all = append(all, metrics.Notification{Receiver: c.Receiver, Result: string(c.Result), Count: c.Count})
+		all = append(all, metrics.NotificationCount{Receiver: c.Receiver, Result: string(c.Result), Count: c.Count})
 	}
 	return all
 }

@@ -118,14 +118,14 @@ func receiverNames(all []config.Receiver) []string {
 
 // tryReceiver sends one message, without a retry.
 func tryReceiver(ctx context.Context, to config.Receiver, message receiver.Message) output.Delivery {
-	tried := output.Delivery{Receiver: to.Name, Type: string(to.Type), Taken: true}
+	tried := output.Delivery{Receiver: to.Name, Type: string(to.Type), Delivered: true}
 	made, err := receiver.New(to, receiver.NewClient())
 	if err == nil {
 		err = made.Send(ctx, message)
 	}
 	if err != nil {
-		tried.Taken = false
-		tried.Message = err.Error()
+		tried.Delivered = false
+		tried.ErrorMessage = err.Error()
 	}
 	return tried
 }

@@ -27,9 +27,9 @@ token (deploy/policies/operator.hcl).`,
 			if err != nil {
 				return err
 			}
-			fmt.Fprint(s.proc.out, output.Policy(loaded.Mounts))
+			fmt.Fprint(s.proc.out, output.AgentVaultPolicy(loaded.Mounts))
 			for _, p := range loaded.Proxies {
-				fmt.Fprint(s.proc.out, "\n", output.ProxyPolicy(p.Mount, p.Name))
+				fmt.Fprint(s.proc.out, "\n", output.ProxyVaultPolicy(p.Mount, p.Integration))
 			}
 			return nil
 		},

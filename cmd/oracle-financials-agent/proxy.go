@@ -46,7 +46,7 @@ settings. Flags override them.`,
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p.Name = args[0]
+			p.Integration = args[0]
 			return s.proxy(cmd.Context(), p)
 		},
 	}
@@ -75,7 +75,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	}
 
 	p = s.mergeProxy(p, loaded)
-	if err := p.Check(); err != nil {
+	if err := p.ValidateValues(); err != nil {
 		return err
 	}
 
@@ -106,7 +106,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	firstRead, cancel := context.WithTimeout(ctx, firstReadTime)
 	defer cancel()
 
-	if err := server.Ready(firstRead); err != nil {
+	if err := server.CheckVaultAccess(firstRead); err != nil {
 		return err
 	}
 
@@ -128,7 +128,7 @@ func (s *settings) mergeProxy(p config.Proxy, loaded config.Config) config.Proxy
 	}
 
 	at := slices.IndexFunc(loaded.Proxies, func(configured config.Proxy) bool {
-		return configured.Name == p.Name && (p.Mount == "" || configured.Mount == p.Mount)
+		return configured.Integration == p.Integration && (p.Mount == "" || configured.Mount == p.Mount)
 	})
 	if at < 0 {
 		return p
@@ -165,16 +165,16 @@ func openProxies(
 	opened := map[metrics.ProxyName][]metrics.Proxy{}
 	for _, p := range configured {
 		for _, result := range proxy.Results() {
-			counts.WithLabelValues(p.Mount, p.Name, string(result)) // start the counter at 0, or Prometheus would miss its first increase
+			counts.WithLabelValues(p.Mount, p.Integration, string(result)) // start the counter at 0, or Prometheus would miss its first increase
 		}
 
-		counted := func(result proxy.Result) { counts.WithLabelValues(p.Mount, p.Name, string(result)).Inc() }
+		counted := func(result proxy.Result) { counts.WithLabelValues(p.Mount, p.Integration, string(result)).Inc() }
 		server, err := proxy.Open(ctx, p, vault, log.Named("proxy"), counted)
 		if err != nil {
 			return nil, err
 		}
 
-		name := metrics.ProxyName{Mount: p.Mount, Name: p.Name}
+		name := metrics.ProxyName{Mount: p.Mount, Name: p.Integration}
 		opened[name] = append(opened[name], server)
 		parts = append(parts, func(ctx context.Context) error {
 			go func() {
@@ -196,7 +196,7 @@ func untilReady(ctx context.Context, server *proxy.Server) error {
 	defer cancel()
 
 	for {
-		err := server.Ready(first)
+		err := server.CheckVaultAccess(first)
 		if err == nil {
 			return nil
 		}

@@ -39,7 +39,7 @@ explains how to replace those.` + operatorHelp,
 			if err != nil {
 				return nil, err
 			}
-			return rotator.WithInvalidation(ctx, t.selected, rotator.Replace(ctx, c.config.Mounts), c.runTasks), nil
+			return rotator.RunThenInvalidate(ctx, t.selected, rotator.ReplaceLeakedSecrets(ctx, c.config.Mounts), c.runTasks), nil
 		}),
 	}
 
@@ -76,7 +76,7 @@ time stay, so a second run with the same time does only the remaining work.` + o
 			}
 			rotator.AfterRefresh = true
 			signers := c.runTasks(ctx, rotator.CheckSigners(t.selected))
-			return append(signers, rotator.WithInvalidation(ctx, t.selected, rotator.Recover, c.runTasks)...), nil
+			return append(signers, rotator.RunThenInvalidate(ctx, t.selected, rotator.RecoverAfterPodRefresh, c.runTasks)...), nil
 		}),
 	}
 

@@ -61,7 +61,7 @@ func run(ctx context.Context, args []string, proc process) int {
 	}
 
 	if s.output == string(output.Nagios) {
-		_ = output.NagiosFault(proc.out, strings.ReplaceAll(err.Error(), "\n", "; ")) // there is nowhere to report a failed write
+		_ = output.WriteNagiosFault(proc.out, strings.ReplaceAll(err.Error(), "\n", "; ")) // there is nowhere to report a failed write
 	}
 	return output.ExitUnknown
 }

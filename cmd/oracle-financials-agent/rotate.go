@@ -113,7 +113,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	}
 
 	name := names[0]
-	result, err := oneshot.Rotate(ctx, c.engine, name, func(update oneshot.Update) {
+	result, err := oneshot.Rotate(ctx, c.engine, name, func(update oneshot.RotationProgress) {
 		if words := output.DescribePhase(update.Phase); words != "" { // a finished rotation has no phase to print
 			c.warn("%s: %s", c.label(name), words)
 		}
@@ -137,11 +137,11 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 
 // explainLostResponse wraps a network error with a warning that the rotation may have started anyway.
 func explainLostResponse(name oneshot.IntegrationRef, err error) error {
-	status := engine.FaultOf(err).Status
+	status := engine.FaultOf(err).HTTPStatus
 	notRouted := status == http.StatusNotFound || status == http.StatusForbidden
 	if engine.IsKind(err, engine.Unreachable) && !vaultauth.IsQuota(err) && !notRouted {
 		return fmt.Errorf("it is not known whether the rotation started (%w): when Vault is available again, run %s",
-			err, estate.Command("status", name.Mount, name.Name))
+			err, estate.AgentCommandLine("status", name.Mount, name.Name))
 	}
 	return err
 }
@@ -154,10 +154,10 @@ func describeOutcome(result oneshot.Rotation) string {
 	case oneshot.NotRotated:
 		text := "not rotated, the old password stays current"
 		switch {
-		case result.Changed:
+		case result.CredentialVersionChanged:
 			text = fmt.Sprintf("the rotation did not succeed, and version %d is the current password", s.CredentialVersion)
 		case s.RotationError == "" && s.Reason != account.ReasonStandbyTrouble: // the engine may still be preparing the rotation
-			text = "not rotated so far; to see whether the rotation starts later, run " + estate.Command("status", s.Mount, s.Name)
+			text = "not rotated so far; to see whether the rotation starts later, run " + estate.AgentCommandLine("status", s.Mount, s.Name)
 		}
 		return strings.TrimSuffix(text+": "+s.RotationError, ": ")
 	case oneshot.Unresolved:
@@ -165,7 +165,7 @@ func describeOutcome(result oneshot.Rotation) string {
 	case oneshot.Running:
 	}
 
-	return "not finished yet; the rotation continues in Vault, and this shows its result: " + estate.Command("status", s.Mount, s.Name)
+	return "not finished yet; the rotation continues in Vault, and this shows its result: " + estate.AgentCommandLine("status", s.Mount, s.Name)
 }
 
 // rotateCode returns the exit code for the rotation of one named integration.

@@ -77,7 +77,7 @@ func (s *settings) run(ctx context.Context) error {
 		checkReceivers(c)
 	}
 	vault := &sessionReader{}
-	daemon, err := agent.New(agent.Options{Load: s.load, Connect: connector(log, vault), Log: log, Adopted: onReload})
+	daemon, err := agent.New(agent.Options{Load: s.load, Connect: connector(log, vault), Log: log, OnReload: onReload})
 	if err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (s *settings) run(ctx context.Context) error {
 
 	// Open every listener first, to fail before reporting readiness to systemd, and before logging in to Vault.
 	parts := []func(context.Context) error{daemon.Run, notifying.run}
-	if loaded.Serves() {
+	if loaded.ServesHTTP() {
 		listener, err := web.Listen(ctx, loaded.Listen, loaded.WebConfigFile)
 		if err != nil {
 			return err
@@ -159,8 +159,8 @@ func connector(log hclog.Logger, vault *sessionReader) func(config.Config) (agen
 		}
 		session.Remember(cmp.Or(c.StateDir, cacheDir()))
 		vault.session.Store(session)
-		client := engine.New(session).WaitForQuota(daemonQuotaWait, nil)
-		return agent.Connection{Engine: client, Run: session.Run, Expiry: session.Expiry}, nil
+		client := engine.New(session).SetQuotaWait(daemonQuotaWait, nil)
+		return agent.Connection{Engine: client, KeepTokenValid: session.Run, TokenExpiry: session.Expiry}, nil
 	}
 }
 

@@ -74,7 +74,7 @@ func describeVaultError(err error) string {
 	var answer *api.ResponseError
 	switch {
 	case !errors.As(err, &answer):
-		return output.Line(err.Error())
+		return output.PrintableLine(err.Error())
 	case vaultauth.MayBeUnaudited(err):
 		return "Vault returned 500: " + vaultauth.AuditAdvice
 	case isDenial(answer):

@@ -102,7 +102,7 @@ func (s *settings) load() (config.Config, error) {
 		loaded.Vault.Namespace = strings.Trim(s.namespace, "/")
 	}
 
-	if err := loaded.Check(); err != nil {
+	if err := loaded.ValidateValues(); err != nil {
 		return loaded, err
 	}
 	if !s.warned {
@@ -116,11 +116,11 @@ func (s *settings) load() (config.Config, error) {
 func (s *settings) overrides() []config.Flag {
 	var flags []config.Flag
 	if s.flags.Changed("mount") {
-		flags = append(flags, config.Flag{Name: "--mount", Key: "mounts", Text: strings.Join(s.mounts, ",")})
+		flags = append(flags, config.Flag{Name: "--mount", Key: "mounts", Value: strings.Join(s.mounts, ",")})
 	}
 	for name, key := range configFlags() {
 		if given := s.flags.Lookup(name); given != nil && given.Changed && given.Annotations[localFlag] == nil {
-			flags = append(flags, config.Flag{Name: "--" + name, Key: key, Text: given.Value.String()})
+			flags = append(flags, config.Flag{Name: "--" + name, Key: key, Value: given.Value.String()})
 		}
 	}
 	return flags
@@ -204,7 +204,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		config:   loaded,
 		session:  session,
 		log:      log,
-		engine:   engine.New(session).WaitForQuota(limit, onPause),
+		engine:   engine.New(session).SetQuotaWait(limit, onPause),
 		format:   format,
 	}, bounded, leave, nil
 }
@@ -224,7 +224,7 @@ func (c *connection) names(ctx context.Context, texts []string) ([]oneshot.Integ
 }
 
 func (s *settings) warn(format string, args ...any) {
-	fmt.Fprintln(s.proc.err, output.Line(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(s.proc.err, output.PrintableLine(fmt.Sprintf(format, args...)))
 }
 
 // label returns the name of an integration, prefixed with its mount if several mounts are configured.

@@ -21,12 +21,12 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.StatusView {
 	shown := output.StatusView{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, mount := range mounts {
 		if !mount.Up {
-			shown.Faults = append(shown.Faults, output.Fault{Mount: mount.Path, Message: mount.Fault})
+			shown.Faults = append(shown.Faults, output.Fault{Mount: mount.Path, Message: mount.ReadFault})
 		}
 		shown.Statuses = append(shown.Statuses, mount.Statuses...)
-		shown.Services = append(shown.Services, mount.ServicesInTrouble(shown.Now)...)
+		shown.TroubledServices = append(shown.TroubledServices, mount.ServicesInTrouble(shown.Now)...)
 	}
-	slices.SortStableFunc(shown.Services, func(a, z estate.Service) int { return estate.CompareSeverities(z.Severity, a.Severity) })
+	slices.SortStableFunc(shown.TroubledServices, func(a, z estate.ServiceStatus) int { return estate.CompareSeverities(z.Severity, a.Severity) })
 	return shown
 }
 
@@ -39,7 +39,7 @@ func (c *connection) readSelected(ctx context.Context, selection fleet.Selection
 	if !selection.All {
 		shown.Causes = estate.CausesIn(shown.Statuses)
 		shown.Statuses, err = selection.Select(shown.Statuses)
-		shown.Services = usedBy(shown.Statuses, shown.Services)
+		shown.TroubledServices = usedBy(shown.Statuses, shown.TroubledServices)
 	}
 	if errors.Is(err, fleet.ErrEmpty) && len(shown.Faults) > 0 {
 		return shown, nil // the faults explain why nothing matched
@@ -48,12 +48,12 @@ func (c *connection) readSelected(ctx context.Context, selection fleet.Selection
 }
 
 // usedBy removes the services that none of the integrations uses.
-func usedBy(statuses []estate.Status, services []estate.Service) []estate.Service {
-	return slices.DeleteFunc(services, func(s estate.Service) bool { return !slices.ContainsFunc(statuses, s.Serves) })
+func usedBy(statuses []estate.Status, services []estate.ServiceStatus) []estate.ServiceStatus {
+	return slices.DeleteFunc(services, func(s estate.ServiceStatus) bool { return !slices.ContainsFunc(statuses, s.Serves) })
 }
 
 // estateOfAnswers splits the answers into statuses and failed requests, for printing.
-func (c *connection) estateOfAnswers(answers []oneshot.Answer) output.StatusView {
+func (c *connection) estateOfAnswers(answers []oneshot.StatusResult) output.StatusView {
 	shown := output.StatusView{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: clock.Now()}
 	for _, answer := range answers {
 		if answer.Fault != "" {
@@ -109,7 +109,7 @@ func (c *connection) printFaults(faults []output.Fault) {
 		}
 		c.warn("%s: %s: %s", program, where, fault.Message)
 		if fault.Action != "" {
-			fmt.Fprintln(c.proc.err, "What to do:", output.Command(fault.Action))
+			fmt.Fprintln(c.proc.err, "What to do:", output.PrintableCommand(fault.Action))
 		}
 	}
 }

@@ -83,17 +83,17 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 
 	bar := c.progress(0)
 	swept := oneshot.Sweep(bounded, c.engine, c.config.Mounts, options.dryRun, sweepProgress(bar))
-	bar.End()
+	bar.Erase()
 
 	// The read has a time limit of its own, so that there is a result even if the sweep has used up the command's.
 	readCtx, cancelRead := context.WithTimeout(ctx, reportTime)
 	defer cancelRead()
 	mounts := oneshot.Read(readCtx, c.engine, c.config.Mounts)
 
-	answer := output.Sweep{DryRun: options.dryRun, Estate: c.estateOfMounts(mounts)}
+	answer := output.Sweep{DryRun: options.dryRun, StatusAfter: c.estateOfMounts(mounts)}
 	if options.failBeforeExpiry {
 		for _, mount := range mounts {
-			answer.Estate.Reminders = append(answer.Estate.Reminders, mount.CriticalReminders(answer.Estate.Now)...)
+			answer.StatusAfter.Reminders = append(answer.StatusAfter.Reminders, mount.CriticalReminders(answer.StatusAfter.Now)...)
 		}
 	}
 
@@ -103,17 +103,17 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 			answer.Progresses = append(answer.Progresses, mount.Progress)
 		}
 		fault := output.Fault{Mount: mount.Mount, Message: mount.Fault}
-		if mount.Fault != "" && !slices.Contains(answer.Estate.Faults, fault) {
-			answer.Estate.Faults = append(answer.Estate.Faults, fault)
+		if mount.Fault != "" && !slices.Contains(answer.StatusAfter.Faults, fault) {
+			answer.StatusAfter.Faults = append(answer.StatusAfter.Faults, fault)
 		}
 	}
 
-	c.printFaults(answer.Estate.Faults)
-	for _, due := range answer.Estate.Reminders {
+	c.printFaults(answer.StatusAfter.Faults)
+	for _, due := range answer.StatusAfter.Reminders {
 		date := clock.Stamp(due.Expires) + account.OrEarlier(due.Assumed)
 		c.warn("%s: %s/%s expires on %s: renew it before then, or its applications lose access", program, due.Mount, due.Name, date)
 	}
-	return finish(c.proc.out, func(w io.Writer) error { return answer.Write(w, c.format, style(w, c.proc.environ)) }, answer.Estate.ExitCode())
+	return finish(c.proc.out, func(w io.Writer) error { return answer.Write(w, c.format, style(w, c.proc.environ)) }, answer.StatusAfter.ExitCode())
 }
 
 // sweepProgress returns a callback that shows the combined progress of all mounts on bar.

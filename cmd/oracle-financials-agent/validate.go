@@ -25,7 +25,7 @@ The exit code is 0 if the configuration is valid, and 3 if it is not.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			loaded, err := s.load()
 			if err == nil {
-				err = errors.Join(loaded.Validate(), loaded.ValidateSigningSecrets(receiver.CheckSigningSecrets))
+				err = errors.Join(loaded.ValidateValuesAndFiles(), loaded.ValidateSigningSecrets(receiver.CheckSigningSecrets))
 			}
 			if err != nil {
 				return err

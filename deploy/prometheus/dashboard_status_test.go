@@ -132,7 +132,9 @@ type busyAgent struct {
 }
 
 func (a busyAgent) TokenExpiry() (time.Time, bool) { return a.tokenEnd, true }
-func (busyAgent) Waiting() []metrics.Waiting       { return []metrics.Waiting{{Receiver: "mail"}} }
+func (busyAgent) Waiting() []metrics.ReceiverBacklog {
+	return []metrics.ReceiverBacklog{{Receiver: "mail"}}
+}
 
 // healthyAgents returns agents that have nothing to report. Each lacks whatever its name does not mention.
 func healthyAgents(now time.Time) map[string]metrics.Source {
@@ -150,7 +152,7 @@ func healthyAgents(now time.Time) map[string]metrics.Source {
 	password := estate.Status{Access: account.AccessPassword}
 	token := estate.Status{Access: account.AccessToken}
 	rotating := estate.Status{Expiry: in(2 * account.Day), NextRotation: in(36 * time.Hour)}
-	unenforced := estate.Status{Expiry: in(time.Hour), Rules: estate.Rules{MaxAgeEnforced: new(false)}}
+	unenforced := estate.Status{Expiry: in(time.Hour), Rules: estate.PasswordRules{MaxAgeEnforced: new(false)}}
 	directory := estate.Directory{Name: "d", State: account.DirectoryOK, Expiry: rotating.Expiry, NextRotation: rotating.NextRotation}
 	signer := estate.Signer{
 		Name:         "fin",
@@ -162,11 +164,11 @@ func healthyAgents(now time.Time) map[string]metrics.Source {
 	return map[string]metrics.Source{
 		"empty mount":                         mounts{{Path: "m", Up: true}},
 		"password without expiry":             with(estate.Mount{}, password),
-		"password long before the end date":   with(estate.Mount{PasswordEnd: in(200 * account.Day)}, password),
+		"password long before the end date":   with(estate.Mount{PasswordLoginDeadline: in(200 * account.Day)}, password),
 		"password before its rotation":        with(estate.Mount{}, rotating),
 		"password that Oracle never expires":  with(estate.Mount{}, unenforced),
-		"only tokens before the end date":     with(estate.Mount{PasswordEnd: in(10 * account.Day)}, token),
-		"only tokens after the end date":      with(estate.Mount{PasswordEnd: in(-account.Day)}, token),
+		"only tokens before the end date":     with(estate.Mount{PasswordLoginDeadline: in(10 * account.Day)}, token),
+		"only tokens after the end date":      with(estate.Mount{PasswordLoginDeadline: in(-account.Day)}, token),
 		"directory before its rotation":       with(estate.Mount{Directories: []estate.Directory{directory}}, password),
 		"signer before its next certificate":  with(estate.Mount{Signers: []estate.Signer{signer}}, token),
 		"receiver and a token before renewal": busyAgent{with(estate.Mount{}, password), now.Add(2 * time.Minute)},
@@ -204,10 +206,10 @@ func TestDeadlinesAreRedWhenMissed(t *testing.T) {
 	r.addSource(t, busyAgent{
 		tokenEnd: past,
 		mounts: mounts{{
-			Path:        "m",
-			PasswordEnd: &past,
-			Statuses:    []estate.Status{{Name: "gl", Access: account.AccessPassword, Expiry: &past}},
-			Signers:     []estate.Signer{{Name: "fin", Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: &past}}}},
+			Path:                  "m",
+			PasswordLoginDeadline: &past,
+			Statuses:              []estate.Status{{Name: "gl", Access: account.AccessPassword, Expiry: &past}},
+			Signers:               []estate.Signer{{Name: "fin", Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: &past}}}},
 		}},
 	})
 
@@ -223,7 +225,7 @@ func TestDeadlinesAreRedWhenMissed(t *testing.T) {
 	testQueries(t, r.input(), assertions)
 }
 
-// Status.ExpiryMisleads decides which dates status and the page hide. The metric keeps those dates, because a monitor's alert would
+// Status.UnusableBeforeExpiry decides which dates status and the page hide. The metric keeps those dates, because a monitor's alert would
 // otherwise end just when a password expires early. So the panel's query lists the reasons, and this test keeps that list true.
 func TestDashboardShowsNoExpiryThatStatusHides(t *testing.T) {
 	t.Parallel()
@@ -233,14 +235,14 @@ func TestDashboardShowsNoExpiryThatStatusHides(t *testing.T) {
 	for _, reason := range account.Reasons() {
 		for when, expiry := range map[string]time.Time{"ahead": now.Add(90 * account.Day), "past": now.Add(-account.Day)} {
 			// No metric tells whether the directory shows an expiry behind a lock, so the panel has to assume that it does.
-			status := estate.Status{Name: "gl", Reason: reason, Expiry: &expiry, View: estate.View{Expired: true}}
+			status := estate.Status{Name: "gl", Reason: reason, Expiry: &expiry, DirectoryView: estate.DirectoryView{Expired: true}}
 			status.State, status.Severity = reason.ShownAs()
 			path := fmt.Sprint(reason, "/", when)
 			all = append(all, estate.Mount{Path: path, Statuses: []estate.Status{status}})
 
 			row := fmt.Sprintf(`{labels: '{mount=%q}', value: 1}`, path)
 			exported = append(exported, row)
-			if !status.ExpiryMisleads(now) && !status.OutlivesMaxAge() {
+			if !status.UnusableBeforeExpiry(now) && !status.MaxAgeUnenforced() {
 				shown = append(shown, row)
 			}
 		}

@@ -76,7 +76,7 @@ func TestAlertsAgreeWithReminders(t *testing.T) {
 	}
 	for _, mount := range all {
 		for _, due := range notify.FindingsOf(estate.Snapshot{Mounts: []estate.Mount{mount}}, nil, remindedAt).Expiries {
-			if !due.Silent {
+			if !due.NeedsNoReminder {
 				expect(mount, due.Severity)
 			}
 		}

@@ -23,12 +23,12 @@ import (
 // mounts is a metrics.Source without receivers.
 type mounts []estate.Mount
 
-func (m mounts) Snapshot() estate.Snapshot           { return estate.Snapshot{Mounts: m} }
-func (mounts) ReloadedOK() bool                      { return true }
-func (mounts) TokenExpiry() (time.Time, bool)        { return time.Time{}, false }
-func (mounts) Notifications() []metrics.Notification { return nil }
-func (mounts) Waiting() []metrics.Waiting            { return nil }
-func (mounts) Stored() bool                          { return true }
+func (m mounts) Snapshot() estate.Snapshot                { return estate.Snapshot{Mounts: m} }
+func (mounts) ReloadedOK() bool                           { return true }
+func (mounts) TokenExpiry() (time.Time, bool)             { return time.Time{}, false }
+func (mounts) Notifications() []metrics.NotificationCount { return nil }
+func (mounts) Waiting() []metrics.ReceiverBacklog         { return nil }
+func (mounts) Stored() bool                               { return true }
 
 // mountWith returns a mount with two integrations that have the same verdict and signer. promtool's clock starts in 1970.
 func mountWith(path string, reason account.Reason, severity account.Severity, signer account.SignerState) estate.Mount {
@@ -126,7 +126,7 @@ func TestAlertsAgreeWithDirectoriesAndSigners(t *testing.T) {
 	for _, state := range estate.DirectoryStates() {
 		d := estate.Directory{Name: "d", State: state}
 		if state == estate.DirectoryUnresolved {
-			d.Phase = account.PhaseUnresolved
+			d.RotationPhase = account.PhaseUnresolved
 		}
 		all = append(all, estate.Mount{Path: "directory/" + string(state), Up: true, Directories: []estate.Directory{d}})
 	}
@@ -274,7 +274,7 @@ func TestOpenCriticalAlertStaysDuringPlannedChange(t *testing.T) {
 		for i := range paused.Statuses {
 			paused.Statuses[i].Disabled = true
 			paused.Statuses[i].PausedUntil = new(time.Now().Add(account.Day))
-			paused.Statuses[i].Since = new(time.Unix(600, 0))
+			paused.Statuses[i].StateSince = new(time.Unix(600, 0))
 		}
 
 		broken = append(broken, mountWith(string(reason), reason, account.SeverityCritical, account.SignerOK))

@@ -29,7 +29,7 @@ func (r *recording) add(m *mounttest.Mount) mounts {
 	mounttest.Must(m.T, err)
 	report, err := estate.ReadReport("m", data)
 	mounttest.Must(m.T, err)
-	source := mounts{estate.Mount{Path: "m"}.With(report)}
+	source := mounts{estate.Mount{Path: "m"}.WithReport(report)}
 
 	r.addSource(m.T, source)
 	return source

@@ -81,7 +81,7 @@ func moving(t testing.TB) pagetest.Agent {
 		all = append(all, pagetest.OK(fmt.Sprintf("pa-%02d", i)).With(pagetest.Signed("token")).With(fields{"password_expiry_time": nil}))
 	}
 
-	noReceiver := &estate.Notifications{}
+	noReceiver := &estate.NotifierStatus{}
 	return pagetest.Agent{Events: pagetest.History()[:3], Notifications: noReceiver, Mounts: []estate.Mount{pagetest.MountWith(t, "oracle-financials", fields{
 		"password_end_time": "2027-01-15T00:00:00Z", "directories": []fields{pagetest.Directory("domain-prod")},
 		"signers": []fields{

@@ -252,7 +252,7 @@ func (s *story) save() {
 
 	report, err := estate.ReadReport(fleetMount, asJSON("report"))
 	mounttest.Must(s.T, err)
-	fleetReport = estate.Mount{Path: fleetMount}.With(report)
+	fleetReport = estate.Mount{Path: fleetMount}.WithReport(report)
 
 	histories := map[string][]estate.Event{}
 	for _, name := range s.names {

@@ -16,7 +16,7 @@ type Agent struct {
 	Events     []estate.Event // the history of every integration
 	HistoryErr error
 
-	Notifications *estate.Notifications
+	Notifications *estate.NotifierStatus
 }
 
 // ErrTimeout is a typical value for Agent.HistoryErr.
@@ -65,5 +65,5 @@ func MountWith(t testing.TB, path string, more Fields, integrations ...Fields) e
 	if err != nil {
 		t.Fatal(err)
 	}
-	return estate.Mount{Path: path}.With(report)
+	return estate.Mount{Path: path}.WithReport(report)
 }

@@ -29,12 +29,12 @@ func Healthy(t testing.TB) Agent {
 // FailingReceiver returns Healthy with a mail server that refuses every message, and a state folder that is full.
 func FailingReceiver(t testing.TB) Agent {
 	agent := Healthy(t)
-	agent.Notifications = &estate.Notifications{
+	agent.Notifications = &estate.NotifierStatus{
 		Receivers: []estate.Receiver{{Name: "pager"}, {
 			Name: "finance-mail", Waiting: 3, FailingSince: Now().Add(-12 * time.Minute),
 			Fault: "smtp.example.com:587 refused the login (535): check username and password_file.",
 		}},
-		StateFault: "write /var/lib/oracle-financials-agent/state.json: no space left on device",
+		SentLogFault: "write /var/lib/oracle-financials-agent/state.json: no space left on device",
 	}
 	return agent
 }
@@ -115,7 +115,7 @@ func Mixed(t testing.TB) Agent {
 	}
 
 	prod := Mount(t, "oracle-financials", manyDirectories(), all...)
-	prod.Sweep.Due, prod.Sweep.Lag = 3, 130
+	prod.Sweep.Due, prod.Sweep.LagSeconds = 3, 130
 	test := Mount(t, "team-b/oracle-financials", nil, OK("gl-test"), OK("ap-test"))
 	test.Generated = Now().Add(-17 * time.Minute)
 	test = test.WithReadFault("Vault at https://vault.example.com:8200 is sealed: unseal it.")
@@ -297,9 +297,9 @@ func Hostile(t testing.TB, text string) Agent {
 		e.RolesAdded = []string{text}
 	}
 
-	notifications := &estate.Notifications{
-		Receivers:  []estate.Receiver{{Name: text, Waiting: 1, FailingSince: Now(), Fault: text, MatchFault: text}},
-		StateFault: text,
+	notifications := &estate.NotifierStatus{
+		Receivers:    []estate.Receiver{{Name: text, Waiting: 1, FailingSince: Now(), Fault: text, EmptyMatchWarning: text}},
+		SentLogFault: text,
 	}
 	return Agent{Mounts: []estate.Mount{m, Mount(t, "other", nil)}, Events: events, Notifications: notifications}
 }

@@ -86,7 +86,7 @@ func (c Coding) Verify(r io.Reader) io.Reader {
 	if c == "" {
 		return r
 	}
-	f := &filter{keep: 1, write: func([]byte, bool) error { return nil }}
+	f := &filter{holdBackBytes: 1, write: func([]byte, bool) error { return nil }}
 	raw := io.TeeReader(r, &f.out)
 	decoded, err := c.Decode(raw)
 	f.src = io.MultiReader(decoded, raw)

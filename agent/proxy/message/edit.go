@@ -51,23 +51,23 @@ func (d discard) Read([]byte) (int, error) {
 type filter struct {
 	src io.Reader
 	// write transforms one piece and appends the result to f.out. Its second argument is true for the final piece.
-	write func(piece []byte, last bool) error
-	out   bytes.Buffer
-	keep  int // number of output bytes to hold back until src has ended without an error
-	err   error
+	write         func(piece []byte, last bool) error
+	out           bytes.Buffer
+	holdBackBytes int // number of output bytes to hold back until src has ended without an error
+	err           error
 }
 
 func (f *filter) Read(p []byte) (int, error) {
-	for f.out.Len() <= f.keep && f.err == nil && len(p) > 0 {
+	for f.out.Len() <= f.holdBackBytes && f.err == nil && len(p) > 0 {
 		n, err := f.src.Read(p)
 		f.err = cmp.Or(f.write(p[:n], errors.Is(err, io.EOF)), err)
 		if errors.Is(f.err, io.EOF) {
-			f.keep = 0
+			f.holdBackBytes = 0
 		}
 	}
 
-	if f.out.Len() <= f.keep {
+	if f.out.Len() <= f.holdBackBytes {
 		return 0, f.err
 	}
-	return f.out.Read(p[:min(len(p), f.out.Len()-f.keep)])
+	return f.out.Read(p[:min(len(p), f.out.Len()-f.holdBackBytes)])
 }

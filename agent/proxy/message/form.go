@@ -42,8 +42,8 @@ func (s Service) passwordNames() []string {
 
 // HasLoginParameter reports whether a query string has the password of a login.
 func (s Service) HasLoginParameter(query string) bool {
-	form := Form{names: s.passwordNames()}
-	return form.names != nil && form.HasLogin([]byte(query))
+	form := FormScanner{passwordNames: s.passwordNames()}
+	return form.passwordNames != nil && form.HasLogin([]byte(query))
 }
 
 // IsLoginHeader reports whether a request header carries a login, or a gateway's copy of one.
@@ -52,32 +52,32 @@ func IsLoginHeader(name string) bool {
 	return strings.HasSuffix(name, "authorization") || slices.Contains([]string{"x-wsse", "j_password", "nqpassword"}, name)
 }
 
-// maxFieldStart is how many bytes of a field's name, or of a line in a multipart body, a Form keeps.
+// maxFieldStart is how many bytes of a field's name, or of a line in a multipart body, a FormScanner keeps.
 const maxFieldStart = 4 << 10
 
-// A Form searches a URL-encoded or multipart form for the password of a login. It reads the form piece by piece, in constant memory.
-type Form struct {
-	// Files reports whether the form is addressed to a service that stores files and is not known to read a login from the form.
-	Files bool
+// A FormScanner searches a URL-encoded or multipart form for the password of a login. It reads the form piece by piece, in constant memory.
+type FormScanner struct {
+	// MayHoldFiles reports whether the form is addressed to a service that stores files and is not known to read a login from the form.
+	MayHoldFiles bool
 
-	names    []string
-	boundary []byte // nil if the form is URL-encoded
-	start    []byte // the beginning of the current name or line
-	header   []byte // the header of the current part
-	inHeader bool
-	inValue  bool
+	passwordNames     []string
+	boundary          []byte // nil if the form is URL-encoded
+	pendingNameOrLine []byte // the beginning of the current name or line
+	header            []byte // the header of the current part
+	inHeader          bool
+	inValue           bool
 }
 
-// NewForm returns a Form for a request body, or nil if the service does not read a login from such a body.
-func NewForm(s Service, header http.Header) *Form {
+// NewFormScanner returns a FormScanner for a request body, or nil if the service does not read a login from such a body.
+func NewFormScanner(s Service, header http.Header) *FormScanner {
 	contentType := header.Get("Content-Type")
-	f := &Form{names: s.passwordNames(), Files: !s.isPublisher() && !s.isAnalytics()}
+	f := &FormScanner{passwordNames: s.passwordNames(), MayHoldFiles: !s.isPublisher() && !s.isAnalytics()}
 	switch media := MediaType(contentType); {
-	case f.names == nil, s.isFile() && !s.isContentService():
+	case f.passwordNames == nil, s.transfersFiles() && !s.isContentService():
 		return nil
 	case media == "multipart/form-data":
 		f.boundary = []byte("--" + parameter(contentType, "boundary"))
-	case media != "application/x-www-form-urlencoded" && (f.Files || s.isREST() || strings.HasPrefix(media, "multipart/")):
+	case media != "application/x-www-form-urlencoded" && (f.MayHoldFiles || s.isREST() || strings.HasPrefix(media, "multipart/")):
 		return nil
 	}
 
@@ -86,38 +86,38 @@ func NewForm(s Service, header http.Header) *Form {
 
 // HasLogin reads the next piece of the form, and reports whether the password of a login begins in it. Earlier pieces contain no part of
 // that password.
-func (f *Form) HasLogin(piece []byte) bool {
+func (f *FormScanner) HasLogin(piece []byte) bool {
 	if f.boundary != nil {
-		return f.scanParts(piece)
+		return f.multipartHasLogin(piece)
 	}
 
 	for _, c := range piece {
 		switch {
 		case c == '&' || c == ';':
-			f.start = f.start[:0]
+			f.pendingNameOrLine = f.pendingNameOrLine[:0]
 			f.inValue = false
 		case f.inValue:
 		case c == '=':
-			if f.isPassword(string(f.start)) {
+			if f.isPassword(string(f.pendingNameOrLine)) {
 				return true
 			}
 			f.inValue = true
-		case len(f.start) < maxFieldStart:
-			f.start = append(f.start, c)
+		case len(f.pendingNameOrLine) < maxFieldStart:
+			f.pendingNameOrLine = append(f.pendingNameOrLine, c)
 		}
 	}
 
 	return false
 }
 
-func (f *Form) scanParts(piece []byte) bool {
+func (f *FormScanner) multipartHasLogin(piece []byte) bool {
 	for line := range bytes.Lines(piece) {
-		f.start = append(f.start, line[:min(len(line), maxFieldStart-len(f.start))]...)
+		f.pendingNameOrLine = append(f.pendingNameOrLine, line[:min(len(line), maxFieldStart-len(f.pendingNameOrLine))]...)
 		if line[len(line)-1] != '\n' {
 			break
 		}
 
-		switch text := bytes.TrimSpace(f.start); {
+		switch text := bytes.TrimSpace(f.pendingNameOrLine); {
 		case bytes.Equal(text, f.boundary):
 			f.header = f.header[:0]
 			f.inHeader = true
@@ -127,10 +127,10 @@ func (f *Form) scanParts(piece []byte) bool {
 				return true
 			}
 		case f.inHeader && len(f.header) < 4*maxFieldStart:
-			f.header = append(f.header, f.start...)
+			f.header = append(f.header, f.pendingNameOrLine...)
 		}
 
-		f.start = f.start[:0]
+		f.pendingNameOrLine = f.pendingNameOrLine[:0]
 	}
 
 	return false
@@ -138,14 +138,14 @@ func (f *Form) scanParts(piece []byte) bool {
 
 var partName = regexp.MustCompile(`(?i);\s*name\*?\s*=\s*"?(?:[\w-]*'[\w-]*')?([^";\r\n]*)`)
 
-func (f *Form) isPasswordPart() bool {
+func (f *FormScanner) isPasswordPart() bool {
 	return slices.ContainsFunc(partName.FindAllSubmatch(f.header, -1), func(name [][]byte) bool { return f.isPassword(string(name[1])) })
 }
 
-func (f *Form) isPassword(name string) bool {
+func (f *FormScanner) isPassword(name string) bool {
 	if decoded, err := url.QueryUnescape(name); err == nil {
 		name = decoded
 	}
 	name = strings.ReplaceAll(name, "\x00", "") // makes a name in UTF-16 comparable
-	return slices.Contains(f.names, strings.ToLower(strings.Trim(name, "? \t\r\n")))
+	return slices.Contains(f.passwordNames, strings.ToLower(strings.Trim(name, "? \t\r\n")))
 }

@@ -5,49 +5,49 @@ import (
 	"io"
 )
 
-// JSON returns a reader that streams r and points its REST links at the proxy. Anything that is not JSON is copied unchanged.
-func (l Links) JSON(service Service, r io.Reader) io.Reader {
+// RewriteJSONStream returns a reader that streams r and points its REST links at the proxy. Anything that is not RewriteJSONStream is copied unchanged.
+func (l LinkRewriter) RewriteJSONStream(service Service, r io.Reader) io.Reader {
 	f := &filter{src: r}
 	f.write = l.newTokenizer(service, &f.out).write
 	return f
 }
 
-// WholeJSON is like JSON for a body that is in memory, and copies it only once.
-func (l Links) WholeJSON(service Service, text []byte) []byte {
-	out := bytes.NewBuffer(make([]byte, 0, len(text)+len(l.Proxy)))
+// RewriteJSON is like JSON for a body that is in memory, and copies it only once.
+func (l LinkRewriter) RewriteJSON(service Service, text []byte) []byte {
+	out := bytes.NewBuffer(make([]byte, 0, len(text)+len(l.ProxyURL)))
 	_ = l.newTokenizer(service, out).write(text, true) // writing to a buffer cannot fail
 	return out.Bytes()
 }
 
-func (l Links) newTokenizer(service Service, out *bytes.Buffer) *jsonTokenizer {
+func (l LinkRewriter) newTokenizer(service Service, out *bytes.Buffer) *jsonTokenizer {
 	const usualDepth = 6 // of a link in a row of a collection
 	return &jsonTokenizer{
-		links:       l,
-		out:         out,
-		scim:        service.has("/scim/"),
-		description: service.has("/describe") || service.has("openapi"),
-		stack:       make([]container, 0, usualDepth),
-		pending:     make([]byte, 0, l.lookahead()),
+		links:            l,
+		out:              out,
+		scim:             service.has("/scim/"),
+		isAPIDescription: service.has("/describe") || service.has("openapi"),
+		stack:            make([]container, 0, usualDepth),
+		pending:          make([]byte, 0, l.lookahead()),
 	}
 }
 
 // A jsonTokenizer copies a JSON stream, and tracks member names to find and rewrite links. Packages encoding/json and jsontext are
 // unsuitable because they hold each token in memory, and Oracle returns whole files as one Base64 string.
 type jsonTokenizer struct {
-	links             Links
-	out               *bytes.Buffer
-	scim, description bool
+	links                  LinkRewriter
+	out                    *bytes.Buffer
+	scim, isAPIDescription bool
 
-	stack   []container
-	tooDeep int // number of open objects and arrays beyond maxDepth
-	state   jsonState
-	escaped bool   // the last byte was an escaping backslash
-	pending []byte // the beginning of the current name or link
+	stack       []container
+	excessDepth int // number of open objects and arrays beyond maxDepth
+	state       jsonState
+	escaped     bool   // the last byte was an escaping backslash
+	pending     []byte // the beginning of the current name or link
 }
 
 type container struct {
 	object, wantsName bool
-	name              string // name of the current member if it helps to identify a link, and otherwise empty
+	currentMemberName string // name of the current member if it helps to identify a link, and otherwise empty
 }
 
 type jsonState int
@@ -111,10 +111,10 @@ func (t *jsonTokenizer) endPending() {
 		t.out.WriteString(t.links.replace(string(t.pending)))
 	case inName:
 		top := &t.stack[len(t.stack)-1]
-		top.name = ""
+		top.currentMemberName = ""
 		for _, name := range [...]string{"href", "links", "$links", "location", "meta", "url", "servers", "$ref"} {
 			if string(t.pending) == name {
-				top.name = name
+				top.currentMemberName = name
 			}
 		}
 	case betweenStrings, inText:
@@ -128,11 +128,11 @@ func (t *jsonTokenizer) endPending() {
 // of the string. Containers beyond maxDepth are only counted.
 func (t *jsonTokenizer) punctuation(c byte) {
 	depth := len(t.stack)
-	tracked := depth > 0 && t.tooDeep == 0
+	tracked := depth > 0 && t.excessDepth == 0
 	switch c {
 	case '{', '[':
 		if depth == maxDepth {
-			t.tooDeep++
+			t.excessDepth++
 			return
 		}
 		t.stack = append(t.stack, container{object: c == '{', wantsName: c == '{'})
@@ -140,7 +140,7 @@ func (t *jsonTokenizer) punctuation(c byte) {
 		if tracked {
 			t.stack = t.stack[:depth-1]
 		}
-		t.tooDeep = max(0, t.tooDeep-1)
+		t.excessDepth = max(0, t.excessDepth-1)
 	case ',', ':':
 		if tracked {
 			t.stack[depth-1].wantsName = c == ',' && t.stack[depth-1].object
@@ -161,7 +161,7 @@ func (t *jsonTokenizer) isLink() bool {
 		if up >= len(t.stack) {
 			return ""
 		}
-		return t.stack[len(t.stack)-1-up].name
+		return t.stack[len(t.stack)-1-up].currentMemberName
 	}
 
 	switch name(0) {
@@ -170,7 +170,7 @@ func (t *jsonTokenizer) isLink() bool {
 	case "location":
 		return t.scim && name(1) == "meta"
 	case "url":
-		return t.description && name(2) == "servers"
+		return t.isAPIDescription && name(2) == "servers"
 	}
-	return t.description && name(0) == "$ref"
+	return t.isAPIDescription && name(0) == "$ref"
 }

@@ -10,39 +10,39 @@ import (
 	"strings"
 )
 
-// Links rewrites URLs that point at the pod so that they point at the proxy.
-type Links struct {
-	Pod   string // host, with the port unless that is 443
-	Proxy string // scheme, host and port
+// LinkRewriter rewrites URLs that point at the pod so that they point at the proxy.
+type LinkRewriter struct {
+	PodHost  string // host, with the port unless that is 443
+	ProxyURL string // scheme, host and port
 }
 
-// match returns the length of the pod's base URL at the start of text, and the URL to replace it with. The length is 0 if text
+// matchPodURL returns the length of the pod's base URL at the start of text, and the URL to replace it with. The length is 0 if text
 // starts with anything else. The slashes may be escaped as in JSON.
-func (l Links) match(text string) (int, string) {
+func (l LinkRewriter) matchPodURL(text string) (int, string) {
 	for _, slashes := range []string{"//", `\/\/`} {
-		prefix := "https:" + slashes + l.Pod
+		prefix := "https:" + slashes + l.PodHost
 		if len(text) < len(prefix) || !strings.EqualFold(text[:len(prefix)], prefix) {
 			continue
 		}
 		if rest := strings.TrimPrefix(text[len(prefix):], ":443"); rest == "" || strings.IndexByte(`/\?#"'<>`, rest[0]) >= 0 {
-			return len(text) - len(rest), strings.Replace(l.Proxy, "//", slashes, 1)
+			return len(text) - len(rest), strings.Replace(l.ProxyURL, "//", slashes, 1)
 		}
 	}
 	return 0, ""
 }
 
 // lookahead returns how many bytes of text l.match needs to recognize the pod's URL.
-func (l Links) lookahead() int { return len(`https:\/\/`) + len(l.Pod) + len(":443/") }
+func (l LinkRewriter) lookahead() int { return len(`https:\/\/`) + len(l.PodHost) + len(":443/") }
 
-func (l Links) replace(address string) string {
-	n, replacement := l.match(address)
+func (l LinkRewriter) replace(address string) string {
+	n, replacement := l.matchPodURL(address)
 	return replacement + address[n:]
 }
 
 var linkTarget = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|<[^>]*>`) // matches <URL> in a Link header, and quoted strings to skip
 
-// Header replaces the pod's URL with the proxy's in the Location, Content-Location and Link headers.
-func (l Links) Header(header http.Header) {
+// RewriteHeader replaces the pod's URL with the proxy's in the Location, Content-Location and Link headers.
+func (l LinkRewriter) RewriteHeader(header http.Header) {
 	for _, name := range []string{"Location", "Content-Location"} {
 		for i, value := range header[name] {
 			header[name][i] = l.replace(value)
@@ -73,7 +73,7 @@ const (
 func (s Service) FormatOf(query string, response *http.Response) Format {
 	media := MediaType(response.Header.Get("Content-Type"))
 	switch {
-	case s.isFile(), response.StatusCode == http.StatusPartialContent:
+	case s.transfersFiles(), response.StatusCode == http.StatusPartialContent:
 		return Opaque
 	case s.IsDescription(query) && response.Request.Method == http.MethodGet:
 		return XML
@@ -88,9 +88,9 @@ func (s Service) FormatOf(query string, response *http.Response) Format {
 	return Opaque
 }
 
-// XML returns edits that point URLs at the proxy: the endpoints and imports of a service description, or the links of a feed. It
+// XMLEdits returns edits that point URLs at the proxy: the endpoints and imports of a service description, or the links of a feed. It
 // does not edit namespaces, actions, documentation or anything after a syntax error.
-func (l Links) XML(raw []byte, contentType string) []Edit {
+func (l LinkRewriter) XMLEdits(raw []byte, contentType string) []Edit {
 	d, err := newDocument(raw, parameter(contentType, "charset"))
 	var edits []Edit
 	for err == nil {
@@ -109,7 +109,7 @@ func (l Links) XML(raw []byte, contentType string) []Edit {
 
 		for _, at := range d.linkOffsets(start, from) {
 			head := d.text[at:min(len(d.text), at+l.lookahead())]
-			if n, replacement := l.match(string(head)); n > 0 {
+			if n, replacement := l.matchPodURL(string(head)); n > 0 {
 				edits = append(edits, Edit{at, at + n, encode(d.charset, html.EscapeString(replacement))})
 			}
 		}

@@ -13,10 +13,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
 )
 
-var links = message.Links{Pod: "pod.example", Proxy: "http://proxy"}
+var links = message.LinkRewriter{PodHost: "pod.example", ProxyURL: "http://proxy"}
 
 func editJSON(path string, r io.Reader) string {
-	out, _ := io.ReadAll(links.JSON(message.ServiceOf(path), r))
+	out, _ := io.ReadAll(links.RewriteJSONStream(message.ServiceOf(path), r))
 	return string(out)
 }
 
@@ -49,7 +49,7 @@ func FuzzJSONLinks(f *testing.F) {
 		if slow := editJSON("/", iotest.OneByteReader(strings.NewReader(in))); slow != out || !strings.Contains(out, "proxy") && out != in {
 			t.Fatalf("got %q, and %q byte by byte", out, slow)
 		}
-		if whole := links.WholeJSON(message.ServiceOf("/"), []byte(in)); string(whole) != out {
+		if whole := links.RewriteJSON(message.ServiceOf("/"), []byte(in)); string(whole) != out {
 			t.Fatalf("got %q, and %q in one piece", out, whole)
 		}
 
@@ -74,7 +74,7 @@ func FuzzXMLLinks(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, in string) {
 		end := 0
-		for _, e := range links.XML([]byte(in), "text/xml") {
+		for _, e := range links.XMLEdits([]byte(in), "text/xml") {
 			if old := strings.NewReplacer("\x00", "", `\`, "", ":443", "").Replace(in[e.From:e.To]); e.From < end ||
 				!strings.EqualFold(old, "https://pod.example") {
 				t.Fatalf("%q is replaced", old)

@@ -32,10 +32,10 @@ func parameter(contentType, name string) string {
 
 // A part locates the SOAP envelope in a request body. It covers one MIME part, or the entire body if that is not multipart.
 type part struct {
-	offset, size int
-	whole        bool
-	charset      string
-	length       []int // start and end offsets of the part's Content-Length value, or nil
+	offset, size         int
+	isComplete           bool
+	charset              string
+	contentLengthOffsets []int // start and end offsets of the part's Content-Length value, or nil
 }
 
 var contentLength = regexp.MustCompile(`(?im)^content-length:[ \t]*(\d+)`)
@@ -65,13 +65,13 @@ func rootPart(head []byte, contentType string) (part, error) {
 		root := part{offset: lines.offset, charset: parameter(p.Header.Get("Content-Type"), "charset")}
 		if p.Header.Get("Content-Length") != "" {
 			for _, found := range contentLength.FindAllSubmatchIndex(head[:root.offset], -1) {
-				root.length = found[2:] // the offsets of the submatch
+				root.contentLengthOffsets = found[2:] // the offsets of the submatch
 			}
 		}
 
 		size, err := io.Copy(io.Discard, p)
 		root.size = int(size)
-		root.whole = err == nil
+		root.isComplete = err == nil
 		return root, nil
 	}
 }

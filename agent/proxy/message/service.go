@@ -26,8 +26,10 @@ func (s Service) ends(suffix string) bool { return strings.HasSuffix(string(s), 
 
 func (s Service) isREST() bool { return s.has("restapi/") || s.has("/rest/") || s.under("/api/") }
 
-// isFile reports whether the path transfers users' files: attachments, or documents in Oracle's content server (UCM).
-func (s Service) isFile() bool { return (s.isREST() && s.has("/enclosure/")) || s.under("/cs/") }
+// transfersFiles reports whether the path transfers users' files: attachments, or documents in Oracle's content server (UCM).
+func (s Service) transfersFiles() bool {
+	return (s.isREST() && s.has("/enclosure/")) || s.under("/cs/")
+}
 
 // isContentService reports whether the path runs a service of the content server, instead of naming a document.
 func (s Service) isContentService() bool { return s.under("/cs/idcplg") && !s.has("/webdav") }
@@ -36,7 +38,7 @@ func (s Service) isContentService() bool { return s.under("/cs/idcplg") && !s.ha
 // where files come as the parts of a form.
 func (s Service) takesFile(header http.Header) bool {
 	if !s.under("/cs/") {
-		return s.isFile()
+		return s.transfersFiles()
 	}
 
 	_, action := header["Soapaction"]
@@ -82,5 +84,5 @@ var descriptionQuery = regexp.MustCompile(`(?i)(^|&)(\w*wsdl|xsd)($|[=&])`)
 
 // IsDescription reports whether a GET with this query asks for a WSDL or a schema.
 func (s Service) IsDescription(query string) bool {
-	return !s.isREST() && !s.isFile() && (descriptionQuery.MatchString(query) || s.ends(".wsdl") || s.ends(".xsd") || s.ends("/wsdl") || s.has("/wsdl/"))
+	return !s.isREST() && !s.transfersFiles() && (descriptionQuery.MatchString(query) || s.ends(".wsdl") || s.ends(".xsd") || s.ends("/wsdl") || s.has("/wsdl/"))
 }

@@ -9,18 +9,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// An Application is a part of the pod that has its own sessions. It is empty for paths that need a login with every request.
-type Application string
+// A PodComponent is a part of the pod that has its own sessions. It is empty for paths that need a login with every request.
+type PodComponent string
 
 // The applications.
 const (
-	Publisher     Application = "BI Publisher"
-	Analytics     Application = "Analytics"
-	ContentServer Application = "content server"
+	Publisher     PodComponent = "BI Publisher"
+	Analytics     PodComponent = "Analytics"
+	ContentServer PodComponent = "content server"
 )
 
-// Application returns the application whose sessions are valid for the path.
-func (s Service) Application() Application {
+// PodComponent returns the application whose sessions are valid for the path.
+func (s Service) PodComponent() PodComponent {
 	switch {
 	case s.isREST(), s.ends("wssservice"):
 		return ""

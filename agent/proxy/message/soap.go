@@ -15,8 +15,8 @@ import (
 	"golang.org/x/text/encoding"
 )
 
-// ErrShort means that a login may lie beyond the bytes that were inspected.
-var ErrShort = errors.New("the login may lie beyond the beginning of the message")
+// ErrNeedMoreData means that a login may lie beyond the bytes that were inspected.
+var ErrNeedMoreData = errors.New("the login may lie beyond the beginning of the message")
 
 var errNotSOAP = errors.New("the root element is not an envelope")
 
@@ -34,8 +34,8 @@ type SOAP struct {
 	BodyLogin bool
 	// NeedsPassword reports whether the operation requires a password, because Oracle documents no way to call it with a token.
 	NeedsPassword bool
-	// Tested lists those of Logins that the operation only tests.
-	Tested []Login
+	// ValidateOnlyLogins lists those of Logins that the operation only tests.
+	ValidateOnlyLogins []Login
 	// Sessions lists the session IDs in the message.
 	Sessions []secret.Value
 	// OpensSession and EndsSession report whether the operation returns the ID of a new session, or logs off.
@@ -43,20 +43,20 @@ type SOAP struct {
 
 	root    part
 	charset encoding.Encoding
-	slots   []slot
+	slots   []replacementSlot
 }
 
-// A slot is a byte range of the envelope to replace. The new text is slot.before, the user name or password if any, and slot.after.
-type slot struct {
-	from, to      int
-	field         field
-	before, after string
+// A replacementSlot is a byte range of the envelope to replace. The new text is slot.prefix, the user name or password if any, and slot.suffix.
+type replacementSlot struct {
+	from, to       int
+	field          loginField
+	prefix, suffix string
 }
 
-type field int
+type loginField int
 
 const (
-	noField field = iota
+	noField loginField = iota
 	usernameField
 	passwordField
 )
@@ -69,14 +69,14 @@ func Inspect(service Service, header http.Header, head []byte, whole bool) (*SOA
 	err := in.read(header.Get("Content-Type"), head, whole)
 	cutOff := errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF)
 	switch {
-	case err == nil, cutOff && !whole && !in.root.whole && in.inBody && !in.needsWholeBody:
+	case err == nil, cutOff && !whole && !in.root.isComplete && in.inBody && !in.needsWholeBody:
 		return in.result(), nil
 	case len(head) == 0 && whole:
 		return nil, nil
 	case !in.inEnvelope && !mayHideLogin(service, header, head, err):
 		return nil, nil
-	case cutOff && !whole && !in.root.whole:
-		return nil, ErrShort
+	case cutOff && !whole && !in.root.isComplete:
+		return nil, ErrNeedMoreData
 	case cutOff:
 		return nil, errors.New("it has no complete envelope")
 	}
@@ -90,23 +90,23 @@ func mayHideLogin(service Service, header http.Header, head []byte, err error) b
 		return true
 	}
 	text := bytes.ReplaceAll(head, []byte{0}, nil) // dropping zero bytes makes ASCII names searchable in UTF-16 text
-	return !service.isREST() && !service.isFile() && bytes.Contains(text, []byte("Envelope")) &&
+	return !service.isREST() && !service.transfersFiles() && bytes.Contains(text, []byte("Envelope")) &&
 		(bytes.Contains(text, []byte("UsernameToken")) || service.isPublisher() || service.isAnalytics())
 }
 
 // Edits returns the edits that remove the program's logins from the SOAP header, and write the given login into the operation's user
 // name and password parameters. A zero Login clears those parameters.
 func (s *SOAP) Edits(login Login) []Edit {
-	values := map[field]string{usernameField: login.Username, passwordField: login.Password.Reveal()}
+	values := map[loginField]string{usernameField: login.Username, passwordField: login.Password.Reveal()}
 	var edits []Edit
 	for _, slot := range s.slots {
-		text := encode(s.charset, slot.before+escape(values[slot.field])+slot.after)
+		text := encode(s.charset, slot.prefix+escape(values[slot.field])+slot.suffix)
 		edits = append(edits, Edit{s.root.offset + slot.from, s.root.offset + slot.to, text})
 	}
 
-	if len(edits) > 0 && s.root.length != nil {
+	if len(edits) > 0 && s.root.contentLengthOffsets != nil {
 		length := secret.New(strconv.Itoa(s.root.size + Growth(edits)))
-		edits = slices.Insert(edits, 0, Edit{s.root.length[0], s.root.length[1], length})
+		edits = slices.Insert(edits, 0, Edit{s.root.contentLengthOffsets[0], s.root.contentLengthOffsets[1], length})
 	}
 	return edits
 }
@@ -120,7 +120,7 @@ type inspection struct {
 }
 
 func (in *inspection) result() *SOAP {
-	slices.SortFunc(in.slots, func(a, b slot) int { return a.from - b.from })
+	slices.SortFunc(in.slots, func(a, b replacementSlot) int { return a.from - b.from })
 	var offsets []*int
 	for i := range in.slots {
 		offsets = append(offsets, &in.slots[i].from, &in.slots[i].to)
@@ -133,7 +133,7 @@ func (in *inspection) result() *SOAP {
 
 // read finds the envelope in the beginning of a body, and inspects it.
 func (in *inspection) read(contentType string, head []byte, whole bool) (err error) {
-	in.root = part{size: len(head), whole: whole, charset: parameter(contentType, "charset")}
+	in.root = part{size: len(head), isComplete: whole, charset: parameter(contentType, "charset")}
 	if strings.HasPrefix(MediaType(contentType), "multipart/") {
 		if in.root, err = rootPart(head, contentType); err != nil {
 			return err
@@ -148,8 +148,8 @@ func (in *inspection) read(contentType string, head []byte, whole bool) (err err
 	}
 
 	// Edits has to correct the part's Content-Length. If the part is cut off, only that header has its size.
-	if in.root.length != nil && !in.root.whole {
-		in.root.size, _ = strconv.Atoi(string(head[in.root.length[0]:in.root.length[1]]))
+	if in.root.contentLengthOffsets != nil && !in.root.isComplete {
+		in.root.size, _ = strconv.Atoi(string(head[in.root.contentLengthOffsets[0]:in.root.contentLengthOffsets[1]]))
 	}
 
 	in.needsWholeBody = in.service.hasBodyLogins()
@@ -174,7 +174,7 @@ func (in *inspection) readDocument() (err error) {
 			if hasDoctype {
 				return errors.New("it has a DOCTYPE, which SOAP forbids")
 			}
-			err = in.doc.children(&element{}, in.section)
+			err = in.doc.children(&element{}, in.inspectEnvelopeChild)
 		}
 	}
 
@@ -184,19 +184,19 @@ func (in *inspection) readDocument() (err error) {
 	return err
 }
 
-// section searches one child of the SOAP envelope for logins. It treats any child other than Body as a header.
-func (in *inspection) section(e *element) error {
+// inspectEnvelopeChild searches one child of the SOAP envelope for logins. It treats any child other than Body as a header.
+func (in *inspection) inspectEnvelopeChild(e *element) error {
 	if !strings.EqualFold(e.Name.Local, "Body") {
 		in.inBody = false
-		return in.header(e)
+		return in.inspectHeader(e)
 	}
 	in.inBody = true
-	return in.doc.children(e, in.operation)
+	return in.doc.children(e, in.inspectOperation)
 }
 
-// header marks the logins inside the SOAP header element e for removal. If a Security element holds only logins, header marks the whole
+// inspectHeader marks the logins inside the SOAP header element e for removal. If a Security element holds only logins, header marks the whole
 // element, because Oracle refuses an empty Security element.
-func (in *inspection) header(e *element) error {
+func (in *inspection) inspectHeader(e *element) error {
 	isSecurity := e.Name.Local == "Security"
 	otherChildren := 0
 	firstSlot := len(in.slots)
@@ -204,13 +204,13 @@ func (in *inspection) header(e *element) error {
 	err := in.doc.children(e, func(child *element) error {
 		switch name := child.Name.Local; {
 		case name == "UsernameToken", isSecurity && name == "Assertion":
-			return in.token(child)
+			return in.inspectSecurityToken(child)
 		case isSecurity && name == "EncryptedData":
 			return errors.New("its security header is encrypted")
 		}
 
 		otherChildren++
-		err := in.header(child)
+		err := in.inspectHeader(child)
 		if err == nil && isSessionID(child) {
 			in.addSession(child)
 		}
@@ -219,24 +219,24 @@ func (in *inspection) header(e *element) error {
 
 	// One slot for the whole element replaces those of its logins.
 	if err == nil && isSecurity && otherChildren == 0 && len(in.slots) > firstSlot {
-		in.slots = append(in.slots[:firstSlot], slot{from: e.from, to: e.to})
+		in.slots = append(in.slots[:firstSlot], replacementSlot{from: e.from, to: e.to})
 	}
 
 	return err
 }
 
-func (in *inspection) token(e *element) error {
+func (in *inspection) inspectSecurityToken(e *element) error {
 	fields := map[string]*element{}
 	err := in.doc.children(e, func(child *element) error {
 		if child.Name.Local != "Username" && child.Name.Local != "Password" {
 			return nil
 		}
 		fields[child.Name.Local] = child
-		return in.plainText(child)
+		return in.requirePlainText(child)
 	})
 	if err == nil {
 		in.addLogin(fields["Username"], fields["Password"])
-		in.slots = append(in.slots, slot{from: e.from, to: e.to})
+		in.slots = append(in.slots, replacementSlot{from: e.from, to: e.to})
 	}
 
 	return err
@@ -246,9 +246,9 @@ func (in *inspection) addLogin(username, password *element) {
 	in.Logins = append(in.Logins, Login{strings.TrimSpace(in.doc.value(username)), secret.New(in.doc.value(password))})
 }
 
-// plainText reads a user name or password element. It fails if the element has children, refers to another element (href, ref), or
+// requirePlainText reads a user name or password element. It fails if the element has children, refers to another element (href, ref), or
 // has an id by which other elements could refer to it.
-func (in *inspection) plainText(e *element) error {
+func (in *inspection) requirePlainText(e *element) error {
 	err := errors.New("its login is a reference instead of text")
 	if slices.ContainsFunc(e.Attr, func(a xml.Attr) bool { return slices.Contains([]string{"href", "ref", "id"}, a.Name.Local) }) {
 		return err
@@ -259,12 +259,12 @@ func (in *inspection) plainText(e *element) error {
 // loginParameters returns the lower-case names of the parameters that carry the login in a BI Publisher or Analytics operation. It omits
 // other passwords, such as a new user's or an FTP server's, because those are business data. An operation needs a password if it is itself
 // a login, such as logon or validateLogin.
-func loginParameters(service Service, operation xml.Name) (parameters map[string]field, needsPassword bool) {
+func loginParameters(service Service, operation xml.Name) (parameters map[string]loginField, needsPassword bool) {
 	name := strings.ToLower(operation.Local)
 	session := strings.HasPrefix(name, "logon") || strings.HasPrefix(name, "impersonate") || strings.HasSuffix(name, "login")
 	switch {
 	case service.isPublisher(), strings.Contains(operation.Space, "xmlns.oracle.com/oxp/service"):
-		parameters = map[string]field{
+		parameters = map[string]loginField{
 			"adminuser":     usernameField,
 			"adminusername": usernameField,
 			"adminpassword": passwordField,
@@ -274,14 +274,14 @@ func loginParameters(service Service, operation xml.Name) (parameters map[string
 			parameters["password"] = passwordField
 		}
 	case session && (service.isAnalytics() || strings.Contains(operation.Space, "oracle.bi.webservices")):
-		parameters = map[string]field{"name": usernameField, "password": passwordField}
+		parameters = map[string]loginField{"name": usernameField, "password": passwordField}
 	}
 
 	return parameters, session
 }
 
-// operation finds the user name and password among the parameters of the SOAP operation e, and marks them for replacement.
-func (in *inspection) operation(e *element) error {
+// inspectOperation finds the user name and password among the parameters of the SOAP operation e, and marks them for replacement.
+func (in *inspection) inspectOperation(e *element) error {
 	parameters, needsPassword := loginParameters(in.service, e.Name)
 	operation := strings.ToLower(e.Name.Local)
 	in.EndsSession = in.EndsSession || operation == "logoff" || strings.HasSuffix(operation, "logout")
@@ -317,9 +317,9 @@ func (in *inspection) operation(e *element) error {
 	}
 	password := found[passwordField][0]
 	in.addLogin(username, password)
-	in.fill(password, passwordField)
+	in.markForReplacement(password, passwordField)
 	if username != nil {
-		in.fill(username, usernameField)
+		in.markForReplacement(username, usernameField)
 	}
 
 	in.BodyLogin = true
@@ -327,7 +327,7 @@ func (in *inspection) operation(e *element) error {
 
 	// An operation that needs a password is a login. validateLogin only tests it, and the others open a session.
 	if operation == "validatelogin" {
-		in.Tested = append(in.Tested, in.Logins[len(in.Logins)-1])
+		in.ValidateOnlyLogins = append(in.ValidateOnlyLogins, in.Logins[len(in.Logins)-1])
 	} else if needsPassword {
 		in.OpensSession = true
 	}
@@ -336,8 +336,8 @@ func (in *inspection) operation(e *element) error {
 
 // readParameters returns the children of the operation e that carry a login, by field, and records those that carry a session. It also
 // returns the child named username, if any, because a few operations have that instead of userID.
-func (in *inspection) readParameters(e *element, parameters map[string]field) (found map[field][]*element, fallbackUser *element, err error) {
-	found = map[field][]*element{}
+func (in *inspection) readParameters(e *element, parameters map[string]loginField) (found map[loginField][]*element, fallbackUser *element, err error) {
+	found = map[loginField][]*element{}
 	err = in.doc.children(e, func(child *element) error {
 		name := strings.ToLower(child.Name.Local)
 		if name == "username" {
@@ -358,24 +358,24 @@ func (in *inspection) readParameters(e *element, parameters map[string]field) (f
 		}
 		found[kind] = append(found[kind], child)
 		in.needsWholeBody = true
-		return in.plainText(child)
+		return in.requirePlainText(child)
 	})
 	return found, fallbackUser, err
 }
 
-// fill marks the content of e to be replaced by the user name or password, as f selects. It expands <a/> to <a></a> and drops xsi:nil.
-func (in *inspection) fill(e *element, f field) {
-	tag := string(in.doc.text[e.from:e.content])
-	s := slot{from: e.from, to: e.to, field: f}
-	if e.content == e.to {
+// markForReplacement marks the content of e to be replaced by the user name or password, as f selects. It expands <a/> to <a></a> and drops xsi:nil.
+func (in *inspection) markForReplacement(e *element, f loginField) {
+	tag := string(in.doc.text[e.from:e.contentOffset])
+	s := replacementSlot{from: e.from, to: e.to, field: f}
+	if e.contentOffset == e.to {
 		name := tag[1:strings.IndexAny(tag, " \t\r\n/")]
 		tag = strings.TrimSuffix(tag, "/>") + ">"
-		s.after = "</" + name + ">"
+		s.suffix = "</" + name + ">"
 	} else {
 		s.to = bytes.LastIndexByte(in.doc.text[:e.to], '<')
 	}
 
-	s.before = attribute.ReplaceAllStringFunc(tag, func(text string) string {
+	s.prefix = attribute.ReplaceAllStringFunc(tag, func(text string) string {
 		if strings.HasSuffix(attribute.FindStringSubmatch(text)[1], ":nil") {
 			return ""
 		}

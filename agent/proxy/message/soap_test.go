@@ -108,7 +108,7 @@ func TestBufferMayEndAnywhere(t *testing.T) {
 		for media, body := range map[string]string{"text/xml": body, "multipart/related; boundary=b": "--b\r\nA: b\r\n\r\n" + body + "\r\n--b--"} {
 			want, _ := edit(path, media, body, len(body))
 			for n := 20; n < len(body); n++ {
-				if got, err := edit(path, media, body, n); !errors.Is(err, message.ErrShort) && (got != want || strings.Contains(got, "Stale")) {
+				if got, err := edit(path, media, body, n); !errors.Is(err, message.ErrNeedMoreData) && (got != want || strings.Contains(got, "Stale")) {
 					t.Errorf("after %q: %q, %v", body[:n], got, err)
 				}
 			}

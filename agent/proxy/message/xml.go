@@ -25,13 +25,13 @@ const maxDepth = 1000
 
 // A document is XML in any character set, with a tokenizer over its UTF-8 form.
 type document struct {
-	raw     []byte
-	charset encoding.Encoding // nil for UTF-8
-	text    []byte
-	unread  *bytes.Reader
-	decoder *xml.Decoder
-	depth   int
-	empty   bool // the last token was a tag like <a/>, so the decoder will return its EndElement without reading input
+	raw              []byte
+	charset          encoding.Encoding // nil for UTF-8
+	text             []byte
+	unread           *bytes.Reader
+	decoder          *xml.Decoder
+	depth            int
+	inSelfClosingTag bool // the last token was a tag like <a/>, so the decoder will return its EndElement without reading input
 }
 
 var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)`)
@@ -92,18 +92,18 @@ func (d *document) offset() int { return len(d.text) - d.unread.Len() }
 // embedded file. It returns io.ErrUnexpectedEOF if the document is cut off. Errors never quote the document.
 func (d *document) next() (xml.Token, int, error) {
 	// After a tag such as <a/>, the decoder still has to return the end element, so nothing is skipped.
-	if !d.empty {
+	if !d.inSelfClosingTag {
 		text, _, _ := bytes.Cut(d.text[d.offset():], []byte("<"))
 		d.unread.Reset(d.text[d.offset()+len(text):])
 	}
 
 	from := d.offset()
 	token, err := d.decoder.Token()
-	d.empty = false
+	d.inSelfClosingTag = false
 	switch token.(type) {
 	case xml.StartElement:
 		d.depth++
-		d.empty = bytes.HasSuffix(d.text[:d.offset()], []byte("/>"))
+		d.inSelfClosingTag = bytes.HasSuffix(d.text[:d.offset()], []byte("/>"))
 	case xml.EndElement:
 		d.depth--
 	}
@@ -124,7 +124,7 @@ func (d *document) next() (xml.Token, int, error) {
 // An element is an XML element with the offsets in document.text of its start tag, content and end. The end is 0 until it is read.
 type element struct {
 	xml.StartElement
-	from, content, to int
+	from, contentOffset, to int
 }
 
 // children calls visit for each child of e, and skips whatever visit leaves unread. The last token read must be e's start tag.
@@ -140,7 +140,7 @@ func (d *document) children(e *element, visit func(*element) error) error {
 			continue
 		}
 
-		child := &element{StartElement: start, from: from, content: d.offset()}
+		child := &element{StartElement: start, from: from, contentOffset: d.offset()}
 		if err = visit(child); err == nil && child.to == 0 {
 			err = d.children(child, nil)
 		}

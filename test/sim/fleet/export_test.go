@@ -52,7 +52,7 @@ func exportOf(m *mounttest.Mount, from, to time.Time) (result exported) {
 	report, err := estate.ReadReport("m", text)
 	mounttest.Must(m.T, err)
 	x := export.Export{
-		Engine: mountReader{m}, Mounts: []estate.Mount{estate.Mount{Path: "m"}.With(report)}, Period: export.Period{From: from, To: to},
+		Engine: mountReader{m}, Mounts: []estate.Mount{estate.Mount{Path: "m"}.WithReport(report)}, Period: export.Period{From: from, To: to},
 		Progress: func(int, int, string) {},
 	}
 

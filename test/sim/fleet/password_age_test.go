@@ -162,7 +162,7 @@ func TestUndatedPasswordIsUnknownWhileALimitOrScheduleApplies(t *testing.T) {
 			}
 
 			m.Advance(2 * day)
-			if users := exportOf(m, time.Now().Add(-day), open).Inventory; users[0].Reason != row.want || users[0].PasswordSource != source {
+			if users := exportOf(m, time.Now().Add(-day), open).Inventory; users[0].Reason != row.want || users[0].PasswordDateSource != source {
 				t.Errorf("%s: got %+v", name, users)
 			}
 		})

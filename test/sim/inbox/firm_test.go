@@ -187,7 +187,7 @@ func (f *firm) startProxy(name string, workers int) func() bool {
 		return f.Sim.Dialer()(ctx, network, address)
 	}
 	handler, err := proxy.New(proxy.Options{
-		Config:    config.Proxy{Mount: mountPath, Name: name},
+		Config:    config.Proxy{Mount: mountPath, Integration: name},
 		Vault:     f.vault.API.Logical(),
 		Transport: transport,
 		Log:       hclog.NewNullLogger(),

@@ -162,10 +162,10 @@ type dialogue struct {
 // run runs change-password for an integration, and returns the exit code.
 func (d *dialogue) run(name string) int {
 	d.say("runs change-password %s", name)
-	return byhand.Change(d.site.T.Context(), d.site.engine, d, estate.Status{Mount: mountPath, Name: name}, time.Now())
+	return byhand.ChangePassword(d.site.T.Context(), d.site.engine, d, estate.Status{Mount: mountPath, Name: name}, time.Now())
 }
 
-func (d *dialogue) Step(text string) { d.Say(text) }
+func (d *dialogue) ShowHeading(text string) { d.Say(text) }
 
 func (d *dialogue) Say(text string) {
 	d.read += " " + text

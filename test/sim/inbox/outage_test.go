@@ -176,10 +176,10 @@ func releaseByAgent(p busyPod) {
 	run := func(dryRun bool) (exitCode int) {
 		var report fleet.Report
 		f.readReport()
-		for _, status := range f.snapshot().All() {
+		for _, status := range f.snapshot().Statuses() {
 			result := fleet.Release(f.engine, false)(f.T.Context(), status, dryRun)
-			if strings.Contains(result.Message+result.Action, "change-password") {
-				f.T.Errorf("got %q with the action %q, want no change of a valid password", result.Message, result.Action)
+			if strings.Contains(result.Message+result.RepairCommand, "change-password") {
+				f.T.Errorf("got %q with the action %q, want no change of a valid password", result.Message, result.RepairCommand)
 			}
 			report.Results = append(report.Results, result)
 		}
@@ -233,9 +233,9 @@ func TestReleaseByAgentNamesALock(t *testing.T) {
 		s.add(1, 1, 0, fields{"directory": "domain"})
 		mail := s.lockVisibly(1)
 
-		got := fleet.Release(s.engine, false)(s.T.Context(), s.snapshot().All()[0], false)
-		if got.Action == "" || got.Action != mail.Action {
-			s.T.Errorf("got %q with the action %q, want %q", got.Message, got.Action, mail.Action)
+		got := fleet.Release(s.engine, false)(s.T.Context(), s.snapshot().Statuses()[0], false)
+		if got.RepairCommand == "" || got.RepairCommand != mail.Action {
+			s.T.Errorf("got %q with the action %q, want %q", got.Message, got.RepairCommand, mail.Action)
 		}
 	})
 }

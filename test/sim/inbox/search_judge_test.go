@@ -325,12 +325,12 @@ func (p *plot) toldOfSigner(r *reader, s *subject) bool {
 func (p *plot) checkLock(r *reader, s *subject) {
 	// A lock takes two minutes, which count from the end of an outage. No lookup asks for a user whose rotation is unfinished.
 	lock := s.troubles[userLocked]
-	if lock == nil || p.directory != "domain" || (p.statusOf(s).RotationOpen() && len(s.users) == 1) {
+	if lock == nil || p.directory != "domain" || (p.statusOf(s).RotationInProgress() && len(s.users) == 1) {
 		return
 	}
 
 	// One message stands for all locks of a user whose password has expired or was replaced.
-	repeats := r.locks[s.name] != "" && p.statusOf(s).PasswordEnded(time.Now())
+	repeats := r.locks[s.name] != "" && p.statusOf(s).PasswordExpiredOrReplaced(time.Now())
 	isLock := func(m receiver.Message) bool { return repeats || m.State == string(account.StateLocked) }
 	if time.Since(lock.visible) > 2*time.Minute && !r.told(s, isLock) {
 		p.fail(lockNamedAsLock, r, s.name)
@@ -360,7 +360,7 @@ func (p *plot) checkWarnings(r *reader, s *subject) {
 
 		// A module that the status shows does not wait for a reminder, unless it joins one that the reader knows of.
 		shown := status.Reason == warning.reason && status.State == account.StateLimited
-		if shown && time.Since(*status.Since) > estate.CauseWindow+pollSlack && !r.told(s, hasReason) && !r.told(s, s.lostModuleIn) {
+		if shown && time.Since(*status.StateSince) > estate.CauseWindow+pollSlack && !r.told(s, hasReason) && !r.told(s, s.lostModuleIn) {
 			p.fail(moduleNamed, r, s.name+" "+string(t))
 		}
 	}

@@ -91,10 +91,10 @@ func (s *site) startAgent(disk notify.Disk, receivers []notify.Destination) {
 	}
 
 	options := notify.Options{
-		Source: s.snapshot,
-		Disk:   disk,
-		Log:    hclog.NewNullLogger(),
-		Every:  1000 * day, // pass calls Look after each poll
+		Source:       s.snapshot,
+		Disk:         disk,
+		Log:          hclog.NewNullLogger(),
+		PlanInterval: 1000 * day, // pass calls Look after each poll
 	}
 	notifier, err := notify.New(options, receivers)
 	s.must(err)

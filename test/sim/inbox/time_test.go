@@ -110,12 +110,12 @@ func (s *site) readReport() {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.mount = mount.With(report)
+	s.mount = mount.WithReport(report)
 }
 
 // look lets the notifier send what is due.
 func (s *site) look() {
-	s.notifier.Look(time.Now())
+	s.notifier.QueueNewMessages(time.Now())
 	synctest.Wait()
 	s.pod.ForgetRequests()
 }

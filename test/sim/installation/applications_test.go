@@ -45,7 +45,7 @@ func (w *world) addApplication(name, path string) {
 		app.call = func() error { return getLedgers(c.HTTP(), w.podURL, "") }
 
 	case w.application == "proxy" && (path == "token" || !w.hasSigner()): // a proxy prefers tokens
-		settings, login := config.Proxy{Mount: mountPath, Name: name}, ""
+		settings, login := config.Proxy{Mount: mountPath, Integration: name}, ""
 		if w.access == "moving" { // the connector's login is entered once
 			settings.Login, login = config.LoginConnector, w.proxyLogin(name)
 		}

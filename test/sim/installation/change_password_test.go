@@ -37,7 +37,7 @@ func (w *world) changePassword(name, message string) {
 	client := engine.New(w.personsVault)
 	for range 3 {
 		person := &changer{w: w, name: name, message: message, user: w.readStatus("integrations/" + name).Username, working: working}
-		code := byhand.Change(w.t.Context(), client, person, estate.Status{Mount: mountPath, Name: name}, time.Now())
+		code := byhand.ChangePassword(w.t.Context(), client, person, estate.Status{Mount: mountPath, Name: name}, time.Now())
 		if person.instead != "" {
 			w.note("the operator changes nothing")
 			start()
@@ -71,7 +71,7 @@ type changer struct {
 	unlocked, tested    bool
 }
 
-func (*changer) Step(string) {}
+func (*changer) ShowHeading(string) {}
 
 func (c *changer) Say(text string) {
 	says := func(words string) bool { return strings.Contains(text, words) }

@@ -21,7 +21,7 @@ import (
 )
 
 // agentDelay is the longest time that the agent needs, with default settings, from a change in Vault to its message.
-var agentDelay = config.Defaults().Interval + notify.LookEvery
+var agentDelay = config.Defaults().Interval + notify.DefaultPlanInterval
 
 // An inbox is a receiver whose messages a person reads.
 type inbox struct {
@@ -108,7 +108,7 @@ func (w *world) startAgent() {
 		b.open = map[string]receiver.Message{}
 		return notify.Destination{Receiver: b, Settings: config.Receiver{Name: name, MinSeverity: severity, RepeatInterval: day, SendResolved: true}}
 	}
-	notifier, err := notify.New(notify.Options{Source: source, Disk: notify.NopDisk{}, Log: hclog.NewNullLogger(), Every: time.Hour},
+	notifier, err := notify.New(notify.Options{Source: source, Disk: notify.NopDisk{}, Log: hclog.NewNullLogger(), PlanInterval: time.Hour},
 		[]notify.Destination{to("mail", &w.mail, account.SeverityWarning), to("pager", &w.pager, account.SeverityCritical)})
 	w.must(err)
 	ctx := w.t.Context()
@@ -128,7 +128,7 @@ func (w *world) startAgent() {
 			mu.Lock()
 			mount = next
 			mu.Unlock()
-			notifier.Look(time.Now())
+			notifier.QueueNewMessages(time.Now())
 		}
 	}()
 }
@@ -139,5 +139,5 @@ func readReport(ctx context.Context, source *engine.Client, mount estate.Mount) 
 	if err != nil {
 		return mount.WithReadFault(err.Error())
 	}
-	return mount.With(report)
+	return mount.WithReport(report)
 }

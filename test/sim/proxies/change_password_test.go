@@ -17,7 +17,7 @@ import (
 func (w *world) changePassword() {
 	person := &changer{world: w}
 	person.user, person.password = w.stored()
-	code := byhand.Change(w.t.Context(), engine.New(w.vault), person, estate.Status{Mount: "m", Name: "gl"}, time.Now())
+	code := byhand.ChangePassword(w.t.Context(), engine.New(w.vault), person, estate.Status{Mount: "m", Name: "gl"}, time.Now())
 	if code != output.ExitOK {
 		w.locked(func() { w.fail(3, "change-password exits with %d, although the password is valid", code) })
 	}
@@ -29,8 +29,8 @@ type changer struct {
 	user, password string
 }
 
-func (*changer) Step(string)       {}
-func (c *changer) Say(text string) { c.world.note("  change-password: %s", text) }
+func (*changer) ShowHeading(string) {}
+func (c *changer) Say(text string)  { c.world.note("  change-password: %s", text) }
 
 func (c *changer) Ask(_ context.Context, question string) (string, error) {
 	c.Say(question)

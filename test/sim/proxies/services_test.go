@@ -46,7 +46,7 @@ func TestProxyReachesServicesWithAPasswordAndWithAToken(t *testing.T) {
 		}
 
 		p, err := proxy.New(proxy.Options{
-			Config: config.Proxy{Mount: "m", Name: "gl"}, Vault: fixedVault{"m/" + path: data},
+			Config: config.Proxy{Mount: "m", Integration: "gl"}, Vault: fixedVault{"m/" + path: data},
 			Transport: proxy.NewTransport(roots), Log: hclog.NewNullLogger(),
 		})
 		mounttest.Must(t, err)
