@@ -3,47 +3,112 @@
 // from the same functions. The lockout guard, which decides whether a login may be sent, is in package lockout, and all
 // messages are in package wording.
 //
-// # Terms
+// # Glossary
 //
-//	integration      one Oracle user on one pod, as an application uses it                Integration
-//	pair             an integration with a second account, the standby                    Snapshot.Standby
-//	account, user    a user name on a pod, whichever entry uses it                        ID
-//	directory        a service that looks up a pod's users and sets their passwords       Directory
-//	observation      a directory's report about a user at one time                        lockout.Observation
-//	previous rules   a domain's password policy as last read, while it is unreadable      lockout.Observation.UsesPreviousRules
-//	ledger           an account's logins that Oracle may count towards a lock             lockout.Ledger
-//	charge           one login in the ledger                                              lockout.Charge
-//	guard            the rules that decide whether a login may be sent                    lockout.Allow
-//	refusal          a 401 for the stored password, with no accepted login since          Snapshot.Refusal
-//	hold             the time after a refusal in which the engine does not log in         lockout.HoldOf
-//	ping             a request without a password, to see whether a pod answers           lockout.Decision.PingFirst
-//	verification     a login that tests a password, and its result                        Verification
-//	record           the results of an integration's checks                               Record
-//	verdict          the state of an integration, with its reason and severity            Judge
-//	reason           the machine-readable cause of a state                                Reason
-//	severity         how urgent a reason is: critical, warning, unknown or ok             Severity
-//	pause            a time without scheduled checks, set by an operator                  Integration.PausedUntil
-//	advice           a message, the command that repairs the state, and warnings          wording.Advice
-//	reported state   the last stored verdict; each change of it is a history event        ReportedState
-//	snapshot         all inputs of a decision about an integration                        Snapshot
-//	access           whether applications use a password, tokens or both                  Access
-//	unused password  one that nobody has read for 35 days, while tokens were read         Snapshot.PasswordUnused
-//	signer           a key that an identity domain trusts to request users' tokens        Signer
-//	client secret    what an integration without a signer requests its own tokens with    Client
-//	kind of login    by a password, a signer or a client secret                           LoginKind
-//	credential       an entry's possibly valid passwords and its rotation state           Credential
-//	candidate        a password that Oracle was asked to set and may have set             Candidate
-//	managed          an integration whose applications are known to follow rotations      Snapshot.ApplicationsFollowRotations
-//	method           whether a directory or the user itself sets the password             Method
-//	progress         the state of a running rotation                                      Progress
-//	settle           to find out which password is valid after an unfinished rotation     Snapshot.RotationResumesAt
-//	abandon          to end a rotation without changing the stored password               Credential.AfterAbandonedRotation
-//	revision         a counter that detects concurrent changes and outdated results       Rotations.Revision, lockout.Subject
-//	audit record     the mount's log of changes, rotations, key renewals and roles        AuditEvent
-//	move             an administrator's approval of a pod's new URL or CA                 store.MoveApproval
-//	retirement       the removal of the password of an integration whose tokens work      Integration.NoPassword
-//	invalidation     a reset to a password that nobody knows, proved by one login         ResetTarget
-//	former user      a user whose password an integration no longer holds                 FormerUser
+// These are the project's own terms, in all packages. Each has its meaning, its declaration and, where there is one, Vault's equivalent.
+//
+// Entries and users:
+//
+//	integration      one Oracle user on one pod, as an application uses it                     Integration
+//	                 in Vault: a static role
+//	account, user    a user name on a pod, whichever entry uses it                             ID
+//	pair             an integration with a second account, the standby                         Snapshot.Standby
+//	                 in Vault: a standby is a node; here that is a "standby node"
+//	side             one account of a pair: the current one or the standby                     Side
+//	directory        a service that looks up a pod's users and sets their passwords            Directory
+//	                 in Vault: a database connection, config/NAME
+//	policy           the schedule and the limits that integrations share                       Policy
+//	                 in Vault: a static role's rotation fields; an ACL is a "Vault policy"
+//	entry            a stored integration, directory, signer or policy                         store.Reference
+//	owner            the team that answers for an integration; a PasswordOwner is an entry     store.IntegrationEntry.Owner
+//	reader           a Vault identity that read the password, and may report failed logins     lockout.Report
+//	                 in Vault: an entity
+//	access           whether applications use a password, tokens or both                       AccessKind
+//	signer           a key that an identity domain trusts to request users' tokens             Signer
+//	client secret    what an integration without a signer requests its own tokens with         ClientSecretInfo
+//	kind of login    by a password, a signer or a client secret                                LoginKind
+//	pin, bind        to store which pods a signer or directory serves                          store.Store.BindDirectoryPods
+//	move             an administrator's approval of a pod's new URL or CA                      store.MoveApproval
+//	migration        the change of an integration from a password to tokens                    estate.MigrationStep
+//
+// Logins and lockout:
+//
+//	ledger           an account's logins that Oracle may count towards a lock                  lockout.Ledger
+//	charge           one login in the ledger: pending, refused or unanswered                   lockout.Charge
+//	guard            the rules that decide whether a login may be sent                         lockout.Allow
+//	denial           the guard's reason not to send a login                                    lockout.Denial
+//	initiator        who wants a login: the engine, an operator, or a settling rotation        lockout.Initiator
+//	budget           the charges that the engine, or operators, may cause                      lockout.Limits
+//	refusal          a 401 for the stored password; the manual says that Oracle "rejects" it   Snapshot.Refusal
+//	hold             the time after a refusal in which the engine does not log in              lockout.HoldOf
+//	release          an operator's request to log in despite a hold                            rotation.TriggerRelease
+//	ping             a request without a password, to see whether a pod answers                lockout.Decision.PingFirst
+//	lookup           a question to a directory about one user                                  oracle.LookupResult
+//	observation      the result of a lookup, as the ledger keeps it                            lockout.Observation
+//	previous rules   a domain's password policy as last read, while it is unreadable           lockout.Observation.UsesPreviousRules
+//	revision         a counter that detects concurrent changes and outdated results            RotationState.Revision
+//	                 in Vault: the version for cas in KV
+//	subject          the integration and the revision of its login that a result is about      lockout.Subject
+//
+// Checks and states:
+//
+//	sweep            a run of the checks and rotations that are due                            sweep.Sweeper
+//	                 in Vault: the periodic function of a backend
+//	slot             the time of a scheduled check, before holds and pauses move it            Snapshot.NextCheckSlot
+//	permit           the right of one job to send requests to Oracle                           sweep.Permit
+//	pause            a time without scheduled checks, set by an operator                       Integration.PausedUntil
+//	verification     a login that tests a password, and its result                             Verification
+//	                 in Vault: verify_connection
+//	survey           the requests of one login, which read a row of each module                oracle.Client.Survey
+//	probe            a REST resource that shows whether a user can read a module               oracle.ModuleProbes
+//	finding          the result of a survey for one module                                     oracle.Finding
+//	record           the results of an integration's checks                                    Record
+//	snapshot         all inputs of a decision about an integration                             Snapshot
+//	                 in Vault: unrelated to a snapshot of raft
+//	verdict          the state of an integration, with its reason and severity                 Judge
+//	reason           the machine-readable cause of a state                                     Reason
+//	severity         how urgent a reason is: critical, warning, unknown or ok                  Severity
+//	advice           a message, the command that repairs the state, and warnings               wording.Advice
+//	diagnosis        the parts from which advice is put together                               wording.diagnosis
+//	reported state   the last stored verdict; each change of it is a history event             ReportedState
+//
+// Passwords:
+//
+//	credential       an entry's possibly valid passwords and its rotation state                Credential
+//	                 in Vault: what applications read; here that is the stored password
+//	candidate        a password that Oracle was asked to set and may have set                  Candidate
+//	                 in Vault: a WAL entry of a static role
+//	managed          an integration whose applications are known to follow rotations           Snapshot.ApplicationsFollowRotations
+//	method           whether a directory or the user itself sets the password                  RotationMethod
+//	progress         the state of a running rotation                                           RotationProgress
+//	settle           to find out which password is valid after an unfinished rotation          Snapshot.RotationResumesAt
+//	                 in Vault: the replay of a WAL entry
+//	reconcile        to settle by an operator's word on which password is valid                ReconcileAction
+//	abandon          to end a rotation without changing the stored password                    Credential.AfterAbandonedRotation
+//	unused password  one that nobody has read for 35 days, while tokens were read              Snapshot.PasswordUnused
+//	retirement       the removal of the password of an integration whose tokens work           Integration.NoPassword
+//	invalidation     a reset to a password that nobody knows, proved by one login              ResetTarget
+//	                 in Vault: revocation; Vault's "invalidate" is about caches
+//	former user      a user whose password an integration no longer holds                      FormerUser
+//	audit record     the mount's log of changes, rotations, key renewals and roles             AuditEvent
+//	                 in Vault: unrelated to an audit device
+//	gap              a time for which the audit record may lack events                         AuditRecordGap
+//
+// The agent:
+//
+//	estate           the entries of all mounts, as the agent last read them                    estate.Snapshot
+//	fleet            the integrations that one bulk command acts on                            fleet.Selection
+//	symptom          the facts about a problem by which it is grouped with others              estate.Symptom
+//	incident         a problem that receivers are told about; Findings lists the current ones  notify.Incident
+//	receiver         a destination of notifications, such as a mailbox or a chat               receiver.Receiver
+//	sent log         what one receiver has been told                                           notify.SentLog
+//
+// Older words in stored JSON:
+//
+//	knock            whether the next login begins with a ping                                 lockout.Ledger.PingFirst
+//	sighting         the ledger's observation                                                  lockout.Ledger.Observation
+//	generation       the ledger's revision                                                     lockout.Ledger.Revision
+//	basis            the revision of an entry's login                                          lockout.Subject.LoginRevision
 //
 // # Phases of a rotation
 //

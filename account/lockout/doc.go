@@ -2,19 +2,7 @@
 // row. A [Ledger] records the logins that Oracle may count, and [Allow], the guard, decides from it whether to send another.
 //
 // All functions are pure. They take the time as an argument, and a method that changes a ledger returns a copy. Package rotation
-// takes the account's mutex, asks the guard, stores the ledger and sends the login.
-//
-// # Terms
-//
-//	charge       a login that Oracle may count: pending, refused with a 401, or unanswered    Charge
-//	ledger       the charges of one user on one pod, whichever entries of the mount use it    Ledger
-//	initiator    who wants a login: the engine, an operator, or a rotation that is settling   Initiator
-//	budget       the charges that the engine, or operators, may cause                         Limits
-//	hold         the time after a refusal in which the engine does not log in                 HoldOf
-//	release      an operator's request to log in despite a hold                               Ledger.WithUnlockDelayAfterRefusal
-//	directory    a service that reports whether a user is locked, and may count failures      Observation
-//	reader       an application that reads the password, and reports its own failed logins    Report
-//	ping         a request without a password, to see whether the pod answers                 Decision.PingFirst
+// takes the account's mutex, asks the guard, stores the ledger and sends the login. The glossary in package account defines the terms.
 //
 // # When a login is allowed
 //
