@@ -32,7 +32,7 @@ func (p Allowlist) apply(usernames, hosts, integrations *[]string) (warnings []s
 		return nil, usererror.BadRequest("allowed_usernames %v", err)
 	}
 	for _, pattern := range *usernames {
-		// A stored pattern is exempt, so that its entry can still be changed.
+		// A pattern that is already stored may have invisible characters. Otherwise every later write to its entry would fail.
 		if err := input.CheckVisible("allowed_usernames", pattern); err != nil && !slices.Contains(stored, pattern) {
 			return nil, err
 		}

@@ -31,15 +31,16 @@ type DirectoryLogin struct {
 	Secret Field[secret.Value]
 }
 
-// A DirectoryChange is a directory as a write would store it, with the facts that the entry itself does not show.
+// A DirectoryChange is the result of applying a write to a directory: the entry to store, warnings, and what the write changes.
 type DirectoryChange struct {
 	Entry    store.DirectoryEntry
 	Warnings []string
-	// MissingConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails with this error.
+	// MissingConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails
+	// with this error.
 	MissingConfirmationErr error
 
 	ChangesLogin bool // a field that affects the login has changed
-	NeedsCheck   bool // NewLogin is set, or the operator has sent the stored secret again to lift a hold
+	NeedsCheck   bool // ChangesLogin is set, or the operator has sent the stored secret again to lift a hold
 }
 
 // A directoryDraft is a DirectoryChange while the steps of Apply build it.
@@ -48,7 +49,7 @@ type directoryDraft struct {
 	patch      Directory
 	old        store.DirectoryEntry
 	now        time.Time
-	dateRemark account.DateRemark // about the date that the password gets
+	dateRemark account.DateRemark // what to tell the operator about the password's date
 }
 
 // Apply returns the directory that results from the write. The stored directory is old, which is zero for a new one.
@@ -80,8 +81,8 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 	d.ChangesLogin = d.creates() || e.URL != old.URL || e.CACert != old.CACert || e.User != old.User || !e.Secret.Equal(old.Secret)
 	d.NeedsCheck = d.ChangesLogin || d.sentLogin().Secret.HasValue()
 
-	// A change of the login fields would make a running rotation fail, although Oracle may already have its new password.
-	// A write that sends the stored secret again, to have it tested, has to wait too.
+	// Refuse a change of the login fields during a rotation: the rotation would fail, although Oracle may already have its new password.
+	// Also refuse a write that sends the stored secret again to have it tested.
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && d.NeedsCheck {
 		return DirectoryChange{}, usererror.New(usererror.RotationOpen,
 			"nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): "+
@@ -90,12 +91,12 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 
 	d.keepEarlierPasswords()
 
-	// PreviousSetAt is the date of the previous password. If there is none, it takes a password_set_time that was ignored as
-	// stale, so that a repetition of this write ignores that date too.
+	// If the entry has no previous password, PreviousSetAt stores a password_set_time that was ignored as stale, so that a repetition of
+	// this write ignores that date too.
 	d.Entry.PreviousSetAt = p.PasswordSetTime.previousPasswordDate(d.Entry.PreviousSetAt, d.dateRemark)
 
-	// MissingConfirmationErr is the error for deleting a user's password without replace_user. It is left to the caller, which first
-	// checks that the write is otherwise valid.
+	// Deleting a user's password needs replace_user. The error is not returned here, so that the caller can first check that the write is
+	// otherwise valid.
 	d.MissingConfirmationErr = p.checkSameLogins(old, d.Entry, "replace_user=true")
 	d.warn(addressWarnings(old, d.Entry)...)
 	return d.DirectoryChange, nil
@@ -208,39 +209,41 @@ func (d *directoryDraft) applyAllowlist() error {
 			"list the hosts of the pods whose users are in it, such as abcd.fa.us2.oraclecloud.com")
 	case e.Kind == oracle.FusionDirectory && len(hosts) > 0:
 		return usererror.BadRequest("a directory of type fusion serves only its own host: omit allowed_server_hosts")
-	case hasPattern && !slices.ContainsFunc(hosts, matchesAll): // which has its own warning
+	case hasPattern && !slices.ContainsFunc(hosts, matchesAll): // broadPatternWarnings already warns of "*"
 		d.warn("allowed_server_hosts has a pattern, so the directory takes the first address that accepts a login " +
 			"for its pod, and sets passwords at no other address unless it is listed exactly: list the hosts of your pods")
 	}
 	return nil
 }
 
-// checkSecretResent returns an error if the write would send the stored secret to another recipient.
+// checkSecretResent returns an error if the write changes the URL, the CA certificate or the user without supplying the secret again. The
+// engine would otherwise send the stored secret to another recipient.
 func (d *directoryDraft) checkSecretResent() error {
 	_, secretField := store.DirectoryLoginFieldNames(d.Entry.Kind)
 	return store.CheckSecretsResent(d.old, d.Entry, map[string]bool{secretField: d.sentLogin().Secret.HasValue()})
 }
 
-// applyPasswordDate dates the password of a directory of type fusion.
+// applyPasswordDate determines when the directory's password was set in Oracle. It does nothing unless the type is fusion.
 func (d *directoryDraft) applyPasswordDate() error {
 	if d.Entry.Kind != oracle.FusionDirectory {
 		return nil
 	}
 
 	otherUser := account.IDOf(d.Entry.User, "") != account.IDOf(d.old.User, "")
-	request, err := d.patch.PasswordSetTime.addTo(newPasswordDateInput(d.old.Passwords(), d.Entry.Secret, otherUser), "password", d.now)
+	dateInput, err := d.patch.PasswordSetTime.addTo(newPasswordDateInput(d.old.Passwords(), d.Entry.Secret, otherUser), "password", d.now)
 	if err != nil {
 		return err
 	}
 
-	date, remark := request.Date(d.now)
+	date, remark := dateInput.Date(d.now)
 	d.Entry.PasswordSetTime = date.SetAt
 	d.dateRemark = remark
 	d.warn(DateWarnings(remark, "directories/"+d.patch.Name)...)
 	return nil
 }
 
-// keepEarlierPasswords carries the earlier passwords of a directory of type fusion over to its new login.
+// keepEarlierPasswords keeps the previous password and the candidates when a write changes the login of a directory of type fusion, because
+// Oracle may still have one of them. It drops them if the account or ca_cert changes.
 func (d *directoryDraft) keepEarlierPasswords() {
 	e := &d.Entry
 	if d.creates() || !d.ChangesLogin || e.Kind != oracle.FusionDirectory {

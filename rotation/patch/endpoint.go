@@ -27,7 +27,7 @@ type Endpoint struct {
 	Timeout Field[time.Duration]
 }
 
-// apply returns e with the fields of p. If the URL is missing, the error ends with the hint.
+// apply returns e updated with the URL, timeout and CA certificate in p. If neither has a URL, the error ends with hint.
 func (p Endpoint) apply(e store.Endpoint, hint string) (_ store.Endpoint, warnings []string, err error) {
 	if e.URL, err = applyURL(e.URLFieldName, p.URL, e.URL, hint); err != nil {
 		return e, nil, err
@@ -42,7 +42,8 @@ func (p Endpoint) apply(e store.Endpoint, hint string) (_ store.Endpoint, warnin
 	return e, warnings, err
 }
 
-// applyToPod is like apply, but also accepts the URL of one of the pod's resources or pages.
+// applyToPod returns e updated with the fields of p. Unlike apply, it also accepts the URL of one of the pod's resources or pages, and
+// shortens that URL to the pod's address.
 func (p Endpoint) applyToPod(e store.Endpoint, hint string) (store.Endpoint, []string, error) {
 	var shortened []string
 	p.URL, shortened = cutPodPath(e.URLFieldName, p.URL)
@@ -50,7 +51,8 @@ func (p Endpoint) applyToPod(e store.Endpoint, hint string) (store.Endpoint, []s
 	return e, append(shortened, warnings...), err
 }
 
-// ApplyPodURL returns the address of a pod from the named field, or stored if that is omitted. If both are missing, the error ends with the hint.
+// ApplyPodURL returns the address of a pod from the named field, or stored if the field is omitted. If both are missing, the error ends
+// with hint.
 func ApplyPodURL(name string, f Field[string], stored, hint string) (url string, warnings []string, err error) {
 	f, warnings = cutPodPath(name, f)
 	url, err = applyURL(name, f, stored, hint)
@@ -85,7 +87,7 @@ func cutPodPath(name string, f Field[string]) (_ Field[string], warnings []strin
 
 	address, err := oracle.ParseServerURL(text)
 	if err != nil {
-		return f, nil // applyURL refuses the field
+		return f, nil // applyURL reports the invalid URL later
 	}
 	return Set(address), []string{fmt.Sprintf("%s was shortened to the pod's address, %s, because the engine adds the path to each request", name, address)}
 }

@@ -47,28 +47,29 @@ type Integration struct {
 	CredentialVersion Field[int]
 }
 
-// An IntegrationChange is an integration as a write would store it, with the facts that the entry itself does not show.
+// An IntegrationChange is the result of applying a write to an integration: the entry to store, warnings, and what the write changes.
 type IntegrationChange struct {
 	Entry    store.IntegrationEntry
 	Warnings []string
-	// MissingConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails with this error.
+	// MissingConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails
+	// with this error.
 	MissingConfirmationErr error
 
 	HasNewPassword         bool         // the password differs from the stored one
 	HasNewStandbyLogin     bool         // the standby's user or password differs from the stored one
 	RemovesPassword        bool         // the integration keeps only token access
-	SideToRetry            account.Side // the account whose stored and refused password the operator wants tried again, or empty
-	ModulesAssumed         bool         // the write creates the integration, and names no modules
-	Import                 bool         // the write imports an existing user, and tries a password that Oracle has refused only with RetryRefused
-	MayTryReplacedPassword bool         // the operator has confirmed by cas that the write may try a password that a rotation has replaced
-	IsPodMove              bool         // the write is part of a move, and has the new address without the passwords being sent again
+	SideToRetry            account.Side // the account whose stored password is to be tried again after a refusal, or empty
+	ModulesAssumed         bool         // the write creates the integration without modules, so it gets the default module
+	Import                 bool         // the write imports an existing user; a password that Oracle has refused then needs RetryRefused
+	MayTryReplacedPassword bool         // the write may try a password that a rotation has replaced; the operator confirms this with cas
+	IsPodMove              bool         // the write is part of a move, which changes the URL or CA without asking for the passwords again
 
-	PasswordDateRemark account.DateRemark // about the date that the password gets
+	PasswordDateRemark account.DateRemark // what to tell the operator about the password's date
 	StandbyDateRemark  account.DateRemark
 
 	HasNewClientSecret    bool // the client ID or its secret differs from the stored one
 	RepeatsSecret         bool // the write sends the stored client secret, and changes nothing
-	RestoresEarlierSecret bool // Vault has held the new client secret before; the writer sets this
+	RestoresEarlierSecret bool // Vault has held the new client secret before; set by rotation.Writer
 	SecretDateRemark      account.DateRemark
 }
 
@@ -82,8 +83,8 @@ type integrationDraft struct {
 	freshProxyPassword secret.Stored
 }
 
-// Apply returns the integration that results from the write. The stored integration is old, and its state is stored; both are zero for a
-// new one. The secret random must be new for each call, because it may become the proxy's password.
+// Apply returns the integration that results from the write. The arguments old and stored are the stored integration and its snapshot; both
+// are zero for a new one. The secret random must be new for each call, because it may become the proxy's password.
 func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, now time.Time, random secret.Stored) (IntegrationChange, error) {
 	if err := p.checkConditions(old, stored); err != nil {
 		return IntegrationChange{}, err
@@ -135,7 +136,7 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 	return d.IntegrationChange, nil
 }
 
-// draft returns a draft that has none of the write's fields yet.
+// draft returns the draft that the steps of Apply start from: a copy of old, or the defaults for a new integration.
 func (p Integration) draft(old store.IntegrationEntry, now time.Time, random secret.Stored) *integrationDraft {
 	if p.DryRun && !p.IfRefused {
 		old = p.maskPasswordsForDryRun(old, random)
@@ -144,7 +145,8 @@ func (p Integration) draft(old store.IntegrationEntry, now time.Time, random sec
 
 	d := &integrationDraft{patch: p, old: old, now: now, freshProxyPassword: random}
 	d.Import = p.isImport()
-	d.MayTryReplacedPassword = p.CAS.HasValue() && !d.Import // an import may be repeated for months from the same outdated file
+	// The cas of an import is no confirmation, because an import may be repeated for months from the same outdated file.
+	d.MayTryReplacedPassword = p.CAS.HasValue() && !d.Import
 	d.Entry = old.Clone()
 	if d.creates() {
 		d.ModulesAssumed = !p.Modules.HasValue()

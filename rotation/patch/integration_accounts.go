@@ -50,22 +50,22 @@ func (d *integrationDraft) applyUser() error {
 	return nil
 }
 
-// applyPasswordDate dates the password of the current account.
+// applyPasswordDate determines when the current account's password was set in Oracle.
 func (d *integrationDraft) applyPasswordDate() error {
-	request, err := d.patch.PasswordSetTime.addTo(d.passwordDateInput(d.old.PasswordsEntry, d.Entry.PasswordsEntry), "password", d.now)
+	dateInput, err := d.patch.PasswordSetTime.addTo(d.passwordDateInput(d.old.PasswordsEntry, d.Entry.PasswordsEntry), "password", d.now)
 	if err != nil {
 		return err
 	}
 
-	date, remark := request.Date(d.now)
+	date, remark := dateInput.Date(d.now)
 	d.Entry.PasswordSetTime = date.SetAt
 	d.Entry.PasswordSetSource = date.Source
 	d.PasswordDateRemark = remark
 	return nil
 }
 
-// keepDirectoryDates replaces the assumed date of each unchanged password with the earlier one that its identity domain has shown, if the
-// write takes that directory away.
+// keepDirectoryDates preserves the password dates that an identity domain has reported, if the write removes or replaces that directory. An
+// unchanged password whose stored date is only assumed gets the reported date, if that is earlier.
 func (d *integrationDraft) keepDirectoryDates() {
 	keep := func(next *store.PasswordsEntry, before *account.Snapshot) {
 		if next == nil || before == nil || next.Username != before.Integration.Username {
@@ -85,8 +85,9 @@ func (d *integrationDraft) keepDirectoryDates() {
 	}
 }
 
-// passwordDateInput returns what decides the date of the password of next, an account that takes the place of replaced. If the stored
-// integration has the same password for the same user name, that decides the date, whatever its address and its place in a pair.
+// passwordDateInput returns the input for dating the password of next, an account that takes the place of replaced. If the stored
+// integration has the same user name with the same password, the input comes from that account instead of replaced, even if the URL has
+// changed or the pair's accounts are exchanged.
 func (d *integrationDraft) passwordDateInput(replaced, next store.PasswordsEntry) account.PasswordDateInput {
 	if same, found := d.old.AccountWithSamePassword(next); found {
 		return newPasswordDateInput(same, next.Password, false)
@@ -202,13 +203,15 @@ func (d *integrationDraft) applyPasswordOrTokens() error {
 		e.PasswordsEntry = store.PasswordsEntry{Username: e.Username, LoginRevision: d.old.LoginRevision + 1}
 		e.SelfManaged = false
 	}
-	if e.Client != nil && !e.SameUser(d.old.PasswordsEntry) { // no password of the client's user is retired
+	if e.Client != nil && !e.SameUser(d.old.PasswordsEntry) {
+		// A LoginRevision above 0 without a password means that the password was retired. Vault never held a password of this new OAuth
+		// client's user, so reset the revision.
 		e.Rotation.HighestLoginRevision = max(e.Rotation.HighestLoginRevision, e.LoginRevision)
 		e.LoginRevision = 0
 	}
 
 	switch {
-	case e.NoPassword: // nothing is left to date
+	case e.NoPassword: // without a password, there is no password date
 		e.PasswordSetTime = time.Time{}
 		e.PasswordSetSource = ""
 		d.PasswordDateRemark = account.NoRemark
@@ -219,14 +222,16 @@ func (d *integrationDraft) applyPasswordOrTokens() error {
 	return nil
 }
 
-// checkSecretsResent returns an error if the write would send a stored password to another recipient.
+// checkSecretsResent returns an error if the write changes a URL, the CA certificate, a user name or a scope without supplying the password
+// or client secret again. The engine would otherwise send the stored secret to another recipient.
 func (d *integrationDraft) checkSecretsResent() error {
 	err := store.CheckSecretsResent(d.old, d.Entry, map[string]bool{
 		"password":         d.patch.Password.HasValue(),
 		"standby_password": d.patch.StandbyPassword.HasValue(),
 		"client_secret":    d.patch.Client.Secret.HasValue(),
 	})
-	if err != nil && exchangesUsers(d.old, d.Entry) { // the usual advice to set a password in Oracle would break the pair
+	if err != nil && exchangesUsers(d.old, d.Entry) {
+		// If the write names the standby as username, err's advice to set a new password in Oracle would break the pair.
 		return errExchangedUsers(usererror.SecretRequired)
 	}
 	return err

@@ -42,7 +42,8 @@ func (d *integrationDraft) applyClient() error {
 	p.ID.Apply(&login.Username, "")
 	p.TokenURL.Apply(&login.DomainURL, "")
 	p.Scope.Apply(&login.Scope, "")
-	if p.Secret.HasValue() { // Oracle generates the secret, so white space around it comes from the file
+	if p.Secret.HasValue() {
+		// Oracle generates the secret without surrounding white space, so any such space comes from the file that the secret was read from.
 		login.Password = secret.NewStored(strings.TrimSpace(p.Secret.Value.Reveal()))
 	}
 	login, err := parseClientLogin(login)
@@ -62,7 +63,7 @@ func (d *integrationDraft) applyClient() error {
 	e.Client.DomainURL = login.DomainURL
 	e.Client.Scope = login.Scope
 	if d.HasNewClientSecret || login.DomainURL != stored.DomainURL || login.Scope != stored.Scope || e.CACert != d.old.CACert {
-		e.Client.Revision = "" // the writer draws a new one
+		e.Client.Revision = "" // rotation.Writer generates a new random revision
 	}
 	return d.applySecretDate()
 }
@@ -99,31 +100,31 @@ func parseClientLogin(login store.LoginWithFieldNames) (_ store.LoginWithFieldNa
 	)
 }
 
-// applySecretDate dates the client secret by the rules for passwords.
+// applySecretDate determines when the client secret was set in Oracle, by the same rules as for a password.
 func (d *integrationDraft) applySecretDate() error {
 	client := d.Entry.Client
-	request := account.PasswordDateInput{
+	dateInput := account.PasswordDateInput{
 		AccountChanged: d.old.Client == nil || d.old.Username != d.Entry.Username,
 		Stored:         account.PasswordDate{SetAt: client.SetTime, Source: client.SetSource},
 		PreviousSetAt:  client.PreviousSetAt,
 	}
 	switch {
 	case d.HasNewClientSecret && d.oldSnapshot.SecretWorked():
-		request.Change = account.NextPassword
+		dateInput.Change = account.NextPassword
 		client.PreviousSetAt = client.SetTime
 	case d.HasNewClientSecret:
-		request.Change = account.CorrectedPassword
+		dateInput.Change = account.CorrectedPassword
 	}
-	if request.AccountChanged {
+	if dateInput.AccountChanged {
 		client.PreviousSetAt = time.Time{}
 	}
 
-	request, err := d.patch.Client.SecretSetTime.addTo(request, "client_secret", d.now)
+	dateInput, err := d.patch.Client.SecretSetTime.addTo(dateInput, "client_secret", d.now)
 	if err != nil {
 		return err
 	}
 
-	date, remark := request.Date(d.now)
+	date, remark := dateInput.Date(d.now)
 	client.SetTime = date.SetAt
 	client.SetSource = date.Source
 	d.SecretDateRemark = remark

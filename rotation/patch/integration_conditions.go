@@ -34,7 +34,8 @@ func (p Integration) checkCAS(old store.IntegrationEntry) error {
 	return usererror.OtherVersion(p.Name, old.CredentialVersion)
 }
 
-// checkIfRefusedOption applies only with if_refused. The write must then send one password, for an account whose stored password Oracle refuses.
+// checkIfRefusedOption validates a write that has if_refused. Such a write must send exactly one password, for an account whose stored
+// password Oracle refuses.
 func (p Integration) checkIfRefusedOption(stored account.Snapshot) error {
 	if !p.IfRefused {
 		return nil
@@ -59,7 +60,7 @@ func (p Integration) checkIfRefusedOption(stored account.Snapshot) error {
 func (p Integration) checkRequired(old store.IntegrationEntry) error {
 	creates := old.ID == ""
 	needsUser := creates && !p.Client.hasValue()
-	needsPassword := needsUser && p.Signer.Value == "" // otherwise applyPasswordOrTokens requires a password or tokens
+	needsPassword := needsUser && p.Signer.Value == "" // with a signer or a client secret, the password is optional
 	switch {
 	case isCleared(p.Endpoint.URL):
 		return errEmpty("server_url")
@@ -102,18 +103,19 @@ func checkUnchanged[T comparable](name string, f Field[T], stored T) error {
 	return nil
 }
 
-// isImport reports whether the write has the fields with which the agent imports a user: if_refused, or cas=0 with auto_rotate=false.
+// isImport reports whether the write comes from the agent's import command, which sends either if_refused, or cas=0 with auto_rotate=false.
 func (p Integration) isImport() bool {
 	return p.IfRefused || (p.CAS == Set(0) && p.AutoRotate == Set(false))
 }
 
-// applyRetryRefused applies only if a write with if_refused sends the stored password, which Oracle has refused. That needs retry_refused.
+// applyRetryRefused handles a write with if_refused that sends the stored password again, although Oracle has refused it. With
+// retry_refused, it sets SideToRetry to that password's account. Without, it returns ErrRefusedBefore.
 func (d *integrationDraft) applyRetryRefused() error {
 	switch {
 	case !d.patch.IfRefused, d.HasNewPassword, d.HasNewStandbyLogin:
 	case !d.patch.RetryRefused:
 		return ErrRefusedBefore
-	case d.patch.Password.HasValue(): // checkIfRefusedOption allows exactly one of the two passwords
+	case d.patch.Password.HasValue(): // checkIfRefusedOption has ensured that only one of password and standby_password is sent
 		d.SideToRetry = account.SideCurrent
 	default:
 		d.SideToRetry = account.SideStandby
@@ -121,8 +123,8 @@ func (d *integrationDraft) applyRetryRefused() error {
 	return nil
 }
 
-// maskPasswordsForDryRun returns old with random in place of each password that the write sends. A dry run is applied to the result, so that its
-// answer does not tell whether a guess is the stored password.
+// maskPasswordsForDryRun returns old with random in place of each password that the write sends. A dry run is applied to the result, so
+// that its answer does not tell whether a guess is the stored password.
 func (p Integration) maskPasswordsForDryRun(old store.IntegrationEntry, random secret.Stored) store.IntegrationEntry {
 	hide := func(passwords *store.PasswordsEntry) {
 		passwords.Password = random

@@ -28,9 +28,10 @@ func (d *integrationDraft) applyProxy() error {
 
 	switch hasClient := e.Client != nil || d.old.Client != nil; {
 	case e.Username == d.old.Username:
-	case hasClient && d.old.ProxyURL != "": // connectors keep their login in a move to or from a client secret
+	case hasClient && d.old.ProxyURL != "":
+		// Adding, changing or removing a client secret must not change the user name with which connectors log in to the proxy.
 		e.ProxyUsername = d.old.ProxyLogin().Username
-	default: // the proxy then expects the new user name
+	default: // the proxy's login takes the integration's new user name
 		e.ProxyUsername = ""
 	}
 	if e.ProxyPassword.IsZero() || d.patch.RotateProxyPassword {

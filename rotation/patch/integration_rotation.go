@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// abandonStuckRotation returns old without its rotation, if that is stuck and the write removes the password. Such a rotation could never
-// finish after Oracle ends password logins.
+// abandonStuckRotation returns old with its rotation abandoned, if the rotation is unverified or unresolved and the write removes the
+// password. Such a rotation could never finish after Oracle ends password logins.
 func (p Integration) abandonStuckRotation(old store.IntegrationEntry) store.IntegrationEntry {
 	phase := old.Rotation.Phase()
 	stuck := phase == account.PhaseUnverified || phase == account.PhaseUnresolved
@@ -39,12 +39,12 @@ func errRotationOpen(name string, phase account.RotationPhase) error {
 		"for the next step, run `vault read MOUNT/status/%s`", phase, name)
 }
 
-// changesUsernameOrURL reports whether the write changes the text of the user name or of the address.
+// changesUsernameOrURL reports whether the write changes the user name or the URL, even if only in spelling.
 func (d *integrationDraft) changesUsernameOrURL() bool {
 	return d.Entry.ServerURL != d.old.ServerURL || d.Entry.Username != d.old.Username
 }
 
-// changesLogin reports whether the write changes a password, or who receives it.
+// changesLogin reports whether the write changes a password, a user name, the URL or the CA certificate.
 func (d *integrationDraft) changesLogin() bool {
 	return d.HasNewPassword || d.HasNewStandbyLogin || d.changesUsernameOrURL() || d.Entry.CACert != d.old.CACert
 }
@@ -60,8 +60,8 @@ func (d *integrationDraft) updateCredentialVersion() {
 	}
 }
 
-// keepEarlierPasswords copies the last working password of each account to the new entry. It drops that password if the write changes the user,
-// the server or ca_cert. Otherwise an operator who may not read passwords could make the engine send them to a server of their own.
+// keepEarlierPasswords copies the last working password of each account to the new entry. It drops that password if the write changes the
+// user, the server or ca_cert. Otherwise an operator who may not read passwords could make the engine send them to a server of their own.
 func (d *integrationDraft) keepEarlierPasswords() {
 	e := &d.Entry
 	if e.NoPassword {
@@ -82,7 +82,8 @@ func (d *integrationDraft) keepEarlierPasswords() {
 	}
 }
 
-// withEarlierPasswords returns next, an account at the endpoint to, with the passwords of old that may still be needed.
+// withEarlierPasswords returns next with those passwords of old that Oracle may still have. The arguments from and to are the endpoints of
+// old and next. No password is kept if the account or the CA certificate differs.
 func withEarlierPasswords(from store.Endpoint, old store.PasswordsEntry, to store.Endpoint, next store.PasswordsEntry, now time.Time) store.PasswordsEntry {
 	renamed := from.URL != to.URL || old.Username != next.Username
 	same := from.CACert == to.CACert && account.IDOf(old.Username, from.URL) == account.IDOf(next.Username, to.URL)

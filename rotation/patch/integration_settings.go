@@ -46,7 +46,7 @@ func (d *integrationDraft) applyEndpoint() error {
 	return nil
 }
 
-// applySettings applies the switches, the number of retries and the names of other entries.
+// applySettings applies directory, signer, policy, disabled, auto_rotate and retry_attempts.
 func (d *integrationDraft) applySettings() error {
 	p := d.patch
 	e := &d.Entry
@@ -151,22 +151,25 @@ func (p Probes) parse() (map[oracle.Module]string, error) {
 	return probes, nil
 }
 
-// applyPause applies paused_until and pause_reason. Clearing either one ends the pause. Enabling ends a pause of change-password.
+// applyPause applies paused_until and pause_reason. Clearing either one ends the pause. Enabling the integration also ends a pause that the
+// agent's change-password command has set.
 func (d *integrationDraft) applyPause() error {
 	until := d.patch.PausedUntil
 	reason := d.patch.PauseReason
 	e := &d.Entry
 
-	// A write that disables must not clear an expired pause on the way. That would be a second change, and the write would
-	// lose its exemption from validation; see store.OnlyDisables.
+	// A write that disables the integration must not also clear an expired pause. Validation is skipped only if disabling is the write's
+	// only change; see store.OnlyDisables.
 	if d.patch.Disabled.HasValue() && !until.Sent && !reason.Sent {
-		if !e.Disabled && account.IsChangePause(e.PauseReason) { // the reason marks an unfinished change
+		if !e.Disabled && account.IsChangePause(e.PauseReason) {
+			// Enabling clears the pause of change-password, whose reason would otherwise mark the password change as unfinished.
 			d.endPause()
 		}
 		return nil
 	}
 
-	// A past time without a reason is a way to end a pause. Otherwise the operator meant to begin one.
+	// A paused_until in the past, sent without a reason, ends a running pause. In any other case, the operator meant to begin a pause, and
+	// is warned that none begins.
 	passed := !until.Value.IsZero() && !until.Value.After(d.now)
 	endsPause := reason.Value == "" && e.PausedUntil.After(d.now)
 	if passed && !endsPause {
@@ -205,7 +208,7 @@ func (d *integrationDraft) applySelfManaged() error {
 		return nil
 	case d.Entry.Directory != "":
 		return usererror.BadRequest("self_managed and directory exclude each other: either the user sets its own password, or a directory does")
-	case d.old.SelfManaged: // an earlier write has accepted the risk
+	case d.old.SelfManaged: // an earlier write has sent accept_broad_privilege
 		return nil
 	case !d.patch.AcceptBroadPrivilege:
 		return usererror.BadRequest("self_managed needs accept_broad_privilege=true, " +

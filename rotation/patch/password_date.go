@@ -20,7 +20,8 @@ type StatedDate struct {
 	IsOnlyFieldSent bool // the write has no other field, except for cas, dry_run and a directory's read-only fields
 }
 
-// newPasswordDateInput returns what decides the date of the password that replaces old. Set otherAccount if it is for another user or pod.
+// newPasswordDateInput returns the input for dating password, which replaces the password in old. Set otherAccount if password is for
+// another user or pod.
 func newPasswordDateInput(old store.PasswordsEntry, password secret.Stored, otherAccount bool) account.PasswordDateInput {
 	r := old.ToAccount().DateInputFor(password.Value)
 	r.Stored = account.PasswordDate{SetAt: old.PasswordSetTime, Source: old.PasswordSetSource}
@@ -31,7 +32,8 @@ func newPasswordDateInput(old store.PasswordsEntry, password secret.Stored, othe
 	return r
 }
 
-// addTo returns r with the stated date of the secret in the named field.
+// addTo returns r with the date that the operator has stated, or an error if that date is in the future. The argument field names the
+// secret in the error: "password" or "client_secret".
 func (p StatedDate) addTo(r account.PasswordDateInput, field string, now time.Time) (account.PasswordDateInput, error) {
 	r.StatedSetAt = p.Value
 	r.ResetToNow = p.Null
@@ -44,8 +46,9 @@ func (p StatedDate) addTo(r account.PasswordDateInput, field string, now time.Ti
 	return r, nil
 }
 
-// previousPasswordDate returns the PreviousSetAt of an entry after a write. A write for another account drops the previous password and its date.
-// If that write's date was ignored, the date stays, so that a repetition of the write ignores it too.
+// previousPasswordDate returns the PreviousSetAt of an entry after a write, which is normally carried. But carried is zero after a write
+// for another account, which drops the previous password. If the stated date was then ignored as stale, the result is that date, so that a
+// repetition of the write ignores it too.
 func (p StatedDate) previousPasswordDate(carried time.Time, remark account.DateRemark) time.Time {
 	if carried.IsZero() && remark == account.StaleIgnored {
 		return p.Value
@@ -53,7 +56,8 @@ func (p StatedDate) previousPasswordDate(carried time.Time, remark account.DateR
 	return carried
 }
 
-// DateWarnings returns the warning for a remark about the password of an entry, such as directories/NAME.
+// DateWarnings returns the warning, if any, that explains how a password got its date. The argument entry is the path of the password's
+// entry, such as directories/NAME.
 func DateWarnings(remark account.DateRemark, entry string) []string {
 	command := "`vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD`"
 	switch remark {

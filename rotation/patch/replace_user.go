@@ -12,7 +12,7 @@ import (
 // checkSameUsers refuses a write that would replace an integration's user and so delete the stored password, unless the request has
 // replace_user or cas. Otherwise a team that picked an existing integration's name by accident would overwrite another team's password.
 func (p Integration) checkSameUsers(old, next store.IntegrationEntry) error {
-	if old.ID == "" || p.CAS.HasValue() { // checkCAS has already verified the value of cas
+	if old.ID == "" || p.CAS.HasValue() { // checkCAS has already compared cas with credential_version
 		return nil
 	}
 
@@ -24,7 +24,8 @@ func (p Integration) checkSameUsers(old, next store.IntegrationEntry) error {
 	return err
 }
 
-// exchangesUsers reports whether a write names a pair's standby as username, as one does that was written before the last rotation.
+// exchangesUsers reports whether a write sends the user name of a pair's standby as username. That happens if the request was prepared
+// before the last rotation exchanged the two accounts.
 func exchangesUsers(old, next store.IntegrationEntry) bool {
 	return old.Standby != nil && account.IDOf(old.Standby.Username, "") == account.IDOf(next.Username, "")
 }
@@ -34,8 +35,8 @@ func errExchangedUsers(code usererror.Code) error {
 		"as rotations exchange the two accounts: omit both user names and their passwords")
 }
 
-// checkSameLogins refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The error
-// tells the operator to send the fields named in confirmation.
+// checkSameLogins refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The
+// argument confirmation is the part of the error that names the fields with which the operator can confirm the deletion.
 func (o Options) checkSameLogins(old, next store.Entry, confirmation string) error {
 	login, lost := store.LoginLosingPassword(old, next)
 	if !lost || o.ReplaceUser {

@@ -13,12 +13,13 @@ var (
 	expiryScopes = regexp.MustCompile(ExpiryScope + `\d*`)
 	// fusionAudience matches the start of one of Fusion's scopes, which is the audience of its application.
 	fusionAudience = regexp.MustCompile(`^(urn:opc:resource:(fa|faaas|fusion):|https://)`)
-	// standardOIDCScopes lists the scopes that guides add to Fusion's.
+	// standardOIDCScopes lists the OpenID Connect scopes that setup guides add to Fusion's scope.
 	standardOIDCScopes = []string{"offline_access", "openid"}
 )
 
-// parseScope removes the white space that copying from Oracle's console adds to an OAuth scope, and keeps one space between two scopes
-// (RFC 6749, 3.3). Every write parses the stored scope again, so parseScope must not change a result of this or an earlier release.
+// parseScope removes the white space that copying from Oracle's console adds to an OAuth scope, and keeps one space between two scopes (RFC
+// 6749, 3.3). Every write parses the stored scope again, so parseScope must return unchanged any scope that this or an earlier release has
+// stored.
 func parseScope(text string) string {
 	var scopes []string
 	words := strings.Fields(text)
@@ -30,7 +31,7 @@ func parseScope(text string) string {
 		}
 	}
 
-	// The lifetime is set off even if no space was sent.
+	// Separate the expiry scope from its neighbours by a space, even if the text had none.
 	return strings.Join(strings.Fields(expiryScopes.ReplaceAllString(strings.Join(scopes, " "), " $0 ")), " ")
 }
 

@@ -76,14 +76,14 @@ func (p Signer) Apply(old store.SignerEntry) (_ store.SignerEntry, warnings []st
 		return store.SignerEntry{}, nil, err
 	}
 
-	newAccess := creates || !sameTokenSettings(old, next)
-	if newAccess {
+	newTokenSettings := creates || !sameTokenSettings(old, next)
+	if newTokenSettings {
 		s.Revision++ // a new revision invalidates the cached tokens
 		s.Health = account.SignerHealth{}
 	}
 
 	// Test each key again, because the domain may accept it with the new settings.
-	if newAccess || !slices.Equal(old.Signer.AllowedUsernames, s.AllowedUsernames) {
+	if newTokenSettings || !slices.Equal(old.Signer.AllowedUsernames, s.AllowedUsernames) {
 		for i := range next.Keys {
 			next.Keys[i].TrialFailedAt = time.Time{}
 			next.Keys[i].ImportTried = time.Time{}
@@ -92,8 +92,8 @@ func (p Signer) Apply(old store.SignerEntry) (_ store.SignerEntry, warnings []st
 	return next, append(warnings, listWarnings...), nil
 }
 
-// sameTokenSettings reports whether old and next have the same settings for requesting tokens, so that cached tokens stay usable. It ignores the
-// allowed_* fields, because they are enforced on every token read.
+// sameTokenSettings reports whether old and next have the same settings for requesting tokens, so that cached tokens stay usable. It
+// ignores the allowed_* fields, because they are enforced on every token read.
 func sameTokenSettings(old, next store.SignerEntry) bool {
 	a := old.Signer
 	b := next.Signer

@@ -13,14 +13,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// A write replaces an allowlist, so a person who sends only a new value excludes all others. The functions in this file build the
-// commands that keep them. Only the answers to writes have these commands, because a reader must not learn the lists.
+// A write replaces a whole allowlist, so an operator who sends only a new value removes all other values. The functions in this file
+// therefore suggest commands that have both the old values and the new one. Only responses to writes contain these commands, because a
+// caller with only read access must not learn the lists.
 
-// redactedPlaceholder stands in a command for a value of the request that could be a misplaced password. It is not a valid host.
+// redactedPlaceholder replaces, in a suggested command, a value that could be a password sent in the wrong field. It is not a valid host.
 const redactedPlaceholder = "…"
 
-// extendAllowlistAdvice returns the end of an error that asks for a whole list: the command that makes the service permit the integration. The
-// argument lacking holds the values to add. The result is "" if there are none, or if the vault command would misread one.
+// extendAllowlistAdvice returns the end of an error message: a command that adds the values in lacking to the allowlists of a signer or
+// directory, so that it permits the integration. The result is "" if there are no such values, or if the vault command would misread one.
 func extendAllowlistAdvice(ref Reference, service SignerOrDirectory, lacking account.Allowlists, old, next IntegrationEntry) string {
 	for i, username := range lacking.Usernames {
 		if mayBePassword(username, old, next) {
@@ -46,7 +47,8 @@ func extendAllowlistAdvice(ref Reference, service SignerOrDirectory, lacking acc
 	return advice + "; merge several such commands into one, because each undoes the others"
 }
 
-// mayBePassword reports whether a user name is new to the integration, and could be a password in the wrong field.
+// mayBePassword reports whether username could be a password that was sent in the wrong field, and so must not be printed. A user name that
+// old already has is not suspected.
 func mayBePassword(username string, old, next IntegrationEntry) bool {
 	hasName := func(login LoginWithFieldNames) bool { return login.Username == username }
 	if slices.ContainsFunc(old.Logins(), hasName) {
@@ -70,7 +72,7 @@ func NewHostNotAllowedError(hosts []string, field, address string) error {
 		"if it is yours, ask an administrator to write the whole list with it, as in `%s`%s", field, HostsCommand(hosts, host), place)
 }
 
-// isHostSafeToPrint reports whether a host name cannot be a password in the wrong field.
+// isHostSafeToPrint reports whether host is clearly a host name or an IP address, and not a password sent in the wrong field.
 func isHostSafeToPrint(host string) bool {
 	return strings.HasSuffix(host, ".oraclecloud.com") || host == "localhost" || net.ParseIP(host) != nil
 }

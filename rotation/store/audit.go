@@ -124,11 +124,11 @@ func (tx *EntryWriter) writeAudited(ctx context.Context, ref Reference, old, nex
 	next.storedHeader().Audit = pending
 
 	if err := tx.putOrDeleteKey(ctx, ref, ref.key(), next); err != nil {
-		s.allAuditEventsCopied.Store(false) // a failed write may still have stored the events
+		s.allAuditEventsCopied.Store(false) // a write that reports an error may still have stored the entry with its events
 		return err
 	}
 	if hasEvents {
-		tx.audit = append(tx.audit, pending...) // to be copied when the transaction ends
+		tx.audit = append(tx.audit, pending...) // copied to their own keys when the transaction ends
 	}
 	return nil
 }
@@ -214,7 +214,7 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 		return nil
 	})
 
-	// Copy the events that were found, even if some entries could not be read.
+	// Copy the missing events to the audit record, even if some entries could not be read.
 	copyErr := s.storeAuditEvents(ctx, slices.Concat(missing...)...)
 	return cmp.Or(err, copyErr)
 }
@@ -250,7 +250,7 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 		return page, err
 	}
 
-	// Events older than the retention are left out, even if they have not been pruned yet.
+	// Leave out the events that are older than the retention period, even if they have not been pruned yet.
 	if page.CompleteSince, err = s.advanceAuditStart(ctx, 0); err != nil {
 		return page, err
 	}
@@ -336,7 +336,8 @@ func (s *Store) advanceAuditStart(ctx context.Context, step time.Duration) (time
 	}
 
 	since := cmp.Or(entry.CompleteSince, s.started)
-	if entry.CompleteSince.IsZero() { // no time is stored yet, but an earlier process may have recorded events
+	if entry.CompleteSince.IsZero() {
+		// CompleteSince is not stored yet. If an earlier process has recorded events, the audit record starts at the first of them.
 		ids, err := s.auditIDs(ctx, AuditQuery{To: since})
 		if err != nil {
 			return time.Time{}, err

@@ -161,7 +161,9 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 				"client_secret_set_time": clock.Stamp(c.SetTime),
 				"token_url":              c.DomainURL,
 				"scope":                  c.Scope,
-				"password":               c.Secret.Reveal(), // an export takes a new credential_version without this field for a gap
+				// Report a new secret as a change of password too. The agent's audit export would otherwise take the new credential_version
+				// for a sign of missing events.
+				"password": c.Secret.Reveal(),
 			}))
 		}
 	case *DirectoryEntry:

@@ -12,14 +12,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
-// markFirstOracleAnswer reports whether this is the first call for an account or signer since the start. Only Oracle's first answer can show a
-// restore: whatever changes later has changed while this process was recording.
+// markFirstOracleAnswer notes that Oracle has answered about an account or signer, and reports whether this is the first such answer since
+// the process started. Only the first answer can reveal that Vault was restored from a backup: any later change happened while this process
+// was recording events.
 func (s *Store) markFirstOracleAnswer(about string) bool {
 	_, answered := s.idsAnsweredSinceStart.LoadOrStore(about, true)
 	return !answered
 }
 
-// RecordLookupAuditGap records a gap in the audit record if a directory's answer about an integration's user shows one.
+// RecordLookupAuditGap records a gap in the audit record if the first lookup of an integration's user since the process started shows a
+// password change that no event explains.
 func (s *Store) RecordLookupAuditGap(ctx context.Context, i account.Integration, status oracle.UserStatus) {
 	if status.PasswordSetAt.IsZero() {
 		return
@@ -30,7 +32,8 @@ func (s *Store) RecordLookupAuditGap(ctx context.Context, i account.Integration,
 	}
 }
 
-// RecordLoginAuditGap records a gap in the audit record if the result of a login shows one. Call it before the result is stored in the ledger.
+// RecordLoginAuditGap records a gap in the audit record if Oracle's first answer about an account since the process started is an
+// unexplained refusal of the password that it last accepted. Call it before the result is stored in the ledger.
 func (s *Store) RecordLoginAuditGap(ctx context.Context, user account.ID, password lockout.Fingerprint, result oracle.LoginResult) {
 	if result == oracle.LoginAccepted {
 		s.markFirstOracleAnswer(string(user))
@@ -45,7 +48,7 @@ func (s *Store) RecordLoginAuditGap(ctx context.Context, user account.ID, passwo
 		accepted := snapshot.EffectiveRecord().LastSuccess
 		if ref.Kind == KindDirectory {
 			directory, _ := s.cache.Directory(ref.Name)
-			if directory.Entry.Kind != oracle.FusionDirectory { // the engine never changes a client secret
+			if directory.Entry.Kind != oracle.FusionDirectory { // the engine never changes a client secret, so no event can be missing
 				continue
 			}
 			snapshot = s.cache.DirectorySnapshot(ref.Name, directory)
@@ -55,7 +58,8 @@ func (s *Store) RecordLoginAuditGap(ctx context.Context, user account.ID, passwo
 	}
 }
 
-// RecordSignerAuditGap records a gap in the audit record if the answer for a signer's current key shows one. The results are indexed by alias.
+// RecordSignerAuditGap records a gap in the audit record if the identity domain's first answer since the process started is a refusal of
+// the signer's current key, which worked before. The results are indexed by key alias.
 func (s *Store) RecordSignerAuditGap(ctx context.Context, name string, signer account.Signer, results map[string]account.KeyResult) {
 	key, _ := signer.Key(account.KeyCurrent)
 	result := results[key.Alias]
@@ -68,7 +72,8 @@ func logsInAs(e Entry, user account.ID) bool {
 	return slices.ContainsFunc(e.Logins(), func(l LoginWithFieldNames) bool { return account.IDOf(l.Username, e.Endpoint().URL) == user })
 }
 
-// accountSnapshot returns the snapshot of that account of an integration which has the given ID.
+// accountSnapshot returns the snapshot of the named integration's current or standby account, whichever is user. It reports false if
+// neither is.
 func accountSnapshot(c *Cache, name string, user account.ID) (account.Snapshot, bool) {
 	s, found := c.Snapshot(name)
 	if found && s.Standby != nil && s.Standby.Integration.Account() == user {
@@ -77,7 +82,7 @@ func accountSnapshot(c *Cache, name string, user account.ID) (account.Snapshot, 
 	return s, found && s.Integration.Account() == user
 }
 
-// recordAuditGap adds a gap to the audit record, unless it is zero.
+// recordAuditGap adds an event for gap to the audit record. It does nothing if gap is zero.
 func (s *Store) recordAuditGap(ctx context.Context, ref Reference, username string, gap account.AuditRecordGap) {
 	if gap.Reason == "" {
 		return

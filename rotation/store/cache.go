@@ -29,17 +29,18 @@ type Cache struct {
 	mu                    sync.RWMutex
 	loaded                bool
 	writes                int64 // counts edits, so that a load can detect concurrent writes
-	fullInvalidationCount int64 // counts full invalidations
+	fullInvalidationCount int64
 	loads                 int64 // counts full and partial loads
 	// stale maps each key that another node wrote to the sequence number of its last invalidation.
 	stale                map[string]int64
 	keyInvalidationCount int64
 	mountData
 	lastPodLogins podLogins
-	// writeFailing is set while the last write to storage has failed. unstored lists the integrations whose last record was not stored.
+	// writeFailing is set if the last write to storage failed. recordWriteFailed lists the integrations whose last record was not stored.
 	writeFailing      bool
 	recordWriteFailed map[string]bool
-	// revision numbers the changes for incremental reports. epoch is a random ID that is replaced when earlier revisions become unusable.
+	// revision numbers the changes, so that a status report can list only those since an earlier report. epoch is a random ID that is
+	// replaced when earlier revisions become unusable.
 	epoch    string
 	revision int64
 	deleted  map[string]int64
@@ -80,7 +81,7 @@ type checkResults struct {
 	TokenRecord   *account.Record // the results of token checks, or nil
 	// readers lists the clients that had read the password when the record was last stored.
 	readers    []Reader
-	tokenRead  time.Time // the last stored time of a token read
+	tokenRead  time.Time // when a token was last read, as of the last stored record
 	ReadsSince time.Time
 	Roles      account.Roles
 	Recent     account.History // the latest events, which have not been moved to the history entry yet
@@ -124,7 +125,8 @@ func (c *Cache) Snapshot(name string) (account.Snapshot, bool) {
 	return c.snapshotOf(name, k), true
 }
 
-// SnapshotOfAccount is like Snapshot, for the current or standby account of the integration that has the given user.
+// SnapshotOfAccount returns the snapshot of user, which is the current or standby account of an integration. It reports false if no
+// integration has that account.
 func (c *Cache) SnapshotOfAccount(user account.ID) (account.Snapshot, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -182,8 +184,8 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 	return &access
 }
 
-// singleAccountSnapshot returns the snapshot of one account of an integration, with its policy, its ledger and what its directory
-// permits. The caller must hold c.mu.
+// singleAccountSnapshot returns the snapshot of one account of an integration, with its policy, its ledger, and whether its directory may
+// serve it. The caller must hold c.mu.
 func (c *Cache) singleAccountSnapshot(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
 	policy, found := c.policyLocked(entry.Policy)
 	if !found {
@@ -213,12 +215,12 @@ func (c *Cache) singleAccountSnapshot(integration account.Integration, entry Int
 	}.WithLoginReserved()
 }
 
-// SnapshotWithoutCheckResults is like Snapshot for an entry that is not stored yet. The snapshot has no check results.
+// SnapshotWithoutCheckResults returns a snapshot of entry, which need not be stored yet, with its policy and ledger but no check results.
 func (c *Cache) SnapshotWithoutCheckResults(name string, entry IntegrationEntry) account.Snapshot {
 	return c.SnapshotOfCached(name, CachedIntegration{Entry: entry})
 }
 
-// SnapshotOfCached is like Snapshot, but uses k in place of the cached integration.
+// SnapshotOfCached returns the snapshot that the named integration would have if the cache held k for it.
 func (c *Cache) SnapshotOfCached(name string, k CachedIntegration) account.Snapshot {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -319,7 +321,8 @@ func (c *Cache) NamesWithToken() []string {
 	return c.NamesWith(IntegrationEntry.HasTokens)
 }
 
-// snapshotWithoutViolations is like snapshotOf, but omits Violations, DirectoryPassword and Usage, which are needed only to judge the state.
+// snapshotWithoutViolations combines an integration with its policy, ledgers and references. Unlike snapshotOf, it omits
+// ValidationMessages, StorageFailing, DirectoryPassword and Usage, which are needed only to judge the state.
 func (c *Cache) snapshotWithoutViolations(name string, k *CachedIntegration) account.Snapshot {
 	snapshot := c.singleAccountSnapshot(k.Entry.ToAccount(name), k.Entry, k.Record)
 	if k.Entry.Standby != nil {

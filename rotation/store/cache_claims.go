@@ -19,7 +19,8 @@ func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool)
 	return name, true
 }
 
-// MayClaim is like Claim, but reserves nothing.
+// MayClaim reports whether the account is free or belongs to the named integration, and returns its owner. Unlike Claim, it reserves
+// nothing.
 func (c *Cache) MayClaim(user account.ID, name string) (owner string, free bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -38,7 +39,7 @@ func (c *Cache) ReleaseClaims(name string, old, next IntegrationEntry) {
 	c.releaseClaimsExcept(name, slices.Concat(old.Accounts(), next.Accounts()), held)
 }
 
-// releaseClaimsExcept removes an integration's accounts from c.owners, unless they are listed in held. The caller must hold c.mu.
+// releaseClaimsExcept frees the named integration's claims on accounts, except for the accounts in held. The caller must hold c.mu.
 func (c *Cache) releaseClaimsExcept(name string, accounts, held []account.ID) {
 	for _, user := range accounts {
 		if c.owners[user] == name && !slices.Contains(held, user) {

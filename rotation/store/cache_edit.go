@@ -52,7 +52,8 @@ func setPolicy(name string, policy *account.Policy, damaged bool) cacheEdit {
 	}
 }
 
-// setSigner caches a signer, or removes it if entry is nil. A working signer is stored every hour, which affects none of its integrations.
+// setSigner returns an edit that caches a signer, or removes it if entry is nil. A working signer is stored again every hour, so the edit
+// marks the signer's integrations as changed only if the signer is unhealthy or has really changed.
 func setSigner(name string, entry *SignerEntry) cacheEdit {
 	return func(c *Cache) []Reference {
 		before := c.signers[name]
@@ -80,8 +81,8 @@ func isHealthyAndUnchanged(before, after account.Signer) bool {
 	return before.State() == account.SignerOK && reflect.DeepEqual(seenByIntegrations(before), seenByIntegrations(after))
 }
 
-// setDirectory returns an edit that caches a directory, or removes it if next is nil. The affected entries include an integration that logs
-// in as the same user as the directory, or that has its client.
+// setDirectory returns an edit that caches a directory, or removes it if next is nil. The affected entries include any integration with the
+// same Oracle user or OAuth client as the directory.
 func setDirectory(name string, next *CachedDirectory) cacheEdit {
 	return func(c *Cache) []Reference {
 		var before, after account.ID
@@ -119,11 +120,13 @@ func setHealth(name string, health account.DirectoryHealth) cacheEdit {
 			return nil
 		}
 		c.directories[name] = CachedDirectory{cached.Entry, health}
-		if health.State != cached.Health.State { // status messages mention this state, so its integrations have changed too
+		if health.State != cached.Health.State {
+			// The status messages of the directory's integrations mention its state, so mark them as changed.
 			c.markRefsChanged(c.findLocked(refersTo(DirectoryRef(name))))
 		}
 		if health.State == account.DirectoryUnreachable || cached.Health.State == account.DirectoryUnreachable {
-			return []Reference{DirectoryRef(name)} // its retry may have become due, or needless
+			// An unreachable directory is retried, so the engine must schedule or cancel that retry.
+			return []Reference{DirectoryRef(name)}
 		}
 		return nil
 	}

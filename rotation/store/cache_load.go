@@ -30,7 +30,7 @@ func (c *Cache) Load(ctx context.Context) error {
 		return fmt.Errorf("wait until the mount is read from storage: %w", context.Cause(ctx))
 	}
 
-	// A write during the reading makes the result outdated. It is then discarded, and the reading begins again.
+	// A write during a load makes the loaded data outdated. The data is then discarded, and the load starts over.
 	for range maxLoads {
 		if c.isLoaded() { // the caller that held c.loading before may have done the work
 			return nil
@@ -43,12 +43,12 @@ func (c *Cache) Load(ctx context.Context) error {
 			continue
 		}
 
-		writes, drops := c.beginLoad()
+		writes, invalidations := c.beginLoad()
 		fresh, err := c.read(ctx)
 		if err != nil {
 			return err
 		}
-		if c.install(fresh, writes, drops) {
+		if c.install(fresh, writes, invalidations) {
 			return nil
 		}
 	}
@@ -69,8 +69,9 @@ func (c *Cache) hasFullLoad() bool {
 	return c.loaded
 }
 
-// beginLoad clears the stale keys before a full load. Pass its results to c.install, which uses them to detect concurrent changes.
-func (c *Cache) beginLoad() (writes, drops int64) {
+// beginLoad clears the stale keys before a full load, and returns the counts of edits and of full invalidations. Pass them to c.install,
+// which uses them to detect concurrent changes.
+func (c *Cache) beginLoad() (writes, invalidations int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	clear(c.stale)
@@ -84,8 +85,8 @@ func (c *Cache) LoadCount() int64 {
 	return c.loads
 }
 
-// SnapshotWithoutFullLoad returns a snapshot without check results, violations or usage, which is enough for a read of creds/. If the cache is
-// outdated, SnapshotWithoutFullLoad reads only the entries that this integration depends on. If that fails, it returns the error together with a
+// SnapshotWithoutFullLoad returns a snapshot without check results, validation messages or usage, which is enough for a read of creds/. If
+// the cache is outdated, it reads only the entries that this integration depends on. If that fails, it returns the error together with a
 // snapshot built from old or default values.
 func (c *Cache) SnapshotWithoutFullLoad(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
 	source := c
@@ -144,7 +145,7 @@ func emptyMount() mountData {
 
 // install replaces the cache's contents with freshly loaded data. If this node wrote an entry during the load, install does nothing
 // and returns false. If the cache was invalidated during the load, the data is installed but the next Load reads storage again.
-func (c *Cache) install(fresh mountData, before, drops int64) bool {
+func (c *Cache) install(fresh mountData, before, invalidations int64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -153,7 +154,7 @@ func (c *Cache) install(fresh mountData, before, drops int64) bool {
 	}
 
 	c.mountData = fresh
-	c.loaded = c.fullInvalidationCount == drops
+	c.loaded = c.fullInvalidationCount == invalidations
 	c.lastPodLogins = podLogins{}
 	for name, k := range c.integrations {
 		c.lastPodLogins.recordIntegrationLogins(name, k)
@@ -330,13 +331,14 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 		return noEdit, nil
 	case ledgerPrefix:
 		entry, found, err := readLedger(ctx, c, key)
-		if !found { // without the stored entry, only the cache knows which account the key belongs to
+		if !found {
+			// The key has only a hash of the account ID. Without the stored ledger, the ID must be found in the cache.
 			return func(c *Cache) []Reference { return setLedger(c.accountOfLedger(key), lockout.Ledger{})(c) }, err
 		}
 		return setLedger(entry.Account, entry.Ledger), nil
 	}
 
-	// The only other key is that of the mount's settings.
+	// Any key without one of the prefixes above is configKey, which holds the mount's settings.
 	settings := DefaultSettings()
 	_, err := c.disk.get(ctx, configKey, &settings)
 	return setSettings(settings), err

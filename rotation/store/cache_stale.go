@@ -18,7 +18,7 @@ func (s *Store) InvalidateKey(key string) {
 	case integrationPrefix:
 		s.creds.forgetOne(name)
 		s.cache.markStale(key)
-	case recordPrefix: // a record is loaded together with its integration
+	case recordPrefix: // reloading an integration also reloads its check results
 		s.cache.markStale(integrationPrefix + name)
 	case directoryHealthPrefix: // health is loaded together with its directory
 		s.cache.markStale(directoryPrefix + name)
@@ -58,8 +58,8 @@ func (c *Cache) markStale(key string) {
 	signal(c.reloadNeeded)
 }
 
-// reloadStaleKeys reloads the stale keys. If this node writes to the cache in the meantime, refresh changes nothing and returns false. A key that
-// is invalidated again during the reload stays stale.
+// reloadStaleKeys reads the keys that other nodes have invalidated. If this node writes to the cache in the meantime, it changes nothing
+// and returns false. A key that is invalidated again during the reload stays stale.
 func (c *Cache) reloadStaleKeys(ctx context.Context) (done bool, err error) {
 	c.mu.RLock()
 	writesBefore := c.writes
@@ -87,7 +87,7 @@ func (c *Cache) reloadStaleKeys(ctx context.Context) (done bool, err error) {
 			delete(c.stale, key)
 		}
 	}
-	c.loads++ // makes the engine reschedule all entries
+	c.loads++ // the engine reschedules all entries when LoadCount changes
 	return true, nil
 }
 

@@ -17,7 +17,8 @@ import (
 //	 "client": {"revision": "K7QD", "secret": "idcscs-1", "url": "https://idcs.example", "scope": "urn:opc:resource:consumer::all",
 //	  "set_time": "2027-01-04T09:00:00Z", "set_source": "assumed", "age": {"held_since": "2027-01-04T09:00:00Z", "source": "assumed"}}}
 type ClientEntry struct {
-	// Revision identifies the secret's tokens and check results. It is random, so that those of a failed write never apply to the next.
+	// Revision ties cached tokens and check results to this secret. It is random rather than a counter, so that the tokens and results of a
+	// failed write never apply to the next write.
 	Revision      string           `json:"revision"`
 	Secret        secret.Stored    `json:"secret"`
 	DomainURL     string           `json:"url"` // the identity domain's address
@@ -25,7 +26,7 @@ type ClientEntry struct {
 	SetTime       time.Time        `json:"set_time"`
 	SetSource     string           `json:"set_source"`
 	PreviousSetAt time.Time        `json:"previous_set,omitzero"` // the date of the last secret that worked before this one
-	Age           account.AuditAge `json:"age,omitzero"`          // for the audit; see password_ages.go
+	Age           account.AuditAge `json:"age,omitzero"`          // the secret's age for the audit, which a write cannot reset
 }
 
 // HasTokens reports whether the integration has a signer or a client secret.
@@ -39,7 +40,8 @@ func (e IntegrationEntry) ClientRevision() string {
 	return e.Client.Revision
 }
 
-// ClientLogin returns the client ID and its secret, for the rules that passwords and secrets share. It is zero without a secret.
+// ClientLogin returns the client ID and its secret as a login, so that the rules for passwords can be applied to them. The result is zero
+// if the integration has no client secret.
 func (e IntegrationEntry) ClientLogin() LoginWithFieldNames {
 	if e.Client == nil {
 		return LoginWithFieldNames{}
@@ -65,7 +67,8 @@ func (c *ClientEntry) toAccount() *account.ClientSecretInfo {
 	return &account.ClientSecretInfo{ConfigRevision: c.Revision, DomainURL: c.DomainURL, SecretSet: c.SetTime, FirstStoredAt: c.Age.FirstStoredAt}
 }
 
-// updateClientSecretAge is like assignPasswordAges, for a client secret.
+// updateClientSecretAge sets the audit age of the client secret in next, which is about to replace old. If this write removes or replaces
+// the secret of old, it returns that secret as a former password.
 func (s *Store) updateClientSecretAge(ctx context.Context, name string, old, next *IntegrationEntry) (leaving []account.FormerPassword, err error) {
 	was := old.ClientLogin().PasswordsEntry
 	is := next.ClientLogin().PasswordsEntry
@@ -92,12 +95,12 @@ func (s *Store) updateClientSecretAge(ctx context.Context, name string, old, nex
 		age.FirstStoredAt = now
 	}
 
-	next.Client = new(*next.Client) // the caller may share it with old
+	next.Client = new(*next.Client) // copy before changing, because old may point to the same ClientEntry
 	next.Client.Age = age.WithDate(next.Client.SetTime, next.Client.SetSource, now)
 	return leaving, nil
 }
 
-// secretFacts is like UserFacts, for an integration with a client secret.
+// secretFacts returns what the audit knows about an integration's client secret: its age, its maximum age, and whether it has worked.
 func secretFacts(entry IntegrationEntry, snapshot account.Snapshot) account.UserAuditFacts {
 	age := entry.Client.Age
 	return account.UserAuditFacts{

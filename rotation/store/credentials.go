@@ -24,7 +24,7 @@ type RotationStep struct {
 	Failed          bool                  // the rotation failed
 	PasswordRotated bool                  // a new password became current
 
-	result   account.AuditResult // SaveCredential sets result, username and failure
+	result   account.AuditResult // SaveCredential sets result, username and failure for the audit event
 	username string
 	failure  account.RotationFailure
 }
@@ -33,14 +33,15 @@ func (step RotationStep) auditEvents(old, next versioned) []account.AuditEvent {
 	switch {
 	case step.Kind == "":
 		return nil
-	case step.result == "": // not a rotation: an operator stated which password is valid
+	case step.result == "": // no rotation result: an operator stated which password is valid, which is audited as a change
 		return changeEvents(old, next, true)
 	}
 	return []account.AuditEvent{{Kind: account.AuditRotation, Actor: step.Actor, Result: step.result, Account: step.username, Reason: step.failure}}
 }
 
 // ErrConcurrentChange is returned if another process or an operator changed the passwords during a rotation.
-var ErrConcurrentChange = usererror.New(usererror.Conflict, "somebody else changed the passwords or the rotation at the same time: read the status, then try again")
+var ErrConcurrentChange = usererror.New(usererror.Conflict,
+	"somebody else changed the passwords or the rotation at the same time: read the status, then try again")
 
 // Vault's event types for rotations.
 const (
@@ -79,7 +80,7 @@ func (s *Store) credentialOf(owner account.PasswordOwner, entry IntegrationEntry
 	cred.Endpoint = s.cache.PodEndpoint(entry)
 	cred.Shared = s.cache.anyAccountShared(entry.Accounts()...)
 
-	// The ledger is that of the account which a rotation changes.
+	// Use the ledger of the account whose password a rotation changes. In a pair, that is the standby.
 	cred.Ledger = snapshot.Ledger
 	if snapshot.Standby != nil {
 		cred.Ledger = snapshot.Standby.Ledger
@@ -94,7 +95,8 @@ func (s *Store) credentialOf(owner account.PasswordOwner, entry IntegrationEntry
 	// because this node does not learn of a proxy's reads from a Vault standby node.
 	cred.NeedsRotationNotice = entry.ProxyURL != "" || s.cache.credentialReads.stateQueriedRecently(owner.Name, clock.Monotonic())
 
-	// PasswordServerID names the server that sets the password. A verified rotation proves only that this server's changes reach the pod.
+	// PasswordServerID names the server that sets the password: the directory if there is one, and otherwise the pod. A verified rotation
+	// proves only that passwords set at this server work on the pod, and says nothing about another server.
 	cred.PasswordServerID = entry.ServerURL
 	if directory, found := s.cache.Directory(entry.Directory); found {
 		cred.PasswordServerID = directory.Entry.ID + " " + directory.Entry.URL
@@ -151,9 +153,11 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 // recordStepResults stores the check record and history event of a rotation step, which has replaced oldEntry with entry. The argument
 // oldCached is the cached integration from before the step, and oldLedger is the ledger from before the rotation.
 func (s *Store) recordStepResults(
-	ctx context.Context, tx *EntryWriter, name string, oldCached CachedIntegration, oldEntry, entry IntegrationEntry, oldLedger lockout.Ledger, step RotationStep,
+	ctx context.Context, tx *EntryWriter, name string,
+	oldCached CachedIntegration, oldEntry, entry IntegrationEntry, oldLedger lockout.Ledger, step RotationStep,
 ) error {
-	// If the pair swapped accounts, swap their records too. Reported stays in place, because it describes the whole integration.
+	// If the pair swapped accounts, swap their records too. The reported state stays in the current account's record, because it describes
+	// the whole integration.
 	records := oldCached
 	if entry.Standby != nil && entry.Username != oldEntry.Username {
 		records.Record = oldCached.standby()
@@ -173,7 +177,8 @@ func (s *Store) recordStepResults(
 	if step.Verification != nil {
 		records = s.cache.withVerification(name, records, step)
 		if entry.Standby != nil && records.standby().Failures > 0 {
-			records.Record.NextCheckSlot = step.At // the standby's login was inconclusive, so check the current account now
+			// The standby's login was inconclusive, so make the current account's check due at once.
+			records.Record.NextCheckSlot = step.At
 		}
 	}
 
@@ -277,7 +282,8 @@ func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credent
 		ref = DirectoryRef(loaded.Owner.Name)
 		save = s.saveDirectoryCredential
 	}
-	if step.Kind == account.EventRotation { // the caller may only be resuming a rotation that somebody else began
+	if step.Kind == account.EventRotation {
+		// Audit the rotation under the Vault entity that began it, because the caller may only be resuming it.
 		ctx = WithActor(ctx, step.Actor, loaded.Progress.Entity)
 	}
 
@@ -299,7 +305,9 @@ func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credent
 }
 
 // saveIntegrationCredential implements SaveCredential for an integration.
-func (s *Store) saveIntegrationCredential(ctx context.Context, tx *EntryWriter, loaded, next account.Credential, step RotationStep) (account.Credential, error) {
+func (s *Store) saveIntegrationCredential(
+	ctx context.Context, tx *EntryWriter, loaded, next account.Credential, step RotationStep,
+) (account.Credential, error) {
 	name := loaded.Owner.Name
 	ref := IntegrationRef(name)
 	stored, err := s.Integration(ctx, name)
@@ -317,10 +325,10 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *EntryWriter, 
 	}
 
 	setEntry := editIntegration(name, func(k *CachedIntegration) { k.Entry = entry })
-	if step.Kind == "" { // an intermediate step does not change the reported state
+	if step.Kind == "" { // an intermediate step stores no check record or history event
 		tx.publish(setEntry)
 		saved := s.credentialOf(next.Owner, entry)
-		saved.Ledger = loaded.Ledger // recordStepResults needs the ledger from before the rotation
+		saved.Ledger = loaded.Ledger // a later step passes this ledger from before the rotation to recordStepResults
 		return saved, nil
 	}
 
@@ -356,7 +364,7 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *EntryWriter, lo
 	cached, _ := s.cache.Directory(name)
 	tx.publish(setDirectory(name, &CachedDirectory{entry, cached.Health}))
 
-	// The step's login also shows the directory's health. The passwords are already stored, so a failure is only logged.
+	// If the step logged in, store the result as the directory's health. The passwords are already stored, so a failure is only logged.
 	if v := step.Verification; v != nil {
 		if err := tx.PutHealth(ctx, name, oracle.LookupResult{Login: v.Findings.Login, Answer: v.Findings.Cause}, step.At); err != nil {
 			s.vault.Logger().Error("failed to store directory health after a rotation", "directory", name, "error", err)

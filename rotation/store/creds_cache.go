@@ -19,7 +19,7 @@ type credsCache struct {
 	on              bool
 	lastReadAt      time.Time // time of the last read, accurate to maxReadGap/8
 	entries         map[string]IntegrationEntry
-	changes         int64          // counts starts and ends of writes, to detect outdated reads
+	changes         int64          // counts writes and invalidations, so that Read does not cache an entry that changed while it was loaded
 	writing         map[string]int // the number of writes in progress, by integration name
 	lastWriteFailed map[string]bool
 	writeFailed     chan struct{} // signals a failed write
@@ -122,8 +122,9 @@ func (e IntegrationEntry) withOnlyServedSecrets() IntegrationEntry {
 	return served
 }
 
-// WithConfirmedPassword returns the entry for a reader that cannot be told to wait. While the engine gives the pod time to accept a new
-// password, the result has that password, with the version and the time that it will be stored with.
+// WithConfirmedPassword returns the entry to serve to a reader without watch, which cannot be told to wait. While the engine gives the pod
+// time to accept a new password that Oracle has confirmed, the result has that password, and the CredentialVersion and BecameCurrent that
+// it will be stored with. Otherwise the result is e.
 func (e IntegrationEntry) WithConfirmedPassword() IntegrationEntry {
 	if progress := e.Rotation.progress(); progress.Propagating() {
 		e.Password = e.Rotation.Progress.Password

@@ -21,8 +21,8 @@ type DailyReaders struct {
 	names map[readerKey]string
 }
 
-// RecordReader returns a client's name, and reports whether this is the client's first read of the integration today. On that first read, RecordReader
-// calls lookUp to get the name.
+// RecordReader returns a client's name, and reports whether this is the client's first read of the integration today. On that first read,
+// it calls lookUp to get the name.
 func (d *DailyReaders) RecordReader(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
 	key := readerKey{integration, entity, displayName}
 	today := clock.Now().Truncate(account.Day)
