@@ -11,10 +11,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// askForWholeList ends an error about an allowlist. It does not say "add", because a write with only the new value excludes all others.
+// askForWholeList is the advice that ends an error about an allowlist. It does not say "add", because a write replaces the list, so writing
+// only the new value would drop all other values.
 const askForWholeList = "ask an administrator to write the whole list with it"
 
-// askIfSameDomain is like askForWholeList, for a host. Another pod's identity domain may have users of the same names.
+// askIfSameDomain is the advice that ends an error about a host that is not allowed. It asks for the host only if its pod uses the same
+// identity domain, because another domain may have different users with the same names.
 const askIfSameDomain = "if the pod logs in through its identity domain, " + askForWholeList
 
 // ErrIntegrationNotAllowed reports that a signer or directory is reserved for other integrations.
@@ -43,20 +45,20 @@ func listsExactAddress(hosts []string, serverURL string) bool {
 type Allowlists struct {
 	Usernames    []string
 	ServerHosts  []string
-	Integrations []string // as a stored field, an empty list allows all
+	Integrations []string // in a signer's or directory's own lists, empty allows all integrations
 }
 
-// missingEntries returns the users and the name of an integration that the lists do not match.
-func (a Allowlists) missingEntries(integration string, usernames []string) (lacking Allowlists) {
+// missingEntries returns the user names that the lists do not allow, and the integration's name if they do not allow it.
+func (a Allowlists) missingEntries(integration string, usernames []string) (missing Allowlists) {
 	for _, username := range usernames {
 		if !matchesAny(a.Usernames, username) {
-			lacking.Usernames = append(lacking.Usernames, username)
+			missing.Usernames = append(missing.Usernames, username)
 		}
 	}
 	if checkIntegrationAllowed(a.Integrations, integration) != nil {
-		lacking.Integrations = []string{integration}
+		missing.Integrations = []string{integration}
 	}
-	return lacking
+	return missing
 }
 
 // With returns the lists with the values of more at their ends. It repeats no value.
@@ -87,8 +89,8 @@ func (a Allowlists) Union(other Allowlists) Allowlists {
 	return union
 }
 
-// PatchCommand returns the command that changes the lists of the entry at path from a to next. It reports false if they are equal, or if
-// the vault command would misread a value.
+// PatchCommand returns the vault command that changes the allowlists of the entry at path from a to next. It reports false if a and next are
+// equal, or if the command would misread a value.
 func (a Allowlists) PatchCommand(path string, next Allowlists) (command string, ok bool) {
 	var fields []string
 	for _, list := range []struct {

@@ -23,10 +23,10 @@ const (
 	AuditInvalidation AuditKind = "invalidation"
 )
 
-// AuditResult is the result of a rotation, a key renewal or a deletion.
+// AuditResult is the result of an audited action, such as a rotation, a key renewal or a deletion.
 type AuditResult string
 
-// The results.
+// The results of audited actions.
 const (
 	ResultRotated    AuditResult = "rotated"    // a login verified the new password
 	ResultFailed     AuditResult = "failed"     // the rotation ended without a verified new password
@@ -36,7 +36,7 @@ const (
 	ResultActivated  AuditResult = "activated"  // the signer uses the new key
 	ResultRequested  AuditResult = "requested"  // an invalidation began, or a deletion or move was interrupted
 	ResultVerified   AuditResult = "verified"   // a login proved an invalidation
-	ResultMoved      AuditResult = "moved"      // the entry has the address and certificate authority of the move
+	ResultMoved      AuditResult = "moved"      // the entry has the pod's new URL and certificate authority
 	ResultDeleted    AuditResult = "deleted"    // the entry is gone
 )
 
@@ -61,12 +61,13 @@ type AuditEvent struct {
 	RolesRemoved      []string           `json:"roles_removed,omitempty"`
 	Before            PasswordAuditFacts `json:"before,omitzero"`
 
-	Gap             AuditRecordGap   `json:"gap,omitzero"`               // set for AuditGap
-	FormerPasswords []FormerPassword `json:"former_passwords,omitempty"` // never shown, because it would let an operator test guesses
+	Gap AuditRecordGap `json:"gap,omitzero"` // set for AuditGap
+	// FormerPasswords is never shown, because the fingerprints would let an operator test guessed passwords.
+	FormerPasswords []FormerPassword `json:"former_passwords,omitempty"`
 }
 
-// An Entity is Vault's identity of a caller. Unlike a token's display name, it is not chosen by the caller, and child tokens keep it.
-// It is zero for the engine and for a token without an entity, such as the root token.
+// An Entity is Vault's identity of a caller. Unlike a token's display name, it is not chosen by the caller, and child tokens inherit it. It
+// is zero for the engine and for a token without an entity, such as the root token.
 type Entity struct {
 	ID   string `json:"id"`
 	Name string `json:"name,omitempty"`
@@ -76,11 +77,12 @@ type Entity struct {
 // judged after the password is replaced. An event about a policy sets only the policy's name and limits.
 type PasswordAuditFacts struct {
 	RotationSchedule
-	Policy              string    `json:"policy"`
-	MaxAgeSeconds       int64     `json:"password_max_age"`
-	MaxAgeFromDirectory bool      `json:"directory_limit,omitempty"`
-	SetTime             time.Time `json:"password_set_time,omitzero"` // for a pair, when the older password was set; zero without a password
-	SetSource           string    `json:"password_set_source,omitempty"`
+	Policy              string `json:"policy"`
+	MaxAgeSeconds       int64  `json:"password_max_age"`
+	MaxAgeFromDirectory bool   `json:"directory_limit,omitempty"`
+	// SetTime is when the password was set, or zero if there is none. For a pair, it is the date of the older password.
+	SetTime   time.Time `json:"password_set_time,omitzero"`
+	SetSource string    `json:"password_set_source,omitempty"`
 
 	// Earlier releases did not record the following fields.
 	ServerURL string           `json:"server_url,omitempty"`
@@ -114,7 +116,7 @@ func RotationResult(before, after Credential, side Side, failed bool) (result Au
 	from := before.Progress.PhaseOrIdle()
 	to := after.Progress.PhaseOrIdle()
 	username = before.AccountToRotate().Username
-	noteworthy := failed || from != to // a step that merely stays in its phase is no event
+	noteworthy := failed || from != to // a step that stays in its phase without failing is not audited
 	switch ended := before.Progress.mayHaveChangedPassword() && to == PhaseIdle; {
 	case to == PhaseUnresolved && noteworthy:
 		return ResultUnresolved, username
@@ -150,8 +152,8 @@ type Roles struct {
 	LastChange *RolesChange    `json:"last_change,omitempty"`
 }
 
-// WithObservation returns r updated with the roles that the directory last reported, and the changes. The first report about a user does not count
-// as a change.
+// WithObservation returns r updated with the roles that the directory last reported, and the changes. The first report about a user does not
+// count as a change.
 func (r Roles) WithObservation(s Snapshot, now time.Time) (next Roles, changes []RolesChange) {
 	next.LastChange = r.LastChange
 	next.Directory = cmp.Or(s.Integration.DirectoryID, r.Directory)

@@ -19,14 +19,16 @@ const (
 // without affecting a verdict.
 const CorrectionWindow = time.Hour
 
-// An AuditAge holds all that the audit knows about the age of one password of one user. Unlike password_set_time, a write cannot reset it.
+// An AuditAge holds all that the audit knows about the age of one password of one user. A write can reset password_set_time, but cannot
+// reset this age.
 type AuditAge struct {
 	FirstStoredAt         time.Time `json:"held_since"`         // when Vault first stored the password
 	Source                string    `json:"source"`             // the best source of a date so far
-	UncorrectableSetTime  time.Time `json:"final,omitzero"`     // the earliest date that an operator cannot correct
+	UncorrectableSetTime  time.Time `json:"final,omitzero"`     // the earliest date that can no longer be corrected
 	StatedSetTime         time.Time `json:"stated,omitzero"`    // the last date that an operator gave
-	CorrectionWindowStart time.Time `json:"stated_at,omitzero"` // the start of the CorrectionWindow for Stated
-	Withdrawn             time.Time `json:"withdrawn,omitzero"` // the earliest corrected date, unless only its year was wrong
+	CorrectionWindowStart time.Time `json:"stated_at,omitzero"` // when the CorrectionWindow for StatedSetTime began
+	// Withdrawn is the earliest date that an operator stated and then corrected. A correction of only the year does not count.
+	Withdrawn time.Time `json:"withdrawn,omitzero"`
 	// NoValidPassword is set for a user with only tokens if no password that Vault held can be valid, as after a verified invalidation.
 	NoValidPassword bool `json:"gone,omitempty"`
 }
@@ -36,7 +38,8 @@ func (a AuditAge) SetTime() time.Time {
 	return earliest(a.FirstStoredAt, earliest(a.UncorrectableSetTime, a.StatedSetTime))
 }
 
-// Date returns SetTime as the date of a password that is stored again.
+// Date returns the date and source to give the password if it is stored again. The date is SetTime, and counts as assumed unless an operator
+// stated it.
 func (a AuditAge) Date() PasswordDate {
 	if a.Source == DateFromOperator && a.SetTime().Equal(a.StatedSetTime) {
 		return PasswordDate{SetAt: a.StatedSetTime, Source: DateFromOperator}
@@ -47,10 +50,10 @@ func (a AuditAge) Date() PasswordDate {
 // WithDate returns the age after the password was stored with this password_set_time and source.
 func (a AuditAge) WithDate(set time.Time, source string, now time.Time) AuditAge {
 	switch {
-	case a.Source == DateFromEngine || a.Source == DateFromDirectory: // evidence goes before a statement
+	case a.Source == DateFromEngine || a.Source == DateFromDirectory: // no write overrides a date from the engine or a directory
 		return a
 	case source != DateFromOperator:
-		if a.Source == "" { // a password that the engine only returns to keeps its source
+		if a.Source == "" { // keep a known source, as when the engine returns to an earlier password
 			a.Source = source
 		}
 		a.UncorrectableSetTime = earliest(a.UncorrectableSetTime, set)
@@ -68,8 +71,8 @@ func (a AuditAge) WithDate(set time.Time, source string, now time.Time) AuditAge
 	return a
 }
 
-// WithDirectoryDate returns the age after a directory showed a date for the password. That date replaces those of operators. It is
-// ignored if Vault held the password before, because setting the same password again does not make it new.
+// WithDirectoryDate returns the age after a directory reported when the password was set. That date replaces the dates that operators
+// stated. It is ignored if Vault stored the password before that date, because setting the same password again does not make it new.
 func (a AuditAge) WithDirectoryDate(set time.Time) AuditAge {
 	switch {
 	case set.IsZero() || set.After(a.FirstStoredAt.Add(clock.MaxStep)) || a.Source == DateFromEngine:
@@ -95,14 +98,15 @@ func earliest(a, b time.Time) time.Time {
 	return a
 }
 
-// A FormerPassword identifies a password that an integration stopped holding, so that it keeps its age if it is stored again.
+// A FormerPassword holds the fingerprint and age of a password that an integration no longer stores, so that the password keeps its age if
+// it is stored again.
 type FormerPassword struct {
 	Fingerprint lockout.Fingerprint `json:"fingerprint"`
 	Age         AuditAge            `json:"age"`
 }
 
-// UserAuditFacts describe the password of one Oracle user for the audit. The times are zero for a user who has only tokens,
-// unless Retired or ClientSecret is set.
+// UserAuditFacts describe the password of one Oracle user for the audit. The times are zero for a user who has only tokens, unless they
+// describe a retired password or a client secret.
 type UserAuditFacts struct {
 	Username            string    `json:"username"`
 	MaxAgeSeconds       int64     `json:"password_max_age"`
@@ -110,7 +114,7 @@ type UserAuditFacts struct {
 	SetTime             time.Time `json:"password_set_time,omitzero"`
 	SetSource           string    `json:"password_set_source,omitempty"`
 	FirstStoredAt       time.Time `json:"password_held_since,omitzero"`
-	WithdrawnSetTime    time.Time `json:"withdrawn_set_time,omitzero"`   // see AuditAge.Withdrawn
+	WithdrawnSetTime    time.Time `json:"withdrawn_set_time,omitzero"`   // the earliest stated date that an operator then corrected
 	Unverified          bool      `json:"password_unverified,omitempty"` // Oracle has never accepted the password
 	Retired             bool      `json:"password_retired,omitempty"`    // the password was removed from Vault, but not invalidated
 	ClientSecret        bool      `json:"is_client_secret,omitempty"`    // the other fields describe a client secret

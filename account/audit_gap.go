@@ -7,10 +7,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// A restored snapshot lacks the events since it was taken, and the engine cannot tell a restore from a restart. It can only notice that
-// Oracle's first answer after a start contradicts what is stored. This file decides when that is a gap in the audit record.
+// If Vault's storage is restored from a backup, the audit record lacks the events since that backup. The engine cannot tell a restore from a
+// restart. It can only notice that Oracle's first answer after a start contradicts the stored data. This file decides when such a
+// contradiction counts as a gap in the audit record.
 
-// GapReason says what has shown a gap.
+// GapReason says how the engine noticed a gap in the audit record.
 type GapReason string
 
 // The reasons for a gap.
@@ -21,14 +22,15 @@ const (
 	GapEventsMissing   GapReason = "events_missing"   // the export found a credential_version that no event explains
 )
 
-// An AuditRecordGap is a time for which the audit record may lack events. The zero value means that there is none.
+// An AuditRecordGap is a period for which the audit record may lack events. The zero value means that there is no gap.
 type AuditRecordGap struct {
 	From   time.Time `json:"from"`
 	To     time.Time `json:"to"`
 	Reason GapReason `json:"reason"`
 }
 
-// auditGapBeforeStart returns a gap from the last time at which storage agreed with Oracle until a start, or none if they have agreed since.
+// auditGapBeforeStart returns the gap from agreed, when the stored data last matched Oracle, to started, when the engine started. It returns
+// no gap if agreed is zero or not before started.
 func auditGapBeforeStart(started, agreed time.Time, reason GapReason) AuditRecordGap {
 	if agreed.IsZero() || !agreed.Before(started) {
 		return AuditRecordGap{}
@@ -41,10 +43,12 @@ func (s Snapshot) onlyStoredPasswordValid() bool {
 	return s.Integration.Rotation.StoredPasswordWorked && s.Integration.Rotation.Candidates == 0 && !s.ChecksBarred()
 }
 
-// AuditGapFromLookup returns the gap that the first lookup of an account after a start shows.
+// AuditGapFromLookup returns a gap in the audit record if status, the account's first lookup since the engine started, shows a password
+// change from before the start that the stored data does not explain.
 func (s Snapshot) AuditGapFromLookup(status oracle.UserStatus, started, now time.Time) AuditRecordGap {
 	last, observed, _ := s.UserStatus()
-	sinceStart := status.PasswordSetAt.After(started) && !status.PasswordSetAt.After(now) // this process would have recorded its own change
+	// A change since the start is no gap, because this process would have recorded it if it had made it.
+	sinceStart := status.PasswordSetAt.After(started) && !status.PasswordSetAt.After(now)
 	newDate := s.Ledger.PasswordDateChanged(status) && !status.PasswordSetAt.Equal(last.PasswordSetAt)
 	if !s.onlyStoredPasswordValid() || !newDate || sinceStart {
 		return AuditRecordGap{}
@@ -52,8 +56,8 @@ func (s Snapshot) AuditGapFromLookup(status oracle.UserStatus, started, now time
 	return auditGapBeforeStart(started, clock.Later(observed, s.EffectiveRecord().LastSuccess), GapPasswordChanged)
 }
 
-// AuditGapFromRefusal returns the gap that a refusal of the stored password shows, if that was its first login after a start. The snapshot
-// must be from before the refusal, and accepted is the time of the last accepted login.
+// AuditGapFromRefusal returns a gap in the audit record if Oracle unexpectedly refused the stored password at its first login since the
+// engine started. The snapshot must be from before the refusal, and accepted is the time of the last accepted login.
 func (s Snapshot) AuditGapFromRefusal(accepted, started, now time.Time) AuditRecordGap {
 	ended := !s.PasswordLoginsEndAt.IsZero() && accepted.Before(s.PasswordLoginsEndAt) && !now.Before(s.PasswordLoginsEndAt)
 	expected := s.Ledger.ShowsProblem() || s.PasswordExpired(now) || ended
@@ -63,7 +67,8 @@ func (s Snapshot) AuditGapFromRefusal(accepted, started, now time.Time) AuditRec
 	return auditGapBeforeStart(started, accepted, GapPasswordRefused)
 }
 
-// AuditGapFromRefusal returns the gap that a refusal of the current key shows, if that was its first use after a start.
+// AuditGapFromRefusal returns a gap in the audit record if the identity domain unexpectedly refused the signer's current key at its first
+// use since the engine started.
 func (s Signer) AuditGapFromRefusal(refusal oracle.TokenRefusal, started, now time.Time) AuditRecordGap {
 	if refusal != oracle.ClientRefused || s.Health.State != SignerOK || !now.Before(s.CertificateEnds()) {
 		return AuditRecordGap{}

@@ -9,15 +9,16 @@ import (
 
 // This file describes Oracle's responses in the words that records store. Package wording builds its advice around them.
 
-// This package may not import net/http.
+// These HTTP status codes are declared here because this package may not import net/http.
 const (
 	statusOK        = 200
 	statusForbidden = 403
 )
 
-// The record keeps only the text of a cause, and package wording chooses the next step by these parts of it.
+// These are fixed parts of the texts that CauseText returns. A Record stores only the text, so package wording searches it for these parts
+// to choose its advice.
 const (
-	PublicProbePrefix = "the probe "                             // begins the text about a probe that proves no login
+	PublicProbePrefix = "the probe "                             // begins the text about a probe that may need no login
 	LacksItemsSuffix  = ", instead of JSON with the array items" // ends the text about a 200 without a collection
 )
 
@@ -33,7 +34,7 @@ func AnswerText(answer oracle.Answer) string {
 	return text
 }
 
-// CauseText describes the answer that ended a survey. It names the resource if another one might have answered.
+// CauseText describes the answer that ended a survey. It names the requested resource if the problem may be specific to it.
 func CauseText(f oracle.SurveyResult) string {
 	answer := f.Cause
 	collection, described := oracle.ReplacePublicProbe(f.CauseProbe)

@@ -24,7 +24,8 @@ type RecordUpdate struct {
 	Decide     func(Snapshot) Record
 }
 
-// RecordAfterLookup returns the record after a check that only queried the directory. It does not update the verdict.
+// RecordAfterLookup returns the record after a check that looked the user up in the directory, but did not log in. It does not update the
+// verdict.
 func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Record {
 	r := s.EffectiveRecord()
 	r.ForeignFailures = foreignFailuresIn(verification)
@@ -47,8 +48,8 @@ func (r Record) withoutContradictedLogin(l lockout.Ledger) Record {
 	return r
 }
 
-// WithCheckDueNow returns s with a check due at once, because a lookup has shown a change. That ends the wait after a refused token, unless only
-// the count of failed logins has grown, to which that token may have added.
+// WithCheckDueNow returns s with a check due at once, because a lookup has shown a change. It also ends the wait after a refused token,
+// unless the only change is a higher count of failed logins, which the refused token itself may have caused.
 func WithCheckDueNow(s Snapshot, change LookupChange, now time.Time) Snapshot {
 	if s.TokenRecord().LastLoginResult == LoginRefused && !change.OnlyFailures() {
 		token := *s.Token
@@ -62,8 +63,8 @@ func WithCheckDueNow(s Snapshot, change LookupChange, now time.Time) Snapshot {
 	return s
 }
 
-// RecordAfterNonCheckLogin returns the record after Oracle accepted the stored password outside a check. This happens when the engine logs in to
-// verify a write, but then discards the write. A check of the modules becomes due at once. The verdict is not updated.
+// RecordAfterNonCheckLogin returns the record after Oracle accepted the stored password outside a check. This happens when the engine logs
+// in to verify a write, but then discards the write. A check of the modules becomes due at once. The verdict is not updated.
 func RecordAfterNonCheckLogin(s Snapshot, now time.Time) Record {
 	r := s.EffectiveRecord().withLoginResult(LoginAccepted)
 	r.LastSuccess = now
@@ -160,8 +161,8 @@ func accessibleModules(findings []oracle.Finding) []oracle.Module {
 	return modules
 }
 
-// unverifiedRecord returns the record for a password stored without a login. The first check waits for the schedule, because the
-// operator may have wanted to avoid a login now.
+// unverifiedRecord returns the record for a password stored without a login. The first check is due at its scheduled time and not at once,
+// because the operator may have wanted to avoid a login now.
 func unverifiedRecord(s Snapshot, now time.Time) Record {
 	r := s.EffectiveRecord()
 	return Record{
@@ -173,8 +174,8 @@ func unverifiedRecord(s Snapshot, now time.Time) Record {
 	}
 }
 
-// AfterUnverifiedWrite returns the snapshot of an account after a write that needed a login but sent none. newPassword is empty if the
-// password is the same as before.
+// AfterUnverifiedWrite returns the snapshot of an account after a write that changed the login, but was stored without verifying it.
+// newPassword is empty if the password is the same as before.
 func AfterUnverifiedWrite(before, after Snapshot, newPassword lockout.Fingerprint, now time.Time) Snapshot {
 	old := before.EffectiveRecord()
 	sameAccount := before.Integration.ID == after.Integration.ID &&
@@ -188,7 +189,7 @@ func AfterUnverifiedWrite(before, after Snapshot, newPassword lockout.Fingerprin
 		after.Ledger = after.Ledger.AfterPasswordWrite(newPassword, after.Policy.Limits, now)
 		after.Record = after.EffectiveRecord()
 
-		// A new password ends no outage.
+		// A new password does not end an outage of the pod, so keep the failed checks on record.
 		if sameAccount && old.Failures > 0 {
 			after.Record.LastCheck = old.LastCheck
 			after.Record.Failures = old.Failures
@@ -197,7 +198,7 @@ func AfterUnverifiedWrite(before, after Snapshot, newPassword lockout.Fingerprin
 		}
 
 	case sameAccount && before.Refusal().Refused:
-		// The password is the same, so its refusal still holds, and so do the facts that explain it.
+		// The password is unchanged, so keep Oracle's refusal of it on record, with the facts that explain the refusal.
 		after.Record = after.Record.withLoginOf(old)
 		after.Record.HadCheckGap = old.hasCheckGap(now)
 	}

@@ -11,7 +11,7 @@ import (
 // Mark is the result of one checklist item.
 type Mark string
 
-// The marks.
+// The results of a checklist item.
 const (
 	Pass    Mark = "pass"
 	Fail    Mark = "fail"

@@ -51,19 +51,22 @@ func (s Snapshot) UnreachableDomainURL() string {
 	return s.Integration.Client.DomainURL
 }
 
-// RecordWithSecretStillDenied returns the record after the domain gave no answer about a secret that it had refused. An outage must not hide that.
+// RecordWithSecretStillDenied returns the token record after the identity domain did not answer a request with a client secret that it had
+// refused earlier. It only schedules a retry, so that the outage does not hide the refusal.
 func RecordWithSecretStillDenied(s Snapshot, now time.Time) Record {
 	r := s.TokenRecord()
 	r.TokenRetryAt = now.Add(keyRetryDelay)
 	return r
 }
 
-// SecretInvalidationResults says for the stored client secret, and for each that has left the integration, whether a copy from before the cutoff may
-// still work. A client has only one secret, so one that is later by both its date and its arrival in Vault, and that has worked, proves
-// the end of the earlier ones.
+// SecretInvalidationResults reports, for the stored client secret and for each one removed from the integration, whether a copy made before
+// the cutoff may still work. An OAuth client has only one secret at a time. So its earlier secrets are known to be invalid if the stored
+// secret has worked, and neither its date nor its arrival in Vault is before the cutoff.
 func SecretInvalidationResults(s Snapshot, former []FormerUser, cutoff time.Time) (resets []UserResetReport) {
 	add := func(clientID string, result ResetResult, message string) {
-		resets = append(resets, UserResetReport{Username: clientID, Result: result, Complete: result == ResetAlreadyInvalidated, Message: message, ClientSecret: true})
+		resets = append(resets, UserResetReport{
+			Username: clientID, Result: result, Complete: result == ResetAlreadyInvalidated, Message: message, ClientSecret: true,
+		})
 	}
 
 	entry := "integrations/" + s.Integration.Name
@@ -93,8 +96,8 @@ func SecretInvalidationResults(s Snapshot, former []FormerUser, cutoff time.Time
 	return resets
 }
 
-// datedBefore reports whether a secret with the date set was certainly generated before the cutoff. Midnight in UTC stands for that day in
-// any time zone, and another time for its minute.
+// datedBefore reports whether a secret dated set was certainly generated before the cutoff. Stated dates are imprecise, so midnight UTC
+// stands for that whole day in any time zone, and any other time stands for its whole minute.
 func datedBefore(set, cutoff time.Time) bool {
 	const longestDay = 36 * time.Hour // from midnight in UTC to the end of that day in UTC-12
 
@@ -105,7 +108,7 @@ func datedBefore(set, cutoff time.Time) bool {
 	return !end.After(cutoff)
 }
 
-// RemovedSecretWarning returns the warning for a client whose secret has left the named integration.
+// RemovedSecretWarning returns the warning that u's client secret was removed from the named integration, but that its copies still work.
 func (u FormerUser) RemovedSecretWarning(integration string) string {
 	return fmt.Sprintf("the client secret of %s was removed from this integration, but its copies still work: "+
 		"regenerate it in the identity domain, then %s", u.Username, forgetAdvice(integration, u.Username))

@@ -36,7 +36,7 @@ func (o PasswordOwner) StatusPath() string {
 // RotationMethod is how a rotation sets the new password in Oracle.
 type RotationMethod string
 
-// The methods.
+// The methods of rotation.
 const (
 	MethodNone      RotationMethod = ""          // the engine cannot set the password
 	MethodDirectory RotationMethod = "directory" // a directory's administrative login sets it
@@ -79,19 +79,22 @@ type Credential struct {
 	RotationState
 
 	// The fields below are filled in on each load and never stored.
-	RotationMethod           RotationMethod
-	PasswordServerID         string // identifies the directory and URL through which the password is set
-	Shared                   bool   // another integration or directory in this mount logs in as the same user
-	Policy                   Policy
-	Ledger                   lockout.Ledger // the ledger of the account being rotated, as it was when the last status was computed
-	Integration              Integration    // describes the account being rotated; zero if the owner is a directory
-	Directory                Directory      // zero if the owner is an integration
-	DirectoryLogin           oracle.Directory
-	Endpoint                 oracle.Endpoint
-	ServerURL                string
-	Expiry                   time.Time // when the password that applications read expires; zero if it does not, or if the owner is a directory
-	MayRotateExpiredPassword bool      // see Snapshot.MayRotateExpiredPassword
-	NeedsRotationNotice      bool      // announce a password change RotationNotice in advance, because a proxy may be using the password
+	RotationMethod   RotationMethod
+	PasswordServerID string // identifies the directory and URL through which the password is set
+	Shared           bool   // another integration or directory in this mount logs in as the same user
+	Policy           Policy
+	Ledger           lockout.Ledger // the ledger of the account being rotated, as it was when the last status was computed
+	Integration      Integration    // describes the account being rotated; zero if the owner is a directory
+	Directory        Directory      // zero if the owner is an integration
+	DirectoryLogin   oracle.Directory
+	Endpoint         oracle.Endpoint
+	ServerURL        string
+	Expiry           time.Time // when the password that applications read expires; zero if it does not, or if the owner is a directory
+	// MayRotateExpiredPassword is set if a scheduled rotation may begin despite refused logins, to replace an expired password.
+	MayRotateExpiredPassword bool
+	// NeedsRotationNotice is set if a proxy may be using the password. A rotation then announces the change, and waits for RotationNotice
+	// before making it.
+	NeedsRotationNotice bool
 	// PasswordRules holds the rules that this rotation read from the directory, or nil if it has read none.
 	PasswordRules *oracle.PasswordRules
 }
@@ -177,7 +180,8 @@ func (c Credential) AfterRotation(password secret.Value, verified, now time.Time
 	return c
 }
 
-// AfterRotationWithoutSwap is like AfterRotation, but a pair's standby stays the standby.
+// AfterRotationWithoutSwap returns the credential after a successful rotation, with the new password stored. Unlike AfterRotation, it does
+// not make a pair's standby current.
 func (c Credential) AfterRotationWithoutSwap(password secret.Value, verified, now time.Time) Credential {
 	c = c.Clone()
 	passwords := c.AccountToRotate()
@@ -203,14 +207,15 @@ func (c Credential) rotationMethodVerified() bool {
 	return c.VerifiedPasswordServerID != "" && c.VerifiedPasswordServerID == c.PasswordServerID
 }
 
-// VerificationUrgent reports whether verifying the new password is urgent, because someone has no working password until then. A directory is always
-// unusable until then. For an integration it is urgent if there is no standby and no earlier rotation was verified, because applications
-// then still read the old password.
+// VerificationUrgent reports whether someone has no working password until a login verifies the new one. That is always so for a directory.
+// It is so for a single account if no earlier rotation by the same method was verified, because applications then still read the old
+// password.
 func (c Credential) VerificationUrgent() bool {
 	return c.Owner.Kind == OwnerDirectory || (c.Standby == nil && !c.rotationMethodVerified())
 }
 
-// WithPropagationWait returns the credential of a single account for the wait after Oracle confirmed a password change.
+// WithPropagationWait returns a single account's credential in PhaseUnverified, with the verifying login postponed by PropagationDelay.
+// A pod may refuse a new password for that long after Oracle confirmed the change.
 func (c Credential) WithPropagationWait(now time.Time) Credential {
 	c.Progress.Phase = PhaseUnverified
 	c.Progress.SettleBackoff = Retry{NotBefore: now.Add(PropagationDelay)}
@@ -239,8 +244,8 @@ func (c *Credential) swap() {
 	}
 }
 
-// AfterUnverifiedChange returns the credential after Oracle confirmed a password change that no login has verified yet. Applications get the new
-// password right away only if an earlier rotation proved that passwords set this way work on the pod. If the integration has a pair of
+// AfterUnverifiedChange returns the credential after Oracle confirmed a password change that no login has verified yet. Applications get the
+// new password right away only if an earlier rotation proved that passwords set this way work on the pod. If the integration has a pair of
 // accounts, applications keep using the account that is not being rotated.
 func (c Credential) AfterUnverifiedChange(refused bool, now time.Time) Credential {
 	c = c.Clone()
@@ -263,8 +268,8 @@ func (c Credential) AfterUnverifiedChange(refused bool, now time.Time) Credentia
 	return c
 }
 
-// AfterAbandonedRotation ends a rotation without changing the stored password. If the new password was sent, it is kept as a candidate, because
-// Oracle may still set it.
+// AfterAbandonedRotation ends a rotation without changing the stored password. If the new password was sent, it is kept as a candidate,
+// because Oracle may still set it.
 func (c Credential) AfterAbandonedRotation() Credential {
 	c = c.Clone()
 	if passwords := c.AccountToRotate(); c.Progress.SetRequestCount > 0 {
@@ -286,7 +291,8 @@ func (c Credential) AfterFailedRotation(why RotationFailure, detail string, jitt
 	c.LastErrorDetail = detail
 	c.Retry = c.Retry.AfterFailure(now, jitter)
 
-	// Outages are retried indefinitely. The backoff can outlast the password, or a rotation_window, whose successor may be months away.
+	// Failures that an outage can cause are retried indefinitely. The backoff is cut short for a last try before the password expires, and
+	// before the rotation_window closes, because the next window may be months away.
 	if slices.Contains([]RotationFailure{DirectoryUnanswered, PodUnanswered, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
 		c.Retry.Failures = min(c.Retry.Failures, MaxRotationRetries-1)
 		c.Retry.Stopped = false
@@ -314,8 +320,8 @@ func (c Credential) WithCandidateBackoff(jitter float64, now time.Time) Credenti
 	return c
 }
 
-// WithAcceptedPassword stores a password that Oracle has just accepted. The password is either a Candidate left by an earlier rotation, or was stated to
-// be valid by an operator. The old password is retained as a fallback.
+// WithAcceptedPassword stores a password that Oracle has just accepted. The password is either a Candidate left by an earlier rotation, or
+// was stated to be valid by an operator. The old password is retained as a fallback.
 func (c Credential) WithAcceptedPassword(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
 	c = c.Clone()
 	if c.AccountToRotate() == c.Side(side) {

@@ -16,7 +16,7 @@ const (
 	// maxCronLength is the maximum length of a cron expression in bytes. It is enough to list every minute of an hour.
 	maxCronLength = 256
 	// cronSkipYears is how far slotAfter skips ahead to search again. It is less than the five years that the cron parser searches.
-	cronSkipYears = 4 // years
+	cronSkipYears = 4
 	// longestCronGap exceeds the longest gap between two cron times, which is from 29 February 2096 to 29 February 2104.
 	longestCronGap = 9 * 366 * Day
 )

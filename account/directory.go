@@ -27,18 +27,20 @@ type Directory struct {
 	User               string              // the user name or OAuth client ID with which the engine logs in
 	Fingerprint        lockout.Fingerprint // hash of the password or client secret; empty if the secret was not loaded
 	SecretNotYetStored bool                // the secret is being written by the current request and is not stored yet
-	// LookupDirectoryID is set only if an integration also logs in as User. It is the ID of that integration's directory. If a lookup there shows a
-	// problem with User, such as a lock, this directory's logins are blocked too.
-	LookupDirectoryID     string
-	Phase                 RotationPhase // the rotation phase of User's password
-	Rotating              bool          // a rotation has not yet determined which password is valid
-	RotatingSince         time.Time
-	PasswordExpiry        ExpiryTimes // when User's password expires; only for a fusion directory
-	PasswordsMayHaveEnded bool        // see NearPasswordLoginsEnd; or an integration on this pod found that password logins ended
+	// LookupDirectoryID is set only if an integration also logs in as User. It is the ID of that integration's directory. If a lookup there
+	// shows a problem with User, such as a lock, this directory's logins are blocked too.
+	LookupDirectoryID string
+	Phase             RotationPhase // the rotation phase of User's password
+	Rotating          bool          // a rotation has not yet determined which password is valid
+	RotatingSince     time.Time
+	PasswordExpiry    ExpiryTimes // when the password of User expires; set only for a fusion directory
+	// PasswordsMayHaveEnded is set if Oracle may have turned off password logins on this pod: the announced end is near or past, or an
+	// integration on the pod found that they have ended.
+	PasswordsMayHaveEnded bool
 	ProbeUser             string      // the user to look up when verifying the directory
 	AllowedUsernames      []string    // globs
 	AllowedServerHosts    []string    // host patterns, or exact host:port values
-	Pods                  []string    // the addresses of an identity domain's own pods; see PermitsAddress
+	Pods                  []string    // the addresses of an identity domain's own pods, for which it may set passwords
 	AllowedIntegrations   []string    // patterns; an empty list allows all
 	Mount                 shell.Mount // for commands in advice
 }
@@ -83,12 +85,12 @@ func (d Directory) Allowlists() Allowlists {
 	return Allowlists{Usernames: d.AllowedUsernames, ServerHosts: d.AllowedServerHosts, Integrations: d.AllowedIntegrations}
 }
 
-// MissingAllowlistEntries returns the values that the allowlists need before the directory serves these users of an integration. It returns none if
-// that would not be enough, as for the directory's own user.
+// MissingAllowlistEntries returns the values that the allowlists need before the directory serves these users of an integration. It returns
+// none if adding values would not be enough, as for the directory's own user.
 func (d Directory) MissingAllowlistEntries(integration string, usernames []string, serverURL string) Allowlists {
-	lacking := d.Allowlists().missingEntries(integration, usernames)
+	missing := d.Allowlists().missingEntries(integration, usernames)
 	if d.Kind == oracle.IdentityDomain && !servesHost(d.AllowedServerHosts, serverURL) {
-		lacking.ServerHosts = []string{oracle.Host(serverURL)}
+		missing.ServerHosts = []string{oracle.Host(serverURL)}
 	}
 
 	d.AllowedUsernames = usernames
@@ -96,7 +98,7 @@ func (d Directory) MissingAllowlistEntries(integration string, usernames []strin
 	if slices.ContainsFunc(usernames, func(username string) bool { return d.Permits(username, serverURL) != nil }) {
 		return Allowlists{}
 	}
-	return lacking
+	return missing
 }
 
 // Serves returns an error if this integration may not use the directory for a user.
@@ -107,8 +109,9 @@ func (d Directory) Serves(integration, username, serverURL string) error {
 // ErrNotOwnPod is wrapped by the errors of Directory.PermitsAddress.
 var ErrNotOwnPod = errors.New("the directory sets passwords only for its own pods")
 
-// PermitsAddress returns an error if the directory must not set a password for a user at serverURL. The engine logs in there with the
-// new password, which also opens the real pod. So once the directory has a pod, any other address must be listed exactly.
+// PermitsAddress returns an error if the directory must not set a password for a user at serverURL. The engine sends the new password to
+// serverURL to verify it, so a false server would learn a password that works on the real pod. Once Pods is not empty, the exact address
+// must therefore be in Pods or in AllowedServerHosts.
 func (d Directory) PermitsAddress(serverURL string) error {
 	if len(d.Pods) == 0 || listsExactAddress(d.Pods, serverURL) || listsExactAddress(d.AllowedServerHosts, serverURL) {
 		return nil
@@ -159,8 +162,8 @@ func (h DirectoryHealth) StateOf(d Directory) DirectoryState {
 	return h.State
 }
 
-// ShownState is like StateOf, but returns DirectoryHeld and its start while the directory does not log in. That is during a hold, and
-// while its own password is being rotated.
+// ShownState returns the state to display. While a hold or the rotation of its own password keeps the directory from logging in, the result
+// is DirectoryHeld and the time when that began. Otherwise it is the last known state.
 func (h DirectoryHealth) ShownState(d Directory, hold lockout.Hold) (state DirectoryState, heldSince time.Time) {
 	switch {
 	case d.Rotating:
@@ -171,7 +174,7 @@ func (h DirectoryHealth) ShownState(d Directory, hold lockout.Hold) (state Direc
 	return h.StateOf(d), time.Time{}
 }
 
-// directoryHealthInterval is how often Health.LastSuccess is stored. The field is informational and not worth a write per lookup.
+// directoryHealthInterval is how often DirectoryHealth.LastSuccess is stored. The field is informational and not worth a write per lookup.
 const directoryHealthInterval = 5 * time.Minute
 
 // AfterLookup returns the health after a lookup, and reports whether the change is worth storing.
@@ -200,10 +203,11 @@ func (h DirectoryHealth) AfterLookup(d Directory, l oracle.LookupResult, now tim
 	return next, worth
 }
 
-// directoryState returns the state that a lookup shows. Only a user, or the answer that there is none, makes it DirectoryOK.
+// directoryState returns the state that a lookup shows. It is DirectoryOK only if the directory returned the user, or answered that there is
+// no such user.
 func directoryState(l oracle.LookupResult) DirectoryState {
 	switch {
-	case l.Answer.Outcome == "": // only a ping was answered
+	case l.Answer.Outcome == "": // the directory answered a ping, but no lookup was sent
 		return DirectoryUnchecked
 	case l.Answered():
 		return DirectoryOK

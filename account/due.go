@@ -10,7 +10,7 @@ import (
 // Action is what a sweep does with an integration.
 type Action string
 
-// The actions.
+// The actions of a sweep.
 const (
 	ActionCheck  Action = "check"
 	ActionRotate Action = "rotate" // start or resume a rotation
@@ -23,7 +23,7 @@ func (s Snapshot) NextSweepAction(now time.Time) (Action, time.Time) {
 		return s.nextActionDuringRotation(now)
 	}
 
-	// A check tries a candidate, which may be the valid password. If that is due, it precedes everything else.
+	// A check also tries a Candidate, a password that an earlier rotation may have set. If such a try is due, it comes first.
 	candidate := s.candidateDueAt(now)
 	if reached(candidate, now) {
 		return ActionCheck, candidate
@@ -42,7 +42,7 @@ func (s Snapshot) NextSweepAction(now time.Time) (Action, time.Time) {
 	return ActionRotate, rotate
 }
 
-// nextActionDuringRotation is like Due while a rotation is unfinished. Checks of tokens continue meanwhile.
+// nextActionDuringRotation returns the sweep's next action and its time while a rotation is unfinished. Token checks continue meanwhile.
 func (s Snapshot) nextActionDuringRotation(now time.Time) (Action, time.Time) {
 	check := s.NextTokenCheckAt(now)
 	if s.Standby != nil { // only the standby is being rotated, so checks of the current account's password continue too
@@ -61,8 +61,8 @@ func (s Snapshot) CheckDueAt(now time.Time) time.Time {
 	return earliestNonZero(s.NextPasswordCheckAt(now), s.NextTokenCheckAt(now))
 }
 
-// NextCheckSlot returns the time of the next scheduled check, recomputed if the policy's schedule has changed. If the stored time came
-// from a clock that was ahead, the check is due at once. A module's first error brings it forward.
+// NextCheckSlot returns the time of the next scheduled check, recomputed if the policy's schedule has changed. If the stored time came from
+// a clock that was ahead, the check is due at once. After a module's first error, the time of an early retry applies if it is sooner.
 func (s Snapshot) NextCheckSlot(now time.Time) time.Time {
 	r := s.EffectiveRecord()
 	base := r.SlotComputedAt
@@ -120,7 +120,7 @@ func (s Snapshot) rotationBeginsAt(now time.Time) time.Time {
 	switch {
 	case next.IsZero():
 		return time.Time{}
-	case len(ledger.Charges) > 0 && !s.MayRotateExpiredPassword(now): // The account has failed logins on record.
+	case len(ledger.Charges) > 0 && !s.MayRotateExpiredPassword(now): // Failed logins are on record.
 		return time.Time{}
 	case ledger.ObservedDenial() != lockout.Allowed: // The directory shows that logging in is unsafe.
 		return time.Time{}
@@ -159,7 +159,8 @@ func (s Snapshot) rotates() bool {
 	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationScheduleKey() != ""
 }
 
-// RotatesInPlace reports whether a schedule ends the very password that applications use, which it does unless the integration is a pair.
+// RotatesInPlace reports whether scheduled rotations replace the password that applications are using. It is false for a pair, whose
+// rotations replace the standby's password.
 func (s Snapshot) RotatesInPlace() bool {
 	return s.rotates() && s.Standby == nil && !s.Integration.NoPassword
 }
@@ -222,7 +223,7 @@ func (s Snapshot) RotationResumesAt(now time.Time) time.Time {
 		return time.Time{}
 	}
 
-	// The rotation needs a login, so the guard has a say.
+	// The rotation's next step is a login, which the lockout guard must allow.
 	at := s.settleWaitEndsAt(now)
 	switch decision := lockout.Allow(ledger, s.Policy.Limits, lockout.BySettling, now); {
 	case decision.Denial == lockout.Allowed && r.Phase == PhaseUnresolved && s.settleRetryFutile():
@@ -239,7 +240,8 @@ func (s Snapshot) RotationResumesAt(now time.Time) time.Time {
 	return time.Time{}
 }
 
-// settleWaitEndsAt returns when a rotation that has sent its password change may next log in, if the guard allows that.
+// settleWaitEndsAt returns the earliest time at which a rotation that has sent its password change may log in to find out which password is
+// valid. It does not consult the lockout guard.
 func (s Snapshot) settleWaitEndsAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
 
@@ -269,17 +271,19 @@ func (s Snapshot) settleRetryFutile() bool {
 // OverdueDelay is the delay at which a check or rotation counts as overdue. The Prometheus rules use the same value.
 const OverdueDelay = 15 * time.Minute
 
-// RotatesInTime reports whether a rotation is expected to prevent an expiry: it is scheduled before that and is not overdue, and the last
-// one did not fail. A zero time is none. The Prometheus rules repeat this, because they must work without the agent's notifications.
+// RotatesInTime reports whether the rotation scheduled for next is expected to prevent the expiry: it ends before the expiry and is not
+// overdue, and the last rotation did not fail. It is false if next or expiry is zero. The Prometheus rules repeat this logic, because they
+// must work without the agent's notifications.
 func RotatesInTime(next, expiry time.Time, failed bool, now time.Time) bool {
 	return !failed && rotationEndsBefore(next, expiry) && now.Sub(next) <= OverdueDelay
 }
 
-// rotationDuration is the time that a rotation needs before an expiry. The Prometheus rules use the same value. A cron schedule can
-// repeat after exactly a password's lifetime, and then precedes the expiry only by the seconds that the last rotation took.
+// rotationDuration is how long before an expiry a rotation must begin to count as in time. The Prometheus rules use the same value. Without
+// this margin, a cron schedule that repeats after exactly a password's lifetime would count as in time, although it precedes the expiry only
+// by the seconds that the last rotation took.
 const rotationDuration = time.Minute
 
-// rotationEndsBefore reports whether a rotation that begins at next ends before the expiry. A zero time is none.
+// rotationEndsBefore reports whether a rotation that begins at next ends before the expiry. It is false if either time is zero.
 func rotationEndsBefore(next, expiry time.Time) bool {
 	return !next.IsZero() && next.Add(rotationDuration).Before(expiry)
 }

@@ -16,7 +16,8 @@ func (s Snapshot) PasswordExpired(at time.Time) bool {
 	return byAge || (fresh && status.Expired == oracle.Yes)
 }
 
-// PasswordUnusable reports whether a login with the stored password is expected to fail, whatever the pod's URL.
+// PasswordUnusable reports whether a login with the stored password is expected to fail even at the right URL: Oracle has refused the
+// password, the directory shows a problem with the user, or the password has expired since it last worked.
 func (s Snapshot) PasswordUnusable(now time.Time) bool {
 	expiredSinceLogin := s.PasswordExpired(now) && s.EffectiveRecord().LastSuccess.Before(s.Expiry())
 	return s.Refusal().Charged || s.Ledger.ShowsProblem() || expiredSinceLogin
@@ -33,7 +34,8 @@ func (s Snapshot) MayRotateExpiredPassword(now time.Time) bool {
 	if s.Integration.Rotation.Method != MethodDirectory || !target.PasswordExpired(now) {
 		return false
 	}
-	verifiable := status.Active != oracle.No && lockout.Allow(target.Ledger.AfterPasswordSet(), s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
+	verifiable := status.Active != oracle.No &&
+		lockout.Allow(target.Ledger.AfterPasswordSet(), s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
 	return verifiable && target.expiredPasswordIsStored(status, now)
 }
 
@@ -94,8 +96,8 @@ func (a ExpiryTimes) InWarningPeriod(now time.Time) bool {
 	return !a.WarnFrom.IsZero() && !now.Before(a.WarnFrom)
 }
 
-// NextOAuthClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot be
-// locked like a user, so daily failures are harmless. After a failure, the result is zero if the policy disables automatic retries.
+// NextOAuthClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot
+// be locked like a user, so daily failures are harmless. After a failure, the result is zero if the policy disables automatic retries.
 func NextOAuthClientCheckAt(h DirectoryHealth, l lockout.Ledger, p Policy, modified, now time.Time) time.Time {
 	if p.HoldPeriod == 0 && len(l.Charges) > 0 {
 		return time.Time{}

@@ -45,7 +45,8 @@ func clampWarningPeriod(warning, life time.Duration) time.Duration {
 	return warning
 }
 
-// outlivesMaxAge reports whether the identity domain's policy was read and sets no expiry, and the domain shows none.
+// outlivesMaxAge reports whether the password keeps working past its maximum age: the identity domain's password policy was read and sets no
+// expiry, and the domain does not show the password as expired.
 func (s Snapshot) outlivesMaxAge() bool {
 	status, _, _ := s.UserStatus()
 	return status.Rules != oracle.PasswordAndLockRules{} && status.Rules.MaxAge == nil && status.Expired != oracle.Yes
@@ -72,7 +73,8 @@ func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 	return status.PasswordSetAt, true
 }
 
-// directoryDateVerified reports whether the directory's last date is that of a password that logged in and was not written or rotated since.
+// directoryDateVerified reports whether the password date that the directory last reported belongs to the stored password. It does if that
+// password has worked, the directory showed the same date at the last accepted login, and no write or rotation followed the report.
 func (s Snapshot) directoryDateVerified() bool {
 	observation := s.Ledger.Observation
 	return s.Integration.Rotation.StoredPasswordWorked && observation.Status.PasswordSetAt.Equal(s.Ledger.AcceptedPasswordSetAt) &&

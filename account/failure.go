@@ -83,7 +83,7 @@ func (c Credential) RotationBlocker(l lockout.Ledger, by lockout.Initiator, now 
 	// logging in with that password, which resets Oracle's failure count.
 	resetsCount := by == lockout.ByOperator && !l.HasStoredPasswordCharge()
 
-	// Otherwise failed logins prevent a rotation, unless it replaces the engine's own password after that has expired.
+	// Any other rotation is blocked by failed logins, unless it may replace the stored password because that has expired.
 	if len(l.Charges) > 0 && !c.MayRotateExpiredPassword && !resetsCount {
 		return LoginsCharged
 	}

@@ -61,7 +61,8 @@ type History struct {
 	Events        []Event `json:"events"`
 }
 
-// With appends events. It replaces existing events with the same or a higher Seq, which are left over from an incomplete write.
+// With returns the history with the events appended. It drops stored events whose Seq is not below that of the first new event, because they
+// are left over from an incomplete write.
 func (h History) With(integrationID string, events ...Event) History {
 	if h.IntegrationID != integrationID {
 		h = History{IntegrationID: integrationID}
@@ -91,9 +92,9 @@ func (h History) EventsFor(integrationID string) []Event {
 	return h.Events
 }
 
-// AppendAndSplitRecent adds events to h, the short list of recent events that is stored with the status. If the list outgrows MaxRecentEvents, its older
-// events move to leaving, which the caller must write to the full history before storing the status. The added events always stay in the
-// short list, so that they never reach the full history if storing the status fails.
+// AppendAndSplitRecent adds events to h, the short list of recent events that is stored with the status. If the list outgrows
+// MaxRecentEvents, its older events are returned as leaving, which the caller must write to the full history before storing the status. The
+// added events always stay in the short list, so that they never reach the full history if storing the status fails.
 func (h History) AppendAndSplitRecent(integrationID string, added ...Event) (recent History, leaving []Event) {
 	all := h.With(integrationID, added...)
 	all.makeTimesMonotonic(len(added))
@@ -149,7 +150,8 @@ func unrecordedEvents(s Snapshot, now time.Time) eventList {
 
 	advanceReportedState(s, now, func(next ReportedState, at time.Time) { list.add(next, byEngine(next, at)) })
 
-	// Any remaining change follows from settings or the ledger. If a reader reported a refusal, the event names that reader.
+	// A change that time does not explain comes from changed settings or from the ledger. If a reader of the password reported a refused
+	// login, the event names that reader.
 	current, _ := StateAt(s, now)
 	event := byEngine(current, s.inputsModifiedAt(now))
 	if reader := s.Refusal().reporter; reader != nil && !s.refusalRecorded() {

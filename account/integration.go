@@ -23,13 +23,13 @@ type Integration struct {
 	Modules       []oracle.Module
 	Probes        map[oracle.Module]string
 	NoPassword    bool              // the integration uses only tokens
-	Client        *ClientSecretInfo // nil unless it requests them with a client secret
+	Client        *ClientSecretInfo // nil unless the integration requests tokens with a client secret
 	PasswordSet   time.Time         // when the password was set in Oracle, as stated by an operator or assumed
 	AgeAssumed    bool              // nobody stated PasswordSet, so the password may be older
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
-	NotServedErr           error // why the directory's settings no longer allow this user, or nil
-	ForeignPodErr          error // why the directory sets no password at this address, or nil
+	NotServedErr           error // why the directory's settings no longer allow this integration or its user, or nil
+	ForeignPodErr          error // why the directory may not set passwords for ServerURL, or nil
 	DirectoryKind          oracle.DirectoryKind
 	DirectoryState         DirectoryState // the directory's last known state
 	PausedUntil            time.Time
@@ -60,7 +60,8 @@ func (i Integration) Rotatable() bool {
 // SelectedModuleProbes returns the requests with which a check probes the selected modules.
 func (i Integration) SelectedModuleProbes() []oracle.ModuleProbes { return i.moduleProbes(i.Modules) }
 
-// UnselectedModuleProbes is like SelectedModuleProbes for the modules that are not selected. A check uses them to find privileges that the user does not need.
+// UnselectedModuleProbes returns the requests that probe the modules that are not selected. A check uses them to find privileges that the
+// user does not need.
 func (i Integration) UnselectedModuleProbes() []oracle.ModuleProbes {
 	selected := map[oracle.Module]bool{}
 	for _, m := range i.Modules {
@@ -77,9 +78,9 @@ func (i Integration) UnselectedModuleProbes() []oracle.ModuleProbes {
 }
 
 func (i Integration) moduleProbes(modules []oracle.Module) []oracle.ModuleProbes {
-	var plans []oracle.ModuleProbes
+	var probes []oracle.ModuleProbes
 	for _, m := range modules {
-		plans = append(plans, oracle.ProbesFor(m, i.Probes[m]))
+		probes = append(probes, oracle.ProbesFor(m, i.Probes[m]))
 	}
-	return plans
+	return probes
 }

@@ -21,20 +21,22 @@ type Invalidation struct {
 type FormerUser struct {
 	Username  string    `json:"username"`
 	RemovedAt time.Time `json:"since"`
-	// ReplacedOnServerURL is the URL of the user's pod if a write replaced the user or the pod. The user may then belong to somebody else, so the
-	// engine never resets it. ReplacedOnServerURL is empty for a former standby.
+	// ReplacedOnServerURL is the URL of the user's pod if a write gave the integration another user or pod. The former user may then belong
+	// to somebody else, so the engine never resets its password. The field is empty for a standby that was only removed.
 	ReplacedOnServerURL string `json:"replaced_on,omitempty"`
-	// NeverLoggedIn is set for a standby whose stored password never worked. Anybody may have been named, so it is not reset either.
+	// NeverLoggedIn is set for a standby whose stored password never worked. Nothing proves that such a user belonged to the integration, so
+	// the engine never resets its password.
 	NeverLoggedIn bool         `json:"never_logged_in,omitempty"`
 	Invalidation  Invalidation `json:"invalidation,omitzero"`
-	// IsOAuthClient is set if a client secret has left, and no password. Username is then the client ID, and ReplacedOnServerURL the domain's URL.
+	// IsOAuthClient is set if the integration held a client secret for this user instead of a password. Username is then the client ID, and
+	// ReplacedOnServerURL is the identity domain's URL.
 	IsOAuthClient bool `json:"client,omitempty"`
 }
 
 // ResetResult says what an invalidation did with one user.
 type ResetResult string
 
-// The results for one user.
+// The results of an invalidation for one user.
 const (
 	ResetInvalidated        ResetResult = "invalidated"         // a login proved the new password
 	ResetAlreadyInvalidated ResetResult = "already_invalidated" // an earlier invalidation is recent enough
@@ -50,7 +52,7 @@ type UserResetReport struct {
 	Result    ResetResult
 	Complete  bool // nothing is left to do for this user
 	Message   string
-	Throttled bool // Oracle answered 429 before anything was changed
+	Throttled bool // Oracle's rate limit (429) stopped the reset before it changed anything
 
 	ClientSecret bool // the result is about the client secret of this name, and not about a password
 }
@@ -76,14 +78,15 @@ func IncompleteResetMessages(resets []UserResetReport) (messages []string) {
 	return messages
 }
 
-// OnlyThrottled reports whether Oracle's rate limit stopped a reset, and repeating the invalidation would repeat no failed login.
+// OnlyThrottled reports whether Oracle's rate limit stopped a reset, and the invalidation is safe to repeat. It is not safe if any reset is
+// unverified and incomplete, because repeating that reset could add another failed login.
 func OnlyThrottled(resets []UserResetReport) bool {
 	return slices.ContainsFunc(resets, func(r UserResetReport) bool { return r.Throttled }) &&
 		!slices.ContainsFunc(resets, func(r UserResetReport) bool { return r.Result == ResetUnverified && !r.Complete })
 }
 
-// AllInvalidated reports whether a login has proved the reset of the first user, which is the integration's own, and nothing is left to do
-// or unverified for the others.
+// AllInvalidated reports whether the reset of the integration's own user, which is resets[0], was verified by a login, and every other
+// user's reset was either verified or not needed.
 func AllInvalidated(resets []UserResetReport) bool {
 	open := func(r UserResetReport) bool {
 		return !r.Complete || r.Result == ResetUnverified || r.Result == ResetWouldInvalidate
@@ -95,30 +98,30 @@ func AllInvalidated(resets []UserResetReport) bool {
 type ResetTarget struct {
 	FormerUser
 	Integration         Integration // with Username set to this user
-	Current             bool        // the user is the integration's own, and has only tokens
+	Current             bool        // the integration still uses this user, but only with tokens
 	PasswordNeverStored bool        // the integration never held a password of this user
 	ForgottenByOperator bool        // an operator has told the engine to leave the user alone
 	UsedByOtherEntry    bool        // another integration or a directory logs in as this user
 	Ledger              lockout.Ledger
-	LoginsEnded         bool // the pod seems to accept no passwords, so no login can prove the reset
+	LoginsEnded         bool // the pod seems to have ended password logins, so no login can verify the reset
 }
 
-// PlanReset decides what to do with the user. It returns ResetWouldInvalidate unless the user must be skipped, or has been invalidated since the
-// given time.
+// PlanReset decides what to do with the user. It returns ResetWouldInvalidate unless the user must be skipped, or has been invalidated since
+// the given time.
 func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
 	const complete, incomplete = true, false // complete: nothing is left to do for this user
 	skip := func(isComplete bool, format string, args ...any) UserResetReport {
 		return t.newReport(ResetSkipped, isComplete, t.Username+" "+fmt.Sprintf(format, args...))
 	}
 
-	// The user is not, or no longer, this integration's to reset.
+	// Skip a user that does not belong to this integration alone, or that may never have belonged to it.
 	replacedSinceLeaving := !t.Current && t.Ledger.PasswordReplacedAfter(t.RemovedAt)
 	switch {
 	case t.ForgottenByOperator:
 		return skip(complete, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
 	case replacedSinceLeaving && (t.UsedByOtherEntry || t.ReplacedOnServerURL != ""):
 		return skip(complete, "was not reset, because it has got another password since it left this integration")
-	case t.UsedByOtherEntry: // complete if this integration never held a password of the user
+	case t.UsedByOtherEntry: // nothing is left to do if this integration never held the user's password
 		return skip(t.PasswordNeverStored, "was not reset, because another integration or a directory uses it, so its old password may still log in: "+
 			"replace the password there and repeat the command, or %s", t.forgetUserAdvice())
 	case t.ReplacedOnServerURL != "":
@@ -129,7 +132,7 @@ func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
 			"if the user is yours, reset it in Fusion; then %s", t.forgetUserAdvice())
 	}
 
-	// An earlier invalidation still holds, unless somebody has set another password since.
+	// An earlier invalidation makes a reset unnecessary, unless somebody has set another password since.
 	invalidated := t.Invalidation.Result == ResultVerified && !t.Invalidation.Time.Before(since)
 	if invalidated && !t.Ledger.PasswordChangedSinceLogin() {
 		return t.newReport(ResetAlreadyInvalidated, complete,
@@ -150,7 +153,7 @@ func (t ResetTarget) PlanReset(since time.Time) UserResetReport {
 			"for the next step, run `vault read MOUNT/directories/%s`", t.Username, i.Directory))
 	}
 
-	// The reset is possible, but the login that proves it may not be.
+	// The password can be reset, but the engine may be unable to verify the reset with a login.
 	switch {
 	case t.LoginsEnded:
 		return t.newReport(ResetWouldInvalidate, complete,
@@ -168,7 +171,7 @@ func (t ResetTarget) newReport(result ResetResult, complete bool, message string
 
 func (t ResetTarget) forgetUserAdvice() string { return forgetAdvice(t.Integration.Name, t.Username) }
 
-// forgetAdvice returns the clause that says how to release a former user of an integration.
+// forgetAdvice returns the part of a message that says how to make an integration forget a former user.
 func forgetAdvice(integration, username string) string {
 	if !shell.Literal(username) {
 		return "let the integration forget the user by a request in JSON, because the vault command misreads this name " +
@@ -195,7 +198,8 @@ func (t ResetTarget) UnverifiedReport(why string) UserResetReport {
 		"repeat the command after a repair, or reset the password in Fusion and %s", t.Username, why, t.forgetUserAdvice()))
 }
 
-// UntestableReport returns the result for a user whose new password was set after Oracle ended password logins.
+// UntestableReport returns the result for a user whose new password was set, but cannot be verified because Oracle seems to have ended
+// password logins.
 func (t ResetTarget) UntestableReport() UserResetReport {
 	return t.newReport(ResetUnverified, true, fmt.Sprintf("the invalidation of %s is unverified: the directory accepted a new password, "+
 		"but no login was sent, because password logins seem to have ended", t.Username))
@@ -215,8 +219,9 @@ func (t ResetTarget) ReportFromVerification(v Verification, denial string) UserR
 	return t.UnverifiedReport("the login with the new password had no result (" + CauseText(v.Findings) + ")")
 }
 
-// ProofLoginDenialText returns the reason not to log in with a user's new password, or "". The status is the directory's report from before the
-// reset. One failed login is kept in reserve, because token checks stop after lockout.MaxInARow failures.
+// ProofLoginDenialText returns the reason not to verify an invalidation by logging in with the new password, or "" if there is none. The
+// status is the directory's report from before the reset. The login is denied if its failure would reach lockout.MaxInARow, because token
+// checks stop at that count.
 func ProofLoginDenialText(l lockout.Ledger, status oracle.UserStatus) string {
 	switch {
 	case status.Active == oracle.No:
@@ -227,18 +232,19 @@ func ProofLoginDenialText(l lockout.Ledger, status oracle.UserStatus) string {
 	return ""
 }
 
-// PodEndedPasswords reports whether no password can be tested on the integration's pod. The argument found is set if the engine has
-// found for some user there that password logins have ended. Without that the end date counts, unless a password logged in recently.
+// PodEndedPasswords reports whether the integration's pod seems to have ended password logins, so that no password can be tested there. Set
+// found if the engine has detected that end for any user of the pod. Otherwise the result is true after the announced end date, unless a
+// password has logged in to the pod since that date and within UsageWindow.
 func (s Snapshot) PodEndedPasswords(found bool, now time.Time) bool {
-	if s.Integration.DirectoryKind == oracle.FusionDirectory { // such a directory sets passwords by a password login
+	if s.Integration.DirectoryKind == oracle.FusionDirectory { // a fusion directory itself logs in to the pod with a password
 		return false
 	}
 	past := !s.PasswordLoginsEndAt.IsZero() && !now.Before(s.PasswordLoginsEndAt)
 	return found || (past && s.PodPasswordLoginAt.Before(clock.Later(s.PasswordLoginsEndAt, now.Add(-UsageWindow))))
 }
 
-// DomainShowsLoginsEnded reports whether PasswordLoginsEnded holds and an identity domain rules out that somebody changed the password.
-// Only then does the finding say anything about the pod's other users.
+// DomainShowsLoginsEnded reports whether Oracle seems to have ended password logins for this user, and an identity domain rules out that
+// somebody changed the password instead. Only then is it likely that logins have ended for the pod's other users too.
 func (s Snapshot) DomainShowsLoginsEnded() bool {
 	status, fresh := s.Ledger.FreshStatus()
 	return s.PasswordLoginsEnded() && fresh && !status.PasswordSetAt.IsZero()

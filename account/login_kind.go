@@ -37,8 +37,9 @@ func (k LoginKind) sendsToken() bool {
 	return false
 }
 
-// AllowToken is like lockout.AllowToken, for a token of this kind. The user of a client secret has no password with which a person could
-// reset Oracle's count, so only the engine stops after lockout.MaxInARow refusals.
+// AllowToken decides whether a token of this kind may be sent to the pod. It follows lockout.AllowToken, except that an operator may send a
+// client secret's token even after lockout.MaxInARow refusals. Such a user has no password with which a person could reset Oracle's count of
+// failed logins.
 func (k LoginKind) AllowToken(l lockout.Ledger, by lockout.Initiator, now time.Time) lockout.Decision {
 	decision := lockout.AllowToken(l, now)
 	switch k {

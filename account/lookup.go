@@ -7,10 +7,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file decides which accounts a round of lookups asks about, and which answers make a check due.
+// Between checks, the engine looks up accounts in their identity domain, in periodic rounds. This file decides which accounts a round looks
+// up, and which answers make a check due.
 
-// AccountsToLookUp returns the integration's accounts that a round should look up in their identity domain. It omits an account that was
-// looked up since the given time, or that a rotation has taken over. It returns none if a check or rotation is about to ask the domain.
+// AccountsToLookUp returns the integration's accounts that a periodic round of lookups should ask the identity domain about. It omits an
+// account that was looked up since the given time, or whose password an unfinished rotation may have replaced. It returns none if a check or
+// rotation is due, because that asks the domain itself.
 func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 	i := s.Integration
 	if i.DirectoryKind != oracle.IdentityDomain || i.NotServedErr != nil || !s.HostAllowed || now.Before(i.PausedUntil) {
@@ -26,15 +28,16 @@ func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 	})
 }
 
-// A LookupChange identifies a difference between the directory's last stored report and a lookup. It is comparable.
+// A LookupChange identifies a difference between the directory's last stored report about an account and a new lookup. Callers compare
+// values with == to recognize a change that has already made a check due.
 type LookupChange struct {
 	lastCheckLookupAt time.Time // when the directory was last asked by a check
 	facts             accountFacts
 	passwordSetAt     time.Time
-	failures          int // the count of failed logins if nothing else has changed, and otherwise 0
+	failures          int // the count of failed logins if only that count has changed, and otherwise 0
 }
 
-// OnlyFailures reports whether more failed logins are the only difference.
+// OnlyFailures reports whether the lookup differs from the stored report only by a higher count of failed logins.
 func (c LookupChange) OnlyFailures() bool { return c.failures > 0 }
 
 // accountFacts holds the parts of a directory's report that decide whether Oracle accepts a login.
@@ -64,7 +67,8 @@ func failuresOf(status oracle.UserStatus) int {
 }
 
 // ChangeSinceCheck reports whether a lookup shows a reason for a check: a problem that has begun or ended, another password date, or more
-// failed logins than at the last check. Set afterStart if the stored data may come from a restored snapshot.
+// failed logins than at the last check. Set afterStart if the engine has just started, so that its storage may have been restored from a
+// backup.
 func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (change LookupChange, changed bool) {
 	last, observed, known := s.UserStatus()
 	change = LookupChange{
@@ -72,15 +76,20 @@ func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (c
 		facts:             factsOf(status),
 		passwordSetAt:     status.PasswordSetAt.UTC(),
 	}
-	if s.EffectiveRecord().DirectorySilent { // that check stored no report, so the same change needs another check
+	// The last check stored no report if the directory did not answer. Use the check's own time, so that the same difference counts as a new
+	// change and makes another check due.
+	if s.EffectiveRecord().DirectorySilent {
 		change.lastCheckLookupAt = s.EffectiveRecord().SlotComputedAt.UTC()
 	}
 
-	// After a write without verification, which asked for no login, there is no date to compare.
+	// A write without verification leaves no report whose date could be compared. That is no reason for a check, because the operator asked
+	// for no login.
 	otherDate := (known || afterStart) && !status.PasswordSetAt.Equal(last.PasswordSetAt)
-	// After a start, the last report may be from a write or rotation that was interrupted.
+	// After a start, the last report may be from an interrupted write or rotation, whose password was never stored. So also compare the date
+	// with the one that the directory showed at the last accepted login.
 	unverifiedDate := afterStart && s.Ledger.PasswordDateChanged(status) && s.EffectiveRecord().LastLoginResult == LoginAccepted
-	// A check without the directory's answer has made the status forget a problem that still holds.
+	// If the directory did not answer the last check, the status stopped showing the problems that it had reported. A problem that persists
+	// needs a check to appear again.
 	forgotten := s.EffectiveRecord().DirectorySilent && change.facts != accountFacts{}
 	switch {
 	case change.facts != factsOf(last), otherDate, unverifiedDate, forgotten:

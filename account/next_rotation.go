@@ -11,20 +11,23 @@ import (
 const (
 	// lastYear is the last year that RFC 3339 can represent. Later times count as never.
 	lastYear = 9999
-	// firstRotationLead is how long before its expiry a rotation_period replaces a password that the engine did not set, at the latest.
+	// firstRotationLead is the least time before its expiry at which a policy with a rotation_period rotates a password that the engine did
+	// not generate.
 	firstRotationLead = 3 * Day
-	// lastTryLead is how long before an expiry, or the end of its rotation_window, a rotation that an outage has stopped is tried again.
+	// lastTryLead is how long before the password's expiry, or before the end of the rotation_window, the engine retries a rotation that
+	// failed because of an outage.
 	lastTryLead = 5 * time.Minute
 )
 
-// RotationBasis is what the next rotation depends on besides the policy.
+// RotationBasis holds the facts about an entry that, together with its policy, determine the time of the next rotation.
 type RotationBasis struct {
 	EntryName string
 	// CurrentSince is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
 	CurrentSince time.Time
-	// MadeCurrentByRotation is true if Last is the time of a rotation. The password's age then counts from Last, even if Set is earlier.
+	// MadeCurrentByRotation is true if CurrentSince is the time of a rotation. The password's age then counts from CurrentSince, even if
+	// PasswordSetAt is earlier.
 	MadeCurrentByRotation bool
-	// PasswordSetAt is when the stored password was set in Oracle. If it is zero, Last is used instead.
+	// PasswordSetAt is when the stored password was set in Oracle. If it is zero, CurrentSince is used instead.
 	PasswordSetAt time.Time
 	// Expiry is when the stored password expires, or zero if it never does.
 	Expiry time.Time
@@ -46,7 +49,8 @@ func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 		return time.Time{}
 	}
 
-	// If a wrong clock wrote Last, the password's age is unknown. Treat the password as very old, so that it is rotated at once.
+	// If a clock that was ahead wrote CurrentSince, the password's age is unknown. Treat the password as very old, so that it is rotated at
+	// once.
 	earliest := clock.Later(b.CurrentSince, b.NotBefore)
 	if b.CurrentSince.After(now.Add(clock.MaxStep)) {
 		earliest = clock.Later(now, b.NotBefore)
@@ -86,7 +90,8 @@ func (p Policy) RotationDue(next, now time.Time) bool {
 	return cronTimePassed && onlyOffsetLeft
 }
 
-// byPeriod returns the end of the period. That counts from storing, so a password that was older by then is rotated before it expires.
+// byPeriod returns when rotation_period makes a rotation due, or zero if the policy has no period. The period counts from when the password
+// was stored, so a password that was already old then could expire first. Such a password is rotated before its expiry instead.
 func (p Policy) byPeriod(b RotationBasis) time.Time {
 	if p.RotationPeriod == 0 {
 		return time.Time{}
@@ -96,7 +101,8 @@ func (p Policy) byPeriod(b RotationBasis) time.Time {
 		return next
 	}
 
-	// A password that was stored in its last days is left to a person, because storing it must not end it at once.
+	// A password that was stored within firstRotationLead of its expiry is left for a person to replace, because storing a password must not
+	// cause its immediate rotation.
 	storedInTime := func(expiry time.Time) bool { return expiry.Sub(b.CurrentSince) > firstRotationLead }
 	lead := firstRotationLead + rotationOffset(b.EntryName, firstRotationLead/spreadDivisor)
 	if !b.PasswordGenerated && storedInTime(b.Expiry) {
@@ -108,8 +114,8 @@ func (p Policy) byPeriod(b RotationBasis) time.Time {
 	return next
 }
 
-// byCron returns the first cron time after the last rotation, plus a small offset that staggers the integrations. If the policy has
-// a rotation window, it skips cron times whose window closed before the given time. The offset always fits in the window.
+// byCron returns the first cron time after the last rotation, plus a small offset that staggers the integrations. If the policy has a
+// rotation window, it skips cron times whose window closed before from. The offset always fits in the window.
 func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	schedule, err := ParseCron(p.RotationSchedule)
 	if err != nil {
@@ -130,7 +136,8 @@ func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	return slot.Add(rotationOffset(b.EntryName, min(gap/spreadDivisor, maxCronSpread)))
 }
 
-// lastTryInWindow returns the time of the last try in the rotation_window that is open. It returns zero if no such time lies ahead.
+// lastTryInWindow returns when to retry a failed rotation for the last time before the open rotation_window closes. It returns zero if no
+// window is open or that time has passed.
 func (p Policy) lastTryInWindow(now time.Time) time.Time {
 	schedule, err := ParseCron(p.RotationSchedule)
 	if err != nil {
@@ -140,7 +147,7 @@ func (p Policy) lastTryInWindow(now time.Time) time.Time {
 	return lastTryBefore(slotUpTo(schedule, now).Add(p.RotationWindow), now)
 }
 
-// lastTryBefore returns the time of the last try before end, or zero if that time does not lie ahead.
+// lastTryBefore returns when to retry a failed rotation for the last time before end. It returns zero if that time has passed.
 func lastTryBefore(end, now time.Time) time.Time {
 	last := end.Add(-lastTryLead)
 	if !last.After(now) {
@@ -149,7 +156,8 @@ func lastTryBefore(end, now time.Time) time.Time {
 	return last.UTC()
 }
 
-// byExpiry returns the expiry minus rotate_before_expiry, with two exceptions that keep a new password from being due again at once.
+// byExpiry returns when rotate_before_expiry makes a rotation due, or zero if it does not apply. Two rules keep a new password from being
+// due again at once: its lifetime counts from its rotation, and a short-lived password is rotated halfway through.
 func (p Policy) byExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
 		return time.Time{}
@@ -173,7 +181,8 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 		lead = life / 2
 	}
 
-	offset := rotationOffset(b.EntryName, min(lead, life-lead)/spreadDivisor) // never reaches back to before the password was set
+	// The offset is small enough to keep the result after the time when the password was set.
+	offset := rotationOffset(b.EntryName, min(lead, life-lead)/spreadDivisor)
 	return expiry.Add(-lead - offset)
 }
 
@@ -195,8 +204,8 @@ func (b RotationBasis) beforeStandbyExpiry(lead time.Duration) time.Time {
 	return clock.Later(b.StandbyExpiry.Add(-lead), b.CurrentSince.Add(grace))
 }
 
-// rotationOffset hashes name to an offset below width, to stagger rotations. Unlike spread it uses SHA-256, because with FNV, names that differ
-// only in their last letter would get offsets just hours apart.
+// rotationOffset hashes name to an offset below width, to stagger rotations. Unlike staggerOffset it uses SHA-256, because with FNV, names
+// that differ only in their last letter would get offsets just hours apart.
 func rotationOffset(name string, width time.Duration) time.Duration {
 	if width <= 0 {
 		return 0

@@ -7,8 +7,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
-// This file decides when one user's login shows that an outage has caused another user's rejections, so that a release may spend that
-// user's last attempt. One accepted user proves nothing about the rest, so both must have begun to fail at the same time.
+// During an outage, Oracle may reject valid passwords. This file decides when one user's accepted login shows that an outage also caused
+// another user's rejections and is over, so that a release may use the other user's last attempt before a lock. One accepted login alone
+// proves nothing about other users, so both users must have begun to fail at the same time.
 
 // A RefusalOnset is the period in which Oracle began to reject a password that had worked.
 type RefusalOnset struct {
@@ -33,13 +34,14 @@ func (o RefusalOnset) overlaps(other RefusalOnset) bool {
 	return o.LastLogin.Before(other.FirstRefusal) && other.LastLogin.Before(o.FirstRefusal)
 }
 
-// A RefusalRecovery is a series of rejections that has ended with an accepted login, although the password is the same.
+// A RefusalRecovery records when Oracle began to reject a password, and when it accepted the same password again.
 type RefusalRecovery struct {
 	RefusalOnset
-	Accepted time.Time // zero while the rejections last
+	Accepted time.Time // when Oracle accepted the password again; zero while it still rejects it
 }
 
-// OutageEnded reports whether one of the recoveries of the pod's other users shows that Oracle has probably stopped rejecting this one.
+// OutageEnded reports whether Oracle has probably stopped rejecting this user's password. That is so if another user of the pod began to be
+// rejected at the same time and has since logged in, and Oracle has not refused this user after that login.
 func (s Snapshot) OutageEnded(others []RefusalRecovery, now time.Time) bool {
 	onset, known := s.RefusalOnset(now)
 	return known && slices.ContainsFunc(others, func(r RefusalRecovery) bool {
@@ -47,8 +49,9 @@ func (s Snapshot) OutageEnded(others []RefusalRecovery, now time.Time) bool {
 	})
 }
 
-// FirstAccountToRepair returns the one of a pod's accounts whose recovery would probably let a release test the others. It returns false if no
-// recovery would help another account.
+// FirstAccountToRepair returns the rejected account of a pod that an operator should repair first. If its password works again, that shows
+// the end of an outage, and releases may test the accounts that began to fail at the same time. It returns false if there is no such other
+// account.
 func FirstAccountToRepair(accounts []Snapshot, now time.Time) (Snapshot, bool) {
 	type candidate struct {
 		RefusalOnset
@@ -64,7 +67,7 @@ func FirstAccountToRepair(accounts []Snapshot, now time.Time) (Snapshot, bool) {
 		return Snapshot{}, false
 	}
 
-	// The users that failed first or last are the likeliest to have a problem of their own.
+	// Choose the median by first refusal, because the users that failed first or last are the likeliest to have a problem of their own.
 	slices.SortStableFunc(all, func(a, z candidate) int { return a.FirstRefusal.Compare(z.FirstRefusal) })
 	middle := all[len(all)/2]
 	helps := slices.ContainsFunc(all, func(c candidate) bool { return c.index != middle.index && c.overlaps(middle.RefusalOnset) })
