@@ -61,12 +61,14 @@ func TestLookupDropsOnlyContradictedSuccess(t *testing.T) {
 	}
 
 	alone := accounttest.Snapshot()
-	if r := account.RecordAfterCheck(alone, account.Verification{Findings: oracle.SurveyResult{Login: oracle.LoginAccepted}}, false, accounttest.Start); r.DirectorySilent {
+	if r := account.RecordAfterCheck(alone, account.Verification{Findings: oracle.SurveyResult{Login: oracle.LoginAccepted}},
+		false, accounttest.Start); r.DirectorySilent {
 		t.Error("an integration without a directory waits for one's answer")
 	}
 
 	accounttest.WithDirectory(&alone)
-	if r := account.RecordAfterCheck(alone, account.Verification{Findings: oracle.SurveyResult{Login: oracle.LoginAccepted}}, false, accounttest.Start); !r.DirectorySilent {
+	if r := account.RecordAfterCheck(alone, account.Verification{Findings: oracle.SurveyResult{Login: oracle.LoginAccepted}},
+		false, accounttest.Start); !r.DirectorySilent {
 		t.Error("nobody is told that the directory does not answer")
 	}
 }

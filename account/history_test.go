@@ -23,7 +23,7 @@ type eventCase struct {
 	before, after []accounttest.Change // after is applied on top of before
 	day           int
 	kind          account.EventKind
-	act           bool // the event is counted even if the state does not change
+	act           bool // an event is forced even if the state does not change
 	want          []string
 }
 

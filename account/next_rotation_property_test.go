@@ -55,7 +55,8 @@ func anyBasis(rt *rapid.T) (account.RotationBasis, time.Time) {
 	b.PasswordGenerated = rapid.Bool().Draw(rt, "own")
 	year := rapid.SampledFrom([]int{1970, 2026, 2027, 2095, 2099, 9800, 9999}).Draw(rt, "year")
 	b.CurrentSince = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Add(drawDuration(rt, "last", 0, 364*account.Day))
-	now := b.CurrentSince.Add(drawDuration(rt, "since", 0, rapid.SampledFrom([]time.Duration{time.Hour, account.Day, 100 * 365 * account.Day}).Draw(rt, "since when")))
+	now := b.CurrentSince.Add(drawDuration(rt, "since", 0,
+		rapid.SampledFrom([]time.Duration{time.Hour, account.Day, 100 * 365 * account.Day}).Draw(rt, "since when")))
 	if rapid.Bool().Draw(rt, "expires") {
 		b.PasswordSetAt = b.CurrentSince.Add(-drawDuration(rt, "set", 0, 400*account.Day))
 		b.Expiry = b.PasswordSetAt.Add(drawDuration(rt, "life", 0, account.MaxPeriod))

@@ -40,7 +40,7 @@ func (s Snapshot) nextAllowedCheckAt(now time.Time) time.Time {
 		due = s.earlyCheckAfterUnlock(due)
 		due = s.earlyCheckAfterOutage(s.earlyCheckAfterHold(due, now), decision.Until)
 
-	case lockout.DenyInFlight: // This denial ends soon, so an early check only has to wait for it.
+	case lockout.DenyInFlight: // Another login is running and ends soon, so an early check only has to wait for it.
 		due = clock.Later(s.earlyCheckAfterFailures(due, now), decision.Until)
 
 	case lockout.DenyUnlockedWaiting: // The user was just unlocked or released, and a check follows the delay at once.
@@ -82,8 +82,8 @@ func (s Snapshot) earlyCheckAfterOutage(slot, holdEnds time.Time) time.Time {
 	return clock.Earlier(slot, clock.Later(retry, holdEnds))
 }
 
-// earlyCheckAfterHold brings the next check forward to the end of the hold, if a scheduled check could only ask the directory and the next one
-// is more than an hour later. Otherwise a directory would delay the retry by up to a whole check_period.
+// earlyCheckAfterHold brings the next check forward to the end of the hold, if a check during the hold could only look the user up and slot
+// is more than an hour after that end. Otherwise, having a directory would delay the next login by up to a whole check_period.
 func (s Snapshot) earlyCheckAfterHold(slot, now time.Time) time.Time {
 	r := s.EffectiveRecord()
 	end := s.Ledger.HoldPeriodEnds(s.Policy.Limits, now)
@@ -105,7 +105,7 @@ func (s Snapshot) earlyCheckAfterUnlock(slot time.Time) time.Time {
 }
 
 // earlyFirstCheckRetry brings the next check forward if the password was verified but every check since has failed, because the status is
-// incomplete until one succeeds. The delay starts at a minute and doubles.
+// incomplete until a check succeeds. The delay starts at a minute and doubles.
 func (s Snapshot) earlyFirstCheckRetry(slot time.Time) time.Time {
 	r := s.EffectiveRecord()
 	if !s.Integration.Rotation.StoredPasswordWorked || r.LastLoginResult != LoginNever || r.Failures == 0 {
@@ -128,13 +128,13 @@ func (s Snapshot) earlyCheckToClearCharges(slot, now time.Time) time.Time {
 
 		lastFailure := charges[len(charges)-1].Time
 		if r := one.EffectiveRecord(); r.LastLoginResult != LoginAccepted || !r.LastCheck.Before(lastFailure) {
-			continue // no working password, or already checked
+			continue // the stored password is not known to work, or a check has run since the last failure
 		}
 		if one.ChecksBarred() || lockout.Allow(one.Ledger, one.Policy.Limits, lockout.ByEngine, now).Denial != lockout.Allowed {
 			continue // a check would not be allowed to log in
 		}
 
-		// Two failures use up OperatorLoginBudget, and a rotation that is due waits for the reset.
+		// Check at once if two failures have used up OperatorLoginBudget, or if a due rotation waits for the reset of Oracle's count.
 		if len(charges) > 1 || reached(s.NextRotation(now), now) {
 			slot = clock.Earlier(slot, lastFailure)
 		}

@@ -11,7 +11,7 @@ import (
 // The engine cannot tell a restored snapshot from a restart, so another Vault may have replaced the stored password. This file decides
 // whether the password in Oracle is still the stored one.
 
-// maxCheckGap is the longest time without a check after which an expired password is still taken to be the engine's own.
+// maxCheckGap is the longest time without a check after which the engine still assumes that an expired password in Oracle is the stored one.
 const maxCheckGap = 7 * Day
 
 // hasCheckGap reports whether checks have paused for longer than maxCheckGap between the last accepted login and now.
@@ -19,8 +19,9 @@ func (r Record) hasCheckGap(now time.Time) bool {
 	return r.HadCheckGap || (!r.SlotComputedAt.IsZero() && now.Sub(r.SlotComputedAt) > maxCheckGap)
 }
 
-// OracleHasStoredPassword reports whether a scheduled rotation may replace the password without first logging in with it. The status is the
-// directory's latest report about the account that is rotated, and stored identifies that account's stored password.
+// OracleHasStoredPassword reports whether the password in Oracle is taken to be the stored one, so that a scheduled rotation may replace it
+// without first logging in with it. The status is the directory's latest report about the account that is rotated, and stored identifies
+// that account's stored password.
 func (s Snapshot) OracleHasStoredPassword(status oracle.UserStatus, stored lockout.Fingerprint, now time.Time) bool {
 	target := s.AccountToRotate()
 	workedLast := stored != "" && target.Ledger.AcceptedPassword == stored
@@ -31,8 +32,9 @@ func (s Snapshot) OracleHasStoredPassword(status oracle.UserStatus, stored locko
 	return (status.Expired == oracle.Yes || target.PasswordExpired(now)) && target.expiredPasswordIsStored(status, now)
 }
 
-// expiredPasswordIsStored reports whether an expired password, which no login can test, is still the stored one. A date decides if there is one to
-// compare. Otherwise the engine must have kept checking the account, and Oracle must not have refused the password before its expiry.
+// expiredPasswordIsStored reports whether the expired password in Oracle, which no login can test, is still the stored one. If the
+// directory's password date is known both now and for the last accepted login, the two dates decide. Otherwise the engine must have kept
+// checking the account, and Oracle must not have refused the password before its expiry.
 func (s Snapshot) expiredPasswordIsStored(status oracle.UserStatus, now time.Time) bool {
 	r := s.EffectiveRecord()
 	switch {

@@ -41,8 +41,8 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 	return PasswordUsable
 }
 
-// ReaderFailureCount returns how many failed logins of readers a reader that starts must count as its own. It returns 0 if another password
-// was stored after the engine's last failure, because readers must be able to try that repair.
+// ReaderFailureCount returns the number of failed logins that readers have reported, which a newly started reader must count as its own. It
+// returns 0 if another password was stored after the engine's last failed login, because readers must be able to try the new password.
 func ReaderFailureCount(l lockout.Ledger, stored lockout.Subject) int {
 	for _, c := range slices.Backward(l.Charges) {
 		if c.Subject == stored {

@@ -13,8 +13,8 @@ type Passwords struct {
 	Username      string
 	LoginRevision int64        // changes with every setting that affects this user's login
 	Stored        secret.Value // the password believed to be valid
-	// StoredPasswordWorked is set once Oracle has accepted Stored. AnyPasswordWorked is set once Oracle has accepted any password stored for this user and
-	// server. Rotation requires AnyPasswordWorked; otherwise the author of an integration could take over any user.
+	// StoredPasswordWorked is set once Oracle has accepted Stored. AnyPasswordWorked is set once Oracle has accepted any password stored
+	// for this user and server. Rotation requires AnyPasswordWorked; otherwise the author of an integration could take over any user.
 	StoredPasswordWorked bool
 	AnyPasswordWorked    bool
 	// Previous is the most recent earlier password that is known to have worked.
@@ -30,10 +30,11 @@ type Passwords struct {
 type Candidate struct {
 	Password     secret.Value
 	SendDeadline time.Time // the deadline of the password change request
-	// GeneratedUnserved marks a password that the engine generated and applications never got. A later rotation may reuse only such candidates, so that
-	// an operator cannot choose the password that a rotation sets.
+	// GeneratedUnserved marks a password that the engine generated, and that applications never got or that never worked while it was
+	// stored. A later rotation may reuse only such candidates, so that an operator cannot choose the password that a rotation sets.
 	GeneratedUnserved bool
-	// Acknowledged is set if Oracle confirmed the change. The candidate is then kept until a day after Oracle accepts another password.
+	// Acknowledged is set if Oracle confirmed that it set this password. The candidate is then kept until a day after Oracle accepts a
+	// login with another password.
 	Acknowledged bool
 }
 
@@ -56,7 +57,7 @@ func (p Passwords) withNewPassword(password secret.Value, verified, now time.Tim
 	p.SetByUs = true
 	p.Generated = true
 	p.LoginRevision = revision
-	p = p.withCandidateServed(password) // if it was a candidate, it stays one
+	p = p.withCandidateServed(password) // if the new password was a candidate, it remains one
 	if loggedIn {
 		p = p.AfterAcceptedLogin(verified)
 	}
@@ -72,7 +73,7 @@ func (p Passwords) withNewPassword(password secret.Value, verified, now time.Tim
 		p.Previous = old.Stored
 		p.PreviousSetAt = old.SetAt
 	default:
-		// Until a login proves the new password, Oracle may still have the one that the engine generated before, so that must not expire.
+		// Until a login verifies the new password, Oracle may still have the old generated password, so its candidate must not expire.
 		keepUntilLogin := old.Generated && !loggedIn
 		p = p.withCandidate(Candidate{Password: old.Stored, SendDeadline: now, GeneratedUnserved: old.Generated, Acknowledged: keepUntilLogin})
 	}
@@ -134,8 +135,8 @@ func (p Passwords) withStoredAsCandidate(deadline time.Time) Passwords {
 	return p
 }
 
-// withCandidateServed updates Candidates after password has become the stored password. If password is a candidate, it remains one, because a delayed
-// request could set it again.
+// withCandidateServed updates Candidates after password has become the stored password. If password is a candidate, it remains one, because
+// a delayed request could set it again.
 func (p Passwords) withCandidateServed(password secret.Value) Passwords {
 	at := slices.IndexFunc(p.Candidates, func(c Candidate) bool { return c.Password.Equal(password) })
 	if at < 0 {
@@ -174,7 +175,8 @@ func (c Candidate) expired(now time.Time) bool {
 	return !c.Acknowledged && now.After(c.SendDeadline.Add(candidateLife))
 }
 
-// acknowledgedCandidateLife is the lifetime of a candidate that Oracle confirmed setting. Its real expiry starts when Oracle accepts another password.
+// acknowledgedCandidateLife is the nominal lifetime of a candidate that Oracle confirmed setting. Such a candidate starts to expire only
+// when Oracle accepts another password.
 const acknowledgedCandidateLife = 100 * 365 * Day
 
 // CandidatesFullUntil returns when a full list of candidates has room again, or zero if the list is not full.

@@ -28,22 +28,24 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 		return false
 	case s.Ledger.AwaitsRetryAfterUnlock(s.Policy.Limits): // Oracle may still refuse the password because of a lock that has just ended
 		return false
-	case s.PastPasswordLoginsEnd(s.TokenRecord().LastSuccess): // the date outweighs the weaker explanations below
+	// After password_end_date, the end of password logins is likelier than the causes below.
+	case s.PastPasswordLoginsEnd(s.TokenRecord().LastSuccess):
 		return true
-	case s.storedRecordForSubject().TokenAlsoRefused: // tokens failed along with the password, which points to the account
+	case s.storedRecordForSubject().TokenAlsoRefused: // tokens were refused too, which suggests a problem with the account
 		return false
 	}
 
 	return !s.PasswordExpired(refusal.last)
 }
 
-// PasswordLoginsMayHaveEnded reports whether the end of password logins may be why Oracle rejects a user who has no signer. Without a
-// token, only password_end_date points to that cause.
+// PasswordLoginsMayHaveEnded reports whether the end of password logins may be why Oracle rejects a user who has no signer. Without a token
+// to compare with, the only evidence is that password_end_date is near or has passed.
 func (s Snapshot) PasswordLoginsMayHaveEnded(now time.Time) bool {
 	return s.Token == nil && s.rejectedNearDeadline(now)
 }
 
-// SuspectsPasswordLoginsEnded is like PasswordLoginsMayHaveEnded, for any user. If tokens fail as well, the user is the likelier cause.
+// SuspectsPasswordLoginsEnded reports whether password_end_date is near or has passed, and the end of password logins may be why Oracle
+// rejects the user, who may have a signer. If the user's tokens fail as well, a problem with the account is the likelier cause.
 func (s Snapshot) SuspectsPasswordLoginsEnded(now time.Time) bool {
 	if s.NearPasswordLoginsEnd(now) && s.PasswordLoginsEnded() {
 		return true
@@ -51,8 +53,8 @@ func (s Snapshot) SuspectsPasswordLoginsEnded(now time.Time) bool {
 	return (s.Token == nil || s.TokenRecord().LastLoginResult == LoginAccepted) && s.rejectedNearDeadline(now)
 }
 
-// RotationFutile reports whether Oracle would probably reject a new password too. Before password_end_date, that is too unlikely to
-// withhold a rotation.
+// RotationFutile reports whether Oracle would probably reject a new password too, because it seems to have ended password logins. It is
+// false before password_end_date, when that cause is too unlikely to justify withholding a rotation.
 func (s Snapshot) RotationFutile(now time.Time) bool {
 	return s.PastPasswordLoginsEnd(now) && s.SuspectsPasswordLoginsEnded(now)
 }
@@ -74,14 +76,14 @@ func (s Snapshot) rejectedNearDeadline(now time.Time) bool {
 		return false
 	}
 
-	// The logins of a rotation are not charged to the stored password.
+	// The logins of a rotation are not charged to the stored password, so their rejection is dated by the start of the hold.
 	l := rejected.WithoutEndedLock(now).Ledger
 	since := cmp.Or(rejected.Refusal().first, lockout.HoldOf(l, s.Policy.Limits, now).Since)
 	setByRotation := rejected.Integration.Rotation.IsStandbyAccount == r.Pair && (r.Refusals > 0 || r.Error == NotProved)
 	switch {
 	case !l.RefusedSince(l.UnblockedAt): // an unlock has followed the rejection
 		return false
-	case l.ShowsProblem(), rejected.setElsewhere() && !setByRotation: // the directory explains it
+	case l.ShowsProblem(), rejected.setElsewhere() && !setByRotation: // the directory explains the rejection
 		return false
 	}
 	return !s.PodPasswordLoginAt.After(since) && !rejected.directoryLoggedInAfter(since)
@@ -104,16 +106,18 @@ func (s Snapshot) PastPasswordLoginsEnd(at time.Time) bool {
 	return !s.PasswordLoginsEndAt.IsZero() && !at.Before(s.PasswordLoginsEndAt)
 }
 
-// passwordLoginsEndMargin is how long before password_end_date a pod may end password logins. Oracle updates test pods two weeks before production.
+// passwordLoginsEndMargin is how long before password_end_date a pod may end password logins. Oracle updates test pods two
+// weeks before production.
 const passwordLoginsEndMargin = 30 * Day
 
-// NearPasswordLoginsEnd reports whether a rejection at the given time may come from an end of password logins that is announced for end. Before that
-// date, the expiry of a password is the likelier cause.
+// NearPasswordLoginsEnd reports whether the end of password logins, announced for the date end, may explain a rejection at the given time.
+// That is so from end on, and within passwordLoginsEndMargin before it unless the password has expired, which is then the likelier cause.
 func NearPasswordLoginsEnd(end time.Time, expired bool, at time.Time) bool {
 	return reached(end, at) || (!end.IsZero() && !expired && !at.Before(end.Add(-passwordLoginsEndMargin)))
 }
 
-// NearPasswordLoginsEnd is like NearPasswordLoginsEnd, for the mount's password_end_date and the stored password.
+// NearPasswordLoginsEnd reports whether the end of password logins, announced for the mount's password_end_date, may explain a rejection of
+// the stored password at the given time.
 func (s Snapshot) NearPasswordLoginsEnd(at time.Time) bool {
 	return NearPasswordLoginsEnd(s.PasswordLoginsEndAt, s.PasswordExpired(at), at)
 }

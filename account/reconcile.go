@@ -10,7 +10,7 @@ import (
 // A ReconcileAction is an operator's choice of the valid password.
 type ReconcileAction string
 
-// The statements. Their values are actions of the reconcile path.
+// The reconcile actions. Their values are the actions that the reconcile path accepts.
 const (
 	UseCurrent  ReconcileAction = "use_current"
 	UsePending  ReconcileAction = "use_pending"
@@ -18,7 +18,7 @@ const (
 	Adopt       ReconcileAction = "adopt" // a password that was set by hand
 )
 
-// ReconcileActions lists every statement.
+// ReconcileActions lists every action.
 func ReconcileActions() []ReconcileAction {
 	return []ReconcileAction{UseCurrent, UsePending, UsePrevious, Adopt}
 }
@@ -31,25 +31,26 @@ type ReconcileOptions struct {
 	Actor    string
 }
 
-// EstimatePasswordDate returns the best estimate of when the password that an operator chose was set. The date is zero for the stored one.
+// EstimatePasswordDate returns the best estimate of when the password that an operator chose was set. The date is zero if the operator
+// chose the stored password.
 func (c Credential) EstimatePasswordDate(o ReconcileOptions, password secret.Value, now time.Time) (time.Time, DateRemark) {
 	passwords := c.Side(o.Side)
-	request := passwords.DateInputFor(password)
+	input := passwords.DateInputFor(password)
 	if o.Action == UsePrevious {
-		request.RecalledDate = passwords.PreviousSetAt
+		input.RecalledDate = passwords.PreviousSetAt
 	}
 
 	for _, candidate := range passwords.Candidates {
-		if candidate.Password.Equal(password) && request.RecalledDate.IsZero() {
-			request.RecalledDate = clock.Earlier(candidate.SendDeadline, now)
+		if candidate.Password.Equal(password) && input.RecalledDate.IsZero() {
+			input.RecalledDate = clock.Earlier(candidate.SendDeadline, now)
 		}
 	}
 
-	date, remark := request.Date(now)
+	date, remark := input.Date(now)
 	return date.SetAt, remark
 }
 
-// PasswordFor returns the password that a statement refers to, or zero if there is none.
+// PasswordFor returns the password that the action in o refers to, or zero if there is none.
 func (c Credential) PasswordFor(o ReconcileOptions) secret.Value {
 	passwords := c.Side(o.Side)
 	switch o.Action {

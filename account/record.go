@@ -31,8 +31,8 @@ type Record struct {
 	ExcessProbed  bool            `json:"excess_asked,omitempty"`
 	// TokenAlsoRefused is set if the user's tokens were refused along with the password, which points to a problem with the account.
 	TokenAlsoRefused bool `json:"user_refused,omitempty"`
-	// TokenExplanation is what the pod has said with its refusal of a token. The ledger has the same for a password, but forgets a
-	// refused token when the password logs in.
+	// TokenExplanation is the text that the pod sent with its refusal of a token. The ledger keeps such a text for a password, but cannot
+	// keep it for a token, because an accepted password login removes refused tokens from the ledger.
 	TokenExplanation string `json:"token_explanation,omitempty"`
 	// ForeignFailures is the directory's count of failed logins by other clients at the last check, or nil if it has no count.
 	ForeignFailures *int `json:"foreign_failures,omitempty"`
@@ -48,7 +48,8 @@ type Record struct {
 	TokenRetryAt   time.Time `json:"retry_at,omitzero"`   // when a token check is due outside the schedule
 	FailedAtDomain bool      `json:"at_domain,omitempty"` // the cause is the identity domain, not the pod
 
-	// NextCheckSlot is the time of the next scheduled check. SlotComputedAt is when it was computed, and CheckScheduleKey identifies the schedule used.
+	// NextCheckSlot is the time of the next scheduled check. SlotComputedAt is when it was computed, and CheckScheduleKey
+	// identifies the schedule used.
 	NextCheckSlot    time.Time `json:"slot,omitzero"`
 	SlotComputedAt   time.Time `json:"slot_base,omitzero"`
 	CheckScheduleKey string    `json:"slot_key,omitempty"`
@@ -69,7 +70,7 @@ func (r Record) withLoginResult(login LastLoginResult) Record {
 	return r
 }
 
-// withLoginOf returns the record with the last login of old, and the facts that explain its result.
+// withLoginOf returns r with the result and times of the last login copied from old, along with the facts that explain that result.
 func (r Record) withLoginOf(old Record) Record {
 	r.LastLoginResult = old.LastLoginResult
 	r.LastCheck = old.LastCheck

@@ -12,16 +12,16 @@ import (
 type Refusal struct {
 	// Refused is set if Oracle refused the stored password and has not accepted it since. status/ and creds/ both show it.
 	Refused bool
-	// Charged is set while the ledger holds a refused login with that password. After an unlock or a reset of Oracle's count it may
-	// hold none, and the password is worth another login.
+	// Charged is set while the ledger holds a refused login with the stored password. After an unlock or a reset of Oracle's count, the
+	// ledger may hold none although Refused is set, and the password is then worth another login.
 	Charged     bool
-	first, last time.Time         // the times of those charges
-	reporter    *lockout.Reporter // the first application that reported one, or nil if the engine has seen one itself
+	first, last time.Time         // the times of the first and last charges that refused the stored password
+	reporter    *lockout.Reporter // the first application that reported a refusal, or nil if the engine has seen one itself
 	inRotation  bool              // only the login of an unfinished rotation was refused, which may mean that Oracle applies the change late
 }
 
-// Refusal returns the answer to whether the stored password is refused. The record alone does not have it, because the logins of writes
-// and of applications reach only the ledger, and a crash may come between the two.
+// Refusal returns whether Oracle refuses the stored password, judged from both the record and the ledger. The record alone is not enough:
+// the logins of writes and of applications reach only the ledger, and a crash may come between storing the ledger and the record.
 func (s Snapshot) Refusal() Refusal {
 	if s.Integration.NoPassword {
 		return Refusal{}
@@ -57,7 +57,7 @@ func (s Snapshot) chargedRefusal() Refusal {
 		byEngine = byEngine || c.Reporter == nil
 	}
 
-	if byEngine { // the refusal does not rest on the word of an application
+	if byEngine { // the engine saw a refusal itself, so no application's report is needed
 		r.reporter = nil
 	}
 	return r
@@ -70,10 +70,11 @@ func (s Snapshot) refusesStored(c lockout.Charge) bool {
 		return false
 	case c.Subject == s.Integration.Subject():
 		return true
-	case s.refusedBeforeStored(): // a charge does not say which password it tried
+	case s.refusedBeforeStored(): // a charge does not record its password, so assume the stored one
 		return true
 	}
-	// A write of other fields, such as the modules, starts a new revision with the same password, and carries the record's refusal over.
+	// A write of other fields, such as the modules, starts a new revision with the same password, and copies the refusal to the new record.
+	// So if the record shows a refusal, charges of earlier revisions count too, unless they precede the storing of the password.
 	return s.refusalRecorded() && c.Subject.IntegrationID == s.Integration.ID && !c.Time.Before(s.Integration.BecameCurrent)
 }
 
@@ -83,11 +84,13 @@ func (s Snapshot) refusalRecorded() bool {
 	return s.storedRecordForSubject().LastLoginResult == LoginRefused
 }
 
-// refusedBeforeEdit reports whether the stored password was refused before a write that kept it, and whose record was lost. The record must
-// be of an earlier revision. It cannot answer alone, because the write may have stored another password, or logged in.
+// refusedBeforeEdit reports whether Oracle refused the stored password before a write that kept the password, but whose new record was
+// lost. Call it only if the stored record is of an earlier revision. That record alone cannot tell, because the write may have stored
+// another password, or logged in.
 func (s Snapshot) refusedBeforeEdit() bool {
-	// A refusal after BecameCurrent is of the stored password, unless that time precedes its storing. So it does for a standby, where it is
-	// the password's date, and during a rotation, where it is the time of Oracle's change. A write, too, takes the time before it stores.
+	// A refusal after BecameCurrent concerns the stored password, unless BecameCurrent is earlier than the storing of that password. It is
+	// earlier for a standby, where it is the password's date; during a rotation, where it is the time of Oracle's change; and after a write
+	// of a new password, because a write reads the clock before it stores.
 	i := s.Integration
 	if i.NoPassword || i.Rotation.IsStandbyAccount || s.ChecksBarred() || s.Ledger.MayTryNewPassword {
 		return false
@@ -99,8 +102,9 @@ func (s Snapshot) refusedBeforeEdit() bool {
 	})
 }
 
-// refusedBeforeStored reports whether an operator stored the password without a login, although Oracle had refused it. The ledger's mark
-// does not apply to a password that a rotation has set since, or to the verified password of another entry with the same user.
+// refusedBeforeStored reports whether an operator stored the password without a login, although Oracle had refused it. The
+// ledger's flag WroteRejectedPassword does not apply to a password that a rotation has set since, or to the verified
+// password of another entry with the same user.
 func (s Snapshot) refusedBeforeStored() bool {
 	r := s.Integration.Rotation
 	return s.Ledger.WroteRejectedPassword && !r.NewPasswordServed && !r.StoredPasswordWorked
@@ -112,7 +116,8 @@ func (s Snapshot) refusedInRotation() bool {
 	return s.ChecksBarred() && r.NewPasswordServed && r.Refusals > 0
 }
 
-// StillRefusedAfterRelease reports whether Oracle refuses the stored password or the token, and has done so after a release too.
+// StillRefusedAfterRelease reports whether Oracle refuses the stored password or the token, and also refused it after an
+// operator released the account.
 func (s Snapshot) StillRefusedAfterRelease() bool {
 	if s.Refusal().Refused {
 		return s.Ledger.ReleaseLoginRefused()
@@ -120,10 +125,11 @@ func (s Snapshot) StillRefusedAfterRelease() bool {
 	return s.TokenRecord().LastLoginResult == LoginRefused && s.Ledger.TokenRefusedAtRelease()
 }
 
-// Since returns the time of the first refusal that the ledger holds, or zero.
+// Since returns the time of the first refusal of the stored password that is in the ledger, or zero if there is none.
 func (r Refusal) Since() time.Time { return r.first }
 
-// OnlyReported reports whether the password counts as refused on the word of applications alone.
+// OnlyReported reports whether the password counts as refused only because applications reported a refusal, which the engine
+// has not seen itself.
 func (r Refusal) OnlyReported() bool { return r.reporter != nil }
 
 // LastLoginRefused reports whether Oracle refused an account's stored password or, if there is none, its token.
@@ -134,5 +140,5 @@ func (s Snapshot) LastLoginRefused(side Side) bool {
 	return s.EffectiveRecord().LastLoginResult == LoginRefused
 }
 
-// OracleRefusalText returns Oracle's words for the last rejection of the stored password, or "" if it gave none.
+// OracleRefusalText returns the text that Oracle sent with its last rejection of the stored password, or "" if it sent none.
 func (s Snapshot) OracleRefusalText() string { return s.Ledger.LastRefusalExplanation(s.refusesStored) }

@@ -13,7 +13,7 @@ type ReportedState struct {
 	Reason           Reason    `json:"reason"`
 	Since            time.Time `json:"since"`
 	Seq              int64     `json:"seq"`
-	RaisedToCritical bool      `json:"raised,omitempty"` // see Verdict.RaisedToCritical
+	RaisedToCritical bool      `json:"raised,omitempty"` // the severity was critical instead of the reason's usual one
 	// ChangesAt is when the passage of time may next change the state, as when a password expires; zero if never.
 	ChangesAt time.Time `json:"changes_at,omitzero"`
 }
@@ -30,7 +30,7 @@ func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
 	return reported, verdict
 }
 
-// judgeForHistory is like judge, but ignores a failing storage, because the history cannot be written then either.
+// judgeForHistory returns the verdict of Judge as if storage were not failing, because a storage failure cannot be written to the history.
 func judgeForHistory(s Snapshot, now time.Time) Verdict {
 	s.StorageFailing = false
 	return Judge(s, now)
@@ -49,7 +49,8 @@ func (s Snapshot) settingsModifiedAt() time.Time {
 	return clock.Later(clock.Later(s.Policy.Modified, s.ConfigModified), s.Integration.Modified)
 }
 
-// advanceReportedState advances the stored state to now. It calls note for each change caused by the passage of time, such as a password's expiry.
+// advanceReportedState advances the stored state to now. It calls note for each change caused by the passage of time, such
+// as a password's expiry.
 func advanceReportedState(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)) ReportedState {
 	reported := s.EffectiveRecord().Reported
 	for !reported.ChangesAt.IsZero() && !reported.ChangesAt.After(now) {
@@ -60,7 +61,7 @@ func advanceReportedState(s Snapshot, now time.Time, note func(next ReportedStat
 	return reported
 }
 
-// StateAfter returns the reported state when the first snapshot is replaced by the second at the given time.
+// StateAfter returns the reported state after the snapshot before is replaced by the snapshot after at now.
 func StateAfter(before, after Snapshot, now time.Time) ReportedState {
 	reported, _ := StateAt(before, now)
 	return reported.withVerdict(judgeForHistory(after, now), now)
@@ -71,8 +72,8 @@ func FirstState(s Snapshot, now time.Time) ReportedState {
 	return ReportedState{}.withVerdict(judgeForHistory(s, now), now)
 }
 
-// WithForcedEvent returns r with Seq incremented, which forces a history event even if the status is unchanged. If Seq has already advanced since
-// the given snapshot, r is returned as is.
+// WithForcedEvent returns r with Seq incremented, which forces a history event even if the status is unchanged. If Seq has already advanced
+// since the given snapshot, r is returned as is.
 func (r ReportedState) WithForcedEvent(before Snapshot, now time.Time) ReportedState {
 	if reported, _ := StateAt(before, now); r.Seq == reported.Seq {
 		r.Seq++
@@ -116,8 +117,8 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
 	}
 
-	// While a rotation is scheduled before the expiry, another warning may be shown in place of password_expiring. Once that rotation
-	// is overdue, the expiry no longer counts as prevented, and its warning may take over.
+	// While a rotation is scheduled before the expiry, another warning may be shown in place of password_expiring. Once that rotation is
+	// overdue, it is no longer expected to prevent the expiry, so the reason may change to password_expiring.
 	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.WarnFrom()) {
 		instants = append(instants, s.NextRotation(now).Add(OverdueDelay+time.Second))
 	}
@@ -126,7 +127,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	if s.AccessKind() == AccessBoth {
 		instants = append(instants, s.Usage.PasswordReadAt.Add(UsageWindow), s.Usage.TokenReadAt.Add(UsageWindow), s.Usage.Since.Add(UsageWindow))
 	}
-	if s.Ledger.RefusedLogins() > 0 { // the advice for a rejection changes before and at the deadline
+	if s.Ledger.RefusedLogins() > 0 { // the advice for a rejection changes shortly before password_end_date, and again on that date
 		instants = append(instants, s.PasswordLoginsEndAt.Add(-passwordLoginsEndMargin), s.PasswordLoginsEndAt)
 	}
 

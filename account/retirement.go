@@ -6,20 +6,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
-// A RetirementReadiness says whether an integration can do without its password. The advice, retire/, the agent's reminders and its page follow it.
+// A RetirementReadiness says whether an integration can do without its password. The advice, the path retire/, and the agent's reminders
+// and status page all depend on it.
 type RetirementReadiness string
 
-// The answers, from the furthest from a retirement to the nearest.
+// The levels of readiness, from the least ready for retirement to the most.
 const (
-	RetirementNeedsTokens RetirementReadiness = "needs_tokens"  // no token has opened a module, or tokens fail
+	RetirementNeedsTokens RetirementReadiness = "needs_tokens"  // no token has accessed a module, or tokens fail
 	RetirementRead        RetirementReadiness = "recently_read" // an application has read the password within UsageWindow
 	RetirementTooEarly    RetirementReadiness = "too_early"     // reads have not been recorded for long enough to know of a monthly job
 	RetirementPossible    RetirementReadiness = "possible"
-	RetirementAdvised     RetirementReadiness = "advised" // it takes the place of any repair of the password
+	RetirementAdvised     RetirementReadiness = "advised" // retiring the password is advised instead of repairing it
 )
 
-// RetirementReadiness decides whether to retire the stored password. It ignores that an integration is disabled, so that a leaked password can be
-// removed.
+// RetirementReadiness decides whether to retire the stored password. It ignores that an integration is disabled, so that a
+// leaked password can be removed.
 func (s Snapshot) RetirementReadiness(now time.Time) RetirementReadiness {
 	s = s.WithoutEndedLock(now)
 	s.Integration.Disabled = false
@@ -32,7 +33,9 @@ func (s Snapshot) RetirementReadiness(now time.Time) RetirementReadiness {
 		return RetirementTooEarly
 	}
 
-	// If no token was read either, applications may keep a copy. A rotation repairs a managed password, and retire/ verifies a token first.
+	// Retirement is advised only if tokens were read, because applications that read nothing may have a copy of the password. It is not
+	// advised if applications follow rotations, because a rotation then repairs the password. The guard must also allow a token, because
+	// retire/ verifies one first.
 	denial := lockout.AllowToken(s.Ledger, now).Denial
 	mayTest := denial == lockout.Allowed || denial == lockout.DenyInFlight
 	if s.PasswordUnused(now) && !s.ApplicationsFollowRotations() && s.SupportsChangePasswordCmd() && mayTest {

@@ -31,7 +31,7 @@ const setMargin = 5 * time.Second
 // RotationProgress is the state of a running rotation. The zero value means that none is running. The password is encoded separately.
 type RotationProgress struct {
 	Phase             RotationPhase `json:"phase"`
-	Password          secret.Value  `json:"-"`                 // the new password; cleared once Served is set
+	Password          secret.Value  `json:"-"`                 // the new password; cleared once NewPasswordServed is set
 	NewPasswordServed bool          `json:"served,omitempty"`  // applications already read the new password, although no login has verified it
 	SendDeadline      time.Time     `json:"deadline,omitzero"` // the latest change request must be sent by this time
 	// UserID is the user's ID in the directory, and OldPasswordSetAt is when the password last changed. Both are looked up before the first
@@ -73,13 +73,14 @@ func (p RotationProgress) mayHaveChangedPassword() bool {
 // PropagationDelay is how long a pod may refuse a password after Oracle has confirmed the change.
 const PropagationDelay = 5 * time.Second
 
-// Propagating reports whether the engine gives the pod PropagationDelay before it verifies a confirmed password. Meanwhile creds/ serves
-// that password, except to readers with watch, which wait. See Credential.WithPropagationWait.
+// Propagating reports whether the engine is waiting for PropagationDelay before it verifies a password that Oracle has confirmed. Meanwhile
+// creds/ serves that password, except to readers with watch, which wait. Credential.WithPropagationWait starts the delay.
 func (p RotationProgress) Propagating() bool {
 	return p.Phase == PhaseUnverified && !p.SettleBackoff.NotBefore.IsZero() && p.SettleBackoff.Failures == 0 && p.Refusals == 0
 }
 
-// NewPasswordServedSince returns from when applications read the new password, if it is stored as the current one at now.
+// NewPasswordServedSince returns the time from which applications have read the new password, assuming that it becomes the stored password
+// at now. That is Oracle's confirmation of the change while Propagating is true, and otherwise now.
 func (p RotationProgress) NewPasswordServedSince(now time.Time) time.Time {
 	if p.Propagating() {
 		return clock.Earlier(p.SettleBackoff.NotBefore.Add(-PropagationDelay), now)
@@ -87,13 +88,14 @@ func (p RotationProgress) NewPasswordServedSince(now time.Time) time.Time {
 	return now
 }
 
-// RetryMayLock reports whether Oracle has refused the new password, and applications have left so few attempts that another refusal
-// would lock the account. The guard allows a rotation that last login, but only for a password that may work.
+// RetryMayLock reports whether Oracle has refused the new password, and failed logins of applications have left so few attempts that another
+// refusal would lock the account. The guard lets a rotation use the last attempt, but that is justified only for a password that may work.
 func (p RotationProgress) RetryMayLock(l lockout.Ledger) bool {
 	return p.Refusals > 0 && l.AtMaxWithReaderFailures()
 }
 
-// BeganLongAgo reports whether the rotation began so long ago that it may come from a snapshot, and another Vault may have rotated since.
+// BeganLongAgo reports whether the rotation began so long ago that it may have been restored from a snapshot of Vault's storage, in which
+// case another Vault may have rotated the password since.
 func (p RotationProgress) BeganLongAgo(now time.Time) bool { return now.Sub(p.Began) > candidateLife }
 
 // SettlesAt returns the earliest time to find out the result of an unanswered password change.
@@ -104,7 +106,7 @@ func (p RotationProgress) hasFutureTimestamps(now time.Time) bool {
 	return p.Began.After(latest) || p.RefusedAt.After(latest) || p.SendDeadline.After(latest.Add(SetTimeout))
 }
 
-// withFutureTimesClamped moves future times back to now. Deadline may stay up to SetTimeout ahead, in case a request has just been sent.
+// withFutureTimesClamped moves future times back to now. SendDeadline may stay up to SetTimeout ahead, in case a request has just been sent.
 func (p RotationProgress) withFutureTimesClamped(now time.Time) RotationProgress {
 	p.Began = clock.Earlier(p.Began, now)
 	p.RefusedAt = clock.Earlier(p.RefusedAt, now)

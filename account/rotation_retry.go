@@ -28,7 +28,8 @@ type Retry struct {
 	Stopped   bool      `json:"stopped,omitempty"`   // automatic retries have ended
 }
 
-// AfterFailure returns the state after one more failure. The delay is multiplied by jitter, unless that factor is out of bounds.
+// AfterFailure returns the state after one more failure. The delay doubles with each failure, and is multiplied by jitter unless jitter is
+// outside the range from MinRetryJitter to MaxRetryJitter.
 func (r Retry) AfterFailure(now time.Time, jitter float64) Retry {
 	if jitter < MinRetryJitter || jitter > MaxRetryJitter || math.IsNaN(jitter) {
 		jitter = 1

@@ -22,15 +22,16 @@ type RotationStatus struct {
 	LastRotatedAt     time.Time // when a rotation last replaced the password
 	Error             RotationFailure
 	Detail            string
-	// AnyPasswordWorked is set once any stored password of this user has worked. StoredPasswordWorked is set once the password stored now has worked.
+	// AnyPasswordWorked is set once any stored password of this user has worked. StoredPasswordWorked is set once the
+	// password stored now has worked.
 	AnyPasswordWorked, StoredPasswordWorked bool
 	PasswordGenerated                       bool // the engine generated the stored password
 	UserSharedWithDirectory                 bool // a directory logs in as this user, too
 	Pair                                    bool
-	IsStandbyAccount                        bool      // this is the standby account of a pair
+	IsStandbyAccount                        bool
 	Candidates                              int       // the number of candidate passwords, which Oracle may still set
 	CandidatesFullUntil                     time.Time // when there is room for another candidate, or zero if there is room now
-	HasPreviousPassword                     bool      // a previous password is stored
+	HasPreviousPassword                     bool
 }
 
 // progress returns the fields of the running rotation that determine when it resumes.
@@ -45,7 +46,7 @@ func (r RotationStatus) progress() RotationProgress {
 	}
 }
 
-// Propagating reports whether the engine gives the pod time to accept a new password; see Progress.Propagating.
+// Propagating reports whether the engine is waiting for PropagationDelay before it verifies a password that Oracle has confirmed.
 func (r RotationStatus) Propagating() bool { return r.progress().Propagating() }
 
 // MayHaveChangedPassword reports whether a rotation may have replaced the stored password, in which case checks must not log in with it.
@@ -55,7 +56,8 @@ func (r RotationStatus) MayHaveChangedPassword() bool { return r.progress().mayH
 // wait before the login that verifies the first rotation.
 const confirmTimeout = 8 * time.Second
 
-// unconfirmedFrom returns when the status starts to warn that applications may read a replaced password, or zero if it does not.
+// unconfirmedFrom returns when the status starts to warn that the outcome of a password change is unknown, so that applications may be
+// reading a replaced password. It returns zero if no such warning is coming.
 func (r RotationStatus) unconfirmedFrom() time.Time {
 	switch {
 	case r.Propagating():
@@ -66,7 +68,7 @@ func (r RotationStatus) unconfirmedFrom() time.Time {
 		return r.Begun
 	}
 	sent := clock.Later(r.Begun, r.SendDeadline.Add(-SetTimeout))
-	return clock.Earlier(sent.Add(confirmTimeout), r.SendDeadline) // a lost answer moves the deadline to the time of the loss
+	return clock.Earlier(sent.Add(confirmTimeout), r.SendDeadline) // when an answer is lost, SendDeadline is moved to that moment
 }
 
 // unconfirmed reports whether the outcome of a single account's password change has been unknown for confirmTimeout.

@@ -3,20 +3,22 @@ package account
 import "time"
 
 const (
-	// windowFailures is how often a scheduled rotation fails at least, if its cause lasts for MinRotationWindow.
+	// windowFailures is the minimum number of times that a scheduled rotation fails if the cause of failure lasts for MinRotationWindow.
 	windowFailures = 5
-	// earlyRetryDelay is the longest delay after fewer failures than that.
+	// earlyRetryDelay is the longest retry delay after fewer than windowFailures failures.
 	earlyRetryDelay = 10 * time.Minute
 )
 
-// rotationStopped reports whether failures have ended the scheduled rotations, for good or until the next rotation_window.
+// rotationStopped reports whether failures have stopped the scheduled rotations, either until an operator acts or until the
+// next rotation_window.
 func (s Snapshot) rotationStopped(now time.Time) bool {
 	return s.rotates() && (s.Integration.Rotation.Retry.Stopped || s.missedWindow(now))
 }
 
 // missedWindow reports whether a rotation_window has closed after failures, and no rotation has succeeded since.
 func (s Snapshot) missedWindow(now time.Time) bool {
-	// Neither the next window nor another schedule shows that the cause is gone.
+	// Once reported, rotation_stopped stays until the failures are cleared, because neither the opening of the next window nor a change of
+	// schedule shows that their cause is gone.
 	retry := s.Integration.Rotation.Retry
 	if retry.Failures > 0 && s.Record.Reported.Reason == ReasonRotationStopped {
 		return true
@@ -27,13 +29,14 @@ func (s Snapshot) missedWindow(now time.Time) bool {
 		return false
 	}
 
-	// The schedule may be newer than its last window, so a few requested rotations that fail at another time do not count.
+	// The schedule may have been set after its last window closed. So a few failures outside that window, which come from rotations that an
+	// operator requested, do not count as a missed window.
 	failedInWindow := retry.NotBefore.After(opens) && retry.NotBefore.Before(closes.Add(earlyRetryDelay))
 	return failedInWindow || retry.Failures >= windowFailures
 }
 
-// windowAfterFailure returns the latest rotation_window that has opened for the stored password. Both times are zero if there is none, or
-// if the last rotation did not fail.
+// windowAfterFailure returns when the latest rotation_window opened and when it closes. Both times are zero if no window has opened since
+// the password was stored, or if the last rotation did not fail.
 func (s Snapshot) windowAfterFailure(now time.Time) (opens, closes time.Time) {
 	if s.Integration.Rotation.Retry.Failures == 0 || s.Policy.RotationWindow == 0 {
 		return time.Time{}, time.Time{}

@@ -16,17 +16,20 @@ func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
 		lead     time.Duration // rotate_before_expiry
 		from, to int           // days after storing
 	}{
-		"a new password":                   {basis: account.RotationBasis{Expiry: day(90)}, from: 54, to: 60},
-		"an old password":                  {basis: account.RotationBasis{Expiry: day(25)}, from: 21, to: 22},
-		"stored in its last three days":    {basis: account.RotationBasis{Expiry: day(2)}, from: 54, to: 60},
-		"a password that never expires":    {from: 54, to: 60},
-		"the engine's own password":        {basis: account.RotationBasis{Expiry: day(25), PasswordGenerated: true}, from: 54, to: 60},
-		"with rotate_before_expiry":        {basis: account.RotationBasis{Expiry: day(25)}, lead: account.Day, from: 23, to: 24},
-		"an older standby":                 {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(10)}, from: 6, to: 7},
-		"an expired standby":               {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(-1)}, from: 21, to: 22},
-		"the engine's own standby":         {basis: account.RotationBasis{PasswordGenerated: true, StandbyExpiry: day(10), StandbyPasswordGenerated: true}, from: 54, to: 60},
-		"a standby that was just in use":   {basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(4)}, from: 2, to: 2},
-		"a standby that has weeks to live": {basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(25)}, from: 21, to: 22},
+		"a new password":                {basis: account.RotationBasis{Expiry: day(90)}, from: 54, to: 60},
+		"an old password":               {basis: account.RotationBasis{Expiry: day(25)}, from: 21, to: 22},
+		"stored in its last three days": {basis: account.RotationBasis{Expiry: day(2)}, from: 54, to: 60},
+		"a password that never expires": {from: 54, to: 60},
+		"the engine's own password":     {basis: account.RotationBasis{Expiry: day(25), PasswordGenerated: true}, from: 54, to: 60},
+		"with rotate_before_expiry":     {basis: account.RotationBasis{Expiry: day(25)}, lead: account.Day, from: 23, to: 24},
+		"an older standby":              {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(10)}, from: 6, to: 7},
+		"an expired standby":            {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(-1)}, from: 21, to: 22},
+		"the engine's own standby": {basis: account.RotationBasis{PasswordGenerated: true, StandbyExpiry: day(10), StandbyPasswordGenerated: true},
+			from: 54, to: 60},
+		"a standby that was just in use": {basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(4)},
+			from: 2, to: 2},
+		"a standby that has weeks to live": {basis: account.RotationBasis{PasswordGenerated: true, MadeCurrentByRotation: true, StandbyExpiry: day(25)},
+			from: 21, to: 22},
 	} {
 		policy := account.Policy{RotationPeriod: 60 * account.Day, RotateBeforeExpiry: test.lead}
 		basis := test.basis

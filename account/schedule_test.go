@@ -289,18 +289,24 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.Method = account.MethodNone }},
 			account.ActionCheck,
 		},
-		"no password has logged in":       {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.AnyPasswordWorked = false }}, account.ActionCheck},
-		"a directory logs in as the user": {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.UserSharedWithDirectory = true }}, account.ActionCheck},
-		"the host is not allowed":         {[]accounttest.Change{func(s *account.Snapshot) { s.HostAllowed = false }}, account.ActionCheck},
+		"no password has logged in": {[]accounttest.Change{func(s *account.Snapshot) {
+			s.Integration.Rotation.AnyPasswordWorked = false
+		}}, account.ActionCheck},
+		"a directory logs in as the user": {[]accounttest.Change{func(s *account.Snapshot) {
+			s.Integration.Rotation.UserSharedWithDirectory = true
+		}}, account.ActionCheck},
+		"the host is not allowed": {[]accounttest.Change{func(s *account.Snapshot) { s.HostAllowed = false }}, account.ActionCheck},
 		"the directory does not serve it": {
 			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.NotServedErr = account.ErrUserNotAllowed }},
 			account.ActionCheck,
 		},
-		"no rotation by schedule":         {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.RotationPeriod = 0 }}, account.ActionCheck},
-		"rotations are switched off":      {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.DisableAutomatedRotation = true }}, account.ActionCheck},
-		"five are kept":                   {[]accounttest.Change{full}, account.ActionCheck},
-		"too many failed":                 {[]accounttest.Change{accounttest.AfterTenFailures}, account.ActionCheck},
-		"a check is due, too":             {[]accounttest.Change{func(s *account.Snapshot) { s.Record.NextCheckSlot = accounttest.Start }}, account.ActionRotate},
+		"no rotation by schedule":    {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.RotationPeriod = 0 }}, account.ActionCheck},
+		"rotations are switched off": {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.DisableAutomatedRotation = true }}, account.ActionCheck},
+		"five are kept":              {[]accounttest.Change{full}, account.ActionCheck},
+		"too many failed":            {[]accounttest.Change{accounttest.AfterTenFailures}, account.ActionCheck},
+		"a check is due, too": {[]accounttest.Change{func(s *account.Snapshot) {
+			s.Record.NextCheckSlot = accounttest.Start
+		}}, account.ActionRotate},
 		"a pair":                          {[]accounttest.Change{accounttest.BesideStandby()}, account.ActionRotate},
 		"a pair whose standby is charged": {[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLedger(accounttest.HeldOnce))}, account.ActionCheck},
 		"a pair whose current is charged": {
@@ -346,8 +352,12 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 		"one failed a second ago":   {[]accounttest.Change{failed}, 59 * time.Second},
 		"one failed, in a pause":    {[]accounttest.Change{failed, accounttest.WithPause(2 * account.Day)}, account.Day},
 		"one failed, after a pause": {[]accounttest.Change{failed, accounttest.WithPause(account.Day)}, 59 * time.Second},
-		"five are kept":             {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.CandidatesFullUntil = now.Add(time.Minute) }}, time.Minute},
-		"five were kept":            {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.CandidatesFullUntil = now.Add(-time.Minute) }}, 0},
+		"five are kept": {[]accounttest.Change{func(s *account.Snapshot) {
+			s.Integration.Rotation.CandidatesFullUntil = now.Add(time.Minute)
+		}}, time.Minute},
+		"five were kept": {[]accounttest.Change{func(s *account.Snapshot) {
+			s.Integration.Rotation.CandidatesFullUntil = now.Add(-time.Minute)
+		}}, 0},
 		"one failed, and five are kept": {
 			[]accounttest.Change{failed, func(s *account.Snapshot) { s.Integration.Rotation.CandidatesFullUntil = now.Add(time.Minute) }},
 			time.Minute,
@@ -383,13 +393,14 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 		budget int
 		due    bool
 	}{
-		"refused, and one is kept":       {1, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 2, true},
-		"refused by a person's login":    {1, accounttest.Spent(refused(lockout.ByOperator, stored)).WithRejectedPassword("a", accounttest.Start), 2, true},
-		"refused, and none is kept":      {0, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 2, false},
-		"not refused":                    {1, lockout.Ledger{}, 2, false},
-		"the last was not answered":      {1, accounttest.Spent(accounttest.EngineUnanswered), 2, false},
-		"another password was refused":   {1, accounttest.Spent(another).WithRejectedPassword("a", accounttest.Start), 2, false},
-		"the kept one was refused since": {1, accounttest.Spent(engines, another).WithRejectedPassword("a", accounttest.Start).WithRejectedPassword("b", accounttest.Start), 2, false},
+		"refused, and one is kept":     {1, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 2, true},
+		"refused by a person's login":  {1, accounttest.Spent(refused(lockout.ByOperator, stored)).WithRejectedPassword("a", accounttest.Start), 2, true},
+		"refused, and none is kept":    {0, accounttest.Spent(engines).WithRejectedPassword("a", accounttest.Start), 2, false},
+		"not refused":                  {1, lockout.Ledger{}, 2, false},
+		"the last was not answered":    {1, accounttest.Spent(accounttest.EngineUnanswered), 2, false},
+		"another password was refused": {1, accounttest.Spent(another).WithRejectedPassword("a", accounttest.Start), 2, false},
+		"the kept one was refused since": {1, accounttest.Spent(engines, another).
+			WithRejectedPassword("a", accounttest.Start).WithRejectedPassword("b", accounttest.Start), 2, false},
 		"the kept one was refused before": {
 			1,
 			accounttest.Spent(refused(lockout.ByOperator, lockout.Subject{}), engines).WithRejectedPassword("a",

@@ -11,7 +11,8 @@ const (
 	SeverityOK       Severity = "ok"       // nothing to do
 )
 
-// Severities returns the severities that a verdict with this reason can have, the worst first. See Verdict.RaisedToCritical.
+// Severities returns the severities that a verdict with this reason can have, the worst first. There are two if a verdict can be raised to
+// critical from the reason's usual severity.
 func (r Reason) Severities() []Severity {
 	if r == ReasonPasswordLoginsEnded || r == ReasonUnverified || r == ReasonNeverChecked {
 		return []Severity{SeverityCritical, r.row().severity}

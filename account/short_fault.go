@@ -8,13 +8,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file tells a short fault of a module, a directory or a signer from one that lasts. The status shows both at once. The engine
-// tries once more after LastingFaultThreshold, and the agent announces only a fault that lasts.
+// This file distinguishes a short fault of a module, a directory or a signer from a lasting one. The status shows either kind immediately.
+// The engine tries once more after LastingFaultThreshold, and the agent announces only a lasting fault.
 
-// LastingFaultThreshold is the least time between two failures that show a lasting fault.
+// LastingFaultThreshold is how far apart two failures of a series must be for the fault to count as lasting.
 const LastingFaultThreshold = 5 * time.Minute
 
-// A FailureSeries is a series of failures without a success between them. The zero value is no fault.
+// A FailureSeries is a series of failures without a success between them. The zero value means that nothing has failed.
 type FailureSeries struct {
 	First time.Time `json:"first_time"`
 	Last  time.Time `json:"last_time"`
@@ -23,12 +23,13 @@ type FailureSeries struct {
 // IsLasting reports whether two of the failures were seen at least LastingFaultThreshold apart.
 func (f FailureSeries) IsLasting() bool { return f.Last.Sub(f.First) >= LastingFaultThreshold }
 
-// With returns f with another failure.
+// With returns the series extended by a failure at the given time.
 func (f FailureSeries) With(failure time.Time) FailureSeries {
 	return FailureSeries{First: earliestNonZero(f.First, failure), Last: clock.Later(f.Last, failure)}
 }
 
-// retryAt returns when another try shows whether the fault lasts. It returns zero if there is no fault, or if that is already known.
+// retryAt returns when to try again to find out whether the fault is lasting. It returns zero if nothing has failed, or if the fault is
+// already known to be lasting.
 func (f FailureSeries) retryAt() time.Time {
 	if f.First.IsZero() || f.IsLasting() {
 		return time.Time{}
@@ -36,7 +37,7 @@ func (f FailureSeries) retryAt() time.Time {
 	return f.First.Add(LastingFaultThreshold)
 }
 
-// failuresSince returns the fault that began at first. The last try may have been before that.
+// failuresSince returns the series of failures from first to lastTry. If lastTry is earlier, the series holds only first.
 func failuresSince(first, lastTry time.Time) FailureSeries {
 	return FailureSeries{First: first, Last: clock.Later(first, lastTry)}
 }
@@ -69,7 +70,8 @@ func (s Snapshot) moduleRetryAt(now time.Time) time.Time {
 	return at
 }
 
-// UnreachableFailures returns the failures of an unreachable signer. After the first, only tests of its key are recorded.
+// UnreachableFailures returns the series of failures of a signer whose identity domain is unreachable. After the first failure, only failed
+// tests of the current key are recorded.
 func (s Signer) UnreachableFailures() FailureSeries {
 	if s.State() != SignerUnreachable {
 		return FailureSeries{}
@@ -78,7 +80,7 @@ func (s Signer) UnreachableFailures() FailureSeries {
 	return failuresSince(s.Health.Since, current.TrialFailedAt)
 }
 
-// UnreachableFailures returns the failures of an unreachable directory. After a start, only the first is known.
+// UnreachableFailures returns the series of failures of an unreachable directory. After the plugin starts, only the first failure is known.
 func (h DirectoryHealth) UnreachableFailures(d Directory) FailureSeries {
 	if h.StateOf(d) != DirectoryUnreachable {
 		return FailureSeries{}
@@ -86,8 +88,8 @@ func (h DirectoryHealth) UnreachableFailures(d Directory) FailureSeries {
 	return failuresSince(h.Since, h.Checked)
 }
 
-// DirectoryRetry returns when to try an unreachable directory again, or zero. After an unanswered login, a second one would hold a
-// fusion directory, so it only gets a ping.
+// DirectoryRetry returns when to try an unreachable directory again, or zero for no retry. It sets onlyPing for a fusion directory whose
+// login got no answer, because a second unanswered login would put the directory's account on hold.
 func DirectoryRetry(d Directory, h DirectoryHealth, l lockout.Ledger, p Policy, now time.Time) (at time.Time, onlyPing bool) {
 	at = h.UnreachableFailures(d).retryAt()
 	l = l.WithHoldScopedTo(d.ID)

@@ -26,7 +26,7 @@ type Signer struct {
 	RenewBefore        time.Duration `json:"renew_before"`
 	Directory          string        `json:"directory,omitempty"` // the directory that imports certificates, or empty if an operator does
 
-	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
+	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // name patterns of the integrations that may use the signer; empty allows all
 	Disabled            bool     `json:"disabled,omitempty"`             // applications get no tokens
 	// FirstPodURL is the URL of the first pod that accepted a token. It stays set even if the integration that sent the token is deleted.
 	FirstPodURL string `json:"pod,omitempty"`
@@ -75,11 +75,11 @@ func (s Signer) Allowlists() Allowlists {
 
 // MissingAllowlistEntries returns the values that the allowlists need before the signer serves these users of an integration.
 func (s Signer) MissingAllowlistEntries(integration string, usernames []string, serverURL string) Allowlists {
-	lacking := s.Allowlists().missingEntries(integration, usernames)
+	missing := s.Allowlists().missingEntries(integration, usernames)
 	if !servesHost(s.AllowedServerHosts, serverURL) || s.PermitsAddress(serverURL) != nil {
-		lacking.ServerHosts = []string{oracle.Host(serverURL)}
+		missing.ServerHosts = []string{oracle.Host(serverURL)}
 	}
-	return lacking
+	return missing
 }
 
 // Configured reports whether the client ID and scope are set.

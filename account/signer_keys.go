@@ -120,13 +120,14 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		return SignerIdle, time.Time{}
 	}
 
-	// A test that could not finish delays all tests, unless a wrong clock wrote the time of its retry.
+	// A key test that could not finish delays all key tests until KeyTrialRetryAt, unless that time is so far ahead that a
+	// wrong clock must have written it.
 	delaysTrials := s.Health.KeyTrialRetryAt.Before(now.Add(keyRetryDelay + clock.MaxStep))
 	for i, p := range steps {
 		if p.step == TryKey && delaysTrials {
 			p.at = clock.Later(p.at, s.Health.KeyTrialRetryAt)
 		}
-		steps[i].at = clock.Later(p.at, time.Unix(0, 0)) // to the caller, zero would mean never
+		steps[i].at = clock.Later(p.at, time.Unix(0, 0)) // a zero time means at once here, but never to the caller
 	}
 
 	first := slices.MinFunc(steps, func(a, b plannedStep) int { return a.at.Compare(b.at) })
@@ -144,7 +145,7 @@ func (s Signer) renewalSteps(now time.Time) []plannedStep {
 
 	case !hasNext:
 		steps := []plannedStep{{MakeKey, current.NotAfter.Add(-s.RenewBefore)}}
-		if s.Directory != "" && s.LostTrust() { // for example, after Vault was restored from an old snapshot
+		if s.Directory != "" && s.LostTrust() { // trust is lost, for example, when Vault is restored from an old snapshot
 			steps = append(steps, s.regainTrust(current))
 		}
 		return steps
@@ -159,7 +160,7 @@ func (s Signer) renewalSteps(now time.Time) []plannedStep {
 	return nil
 }
 
-// trialSteps returns the tests of whether the identity domain trusts a key.
+// trialSteps returns the planned steps that test whether the identity domain trusts the signer's keys.
 func (s Signer) trialSteps(now time.Time) []plannedStep {
 	if !s.Configured() {
 		return nil
@@ -242,8 +243,8 @@ func (k SigningKey) KeepMetadataUntil() time.Time {
 	return clock.Earlier(k.NotAfter, k.LastTokenExpiry.Add(removalReminderPeriod))
 }
 
-// MayDropKeyMetadata reports whether a destroyed key's metadata may be dropped, although its certificate may still be in the identity domain. If the
-// directory imported the certificate, the metadata stays until the certificate is removed, to count towards MaxCertificates.
+// MayDropKeyMetadata reports whether a destroyed key's metadata may be dropped, although its certificate may still be in the identity
+// domain. If the directory imported the certificate, the metadata stays until the certificate is removed, to count towards MaxCertificates.
 func (s Signer) MayDropKeyMetadata(k SigningKey, now time.Time) bool {
 	return (!k.Imported || s.Directory == "") && !k.KeepMetadataUntil().After(now)
 }

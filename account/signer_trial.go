@@ -12,7 +12,7 @@ type KeyResult struct {
 	User                string
 	Refusal             oracle.TokenRefusal
 	Answer              oracle.Answer
-	RefusalCausedByUser bool // the user explains the refusal, which therefore says nothing against the key
+	RefusalCausedByUser bool // the refusal is due to the user, so it does not indicate a problem with the key
 }
 
 // AfterRequests returns the signer updated with the results of token requests, and reports whether the change is worth storing. The results
@@ -35,7 +35,7 @@ func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Sign
 		return s, false
 	}
 
-	// The refusal of a user shows only that an outage is over.
+	// A refusal caused by the user says nothing about the key, but shows that the identity domain is reachable again.
 	if result.RefusalCausedByUser && s.Health.State == SignerUnreachable {
 		s.Health = SignerHealth{State: SignerOK, Since: now, LastSuccess: s.Health.LastSuccess}
 		return s, true
@@ -50,7 +50,8 @@ func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Sign
 	return s, changed || promoted
 }
 
-// AfterTrial is like AfterRequests for a test of the keys. It also records when and why each key failed, to schedule the next test.
+// AfterTrial returns the signer updated with the results of a test of its keys, which are indexed by key alias. Besides the changes of
+// AfterRequests, it records when and why each key failed, to schedule the next test.
 func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
 	s, _ = s.AfterRequests(results, now)
 	s.Keys = slices.Clone(s.Keys)
@@ -63,7 +64,7 @@ func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
 	return s
 }
 
-// WithTrialPostponed postpones the test of the signer's keys, because there is no user to request a token for.
+// WithTrialPostponed returns the signer with the test of its keys postponed by keyRetryDelay, because there is no user to request a token for.
 func (s Signer) WithTrialPostponed(now time.Time) Signer {
 	s.Health.TrialNeedsUser = true
 	s.Health.KeyTrialRetryAt = now.Add(keyRetryDelay)

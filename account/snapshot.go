@@ -17,7 +17,7 @@ type Snapshot struct {
 	Ledger      lockout.Ledger
 	// Standby is the other account of a pair, or nil.
 	Standby *Snapshot
-	// Token is nil if the integration has neither a signer nor a client secret.
+	// Token holds the signer and the results of token checks. It is nil if the integration has neither a signer nor a client secret.
 	Token       *TokenAccess
 	HostAllowed bool
 	// ConfigModified is when the mount's settings last changed.
@@ -30,7 +30,7 @@ type Snapshot struct {
 	DirectoryPassword  ExpiryTimes // the age of a fusion directory's own password
 	// PodPasswordLoginAt is when any integration last logged in to this pod by password.
 	PodPasswordLoginAt time.Time
-	Mount              shell.Mount // for commands in advice; see WithMount
+	Mount              shell.Mount // the mount's path, which the commands in advice name; set by WithMount
 }
 
 // Usage describes the reads of an integration that has both a password and a signer.
@@ -47,14 +47,15 @@ func InUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.
 // TokensInUse reports whether an application has read a token within UsageWindow.
 func (s Snapshot) TokensInUse(now time.Time) bool { return InUse(s.Usage.TokenReadAt, now) }
 
-// PasswordUnused reports whether applications have read tokens within UsageWindow, but not the stored password. Any other stored password
-// is needed, because an application may have a copy.
+// PasswordUnused reports whether applications have read tokens within UsageWindow, but not the stored password. If they have read neither,
+// the password still counts as needed, because an application may have a copy.
 func (s Snapshot) PasswordUnused(now time.Time) bool {
 	return s.AccessKind() == AccessBoth && s.TokensInUse(now) && !InUse(s.Usage.PasswordReadAt, now)
 }
 
-// EffectiveRecord returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
-// results that belong to the previous password. It adds a Refusal that the record lacks, unless a rotation still has to decide about it.
+// EffectiveRecord returns the check results for the stored credential, correcting for a crash between two storage writes. It drops results
+// that belong to the previous password. It adds a refusal that the record lacks, unless only the login of an unfinished rotation was
+// refused, which that rotation still has to settle.
 func (s Snapshot) EffectiveRecord() Record {
 	r := s.storedRecordForSubject()
 	if s.Integration.NoPassword {
@@ -66,7 +67,7 @@ func (s Snapshot) EffectiveRecord() Record {
 		return r
 	}
 
-	// Show the refusal as if a check had found it. An application's report is no check, and leaves the time as it is.
+	// Show the refusal as if a check had found it. An application's report is not a check, so it leaves LastCheck unchanged.
 	r.LastLoginResult = LoginRefused
 	r.Modules = nil
 	r.Failures = 0
@@ -86,7 +87,8 @@ func (s Snapshot) RecordWithNextSlot(now time.Time) Record {
 	return r
 }
 
-// storedRecordForSubject returns the stored record, without its results if they belong to another revision. Only a refusal of the same password stays.
+// storedRecordForSubject returns the stored record. If the record belongs to another revision of the login, its check results are dropped,
+// except for a refusal of the password that is still stored.
 func (s Snapshot) storedRecordForSubject() Record {
 	subject := s.Integration.Subject()
 	if s.Record.Subject == subject {
@@ -107,7 +109,7 @@ func (s Snapshot) storedRecordForSubject() Record {
 		}
 	}
 
-	// If the new credential has logged in, a check of its modules is due at once.
+	// If Oracle has accepted the new credential, a check is due at once, because there are no results for its modules yet.
 	if at := s.Integration.BecameCurrent; s.Integration.Rotation.StoredPasswordWorked && !at.IsZero() {
 		r.NextCheckSlot = at
 		r.SlotComputedAt = at
@@ -132,7 +134,7 @@ func (s Snapshot) Accounts() []Snapshot {
 	return []Snapshot{s}
 }
 
-// WithMount returns s with the mount that commands in its advice name.
+// WithMount returns s with Mount set, also in the standby, so that the commands in its advice name that mount.
 func (s Snapshot) WithMount(mount string) Snapshot {
 	s.Mount = shell.Mount(mount)
 	if s.Standby != nil {

@@ -7,7 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// copyWarningPeriod is how long before its expiry a standby that a copy may still use becomes a warning. The job for copies rotates sooner.
+// copyWarningPeriod is how long before the expiry of a standby's password the status warns, because an application may still use a copy of
+// that password. The job for copies in deploy/README.md rotates earlier than that.
 const copyWarningPeriod = 2 * Day
 
 // standbyInTrouble reports whether a pair's standby needs a person.
@@ -15,11 +16,12 @@ func (s Snapshot) standbyInTrouble(now time.Time) bool {
 	return s.StandbyStopsRotation(now) || s.CopyExpiresSoon(now)
 }
 
-// CopyExpiresSoon reports whether it is time to warn about the expiry of a standby's password that applications may have copied.
+// CopyExpiresSoon reports whether the standby's password expires within copyWarningPeriod or has expired, in a pair whose applications may
+// still use a copy of that password.
 func (s Snapshot) CopyExpiresSoon(now time.Time) bool { return reached(s.copyExpiryWarnFrom(), now) }
 
-// copyExpiryWarnFrom returns when the expiry of the standby's password becomes a warning. It is zero unless auto_rotate is off, as it is for a
-// pair with copies, and Oracle enforces that expiry.
+// copyExpiryWarnFrom returns when the status starts to warn about the expiry of the standby's password. It returns zero unless Oracle
+// enforces that expiry and auto_rotate is off, as it is for a pair whose passwords applications copy.
 func (s Snapshot) copyExpiryWarnFrom() time.Time {
 	if s.Standby == nil || !s.Integration.NoAutoRotate || s.Standby.Expiry().IsZero() || s.Standby.outlivesMaxAge() {
 		return time.Time{}
@@ -48,8 +50,8 @@ func (s Snapshot) StandbyLacks() []oracle.Finding {
 	return s.LostBySwap(s.Standby.EffectiveRecord().Modules)
 }
 
-// LostBySwap returns those of the standby's findings that are worse than the current account's. An account that cannot log in has
-// nothing to lose.
+// LostBySwap returns those of the standby's findings that are worse than the current account's, which is the access that applications would
+// lose if the accounts were swapped. It returns nil if the current account cannot log in, since no access would be lost.
 func (s Snapshot) LostBySwap(standby []oracle.Finding) []oracle.Finding {
 	record := s.EffectiveRecord()
 	if record.LastLoginResult == LoginRefused || s.Ledger.ShowsProblem() {

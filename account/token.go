@@ -22,12 +22,12 @@ func AccessKinds() []AccessKind { return []AccessKind{AccessPassword, AccessToke
 
 // TokenAccess holds the results of an integration's token checks, and its signer. With a client secret, only Record is set.
 type TokenAccess struct {
-	SignerName string // the signer's name
+	SignerName string
 	Signer     Signer
 	NotServed  error  // why the signer's settings no longer allow this user, or nil
 	Record     Record // the results of token checks
 
-	StandbyNotServed error // like NotServed, for the standby account of a pair
+	StandbyNotServed error // why the signer's settings no longer allow the standby's user, or nil
 }
 
 // AccessKind returns the kind of credential that the integration offers.
@@ -41,7 +41,8 @@ func (s Snapshot) AccessKind() AccessKind {
 	return AccessPassword
 }
 
-// TokenSubject returns the key that links a token check's result to the integration's present signer or client secret, user and pod.
+// TokenSubject returns the subject that identifies the integration's present signer or client secret, user and pod. The result of a token
+// check applies only while its subject equals this one.
 func (s Snapshot) TokenSubject() lockout.Subject {
 	var source string
 	switch s.TokenLoginKind() {
@@ -91,8 +92,8 @@ func (s Snapshot) TokenSharesOutage() bool {
 	return r.Failures > 0 && !r.FailedAtDomain && s.EffectiveRecord().Failures > 0
 }
 
-// tokenOnlyRecord returns the record of a token-only integration. The results come from the token checks. The schedule and the
-// reported state are copied from the given record.
+// tokenOnlyRecord returns the record of an integration without a password. The results come from the token checks. The subject, the
+// schedule and the reported state are copied from own, the integration's own record.
 func (s Snapshot) tokenOnlyRecord(own Record) Record {
 	r := s.TokenRecord()
 	r.Subject = own.Subject
@@ -132,7 +133,8 @@ func RecordAfterTokenCheck(s Snapshot, f oracle.SurveyResult, refusal oracle.Tok
 	return r
 }
 
-// withoutDenial returns the record without ReasonTokenDenied. A refusal by the pod that came before the denial still stands.
+// withoutDenial returns the record without the cause ReasonTokenDenied. If the ledger shows that the pod refused a token before the
+// identity domain's denial, the record shows that refusal again.
 func (r Record) withoutDenial(l lockout.Ledger) Record {
 	if r.Cause != ReasonTokenDenied {
 		return r
@@ -146,8 +148,8 @@ func (r Record) withoutDenial(l lockout.Ledger) Record {
 	return r
 }
 
-// RecordAfterTokenHeld returns the record after the domain issued a token but the lockout guard blocked sending it to the pod. It clears
-// ReasonTokenDenied, since the domain issues tokens for the user again.
+// RecordAfterTokenHeld returns the record after the identity domain issued a token that the lockout guard did not allow to be sent to the
+// pod. It clears ReasonTokenDenied, since the domain issues tokens for the user again.
 func RecordAfterTokenHeld(s Snapshot, now time.Time) Record {
 	r := s.TokenRecord().withoutDenial(s.Ledger)
 	r.TokenRetryAt = time.Time{}
@@ -155,7 +157,8 @@ func RecordAfterTokenHeld(s Snapshot, now time.Time) Record {
 		r = r.withoutDomainFailure()
 	}
 
-	// Without a password, no check can correct the record until a person acts. So it shows the refusals that have stopped the checks.
+	// If refused tokens have stopped the checks of an integration without a password, no check can correct the record until an operator
+	// acts. So the record must show that refusal.
 	stopped := s.Integration.NoPassword && lockout.AllowToken(s.Ledger, now).Denial == lockout.DenyRefusedInARow
 	if stopped && s.Ledger.RefusedTokens() > 0 && r.LastLoginResult != LoginRefused {
 		r = r.withLoginResult(LoginRefused)
@@ -164,7 +167,8 @@ func RecordAfterTokenHeld(s Snapshot, now time.Time) Record {
 	return r
 }
 
-// RecordAfterTokenDenied returns the record after the identity domain refused a token to a reader, with a check due at once.
+// RecordAfterTokenDenied returns the record after the identity domain refused to issue a token that a reader asked for. The
+// record makes a token check due at once.
 func RecordAfterTokenDenied(s Snapshot, refusal oracle.TokenRefusal, answer oracle.Answer, now time.Time) Record {
 	r := RecordAfterTokenCheck(s, oracle.SurveyResult{Cause: answer}, refusal, false, now)
 	r.FailedAtDomain = true
@@ -179,7 +183,7 @@ func RecordAfterTokenIssued(s Snapshot, now time.Time) Record {
 	return r
 }
 
-// TokenAccessedModule reports whether the user's token has accessed a module, which shows that the password is no longer needed.
+// TokenAccessedModule reports whether the last token check could access a module, which shows that tokens can replace the password.
 func (s Snapshot) TokenAccessedModule() bool {
 	return len(accessibleModules(s.TokenRecord().Modules)) > 0
 }

@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// TokenChecksAwaitPassword reports whether token checks are suspended until a password login succeeds. Refused tokens and failed logins share one limit
-// (lockout.MaxInARow), so sending more tokens could leave no attempts for retrying the password.
+// TokenChecksAwaitPassword reports whether token checks are suspended until a password login succeeds. Refused tokens and failed logins
+// share one limit (lockout.MaxInARow), so sending more tokens could leave no attempts for retrying the password.
 func (s Snapshot) TokenChecksAwaitPassword() bool {
 	tokensOutlivedPassword := slices.ContainsFunc(s.Ledger.Charges, func(c lockout.Charge) bool { return c.TokenAcceptedLater })
 	return s.AccessKind() == AccessBoth && s.Ledger.RefusedTokens() > 0 && !tokensOutlivedPassword
@@ -24,19 +24,21 @@ func (s Snapshot) NextTokenCheckAt(now time.Time) time.Time {
 
 	due := s.NextCheckSlot(now)
 	switch r := s.TokenRecord(); {
-	case s.Token.Record.Subject != s.TokenSubject(): // The last check was of another user or signer.
+	case s.Token.Record.Subject != s.TokenSubject(): // The last token check was for another user, pod, signer or client secret.
 		swapped := s.Standby != nil && s.Token.Record.Subject.IntegrationID == s.Integration.ID
 		if swapped { // the accounts of the pair have swapped, so check the new user's token
 			due = now
 		}
-	case !r.TokenRetryAt.IsZero(): // The last check hit the rate limit or ran out of time, or a reader's request or a lookup has made a check due.
+	// The last check hit the rate limit or ran out of time, or a reader's request or a lookup has made a check due.
+	case !r.TokenRetryAt.IsZero():
 		due = clock.Earlier(due, r.TokenRetryAt)
 	case s.signerRecovered():
 		due = clock.Earlier(due, s.Token.Signer.Health.Since)
 	case s.TokenChecksAwaitPassword(): // The remaining attempts are kept for the password, so no check comes early.
 	case r.LastLoginResult == LoginRefused:
 		due = s.refusedTokenCheckAt(r, due, now)
-	case s.UnreachableDomainURL() != "" && r.Failures < s.Policy.FailureThreshold: // No signer's own checks show whether the outage lasts.
+	// A client secret has no signer whose key tests would show whether the domain's outage lasts, so an early check has to.
+	case s.UnreachableDomainURL() != "" && r.Failures < s.Policy.FailureThreshold:
 		due = clock.Earlier(due, r.LastCheck.Add(LastingFaultThreshold))
 	case r.Cause == ReasonTokenDenied || r.Failures > 0:
 		due = clock.Earlier(due, r.LastCheck.Add(keyRetryDelay))
@@ -49,10 +51,10 @@ func (s Snapshot) NextTokenCheckAt(now time.Time) time.Time {
 func (s Snapshot) refusedTokenCheckAt(r Record, slot, now time.Time) time.Time {
 	decision := lockout.AllowToken(s.Ledger, now)
 	switch {
-	case r.LastCheck.After(now.Add(clock.MaxStep)): // A clock that was ahead has written the time, so no delay can count from it.
+	case r.LastCheck.After(now.Add(clock.MaxStep)): // LastCheck was written by a clock that was ahead, so no backoff can count from it.
 	case decision.Denial == lockout.Allowed, decision.Denial == lockout.DenyInFlight:
 		return clock.Later(s.tokenBackoffEndsAt(r), decision.Until)
-	case s.Integration.Directory != "": // A lookup may show that it is safe to send another token.
+	case s.Integration.Directory != "": // The check also looks the user up, which may show that another token is safe to send.
 		return clock.Later(slot, s.tokenBackoffEndsAt(r))
 	}
 	return slot // Checks stay on schedule, and the guard decides whether they send a token to the pod.

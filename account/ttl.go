@@ -27,7 +27,7 @@ func (s Snapshot) CredentialTTL(now time.Time) time.Duration {
 	switch {
 	case r.Method == MethodNone:
 		return MinCredentialTTL
-	case s.Standby != nil: // A pair's password outlives the next rotation, so readers need not watch for it each second.
+	case s.Standby != nil: // A pair's password stays valid after the next rotation, so readers need not poll every second.
 		return ttlUntil(s.Policy.NextRotation(s.RotationBasis(), now), now, MinCredentialTTL)
 	case r.Phase != PhaseIdle && !r.NewPasswordServed && now.Sub(r.Begun) < rotatingTTLPeriod: // The password is about to be replaced.
 		return rotatingTTL
@@ -35,14 +35,14 @@ func (s Snapshot) CredentialTTL(now time.Time) time.Duration {
 		return MinCredentialTTL
 	}
 
-	// A rotation that became due within rotatingTTLPeriod is probably about to run. NextRotation moves an overdue retry up to the time that
-	// it is given, so if it were given now, a retry that is long overdue would look as if it had just become due.
+	// A rotation that became due within rotatingTTLPeriod is probably about to run. NextRotation never returns a retry earlier than its
+	// argument, so NextRotation(now) would make a retry that is long overdue look as if it had just become due.
 	recentFrom := now.Add(-rotatingTTLPeriod)
 	next := s.NextRotation(recentFrom)
 	noneOrLongOverdue := !next.After(recentFrom)
 	dueButBlocked := !next.After(now) && s.rotationBeginsAt(now).IsZero()
 	if noneOrLongOverdue || dueButBlocked {
-		next = s.NextRotation(now) // the window of a cron schedule may have closed since
+		next = s.NextRotation(now) // the window of a cron schedule may have closed since recentFrom
 		if !next.After(now) {
 			return MinCredentialTTL
 		}
@@ -55,7 +55,8 @@ func (s Snapshot) CredentialTTL(now time.Time) time.Duration {
 	return ttlUntil(next, now, rotatingTTL)
 }
 
-// ttlUntil returns the time until next in whole seconds, from shortest to MaxCredentialTTL.
+// ttlUntil returns the time from now until next in whole seconds, but at least shortest and at most MaxCredentialTTL. It returns
+// MinCredentialTTL if next is zero.
 func ttlUntil(next, now time.Time, shortest time.Duration) time.Duration {
 	if next.IsZero() {
 		return MinCredentialTTL
@@ -63,7 +64,7 @@ func ttlUntil(next, now time.Time, shortest time.Duration) time.Duration {
 	return min(max(next.Sub(now).Truncate(time.Second), shortest), MaxCredentialTTL)
 }
 
-// VersionNextRotationEnds returns the credential version whose password the next rotation ends. A pair rotates its standby,
+// VersionNextRotationEnds returns the credential version whose password stops working with the next rotation. A pair rotates its standby,
 // whose password is taken to be the version before the current one. For a pair at its first version the result is 0.
 func (s Snapshot) VersionNextRotationEnds() int {
 	if s.Standby != nil {

@@ -8,9 +8,9 @@ import (
 
 // This file decides which of several problems a status shows, in three steps:
 //
-//  1. PasswordVerdict and tokenReason each find one reason for their credential, the first of the most severe.
-//  2. problem picks the first problem of the whole integration, from those two and the other warnings.
-//  3. visible looks further if there is no problem, or if a pause or a rotation hides it.
+//  1. PasswordVerdict and tokenReason each find one reason for their credential: the first that applies, critical ones first.
+//  2. problem picks the most important problem of the whole integration, from those two reasons and the other warnings.
+//  3. verdictToShow picks another verdict, if one applies, when there is no problem or when a pause or a rotation hides it.
 //
 // The conditions of the rules are in verdict_rules.go, and the meaning of each reason is in reason.go.
 
@@ -42,13 +42,14 @@ func Judge(s Snapshot, now time.Time) Verdict {
 	return v
 }
 
-// problem returns the integration's first problem. If there is none, it returns logged_in, no_rows or never_checked.
+// problem returns the verdict for the integration's most important problem: a critical one, or else the first warning. If there is none,
+// the verdict's reason is logged_in, no_rows or never_checked.
 func (a assessment) problem() Verdict {
-	// These are critical.
+	// The cases of this switch are the critical problems, in order of precedence.
 	switch {
 	case a.Integration.Disabled: // An operator has disabled the integration.
 		return verdictOf(ReasonDisabledInVault, Confirmed)
-	case a.alerts(a.password, a.now) && !a.tokensReplacePassword(): // The password has a critical reason.
+	case a.alerts(a.password, a.now) && !a.tokensReplacePassword(): // The password has a critical problem that tokens do not make up for.
 		return a.password
 	case a.alerts(a.token, a.now) && a.tokensUsed(): // Tokens fail, and applications use them.
 		return a.token
@@ -60,7 +61,8 @@ func (a assessment) problem() Verdict {
 	return a.primary()
 }
 
-// A warningList collects the warnings that hold. The status shows the first as its reason, and its message names the others.
+// A warningList collects the warnings that apply to an integration. The status shows the first as its reason, and names the
+// others in its message.
 type warningList []Verdict
 
 func (l *warningList) addIf(holds bool, reason Reason, confidence Confidence) {
@@ -76,7 +78,7 @@ func (a assessment) warnings() (l warningList) {
 	checked := a.primary().Reason != ReasonNeverChecked
 	passwordChecked := checked && !a.Integration.NoPassword
 
-	// The password fails, but applications use only tokens, which work.
+	// A critical problem of the password is only a warning here, because applications use only tokens, which work.
 	l.addIf(a.password.critical(), ReasonPasswordTrouble, a.password.Confidence)
 
 	// The warnings about an imminent lock precede the password's own, which can last for weeks.
@@ -89,7 +91,8 @@ func (a assessment) warnings() (l warningList) {
 	l.addIf(passwordChecked && a.rotationStopped(a.now), ReasonRotationStopped, Confirmed)
 	l.addIf(passwordChecked && a.standbyInTrouble(a.now), ReasonStandbyTrouble, Confirmed)
 
-	// A warning about tokens matters if they are in use. If they fail and are not in use, that is a warning.
+	// A warning about tokens is shown only if applications use tokens. A critical failure of tokens that nobody uses is
+	// shown as the warning token_trouble.
 	if a.token.warning() && a.tokensUsed() && checked {
 		l = append(l, a.credentialWarnings(a.token, a.TokenRecord(), tokenRules())...)
 	}
@@ -99,7 +102,8 @@ func (a assessment) warnings() (l warningList) {
 	return l
 }
 
-// credentialWarnings returns the verdict of a credential, and the further warnings of its rules. It omits an expiry that a rotation prevents.
+// credentialWarnings returns the warnings of one credential: its verdict first, followed by any other warnings that rules find in r. It
+// omits the warning of an expiry that a scheduled rotation will prevent.
 func (a assessment) credentialWarnings(first Verdict, r Record, rules []rule) []Verdict {
 	all := []Verdict{first}
 	for _, applies := range rules {
@@ -116,7 +120,8 @@ func (a assessment) rotationPreventsExpiry(v Verdict) bool {
 	return v.Reason == ReasonExpiring && a.rotatesInTime(a.now)
 }
 
-// engineWarnings returns the warnings that no pause hides. They follow the others.
+// engineWarnings returns the warnings about an unconfirmed password change and about failing storage, which a pause does not hide. They
+// rank after all other warnings.
 func (a assessment) engineWarnings() (l warningList) {
 	l.addIf(a.Integration.Rotation.unconfirmed(a.now), ReasonUnconfirmed, NoConfidence)
 	l.addIf(a.StorageFailing, ReasonStorageFailing, NoConfidence)
@@ -125,8 +130,9 @@ func (a assessment) engineWarnings() (l warningList) {
 
 func (a assessment) paused() bool { return a.now.Before(a.Integration.PausedUntil) }
 
-// verdictToShow returns the problem, unless there is none or a pause hides it. Then the list continues with the cases that no pause hides.
-// An expiry that a rotation prevents comes last, because nobody is told of it.
+// verdictToShow returns problem if it is critical or a warning, and no pause hides it. Otherwise it returns the first of engineWarnings, or
+// else paused during a pause, or else problem after all. The warning of an expiry that a rotation will prevent also ranks last, because
+// nobody is notified of it.
 func (a assessment) verdictToShow(problem Verdict) Verdict {
 	if a.alerts(problem, a.now) || (problem.warning() && !a.paused() && !a.rotationPreventsExpiry(problem)) {
 		return problem
@@ -145,7 +151,7 @@ func (a assessment) verdictToShow(problem Verdict) Verdict {
 func PasswordVerdict(s Snapshot, now time.Time) Verdict {
 	r := s.EffectiveRecord()
 	if ended, found := passwordsEnded(s, now); found && s.Integration.Rotation.Phase != PhaseUnresolved {
-		return ended.withStateAndSeverity() // it explains the refusal, which is critical only if the password is in use
+		return ended.withStateAndSeverity() // this verdict explains the refusal, and is critical only if the password is in use
 	}
 
 	return s.worstOf(r, now, passwordRules()...)
@@ -153,21 +159,22 @@ func PasswordVerdict(s Snapshot, now time.Time) Verdict {
 
 func passwordRules() []rule {
 	return []rule{
-		unresolvedRotation,  // critical: rotation_unresolved
-		observedProblem,     // critical: account_locked, then inactive, password_must_change and password_expired
-		loginRefused,        // critical: unlocked_waiting, then a known cause of a 401, then login_refused
+		unresolvedRotation,  // yields rotation_unresolved, which is critical
+		observedProblem,     // yields account_locked, inactive, password_must_change or password_expired, in that order; all critical
+		loginRefused,        // yields unlocked_waiting, a known cause of a 401, or login_refused, in that order; all critical
 		unverifiedRotation,  // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
-		podUnreachable,      // the state unreachable: host_not_allowed is a warning; login_unanswered, timeout and the like are critical
+		podUnreachable,      // yields host_not_allowed, a warning, or a critical reason such as login_unanswered or timeout
 		moduleForbidden,     // all_modules_forbidden is critical; module_forbidden is a warning
-		moduleMissing,       // a warning: module_not_found
-		moduleError,         // a warning: module_error
+		moduleMissing,       // yields module_not_found, a warning
+		moduleError,         // yields module_error, a warning
 		nearExpiry,          // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
-		expiredUnchecked,    // never_checked, raised to critical
-		loginAndModulesWork, // ok: logged_in or no_rows
+		expiredUnchecked,    // yields never_checked, raised to critical
+		loginAndModulesWork, // yields logged_in or no_rows, both ok
 	}
 }
 
-// worstOf returns the verdict of the first rule that alerts, or else of the first that holds, or else never_checked.
+// worstOf returns the verdict of the first rule that finds a critical problem that no pause hides. If there is none, it returns the verdict
+// of the first rule whose condition holds, or else never_checked.
 func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 	var first Verdict
 	for _, applies := range rules {
@@ -190,8 +197,8 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 	return first
 }
 
-// alerts reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, which is usual during maintenance,
-// unless applications have reported so many failed logins that they wait for an operator.
+// alerts reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, because that is usual during maintenance.
+// It does not if applications have reported so many failed logins that they have stopped until an operator acts.
 func (s Snapshot) alerts(v Verdict, now time.Time) bool {
 	atDomain := v.Reason == ReasonSignerTrouble || v.Reason == ReasonDomainUnreachable
 	maintenance := v.State == StateUnreachable && !atDomain && !s.Ledger.AtMaxWithReaderFailures()
@@ -205,7 +212,7 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 	observed, _ := observedProblem(s, r, now)
 	signerFault := s.signerFault(now)
 
-	// These are critical.
+	// The cases of this switch are the critical reasons, in order of precedence.
 	switch {
 	case s.Integration.Disabled:
 		return ReasonDisabledInVault
@@ -226,7 +233,8 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 	return s.worstOf(r, now, tokenRules()...).Reason
 }
 
-// signerFault returns the reason why the integration's signer gets no tokens, or "" if it does or if there is none.
+// signerFault returns the reason why the integration's signer gets no tokens. It returns "" if the signer gets tokens, or if the
+// integration has no signer.
 func (s Snapshot) signerFault(now time.Time) Reason {
 	signer := s.Token.Signer
 	certificateEnds := signer.CertificateEnds()
@@ -250,7 +258,7 @@ func tokenRules() []rule {
 type assessment struct {
 	Snapshot
 	now             time.Time
-	password, token Verdict // neither critical nor a warning if the integration has no such credential
+	password, token Verdict // each is neither critical nor a warning if the integration lacks that credential
 }
 
 // assess judges the password and the token separately.
@@ -273,16 +281,17 @@ func (a assessment) primary() Verdict {
 // tokensUsed reports whether tokens are the only credential, or an application has read one in the last 35 days.
 func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || a.TokensInUse(a.now) }
 
-// tokenFailureMayBeOutage reports whether the token's problem is that the pod does not answer, and the password's checks decide whether that is
-// an outage. A check tries the token first, so its first failure waits for the password's result.
+// tokenFailureMayBeOutage reports whether the token's problem is that the pod does not answer, and the password's last check got no answer
+// either or is still to come. The password's verdict then decides whether there is an outage. A check tries the token before the password,
+// so the token's first failure is not reported until the password has a result.
 func (a assessment) tokenFailureMayBeOutage() bool {
 	r := a.TokenRecord()
 	awaitsPassword := r.Failures == 1 && !r.FailedAtDomain && a.EffectiveRecord().LastCheck.Before(r.LastCheck)
 	return a.token.Reason == r.Cause && (a.TokenSharesOutage() || awaitsPassword)
 }
 
-// tokensReplacePassword reports whether applications do not notice the password's problem. A locked or inactive account, an unreachable
-// pod and an unfinished rotation are more than a problem of the password.
+// tokensReplacePassword reports whether the password's problem does not affect applications, because they use only tokens, which work. It
+// is false for a locked or inactive account, an unreachable pod and an unfinished rotation, which concern more than the password.
 func (a assessment) tokensReplacePassword() bool {
 	passwordStates := []State{StateRejected, StateExpired, StateExpiring, StateMustChange, StateUnchecked}
 	onlyPassword := slices.Contains(passwordStates, a.password.State)
@@ -291,20 +300,20 @@ func (a assessment) tokensReplacePassword() bool {
 }
 
 // OnlyPasswordGetsErrors reports whether the pod answers the password with an error such as 400, 403 or 410, while the last check with a token
-// has opened a module. Nobody knows with which status Oracle will end password logins.
+// accessed a module. Such an error may mean that Oracle has ended password logins, since nobody knows which status it will return then.
 func (s Snapshot) OnlyPasswordGetsErrors(now time.Time) bool {
 	return assess(s, now).onlyPasswordGetsErrors()
 }
 
 func (a assessment) onlyPasswordGetsErrors() bool {
-	turnedAway := []Reason{ReasonAllModulesForbidden, ReasonRequestForbidden, ReasonBlockedByFirewall, ReasonUnexpectedContent, ReasonNoOracleAPI}
-	return slices.Contains(turnedAway, a.password.Reason) && a.TokenRecord().Failures == 0 && a.TokenAccessedModule()
+	errorReasons := []Reason{ReasonAllModulesForbidden, ReasonRequestForbidden, ReasonBlockedByFirewall, ReasonUnexpectedContent, ReasonNoOracleAPI}
+	return slices.Contains(errorReasons, a.password.Reason) && a.TokenRecord().Failures == 0 && a.TokenAccessedModule()
 }
 
 // TokenVerdict returns the verdict for token access, which uses the same states as password access.
 func TokenVerdict(s Snapshot, now time.Time) Verdict { return judgeToken(s.WithoutEndedLock(now), now) }
 
-// judgeToken is like TokenVerdict, for a snapshot that WithoutEndedLock has returned.
+// judgeToken returns the verdict for token access. The caller must already have applied WithoutEndedLock to s.
 func judgeToken(s Snapshot, now time.Time) Verdict {
 	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, LoginKind: cmp.Or(s.TokenLoginKind(), LoginBySigner)}
 	if s.Token != nil {

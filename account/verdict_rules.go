@@ -57,7 +57,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	loginLeft := !lastAttempt && (s.Ledger.MayTryNewPassword || !s.Ledger.EngineBudgetSpent(s.Policy.Limits))
 	awaitsRetry := !s.Ledger.UnblockedAt.IsZero() && loginLeft
 
-	// No login was refused yet, but one so soon after an unlock may be.
+	// The last login was not refused, but Oracle may refuse the next one so soon after an unlock.
 	if r.LastLoginResult != LoginRefused {
 		failsSinceUnlock := lastAttempt && s.Ledger.WaitsAfterUnlock(s.Policy.Limits, now)
 		if awaitsRetry || failsSinceUnlock {
@@ -70,7 +70,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	if !awaitsRetry {
 		v = s.causeOfRefusal(now)
 	}
-	if s.Refusal().OnlyReported() { // the engine has not seen the refusal itself
+	if s.Refusal().OnlyReported() { // only an application has reported the refusal; the engine has not seen it
 		v.Confidence = Inferred
 	}
 	return v, true
@@ -97,14 +97,16 @@ func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	return Verdict{Reason: ReasonLoginRefused, Confidence: Confirmed}
 }
 
-// BlamesPassword reports whether the directory counted a refusal and shows no other problem, which suggests a wrong password.
+// BlamesPassword reports whether the directory's report v shows failed logins and no other problem with the account, which
+// suggests a wrong password.
 func BlamesPassword(v oracle.UserStatus) bool {
 	counted := v.FailedLoginCount != nil && *v.FailedLoginCount > 0
 	return counted && v.Found == oracle.Yes && knownHealthy(v)
 }
 
-// PointsToSignOnPolicy reports whether the directory shows a healthy account with no failed logins. The directory must be known to record
-// this user's logins, so that a wrong password would have raised its failure count.
+// PointsToSignOnPolicy reports whether the directory shows a healthy account with no failed logins, which suggests that a refusal has
+// another cause than the password, such as a sign-on policy. The directory must be known to record this user's logins, so that a wrong
+// password would have raised its failure count.
 func (s Snapshot) PointsToSignOnPolicy() bool {
 	status, fresh := s.Ledger.FreshStatus()
 	if !fresh || !knownHealthy(status) || s.Refusal().OnlyReported() {
@@ -114,7 +116,8 @@ func (s Snapshot) PointsToSignOnPolicy() bool {
 	return noFailures && s.Ledger.DirectorySeesLogins && !s.Ledger.DirectoryCountedRefusal
 }
 
-// knownHealthy reports whether v rules out each problem of an existing account. A directory may leave some of them unknown.
+// knownHealthy reports whether v shows that the account is active and not locked, and that its password has not expired and need not be
+// changed. It is false if the directory leaves any of these unknown.
 func knownHealthy(v oracle.UserStatus) bool {
 	return v.Active == oracle.Yes && v.Locked == oracle.No && v.Expired == oracle.No && v.MustChange == oracle.No
 }
@@ -128,7 +131,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 	case r.Pair: // Only the standby is rotated, so applications still read a valid password.
 		_, unreachable := podUnreachable(s, record, now)
 		return v, r.Phase == PhaseUnverified && !unreachable
-	case r.Propagating(): // If that lasts, the reason is rotation_unconfirmed.
+	case r.Propagating(): // The pod gets time to accept the new password. If that takes too long, engineWarnings reports it.
 		return Verdict{}, false
 	case r.Phase == PhaseSent && r.SettleBackoff.Failures > 0:
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
@@ -142,7 +145,8 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 	return v, r.Phase == PhaseUnverified
 }
 
-// podUnreachable returns a verdict after failure_threshold failures, or at once if retrying cannot help.
+// podUnreachable returns a verdict with the state unreachable after failure_threshold checks without a usable answer, or at
+// once if retrying cannot help.
 func podUnreachable(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	unreachable := Verdict{Confidence: Confirmed}
 	switch {
@@ -161,7 +165,8 @@ func podUnreachable(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	return unreachable, true
 }
 
-// tokenUnreachable is like podUnreachable for checks with a token, which use no login budget.
+// tokenUnreachable returns a verdict if the host is not allowed, or if token checks get no usable answer from the pod or from a client
+// secret's identity domain. Unlike podUnreachable, it ignores the login budget, which token checks do not use.
 func tokenUnreachable(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	switch {
 	case !s.HostAllowed:
@@ -172,7 +177,8 @@ func tokenUnreachable(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	return Verdict{Reason: r.Cause}, r.unreachable(s.Policy)
 }
 
-// unreachable reports whether failure_threshold checks got no usable answer, or one did for a cause that a retry does not fix.
+// unreachable reports whether failure_threshold checks in a row got no usable answer, or the last check failed for a cause
+// that a retry does not fix.
 func (r Record) unreachable(p Policy) bool {
 	permanent := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonRequestForbidden
 	return r.Failures > 0 && (permanent || r.Failures >= p.FailureThreshold)
@@ -230,7 +236,8 @@ func certificateExpiring(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	return Verdict{Reason: ReasonCertificateExpiring}, r.LastLoginResult == LoginAccepted && expiresSoon
 }
 
-// loginAndModulesWork is the only rule that yields the state ok. It needs an accepted login, and a collection from each module.
+// loginAndModulesWork returns a verdict if Oracle accepted the login and each selected module returned a collection, even an empty one. It
+// is the only rule that yields the state ok.
 func loginAndModulesWork(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	if !r.verified() || len(accessibleModules(r.Modules)) < len(r.Modules) {
 		return Verdict{}, false
