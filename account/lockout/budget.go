@@ -2,8 +2,8 @@ package lockout
 
 import "time"
 
-// ConsecutiveFailuresAtMax reports whether MaxInARow logins have failed since the last lock ended, so that one more could lock the account. It returns
-// false if a directory counts these failures and reports the lock threshold, because the guard then uses those numbers.
+// ConsecutiveFailuresAtMax reports whether MaxInARow logins have failed since the last lock ended, so that one more could lock the account.
+// It returns false if a directory counts these failures and reports the lock threshold, because the guard then uses those numbers.
 func (l Ledger) ConsecutiveFailuresAtMax() bool {
 	return !l.hasTrustedDirectoryCount() && l.chargesSince(l.LockEnds()) >= MaxInARow
 }

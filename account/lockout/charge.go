@@ -24,7 +24,8 @@ type Charge struct {
 	// IsPasswordChange marks a request in which the user changes its own password. The old password logged in just before, so a lost response
 	// does not count as a failed login. The rotation finds out later whether the change was applied.
 	IsPasswordChange bool `json:"change,omitempty"`
-	// Reporter is set if an application says that it sent this login in place of the engine's check. The engine has not seen it.
+	// Reporter is set if an application reported that it sent this login in place of the engine's check. The engine did not see the login
+	// itself.
 	Reporter *Reporter `json:"reporter,omitempty"`
 	// Explanation is what Oracle has said with its refusal, if anything. Only messages use it.
 	Explanation string `json:"explanation,omitempty"`
@@ -39,7 +40,8 @@ const (
 	ByOperator Initiator = "person" // an operator
 	// BySettling marks a login to find the valid password after a rotation. It uses the engine's budget but is allowed during a hold.
 	BySettling Initiator = "settling"
-	// ByRetry marks the extra login after a fault that may be short. It uses the engine's budget, but never the last login of it.
+	// ByRetry marks the engine's extra login after a failure, which shows whether the fault was transient. It uses the engine's budget, but
+	// never the last login that the budget allows.
 	ByRetry Initiator = "retry"
 	// ByRelease marks an operator's login with the stored password. It uses the operators' budget, but never the account's last attempt.
 	ByRelease Initiator = "release"
@@ -88,7 +90,8 @@ func (l Ledger) RefusedSince(at time.Time) bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.State == ChargeRefused && !c.Time.Before(at) })
 }
 
-// LastRefusalExplanation returns Oracle's words for the last matching refusal that the engine has seen. An unlock makes them outdated.
+// LastRefusalExplanation returns Oracle's explanation of the last refusal for which match is true, or "". It skips refusals that only an
+// application has seen, and those from before the last unlock, whose explanations are outdated.
 func (l Ledger) LastRefusalExplanation(match func(Charge) bool) string {
 	for _, c := range slices.Backward(l.Charges) {
 		if c.State == ChargeRefused && c.Reporter == nil && !c.Time.Before(l.UnblockedAt) && match(c) {

@@ -42,7 +42,8 @@ func TestRebased(t *testing.T) {
 			lockout.Decision{ChargeTo: lockout.ByEngine, PingFirst: true},
 		},
 		"an unlock: the wait starts again": {
-			lockout.Ledger{UnblockedAt: ahead}, lockout.ByEngine, lockout.Decision{Denial: lockout.DenyUnlockedWaiting, Until: accounttest.Start.Add(time.Hour)},
+			lockout.Ledger{UnblockedAt: ahead}, lockout.ByEngine,
+			lockout.Decision{Denial: lockout.DenyUnlockedWaiting, Until: accounttest.Start.Add(time.Hour)},
 		},
 		"a difference of five minutes is trusted": {
 			at(lockout.ChargeRefused, lockout.ByEngine, accounttest.Start.Add(5*time.Minute)), lockout.ByEngine,
@@ -65,7 +66,8 @@ func TestRebased(t *testing.T) {
 	}
 
 	l := lockout.Ledger{}.WithRejectedPassword("p", ahead).WithRejectedPassword("q", accounttest.Start)
-	if until, known := l.WithFutureTimesClamped(accounttest.Start).RecentlyRejected("p", p, accounttest.Start); !known || !until.Equal(accounttest.Start.Add(time.Hour)) {
+	if until, known := l.WithFutureTimesClamped(accounttest.Start).RecentlyRejected("p", p, accounttest.Start); !known ||
+		!until.Equal(accounttest.Start.Add(time.Hour)) {
 		t.Errorf("a password that was refused in the future is known until %v", until)
 	}
 	if !l.RejectedPasswords[0].Time.Equal(ahead) {

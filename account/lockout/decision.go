@@ -9,7 +9,8 @@ type Decision struct {
 	ChargeTo           Initiator // whose budget the login uses
 	PingFirst          bool      // send a request without the password first
 	PasswordReplacedAt time.Time // for DenyPasswordReplaced, when the password was replaced
-	// IncludesReaderFailures is set for DenyRefusedInARow if some of the failed logins were an application's, so that only a release is denied.
+	// IncludesReaderFailures is set for DenyRefusedInARow if the limit is reached only with the failed logins that applications have
+	// reported. In that case a release is denied, but an operator's other logins are not.
 	IncludesReaderFailures bool
 }
 
@@ -21,7 +22,7 @@ const (
 	Allowed                Denial = ""
 	DenyInFlight           Denial = "login_in_flight"      // another login of this user may still arrive
 	DenyHeld               Denial = "held"                 // Oracle refused the stored password, and the hold has not ended
-	DenyHeldForPerson      Denial = "held_for_person"      // the engine or readers have left no login, or the hold has no end time
+	DenyHeldForPerson      Denial = "held_for_person"      // the engine's or applications' failed logins leave no attempt, or the hold never ends
 	DenyOperatorBudget     Denial = "operator_budget"      // operators have used up OperatorLoginBudget within OperatorLoginWindow
 	DenyUnansweredTooOften Denial = "unanswered_too_often" // LoginFailureBudget is used up, at least partly by unanswered logins
 	DenyPasswordRefused    Denial = "password_refused"     // Oracle refused this password recently

@@ -16,7 +16,8 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 	byOperator := by == ByOperator || by == ByRelease
 	if spent := l.ConsecutiveFailuresAtMax(); spent || (by == ByRelease && l.LastAttemptByReaderReports()) {
 		denied := Decision{Denial: DenyRefusedInARow, IncludesReaderFailures: !spent}
-		if byOperator { // AfterCountReset keeps the charges of the operators' budget, so it helps no sooner
+		// Tell operators when their budget allows a login again. Resetting the failure count does not refill that budget.
+		if byOperator {
 			denied.Until = l.allowOperator(limits, now).Until
 		}
 		return denied
@@ -73,7 +74,8 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 	}
 }
 
-// allowRetry decides on the extra login after a fault that may be short. That must not hold the account if it gets no answer.
+// allowRetry decides on the extra login that shows whether a fault was transient. It denies a retry that could use up the engine's budget,
+// because the engine would then wait for an operator if the retry got no answer.
 func (l Ledger) allowRetry(limits Limits, now time.Time) Decision {
 	if len(l.Charges)+l.ReaderFailures+1 >= limits.LoginFailureBudget {
 		return Decision{Denial: DenyHeldForPerson}
@@ -88,10 +90,10 @@ func (l Ledger) allowNewPassword(limits Limits, engine Decision, now time.Time) 
 		return Decision{Denial: DenyUnlockedWaiting, Until: l.UnlockDelayEnds(limits)}
 	}
 
-	person := l.allowOperator(limits, now)
-	endsFirst := engine.Until.IsZero() || person.Until.Before(engine.Until)
-	if person.Denial == Allowed || endsFirst {
-		return person
+	operator := l.allowOperator(limits, now)
+	endsFirst := engine.Until.IsZero() || operator.Until.Before(engine.Until)
+	if operator.Denial == Allowed || endsFirst {
+		return operator
 	}
 	return engine
 }

@@ -126,7 +126,8 @@ func TestAllow(t *testing.T) {
 			want: lockout.Decision{ChargeTo: lockout.ByOperator},
 		},
 		"four refusals in a row deny a person": {
-			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused, otherRefused), policy: byDefault, by: lockout.ByOperator, after: 1000 * time.Hour,
+			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused, otherRefused),
+			policy: byDefault, by: lockout.ByOperator, after: 1000 * time.Hour,
 			want: lockout.Decision{Denial: lockout.DenyRefusedInARow},
 		},
 		"four refusals in a row deny the engine": {
@@ -183,7 +184,8 @@ func TestRefundKeepsOtherCharges(t *testing.T) {
 	t.Parallel()
 	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	before := accounttest.Spent(refused)
-	after := before.WithCharge(lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start.Add(time.Second)}).WithoutCharge("x")
+	after := before.WithCharge(lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start.Add(time.Second)}).
+		WithoutCharge("x")
 	if len(after.Charges) != 1 || after.Charges[0].ID != "a" || len(before.Charges) != 1 {
 		t.Errorf("refunded: %+v, before: %+v", after, before)
 	}
@@ -352,7 +354,9 @@ func TestAllowByEvidence(t *testing.T) {
 		"unlocked, and no delay":              {unlocked(accounttest.EngineRefused), noDelay, time.Hour, both},
 		"unlocked, and nothing was charged":   {unlocked(), byDefault, 2*time.Hour - 1, onlyPeople(lockout.DenyUnlockedWaiting, 2*time.Hour)},
 		"unlocked, and no second try by time": {unlocked(accounttest.EngineRefused), noSecondTry, 2 * time.Hour, both},
-		"active again":                        {active(accounttest.EngineRefused), byDefault, 2*time.Hour - 1, onlyPeople(lockout.DenyUnlockedWaiting, 2*time.Hour)},
+		"active again": {
+			active(accounttest.EngineRefused), byDefault, 2*time.Hour - 1, onlyPeople(lockout.DenyUnlockedWaiting, 2*time.Hour),
+		},
 		"active again, the delay is over":     {active(accounttest.EngineRefused), byDefault, 2 * time.Hour, both},
 		"active again, no second try by time": {active(accounttest.EngineRefused), noSecondTry, 2 * time.Hour, both},
 		"active again, the budget is spent": {

@@ -15,7 +15,8 @@ type Hold struct {
 	RefusedLogins int       // logins in a row that Oracle refused
 }
 
-// HoldOf returns the account's current hold. Each denial of the engine's login counts as one, except a password in flight.
+// HoldOf returns the account's current hold. The account is held whenever the guard denies the engine a login, unless the only reason is
+// that another login is in flight.
 func HoldOf(l Ledger, limits Limits, now time.Time) Hold {
 	hold := Hold{Since: l.firstRefusal(), RefusedLogins: l.RefusedLogins()}
 
@@ -56,13 +57,15 @@ func (l Ledger) hold(limits Limits, now time.Time) (end time.Time, held bool) {
 	return end, now.Before(end)
 }
 
-// holdWithoutEarlyRetry is like hold, without the early retry after an outage.
+// holdWithoutEarlyRetry reports whether a refusal of the stored password still blocks the engine's logins, and until when. A zero end means
+// indefinitely. It ignores the early retry that OutageRetryAt allows.
 func (l Ledger) holdWithoutEarlyRetry(limits Limits, now time.Time) (end time.Time, held bool) {
 	start := l.holdStart()
 	switch {
 	case start.IsZero():
 		return time.Time{}, false
-	case start.Before(l.UnlockDelayEnds(limits)): // the refusal preceded an unlock, or Oracle's API had not caught up with it
+	case start.Before(l.UnlockDelayEnds(limits)):
+		// The refusal came before an unlock, or so soon after one that Oracle's API may still have treated the account as locked.
 		return time.Time{}, false
 	case limits.HoldPeriod == 0, l.AtMaxWithReaderFailures():
 		return time.Time{}, true
@@ -72,13 +75,15 @@ func (l Ledger) holdWithoutEarlyRetry(limits Limits, now time.Time) (end time.Ti
 	return end, now.Before(end)
 }
 
-// InHoldPeriod reports whether a refusal of the stored password has started a hold that has not run its full length.
+// InHoldPeriod reports whether a refusal of the stored password has started a hold that has not ended. It ignores the early retry that
+// OutageRetryAt allows.
 func (l Ledger) InHoldPeriod(limits Limits, now time.Time) bool {
 	_, held := l.holdWithoutEarlyRetry(limits, now)
 	return held
 }
 
-// HoldPeriodEnds returns when the last hold has run its full length, which may have passed. It is zero if there is none, or it has no end.
+// HoldPeriodEnds returns the time HoldPeriod after the refusal that started the last hold. That time may be in the past. It returns zero if
+// there is no hold, or if the hold has no end.
 func (l Ledger) HoldPeriodEnds(limits Limits, now time.Time) time.Time {
 	end, _ := l.holdWithoutEarlyRetry(limits, now)
 	return end
@@ -116,8 +121,8 @@ func (l Ledger) OutageRetryAt() time.Time {
 	return l.holdStart().Add(outageDelay)
 }
 
-// WithHoldScopedTo returns a copy of the ledger in which other entries' logins cannot start a hold for the integration or directory with this ID.
-// Several entries can share an Oracle user, and one entry's wrong password must not put the others on hold.
+// WithHoldScopedTo returns a copy of the ledger in which other entries' logins cannot start a hold for the integration or directory with
+// this ID. Several entries can share an Oracle user, and one entry's wrong password must not put the others on hold.
 func (l Ledger) WithHoldScopedTo(id string) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {

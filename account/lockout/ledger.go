@@ -20,10 +20,10 @@ type Ledger struct {
 	MayTryNewPassword bool `json:"new_password,omitempty"`
 	// RejectedPasswords are the passwords that were refused since the last accepted login or unlock.
 	RejectedPasswords []RejectedPassword `json:"rejections,omitempty"`
-	// WroteRejectedPassword is set if an unverified write stored a password that Oracle had already refused.
+	// WroteRejectedPassword is set if a write stored a password without a login, although Oracle had already refused that password.
 	WroteRejectedPassword bool `json:"stored_rejected,omitempty"`
 
-	// AcceptedPassword identifies the password of the last accepted login. Replaced lists the passwords that worked earlier.
+	// AcceptedPassword identifies the password of the last accepted login. ReplacedPasswords lists the passwords that worked earlier.
 	AcceptedPassword  Fingerprint        `json:"logged_in,omitempty"`
 	ReplacedPasswords []ReplacedPassword `json:"replaced,omitempty"`
 	// AcceptedPasswordSetAt is the identity domain's password date at the last accepted login, or zero if it is not known.
@@ -47,7 +47,8 @@ type Ledger struct {
 	// UnblockedAt is when a block on logins last ended: the user was unlocked or reactivated, or an operator released the hold. The next
 	// login with the stored password resets UnblockedAt to zero.
 	UnblockedAt time.Time `json:"lifted,omitzero"`
-	// RefusedAfterUnlockDelay is set if Oracle still refused a login UnlockDelay after an unlock, which suggests that its API needs longer to catch up.
+	// RefusedAfterUnlockDelay is set if Oracle still refused a login UnlockDelay after an unlock, which suggests that its API needs longer
+	// to catch up.
 	RefusedAfterUnlockDelay bool `json:"lags_on,omitempty"`
 
 	// ReaderFailures is the highest number of failed logins in a row that an application has reported.
@@ -140,8 +141,8 @@ func (l Ledger) AfterAcceptedLogin() Ledger {
 	}
 }
 
-// afterChargeAccepted is like AfterAcceptedLogin, but keeps any logins that other processes recorded after the login with this ID. Logins never
-// overlap, so Oracle counted the later logins after it had reset its failure count.
+// afterChargeAccepted returns the ledger after Oracle accepted the login with this ID. It clears that login and the earlier ones, but keeps
+// those that other processes recorded later. Logins never overlap, so Oracle counted the later logins after it had reset its failure count.
 func (l Ledger) afterChargeAccepted(id string) Ledger {
 	i := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.ID == id })
 	if i < 0 { // a later login has already removed this login from the ledger

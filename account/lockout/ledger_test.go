@@ -206,7 +206,8 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	}
 
 	clean := accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start)
-	if l := clean.AfterAcceptedLogin().AfterAcceptedLogin(); l.Observation == nil || l.Observation.LedgerRevision != 2 || clean.Observation.LedgerRevision != 0 {
+	if l := clean.AfterAcceptedLogin().AfterAcceptedLogin(); l.Observation == nil || l.Observation.LedgerRevision != 2 ||
+		clean.Observation.LedgerRevision != 0 {
 		t.Errorf("a view that an accepted login confirms: %+v", l.Observation)
 	}
 	if left, known := clean.AfterAcceptedLogin().AttemptsLeft(); !known || left != 5 {

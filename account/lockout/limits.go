@@ -6,7 +6,7 @@ import "time"
 type Limits struct {
 	// LoginFailureBudget is the number of refused or unanswered logins in a row that the engine itself may cause.
 	LoginFailureBudget int `json:"login_failure_budget"`
-	// OperatorLoginBudget is the number that operators may add within each OperatorLoginWindow.
+	// OperatorLoginBudget is the number of refused or unanswered logins that operators may cause within each OperatorLoginWindow.
 	OperatorLoginBudget int           `json:"operator_login_budget"`
 	OperatorLoginWindow time.Duration `json:"operator_login_window"`
 	// HoldPeriod is the wait after a refused login. Zero disables automatic retries.
@@ -23,6 +23,6 @@ const MaxLoginBudget = 2
 // because operators get new attempts after each OperatorLoginWindow.
 const MaxInARow = 4
 
-// reservedAttempts is the number of failed logins that are left to other clients, when the guard allows an extra login or token
-// because of a directory's count.
+// reservedAttempts is the number of attempts that the guard leaves to other clients when it relies on a directory's failure count to allow
+// an extra login or token.
 const reservedAttempts = 2

@@ -11,11 +11,11 @@ import (
 
 // An Observation is a directory's report about a user at one time.
 type Observation struct {
-	DirectoryID      string    `json:"directory"` // the directory's ID
+	DirectoryID      string    `json:"directory"`
 	ObservedAt       time.Time `json:"observed"`
 	LedgerRevision   int64     `json:"generation"`     // the ledger's revision before the lookup
 	PriorChargeCount int       `json:"charges_before"` // the number of charges when the report was recorded
-	// IntegrationID and CredentialVersion identify the stored password that Status.PasswordSet refers to.
+	// IntegrationID and CredentialVersion identify the stored password that Status.PasswordSetAt refers to.
 	IntegrationID     string            `json:"integration_id,omitempty"`
 	CredentialVersion int               `json:"credential_version,omitempty"`
 	Status            oracle.UserStatus `json:"view"`
@@ -25,8 +25,8 @@ type Observation struct {
 	lockExpired bool // the directory showed a lock, which Ledger.AsOf has cleared from Status; not stored
 }
 
-// WithObservation records a directory's report about the user. If the directory is known to count this user's failed logins, WithObservation may drop
-// the charges that exceed the directory's count. A report of a changed password is no reason to do so.
+// WithObservation records a directory's report about the user. If the directory is known to count this user's failed logins, the charges
+// that exceed its count may be dropped. A report that the password has changed does not by itself drop any charge.
 func (l Ledger) WithObservation(report Observation, limits Limits, now time.Time) Ledger {
 	// The report may be outdated already if a login or write overlapped the lookup, or if a login may still arrive.
 	if report.LedgerRevision != l.Revision || l.inFlight(now) {
@@ -60,13 +60,14 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 		l.SeenLocked = true
 		l.UnblockedAt = time.Time{}
 
-	case status.Locked != oracle.No: // The directory does not say.
+	case status.Locked != oracle.No: // The directory does not say whether the user is locked.
 
-	case l.SeenLocked && l.refusedAfterLockExpiry(limits): // The lock ended by time, and its one retry has failed already.
+	case l.SeenLocked && l.refusedAfterLockExpiry(limits): // The lock expired, and Oracle refused the one retry that followed.
 		l.SeenLocked = false
 		if hasCount {
 			keep := *status.FailedLoginCount
-			if !l.DirectoryCountedRefusal { // the count may omit the engine's failed logins, so keep all since the lock ended
+			// The directory's count may omit the engine's failed logins, so keep every charge since the lock ended.
+			if !l.DirectoryCountedRefusal {
 				keep = max(keep, l.chargesSince(l.LockEnds()))
 			}
 			l.Charges = newest(l.Charges, keep)
@@ -108,7 +109,7 @@ func (l Ledger) withActiveStatus(active oracle.Tristate, now time.Time) Ledger {
 
 	case active == oracle.Yes && l.SeenInactive: // The user was reactivated, so the engine may log in again within its budget.
 		l.SeenInactive = false
-		l.ReaderFailures = 0 // some pods show a lock in this way
+		l.ReaderFailures = 0 // some pods show a locked user as inactive, so this may be an unlock
 		if l.UnblockedAt.IsZero() && !l.SeenLocked {
 			l.UnblockedAt = now
 		}
@@ -155,8 +156,8 @@ func (l Ledger) NeedsSecondLookup() bool {
 	return !fresh || len(l.Charges) > 0 || countUnproved
 }
 
-// WithLoginTrackingEvidence records whether a login changed the user's last login time or failure count in the directory. Such a change proves that the
-// directory tracks this user's logins.
+// WithLoginTrackingEvidence records whether a login changed the user's last login time or failure count in the directory. Such a change
+// proves that the directory tracks this user's logins.
 func (l Ledger) WithLoginTrackingEvidence(before, after oracle.UserStatus, login oracle.LoginResult) Ledger {
 	hasCounts := before.FailedLoginCount != nil && after.FailedLoginCount != nil
 
@@ -204,7 +205,9 @@ func (l Ledger) observationAfterWrite() *Observation {
 
 	report := *l.Observation
 	report.LedgerRevision = l.Revision + 1
-	report.CredentialVersion = 0 // a refused write may have looked the user up under the version that the new password gets
+	// Detach the report's password date from the new password. An earlier write that Oracle refused may have looked the user up under the
+	// same version number that the new password gets.
+	report.CredentialVersion = 0
 	report.Status.Expired = oracle.NotKnown
 	report.Status.MustChange = oracle.NotKnown
 	return &report

@@ -229,7 +229,9 @@ func TestObservedDiscardsStaleLookup(t *testing.T) {
 		"within the margin of an unanswered login":  {accounttest.Spent(accounttest.EngineUnanswered), 0, accounttest.Start.Add(5*time.Second - 1), true},
 		"past the margin of an unanswered login":    {accounttest.Spent(accounttest.EngineUnanswered), 0, accounttest.Start.Add(5 * time.Second), false},
 		"right after a refusal, which was answered": {accounttest.Spent(accounttest.EngineRefused), 0, accounttest.Start, false},
-		"a login was accepted meanwhile":            {accounttest.Spent(accounttest.EngineRefused).AfterAcceptedLogin(), 1, accounttest.Start.Add(time.Hour), true},
+		"a login was accepted meanwhile": {
+			accounttest.Spent(accounttest.EngineRefused).AfterAcceptedLogin(), 1, accounttest.Start.Add(time.Hour), true,
+		},
 		"a password was written meanwhile": {
 			accounttest.Spent(accounttest.EngineRefused).AfterPasswordWrite("new", byDefault, accounttest.Start), 1,
 			accounttest.Start.Add(time.Hour), true,

@@ -16,7 +16,8 @@ func (l Ledger) PasswordDateChanged(status oracle.UserStatus) bool {
 	return bothKnown && !status.PasswordSetAt.Equal(l.AcceptedPasswordSetAt)
 }
 
-// PasswordChangedSinceLogin is like PasswordDateChanged for the directory's last report, even if that is outdated.
+// PasswordChangedSinceLogin reports whether the directory's last report, even an outdated one, shows another password date than the
+// directory did at the last accepted login.
 func (l Ledger) PasswordChangedSinceLogin() bool {
 	return l.Observation != nil && l.PasswordDateChanged(l.Observation.Status)
 }

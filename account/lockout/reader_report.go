@@ -5,9 +5,9 @@ import "time"
 // A Report is an application's count of its own logins that Oracle may have counted as failed.
 type Report struct {
 	Reporter
-	FailedLogins int // those that have failed in a row, or still wait for an answer
-	// PasswordTestRefused means that Oracle refused the application's own test of the password, and that this test used the login that is kept for
-	// the engine's check. Logins includes the test.
+	FailedLogins int // the logins that have failed in a row, or still wait for an answer
+	// PasswordTestRefused means that the application tested the password in place of the engine's check, and that Oracle refused it. The
+	// test used the attempt that is reserved for that check. FailedLogins includes the test.
 	PasswordTestRefused bool
 	// LoginAcceptedAgain means that Oracle has accepted a login of the application since the failures that it reported earlier.
 	LoginAcceptedAgain bool
@@ -25,8 +25,8 @@ type ReporterEntity struct {
 	Name string `json:"name,omitempty"`
 }
 
-// maxChargesByReports is the number of charges from which a report adds no more. So many stop the engine. More would also use up the
-// logins of operators, and let a reader grow the ledger without limit.
+// maxChargesByReports is the number of charges in the ledger at which applications' reports stop adding charges. That many already use up
+// the engine's budget. More would also take the attempts of operators, and let a reader grow the ledger without limit.
 const maxChargesByReports = MaxLoginBudget
 
 // WithReaderReport records an application's report about a credential, and reports whether the ledger has changed.
@@ -37,16 +37,18 @@ func (l Ledger) WithReaderReport(r Report, credential Subject, chargeID string, 
 		return l, changed
 	}
 
-	// A refused test uses the engine's budget, because the engine's own check could then be the login that locks the account.
+	// If Oracle refused the application's test of the password, charge the test to the engine's budget. Otherwise the engine's own check
+	// could be the login that locks the account.
 	failures := r.FailedLogins
 	if r.PasswordTestRefused && len(l.Charges) < maxChargesByReports {
 		test := Charge{ID: chargeID, Subject: credential, By: ByEngine, Deadline: now, Reporter: &r.Reporter}
 		l = l.AfterFailedLogin(test, ChargeRefused, now)
-		failures-- // the charge already counts the test
+		failures-- // the new charge counts the refused test, so do not count it twice
 		changed = true
 	}
 
-	failures = min(failures, MaxInARow-1) // this count alone never stops the engine's check
+	// Keep the applications' count below the limit, so that their reports alone never block the engine's check.
+	failures = min(failures, MaxInARow-1)
 	if failures > l.ReaderFailures {
 		l.ReaderFailures = failures
 		changed = true
@@ -63,20 +65,22 @@ func (l Ledger) AtMaxWithReaderFailures() bool {
 	return l.ReaderFailures+len(l.Charges) >= MaxInARow
 }
 
-// LastAttemptByReaderReports reports whether a refusal and the failed logins of applications add up to MaxInARow or more, so that the next failure may
-// lock the account. A higher sum proves no lock, because Oracle may not have counted each of them.
+// LastAttemptByReaderReports reports whether the next failed login may lock the account: Oracle has refused a login, and the charges and
+// the failures that applications reported add up to MaxInARow or more. A higher sum does not prove a lock, because Oracle may not have
+// counted every failure. It returns false if the directory's own count can be trusted.
 func (l Ledger) LastAttemptByReaderReports() bool {
 	return l.ReaderFailures > 0 && l.RefusedLogins() > 0 && l.ReaderFailures+len(l.Charges) >= MaxInARow && !l.hasTrustedDirectoryCount()
 }
 
-// UnlockClearedReaderFailure reports whether an unlock has dropped the failed logins that an application had at the given time. Applications repeat their
-// report until the password works.
+// UnlockClearedReaderFailure reports whether an unlock has already cleared the failed logins that an application had at failedAt.
+// Applications repeat their report until the password works, so the same failures would otherwise be counted again.
 func (l Ledger) UnlockClearedReaderFailure(failedAt time.Time) bool {
 	return l.ReaderFailures == 0 && failedAt.Before(l.UnblockedAt)
 }
 
-// overMaxWithReaderFailures reports whether not even a rotation may log in before an unlock or a release. A rotation may verify a new
-// password after MaxInARow failures, but only once.
+// overMaxWithReaderFailures reports whether the charges and the failures that applications reported exceed MaxInARow, and no unlock or
+// release has followed. Not even a rotation may log in then. At exactly MaxInARow, a rotation may still log in once to verify its new
+// password.
 func (l Ledger) overMaxWithReaderFailures() bool {
 	return l.AtMaxWithReaderFailures() && l.UnblockedAt.IsZero() && l.ReaderFailures+len(l.Charges) > MaxInARow
 }

@@ -11,7 +11,8 @@ type ReplacedPassword struct {
 	Time        time.Time   `json:"time"`
 	// Rotated is set if a rotation has since set another password.
 	Rotated bool `json:"rotated,omitempty"`
-	// RefusedOnReuse is set if a write has tried the password again, and Oracle refused it. Unlike a RejectedPassword, it outlasts an accepted login.
+	// RefusedOnReuse is set if a write has tried the password again, and Oracle refused it. Unlike a RejectedPassword, it outlasts an
+	// accepted login.
 	RefusedOnReuse bool `json:"refused,omitempty"`
 }
 
@@ -41,7 +42,8 @@ func (l Ledger) WithAcceptedPassword(fingerprint Fingerprint, rotated bool, now 
 		}
 	}
 
-	// Keep the newest, and the oldest, which a playbook that is run again usually sends.
+	// If the list is too long, drop entries from the middle. The oldest stay, because a playbook that is run again usually sends the
+	// original password.
 	if extra := len(l.ReplacedPasswords) - maxReplaced; extra > 0 {
 		const middle = maxReplaced / 2
 		l.ReplacedPasswords = slices.Delete(l.ReplacedPasswords, middle, middle+extra)
@@ -49,8 +51,8 @@ func (l Ledger) WithAcceptedPassword(fingerprint Fingerprint, rotated bool, now 
 	return l
 }
 
-// ReplacedByRotation reports whether, and when, a rotation replaced the password with this fingerprint. A password can be restored in Oracle, so it
-// stops counting as replaced once Oracle accepts it or an operator stores it again.
+// ReplacedByRotation reports whether, and when, a rotation replaced the password with this fingerprint. A password can be restored in
+// Oracle, so it stops counting as replaced once Oracle accepts it or an operator stores it again.
 func (l Ledger) ReplacedByRotation(fingerprint Fingerprint) (at time.Time, replaced bool) {
 	for _, r := range l.ReplacedPasswords {
 		if fingerprint != "" && r.Fingerprint == fingerprint && r.Rotated {

@@ -72,8 +72,8 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 	return l
 }
 
-// withoutInFlightToken returns the ledger without the charge of a token that awaits its answer. A token does not test the
-// password, so a hold on that must still show meanwhile.
+// withoutInFlightToken returns the ledger without the charge of a token that awaits its answer. A token does not test the password, so a
+// hold on password logins must stay visible while the token is in flight.
 func (l Ledger) withoutInFlightToken(now time.Time) Ledger {
 	isRunning := func(c Charge) bool {
 		return c.Token && c.State == ChargePending && now.Before(c.Deadline.Add(loginMargin))

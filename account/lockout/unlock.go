@@ -54,16 +54,16 @@ func (l Ledger) LockEnded(limits Limits, now time.Time) bool {
 	return !end.IsZero() && !now.Before(end) && !l.refusedAfterLockExpiry(limits)
 }
 
-// refusedAfterLockExpiry reports whether the one retry allowed after a lock has failed: Oracle refused a login at least UnlockDelay after
-// the lock expired.
+// refusedAfterLockExpiry reports whether Oracle refused a login at least UnlockDelay after the lock expired. The engine gets only one such
+// retry.
 func (l Ledger) refusedAfterLockExpiry(limits Limits) bool {
 	end := l.LockEnds()
 	return !end.IsZero() && l.RefusedSince(end.Add(limits.UnlockDelay))
 }
 
-// AsOf returns the ledger as of now. If the lock has ended, it clears the lock and the failures that the directory and readers have
-// counted, but not the charges. If failures since a release have left one attempt, it cancels the retry.
-// LockEnds, LockEnded and Allow give the same answers for the result as for l. The result must not be stored.
+// AsOf returns the ledger as of now. If the lock has expired, it clears the lock and the failures that the directory and applications have
+// counted, but not the charges. Otherwise it cancels the retry after an unlock or a release if applications' failures have left only one
+// attempt. LockEnds, LockEnded and Allow give the same answers for the result as for l. The result must not be stored.
 func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	if !l.LockEnded(limits, now) {
 		return l.withoutRetryAtLastAttempt(now)
@@ -81,7 +81,8 @@ func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	return l
 }
 
-// withoutRetryAtLastAttempt returns the ledger without a retry that would spend the last attempt. A login in flight may be that retry itself.
+// withoutRetryAtLastAttempt cancels the retry that follows an unlock or a release, if that retry would use the account's last attempt. It
+// changes nothing while a login is in flight, because that login may be the retry.
 func (l Ledger) withoutRetryAtLastAttempt(now time.Time) Ledger {
 	if l.LastAttemptByReaderReports() && !l.inFlight(now) {
 		l.UnblockedAt = time.Time{}
@@ -99,23 +100,22 @@ func (l Ledger) WaitsAfterUnlock(limits Limits, now time.Time) bool {
 	return !l.UnblockedAt.IsZero() && now.Before(l.UnlockDelayEnds(limits))
 }
 
-// ActiveUnlockDelayEnd returns the time until which Oracle's API may refuse logins after an unlock, and reports whether that time is still ahead.
-// Unlike WaitsAfterUnlock, it also notices a lock that has ended by time.
-func (l Ledger) ActiveUnlockDelayEnd(limits Limits, now time.Time) (until time.Time, lags bool) {
+// ActiveUnlockDelayEnd returns the time until which Oracle's API may refuse logins after an unlock, and reports whether that time is still
+// ahead. Unlike WaitsAfterUnlock, it also notices a lock that has ended by time.
+func (l Ledger) ActiveUnlockDelayEnd(limits Limits, now time.Time) (until time.Time, active bool) {
 	l = l.AsOf(limits, now)
 	return l.UnlockDelayEnds(limits), l.WaitsAfterUnlock(limits, now)
 }
 
-// WithUnlockDelayAfterRefusal updates the ledger after a refused login. Just after an unlock or an operator's release of the hold, Oracle's API may
-// still treat the account as locked. In that case the engine retries once after UnlockDelay instead of waiting for HoldPeriod,
-// unless only one attempt is left.
-// The argument before is the ledger without that refusal, and released is set if the login was a release.
+// WithUnlockDelayAfterRefusal updates the ledger after a refused login. Just after an unlock or an operator's release of the hold, Oracle's
+// API may still treat the account as locked. In that case the engine retries once after UnlockDelay instead of waiting for HoldPeriod,
+// unless only one attempt is left. The argument before is the ledger without that refusal, and released is set if the login was a release.
 func (l Ledger) WithUnlockDelayAfterRefusal(before Ledger, limits Limits, released bool, now time.Time) Ledger {
 	before = before.AsOf(limits, now)
 	switch {
 	case before.WaitsAfterUnlock(limits, now): // the login came too early, so it does not use up the retry
 		l.UnblockedAt = before.UnblockedAt
-	case !before.UnblockedAt.IsZero(): // the login was the retry
+	case !before.UnblockedAt.IsZero(): // the refused login was the one retry after UnlockDelay
 		l.RefusedAfterUnlockDelay = true
 	}
 
@@ -126,7 +126,7 @@ func (l Ledger) WithUnlockDelayAfterRefusal(before Ledger, limits Limits, releas
 	return l.withoutRetryAtLastAttempt(now)
 }
 
-// AwaitsRetryAfterUnlock reports whether the account was unlocked or released, and the engine has a login left to try it again.
+// AwaitsRetryAfterUnlock reports whether the account was unlocked or released, and the engine's limits still allow the retry that follows.
 func (l Ledger) AwaitsRetryAfterUnlock(limits Limits) bool {
 	return !l.UnblockedAt.IsZero() && !l.EngineBudgetSpent(limits) && !l.ConsecutiveFailuresAtMax() && !l.LastAttemptByReaderReports()
 }
@@ -139,7 +139,8 @@ func (l Ledger) StillRefusedAfterRelease(limits Limits) bool {
 	})
 }
 
-// ReleaseLoginRefused is like StillRefusedAfterRelease, but does not wait for UnlockDelay.
+// ReleaseLoginRefused reports whether Oracle refused an operator's login with the stored password, or the retry after an unlock. Unlike
+// StillRefusedAfterRelease, it also counts a release that may merely have come before UnlockDelay was over.
 func (l Ledger) ReleaseLoginRefused() bool {
 	return l.RefusedAfterUnlockDelay || slices.ContainsFunc(l.Charges, Charge.isRefusedReleaseLogin)
 }

@@ -10,10 +10,11 @@ import (
 
 // This file builds the commands that advice offers.
 
-// An action is a shell command, with the facts about it that decisions need. The zero value is no action.
+// An action is a shell command that advice offers, with the facts that this package needs to choose between repairs. The zero value is no
+// action.
 type action struct {
 	kind    actionKind
-	standby bool // it addresses the standby account of a pair
+	standby bool // whether the command addresses the standby account of a pair
 	command string
 }
 
@@ -24,16 +25,16 @@ const (
 	noAction actionKind = iota
 	otherAction
 	releaseAction               // logs in with the stored password
-	releaseWithCountResetAction // the same, and confirms that Oracle counts failed logins from 0 again
+	releaseWithCountResetAction // logs in with the stored password, and confirms that Oracle's failure count is 0 again
 	adoptAction                 // logs in with a password that a person enters, which may be the stored one
 	storeUnverifiedAction       // stores a password without a login
 	rotateAction
 	retireAction
 	readDirectoryAction
-	enableSignerAction // its step names the administrator
+	enableSignerAction // enables a signer; the step for it already says that this needs an administrator
 )
 
-// plainAction returns an action that no decision has to tell from others.
+// plainAction returns an action of the kind otherAction, for a command that no code has to recognize later.
 func plainAction(command string) action { return action{kind: otherAction, command: command} }
 
 // commandPrefix precedes a command in a sentence.
@@ -44,16 +45,16 @@ func offerCommandText(condition string, a action) string {
 	return condition + commandPrefix + a.command + "`."
 }
 
-// A commandTarget is an account whose password the engine keeps, as the commands that repair it address it.
+// A commandTarget holds the paths and the field name with which repair commands address one account of an integration or directory.
 type commandTarget struct {
 	mount         shell.Mount
 	entryPath     string // the path of the integration or directory
-	reconcilePath string // the path that releases it, or names its valid password
+	reconcilePath string // the path that releases the account, or declares which of its passwords is valid
 	standby       bool
 	secretField   string
 }
 
-// targetOf returns the account of s.
+// targetOf returns the commandTarget for the account that s describes.
 func targetOf(s account.Snapshot) commandTarget {
 	name := s.Integration.Name
 	t := commandTarget{
@@ -94,9 +95,9 @@ func (t commandTarget) releaseWithCountReset() action {
 	return t.reconcile(releaseWithCountResetAction, "action=release", countResetField)
 }
 
-// choosePassword returns the action that names the valid password among those that the engine has.
-func (t commandTarget) choosePassword(statement account.ReconcileAction) action {
-	return t.reconcile(otherAction, "action="+string(statement))
+// choosePassword returns the action with which an operator declares which of the passwords that the engine knows is valid.
+func (t commandTarget) choosePassword(choice account.ReconcileAction) action {
+	return t.reconcile(otherAction, "action="+string(choice))
 }
 
 // adopt returns the action that asks for the valid password, which may be the stored one, and logs in with it.
@@ -109,7 +110,7 @@ func (t commandTarget) adopt(fields ...string) action {
 // store returns the action that asks for a new secret and stores it.
 func (t commandTarget) store() action { return plainAction(t.storeSecretCommand()) }
 
-// storeUnverified is like store, but sends no login.
+// storeUnverified returns the action that asks for a new secret and stores it without a login.
 func (t commandTarget) storeUnverified() action {
 	return action{kind: storeUnverifiedAction, standby: t.standby, command: t.storeSecretCommand(skipVerifyField)}
 }
@@ -119,7 +120,7 @@ func (t commandTarget) storeSecretCommand(fields ...string) string {
 	return shell.WithSecret("New "+strings.ReplaceAll(t.secretField, "_", " "), patch)
 }
 
-// storeFile returns the short form of store, for use in a sentence.
+// storeFile returns the action that stores a secret from a file. Unlike the command of store, it is short enough to fit into a sentence.
 func (t commandTarget) storeFile() action { return t.patch(t.secretField + "=@FILE") }
 
 func (t commandTarget) patch(fields ...string) action {

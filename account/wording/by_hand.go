@@ -9,17 +9,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file words the repairs in which a person sets a password or unlocks a user. That takes minutes, in which running programs would
-// lock the account, so each repair is left to change-password or begins with stopping them. Its action sends no login that Oracle is
-// expected to refuse.
+// This file builds the advice for repairs in which a person sets a password or unlocks a user. Such a repair takes minutes, in which
+// running applications would lock the account. The advice therefore either offers the agent's command change-password, or begins with
+// stopping the applications. Its action never sends a login that Oracle is expected to refuse.
 
 const (
-	setAndStore      = "set a new password in Fusion, and store it"
-	enterValid       = "enter the valid password, or nothing if it is unknown"               // the error for an empty one names the release
-	resetCountClause = "lock and unlock the account or sign in once with the right password" // an unlock alone needs a locked user
+	setAndStore = "set a new password in Fusion, and store it"
+	// enterValid is the step for action=adopt. An empty password gets an error that explains how to release the account instead.
+	enterValid = "enter the valid password, or nothing if it is unknown"
+	// resetCountClause says how to reset Oracle's count of failed logins. It begins with a lock, because only a locked user can be
+	// unlocked.
+	resetCountClause = "lock and unlock the account or sign in once with the right password"
 )
 
-// withStepsWhileAppsStopped returns d with steps between stopping and starting the programs. No program uses a standby account.
+// withStepsWhileAppsStopped returns d with a repair that stops the applications, follows steps, and starts them again. For a standby
+// account, which no application uses, the repair is only steps.
 func (t messageInput) withStepsWhileAppsStopped(d diagnosis, steps string, a action) diagnosis {
 	if t.Integration.Rotation.IsStandbyAccount {
 		return d.do(sentence(steps), a)
@@ -31,7 +35,8 @@ func (t messageInput) startApplicationsStep() string {
 	return "Start them when the engine has logged in" + t.unlockDelayClause() + "."
 }
 
-// withManualPasswordRepair is like withStepsWhileAppsStopped, for steps that end in storing a password.
+// withManualPasswordRepair returns d with a repair in which a person stops the applications and follows steps that end in storing a
+// password. It offers the agent's command change-password instead, if that helps.
 func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a action) diagnosis {
 	if t.Integration.Rotation.IsStandbyAccount {
 		return d.do(sentence(steps), a)
@@ -39,7 +44,8 @@ func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a acti
 
 	step := sentence(t.stopApplicationsClause() + ", " + steps)
 	switch {
-	case a.kind == storeUnverifiedAction: // no login shows when Oracle accepts the password, so the wait belongs to the step
+	case a.kind == storeUnverifiedAction:
+		// The write sends no login that would show when Oracle accepts the password, so the step itself tells the person to wait.
 		d = d.do(Paragraph(step, t.startApplicationsStep()), a).withFollowUpStep("Before that, update applications that keep a copy.")
 	case t.domainShowsNoCause():
 		d = d.do(step, a).withFollowUpStep("Start them when the engine has logged in.")
@@ -52,7 +58,7 @@ func (t messageInput) withManualPasswordRepair(d diagnosis, steps string, a acti
 	return t.withChangePasswordCommand(d)
 }
 
-// withManualChangeBeforeExpiry is like withManualPasswordRepair, for a password that still works, so that nobody has to unlock the user.
+// withManualChangeBeforeExpiry returns d with the steps to change a password by hand while it still works. They include no unlock.
 func (t messageInput) withManualChangeBeforeExpiry(d diagnosis) diagnosis {
 	if t.Integration.Rotation.IsStandbyAccount {
 		return d.do(sentence(setAndStore), t.target().store())
@@ -69,7 +75,8 @@ func (t messageInput) withChangePasswordCommand(d diagnosis) diagnosis {
 	return d
 }
 
-// changePasswordCommandHelps reports whether change-password would neither decline, nor stop applications that may work.
+// changePasswordCommandHelps reports whether to recommend the agent's command change-password. The command must support the integration,
+// and must not stop applications that may still work, as when they read only tokens or Oracle may be refusing only Vault.
 func (t messageInput) changePasswordCommandHelps() bool {
 	return t.SupportsChangePasswordCmd() && !t.passwordUnused && !t.domainShowsNoCause()
 }
@@ -82,7 +89,7 @@ func (t messageInput) unlockDelayClause() string {
 	return ": Oracle can reject logins for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock"
 }
 
-// unlockWaitText is like unlockDelayClause, but returns a sentence that has a person wait.
+// unlockWaitText returns a sentence that tells a person to wait for unlock_delay after an unlock, or "" if that delay is zero.
 func unlockWaitText(s account.Snapshot) string {
 	if s.Policy.UnlockDelay == 0 {
 		return ""
@@ -95,13 +102,14 @@ func (t messageInput) refusalUnexplained() bool {
 	return t.record.LastLoginResult == account.LoginRefused && !t.Ledger.ShowsProblem() && !t.isPasswordObsolete() && !t.ChecksBarred()
 }
 
-// domainShowsNoCause is like refusalUnexplained, if an identity domain rules out a lock, an expiry and another password.
+// domainShowsNoCause reports whether Oracle refuses the password although the identity domain shows no lock, no expiry and no change of the
+// password.
 func (t messageInput) domainShowsNoCause() bool {
 	status, fresh := t.Ledger.FreshStatus()
 	return t.refusalUnexplained() && fresh && status.Locked == oracle.No
 }
 
-// stopApplicationsClause returns the clause with which a repair begins.
+// stopApplicationsClause returns the first clause of a repair, which says which applications to stop.
 func (t messageInput) stopApplicationsClause() string {
 	if t.passwordUnused || t.refusalUnexplained() {
 		return t.stopFailingAppsClause()
@@ -109,7 +117,8 @@ func (t messageInput) stopApplicationsClause() string {
 	return "stop all applications that use " + t.Integration.Username
 }
 
-// stopFailingAppsClause is like stopApplicationsClause, if some applications may still work. Those that read tokens cause no lock.
+// stopFailingAppsClause returns a clause that asks to stop only the applications that could lock the account, because others may still
+// work. Applications that read tokens cause no lock.
 func (t messageInput) stopFailingAppsClause() string {
 	if t.passwordUnused {
 		return "stop applications that still send the password"
@@ -117,7 +126,8 @@ func (t messageInput) stopFailingAppsClause() string {
 	return "stop all applications whose logins fail"
 }
 
-// unlockStep returns the step for an account that programs may have locked with a password that has ended.
+// unlockStep returns the clause that asks to unlock or activate the user, or "" if the identity domain rules out a lock. Applications may
+// have locked the account by sending an obsolete password.
 func (t messageInput) unlockStep() string {
 	if t.verdict.Reason == account.ReasonLocked {
 		return "unlock the user, "
@@ -133,7 +143,8 @@ func (t messageInput) unlockStep() string {
 
 // storeCommand returns the command that stores a password, without a login if even the right one would fail or be denied.
 func (t messageInput) storeCommand() action {
-	if t.Ledger.ShowsLockedOrInactive() || t.Ledger.AtLastAttempt(t.now) || t.Ledger.ConsecutiveFailuresAtMax() || t.Ledger.WaitsAfterUnlock(t.Policy.Limits, t.now) {
+	if t.Ledger.ShowsLockedOrInactive() || t.Ledger.AtLastAttempt(t.now) || t.Ledger.ConsecutiveFailuresAtMax() ||
+		t.Ledger.WaitsAfterUnlock(t.Policy.Limits, t.now) {
 		return t.target().storeUnverified()
 	}
 	return t.target().store()
@@ -160,7 +171,7 @@ func (t messageInput) obsoletePasswordCause() string {
 
 func (t messageInput) isPasswordObsolete() bool { return t.obsoletePasswordCause() != "" }
 
-// withObsoletePasswordRepair returns d with the repair for a password that has ended.
+// withObsoletePasswordRepair returns d with the repair for a stored password that has expired, must be changed or was replaced in Oracle.
 func (t messageInput) withObsoletePasswordRepair(d diagnosis) diagnosis {
 	switch status, _ := t.Ledger.FreshStatus(); {
 	case status.MustChange == oracle.Yes:
@@ -171,18 +182,19 @@ func (t messageInput) withObsoletePasswordRepair(d diagnosis) diagnosis {
 	return t.withExpiredPasswordRepair(d)
 }
 
-// withoutFutileLogin returns d, with another repair if Oracle is expected to refuse the login that its action sends.
+// withoutFutileLogin returns d, but replaces its repair if the action would send a login that Oracle is expected to refuse.
 func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	if t.verdict.AboutTokens() || t.ChecksBarred() {
 		return d
 	}
 
-	// A release cannot help a password that has ended.
+	// A release logs in with the stored password, so it cannot help if that password has expired, must be changed or was replaced.
 	if ended := t.obsoletePasswordCause(); ended != "" && t.hasOwnActionOfKind(d, releaseAction) {
 		d = t.withObsoletePasswordRepair(d).withLeadingCause(sentence(ended))
 	}
 
-	// Only a release, an adoption and a rotation are replaced. The rotation of a pair uses the other account.
+	// Only a release, an adoption and a rotation are replaced, because they log in to this account. The rotation of a pair logs in to the
+	// standby instead, so it stays.
 	rotates := d.action.kind == rotateAction && t.Standby == nil
 	if !rotates && !t.hasOwnActionOfKind(d, releaseAction, releaseWithCountResetAction, adoptAction) {
 		return d
@@ -194,8 +206,9 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	if t.hasOwnActionOfKind(d, releaseWithCountResetAction) && t.Ledger.ShowsLockedOrInactive() {
 		return t.withStepsWhileAppsStopped(d, t.unlockStep()+"and run a check, which shows the next step", t.checkCommand())
 	}
-	if until, lags := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now); lags {
-		return t.withStepsWhileAppsStopped(d, t.unlockClauseIfReleaseFailed()+"wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
+	if until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now); waiting {
+		return t.withStepsWhileAppsStopped(d,
+			t.unlockClauseIfReleaseFailed()+"wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
 	}
 	return d
 }
@@ -205,8 +218,8 @@ func (t messageInput) hasOwnActionOfKind(d diagnosis, kinds ...actionKind) bool 
 	return slices.Contains(kinds, d.action.kind) && d.action.standby == t.Integration.Rotation.IsStandbyAccount
 }
 
-// changePasswordUnfinished reports whether change-password has disabled the integration. The reason of its pause stays stored until the integration
-// is enabled.
+// changePasswordUnfinished reports whether the agent's command change-password has disabled the integration and not enabled it again. The
+// command also sets a pause, whose reason identifies it and stays stored until the integration is enabled.
 func (t messageInput) changePasswordUnfinished() bool {
 	return t.SupportsChangePasswordCmd() && account.IsChangePause(t.Integration.PauseReason)
 }
@@ -237,7 +250,8 @@ func (t messageInput) disabled() diagnosis {
 	return because(cause+".").do("If the password was changed in Fusion, store the new one first; when it is safe, enable the integration.", enable)
 }
 
-// withDisabledCause returns the repair d of a disabled integration's password, after a cause that the message must keep.
+// withDisabledCause adapts d, the diagnosis of a password, to a disabled integration. It puts cause first, and keeps it in the message at
+// any length.
 func (t messageInput) withDisabledCause(d diagnosis, cause string) diagnosis {
 	d = d.withLeadingCause(cause).withRequiredCause(cause).note(d.passwordLoginsEndedStep)
 	d.passwordLoginsEndedStep = ""

@@ -9,12 +9,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file words the advice for an integration with a client secret. No password repairs it, and it has no signer.
+// This file builds the advice for an integration with a client secret. Such an integration has neither a password nor a signer, so the
+// repairs for those do not apply.
 
 // DomainAdvice is the next step after a client's identity domain gave no usable answer.
 const DomainAdvice = "check token_url, ca_cert and the network between Vault and the domain"
 
-// diagnoseClientSecretReason is like diagnoseAccountReason, for the reasons of a client secret.
+// diagnoseClientSecretReason returns the diagnosis for the reasons that are specific to an integration with a client secret.
 func (t messageInput) diagnoseClientSecretReason() diagnosis {
 	switch t.verdict.Reason {
 	case account.ReasonTokenDenied:
@@ -32,7 +33,8 @@ func (t messageInput) diagnoseClientSecretReason() diagnosis {
 	}
 }
 
-// domainUnreachable returns the diagnosis for a client whose identity domain gives no answer. No pause hides that.
+// domainUnreachable returns the diagnosis for a client whose identity domain gives no answer. The status shows this problem even while
+// checks are paused.
 func (t messageInput) domainUnreachable() diagnosis {
 	retry := "The engine keeps trying."
 	if t.now.Before(t.Integration.PausedUntil) {
@@ -46,7 +48,8 @@ func domainUnreachableText(s account.Snapshot, r account.Record) string {
 	return fmt.Sprintf("the identity domain %s could not be queried for a token (%s)", oracle.Host(s.Integration.Client.DomainURL), r.CauseDetail)
 }
 
-// clientTokenNotIssued returns the diagnosis for a client that gets no token. Only Oracle's words tell its causes apart.
+// clientTokenNotIssued returns the diagnosis for a client to which the identity domain issues no token. It quotes the domain's response,
+// because nothing else tells the possible causes apart.
 func (t messageInput) clientTokenNotIssued() diagnosis {
 	return because(fmt.Sprintf("The identity domain issues no token for the client %s (%s).", t.Integration.Username, t.record.CauseDetail)).
 		do("If somebody has regenerated its secret, store the new one here and in each connector. "+
@@ -54,7 +57,8 @@ func (t messageInput) clientTokenNotIssued() diagnosis {
 		note(offerCommandText("To test the stored secret after a repair", t.checkCommand()), "The engine tries again at each check, and at least every hour.")
 }
 
-// clientTokenRefused returns the diagnosis for a client's token that the pod has refused. Its action works after any number of refusals.
+// clientTokenRefused returns the diagnosis for a client whose token the pod has refused. Its action is a plain release, which tests a
+// client's token however many were refused before.
 func (t messageInput) clientTokenRefused() diagnosis {
 	step := "Check that Fusion has an active user of that name, and then test a token. " +
 		"If the user exists and the pod is up, Oracle may have ended this grant, and only a signer helps."

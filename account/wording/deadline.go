@@ -7,18 +7,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// This file words the advice for a pod that may have ended password logins. No password helps then, and a rotation would only end a valid
-// one, so the advice leads to tokens.
+// This file builds the advice for a pod that may have ended password logins. No password helps then, and a rotation would only replace a
+// valid password, so the advice recommends tokens.
 
-// DeadlineAdvice precedes the usual repair for a user without a signer, if Snapshot.PasswordLoginsMayHaveEnded holds.
+// DeadlineAdvice is the advice for a user without a signer whose password Oracle may reject because it has ended password logins. It
+// precedes the usual repair.
 const DeadlineAdvice = passwordLoginsEndedPrefix + "use a signer or client secret."
 
-// SignerDeadlineAdvice is like DeadlineAdvice, for a user with a signer.
+// SignerDeadlineAdvice is the advice for a user with a signer whose password Oracle may reject because it has ended password logins.
 const SignerDeadlineAdvice = passwordLoginsEndedPrefix + "use tokens and retire the password."
 
 const passwordLoginsEndedPrefix = "Oracle may have ended password logins; if so, "
 
-// withPasswordLoginsEndAdvice returns d with the repair for the end of password logins before its own, if that may be the cause of the verdict.
+// withPasswordLoginsEndAdvice returns d with a step for the case that Oracle has ended password logins, if that may explain the verdict.
+// The message shows this step before the usual repair.
 func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
 	if t.verdict.Reason == account.ReasonPasswordTrouble && t.OnlyPasswordGetsErrors(t.now) {
 		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "retire the password."
@@ -32,7 +34,7 @@ func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
 	}
 
 	switch {
-	case t.Integration.Rotation.IsStandbyAccount: // its snapshot does not show whether the pair has a signer
+	case t.Integration.Rotation.IsStandbyAccount: // a standby's snapshot does not show whether the pair has a signer
 		d.passwordLoginsEndedStep = passwordLoginsEndedPrefix + "only tokens help."
 	case t.Token == nil:
 		d.passwordLoginsEndedStep = DeadlineAdvice
@@ -43,8 +45,8 @@ func (t messageInput) withPasswordLoginsEndAdvice(d diagnosis) diagnosis {
 	return d
 }
 
-// passwordLoginsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, it has the
-// repair of a changed password.
+// passwordLoginsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, it
+// assumes that somebody has changed the password, unless Oracle has refused a new password too.
 func (t messageInput) passwordLoginsEnded() diagnosis {
 	due := t.NextPasswordCheckAt(t.now)
 	triesAgain := !due.IsZero() && !t.Ledger.EngineBudgetSpent(t.Policy.Limits)
@@ -75,10 +77,11 @@ func (t messageInput) passwordRefusalCauseClause() string {
 	case t.prefersRetirement():
 		return ", so Oracle may have ended password logins."
 	}
-	return "." // withPasswordLoginsEndAdvice names that cause, with its repair
+	return "." // withPasswordLoginsEndAdvice adds that Oracle may have ended password logins, and what to do then
 }
 
-// withReleaseAlternative returns d with the release that tests a password which the engine no longer tries, because Oracle may accept it again.
+// withReleaseAlternative returns d with a release as another repair. The engine has stopped trying the password, so only a release can show
+// whether Oracle accepts it again.
 func (t messageInput) withReleaseAlternative(d diagnosis) diagnosis {
 	d.step += " If Oracle accepts passwords again, release the account instead."
 
@@ -92,7 +95,8 @@ func (t messageInput) withReleaseAlternative(d diagnosis) diagnosis {
 	return d.note(release.alternativeRepairText("To release the account"))
 }
 
-// singleUserRepairNote returns the repair for a password that is rejected although the pod still has password logins.
+// singleUserRepairNote returns the repair for the case that Oracle rejects only this user's password, while other users of the pod still
+// log in with theirs.
 func (t messageInput) singleUserRepairNote() string {
 	repair := t.withManualPasswordRepair(diagnosis{}, t.unlockStep()+"and store the valid password", t.target().storeFile())
 	return "If other users still log in by password, only this one needs a repair. " + repair.alternativeRepairText("To store the password")
@@ -111,7 +115,8 @@ func (t messageInput) newPasswordRefused() bool {
 	return len(t.Ledger.RejectedPasswords) > 1 || r.Refusals > 0 || r.Error == account.NotProved
 }
 
-// migrationNoteIfTokensWork returns migrationNote if tokens work and Oracle refused even a new password, whatever the apparent cause.
+// migrationNoteIfTokensWork returns the advice to move to tokens if tokens work and Oracle has refused even a new password, but the verdict
+// names another critical problem than the end of password logins. Otherwise it returns "".
 func (t messageInput) migrationNoteIfTokensWork() string {
 	v := t.verdict
 	otherPasswordProblem := v.Severity == account.SeverityCritical && !v.AboutTokens() && v.Reason != account.ReasonPasswordLoginsEnded

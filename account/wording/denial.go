@@ -9,7 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// stopPasswordSendersClause precedes an unlock. Applications that read tokens cause no lock, and can keep running.
+// stopPasswordSendersClause is the step before an unlock. It names only the applications that send the password, because those that read
+// tokens cause no lock and can keep running.
 const stopPasswordSendersClause = "stop all applications that send its password"
 
 // DenialText says why the guard does not allow a login, and what to do in Oracle. It contains no command, so it can be stored.
@@ -56,7 +57,8 @@ func DenialText(d lockout.Decision) string {
 	return ""
 }
 
-// operatorBudgetWaitClause returns the step that follows a reset of the count while operators may not log in, or "".
+// operatorBudgetWaitClause returns a clause that tells an operator to wait until operator_login_budget allows a login again, or "" if no
+// wait is needed. It follows the step that resets Oracle's failure count.
 func operatorBudgetWaitClause(d lockout.Decision) string {
 	if d.Until.IsZero() {
 		return ""
@@ -64,8 +66,8 @@ func operatorBudgetWaitClause(d lockout.Decision) string {
 	return ", and wait until " + clock.Stamp(d.Until) + ", because operator_login_budget is used up too"
 }
 
-// DenialTextFor is like DenialText, and adds the command for the next step, with shell.AnyMount for the mount. If side is empty, it is
-// not known which account of a pair was denied, and the command reads the status.
+// DenialTextFor says why the guard denies a login, and adds the command for the next step, with shell.AnyMount for the mount. An empty side
+// means that it is not known which account of a pair was denied. The command then reads the status.
 func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Side) string {
 	t := ownerTarget(o, side)
 	remedy := ""
@@ -73,7 +75,8 @@ func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Sid
 	case lockout.DenyHeldForPerson, lockout.DenyUnansweredTooOften:
 		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release().command + "`"
 	case lockout.DenyRefusedInARow:
-		remedy = "; if the stored password is right, then run `" + t.releaseWithCountReset().command + "`, and otherwise send count_reset=true with action=adopt"
+		remedy = "; if the stored password is right, then run `" + t.releaseWithCountReset().command +
+			"`, and otherwise send count_reset=true with action=adopt"
 		if d.IncludesReaderFailures {
 			remedy += "; after an outage of the whole pod, that is needed for only one user, and then a plain release tests the others"
 		}
@@ -92,20 +95,22 @@ func DenialTextFor(o account.PasswordOwner, d lockout.Decision, side account.Sid
 	return DenialText(d) + remedy
 }
 
-// NewPasswordDenialText is like DenialTextFor, for a write with a password that is not stored yet. It names a way to store that password.
+// NewPasswordDenialText says why the guard denies the login that would verify a newly written password, and how to store that password
+// anyway.
 func NewPasswordDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side) string {
 	return passwordWriteDenialText(o, d, side, func(field string) string { return "repeat the write with " + field })
 }
 
-// AdoptionDenialText is like NewPasswordDenialText, for action=adopt, which cannot store a password without a login.
+// AdoptionDenialText says why the guard denies the login of action=adopt. That action cannot store a password without a login, so the text
+// offers a patch that can.
 func AdoptionDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side) string {
 	return passwordWriteDenialText(o, d, side, func(field string) string {
 		return "run `" + ownerTarget(o, side).storeFile().command + " " + field + "`"
 	})
 }
 
-// TokenDenialText is like DenialTextFor, for a write whose token was not tested. If the integration does not have that user yet, no release
-// can reach it before the write has stored it.
+// TokenDenialText says why the guard does not let a write test a token, and what to do next. Set stored if the integration already has this
+// user. If it does not, the write must store the user first, because a release works only on stored users.
 func TokenDenialText(o account.PasswordOwner, d lockout.Decision, side account.Side, stored bool) string {
 	release := "run `" + ownerTarget(o, side).releaseWithCountReset().command + "`"
 	switch {
@@ -136,15 +141,16 @@ func passwordWriteDenialText(o account.PasswordOwner, d lockout.Decision, side a
 	return DenialText(d) + store
 }
 
-// ResetFirstAdvice returns the steps with which the reset of one account's count lets a pod's release test the others. Its commands have
-// shell.AnyMount for the mount.
+// ResetFirstAdvice returns the advice for a release of a whole pod that is denied because each account may have only one attempt left. The
+// operator resets Oracle's failure count for the account of s. Once that account has logged in, the release can test the others. The
+// commands have shell.AnyMount for the mount.
 func ResetFirstAdvice(s account.Snapshot, d lockout.Decision) string {
 	s.Mount = shell.AnyMount
 	return fmt.Sprintf("after the failed logins of applications, one more may lock each account. If the pod had an outage that is over, "+
 		"reset Oracle's count only for %s (user %s): %s, then %s%s, and run `%s`. When that user has logged in, repeat this command "+
 		"without count_reset. If the pod had no outage, follow the status of each, as with `%s`",
-		s.Integration.Name, s.Integration.Username, stopPasswordSendersClause, resetCountClause, operatorBudgetWaitClause(d), targetOf(s).releaseWithCountReset().command,
-		s.Mount.Read("status/"+s.Integration.Name))
+		s.Integration.Name, s.Integration.Username, stopPasswordSendersClause, resetCountClause, operatorBudgetWaitClause(d),
+		targetOf(s).releaseWithCountReset().command, s.Mount.Read("status/"+s.Integration.Name))
 }
 
 // ReleaseCommand returns the command that logs in with the stored password of one of the owner's accounts, with shell.AnyMount for the mount.
@@ -157,10 +163,13 @@ func statusAdvice(o account.PasswordOwner) string {
 	return "; for the next step, run `" + shell.AnyMount.Read(o.StatusPath()) + "`"
 }
 
-// ownerTarget returns one of the owner's accounts, at shell.AnyMount.
+// ownerTarget returns the commandTarget for one of the owner's accounts, with shell.AnyMount for the mount.
 func ownerTarget(o account.PasswordOwner, side account.Side) commandTarget {
 	if o.Kind == account.OwnerDirectory {
 		return directoryTarget(account.Directory{Name: o.Name, Mount: shell.AnyMount})
 	}
-	return targetOf(account.Snapshot{Mount: shell.AnyMount, Integration: account.Integration{Name: o.Name, Rotation: account.RotationStatus{IsStandbyAccount: side == account.SideStandby}}})
+	return targetOf(account.Snapshot{
+		Mount:       shell.AnyMount,
+		Integration: account.Integration{Name: o.Name, Rotation: account.RotationStatus{IsStandbyAccount: side == account.SideStandby}},
+	})
 }

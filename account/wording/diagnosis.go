@@ -19,9 +19,11 @@ type Advice struct {
 }
 
 const (
-	// softWordLimit limits what is added to the effect, the first cause and the step of a message.
+	// softWordLimit is the number of words up to which further causes and notes are added to a message. The effect, the first cause and the
+	// step are included even if they exceed it.
 	softWordLimit = 50
-	// hardWordLimit is the length above which even the first cause moves to the warnings. Steps and risks never do.
+	// hardWordLimit is the number of words above which even the first cause moves from the message to the warnings. Steps and risks always
+	// stay in the message.
 	hardWordLimit = 60
 )
 
@@ -30,16 +32,16 @@ type diagnosis struct {
 	effect                string   // what applications notice
 	causes                []string // what is wrong, the most general first
 	requiredCauses        []string // the causes that stay in a message of any length, because they name a risk or a step
-	quote                 string   // Oracle's own words
+	quote                 string   // Oracle's own explanation, as a quotation
 	step                  string   // what a person has to do
 	action                action   // the command that carries out or completes step
-	changePasswordCommand string   // the change-password command, if it leads through step; step and action then become a warning
+	changePasswordCommand string   // the change-password command, if it can guide the repair; step and action then become a warning
 	notes                 []string // other repairs and other problems, the most important first
 	otherWarnings         []string // a sentence for each further warning; they end the message
 
-	changePasswordStep      string // what a person has to do with guided, unless that is repairStep
-	mayBeLock               bool   // an unlock alone may be the repair
-	shortCause              string // takes the place of the causes if none of them fits
+	changePasswordStep      string // the step to show with changePasswordCommand; if empty, repairStep is shown
+	mayBeLock               bool   // whether the account may merely be locked, so that an unlock alone would repair it
+	shortCause              string // a brief cause for the message if all of causes are too long for it
 	followUpStep            string // what remains to do when step is done
 	passwordLoginsEndedStep string // what to do in place of step if Oracle has ended password logins
 }
@@ -58,17 +60,18 @@ func (d diagnosis) do(step string, a action) diagnosis {
 }
 
 // withFollowUpStep returns d with what remains to do after its step.
-func (d diagnosis) withFollowUpStep(afterStep string) diagnosis {
-	d.followUpStep = afterStep
+func (d diagnosis) withFollowUpStep(step string) diagnosis {
+	d.followUpStep = step
 	return d
 }
 
-// alternativeRepairText returns the step and the command of d as one warning. The purpose of the command is a condition for offerCommandText.
+// alternativeRepairText returns the steps and the command of d as one text, to offer them as another repair. The purpose introduces the
+// command, as in "To store the password".
 func (d diagnosis) alternativeRepairText(purpose string) string {
 	return Paragraph(d.step, d.followUpStep, offerCommandText(purpose, d.action))
 }
 
-// withChangePasswordStep returns d with the step that it has if change-password leads through it.
+// withChangePasswordStep returns d with the step to show if the agent's command change-password becomes the action.
 func (d diagnosis) withChangePasswordStep(step string) diagnosis {
 	d.changePasswordStep = step
 	return d
@@ -98,7 +101,8 @@ func (d diagnosis) withRequiredCause(cause string) diagnosis {
 	return d
 }
 
-// caution returns d with a risk that a person has to know before the step. The step of change-password leaves room for a cause before it.
+// caution returns d with a risk that a person has to know before the step. The risk always stays in the message, as its first cause. If the
+// action is change-password, whose step is short enough to leave room for two causes, the risk comes second.
 func (d diagnosis) caution(risk string) diagnosis {
 	if d.changePasswordCommand == "" {
 		return d.withLeadingCause(risk).withRequiredCause(risk)
@@ -121,14 +125,15 @@ func (d diagnosis) withAdminRequiredNotice(mount shell.Mount) diagnosis {
 	return d
 }
 
-// The steps of the repairs that change-password leads through.
+// The steps that a message shows if its action is the agent's command change-password.
 const (
 	repairStep   = "Run change-password before you change anything in Fusion."
 	expiryStep   = "Change it with change-password, before you do anything in Fusion."
 	reminderStep = "Change it with this command, before you do anything in Fusion."
 )
 
-// unlockIncludedNote follows the step of change-password if an unlock alone may be the repair.
+// unlockIncludedNote says that change-password also guides a person through an unlock. It follows the step if the account may merely be
+// locked.
 const unlockIncludedNote = "It also leads through an unlock."
 
 // withoutAgentPrefix begins the warning that has the repair for people who cannot run change-password.
@@ -142,7 +147,7 @@ func WarningsForAgent(warnings []string) []string {
 // advice returns d as an Advice. The message has the effect, the risks, the quotation, the steps and the other warnings, and as many
 // causes and notes as fit. Notes that offer a command are always warnings.
 func (d diagnosis) advice() Advice {
-	// If change-password leads through the repair, it becomes the action, and the manual repair a warning.
+	// If change-password can guide the repair, it becomes the action, and the manual repair becomes a warning.
 	var warnings []string
 	offersUnlock := d.changePasswordCommand != "" && d.changePasswordStep == "" && d.mayBeLock
 	if d.changePasswordCommand != "" {
@@ -171,7 +176,8 @@ func (d diagnosis) advice() Advice {
 		}
 	}
 
-	// The unlock, the other warnings and the quotation are counted only from here, so that they displace no caution.
+	// The note about an unlock, the other warnings and the quotation are added only after the causes, so that their words do not push a
+	// cause out under softWordLimit.
 	others = d.otherWarnings
 	if offersUnlock {
 		notes = append(notes, unlockIncludedNote)
@@ -202,7 +208,8 @@ func (d diagnosis) advice() Advice {
 
 func wordCount(text string) int { return strings.Count(text, " ") + 1 }
 
-// wordCountOutsideBrackets is like words, but leaves out brackets. They quote a response of any length, which must not push its cause out of a message.
+// wordCountOutsideBrackets counts the words of text that are not in parentheses. Parentheses quote a response of any length, which must not
+// push the cause that contains it out of a message.
 func wordCountOutsideBrackets(text string) int { return wordCount(brackets.ReplaceAllString(text, "")) }
 
 var brackets = regexp.MustCompile(` \([^)]*\)`)

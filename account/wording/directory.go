@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// RightsAdvice returns the repair for a directory that Oracle denies its requests.
+// RightsAdvice returns the repair for a directory that lacks the rights for its requests to Oracle.
 func RightsAdvice(kind oracle.DirectoryKind) string {
 	if kind == oracle.FusionDirectory {
 		return "grant a role with the privilege Use REST Service - Identity Integration (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV); " +
@@ -21,7 +21,7 @@ func RightsAdvice(kind oracle.DirectoryKind) string {
 	return "grant the client the app role User Administrator, without which it gets no scope, and allow its application the grant Client credentials"
 }
 
-// directoryTarget returns the directory's own user or client.
+// directoryTarget returns the commandTarget for the user or client with which the directory itself logs in.
 func directoryTarget(d account.Directory) commandTarget {
 	entry := "directories/" + d.Name
 	t := commandTarget{mount: d.Mount, entryPath: entry, reconcilePath: entry + "/reconcile", secretField: "password"}
@@ -85,7 +85,7 @@ func diagnoseDirectory(d account.Directory, h account.DirectoryHealth, state acc
 	case account.DirectoryForbidden:
 		return because(fmt.Sprintf("%s is not allowed to look users up or set their passwords%s.", d.User, detail)).
 			do(sentence(RightsAdvice(d.Kind)), action{})
-	case account.DirectoryUnreachable: // see below
+	case account.DirectoryUnreachable: // handled after the switch
 	}
 
 	if h.Firewall {
@@ -103,7 +103,8 @@ func directoryEffect(state account.DirectoryState) string {
 	return "Applications do not notice, but their passwords cannot be rotated."
 }
 
-// DirectoryExpiryAdvice returns the advice for the own password of the named directory. The agent gives it before the status does.
+// DirectoryExpiryAdvice returns the advice for the expiry of the password with which the named directory logs in. The agent uses it for
+// reminders, before the status shows the expiry.
 func DirectoryExpiryAdvice(mount shell.Mount, name string, expiry, now time.Time) Advice {
 	return directoryExpiring(mount, name, expiry, now).withAdminRequiredNotice(mount).advice()
 }
@@ -147,7 +148,8 @@ func directoryRefused(d account.Directory, h account.DirectoryHealth, hold locko
 			note(another)
 	}
 
-	// An outage of the pod rejects a fusion directory too, so nobody is asked for its password before a second login has failed.
+	// A pod with an outage also rejects the login of a fusion directory, so the advice asks for the directory's password only after a
+	// second login has failed.
 	rejected := because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.User, detail, consequence))
 	step := "Store the right secret."
 	switch {

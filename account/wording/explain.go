@@ -25,7 +25,7 @@ func Explain(s account.Snapshot, now time.Time) ExplainedVerdict {
 	return ExplainedVerdict{v, inputFor(s, v, now).diagnose().advice()}
 }
 
-// ExplainToken is like Explain, for access by tokens.
+// ExplainToken returns the verdict for an integration's access by tokens, with its advice.
 func ExplainToken(s account.Snapshot, now time.Time) ExplainedVerdict {
 	v := account.TokenVerdict(s, now)
 	t := inputFor(s, v, now)
@@ -39,7 +39,7 @@ type messageInput struct {
 	record          account.Record
 	verdict         account.Verdict
 	now             time.Time
-	passwordUnused  bool   // see Snapshot.PasswordUnused
+	passwordUnused  bool   // whether applications read tokens, but not the password
 	currentUsername string // the pair's current user, if the diagnosis is about its standby and that is known
 }
 
@@ -53,7 +53,8 @@ func inputFor(s account.Snapshot, v account.Verdict, now time.Time) messageInput
 	return t
 }
 
-// diagnoseWithSafeRepair is like diagnoseReason, but its action is one that the guard allows and Oracle may accept.
+// diagnoseWithSafeRepair returns the diagnosis for the verdict's reason. It replaces a repair whose login the guard would deny or Oracle
+// would refuse, and recommends tokens where they make the password unnecessary.
 func (t messageInput) diagnoseWithSafeRepair() diagnosis {
 	d := t.diagnoseReason()
 	repaired := t.withoutFutileLogin(t.withNearLockoutRepair(d))
@@ -63,11 +64,14 @@ func (t messageInput) diagnoseWithSafeRepair() diagnosis {
 	return t.withPasswordLoginsEndAdvice(repaired)
 }
 
-// diagnose returns the diagnosis of an integration: that of its reason, and what else a person has to know.
+// diagnose returns the complete diagnosis of an integration: the repair for the verdict's reason, the effect on applications, and notes
+// about other problems.
 func (t messageInput) diagnose() diagnosis {
 	d := t.withStaleStatusCaveats(t.diagnoseWithSafeRepair().withEffect(t.effect()))
 	d.otherWarnings = t.otherWarnings()
-	return t.withDirectoryProblemNote(d.note(t.standbyExpiryNote(), t.migrationNoteIfTokensWork())).note(t.releaseAllUsersNote(), t.outrankedProblemNote()).withAdminRequiredNotice(t.Mount)
+	return t.withDirectoryProblemNote(d.note(t.standbyExpiryNote(), t.migrationNoteIfTokensWork())).
+		note(t.releaseAllUsersNote(), t.outrankedProblemNote()).
+		withAdminRequiredNotice(t.Mount)
 }
 
 // outrankedProblemNote returns the cause of a problem with a module or the host, if the verdict shows an expiry or an imminent lock instead.
@@ -80,10 +84,11 @@ func (t messageInput) outrankedProblemNote() string {
 	return Paragraph(d.causes[0], d.quote)
 }
 
-// withStaleStatusCaveats returns d with the reasons why it may be outdated. A check without a result takes the place of the effect, which it puts
-// in doubt.
+// withStaleStatusCaveats returns d with the reasons why the status may be outdated: failing storage, or a last check without a result. The
+// sentence about such a check replaces the effect on applications, which is no longer certain.
 func (t messageInput) withStaleStatusCaveats(d diagnosis) diagnosis {
-	if t.StorageFailing && t.verdict.Severity != account.SeverityWarning { // a warning names it among the others
+	// If the verdict is only a warning, otherWarnings already mentions the failing storage.
+	if t.StorageFailing && t.verdict.Severity != account.SeverityWarning {
 		d.notes = slices.Concat([]string{storageCause}, d.notes)
 	}
 	if failed := staleStateText(t.Snapshot, t.record, t.verdict); failed != "" {
@@ -112,7 +117,8 @@ func (t messageInput) withNearLockoutRepair(d diagnosis) diagnosis {
 	case t.hasOwnActionOfKind(d, releaseAction) && t.ReleaseNeedsCountReset(t.now):
 		return t.withCountResetRepair(d)
 	case !t.Ledger.AtMaxWithReaderFailures() || t.Ledger.AnyPending():
-	case d.changePasswordCommand != "": // the steps without the agent become a warning, which needs the caution too
+	case d.changePasswordCommand != "":
+		// The manual steps move to a warning of their own, so they must mention the risk too.
 		d.step = Paragraph(d.step, mayLockCause)
 		return d.caution(mayLockCause)
 	default:
@@ -122,7 +128,8 @@ func (t messageInput) withNearLockoutRepair(d diagnosis) diagnosis {
 	return d
 }
 
-// renewAndReset has the steps for an account that is one failed login from a lock, and whose stored password has ended.
+// renewAndReset has the steps for an account that is one failed login from a lock, and whose stored password has expired, must be changed
+// or was replaced.
 const renewAndReset = "set a password in Fusion if necessary, " + resetCountClause + ", and store it"
 
 // withLastAttemptRepair returns d with the repair for an account whose directory shows one attempt left.
@@ -141,9 +148,12 @@ func (t messageInput) withCountResetRepair(d diagnosis) diagnosis {
 	switch {
 	case t.isPasswordObsolete():
 		return t.withManualPasswordRepair(d, renewAndReset, t.target().adopt(countResetField)).caution(mayLockCause)
-	case t.record.LastLoginResult == account.LoginRefused && (!t.ApplicationsFollowRotations() || t.changePasswordReplacesRelease()) && !t.verdict.AboutTokens() && !t.firstTokenNeedsCountReset():
-		d = t.withFailedReleaseConditions(t.withManualPasswordRepair(d, resetCountClause+", and "+enterValid, t.target().adopt(countResetField))).caution(mayLockCause)
-		if t.ApplicationsFollowRotations() { // nobody may know the stored password, although it is right
+	case t.record.LastLoginResult == account.LoginRefused && (!t.ApplicationsFollowRotations() || t.changePasswordReplacesRelease()) &&
+		!t.verdict.AboutTokens() && !t.firstTokenNeedsCountReset():
+		d = t.withFailedReleaseConditions(t.withManualPasswordRepair(d, resetCountClause+", and "+enterValid, t.target().adopt(countResetField))).
+			caution(mayLockCause)
+		// The stored password may be right although no person knows it, so offer a command that does not ask for it.
+		if t.ApplicationsFollowRotations() {
 			d = d.note(offerCommandText("If the stored password is right, "+resetCountClause+"; to confirm that", t.target().releaseWithCountReset()))
 		}
 		return d
@@ -158,16 +168,18 @@ func (t messageInput) pauseText() string {
 	return fmt.Sprintf("Paused until %s: %s.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
 }
 
-// releaseAllUsersNote names the command that resumes logins for all users of a pod, if this user's logins wait for an operator.
+// releaseAllUsersNote returns a sentence with the command that resumes logins for all users of a pod, if an outage may have left this
+// user's logins waiting for an operator. Otherwise it returns "".
 func (t messageInput) releaseAllUsersNote() string {
 	outage := slices.Contains([]account.Reason{account.ReasonLoginRefused, account.ReasonLoginUnanswered, account.ReasonTokenRefused}, t.verdict.Reason)
 	if !outage || !t.HeldIndefinitely(t.now) || t.PasswordLoginsEnded() {
 		return ""
 	}
-	return offerCommandText("If the whole pod had an outage that is over", plainAction(t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL))))
+	return offerCommandText("If the whole pod had an outage that is over",
+		plainAction(t.Mount.Write("release", "server_url="+shell.Pod(t.Integration.ServerURL))))
 }
 
-// scheduledStep is the step for a password or token that the guard allows a check to verify.
+// scheduledStep is the step for an unverified password or token if the guard allows the next check.
 const scheduledStep = "The next scheduled check verifies it, or you can check it now."
 
 // neverChecked returns the diagnosis for a password or token that has not been verified.
@@ -175,7 +187,7 @@ func (t messageInput) neverChecked() diagnosis {
 	if t.verdict.AboutTokens() {
 		return t.tokenNeverChecked()
 	}
-	if expiredByAge := t.verdict.RaisedToCritical; expiredByAge { // see expiredUnchecked
+	if expiredByAge := t.verdict.RaisedToCritical; expiredByAge { // an unverified password is critical only if it has expired by its age
 		expired := because("This password has not been verified yet, and by its age it expired on " + clock.Stamp(t.Expiry()) + ".")
 		return t.withExpiredPasswordRepair(expired).note(wrongDateNote)
 	}
@@ -188,17 +200,18 @@ func (t messageInput) neverChecked() diagnosis {
 			clock.Stamp(status.PasswordSetAt)))
 	}
 
-	// The step depends on who may log in next.
+	// The step depends on whether the guard allows the engine, or only an operator, to log in.
 	engine := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now)
-	person := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now)
+	operator := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByOperator, t.now)
 	switch {
 	case engine.Denial == lockout.Allowed, engine.Denial == lockout.DenyInFlight:
 		return d.do(scheduledStep, t.checkCommand())
-	case engine.Denial == lockout.DenyAccountUnable: // the directory's other problems have reasons of their own
+	case engine.Denial == lockout.DenyAccountUnable:
+		// The directory does not know the user. Any other problem that it shows would have led to another reason.
 		return t.noSuchUser().withLeadingCause(d.causes[0])
 	case engine.Until.IsZero():
 		return d.do("After the last failed logins the engine does not log in by itself, so release the hold.", t.target().release())
-	case person.Denial == lockout.Allowed:
+	case operator.Denial == lockout.Allowed:
 		return d.do("The engine logs in after "+clock.Stamp(engine.Until)+", or at once if you release the hold.", t.target().release())
 	}
 	return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(engine.Until)+"; the engine verifies it then.", action{})
@@ -226,7 +239,8 @@ func (t messageInput) refused() diagnosis {
 	}
 
 	d := because(t.loginRejectedClause() + ".")
-	if t.oracleRefusalQuote() != "" || t.PasswordLoginsMayHaveEnded(t.now) { // Oracle's words or the deadline take the place of the guesses
+	// Leave out the guessed causes if Oracle has explained the refusal, or may have ended password logins.
+	if t.oracleRefusalQuote() != "" || t.PasswordLoginsMayHaveEnded(t.now) {
 		return t.withUnexplainedRefusalRepair(d).note(t.tryKnownPasswordsNote(false))
 	}
 
@@ -243,7 +257,7 @@ func (t messageInput) refusedPastAge() diagnosis {
 	return t.withExpiredPasswordRepair(d).note(t.tryKnownPasswordsNote(true))
 }
 
-// storageCause describes a mount whose results cannot be stored.
+// storageCause is the cause in the status of a mount whose storage refuses writes.
 const storageCause = "Vault's storage refuses the engine's writes, so it can neither check nor rotate."
 
 // unlocked returns the diagnosis for the delay after an unlock: how the engine learned of the unlock, and when it logs in next.
@@ -253,18 +267,19 @@ func (t messageInput) unlocked() diagnosis {
 		return t.withObsoletePasswordRepair(d.withLeadingCause(sentence(ended))).note(t.tryKnownPasswordsNote(false))
 	}
 
-	until, lags := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now)
-	if lags {
+	until, waiting := t.Ledger.ActiveUnlockDelayEnd(t.Policy.Limits, t.now)
+	if waiting {
 		d = d.do(t.waitAfterUnlockStep(), t.checkCommand()).withFollowUpStep(t.retryText(until))
 	} else {
 		d = d.do("The engine logs in with the next check, or at once if you release the hold.", t.target().release())
 	}
 
 	d = t.withAdviceIfReleaseFailed(d)
-	if lags && !t.Ledger.RefusedSince(t.Ledger.UnblockedAt) {
+	if waiting && !t.Ledger.RefusedSince(t.Ledger.UnblockedAt) {
 		d = d.note(t.earlyReleaseNote())
 	}
-	return t.withRotationAlternative(d.note(offerCommandText("If you know that the stored password is wrong", t.target().storeFile()), t.tryKnownPasswordsNote(false)))
+	return t.withRotationAlternative(
+		d.note(offerCommandText("If you know that the stored password is wrong", t.target().storeFile()), t.tryKnownPasswordsNote(false)))
 }
 
 // waitAfterUnlockStep returns the step for the time in which Oracle may refuse logins after an unlock.
@@ -282,7 +297,7 @@ func (t messageInput) waitAfterUnlockStep() string {
 	return sentence(wait)
 }
 
-// retryText returns a sentence about the login that follows that time.
+// retryText returns a sentence that says when the next login after an unlock takes place: at until, when the unlock delay ends.
 func (t messageInput) retryText(until time.Time) string {
 	when := "It tries at " + clock.Stamp(until)
 	if until.Before(t.Integration.PausedUntil) {
@@ -291,8 +306,9 @@ func (t messageInput) retryText(until time.Time) string {
 	return when + t.unlockDelayClause() + "."
 }
 
-// unlockClauseIfReleaseFailed returns the clause that must precede a wait after a rejected release, or "". A pod's release also reaches users whom
-// nobody has unlocked.
+// unlockClauseIfReleaseFailed returns a clause that asks to unlock the user if Oracle has rejected a release and no directory rules out a
+// lock. Otherwise it returns "". A release does not prove an unlock, because the release of a whole pod also reaches users whom nobody has
+// unlocked.
 func (t messageInput) unlockClauseIfReleaseFailed() string {
 	if status, _ := t.Ledger.FreshStatus(); !t.Ledger.ReleaseLoginRefused() || status.Locked == oracle.No {
 		return ""
@@ -304,7 +320,8 @@ func (t messageInput) unlockClauseIfReleaseFailed() string {
 func (t messageInput) unlockDelayCause() string {
 	user := t.Integration.Username
 	status, _, _ := t.UserStatus()
-	byTime := t.Ledger.LockEnded(t.Policy.Limits, t.now) || status.Locked == oracle.Yes // an outdated report keeps its lock
+	// The lock has expired by time. An outdated report may still show it, because Ledger.AsOf clears the lock only from a fresh report.
+	byTime := t.Ledger.LockEnded(t.Policy.Limits, t.now) || status.Locked == oracle.Yes
 	switch {
 	case t.Ledger.RefusedSince(t.Ledger.UnblockedAt) && t.record.LastLoginResult == account.LoginRefused:
 		return t.loginRejectedClause() + "."

@@ -269,7 +269,8 @@ func TestDenied(t *testing.T) {
 		lockout.DenyPasswordReplaced:   "a rotation replaced this password on 2026-03-02T07:00:00Z",
 	} {
 		decision := lockout.Decision{Denial: denial, Until: until, PasswordReplacedAt: until}
-		if got := wording.DenialTextFor((account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}), decision, account.SideCurrent); !strings.Contains(got, says) {
+		if got := wording.DenialTextFor((account.PasswordOwner{Kind: account.OwnerIntegration, Name: "gl"}),
+			decision, account.SideCurrent); !strings.Contains(got, says) {
 			t.Errorf("%s: %q", denial, got)
 		}
 		if got := wording.DenialText(decision); strings.Contains(got, "MOUNT") {
@@ -329,7 +330,9 @@ func TestRotationMessages(t *testing.T) {
 			[]string{"action=use_previous"},
 			"",
 		},
-		"not settled, the budget is spent": {[]accounttest.Change{unresolved, accounttest.WithRefusals(2)}, []string{"login_failure_budget is used up"}, "Neither"},
+		"not settled, the budget is spent": {
+			[]accounttest.Change{unresolved, accounttest.WithRefusals(2)}, []string{"login_failure_budget is used up"}, "Neither",
+		},
 		"not settled, spent without a 401": {
 			[]accounttest.Change{unresolved, accounttest.WithLedger(accounttest.LostTwice)},
 			[]string{"login_failure_budget is used up"},

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// The other repairs for a user whom every module answers with 403.
+// Repairs, besides granting a privilege, for a user whom every module answers with 403.
 const (
 	LocationAdvice     = "If location-based access is on, add Vault's outgoing address in Fusion."
 	FileTransferAdvice = "If the user only imports and exports files, send modules=GL probes='GL=11.13.18.05/erpintegrations?limit=1'."

@@ -25,7 +25,7 @@ func (t messageInput) locked() diagnosis {
 
 	var ending string
 	switch end := t.Ledger.LockEnds(); {
-	case end.IsZero(), status.Rules == oracle.PasswordAndLockRules{}: // without the rules, the end is only assumed
+	case end.IsZero(), status.Rules == oracle.PasswordAndLockRules{}: // without the domain's rules, the end of the lock is only a guess
 	case t.now.Before(end):
 		ending = "By the domain's rules, the lock ends on " + clock.Stamp(end) + "."
 	case !t.verdict.AboutTokens():
@@ -36,14 +36,15 @@ func (t messageInput) locked() diagnosis {
 
 func (t messageInput) inactive() diagnosis {
 	steps := "activate or unlock the user in Fusion"
-	if t.Ledger.ReaderFailures > 0 { // the engine drops those after an activation, but Oracle's count stays
+	// An activation makes the engine forget the applications' failed logins, but only an unlock resets Oracle's count of them.
+	if t.Ledger.ReaderFailures > 0 {
 		steps = "activate the user, lock and unlock it"
 	}
 	return t.diagnoseLockedOrInactive(t.Integration.Username+" is not active: suspended or, on some pods, locked", steps)
 }
 
-// diagnoseLockedOrInactive returns the diagnosis for a problem that the directory reports, with steps that open the account in Oracle. Its action is a
-// check, which asks the directory, and sends no login before unlock_delay is over.
+// diagnoseLockedOrInactive returns the diagnosis for a user whom the directory shows as locked or inactive. The steps say how to unlock or
+// activate the user in Oracle. The action is a check, which queries the directory, and sends no login before unlock_delay is over.
 func (t messageInput) diagnoseLockedOrInactive(problem, steps string) diagnosis {
 	if ended := t.obsoletePasswordCause(); ended != "" {
 		return t.withObsoletePasswordRepair(because(problem + ", and " + ended + "."))
@@ -68,7 +69,8 @@ func (t messageInput) mustChange() diagnosis {
 
 // withMustChangeRepair returns d with the repair for a password that Oracle wants changed.
 func (t messageInput) withMustChangeRepair(d diagnosis) diagnosis {
-	// Some domains demand a change of each password that a directory has set, which shows as a rotation that no login verifies.
+	// Some domains demand a change of every password that a directory sets. The sign of that is a rotation whose password no login could
+	// verify, and another rotation would not help then.
 	if r := t.Integration.Rotation; t.prefersRotation() && r.Phase != account.PhaseUnverified && r.Error != account.NotProved {
 		return t.withExpiredPasswordRepair(d)
 	}
@@ -79,10 +81,12 @@ func (t messageInput) reportedExpired() diagnosis {
 	return t.withExpiredPasswordRepair(because("The password of " + t.Integration.Username + " has expired."))
 }
 
-// usernameAdvice is the repair for a user that the directory does not know. A write of another user name needs the password.
+// usernameAdvice is the repair for a user that the directory does not know. It asks for the password too, because a write cannot change the
+// user name without it.
 const usernameAdvice = "write username as Fusion spells it, with replace_user=true and the password; if nobody knows that, set one in Fusion first"
 
-// noSuchUser returns the diagnosis for a user that the directory does not know. A name that has logged in before is not misspelt.
+// noSuchUser returns the diagnosis for a user that the directory does not know. If the user has logged in before, the name cannot be
+// misspelt, so the user was deleted or renamed.
 func (t messageInput) noSuchUser() diagnosis {
 	if i := t.Integration; i.Rotation.AnyPasswordWorked && t.record.LastLoginResult == account.LoginRefused {
 		d := because(fmt.Sprintf("The directory %s does not know the user %s, which was probably deleted, or else renamed.", i.Directory, i.Username))
@@ -97,7 +101,8 @@ func (t messageInput) noSuchUser() diagnosis {
 
 func (t messageInput) setBySomebodyElse() diagnosis {
 	status, _, _ := t.UserStatus()
-	d := because(fmt.Sprintf("%s set another password for %s on %s.", passwordSetterText(t.Snapshot), t.Integration.Username, clock.Stamp(status.PasswordSetAt)))
+	d := because(fmt.Sprintf("%s set another password for %s on %s.",
+		passwordSetterText(t.Snapshot), t.Integration.Username, clock.Stamp(status.PasswordSetAt)))
 	return t.withChangedElsewhereRepair(d).note(t.tryKnownPasswordsNote(true))
 }
 
@@ -112,7 +117,7 @@ func (t messageInput) wrongPassword() diagnosis {
 
 func (t messageInput) foreignLogins() diagnosis {
 	if t.Ledger.AtLastAttempt(t.now) {
-		return because("The engine sends no login.") // unblocked adds the repair
+		return because("The engine sends no login.") // withNearLockoutRepair adds the repair
 	}
 	return because(fmt.Sprintf("Oracle rejected %s of %s that the engine did not send.",
 		loginCountText(account.ForeignFailureCount(t.record)), t.Integration.Username)).
@@ -130,8 +135,8 @@ func passwordSetterText(s account.Snapshot) string {
 	return "Somebody"
 }
 
-// withDirectoryProblemNote returns d with a note if the integration's directory is of no use at present. If d has no action, it becomes reading the
-// directory's own advice.
+// withDirectoryProblemNote returns d with a note if the integration's directory is of no use at present. If d has no repair, its action
+// becomes the command that reads the directory's status.
 func (t messageInput) withDirectoryProblemNote(d diagnosis) diagnosis {
 	directory := t.Integration.Directory
 	if directory == "" || t.verdict.State == account.StatePaused {
@@ -140,7 +145,8 @@ func (t messageInput) withDirectoryProblemNote(d diagnosis) diagnosis {
 
 	status, fresh := t.Ledger.FreshStatus()
 	switch {
-	case t.Integration.NotServedErr != nil && t.verdict.Reason == account.ReasonConfigurationTrouble: // d has that cause
+	case t.Integration.NotServedErr != nil && t.verdict.Reason == account.ReasonConfigurationTrouble:
+		// The causes of d already say that the directory excludes the account.
 		return d
 	case t.Integration.NotServedErr != nil:
 		return d.note(excludedAccountText(t.Snapshot))

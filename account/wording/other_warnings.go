@@ -9,9 +9,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file words the warnings that a status has besides its reason. Each is one sentence at the end of the message, and ends with "too".
+// This file builds the sentences about the warnings that a status has besides its main reason. Each is one sentence at the end of the
+// message, and ends with the word "too".
 
-// otherWarnings returns a sentence for each further warning, if the verdict is a warning.
+// otherWarnings returns a sentence for each warning besides the verdict's own. It returns none unless the verdict has the severity warning.
 func (t messageInput) otherWarnings() (sentences []string) {
 	for _, v := range t.OtherWarnings(t.verdict, t.now) {
 		sentences = append(sentences, inputFor(t.Snapshot, v, t.now).shortWarningText()+" too.")

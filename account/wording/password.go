@@ -12,18 +12,22 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file decides how advice replaces a password. A rotation ends every copy that a program keeps, so it is the action only for a
-// managed integration, and for a single account only if the password cannot go on working:
+// This file decides which way to replace a password the advice recommends. A rotation invalidates every copy that an application keeps. It
+// is therefore the action only for a managed integration, whose applications are known to follow rotations, and for a single account only
+// if the password cannot go on working:
 //
 //	the password                          managed                                    not managed
 //	expires, has expired, must change     rotate                                     set one in Fusion, and store it
 //	was set by somebody else              store it                                   store it
 //	is refused for no known reason        release the hold, then ask for it          ask for the valid password
 //
-// A managed pair is rotated in each case, because that changes only the standby. For the exceptions, see unexplained. Any other pair is
-// rotated for an expiry, once no copy uses its standby. Two rules precede this table: see unused.go and deadline.go.
+// A managed pair is rotated in each case, because that changes only the standby. After an unexplained refusal it is not rotated if that may
+// break applications, or if the directory needs a repair. Any other pair is rotated for an expiry, once no copy uses its standby. Two rules
+// take precedence over this table: retire an unused password (unused.go), and move to tokens if Oracle may have ended password logins
+// (deadline.go).
 
-// canRotate reports whether a requested rotation can replace the password. A user that sets its own needs the old one to work.
+// canRotate reports whether a requested rotation can replace the password. If the user changes its own password, instead of a directory
+// setting it, the old password must still work.
 func (t messageInput) canRotate() bool {
 	r := t.Integration.Rotation
 	if t.RotationFutile(t.now) && r.Phase != account.PhaseUnverified { // a rotation that has begun must still be finished
@@ -59,7 +63,8 @@ func (t messageInput) withRotationRepair(d diagnosis, step string) diagnosis {
 	return t.withStandbyRepairFirst(d.do(step, rotateCommand(t.Snapshot)))
 }
 
-// directoryNeedsRepair reports whether Oracle turns the directory away. An outage rejects a fusion directory along with its users.
+// directoryNeedsRepair reports whether Oracle rejects the directory's login or forbids its requests. That can also be an outage, in which a
+// pod rejects a fusion directory along with its users.
 func (t messageInput) directoryNeedsRepair() bool {
 	return t.Integration.DirectoryState == account.DirectoryRejected || t.Integration.DirectoryState == account.DirectoryForbidden
 }
@@ -69,7 +74,8 @@ func (t messageInput) withRotationAlternative(d diagnosis) diagnosis {
 	return t.withRotationAlternativeIf(d, "To let the engine set a new password")
 }
 
-// withRotationAlternativeIf is like withRotationAlternative, and offers the rotation under the given condition.
+// withRotationAlternativeIf returns d with a rotation as another repair, if one is possible. The condition begins the sentence that offers
+// it.
 func (t messageInput) withRotationAlternativeIf(d diagnosis, condition string) diagnosis {
 	if !t.canRotate() {
 		return d
@@ -82,17 +88,19 @@ func (t messageInput) withRotationAlternativeIf(d diagnosis, condition string) d
 	return d.note(offerCommandText(condition+", after which applications with a copy of "+ended+" fail", rotateCommand(t.Snapshot)))
 }
 
-// ifPasswordUnknownClause is the condition for rotating a password that somebody else may have set.
+// ifPasswordUnknownClause begins the sentence that offers a rotation if somebody else may have set the password, as a refresh of the pod
+// does.
 const ifPasswordUnknownClause = "If nobody knows it, as after a refresh, the repair is a rotation; to let the engine set a new password"
 
 func (t messageInput) storeManualPasswordNote() string {
-	if t.Integration.Rotation.Phase != account.PhaseIdle { // the write would be refused
+	if t.Integration.Rotation.Phase != account.PhaseIdle { // the engine stores no password while a rotation is unfinished
 		return ""
 	}
 	return offerCommandText("To store a password that was set by hand", t.target().storeFile())
 }
 
-// withNewPasswordRepair returns d with the way to replace a password that expires or has expired. The step describes a rotation.
+// withNewPasswordRepair returns d with the way to replace a password that expires or has expired. The given step is used only if the repair
+// is a rotation that applications follow.
 func (t messageInput) withNewPasswordRepair(d diagnosis, step string) diagnosis {
 	switch r := t.Integration.Rotation; {
 	case t.prefersRotation():
@@ -105,7 +113,7 @@ func (t messageInput) withNewPasswordRepair(d diagnosis, step string) diagnosis 
 	return t.withRotationAlternative(t.withManualPasswordRepair(d, t.unlockStep()+setAndStore, t.storeCommand()))
 }
 
-// pairUsers returns the users of the pair that has the account of t.
+// pairUsers returns the user names of a pair's current and standby accounts. The receiver may describe either account.
 func (t messageInput) pairUsers() (current, standby string) {
 	if t.Standby != nil {
 		return t.Integration.Username, t.Standby.Integration.Username
@@ -113,13 +121,13 @@ func (t messageInput) pairUsers() (current, standby string) {
 	return cmp.Or(t.currentUsername, "the current account"), t.Integration.Username
 }
 
-// pairRotationWithCopiesStep returns the step for the rotation of a pair whose login programs may have copied.
+// pairRotationWithCopiesStep returns the step for rotating a pair if applications may keep their own copies of the user name and password.
 func pairRotationWithCopiesStep(current, standby string) string {
 	return "A rotation ends the password of " + standby + ", so first make sure that applications with a copy use " + current +
 		". Then rotate, and update their copies."
 }
 
-// withExpiredPasswordRepair is like renewed, for a password that has expired.
+// withExpiredPasswordRepair returns d with the way to replace a password that has expired.
 func (t messageInput) withExpiredPasswordRepair(d diagnosis) diagnosis {
 	return t.withNewPasswordRepair(d, "Let the engine set a new password.")
 }
@@ -129,19 +137,23 @@ func (t messageInput) withChangedElsewhereRepair(d diagnosis) diagnosis {
 	if t.Integration.Rotation.Pair && t.prefersRotation() {
 		return t.withExpiredPasswordRepair(d)
 	}
-	return t.withRotationAlternativeIf(t.withManualPasswordRepair(d, t.unlockStep()+"and store the new password"+t.unknownPasswordClause(), t.storeCommand()), ifPasswordUnknownClause)
+	return t.withRotationAlternativeIf(
+		t.withManualPasswordRepair(d, t.unlockStep()+"and store the new password"+t.unknownPasswordClause(), t.storeCommand()),
+		ifPasswordUnknownClause)
 }
 
-// withUnexplainedRefusalRepair returns d with the repair for a 401 that an unlock, a firewall rule or an outage may have caused.
-// A release with a wrong password costs two of the account's attempts, so it is the action only if nobody else should set passwords.
+// withUnexplainedRefusalRepair returns d with the repair for a 401 that an unlock, a firewall rule or an outage may have caused. A release
+// with a wrong password costs two of the account's attempts, the release and its retry. It is therefore the action only for a managed
+// integration, whose password nobody else should have changed.
 func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 	first := "unlock or activate the user if necessary, and "
 	switch standby := t.Integration.Rotation.IsStandbyAccount; {
-	case t.domainShowsNoCause() && standby: // no application has to be stopped either
+	case t.domainShowsNoCause() && standby: // a standby needs no step that stops applications, and the domain rules out a lock
 		first = ""
 	case t.domainShowsNoCause():
 		first = "and "
-	case standby && t.Policy.UnlockDelay > 0: // the steps for a standby do not end in unlockDelayClause
+	case standby && t.Policy.UnlockDelay > 0:
+		// The repair of a standby has no follow-up step that mentions unlock_delay, so name the wait here.
 		first = "unlock or activate the user if necessary, wait " + formatDuration(t.Policy.UnlockDelay) + " after an unlock, and "
 	}
 
@@ -153,19 +165,23 @@ func (t messageInput) withUnexplainedRefusalRepair(d diagnosis) diagnosis {
 		return t.withRotationRepair(d, Paragraph(stopped.step, stopped.followUpStep)).note(right, t.storeManualPasswordNote())
 	case !t.ApplicationsFollowRotations() || !t.Integration.Rotation.AnyPasswordWorked:
 		return t.withRotationAlternative(t.withManualPasswordRepair(d, first+enterValid, t.target().adopt()).note(right))
-	case t.changePasswordReplacesRelease(), t.changePasswordCommandHelps() && t.Ledger.AtMaxWithReaderFailures(): // change-password can keep the password, which nobody may know
+	case t.changePasswordReplacesRelease(), t.changePasswordCommandHelps() && t.Ledger.AtMaxWithReaderFailures():
+		// change-password can keep the stored password, so it helps even if no person knows that password.
 		return t.withFailedReleaseConditions(t.withEnterPasswordRepair(d, first))
 	}
-	return t.withRotationAlternative(t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+"release the hold", release)).note(t.storeManualPasswordNote()))
+	return t.withRotationAlternative(
+		t.withAdviceIfReleaseFailed(t.withStepsWhileAppsStopped(d, first+"release the hold", release)).note(t.storeManualPasswordNote()))
 }
 
-// changePasswordReplacesRelease reports whether change-password takes the place of a release, because Oracle has rejected one and no retry is ahead.
+// changePasswordReplacesRelease reports whether to recommend change-password instead of a release, because Oracle has rejected a release
+// and the engine will not retry by itself.
 func (t messageInput) changePasswordReplacesRelease() bool {
 	return t.Ledger.ReleaseLoginRefused() && !t.Ledger.AwaitsRetryAfterUnlock(t.Policy.Limits) && t.changePasswordCommandHelps()
 }
 
-// withFailedReleaseConditions returns d, which asks for a password, as the repair of a managed integration after a rejected release. Oracle may be
-// rejecting only Vault, so each further repair has its condition. change-password names that condition itself.
+// withFailedReleaseConditions adapts d, a repair that asks for a password, to a managed integration whose release Oracle has rejected.
+// Oracle may be rejecting only Vault, so the steps apply only if applications fail too. The command change-password states that condition
+// itself.
 func (t messageInput) withFailedReleaseConditions(d diagnosis) diagnosis {
 	if !t.ApplicationsFollowRotations() || !t.changePasswordReplacesRelease() {
 		return d
@@ -175,16 +191,19 @@ func (t messageInput) withFailedReleaseConditions(d diagnosis) diagnosis {
 	if !t.canRotate() {
 		return d
 	}
-	return d.withChangePasswordStep(Paragraph(repairStep, unlockIncludedNote, "If applications fail too and nobody knows the password, request a rotation instead."))
+	return d.withChangePasswordStep(Paragraph(repairStep, unlockIncludedNote,
+		"If applications fail too and nobody knows the password, request a rotation instead."))
 }
 
-// withEnterPasswordRepair returns d with the repair for an account that a release may lock, or has not helped. The steps begin with first.
+// withEnterPasswordRepair returns d with a repair that asks for the valid password, for an account that a release might lock or has not
+// helped. The clause first begins the steps.
 func (t messageInput) withEnterPasswordRepair(d diagnosis, first string) diagnosis {
 	d = t.withManualPasswordRepair(d, first+"enter the valid password"+t.unknownPasswordClause(), t.target().adopt())
 	return t.withRotationAlternativeIf(d.note(offerCommandText("If the stored password is right", t.target().release())), ifPasswordUnknownClause)
 }
 
-// withAdviceIfReleaseFailed returns d with the next repair in place of its guessed causes, if a release has not helped a managed integration.
+// withAdviceIfReleaseFailed returns d with advice on what to try next, if Oracle still rejects a managed integration after a release. The
+// advice precedes the guessed causes, which may then no longer fit into the message.
 func (t messageInput) withAdviceIfReleaseFailed(d diagnosis) diagnosis {
 	stillRefused := t.record.LastLoginResult == account.LoginRefused && t.Ledger.StillRefusedAfterRelease(t.Policy.Limits)
 	if !t.ApplicationsFollowRotations() || !stillRefused {
@@ -197,7 +216,7 @@ func (t messageInput) withAdviceIfReleaseFailed(d diagnosis) diagnosis {
 	}
 	cause := "Oracle still rejects " + t.Integration.Username + "."
 	next := "If applications fail too, store the valid password; if nobody knows it, " + lastResort + "."
-	if t.Standby != nil && t.canRotate() && t.directoryNeedsRepair() { // nobody knows the password of a pair
+	if t.Standby != nil && t.canRotate() && t.directoryNeedsRepair() { // a pair's passwords are generated, so no person can store the valid one
 		next = "If applications fail too, repair the directory " + t.Integration.Directory + ", and request a rotation."
 	}
 	if !t.SuspectsPasswordLoginsEnded(t.now) {
@@ -205,14 +224,16 @@ func (t messageInput) withAdviceIfReleaseFailed(d diagnosis) diagnosis {
 		return d.withLeadingCause(cause).withRequiredCause(cause)
 	}
 
-	// The move to tokens has to come first, because it ends no valid password.
+	// Oracle may have ended password logins. Append the advice to the step, so that it follows the advice to move to tokens, which does not
+	// replace a password that may be valid.
 	d.step = Paragraph(d.step, next)
 	return d.withLeadingCause(cause)
 }
 
-// pairRotationMayBreakApps reports whether a rotation of a pair can harm applications for which this account's password still works. They may hold
-// the standby's password since the last rotation, or get less from the standby than from the current account. A password that Oracle
-// rejected before that rotation is of no use to them, and its release would only spend attempts.
+// pairRotationMayBreakApps reports whether rotating a pair could break applications that still work. If t describes the standby, they may
+// still hold its password from before the last rotation. That does not count if Oracle had rejected the password before that rotation,
+// because it is then useless to them, and a release would only spend attempts. If t describes the current account, they may lose access to
+// a module that the standby cannot read.
 func (t messageInput) pairRotationMayBreakApps() bool {
 	if r := t.Integration.Rotation; t.Standby == nil {
 		refusal := t.Refusal()
@@ -222,7 +243,8 @@ func (t messageInput) pairRotationMayBreakApps() bool {
 	return slices.ContainsFunc(t.Standby.EffectiveRecord().Modules, func(f oracle.Finding) bool { return f.Result != oracle.Accessible })
 }
 
-// unknownPasswordClause returns the end of a step that asks for a password which nobody may know. It returns "" if a warning offers a rotation.
+// unknownPasswordClause returns the end of a step that asks for a password, which says what to do if nobody knows it. It returns "" if a
+// rotation is possible, because a warning then offers that.
 func (t messageInput) unknownPasswordClause() string {
 	if t.canRotate() {
 		return ""
@@ -255,8 +277,8 @@ func (t messageInput) withStandbyRepairFirst(d diagnosis) diagnosis {
 	return d
 }
 
-// tryKnownPasswordsNote names the commands for a refused account whose valid password Vault has after all. It offers the stored password only if
-// withStored is set, and returns "" if there is nothing to offer.
+// tryKnownPasswordsNote returns a sentence with the commands that try a password which Vault already has, in case one of them is valid. It
+// offers the stored password only if withStored is set, and returns "" if there is nothing to offer.
 func (t messageInput) tryKnownPasswordsNote(withStored bool) string {
 	r := t.Integration.Rotation
 	var offers []string

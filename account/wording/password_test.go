@@ -58,10 +58,12 @@ func TestActionForBadPassword(t *testing.T) {
 		changes changes
 		actions [4]string
 	}{
-		"expired":        {changes{accounttest.WithView(accounttest.ExpiredView)}, [4]string{rotate, rotate, guided, rotate}},
-		"must change":    {changes{accounttest.WithView(accounttest.MustChangeView)}, [4]string{rotate, rotate, guided, store}},
-		"past its age":   {changes{accounttest.WithRefusals(1), aged}, [4]string{rotate, rotate, guided, rotate}},
-		"set elsewhere":  {changes{accounttest.WithRefusals(1), accounttest.WithView(accounttest.PasswordSetAt(time.Hour))}, [4]string{guided, rotate, guided, store}},
+		"expired":      {changes{accounttest.WithView(accounttest.ExpiredView)}, [4]string{rotate, rotate, guided, rotate}},
+		"must change":  {changes{accounttest.WithView(accounttest.MustChangeView)}, [4]string{rotate, rotate, guided, store}},
+		"past its age": {changes{accounttest.WithRefusals(1), aged}, [4]string{rotate, rotate, guided, rotate}},
+		"set elsewhere": {
+			changes{accounttest.WithRefusals(1), accounttest.WithView(accounttest.PasswordSetAt(time.Hour))}, [4]string{guided, rotate, guided, store},
+		},
 		"refused":        {changes{accounttest.WithRefusals(1)}, [4]string{release, rotate, guided, adopt}},
 		"probably wrong": {changes{accounttest.WithRefusals(1), accounttest.WithView(accounttest.Counted(1))}, [4]string{release, rotate, adopt, adopt}},
 	} {

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file words the warnings about a policy or a configuration that applications do not notice yet.
+// This file builds the warnings about problems in a policy or a configuration that do not affect applications yet.
 
 // ScheduleWarning returns why the policy's schedule cannot keep the password valid, or "".
 func ScheduleWarning(s account.Snapshot, now time.Time) string {
@@ -31,7 +31,7 @@ func ScheduleWarning(s account.Snapshot, now time.Time) string {
 		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: "+
 			"shorten the pause, or rotate before it with `%s`",
 			clock.Stamp(s.NextRotation(now)), s.ExpiryText(), rotateCommand(s).command)
-	case p.RotateBeforeExpiry > 0, s.Expiry().IsZero(): // The schedule follows the expiry, or there is none.
+	case p.RotateBeforeExpiry > 0, s.Expiry().IsZero(): // Rotations precede the expiry, or no expiry is known.
 		return ""
 	}
 	return rareRotationsWarning(s, now)
@@ -99,7 +99,8 @@ func UnreadDomainPolicyWarning(s account.Snapshot) string {
 // policyRole is a small app role that may read an identity domain's password policies (OCI IAM, AppRole Permissions).
 const policyRole = "Reset Password"
 
-// LifetimeOverrideWarning returns a warning if the identity domain's lifetime of the password cancels a limit of a written policy, or "".
+// LifetimeOverrideWarning returns a warning if the identity domain's password lifetime overrides password_max_age or rotate_before_expiry
+// in a policy that somebody has written. Otherwise it returns "".
 func LifetimeOverrideWarning(s account.Snapshot, now time.Time) string {
 	if s.Integration.NoPassword || s.Policy.Modified.IsZero() {
 		return ""
@@ -112,12 +113,12 @@ func LifetimeOverrideWarning(s account.Snapshot, now time.Time) string {
 	return warning
 }
 
-// singleAccountLifetimeWarning is like LifetimeOverrideWarning, without the standby of a pair.
+// singleAccountLifetimeWarning returns the warning of LifetimeOverrideWarning for the account of s alone, and ignores its standby.
 func singleAccountLifetimeWarning(s account.Snapshot, now time.Time) string {
 	p := s.Policy
 	rules := s.ExpiryAndLockRules()
 
-	// The domain's lifetime does not matter if rotations replace the password within the policy's.
+	// The domain's password lifetime does not matter if scheduled rotations replace the password within the policy's password_max_age.
 	rotatedAfter := p.LongestRotationGap(now) // zero without a period or a cron schedule
 	if s.Integration.Rotation.Pair {
 		rotatedAfter *= 2 // each account gets every second rotation
@@ -143,7 +144,7 @@ func singleAccountLifetimeWarning(s account.Snapshot, now time.Time) string {
 // ConfigurationWarnings returns a sentence for each problem of the configuration that applications do not notice yet.
 func ConfigurationWarnings(s account.Snapshot, now time.Time) []string {
 	d := configurationTrouble(s, now)
-	if d.action.kind != noAction { // the step belongs to the first cause
+	if d.action.kind != noAction { // only the first cause, the expiry of the directory's password, has an action
 		d.causes[0] += " " + offerCommandText("To rotate it", d.action)
 	}
 	return append(d.causes, d.notes...)

@@ -13,7 +13,7 @@ import (
 // This file quotes the words with which Oracle has explained a 401 or 403. No decision reads them, because a text such as "2 attempts
 // remain until the account is locked" cannot be classified safely.
 
-// quotePrefix precedes Oracle's words in a message. They end at the next quotation mark.
+// quotePrefix precedes Oracle's explanation in a message. The explanation ends at the next quotation mark.
 const quotePrefix = `Oracle says: "`
 
 // Quote returns the sentence that quotes Oracle's explanation, or "" if there is none.
@@ -34,7 +34,8 @@ func QuotedIn(message string) string {
 	return words
 }
 
-// SameExplanation reports whether two explanations differ only in words that contain one of the names, or a digit, as a request ID does.
+// SameExplanation reports whether two explanations are equal apart from case and from words that vary between requests. Those are the words
+// that contain one of the names, or a digit, as a request ID does.
 func SameExplanation(a, b string, names ...string) bool {
 	varies := func(word string) bool {
 		inWord := func(name string) bool { return name != "" && strings.Contains(word, strings.ToLower(name)) }
@@ -45,7 +46,7 @@ func SameExplanation(a, b string, names ...string) bool {
 	return slices.Equal(fixedWords(a), fixedWords(b))
 }
 
-// QuoteForbidden is like Quote, for the explanations of the modules that return 403. It quotes each explanation once.
+// QuoteForbidden returns sentences that quote Oracle's explanations for the modules that return 403. It quotes each explanation once.
 func QuoteForbidden(findings []oracle.Finding) string {
 	var quoted []oracle.Finding
 	var quotes []string
@@ -67,7 +68,9 @@ func Paragraph(texts ...string) string { return strings.Join(nonEmptyTexts(texts
 // oracleRefusalQuote returns the sentence that quotes why Oracle rejects the credential of the verdict, or "".
 func (t messageInput) oracleRefusalQuote() string {
 	switch {
-	case t.verdict.Reason == account.ReasonUnverified || t.verdict.Reason == account.ReasonUnresolved: // the password need not be the stored one
+	case t.verdict.Reason == account.ReasonUnverified || t.verdict.Reason == account.ReasonUnresolved:
+		// During a rotation, Oracle may have refused the new password instead of the stored one, so quote any refusal since the rotation
+		// began.
 		begun := t.Integration.Rotation.Begun
 		return Quote(t.AccountToRotate().Ledger.LastRefusalExplanation(func(c lockout.Charge) bool { return !c.Token && !c.Time.Before(begun) }))
 	case t.record.LastLoginResult != account.LoginRefused:

@@ -6,8 +6,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// This file holds the two tables of the wording: what each reason means for applications, and which function explains it. No decision
-// depends on them.
+// This file maps each reason to its effect on applications, and to the function that builds its diagnosis. Only messages depend on these
+// two mappings.
 
 // Effects on applications that several messages share.
 const (
@@ -31,7 +31,8 @@ func (t messageInput) effect() string {
 		return "Applications may be unable to log in."
 	case account.ReasonUnverified, account.ReasonUnconfirmed:
 		return t.unverifiedRotationEffect()
-	case account.ReasonNeverChecked, account.ReasonStorageFailing, account.ReasonHostNotAllowed, account.ReasonBlockedByFirewall, account.ReasonRequestForbidden, account.ReasonNoOracleAPI, account.ReasonTLSFailure:
+	case account.ReasonNeverChecked, account.ReasonStorageFailing, account.ReasonHostNotAllowed, account.ReasonBlockedByFirewall,
+		account.ReasonRequestForbidden, account.ReasonNoOracleAPI, account.ReasonTLSFailure:
 		return "It is not known whether applications work."
 	case account.ReasonAllModulesForbidden:
 		return "Applications get no data."
@@ -79,7 +80,8 @@ func (t messageInput) diagnoseReason() diagnosis {
 	return t.diagnoseAccountReason().withDefaultQuote(t.oracleRefusalQuote())
 }
 
-// diagnoseAccountReason is like diagnoseReason, without the quotation of a rejection.
+// diagnoseAccountReason returns the diagnosis for the reasons that concern the account or its password, and passes other reasons on to
+// diagnosePodOrEngineReason. It does not add Oracle's explanation of a rejection.
 func (t messageInput) diagnoseAccountReason() diagnosis {
 	switch t.verdict.Reason {
 	case account.ReasonLoggedIn:
@@ -124,7 +126,8 @@ func (t messageInput) diagnoseAccountReason() diagnosis {
 	}
 }
 
-// diagnosePodOrEngineReason is like diagnoseAccountReason, for the reasons that concern the pod, Vault or a rotation.
+// diagnosePodOrEngineReason returns the diagnosis for the reasons that concern the pod, Vault or a rotation, and passes other reasons on to
+// diagnoseByTokenKind.
 func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	switch t.verdict.Reason {
 	case account.ReasonModuleForbidden:
@@ -135,8 +138,8 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 		return t.moduleMissing()
 	case account.ReasonModuleError:
 		return t.moduleError()
-	case account.ReasonNoOracleAPI, account.ReasonNoConnection, account.ReasonTLSFailure, account.ReasonTimeout, account.ReasonThrottled, account.ReasonUnavailable, account.ReasonUnexpectedContent,
-		account.ReasonBlockedByFirewall, account.ReasonRequestForbidden:
+	case account.ReasonNoOracleAPI, account.ReasonNoConnection, account.ReasonTLSFailure, account.ReasonTimeout, account.ReasonThrottled,
+		account.ReasonUnavailable, account.ReasonUnexpectedContent, account.ReasonBlockedByFirewall, account.ReasonRequestForbidden:
 		return t.noAnswer()
 	case account.ReasonHostNotAllowed:
 		return t.hostNotAllowed()
@@ -172,7 +175,8 @@ func (t messageInput) diagnosePodOrEngineReason() diagnosis {
 	}
 }
 
-// diagnoseByTokenKind is like diagnoseAccountReason, for the reasons that depend on how the integration gets tokens.
+// diagnoseByTokenKind returns the diagnosis for the reasons that depend on whether the integration gets tokens with a signer or a client
+// secret.
 func (t messageInput) diagnoseByTokenKind() diagnosis {
 	switch t.TokenLoginKind() {
 	case account.LoginByPassword:

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// A ReminderFacts holds what the agent knows about a password that has to be replaced, although its status does not say so yet.
+// ReminderFacts holds what the agent needs to remind people to replace a password, before the integration's status warns about it.
 type ReminderFacts struct {
 	Mount           shell.Mount
 	Name            string
@@ -17,14 +17,14 @@ type ReminderFacts struct {
 
 	Expiry        time.Time // zero if the password is replaced for another reason
 	StatusOKUntil time.Time // when the status begins to warn; zero if it has a problem already
-	OnlyMaxAge    bool      // Oracle does not expire the password
-	AgeAssumed    bool      // the password may expire before Expiry
+	OnlyMaxAge    bool      // Expiry is only the policy's maximum age; Oracle does not expire the password
+	AgeAssumed    bool      // the password's age is not known, so it may expire before Expiry
 	LoginWorks    bool
 
 	CanRotate                   bool
 	ApplicationsFollowRotations bool
-	PasswordUnused              bool // see Snapshot.PasswordUnused
-	Retirable                   bool // see RetirementAdvised
+	PasswordUnused              bool // applications read tokens, but not the password
+	Retirable                   bool // the engine advises retiring the password instead of replacing it
 	// OmitChangePasswordCommand is set if change-password does not help, because a rotation is unfinished or applications read only tokens.
 	OmitChangePasswordCommand bool
 }
@@ -62,7 +62,7 @@ func (r ReminderFacts) Advice() Advice {
 		d = t.withRetirementRepair(d)
 	case r.CanRotate && r.ApplicationsFollowRotations:
 		d = d.do("Rotate it before that date.", rotateCommand(t.Snapshot))
-	case r.CanRotate && pair: // No schedule rotates it, so programs may have their own copies of the login.
+	case r.CanRotate && pair: // No schedule rotates the pair, so applications may keep their own copies of the password.
 		d = d.do(pairRotationWithCopiesStep(r.Username, r.StandbyUsername), rotateCommand(t.Snapshot))
 	default:
 		d = t.withManualChangeBeforeExpiry(d)

@@ -25,8 +25,8 @@ func (t messageInput) rotationUnresolved() diagnosis {
 	return d
 }
 
-// withUnresolvedRotationRepair returns d with the way to end an unresolved rotation. Naming a password is a guess that costs a failed login if it is wrong,
-// so the action stores a password that a person has set.
+// withUnresolvedRotationRepair returns d with the way to end a rotation after which the valid password is unknown. The action stores a new
+// password that a person has set, because declaring one of the known passwords valid is a guess that costs a failed login if it is wrong.
 func (t commandTarget) withUnresolvedRotationRepair(d diagnosis, hasPrevious bool) diagnosis {
 	named := "If you know that the new password is valid" + commandPrefix + t.choosePassword(account.UsePending).command + "`; " +
 		"use action=use_current for the one before"
@@ -81,15 +81,16 @@ func (t messageInput) rotationUnconfirmed() diagnosis {
 func (t messageInput) stoppedRotating() diagnosis {
 	next := t.NextRotation(t.now)
 	if next.IsZero() {
-		return t.withFailedRotationRepair(because(fmt.Sprintf("The engine stopped rotating after %d failures in a row.", t.Integration.Rotation.Retry.Failures)))
+		return t.withFailedRotationRepair(because(fmt.Sprintf("The engine stopped rotating after %d failures in a row.",
+			t.Integration.Rotation.Retry.Failures)))
 	}
 
 	d := because("The scheduled rotation failed, because " + RotationErrorText(t.Integration) + ". The next try is on " + clock.Stamp(next) + ".")
 	return t.withRotationRepair(d, "Solve that, then rotate.")
 }
 
-// standbyExpiryText returns a sentence about a standby's password that a copy may still use, and that is about to expire. Otherwise it
-// returns "".
+// standbyExpiryText returns a sentence about the expiry of the standby's password, if that is near and an application may still use a copy
+// of the password. Otherwise it returns "".
 func (t messageInput) standbyExpiryText() string {
 	if !t.CopyExpiresSoon(t.now) || t.Standby.PasswordExpired(t.now) {
 		return ""
@@ -118,11 +119,11 @@ func (t messageInput) standbyTrouble() diagnosis {
 	other := inputFor(standby, account.Judge(standby, t.now), t.now)
 	other.currentUsername = t.Integration.Username
 	d := other.diagnoseWithSafeRepair()
-	d.notes = nil // the standby's own status has them
+	d.notes = nil // the standby's own status shows these notes
 	return d.withLeadingCause(fmt.Sprintf("The standby account %s stops the next rotation.", standby.Integration.Username))
 }
 
-// withStandbyAccessRepair returns d with the repair for a standby account that would give applications less than they have.
+// withStandbyAccessRepair returns d with the repair for a standby account that has less access to the modules than the current account.
 func (t messageInput) withStandbyAccessRepair(d diagnosis, lacking []oracle.Finding) diagnosis {
 	lack := fmt.Sprintf("Rotations wait, because the standby account %s %s.", t.Standby.Integration.Username, MissingAccessText(lacking))
 	return d.do(Paragraph(lack, QuoteForbidden(lacking))+" Give it the roles and the data access of "+t.Integration.Username+" in Fusion.", t.checkCommand())
@@ -146,7 +147,8 @@ func cannotSettleText(s account.Snapshot, now time.Time) string {
 	}
 }
 
-// unlockWaitTextIfRefused is like unlockWaitText, if Oracle has rejected a rotation's new password. No retry follows a release that comes too early.
+// unlockWaitTextIfRefused returns a sentence that tells a person to wait for unlock_delay, if Oracle has rejected a rotation's new
+// password. Otherwise it returns "". The wait matters because the engine does not retry after a release that comes too early.
 func unlockWaitTextIfRefused(s account.Snapshot) string {
 	if s.Integration.Rotation.Refusals == 0 {
 		return ""

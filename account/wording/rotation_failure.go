@@ -29,8 +29,8 @@ func RotationNotStartedText(i account.Integration, why account.RotationFailure) 
 	return rotationFailureClause(why, i)
 }
 
-// RotationFailureText is like RotationNotStartedText. If the end of password logins may explain the failure, it says so. From password_end_date on,
-// it advises no other rotation.
+// RotationFailureText returns a clause that says why a rotation failed, and what to do about it. If the end of password logins may explain
+// the failure, it says so. From password_end_date on, it then advises no further rotation.
 func RotationFailureText(s account.Snapshot, why account.RotationFailure, now time.Time) string {
 	text := rotationFailureClause(why, s.Integration)
 	switch {
@@ -42,8 +42,8 @@ func RotationFailureText(s account.Snapshot, why account.RotationFailure, now ti
 	return text
 }
 
-// RotationFailureAdvice returns the end of an error or warning about a rotation that failed: the command for the next step, with shell.AnyMount for
-// the mount. It returns "" if no command helps. The directory is the one that sets the password, if any.
+// RotationFailureAdvice returns the end of an error or warning about a rotation that failed: the command for the next step, with
+// shell.AnyMount for the mount. It returns "" if no command helps. The directory is the one that sets the password, if any.
 func RotationFailureAdvice(o account.PasswordOwner, why account.RotationFailure, directory string) string {
 	switch why { //nolint:exhaustive // the text of the others names the repair
 	case account.NoWay:

@@ -33,7 +33,7 @@ func (s signerInput) certificateCommand() action {
 	return plainAction(s.mount.Read("signers/" + s.name + "/certificate"))
 }
 
-// importStep goes with certificateCommand.
+// importStep is the step for the action that reads a signer's certificate.
 const importStep = "Read the next certificate, and follow its steps to import it."
 
 func (s signerInput) diagnose() diagnosis {
@@ -166,7 +166,7 @@ func (s signerInput) refusal(opening string) diagnosis {
 		key, _ = s.Key(account.KeyCurrent)
 	}
 
-	user := strings.TrimSpace("the user " + s.Health.TestedUsername) // Named is the user for whom a token was requested, or empty
+	user := strings.TrimSpace("the user " + s.Health.TestedUsername) // TestedUsername is empty if no token was requested for a user
 	cause := "it gives no reason"
 	step := ""
 	switch s.Health.Refusal {
@@ -192,7 +192,8 @@ func (s signerInput) refusal(opening string) diagnosis {
 	}
 
 	d := because(opening+": "+cause+".").do(step, s.checkCommand())
-	if s.Health.Refusal == oracle.ScopeRefused { // the only refusal whose step does not name the certificate
+	// The step for a wrong scope is the only one that does not mention the certificate, so it needs no command to show it.
+	if s.Health.Refusal == oracle.ScopeRefused {
 		return d
 	}
 	return d.note(offerCommandText("To see the certificate", s.certificateCommand()))
@@ -232,7 +233,7 @@ func (s signerInput) trialNote(next account.SigningKey) string {
 	return ""
 }
 
-// retiredKeyNotes ask the operator to remove the certificates of retired keys.
+// retiredKeyNotes returns notes that ask the operator to remove the certificates of retired keys.
 func (s signerInput) retiredKeyNotes() []string {
 	var notes []string
 	for _, k := range s.Keys {

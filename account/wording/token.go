@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// diagnoseSignerTokenReason is like diagnoseAccountReason, for the reasons of an integration that has a signer.
+// diagnoseSignerTokenReason returns the diagnosis for the reasons that are specific to an integration with a signer.
 func (t messageInput) diagnoseSignerTokenReason() diagnosis {
 	switch t.verdict.Reason {
 	case account.ReasonPasswordLoginsEnded:
@@ -27,7 +27,7 @@ func (t messageInput) diagnoseSignerTokenReason() diagnosis {
 		return t.signer().disabled()
 	case account.ReasonSignerTrouble:
 		d := t.signer().diagnose()
-		d.notes = nil // the signer's own status has them
+		d.notes = nil // the signer's own status shows these notes
 		return d.note(fmt.Sprintf("This concerns all integrations of the signer %s.", t.Token.SignerName))
 	case account.ReasonCertificateExpiring:
 		return because(fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet.",
@@ -68,7 +68,8 @@ func (t messageInput) tokenNeverChecked() diagnosis {
 	return d.caution(mayLockCause).do(t.countResetStepForToken(), t.target().releaseWithCountReset())
 }
 
-// firstTokenNeedsCountReset reports whether no token has reached the pod, and the guard allows none before Oracle's count of failed logins is reset.
+// firstTokenNeedsCountReset reports whether no token has reached the pod, and the guard allows none before Oracle's count of failed logins
+// is reset.
 func (t messageInput) firstTokenNeedsCountReset() bool {
 	return t.Token != nil && t.TokenRecord().LastLoginResult == account.LoginNever && lockout.AllowToken(t.Ledger, t.now).Denial == lockout.DenyRefusedInARow
 }

@@ -24,7 +24,10 @@ func TestStoringPasswordAfterDeadlineBeginsWithStoppingApplications(t *testing.T
 
 func TestUnlockAfterDeniedTokenStopsApplicationsWithPassword(t *testing.T) {
 	t.Parallel()
-	for hasPassword, access := range map[bool]accounttest.Change{true: accounttest.WithToken(accounttest.TokenDenied), false: accounttest.TokenOnly(accounttest.TokenDenied)} {
+	for hasPassword, access := range map[bool]accounttest.Change{
+		true:  accounttest.WithToken(accounttest.TokenDenied),
+		false: accounttest.TokenOnly(accounttest.TokenDenied),
+	} {
 		v := wording.Explain(snapshotWith(changes{access, accounttest.TokensRead}), accounttest.Start.Add(account.Day))
 		if v.Reason != account.ReasonTokenDenied || strings.Contains(v.Message, "stop applications") != hasPassword {
 			t.Errorf("got %s: %s; want the applications stopped: %t", v.Reason, v.Message, hasPassword)

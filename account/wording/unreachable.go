@@ -16,13 +16,15 @@ func (t messageInput) noAnswer() diagnosis {
 	cause, next := podUnreachableClauses(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail)
 	d := because(cause+".").do(sentence(next), t.checkCommand())
 	mayHaveNewCA := t.verdict.Reason == account.ReasonTLSFailure && unknownAuthority(t.record.CauseDetail)
-	if name := t.Integration.Name; mayHaveNewCA && !t.Integration.NoPassword { // a write of ca_cert needs the password
+	// Writing ca_cert directly needs the password, so offer a move, which does not.
+	if name := t.Integration.Name; mayHaveNewCA && !t.Integration.NoPassword {
 		permit := t.Mount.Write("moves/"+name, "server_url="+shell.Pod(t.Integration.ServerURL), "new_ca_cert=@FILE")
 		d = d.do("Check server_url; if the pod has a new CA, make a move with new_ca_cert.", d.action).
-			note(offerCommandText("To permit that move as an administrator", plainAction(permit)), offerCommandText("To carry it out", plainAction(t.Mount.Write("move/"+name))))
+			note(offerCommandText("To permit that move as an administrator", plainAction(permit)),
+				offerCommandText("To carry it out", plainAction(t.Mount.Write("move/"+name))))
 	}
 
-	// Checks of a token resume without a release, which would send the password.
+	// Advise a release only for the password. Token checks resume by themselves, and a release would also send the password.
 	denial := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now).Denial
 	if !t.verdict.AboutTokens() && (denial == lockout.DenyHeldForPerson || denial == lockout.DenyUnansweredTooOften) {
 		return d.do(d.step+" When it responds, release the hold, because the engine does not log in by itself.", t.target().release())
@@ -44,8 +46,10 @@ func (t messageInput) hostNotAllowed() diagnosis {
 func (t messageInput) loginUnanswered() diagnosis {
 	if t.Ledger.AtMaxWithReaderFailures() {
 		d := because("An application reported failed logins, so the password may be wrong, which can be tested only when the pod is up.")
-		if t.ApplicationsFollowRotations() && !t.changePasswordCommandHelps() { // nobody may know the password
-			return t.withStepsWhileAppsStopped(d, "wait until the pod is up, "+resetCountClause+", and confirm that to the engine", t.target().releaseWithCountReset())
+		// After a rotation no person may know the password, so do not ask for it.
+		if t.ApplicationsFollowRotations() && !t.changePasswordCommandHelps() {
+			return t.withStepsWhileAppsStopped(d, "wait until the pod is up, "+resetCountClause+", and confirm that to the engine",
+				t.target().releaseWithCountReset())
 		}
 		return t.withEnterPasswordRepair(d, "wait until the pod is up, and ")
 	}
@@ -62,7 +66,8 @@ func podUnreachableClauses(reason account.Reason, serverURL, detail string) (cau
 	return oracle.Host(serverURL) + " " + cause, next
 }
 
-// podUnreachableSentence is like unanswered, but returns one sentence for an error or a warning.
+// podUnreachableSentence returns one sentence, for an error or a warning, that says why a pod gave no usable answer and what to do about
+// it.
 func podUnreachableSentence(reason account.Reason, serverURL, detail string) string {
 	cause, next := podUnreachableClauses(reason, serverURL, detail)
 	return cause + ": " + next + "."
@@ -74,7 +79,9 @@ func staleStateText(s account.Snapshot, r account.Record, v account.Verdict) str
 	if v.State == account.StateUnreachable || v.State == account.StatePaused || v.Severity == account.SeverityCritical {
 		return ""
 	}
-	if r.Failures == 0 || r.Cause == "" || v.Reason == account.ReasonPasswordTrouble { // the message of that reason has the password's failure
+	// Use the token's record if r shows no failed check, or if the message for ReasonPasswordTrouble already describes the password's
+	// failure.
+	if r.Failures == 0 || r.Cause == "" || v.Reason == account.ReasonPasswordTrouble {
 		r = s.TokenRecord()
 	}
 
@@ -126,7 +133,7 @@ func InconclusiveCheckText(s account.Snapshot, side account.Side, since time.Tim
 
 	for _, p := range parts {
 		switch r := p.record; {
-		case r.LastCheck.Before(since) && r.TokenRetryAt.After(since): // only the record of a token has a retry
+		case r.LastCheck.Before(since) && r.TokenRetryAt.After(since): // only a token's record sets TokenRetryAt
 			return fmt.Sprintf("the check had no result for %s: %s", p.name, postponedTokenText(s))
 		case r.LastCheck.Before(since):
 			return fmt.Sprintf("the check had no result for %s, which could not be sent now: to see why, run `%s`",
@@ -139,10 +146,11 @@ func InconclusiveCheckText(s account.Snapshot, side account.Side, since time.Tim
 	return ""
 }
 
-// shortTokenTime is the clause about the time that a token gets in a requested check beside a password.
+// shortTokenTime explains that a requested check limits the time for the token, because it has to test the password as well.
 const shortTokenTime = "a requested check gives the token only 15 seconds, because it tests the password too"
 
-// postponedTokenText returns why a requested check has left the token to the engine's retry. The record does not say which cause it was.
+// postponedTokenText says why a requested check did not test the token, and left that to the engine's retry. It lists the possible causes,
+// because the record does not say which one applied.
 func postponedTokenText(s account.Snapshot) string {
 	if s.AccessKind() == account.AccessBoth {
 		return "the pod is slow, or the identity domain throttles requests; " + shortTokenTime + ", so wait for the engine's retry, which gives it 36"
@@ -159,14 +167,16 @@ func TokenCheckTimeoutWarning(s account.Snapshot, since time.Time) string {
 	return shortTokenTime + ", and that was not enough for every module: the engine tests it again in a minute, and gives it 36"
 }
 
-// The next steps after a 403 from Oracle's firewall, and after one whose sender is unknown.
+// firewallAdvice is the next step after a 403 from Oracle's firewall. blockedAdvice is the next step after a 403 that may have come from
+// either Fusion or a firewall.
 const (
 	firewallAdvice = "have Vault's outgoing address allowed in the access control list of the Fusion environment"
 	blockedAdvice  = "grant the user the privilege, or set probes to a resource that it may read; " +
 		"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
 )
 
-// unknownAuthority reports whether the text of a TLS error says that no trusted CA has signed the certificate. The second phrase is that of macOS.
+// unknownAuthority reports whether the text of a TLS error says that no trusted CA has signed the certificate. The second phrase is that of
+// macOS.
 func unknownAuthority(detail string) bool {
 	return strings.Contains(detail, "unknown authority") || strings.Contains(detail, "certificate is not trusted")
 }
@@ -218,7 +228,7 @@ func unreachableText(reason account.Reason, detail string) (cause, next string) 
 	return cause, next
 }
 
-// unexpectedText is like unreachableText, for a response that Oracle's REST API would not send.
+// unexpectedText returns a clause with the cause and a clause with the next step, for a response that Oracle's REST API would not send.
 func unexpectedText(detail string) (cause, next string) {
 	const unexpected = "sent an unexpected response"
 	switch {
@@ -226,19 +236,20 @@ func unexpectedText(detail string) (cause, next string) {
 		return "rejected the request", "correct probes, because some resources need a finder or a query; without probes, check server_url"
 	case strings.HasPrefix(detail, "HTTP 403"):
 		return unexpected, blockedAdvice
-	case strings.HasSuffix(detail, account.LacksItemsSuffix) && !strings.HasPrefix(detail, "HTTP 200: "): // the body is neither a page nor a message
+	case strings.HasSuffix(detail, account.LacksItemsSuffix) && !strings.HasPrefix(detail, "HTTP 200: "):
+		// The response is not a collection, and has no text to quote, as a maintenance page or an error message would.
 		return unexpected, "check that server_url is the pod's URL, or set probes to a collection"
 	}
 	return unexpected, "check whether the pod is in maintenance, and then server_url"
 }
 
-// OutageMessage returns the message for a pod that is unreachable for the reason. Unlike a status, it says nothing about any user.
+// OutageMessage returns the message for a pod that is unreachable for the given reason. Unlike a status, it says nothing about any user.
 func OutageMessage(reason account.Reason, serverURL string) string {
 	cause, next := unreachableText(reason, "")
 	if reason == account.ReasonDomainUnreachable {
 		cause, next = "could not be queried for a token", DomainAdvice
 	}
-	if cause == "" { // the engine has stopped logging in
+	if cause == "" { // the reason only says that the engine has stopped logging in, so describe the pod as unavailable
 		cause, next = unreachableText(account.ReasonUnavailable, "")
 	}
 	return Paragraph("Applications may be unable to reach Oracle.", oracle.Host(serverURL)+" "+cause+".", sentence(next))

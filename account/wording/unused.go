@@ -6,10 +6,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// This file words the advice for a password that no application reads, because they read tokens. Its repair stops only applications
-// that send it; see stopApplicationsClause. Where that is safe, the password is retired instead.
+// This file builds the advice for a password that no application reads, because they all read tokens. A repair of such a password stops
+// only the applications that still send it. Where that is safe, the advice is to retire the password instead.
 
-// unusedPassword returns the diagnosis for a password that does not work, but that applications no longer read.
+// unusedPassword returns the diagnosis for a password that does not work, and that applications no longer read.
 func (t messageInput) unusedPassword() diagnosis {
 	return inputFor(t.Snapshot, account.PasswordVerdict(t.Snapshot, t.now), t.now).diagnoseReason().
 		note(offerCommandText("If no application needs the password any more", t.retireCommand()))
@@ -27,7 +27,8 @@ func (t messageInput) withRetirementRepair(d diagnosis) diagnosis {
 	return d.do("Retire the unused password, unless an application keeps a copy or reads it less than monthly.", t.retireCommand())
 }
 
-// keepPasswordNote offers the repair of a password that is not retired. It returns "" if the repair is a removal too.
+// keepPasswordNote returns a note that offers the given repair to people who want to keep the password instead of retiring it. It returns
+// "" if that repair has no command, or also retires the password.
 func (t messageInput) keepPasswordNote(repair diagnosis) string {
 	if repair.action.kind == noAction || repair.action.kind == retireAction {
 		return ""
