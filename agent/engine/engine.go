@@ -28,8 +28,8 @@ var namePattern = regexp.MustCompile(`^\w[\w.-]*$`)
 type Vault interface {
 	// Client returns a client with the current token, or an error if the session is not logged in.
 	Client() (*api.Client, error)
-	// Rejected tells the session that Vault responded with a 403.
-	Rejected()
+	// ReportForbidden tells the session that Vault responded with a 403.
+	ReportForbidden()
 }
 
 // Client sends requests to mounts of the secrets engine. It caches no responses.

@@ -38,7 +38,7 @@ type fakeSession struct {
 }
 
 func (s *fakeSession) Client() (*api.Client, error) { return s.client, s.failure }
-func (s *fakeSession) Rejected()                    { s.rejected++ }
+func (s *fakeSession) ReportForbidden()             { s.rejected++ }
 
 // request is a request that the fake Vault received.
 type request struct {

@@ -110,7 +110,7 @@ func kindOf(reason vaultauth.Reason) FaultKind {
 }
 
 func (c call) fault(err error) *Fault {
-	if unavailable := vaultauth.Unavailable(err); unavailable != nil {
+	if unavailable := vaultauth.AsOutage(err); unavailable != nil {
 		return &Fault{Kind: kindOf(unavailable.Reason), Text: unavailable.Text, cause: err}
 	}
 
@@ -121,7 +121,7 @@ func (c call) fault(err error) *Fault {
 
 	var syntax *json.SyntaxError
 	if errors.As(err, &syntax) {
-		return &Fault{Kind: Broken, Text: vaultauth.NotVault, cause: err}
+		return &Fault{Kind: Broken, Text: vaultauth.NotVaultText, cause: err}
 	}
 	return &Fault{Kind: Broken, Text: fmt.Sprintf("the response of %s cannot be used: %v", c.fullPath(), err), cause: err}
 }
@@ -149,12 +149,12 @@ func (c call) errorResponseFault(response *api.ResponseError) *Fault {
 		return fail(NotFound, "%s responded, but not like this engine: "+
 			"check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
-		return fail(Refused, "%s", strings.TrimSuffix(vaultauth.RefusalText(response), usererror.FileHint)) // the hint is for the vault command
-	case vaultauth.MayBeUnaudited(response) && (c.capability == "update" || c.capability == "patch"):
+		return fail(Refused, "%s", strings.TrimSuffix(vaultauth.LongResponseText(response), usererror.FileHint)) // the hint is for the vault command
+	case vaultauth.MayBeAuditFailure(response) && (c.capability == "update" || c.capability == "patch"):
 		// Before a write, Vault asks the plugin whether the entry exists. It hides why that failed, but tells it to a read.
 		const pluginAdvice = "if the log names the plugin instead, check the plugin's file and its checksum"
 		return fail(Broken, "Vault returned 500 for %s (%s): %s; %s", c.fullPath(), message, vaultauth.AuditAdvice, pluginAdvice)
-	case vaultauth.MayBeUnaudited(response):
+	case vaultauth.MayBeAuditFailure(response):
 		return fail(Broken, "Vault returned 500 for %s (%s): %s", c.fullPath(), message, vaultauth.AuditAdvice)
 	}
 

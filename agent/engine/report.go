@@ -30,7 +30,7 @@ func (e *Client) Report(ctx context.Context, mount, since, after string) (estate
 		if err == nil {
 			e.pageSizes.Store(mount, size)
 		}
-		if size == smallestPage || !vaultauth.MayBeUnaudited(err) {
+		if size == smallestPage || !vaultauth.MayBeAuditFailure(err) {
 			return page, err
 		}
 	}

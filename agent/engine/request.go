@@ -263,7 +263,7 @@ func (e *Client) do(ctx context.Context, req call, send func(context.Context, *a
 	}
 
 	if fault.Kind == Denied {
-		e.vault.Rejected()
+		e.vault.ReportForbidden()
 	}
 	if namespace := namespaceOf(client); namespace != "" {
 		fault.Text = shell.Mount(req.mount).WithoutNamespace(fault.Text, namespace)

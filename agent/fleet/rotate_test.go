@@ -22,7 +22,7 @@ func (v slowRotation) Client() (*api.Client, error) {
 	return api.NewClient(&api.Config{Address: "https://vault.invalid", HttpClient: &http.Client{Transport: v}})
 }
 
-func (slowRotation) Rejected() {}
+func (slowRotation) ReportForbidden() {}
 
 func (v slowRotation) RoundTrip(r *http.Request) (*http.Response, error) {
 	fields := `"rotation_phase": "prepared", "credential_version": 1`

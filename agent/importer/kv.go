@@ -168,7 +168,7 @@ func (r *kvReader) read(ctx context.Context, name string) (map[string]any, error
 
 // recordOrReturnError records a request that Vault refused as a User with Err set, and returns nil so the import continues. It returns other errors.
 func (r *kvReader) recordOrReturnError(name, action string, err error) error {
-	if vaultauth.Unavailable(err) != nil || !errors.As(err, new(*api.ResponseError)) {
+	if vaultauth.AsOutage(err) != nil || !errors.As(err, new(*api.ResponseError)) {
 		return kvError(action, err)
 	}
 	r.source.Users = append(r.source.Users, User{Where: r.mount + name, Err: kvError(action, err)})
@@ -177,7 +177,7 @@ func (r *kvReader) recordOrReturnError(name, action string, err error) error {
 
 // kvError describes a failed request without the body of the response, which may be a secret.
 func kvError(action string, err error) error {
-	if unavailable := vaultauth.Unavailable(err); unavailable != nil {
+	if unavailable := vaultauth.AsOutage(err); unavailable != nil {
 		return fmt.Errorf("%s: %w", action, unavailable)
 	}
 
@@ -185,7 +185,7 @@ func kvError(action string, err error) error {
 	switch {
 	case !errors.As(err, &response):
 		return fmt.Errorf("%s: the request ended without a usable response: run the command again", action)
-	case vaultauth.MayBeUnaudited(err):
+	case vaultauth.MayBeAuditFailure(err):
 		return fmt.Errorf("%s: Vault returned 500: %s", action, vaultauth.AuditAdvice)
 	case response.StatusCode == http.StatusForbidden:
 		return fmt.Errorf("%s: Vault denied it: check the path, "+

@@ -22,8 +22,8 @@ func TestNewActionIsNoNewProblem(t *testing.T) {
 	expect(0, time.Hour, integration("gl", locked, 1, repairedBy("new")))
 	reminder := expect(1, day, integration("gl", locked, 1, repairedBy("new")))[0]
 	end := expect(1, day+time.Hour, integration("gl", ok, 2))[0]
-	if first.Action != "old" || reminder.Action != "new" || end.Action != "" {
-		t.Errorf("the actions are %q, %q and %q", first.Action, reminder.Action, end.Action)
+	if first.RepairCommand != "old" || reminder.RepairCommand != "new" || end.RepairCommand != "" {
+		t.Errorf("the actions are %q, %q and %q", first.RepairCommand, reminder.RepairCommand, end.RepairCommand)
 	}
 }
 
@@ -34,8 +34,8 @@ func TestGroupHasActionOnlyIfAllMembersShareIt(t *testing.T) {
 			statuses := append(many(60, state, 1, repairedBy("release")), integration("z", state, 1, repairedBy(last)))
 			expect := newRestartingPlanner(t, defaultReceiver())
 			for _, m := range append(expect(1, 0, statuses...), expect(1, day, statuses...)...) {
-				if m.Action != want || m.Members[0].Action != "release" {
-					t.Errorf("%s %s: the group has %q, and its first member %q", m.Kind, state, m.Action, m.Members[0].Action)
+				if m.RepairCommand != want || m.GroupMembers[0].RepairCommand != "release" {
+					t.Errorf("%s %s: the group has %q, and its first member %q", m.Kind, state, m.RepairCommand, m.GroupMembers[0].RepairCommand)
 				}
 			}
 		}
@@ -51,7 +51,7 @@ func TestExpiryReminderOffersRepairBeforeRotation(t *testing.T) {
 	})
 	plan := newRestartingPlanner(t, defaultReceiver())
 	plan(1, 0, pair...)
-	if m := plan(2, 36*time.Hour, pair...)[1]; m.Kind != receiver.Expiry || m.Action != "the repair" {
+	if m := plan(2, 36*time.Hour, pair...)[1]; m.Kind != receiver.Expiry || m.RepairCommand != "the repair" {
 		t.Errorf("got %+v", m)
 	}
 }
@@ -80,9 +80,9 @@ func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
 		for _, n := range []int{1, 12} {
 			m := newRestartingPlanner(t, defaultReceiver())(1, 0, many(n, ok, 1, expires(start.Add(20*day)), row.change)...)[0]
 
-			got := m.Action
+			got := m.RepairCommand
 			if n > 1 {
-				got = m.Members[0].Action
+				got = m.GroupMembers[0].RepairCommand
 			}
 			if !strings.HasSuffix(got, row.want) || (got == "") != (row.want == "") {
 				t.Errorf("%s, %d users: %q", name, n, got)

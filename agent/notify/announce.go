@@ -25,7 +25,7 @@ func (p *planner) announce(i Incident) {
 	p.sentLog.Entries[i.Key] = e
 
 	m := messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now)
-	m.Was = e.replacedAlert(before)
+	m.ReplacedAlert = e.replacedAlert(before)
 	p.messages = append(p.messages, m)
 }
 
@@ -78,7 +78,7 @@ func (p *planner) remindOfIncident(i Incident) {
 	m := messageOf(i, receiver.Reminder, p.reminderID(e), e.thread(), p.now)
 	if e.isCriticalUnderRepair(i) {
 		m.Title = e.Title
-		m.Quotation = e.QuotedOracleText
+		m.OracleQuote = e.QuotedOracleText
 	}
 	p.messages = append(p.messages, m)
 }
@@ -112,13 +112,13 @@ func messageOf(i Incident, kind receiver.Kind, id, thread string, now time.Time)
 	m := receiver.Message{
 		ID:              id,
 		Thread:          thread,
-		Key:             i.Key,
+		ProblemKey:      i.Key,
 		Kind:            kind,
 		Severity:        i.Severity,
 		Title:           i.Title,
-		Quotation:       i.quotedOracleText(),
+		OracleQuote:     i.quotedOracleText(),
 		Text:            i.Text,
-		Action:          i.Action,
+		RepairCommand:   i.Action,
 		Time:            now,
 		Since:           i.Since,
 		Mount:           i.Mount,
@@ -130,7 +130,7 @@ func messageOf(i Incident, kind receiver.Kind, id, thread string, now time.Time)
 		Expiry:          i.Expiry,
 		ExpiryMisleads:  i.ExpiryMisleads,
 		ExpiryAssumed:   i.ExpiryAssumed,
-		Members:         listedMembers(i.Members),
+		GroupMembers:    listedMembers(i.Members),
 		MemberCount:     len(i.Members),
 	}
 	if m.Since.IsZero() {

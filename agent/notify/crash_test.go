@@ -132,12 +132,12 @@ func TestCrashLosesNoMessageAndRepeatsKeepTheirID(t *testing.T) {
 
 			last := map[string]string{}
 			for _, m := range got[i] {
-				last[m.Key] = m.ID
+				last[m.ProblemKey] = m.ID
 			}
 
 			for _, m := range whole[0] {
-				if m.Kind == receiver.Trouble && m.Name == "z" && last[m.Key] != m.ID {
-					t.Errorf("killed after %d steps: the last that %s heard of z is %s", steps, name, last[m.Key])
+				if m.Kind == receiver.Trouble && m.Name == "z" && last[m.ProblemKey] != m.ID {
+					t.Errorf("killed after %d steps: the last that %s heard of z is %s", steps, name, last[m.ProblemKey])
 				}
 			}
 		}

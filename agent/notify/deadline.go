@@ -41,7 +41,7 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 		if s.NeedsPassword() {
 			members = append(members, Member{
 				Key: keyOf("integration", s.Mount, s.Name),
-				Member: receiver.Member{
+				GroupMember: receiver.GroupMember{
 					Name:            s.Name,
 					State:           string(s.State),
 					Reason:          string(s.Reason),
@@ -88,7 +88,7 @@ func narrowDeadlines(incidents []Incident, s scope) []Incident {
 }
 
 // deadlineOutcome is like outcome, for the incident of a deadline.
-func (p *planner) deadlineOutcome(key string, e SentIncident) (receiver.Outcome, string) {
+func (p *planner) deadlineOutcome(key string, e SentIncident) (receiver.CloseReason, string) {
 	end, isSet := p.findings.Deadlines[e.Mount]
 	switch {
 	case !isSet:

@@ -63,7 +63,7 @@ func TestEndOfDeadlineSaysWhatIsTrue(t *testing.T) {
 	gl := integration("gl", ok, 1)
 	for name, tt := range map[string]struct {
 		next    func(*office)
-		outcome receiver.Outcome
+		outcome receiver.CloseReason
 		says    string
 		reopens bool
 	}{
@@ -93,12 +93,12 @@ func TestEndOfDeadlineSaysWhatIsTrue(t *testing.T) {
 		tt.next(o)
 
 		got := o.Take("admins")
-		at := slices.IndexFunc(got, func(m receiver.Message) bool { return m.Key == first.Key })
+		at := slices.IndexFunc(got, func(m receiver.Message) bool { return m.ProblemKey == first.ProblemKey })
 		if at < 0 || (len(got) > 1) != tt.reopens {
 			t.Fatalf("%s: got %+v, want the end, and a new announcement: %t", name, got, tt.reopens)
 		}
-		if end := got[at]; end.Kind != receiver.Resolved || end.Outcome != tt.outcome || !strings.Contains(end.Text, tt.says) {
-			t.Errorf("%s: got %s with the outcome %q and %q, want an end with %q and %q", name, end.Kind, end.Outcome, end.Text, tt.outcome, tt.says)
+		if end := got[at]; end.Kind != receiver.Resolved || end.CloseReason != tt.outcome || !strings.Contains(end.Text, tt.says) {
+			t.Errorf("%s: got %s with the outcome %q and %q, want an end with %q and %q", name, end.Kind, end.CloseReason, end.Text, tt.outcome, tt.says)
 		}
 	}
 }
@@ -161,7 +161,7 @@ func TestTeamHearsOnlyOfItsOwnNeededPasswords(t *testing.T) {
 	ap.Owner = "treasury"
 	o.seeDeadline(day, 20*day, ap, gl)
 
-	if got := o.Take("payables"); len(got) != 1 || got[0].Outcome != receiver.Closed {
+	if got := o.Take("payables"); len(got) != 1 || got[0].CloseReason != receiver.Closed {
 		t.Errorf("payables got %+v, want a closed alert", got)
 	}
 	if diff := cmp.Diff([]string{"ap"}, namesIn(o.Take("treasury")...)); diff != "" {

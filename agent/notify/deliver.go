@@ -236,13 +236,13 @@ func (n *Notifier) pending(name string) []receiver.Message {
 func TestMessage(now time.Time) receiver.Message {
 	id := "test/" + now.UTC().Format(time.RFC3339Nano)
 	return receiver.Message{
-		ID:       id,
-		Key:      id,
-		Kind:     receiver.Test,
-		Severity: account.SeverityUnknown,
-		Title:    "notifications of the Oracle Financials agent arrive here",
-		Text:     "This is a test. No action is needed.",
-		Time:     now,
-		Since:    now,
+		ID:         id,
+		ProblemKey: id,
+		Kind:       receiver.Test,
+		Severity:   account.SeverityUnknown,
+		Title:      "notifications of the Oracle Financials agent arrive here",
+		Text:       "This is a test. No action is needed.",
+		Time:       now,
+		Since:      now,
 	}
 }

@@ -162,13 +162,13 @@ func (p *planner) expiryReminderOf(due ExpiringPassword) receiver.Message {
 
 	m := receiver.Message{
 		ID:              fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.expiryDate(), due.ThresholdDays),
-		Key:             due.Key,
+		ProblemKey:      due.Key,
 		Kind:            receiver.Expiry,
 		Severity:        due.Severity,
 		State:           StateExpiry,
 		Title:           fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.ThresholdDays)),
 		Text:            due.Text,
-		Action:          due.Action,
+		RepairCommand:   due.Action,
 		Time:            p.now,
 		Since:           p.now,
 		Mount:           due.Mount,
@@ -200,8 +200,8 @@ func (p *planner) remindOfGroup(passwords []ExpiringPassword) {
 
 	// Other passwords may expire at another hour of that day, and keep their own alert.
 	isOther := func(member string) bool { return !slices.Contains(keys, member) }
-	if e := p.sentLog.Entries[m.Key]; !e.Resolved && slices.ContainsFunc(p.remainingMembers(m.Key, e), isOther) {
-		m.Key += "/" + first.Name
+	if e := p.sentLog.Entries[m.ProblemKey]; !e.Resolved && slices.ContainsFunc(p.remainingMembers(m.ProblemKey, e), isOther) {
+		m.ProblemKey += "/" + first.Name
 	}
 
 	p.announceGroupReminder(m, first, keys)
@@ -216,8 +216,8 @@ func keysOfPasswords(passwords []ExpiringPassword) (keys []string) {
 
 // announceGroupReminder gives m an ID and the thread of its key, and announces it for the passwords with the given keys.
 func (p *planner) announceGroupReminder(m receiver.Message, first ExpiringPassword, keys []string) {
-	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.ThresholdDays, p.now.Unix())
-	m.Thread = p.sentLog.Entries[m.Key].openThread()
+	m.ID = fmt.Sprintf("%s/%d/%d", m.ProblemKey, first.ThresholdDays, p.now.Unix())
+	m.Thread = p.sentLog.Entries[m.ProblemKey].openThread()
 	p.announceExpiryReminder(m, first.expiryDate(), keys)
 }
 
@@ -236,23 +236,23 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 		members = append(members, Member{
 			Key:  password.Key,
 			Text: password.Text,
-			Member: receiver.Member{
+			GroupMember: receiver.GroupMember{
 				Name:            password.Name,
 				State:           p.findings.States[password.Key],
-				Action:          password.Action,
+				RepairCommand:   password.Action,
 				IntegrationInfo: password.About,
 			},
 		})
 	}
 
 	return receiver.Message{
-		Key:             key,
+		ProblemKey:      key,
 		Kind:            receiver.Expiry,
 		Severity:        first.Severity,
 		State:           StateExpiry,
 		Title:           fmt.Sprintf("%s: %d passwords %s %s", estate.PodOf(first.URL), len(passwords), verb, inDays(first.ThresholdDays)),
 		Text:            sharedText("", members),
-		Action:          sharedAction(members),
+		RepairCommand:   sharedAction(members),
 		Time:            p.now,
 		Since:           p.now,
 		Mount:           first.Mount,
@@ -261,18 +261,18 @@ func (p *planner) groupReminderOf(passwords []ExpiringPassword) receiver.Message
 		Expiry:          &first.ExpiresAt,
 		ExpiryMisleads:  first.ExpiresByPolicyOnly,
 		ExpiryAssumed:   slices.ContainsFunc(passwords, func(e ExpiringPassword) bool { return e.ExpiryAssumed }),
-		Members:         listedMembers(members),
+		GroupMembers:    listedMembers(members),
 		MemberCount:     len(members),
 	}
 }
 
 // announceExpiryReminder adds the expiry reminder m, and records it as an open incident. For a group, members holds the keys of its passwords.
 func (p *planner) announceExpiryReminder(m receiver.Message, day string, members []string) {
-	before := p.sentLog.Entries[m.Key]
+	before := p.sentLog.Entries[m.ProblemKey]
 	fingerprint := StateExpiry + "/" + day
 	e := before.afterMessageSent(fingerprint, p.now).withNewID(m.ID).afterReopening()
 	e.Thread = m.Thread
-	e.Title, e.QuotedOracleText = e.titleAndQuotationAfter(before, m.Title, m.Quotation, m.Severity)
+	e.Title, e.QuotedOracleText = e.titleAndQuotationAfter(before, m.Title, m.OracleQuote, m.Severity)
 
 	e.Fingerprint = fingerprint
 	e.State = m.State
@@ -288,10 +288,10 @@ func (p *planner) announceExpiryReminder(m receiver.Message, day string, members
 
 	// This comes last, because it compares the new severity and kind with the earlier ones.
 	e.EndedAlerts = e.endedAlertsAfter(before, p.now)
-	p.sentLog.Entries[m.Key] = e
+	p.sentLog.Entries[m.ProblemKey] = e
 
 	m.ID = e.ID
-	m.Was = e.replacedAlert(before)
+	m.ReplacedAlert = e.replacedAlert(before)
 	p.messages = append(p.messages, m)
 }
 

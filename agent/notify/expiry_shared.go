@@ -77,7 +77,7 @@ func (p *planner) remindByDate(due []ExpiringPassword) {
 func (p *planner) remindInDateThread(passwords []ExpiringPassword) {
 	first := passwords[0]
 	m := p.groupReminderOf(passwords)
-	group := p.sentLog.Entries[m.Key]
+	group := p.sentLog.Entries[m.ProblemKey]
 	lowersSeverity := group.isCriticalExpiryReminder() && first.Severity != account.SeverityCritical
 	if !group.isOpen() || lowersSeverity || first.OfDirectory {
 		p.remindOfBatch(passwords)
@@ -91,7 +91,7 @@ func (p *planner) remindInDateThread(passwords []ExpiringPassword) {
 	// The end of the thread counts all passwords that its subject did. A critical reminder has a new subject.
 	members := group.Members
 	if group.Severity != first.Severity {
-		members = p.remainingMembers(m.Key, group)
+		members = p.remainingMembers(m.ProblemKey, group)
 	}
 	p.announceGroupReminder(m, first, union(members, keysOfPasswords(passwords)))
 }

@@ -52,8 +52,8 @@ func wantSubjects(t *testing.T, messages []receiver.Message, want ...string) {
 	var got []string
 	for _, m := range messages {
 		tag := string(m.Severity)
-		if m.Outcome != "" {
-			tag = string(m.Outcome)
+		if m.CloseReason != "" {
+			tag = string(m.CloseReason)
 		}
 		got = append(got, m.Time.Format("01-02 15:04 ")+tag+" "+m.Title)
 	}

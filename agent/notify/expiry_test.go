@@ -192,8 +192,8 @@ func TestGroupsThatExpireOnOneDayKeepTheirOwnAlerts(t *testing.T) {
 	first := expect(1, 0, slices.Concat(morning, evening)...)[0]
 	second := expect(1, 8*time.Hour, slices.Concat(morning, evening)...)[0]
 	end := expect(1, 9*time.Hour, slices.Concat(morning, many(24, ok, 2)[12:])...)[0]
-	if first.Key == second.Key || end.Key != second.Key {
-		t.Errorf("the keys are %s, %s and %s", first.Key, second.Key, end.Key)
+	if first.ProblemKey == second.ProblemKey || end.ProblemKey != second.ProblemKey {
+		t.Errorf("the keys are %s, %s and %s", first.ProblemKey, second.ProblemKey, end.ProblemKey)
 	}
 }
 
@@ -230,7 +230,7 @@ func TestCriticalRemindersJoinACriticalProblem(t *testing.T) {
 	for _, left := range []time.Duration{3 * day, day} {
 		reminder := expect(1, 4*day-left, integration("gl", rejected, 2, soon))
 		wantThread(t, refusal, reminder)
-		if m := reminder[0]; m.Kind != receiver.Expiry || m.Was != (receiver.AlertClass{}) {
+		if m := reminder[0]; m.Kind != receiver.Expiry || m.ReplacedAlert != (receiver.AlertClass{}) {
 			t.Errorf("with %s left: got %+v, want a reminder that ends no alert", left, m)
 		}
 		expect(0, 4*day-left+time.Hour, integration("gl", rejected, 2, soon))

@@ -27,8 +27,8 @@ func breakable(broken *atomic.Bool) *fakeReceiver {
 func aboutReceivers(r *fakeReceiver) string {
 	var all []string
 	for _, m := range r.messages() {
-		if strings.HasPrefix(m.Key, "receiver/") {
-			all = append(all, strings.TrimSpace(string(m.Kind)+" "+string(m.Outcome)))
+		if strings.HasPrefix(m.ProblemKey, "receiver/") {
+			all = append(all, strings.TrimSpace(string(m.Kind)+" "+string(m.CloseReason)))
 		}
 	}
 	return strings.Join(all, ", ")

@@ -164,7 +164,7 @@ func TestHandoverClosesEveryKindOfAlert(t *testing.T) {
 // wantClosed checks that the receiver's only new message closes an alert, and that Alertmanager would be sent no open one.
 func (o *office) wantClosed(t *testing.T, name string) {
 	t.Helper()
-	if got := o.Take(name); len(got) != 1 || got[0].Outcome != receiver.Closed {
+	if got := o.Take(name); len(got) != 1 || got[0].CloseReason != receiver.Closed {
 		t.Errorf("%s gets %+v, want one closed alert", name, got)
 	}
 	for _, m := range o.Refreshed(name) {
@@ -255,7 +255,7 @@ func TestTeamGetsPodAdviceOnlyForOneCause(t *testing.T) {
 		o.see(time.Minute, append(test.others, own)...)
 
 		told := o.Take("tax")
-		if action := told[len(told)-1].Action; strings.Contains(action, "m/release") != test.want {
+		if action := told[len(told)-1].RepairCommand; strings.Contains(action, "m/release") != test.want {
 			t.Errorf("%s: the last command is %q, want the pod's release: %t", name, action, test.want)
 		}
 	}

@@ -200,7 +200,7 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	if advice, applies := p.causes.PodAdvice(account.Reason(i.Reason), symptomsOf(members)); applies {
 		i.Text = sharedText(advice.Message, i.Members)
 		for n := range i.Members {
-			i.Members[n].Action = advice.Action
+			i.Members[n].RepairCommand = advice.Action
 		}
 	}
 

@@ -23,12 +23,12 @@ func TestRefusalsAreOneIncidentFromTheThird(t *testing.T) {
 	group := s.at(100).set(2, 3, rejected, guided).sends(1)
 	s.at(150).set(3, 10, rejected, guided).sends(0)
 	more := s.at(160).sends(1)
-	if len(group[0].Members) != 3 || len(more[0].Members) != 10 {
-		t.Errorf("the messages name %d and %d", len(group[0].Members), len(more[0].Members))
+	if len(group[0].GroupMembers) != 3 || len(more[0].GroupMembers) != 10 {
+		t.Errorf("the messages name %d and %d", len(group[0].GroupMembers), len(more[0].GroupMembers))
 	}
 	for _, m := range []receiver.Message{group[0], more[0]} {
-		if !strings.Contains(m.Action, "/release ") || m.Members[0].Action != m.Action {
-			t.Errorf("the commands are %q and %q", m.Action, m.Members[0].Action)
+		if !strings.Contains(m.RepairCommand, "/release ") || m.GroupMembers[0].RepairCommand != m.RepairCommand {
+			t.Errorf("the commands are %q and %q", m.RepairCommand, m.GroupMembers[0].RepairCommand)
 		}
 	}
 
@@ -49,7 +49,7 @@ func TestMemberThatReturnsAfterItsOwnEndIsNamedAgain(t *testing.T) {
 	s.at(5).set(1, 4, rejected).sends(1)
 	s.at(20).set(0, 1, ok).sends(1)
 	s.at(30).set(0, 1, rejected).sends(0)
-	if m := s.at(65).sends(1)[0]; m.Members[0].Name != "i000" {
+	if m := s.at(65).sends(1)[0]; m.GroupMembers[0].Name != "i000" {
 		t.Errorf("got %+v", m)
 	}
 }
@@ -76,8 +76,8 @@ func TestGroupOfWarningsIsNotOverWhileAnotherWarningMayHideIt(t *testing.T) {
 	s.set(0, 3, limited).sends(1)
 	s.at(10).set(0, 1, ok, warnsOf(account.ReasonForeignFailedLogins)).sends(1)
 
-	if end := s.at(20).set(1, 3, ok).sends(1)[0]; end.Outcome != receiver.PartlyResolved {
-		t.Errorf("the group ends with the outcome %q, want partly resolved", end.Outcome)
+	if end := s.at(20).set(1, 3, ok).sends(1)[0]; end.CloseReason != receiver.PartlyResolved {
+		t.Errorf("the group ends with the outcome %q, want partly resolved", end.CloseReason)
 	}
 }
 
@@ -109,7 +109,7 @@ func TestReminderGivesPodAdviceToRejectionsThatWereAnnouncedAlone(t *testing.T) 
 	}
 
 	s.at(1439).sends(0)
-	if m := s.at(1440).sends(1)[0]; m.MemberCount != 3 || !strings.Contains(m.Action, "/release ") {
+	if m := s.at(1440).sends(1)[0]; m.MemberCount != 3 || !strings.Contains(m.RepairCommand, "/release ") {
 		t.Errorf("got %+v, want the release for all three", m)
 	}
 	s.at(2500).sends(0)
@@ -140,7 +140,7 @@ func TestLastMemberOfAGroupHasItsOwnAdvice(t *testing.T) {
 	s := newSite(t)
 	s.set(0, 3, rejected, guided).sends(1)
 	s.at(24*60).set(1, 3, ok).sends(0) // the reminder waits while the group shrinks
-	if reminder := s.at(25 * 60).sends(1)[0]; reminder.Action != s.statuses[0].Action {
+	if reminder := s.at(25 * 60).sends(1)[0]; reminder.RepairCommand != s.statuses[0].Action {
 		t.Errorf("got %+v", reminder)
 	}
 }
@@ -239,8 +239,8 @@ func TestReleaseNamesThoseItLeavesRejected(t *testing.T) {
 		if last.Kind != receiver.Trouble {
 			t.Errorf("with %d left, the last message is of the kind %s, want trouble", left, last.Kind)
 		}
-		if strings.Contains(last.Action, "/release ") {
-			t.Errorf("with %d left, the command is %q, want the next step", left, last.Action)
+		if strings.Contains(last.RepairCommand, "/release ") {
+			t.Errorf("with %d left, the command is %q, want the next step", left, last.RepairCommand)
 		}
 		s.at(200).sends(0)
 	}

@@ -141,16 +141,16 @@ func (r *teamReader) read(wait time.Duration) []receiver.Message {
 	messages := r.office.Take(r.owner)
 	for _, m := range messages {
 		if m.Kind == receiver.Resolved {
-			if _, open := r.open[m.Key]; !open {
+			if _, open := r.open[m.ProblemKey]; !open {
 				r.t.Errorf("%s ends an alert that is not open", m.ID)
 			}
-			delete(r.open, m.Key)
+			delete(r.open, m.ProblemKey)
 			continue
 		}
 
-		r.open[m.Key] = m
+		r.open[m.ProblemKey] = m
 		for _, s := range r.mount.statuses {
-			if s.Owner != r.owner && strings.Contains(fmt.Sprint(namesIn(m), m.Title, m.Text, m.Action), s.Name) {
+			if s.Owner != r.owner && strings.Contains(fmt.Sprint(namesIn(m), m.Title, m.Text, m.RepairCommand), s.Name) {
 				r.t.Errorf("%s names %s of the owner %q, want only those of %s", m.ID, s.Name, s.Owner, r.owner)
 			}
 		}

@@ -77,7 +77,7 @@ func namesIn(messages ...receiver.Message) (names []string) {
 		if m.Name != "" {
 			names = append(names, m.Name)
 		}
-		for _, member := range m.Members {
+		for _, member := range m.GroupMembers {
 			names = append(names, member.Name)
 		}
 	}

@@ -15,18 +15,18 @@ import (
 type Member struct {
 	Key  string
 	Text string
-	receiver.Member
+	receiver.GroupMember
 }
 
 func memberOf(i Incident) Member {
 	return Member{
 		Key:  i.Key,
 		Text: i.Text,
-		Member: receiver.Member{
+		GroupMember: receiver.GroupMember{
 			Name:            i.Name,
 			State:           i.State,
 			Reason:          i.Reason,
-			Action:          i.Action,
+			RepairCommand:   i.Action,
 			IntegrationInfo: i.About,
 		},
 	}
@@ -56,9 +56,9 @@ func keysOf(members []Member) (keys []string) {
 }
 
 // listedMembers returns the members that a message lists by name.
-func listedMembers(members []Member) (listed []receiver.Member) {
+func listedMembers(members []Member) (listed []receiver.GroupMember) {
 	for _, member := range members[:min(len(members), receiver.MaxMembers)] {
-		listed = append(listed, member.Member)
+		listed = append(listed, member.GroupMember)
 	}
 	return listed
 }
@@ -76,10 +76,10 @@ func sharedAbout(members []Member) receiver.IntegrationInfo {
 
 // sharedAction returns the command that all members of a group have in common, or "" if they differ.
 func sharedAction(members []Member) string {
-	if len(members) == 0 || slices.ContainsFunc(members, func(m Member) bool { return m.Action != members[0].Action }) {
+	if len(members) == 0 || slices.ContainsFunc(members, func(m Member) bool { return m.RepairCommand != members[0].RepairCommand }) {
 		return ""
 	}
-	return members[0].Action
+	return members[0].RepairCommand
 }
 
 // sharedText returns the text of a message about several members, which is advice, or else the first one's text. The further warnings of

@@ -22,7 +22,7 @@ func TestFlappingGroupIsDampedAsOneIncident(t *testing.T) {
 		messages, told = notify.NextMessages(told, notify.FindingsOf(snapshotOf(many(12, state, int64(i+1))...), nil, now), defaultReceiver(), now)
 		for _, m := range messages {
 			n++
-			keys[m.Key] = true
+			keys[m.ProblemKey] = true
 		}
 	}
 

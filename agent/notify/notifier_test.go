@@ -156,7 +156,7 @@ func (hanging) Send(ctx context.Context, _ receiver.Message) error {
 // refreshing is a receiver that wants open incidents resent every minute.
 type refreshing struct{ *fakeReceiver }
 
-func (refreshing) Every() time.Duration { return time.Minute }
+func (refreshing) RefreshInterval() time.Duration { return time.Minute }
 
 func (r refreshing) Refresh(ctx context.Context, open []receiver.Message) error {
 	for _, m := range open {
@@ -463,7 +463,7 @@ func TestOnlyRefreshersGetOpenIncidentsAgain(t *testing.T) {
 			t.Errorf("the other receiver got %v, want 2 messages", ids(got))
 		}
 		for _, m := range got {
-			if strings.HasPrefix(m.Key, "together/") && m.MemberCount != 20 {
+			if strings.HasPrefix(m.ProblemKey, "together/") && m.MemberCount != 20 {
 				t.Errorf("%s has %d members", m.ID, m.MemberCount)
 			}
 		}

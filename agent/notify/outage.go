@@ -126,7 +126,7 @@ func (h Host) withPodAdvice(outage Incident, members []Incident) Incident {
 		if advice, applies := h.causes.PodAdvice(i.Symptom.Reason, []estate.Symptom{i.Symptom}); applies {
 			outage.Text = advice.Message
 			outage.Action = advice.Action
-			outage.Members[n].Action = advice.Action
+			outage.Members[n].RepairCommand = advice.Action
 			outage.HasPodAdvice = true
 		}
 	}
@@ -168,7 +168,7 @@ func (h Host) withOtherTeamEvidence(outage Incident, members []Incident, e SentI
 
 	// A message shows the first member's command.
 	lead := outage.Members[first]
-	lead.Action = shell.Mount(h.Mount).Write("check/" + lead.Name)
+	lead.RepairCommand = shell.Mount(h.Mount).Write("check/" + lead.Name)
 	outage.Members = slices.Concat([]Member{lead}, outage.Members[:first], outage.Members[first+1:])
 	outage.Action = sharedAction(outage.Members)
 	return outage

@@ -63,8 +63,8 @@ func TestOutageIncludesEveryFailedCheck(t *testing.T) {
 	s := newSite(t)
 	s.set(0, 20, ok, failedOnce).sends(0)
 	first := s.at(60).set(0, 1, unreachable).sends(1)
-	if len(first[0].Members) != 20 {
-		t.Errorf("the message names %d integrations", len(first[0].Members))
+	if len(first[0].GroupMembers) != 20 {
+		t.Errorf("the message names %d integrations", len(first[0].GroupMembers))
 	}
 
 	s.at(90).set(1, 10, unreachable, because(account.ReasonUnavailable)).sends(0)
@@ -80,7 +80,7 @@ func TestLaterMembersOfAnOutageAreAnnouncedAfterAnHour(t *testing.T) {
 	s.at(1).set(1, 2, unreachable).sends(0)
 	s.at(59).set(2, 5, unreachable).sends(0)
 	more := s.at(60).sends(1)
-	if len(more[0].Members) != 5 || more[0].ID == first[0].ID {
+	if len(more[0].GroupMembers) != 5 || more[0].ID == first[0].ID {
 		t.Errorf("got %+v", more[0])
 	}
 
@@ -108,14 +108,14 @@ func TestAnotherCauseIsAnotherOutage(t *testing.T) {
 			first := s.set(0, 1, unreachable).sends(1)[0]
 			s.at(tt.minute-1).set(1, 3, ok, failedOnce).sends(0)
 			second := s.at(tt.minute).set(1, 2, unreachable, because(tt.reason)).sends(1)[0]
-			if second.Key == first.Key || second.Thread != "" || len(second.Members) != 2 {
+			if second.ProblemKey == first.ProblemKey || second.Thread != "" || len(second.GroupMembers) != 2 {
 				t.Errorf("got %+v", second)
 			}
 
-			if end := s.at(300).set(1, 3, ok).sends(1)[0]; end.Key != second.Key || end.Outcome != "" {
+			if end := s.at(300).set(1, 3, ok).sends(1)[0]; end.ProblemKey != second.ProblemKey || end.CloseReason != "" {
 				t.Errorf("got %+v", end)
 			}
-			if again := s.at(400).set(1, 3, unreachable).sends(1)[0]; again.Key == first.Key {
+			if again := s.at(400).set(1, 3, unreachable).sends(1)[0]; again.ProblemKey == first.ProblemKey {
 				t.Errorf("got %+v", again)
 			}
 		})
@@ -127,7 +127,7 @@ func TestRecoveredMemberBeginsAnotherOutage(t *testing.T) {
 	s := newSite(t)
 	first := s.set(0, 3, unreachable).sends(1)[0]
 	s.at(100).set(1, 3, ok).sends(0)
-	if second := s.at(500).set(1, 3, unreachable).sends(1)[0]; second.Key == first.Key {
+	if second := s.at(500).set(1, 3, unreachable).sends(1)[0]; second.ProblemKey == first.ProblemKey {
 		t.Errorf("got %+v", second)
 	}
 }
@@ -149,7 +149,7 @@ func TestOutageThatAnEarlierAgentAnnouncedIsNotRepeated(t *testing.T) {
 func TestThirdUnansweredUserBringsThePodsRelease(t *testing.T) {
 	t.Parallel()
 	unanswered := because(account.ReasonLoginUnanswered)
-	releasesPod := func(m receiver.Message) bool { return strings.Contains(m.Action, "m/release server_url=") }
+	releasesPod := func(m receiver.Message) bool { return strings.Contains(m.RepairCommand, "m/release server_url=") }
 
 	s := newSite(t)
 	for _, begin := range []int{0, 600} {
@@ -158,7 +158,7 @@ func TestThirdUnansweredUserBringsThePodsRelease(t *testing.T) {
 		s.at(begin+6).set(1, 2, unreachable, unanswered).sends(0)
 		third := s.at(begin+7).set(2, 3, unreachable, unanswered).sends(1)
 		if releasesPod(first[0]) || !releasesPod(third[0]) {
-			t.Errorf("got the actions %q and %q, want the pod's release only in the second", first[0].Action, third[0].Action)
+			t.Errorf("got the actions %q and %q, want the pod's release only in the second", first[0].RepairCommand, third[0].RepairCommand)
 		}
 
 		s.at(begin+20).set(3, 20, unreachable, unanswered).sends(0)

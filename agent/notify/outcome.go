@@ -19,7 +19,7 @@ func stateProvesRecovery(earlier, current string) bool {
 }
 
 // outcomeFor returns why one subject of e no longer has its problem, or "" if the problem is known to be over.
-func (p *planner) outcomeFor(subject string, e SentIncident) receiver.Outcome {
+func (p *planner) outcomeFor(subject string, e SentIncident) receiver.CloseReason {
 	state, exists := p.findings.States[subject]
 	switch {
 	case !exists:
@@ -70,7 +70,7 @@ func (p *planner) leftScope(key string, e SentIncident) bool {
 }
 
 // outcome returns the outcome and the text of the message that ends an incident. The outcome is "" if the problem is known to be over.
-func (p *planner) outcome(key string, e SentIncident) (receiver.Outcome, string) {
+func (p *planner) outcome(key string, e SentIncident) (receiver.CloseReason, string) {
 	switch {
 	case p.leftScope(key, e):
 		return receiver.Closed, "The problem may continue, but this receiver's match no longer selects it, as after a change of owner. " +
@@ -108,7 +108,7 @@ func (p *planner) expiryReached(key string, e SentIncident) bool {
 }
 
 // subjectsOutcome is like outcome, for a problem of integrations, directories or signers. Only their states can show that it is over.
-func (p *planner) subjectsOutcome(subjects []string, e SentIncident) (receiver.Outcome, string) {
+func (p *planner) subjectsOutcome(subjects []string, e SentIncident) (receiver.CloseReason, string) {
 	isOver := func(subject string) bool { return p.outcomeFor(subject, e) == "" }
 	mayWork := func(subject string) bool { return !p.current[subject].Symptom.RefusedAfterRelease }
 	unproven := slices.DeleteFunc(slices.Clone(subjects), isOver)
@@ -204,7 +204,7 @@ func (p *planner) firstToExpire(subjects []string) (first PasswordDates) {
 }
 
 // explainUnproven returns the outcome and a sentence for subjects whose problem is not known to be over.
-func (p *planner) explainUnproven(subjects []string, e SentIncident) (receiver.Outcome, string) {
+func (p *planner) explainUnproven(subjects []string, e SentIncident) (receiver.CloseReason, string) {
 	// An outcome, or the engine's message about a pause, is used only if all subjects have the same.
 	first := subjects[0]
 	outcome := p.outcomeFor(first, e)

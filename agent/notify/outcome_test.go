@@ -36,7 +36,7 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 	soon := expires(time.Date(2000, 1, 7, 0, 0, 0, 0, time.UTC)) // synctest begins on 2000-01-01
 	for name, row := range map[string]struct {
 		before, after []estate.Status
-		outcome       receiver.Outcome
+		outcome       receiver.CloseReason
 		says          string
 	}{
 		"pod is back":       {many(1, unreachable, 1), many(1, ok, 2), "", "Applications can log in"},
@@ -62,8 +62,8 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 
 		sent := sentFor(t, minutes...)
 		end := sent[len(sent)-1]
-		if end.Kind != receiver.Resolved || end.Outcome != row.outcome || !strings.Contains(end.Text, row.says) {
-			t.Errorf("%s: got %s, outcome %q: %s", name, end.Kind, end.Outcome, end.Text)
+		if end.Kind != receiver.Resolved || end.CloseReason != row.outcome || !strings.Contains(end.Text, row.says) {
+			t.Errorf("%s: got %s, outcome %q: %s", name, end.Kind, end.CloseReason, end.Text)
 		}
 		if strings.Contains(end.Text, "for all") && (row.outcome != "" || len(row.before) == 1) {
 			t.Errorf("%s: %s", name, end.Text)
@@ -75,14 +75,14 @@ func TestEndOfProblemWaitsForCheck(t *testing.T) {
 	t.Parallel()
 	for problem, wait := range map[account.State]time.Duration{locked: 3 * time.Hour, account.StateLimited: 2 * time.Minute} {
 		for _, n := range []int{1, 12} {
-			for state, want := range map[account.State]receiver.Outcome{ok: "", account.StateUnchecked: receiver.Unchecked} {
+			for state, want := range map[account.State]receiver.CloseReason{ok: "", account.StateUnchecked: receiver.Unchecked} {
 				expect := newRestartingPlanner(t, defaultReceiver())
 				expect(1, 0, many(n, problem, 1)...)
 				expect(0, time.Hour, many(n, account.StateUnchecked, 2)...)
 				expect(0, time.Hour+wait-time.Minute, many(n, account.StateUnchecked, 2)...)
 				end := expect(1, time.Hour+wait, many(n, state, 2)...)[0]
-				if end.Kind != receiver.Resolved || end.Outcome != want {
-					t.Errorf("%d %s, then %s: got %s with outcome %q, want resolved with %q", n, problem, state, end.Kind, end.Outcome, want)
+				if end.Kind != receiver.Resolved || end.CloseReason != want {
+					t.Errorf("%d %s, then %s: got %s with outcome %q, want resolved with %q", n, problem, state, end.Kind, end.CloseReason, want)
 				}
 			}
 		}

@@ -61,8 +61,8 @@ func TestMessageHasEveryFieldOfAbout(t *testing.T) {
 func TestGroupWithSeveralOwnersNamesThemByMember(t *testing.T) {
 	t.Parallel()
 	statuses := append(many(60, account.StateLocked, 1, ownedBy("Ann")), integration("z", account.StateLocked, 1, ownedBy("Bob")))
-	if m := newRestartingPlanner(t, defaultReceiver())(1, 0, statuses...)[0]; m.Owner != "" || m.Members[0].Owner != "Ann" {
-		t.Errorf("the group has %+v, its first member %+v", m.IntegrationInfo, m.Members[0])
+	if m := newRestartingPlanner(t, defaultReceiver())(1, 0, statuses...)[0]; m.Owner != "" || m.GroupMembers[0].Owner != "Ann" {
+		t.Errorf("the group has %+v, its first member %+v", m.IntegrationInfo, m.GroupMembers[0])
 	}
 }
 

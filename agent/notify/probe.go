@@ -27,7 +27,7 @@ func (p probeSchedule) pendingOrDueProbe(pending []receiver.Message, now time.Ti
 	if p.to == nil || len(pending) > 0 || now.Before(p.nextProbeAt) {
 		return pending
 	}
-	return []receiver.Message{{ID: probeID, Key: probeID}}
+	return []receiver.Message{{ID: probeID, ProblemKey: probeID}}
 }
 
 // capWaitAtNextProbe returns wait or the time until the next probe, whichever is shorter. A wait of zero counts as infinite.
@@ -57,7 +57,7 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probeSchedule, 
 
 	if err != nil {
 		n.count(name, Failed, 1)
-		if refused, ok := errors.AsType[*receiver.RefusedError](err); ok && refused.Deferred {
+		if refused, ok := errors.AsType[*receiver.RefusedError](err); ok && refused.RecipientsDeferred {
 			n.failures[name] = before.afterDeferral(err, now)
 		} else {
 			n.failures[name] = before.after(err, now)

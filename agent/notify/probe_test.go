@@ -87,7 +87,7 @@ func (g *greylisted) Probe(context.Context) error {
 	case waited < 0:
 		return errors.New("no connection")
 	case waited < 15*time.Minute:
-		return &receiver.RefusedError{Deferred: true}
+		return &receiver.RefusedError{RecipientsDeferred: true}
 	}
 	return nil
 }

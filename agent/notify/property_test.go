@@ -34,14 +34,14 @@ func newReader(t *testing.T, to config.Receiver) *reader {
 
 // same reports whether the later message z says nothing that a did not.
 func same(a, z receiver.Message) bool {
-	isNew := func(member receiver.Member) bool {
-		return !slices.ContainsFunc(a.Members, func(named receiver.Member) bool { return named.Name == member.Name })
+	isNew := func(member receiver.GroupMember) bool {
+		return !slices.ContainsFunc(a.GroupMembers, func(named receiver.GroupMember) bool { return named.Name == member.Name })
 	}
 	if z.State == string(locked) && z.Expiry != nil && !a.Time.After(*z.Expiry) && !z.Time.Before(*z.Expiry) {
 		return false // an unlock is no longer enough
 	}
 	return (a.Kind == receiver.Resolved) == (z.Kind == receiver.Resolved) && a.Kind != receiver.Expiry && z.Kind != receiver.Expiry &&
-		a.State == z.State && a.Reason == z.Reason && a.Severity == z.Severity && !slices.ContainsFunc(z.Members, isNew)
+		a.State == z.State && a.Reason == z.Reason && a.Severity == z.Severity && !slices.ContainsFunc(z.GroupMembers, isNew)
 }
 
 func (r *reader) read(m receiver.Message) {
@@ -50,12 +50,12 @@ func (r *reader) read(m receiver.Message) {
 	}
 
 	r.ids[m.ID] = true
-	before, told := r.last[m.Key]
+	before, told := r.last[m.ProblemKey]
 	if told && same(before, m) && m.Time.Sub(before.Time) < r.to.RepeatInterval {
 		r.t.Errorf("%s is told again after %s", m.ID, m.Time.Sub(before.Time))
 	}
 
-	_, open := r.open[m.Key]
+	_, open := r.open[m.ProblemKey]
 	switch {
 	case m.Kind == receiver.Resolved && !open:
 		r.t.Errorf("%s ends what was not told", m.ID)
@@ -64,24 +64,24 @@ func (r *reader) read(m receiver.Message) {
 	}
 
 	if notify.InQuietHours(r.to.QuietHours, m.Time) {
-		endsCritical := m.Kind == receiver.Resolved && r.critical[m.Key]
+		endsCritical := m.Kind == receiver.Resolved && r.critical[m.ProblemKey]
 		if m.Severity != account.SeverityCritical && !endsCritical {
 			r.t.Errorf("got %s (%s, %s) in quiet hours, want only critical messages and their resolutions", m.ID, m.Kind, m.Severity)
 		}
 	}
 
-	r.critical[m.Key] = m.Severity == account.SeverityCritical
-	if strings.HasPrefix(m.Key, "together/") && m.Kind != receiver.Resolved {
-		for _, member := range m.Members {
+	r.critical[m.ProblemKey] = m.Severity == account.SeverityCritical
+	if strings.HasPrefix(m.ProblemKey, "together/") && m.Kind != receiver.Resolved {
+		for _, member := range m.GroupMembers {
 			key := "integration/m/" + member.Name
 			r.critical[key] = m.Severity == account.SeverityCritical
 			delete(r.last, key) // the group's message is its last one
 		}
 	}
 
-	r.last[m.Key], r.open[m.Key] = m, m
+	r.last[m.ProblemKey], r.open[m.ProblemKey] = m, m
 	if m.Kind == receiver.Resolved {
-		delete(r.open, m.Key)
+		delete(r.open, m.ProblemKey)
 	}
 	r.forgetMember(m.Name)
 }
@@ -89,7 +89,7 @@ func (r *reader) read(m receiver.Message) {
 // forgetMember removes an integration that has had a later message of its own, or has failed again, from the last message of each group.
 func (r *reader) forgetMember(name string) {
 	for key, m := range r.last {
-		m.Members = slices.DeleteFunc(slices.Clone(m.Members), func(member receiver.Member) bool { return member.Name == name })
+		m.GroupMembers = slices.DeleteFunc(slices.Clone(m.GroupMembers), func(member receiver.GroupMember) bool { return member.Name == name })
 		r.last[key] = m
 	}
 }
@@ -97,7 +97,7 @@ func (r *reader) forgetMember(name string) {
 // knows reports whether the reader has an open message with the integration's current state.
 func (r *reader) knows(s estate.Status) bool {
 	for _, m := range r.open {
-		named := m.Name == s.Name || slices.ContainsFunc(m.Members, func(member receiver.Member) bool { return member.Name == s.Name })
+		named := m.Name == s.Name || slices.ContainsFunc(m.GroupMembers, func(member receiver.GroupMember) bool { return member.Name == s.Name })
 		if named && m.State == string(s.State) && m.Severity == s.Severity {
 			return true
 		}
@@ -195,7 +195,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 func keys(open map[string]receiver.Message) []string {
 	var all []string
 	for _, m := range open {
-		all = append(all, fmt.Sprintf("%s (%s)", m.Key, m.ID))
+		all = append(all, fmt.Sprintf("%s (%s)", m.ProblemKey, m.ID))
 	}
 	return all
 }

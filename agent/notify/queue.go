@@ -91,10 +91,10 @@ func firstOfEachKey(pending []receiver.Message) iter.Seq[receiver.Message] {
 	return func(yield func(receiver.Message) bool) {
 		yielded := map[string]bool{}
 		for _, m := range pending {
-			if !yielded[m.Key] && !yield(m) {
+			if !yielded[m.ProblemKey] && !yield(m) {
 				return
 			}
-			yielded[m.Key] = true
+			yielded[m.ProblemKey] = true
 		}
 	}
 }

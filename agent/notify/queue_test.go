@@ -22,7 +22,7 @@ var (
 )
 
 func msg(key, id string, kind receiver.Kind) receiver.Message {
-	return receiver.Message{Key: key, ID: id, Kind: kind}
+	return receiver.Message{ProblemKey: key, ID: id, Kind: kind}
 }
 
 func ids(messages []receiver.Message) []string {

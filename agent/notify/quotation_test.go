@@ -22,8 +22,8 @@ func explained(words string) func(*estate.Status) {
 func wantQuotation(t *testing.T, messages []receiver.Message, want string) {
 	t.Helper()
 	for _, m := range messages {
-		if m.Quotation != want {
-			t.Errorf("the %s message %q has the quotation %q, want %q", m.Kind, m.Title, m.Quotation, want)
+		if m.OracleQuote != want {
+			t.Errorf("the %s message %q has the quotation %q, want %q", m.Kind, m.Title, m.OracleQuote, want)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func newRefreshState(to Destination, now time.Time) refreshState {
 	if !wants {
 		return refreshState{}
 	}
-	return refreshState{to: refresher, name: to.Settings.Name, nextRoundAt: now.Add(refresher.Every())}
+	return refreshState{to: refresher, name: to.Settings.Name, nextRoundAt: now.Add(refresher.RefreshInterval())}
 }
 
 // due reports whether a round of resending open incidents is in progress or should start now.
@@ -57,13 +57,13 @@ func (r *refreshState) capWaitAtNextRound(wait time.Duration, now time.Time) tim
 
 // startRound begins a round in which each of the open messages is resent.
 func (r *refreshState) startRound(open []receiver.Message, now time.Time) {
-	r.nextRoundAt = now.Add(r.to.Every())
+	r.nextRoundAt = now.Add(r.to.RefreshInterval())
 	r.keysToSendSingly = 0
 	r.failedMessageCount = 0
 	r.consecutiveFailures = 0
 
 	for _, m := range open {
-		r.remainingKeys = append(r.remainingKeys, m.Key)
+		r.remainingKeys = append(r.remainingKeys, m.ProblemKey)
 	}
 	r.remainingKeys = slices.Compact(r.remainingKeys) // the messages are sorted by key, so duplicates are adjacent
 }
@@ -136,12 +136,12 @@ func messagesToRefresh(keys []string, open, pending []receiver.Message) []receiv
 	}
 
 	for _, m := range pending {
-		delete(wanted, m.Key)
+		delete(wanted, m.ProblemKey)
 	}
 
 	var batch []receiver.Message
 	for _, m := range open {
-		if wanted[m.Key] {
+		if wanted[m.ProblemKey] {
 			batch = append(batch, m)
 		}
 	}

@@ -21,7 +21,7 @@ type fakeRefresher struct {
 	slow     time.Duration                  // how long a request takes
 }
 
-func (*fakeRefresher) Every() time.Duration { return 2 * time.Minute }
+func (*fakeRefresher) RefreshInterval() time.Duration { return 2 * time.Minute }
 
 func (l *fakeRefresher) Send(ctx context.Context, m receiver.Message) error {
 	return l.Refresh(ctx, []receiver.Message{m})

@@ -33,12 +33,12 @@ func RebuildAlertMessages(sentLog SentLog, findings Findings, now time.Time) []r
 // rebuildEndedAlert returns the message that resolved an alert, with the original end time.
 func (p *planner) rebuildEndedAlert(key string, e SentIncident, ending EndedAlert) receiver.Message {
 	m := p.resolvedMessage(key, e)
-	m.Was = ending.AlertClass
+	m.ReplacedAlert = ending.AlertClass
 	m.Time = ending.At
 
 	// If the incident is still open, another alert has replaced this one.
 	if !e.Resolved {
-		m.Outcome = receiver.Changed
+		m.CloseReason = receiver.Changed
 		m.Text = fmt.Sprintf("The severity is %s now.", e.Severity)
 	}
 	return m
@@ -108,7 +108,7 @@ func (p *planner) rebuildReminder(key string, e SentIncident) (receiver.Message,
 	}
 
 	m.ID = e.ID
-	m.Key = key
+	m.ProblemKey = key
 	m.Thread = e.Thread
 	m.Severity = e.Severity
 	m.Time = e.Since

@@ -136,24 +136,24 @@ func (p *planner) resolvedMessage(key string, e SentIncident) receiver.Message {
 	m := receiver.Message{
 		ID:              e.ID + "/resolved",
 		Thread:          e.thread(),
-		Key:             key,
+		ProblemKey:      key,
 		Kind:            receiver.Resolved,
 		Severity:        account.SeverityOK,
 		State:           p.findings.States[key],
 		Title:           e.Title,
-		Quotation:       e.QuotedOracleText,
+		OracleQuote:     e.QuotedOracleText,
 		Time:            p.now,
 		Since:           e.Since,
 		Mount:           e.Mount,
 		Name:            e.Name,
 		ServerURL:       e.URL,
 		MemberCount:     len(e.Members),
-		Was:             e.alert(),
+		ReplacedAlert:   e.alert(),
 		IntegrationInfo: e.About,
 	}
-	m.Outcome, m.Text = p.outcome(key, e)
+	m.CloseReason, m.Text = p.outcome(key, e)
 
-	knownToBeOver := m.Outcome == ""
+	knownToBeOver := m.CloseReason == ""
 	if password, expires := p.findings.PasswordDatesByKey[key]; expires && knownToBeOver {
 		m.Expiry = &password.Expiry
 		m.ExpiryAssumed = password.DatesAssumed

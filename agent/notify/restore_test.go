@@ -28,7 +28,7 @@ func TestRestoredStatusEndsNoProblem(t *testing.T) {
 				expect(0, 30*time.Minute, many(n, before, 1, restored)...)
 				expect(0, 31*time.Minute, many(n, problem, 2, critical)...)
 				expect(0, 32*time.Minute, many(n, before, 1, restored)...)
-				if end := expect(1, time.Hour, many(n, before, 1, restored, checked)...)[0]; end.Outcome != "" {
+				if end := expect(1, time.Hour, many(n, before, 1, restored, checked)...)[0]; end.CloseReason != "" {
 					t.Errorf("%d %s, restored as %s: got %+v", n, problem, before, end)
 				}
 			}

@@ -226,11 +226,11 @@ func (e SentIncident) replacesWarning(i Incident) bool {
 	return e.isCriticalExpiryReminder() && sameProblem
 }
 
-// recentlyEnded returns the alerts that ended less than receiver.EndsFor ago. It omits alerts whose kind and severity equal except.
+// recentlyEnded returns the alerts that ended less than receiver.ResolvedResendPeriod ago. It omits alerts whose kind and severity equal except.
 func (e SentIncident) recentlyEnded(now time.Time, except receiver.AlertClass) []EndedAlert {
 	var recent []EndedAlert
 	for _, ending := range e.EndedAlerts {
-		if ending.AlertClass != except && elapsed(ending.At, now) < receiver.EndsFor {
+		if ending.AlertClass != except && elapsed(ending.At, now) < receiver.ResolvedResendPeriod {
 			recent = append(recent, ending)
 		}
 	}

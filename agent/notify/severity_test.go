@@ -50,9 +50,9 @@ func TestCriticalProblemPagesOnceAndIsResolved(t *testing.T) {
 				var messages []receiver.Message
 				messages, told = notify.NextMessages(told, notify.FindingsOf(snapshot, nil, now), to, now)
 				for _, m := range messages {
-					delete(pages, m.Key)
+					delete(pages, m.ProblemKey)
 					if m.Kind == receiver.Trouble && m.Severity == critical {
-						pages[m.Key] = true
+						pages[m.ProblemKey] = true
 					}
 				}
 

@@ -42,14 +42,14 @@ func (b Outbox) with(messages []receiver.Message) (next Outbox, replaced, lost i
 	indexesByKey := map[string][]int{}
 	for i, m := range pending {
 		if isNew := i >= len(b.Pending); isNew {
-			for _, earlier := range indexesByKey[m.Key] {
+			for _, earlier := range indexesByKey[m.ProblemKey] {
 				if !dropped[earlier] && replaces(m, pending[earlier]) {
 					dropped[earlier] = true
 					replaced++
 				}
 			}
 		}
-		indexesByKey[m.Key] = append(indexesByKey[m.Key], i)
+		indexesByKey[m.ProblemKey] = append(indexesByKey[m.ProblemKey], i)
 	}
 	pending = withoutDropped(pending, dropped)
 
@@ -67,14 +67,14 @@ func trimPending(pending []receiver.Message) []receiver.Message {
 	resolved := map[string]bool{}
 	for _, m := range pending {
 		if m.Kind == receiver.Resolved {
-			resolved[m.Key] = true
+			resolved[m.ProblemKey] = true
 		}
 	}
 
 	// Each pass drops the oldest messages that it matches, and the next pass matches more important ones.
 	passes := []func(receiver.Message) bool{
 		func(m receiver.Message) bool { return m.Severity != account.SeverityCritical },
-		func(m receiver.Message) bool { return resolved[m.Key] },
+		func(m receiver.Message) bool { return resolved[m.ProblemKey] },
 		func(receiver.Message) bool { return true },
 	}
 	dropped := make([]bool, len(pending))
@@ -103,7 +103,7 @@ func withoutDropped(pending []receiver.Message, dropped []bool) []receiver.Messa
 // replaces reports whether m makes an older pending message obsolete. The end of a problem does not replace the problem's unsent
 // announcement, because the receiver should still learn that there was a problem.
 func replaces(m, older receiver.Message) bool {
-	if m.Key != older.Key {
+	if m.ProblemKey != older.ProblemKey {
 		return false
 	}
 
@@ -121,10 +121,10 @@ func replaces(m, older receiver.Message) bool {
 
 // listsOnlyNewMembers reports whether m names only members that the older message does not, as for a password that has joined a date's thread.
 func listsOnlyNewMembers(m, older receiver.Message) bool {
-	isNamed := func(member receiver.Member) bool {
-		return slices.ContainsFunc(older.Members, func(named receiver.Member) bool { return named.Name == member.Name })
+	isNamed := func(member receiver.GroupMember) bool {
+		return slices.ContainsFunc(older.GroupMembers, func(named receiver.GroupMember) bool { return named.Name == member.Name })
 	}
-	return len(m.Members) > 0 && !slices.ContainsFunc(m.Members, isNamed)
+	return len(m.GroupMembers) > 0 && !slices.ContainsFunc(m.GroupMembers, isNamed)
 }
 
 func (b Outbox) without(id string) Outbox {

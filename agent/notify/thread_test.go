@@ -77,7 +77,7 @@ func TestWaitAfterUnlockBelongsToTheLock(t *testing.T) {
 		reminder := expect(1, day, many(n, rejected, 2, waitsAfterUnlock)...)
 		end := expect(1, day+time.Hour, many(n, ok, 3)...)
 		wantThread(t, lock, reminder, end)
-		if end[0].Title != lock[0].Title || end[0].Outcome != "" {
+		if end[0].Title != lock[0].Title || end[0].CloseReason != "" {
 			t.Errorf("%q ended with %+v", lock[0].Title, end[0])
 		}
 	}

@@ -82,9 +82,9 @@ func TestStateOf26a7c401SendsNothingTwice(t *testing.T) {
 	}
 
 	// Each alert of the earlier agent ends once.
-	open := map[string]bool{sent[0].Key: true}
+	open := map[string]bool{sent[0].ProblemKey: true}
 	for _, m := range state.Receivers["a"].Pending {
-		open[m.Key] = true
+		open[m.ProblemKey] = true
 	}
 	healthy := troubledEstate()
 	healthy.Mounts[0].Directories[0].Expiry = nil
@@ -92,10 +92,10 @@ func TestStateOf26a7c401SendsNothingTwice(t *testing.T) {
 		healthy.Mounts[0].Statuses[i] = integration(s.Name, ok, 3, func(s *estate.Status) { s.LastCheck = new(start.Add(2 * time.Hour)) })
 	}
 	for _, m := range slices.Concat(next(healthy, 2*time.Hour), next(healthy, 2*time.Hour+day)) {
-		if m.Kind != receiver.Resolved || m.Outcome != "" || !open[m.Key] {
+		if m.Kind != receiver.Resolved || m.CloseReason != "" || !open[m.ProblemKey] {
 			t.Errorf("got %+v", m)
 		}
-		delete(open, m.Key)
+		delete(open, m.ProblemKey)
 	}
 	if len(open) > 0 {
 		t.Errorf("these alerts have no end: %v", open)
@@ -142,10 +142,10 @@ func TestStateOf7e167ad5SendsNothingTwice(t *testing.T) {
 	// Each alert ends once.
 	var opened, ended []string
 	for _, m := range slices.Concat(state.Receivers["a"].Pending, sent) {
-		opened = append(opened, "resolved "+m.Key)
+		opened = append(opened, "resolved "+m.ProblemKey)
 	}
 	for _, m := range to.follow(time.Hour, func(time.Time) estate.Snapshot { return snapshotOf() }) {
-		ended = append(ended, string(m.Kind)+" "+m.Key)
+		ended = append(ended, string(m.Kind)+" "+m.ProblemKey)
 	}
 	slices.Sort(opened)
 	slices.Sort(ended)
@@ -276,7 +276,7 @@ func TestStateOfReleaseContinuesTheDeadline(t *testing.T) {
 func continueDeadline(t *testing.T, o *office) {
 	t.Helper()
 	take := func() []receiver.Message {
-		return slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return !strings.HasPrefix(m.Key, "deadline/") })
+		return slices.DeleteFunc(o.Take("admins"), func(m receiver.Message) bool { return !strings.HasPrefix(m.ProblemKey, "deadline/") })
 	}
 	stored := take()
 	if len(stored) != 1 || stored[0].Kind != receiver.Trouble || stored[0].State != notify.StatePasswordsEnding {
@@ -287,9 +287,9 @@ func continueDeadline(t *testing.T, o *office) {
 	for after := day; after <= storedDeadline; after += day {
 		o.seeDeadline(after, storedDeadline, integration("gl", ok, 1))
 		for _, m := range take() {
-			got = append(got, fmt.Sprintf("day %d: %s %q", after/day, m.Kind, m.Outcome))
-			if m.Key != stored[0].Key || m.Thread != stored[0].ID {
-				t.Errorf("got the key %s in the thread %s, want %s in %s", m.Key, m.Thread, stored[0].Key, stored[0].ID)
+			got = append(got, fmt.Sprintf("day %d: %s %q", after/day, m.Kind, m.CloseReason))
+			if m.ProblemKey != stored[0].ProblemKey || m.Thread != stored[0].ID {
+				t.Errorf("got the key %s in the thread %s, want %s in %s", m.ProblemKey, m.Thread, stored[0].ProblemKey, stored[0].ID)
 			}
 		}
 	}
@@ -393,7 +393,7 @@ func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) 
 	open := map[string]bool{}
 	for _, name := range []string{"admins", "tax"} {
 		for _, m := range o.Take(name) {
-			open[name+" "+m.Key] = true
+			open[name+" "+m.ProblemKey] = true
 		}
 	}
 	if len(open) == 0 {
@@ -416,10 +416,10 @@ func continueAndEnd(t *testing.T, o *office, problems func(after time.Duration) 
 	see(12*time.Hour+day, healthy)
 	for _, name := range []string{"admins", "tax"} {
 		for _, m := range o.Take(name) {
-			if m.Kind != receiver.Resolved || m.Outcome != "" || !open[name+" "+m.Key] {
+			if m.Kind != receiver.Resolved || m.CloseReason != "" || !open[name+" "+m.ProblemKey] {
 				t.Errorf("%s got %+v, want the end of an open alert", name, m)
 			}
-			delete(open, name+" "+m.Key)
+			delete(open, name+" "+m.ProblemKey)
 		}
 	}
 	if len(open) > 0 {

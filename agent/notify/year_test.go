@@ -247,7 +247,7 @@ func TestYearWithThousandIntegrations(t *testing.T) {
 // wasNotified reports whether a message about the critical state was sent during the period or in the five days before it.
 func wasNotified(got []receiver.Message, g criticalPeriod) bool {
 	for _, m := range got {
-		named := m.Name == g.name || slices.ContainsFunc(m.Members, func(member receiver.Member) bool { return member.Name == g.name })
+		named := m.Name == g.name || slices.ContainsFunc(m.GroupMembers, func(member receiver.GroupMember) bool { return member.Name == g.name })
 		if named && m.Kind != receiver.Resolved && m.State == string(g.state) && !m.Time.After(g.to) && m.Time.After(g.from.Add(-5*day)) {
 			return true
 		}

@@ -51,11 +51,11 @@ func TestEveryFieldOfAboutReachesEveryReceiver(t *testing.T) {
 func TestEveryFieldOfAboutIsSanitized(t *testing.T) {
 	t.Parallel()
 	m := markedWith("\u202e")
-	m.Members = []receiver.Member{{Name: "gl", State: "locked", Reason: "account_locked", IntegrationInfo: m.IntegrationInfo}}
-	sent := m.Members[0]
+	m.GroupMembers = []receiver.GroupMember{{Name: "gl", State: "locked", Reason: "account_locked", IntegrationInfo: m.IntegrationInfo}}
+	sent := m.GroupMembers[0]
 
 	clean := receiver.Sanitized(m)
-	for where, about := range map[string]receiver.IntegrationInfo{"the message": clean.IntegrationInfo, "a member": clean.Members[0].IntegrationInfo} {
+	for where, about := range map[string]receiver.IntegrationInfo{"the message": clean.IntegrationInfo, "a member": clean.GroupMembers[0].IntegrationInfo} {
 		for _, field := range aboutFields() {
 			got := reflect.ValueOf(about).FieldByName(field).String()
 			if want := "\uFFFDvalue-of-" + field + "\uFFFD"; got != want {
@@ -63,8 +63,8 @@ func TestEveryFieldOfAboutIsSanitized(t *testing.T) {
 			}
 		}
 	}
-	if m.Members[0] != sent {
-		t.Errorf("the caller's member has changed to %+v", m.Members[0])
+	if m.GroupMembers[0] != sent {
+		t.Errorf("the caller's member has changed to %+v", m.GroupMembers[0])
 	}
 }
 
@@ -90,7 +90,7 @@ func TestNoFieldOfAboutArrivesAsMarkup(t *testing.T) {
 	t.Parallel()
 	m := markedWith("*")
 	m.MemberCount = 1
-	m.Members = []receiver.Member{{Name: "gl", IntegrationInfo: filledAbout(func(field string) string { return "_value-of-" + field + "_" })}}
+	m.GroupMembers = []receiver.GroupMember{{Name: "gl", IntegrationInfo: filledAbout(func(field string) string { return "_value-of-" + field + "_" })}}
 	bodies := deliveredBodies(t, m)
 
 	for _, kind := range chatTypes() {

@@ -37,7 +37,7 @@ func TestCommandArrivesUnchanged(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{longCommand, "vault read 'a```b'"} {
 		single, several := locked(), group(2)
-		single.Action, several.Members[0].Action = command, command
+		single.RepairCommand, several.GroupMembers[0].RepairCommand = command, command
 
 		for _, kind := range httpTypes() {
 			for _, m := range []receiver.Message{single, several} {
@@ -53,7 +53,7 @@ func TestCommandThatWouldBeAlteredIsLeftOut(t *testing.T) {
 	t.Parallel()
 	for _, tail := range []string{"\nrm x", "\u202e", "\xff", strings.Repeat("x", 1000)} {
 		m := locked()
-		m.Action = "vault delete " + tail
+		m.RepairCommand = "vault delete " + tail
 		for _, kind := range httpTypes() {
 			if texts := shown(t, kind, m); strings.Contains(strings.Join(texts, " "), "vault delete") {
 				t.Errorf("%s shows %q", kind, texts)
@@ -70,7 +70,7 @@ func TestVaultPathCanBeRead(t *testing.T) {
 	}{
 		{"oracle-financials/status/gl-prod", func(*receiver.Message) {}},
 		{"oracle-financials/directories/idm", func(m *receiver.Message) { m.Name = "directories/idm" }},
-		{"oracle-financials/status/" + group(1).Members[0].Name, func(m *receiver.Message) { *m = group(1) }},
+		{"oracle-financials/status/" + group(1).GroupMembers[0].Name, func(m *receiver.Message) { *m = group(1) }},
 		{"oracle-financials/report", func(m *receiver.Message) { *m = group(2) }},
 		{"", func(m *receiver.Message) { m.Kind, m.State = receiver.Resolved, "" }}, // deleted
 		{"", func(m *receiver.Message) { m.Name, m.State = "", receiver.StateSourceDown }},

@@ -19,11 +19,11 @@ const alertsPath = "/api/v2/alerts"
 const (
 	// refreshEvery is the interval at which open alerts are resent.
 	refreshEvery = 2 * time.Minute
-	// firesFor is how long an alert keeps firing after the agent last sent it. It is long enough to restart or replace the agent.
-	firesFor = 5 * refreshEvery
-	// oneTimeFiresFor is the lifetime of alerts that the agent sends only once. It must be under 4 hours, after which Alertmanager by
+	// alertLifetime is how long an alert keeps firing after the agent last sent it. It is long enough to restart or replace the agent.
+	alertLifetime = 5 * refreshEvery
+	// oneTimeAlertLifetime is the lifetime of alerts that the agent sends only once. It must be under 4 hours, after which Alertmanager by
 	// default repeats the notification for an alert that is still firing.
-	oneTimeFiresFor = time.Hour
+	oneTimeAlertLifetime = time.Hour
 )
 
 // Values of the label alertname.
@@ -46,7 +46,7 @@ type alert struct {
 // alertmanager sends alerts to Alertmanager. The severity is a label, so that routes can match it. Labels identify an alert, so a
 // change of severity creates a new alert, and the previous alert has to be ended.
 type alertmanager struct {
-	*sender
+	*httpReceiver
 	mu     sync.Mutex
 	firing map[string]account.Severity // severities of the open alerts, by key
 }
@@ -56,21 +56,21 @@ var (
 	_ Refresher = (*alertmanager)(nil)
 )
 
-func newAlertmanager(to *sender) *alertmanager {
-	return &alertmanager{sender: to, firing: map[string]account.Severity{}}
+func newAlertmanager(to *httpReceiver) *alertmanager {
+	return &alertmanager{httpReceiver: to, firing: map[string]account.Severity{}}
 }
 
-// Every implements Refresher.
-func (*alertmanager) Every() time.Duration { return refreshEvery }
+// RefreshInterval implements Refresher.
+func (*alertmanager) RefreshInterval() time.Duration { return refreshEvery }
 
 // Send implements Receiver.
 func (a *alertmanager) Send(ctx context.Context, m Message) error {
 	a.mu.Lock()
-	firingSeverity := a.firing[m.Key]
+	firingSeverity := a.firing[m.ProblemKey]
 	a.mu.Unlock()
 
-	err := a.sendWith(ctx, m, func(m Message, _ secret.Value, now time.Time) (payload, error) {
-		return encodeAlerts(alerts(m, firingSeverity, now))
+	err := a.sendWithEncoder(ctx, m, func(m Message, _ secret.Value, now time.Time) (payload, error) {
+		return encodeAlerts(alertsForMessage(m, firingSeverity, now))
 	})
 	if err != nil {
 		return err
@@ -81,9 +81,9 @@ func (a *alertmanager) Send(ctx context.Context, m Message) error {
 
 	switch m.Kind {
 	case Trouble, Reminder:
-		a.firing[m.Key] = m.Severity
+		a.firing[m.ProblemKey] = m.Severity
 	case Resolved:
-		delete(a.firing, m.Key)
+		delete(a.firing, m.ProblemKey)
 	case Expiry, Roles, Test:
 	}
 	return nil
@@ -95,15 +95,15 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 	firingSeverity := map[string]account.Severity{}
 	a.mu.Lock()
 	for _, m := range messages {
-		firingSeverity[m.Key] = a.firing[m.Key]
+		firingSeverity[m.ProblemKey] = a.firing[m.ProblemKey]
 	}
 	a.mu.Unlock()
 
-	// sendWith sanitizes only its own message, which is empty here.
-	err := a.sendWith(ctx, Message{}, func(_ Message, _ secret.Value, now time.Time) (payload, error) {
+	// sendWithEncoder sanitizes only its own message, which is empty here.
+	err := a.sendWithEncoder(ctx, Message{}, func(_ Message, _ secret.Value, now time.Time) (payload, error) {
 		var all []alert
 		for _, m := range messages {
-			all = append(all, alerts(m.sanitized(), firingSeverity[m.Key], now)...)
+			all = append(all, alertsForMessage(m.sanitized(), firingSeverity[m.ProblemKey], now)...)
 		}
 		return encodeAlerts(all)
 	})
@@ -116,7 +116,7 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 
 	for _, m := range messages {
 		if m.Kind == Trouble {
-			a.firing[m.Key] = m.Severity
+			a.firing[m.ProblemKey] = m.Severity
 		}
 	}
 	return nil
@@ -130,30 +130,30 @@ func encodeAlerts(all []alert) (payload, error) {
 	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
-// alerts converts m to Alertmanager alerts. If the problem is firing with another severity, an extra alert ends that one.
-func alerts(m Message, firingSeverity account.Severity, now time.Time) []alert {
+// alertsForMessage converts m to Alertmanager alerts. If the problem is firing with another severity, an extra alert ends that one.
+func alertsForMessage(m Message, firingSeverity account.Severity, now time.Time) []alert {
 	switch m.Kind {
 	case Expiry, Roles, Test:
-		return []alert{newAlert(m, AlertClass{m.Kind, m.Severity}, now, now.Add(oneTimeFiresFor))}
+		return []alert{newAlert(m, AlertClass{m.Kind, m.Severity}, now, now.Add(oneTimeAlertLifetime))}
 	case Resolved:
 		var ended []alert
 		for _, was := range alertsToEnd(m, firingSeverity) {
-			ended = append(ended, newAlert(m, was, now, endOf(m, now)))
+			ended = append(ended, newAlert(m, was, now, alertEndTime(m, now)))
 		}
 		return ended
 	case Trouble, Reminder:
 	}
 
-	out := []alert{newAlert(m, AlertClass{Trouble, m.Severity}, now, now.Add(firesFor))}
+	out := []alert{newAlert(m, AlertClass{Trouble, m.Severity}, now, now.Add(alertLifetime))}
 	if firingSeverity != "" && firingSeverity != m.Severity {
-		out = append(out, newAlert(m, AlertClass{Trouble, firingSeverity}, now, endOf(m, now)))
+		out = append(out, newAlert(m, AlertClass{Trouble, firingSeverity}, now, alertEndTime(m, now)))
 	}
 	return out
 }
 
-// endOf returns an alert's end time. It prefers m.Time, which stays the same when the message is resent. If every resend carried the
+// alertEndTime returns an alert's end time. It prefers m.Time, which stays the same when the message is resent. If every resend carried the
 // current time, an Alertmanager with a slow clock would always see an end in the future, and would keep the alert firing.
-func endOf(m Message, now time.Time) time.Time {
+func alertEndTime(m Message, now time.Time) time.Time {
 	if m.Time.IsZero() || m.Time.After(now) {
 		return now
 	}
@@ -164,8 +164,8 @@ func endOf(m Message, now time.Time) time.Time {
 // each severity. That is harmless, because Alertmanager notifies people only if the ended alert was firing.
 func alertsToEnd(m Message, firingSeverity account.Severity) []AlertClass {
 	switch {
-	case m.Was != AlertClass{}:
-		return []AlertClass{m.Was}
+	case m.ReplacedAlert != AlertClass{}:
+		return []AlertClass{m.ReplacedAlert}
 	case firingSeverity != "":
 		return []AlertClass{{Trouble, firingSeverity}}
 	}
@@ -201,11 +201,11 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 			"mount":     m.Mount,
 			"name":      m.Name,
 			"server":    serverLabel(m.ServerURL),
-			"trouble":   dedupKey(m.Key)[:16],
+			"trouble":   dedupKey(m.ProblemKey)[:16],
 		},
 		Annotations: map[string]string{
 			"summary":      m.heading(),
-			"description":  m.text(),
+			"description":  m.textWithReadableTimes(),
 			"integrations": strings.Join(m.memberLines(MaxMembers), "\n"),
 		},
 		StartsAt:     rfc3339(starts),

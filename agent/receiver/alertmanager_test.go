@@ -86,7 +86,7 @@ func TestIncidentIsOneAlertmanagerAlert(t *testing.T) {
 		t.Errorf("who does not remember the severity ends %d", len(unknown))
 	}
 
-	m.Key = "another"
+	m.ProblemKey = "another"
 	m.Kind, m.Severity = receiver.Trouble, account.SeverityWarning
 	if other, _ := send(m); maps.Equal(other[0].Labels, eased[0].Labels) {
 		t.Error("another trouble of the same place is the same alert")
@@ -102,7 +102,7 @@ func TestRefreshSendsOpenAlertsInOneRequest(t *testing.T) {
 		t.Fatal("it does not want to hear again of what stands")
 	}
 	one, two := locked(), locked()
-	two.Key, two.Name = "another", "another"
+	two.ProblemKey, two.Name = "another", "another"
 
 	var first []alert
 	for _, m := range []receiver.Message{one, two} {

@@ -22,7 +22,7 @@ const (
 
 // NewClient returns an HTTP client for receivers. It uses the network proxy from the environment and the system's root certificates.
 func NewClient() *http.Client {
-	return restrictClient(&http.Client{Transport: &http.Transport{
+	return clientWithoutRedirects(&http.Client{Transport: &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
 		OnProxyConnectResponse: netproxy.CheckConnect,
 		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12},
@@ -33,8 +33,8 @@ func NewClient() *http.Client {
 	}})
 }
 
-// restrictClient returns a copy of client with a timeout and without cookies or redirects. A redirect could leak secrets.
-func restrictClient(client *http.Client) *http.Client {
+// clientWithoutRedirects returns a copy of client with a timeout and without cookies or redirects. A redirect could leak secrets.
+func clientWithoutRedirects(client *http.Client) *http.Client {
 	own := *client
 	own.Jar = nil
 	own.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }

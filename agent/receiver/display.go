@@ -16,16 +16,16 @@ import (
 type fact struct {
 	label string
 	value string
-	// markup lets a receiver put the row into its markup language, to emphasize the label. Free text from users must not have it.
-	markup bool
+	// allowsMarkup lets a receiver put the row into its markup language, to emphasize the label. Free text from users must not have it.
+	allowsMarkup bool
 }
 
 // labelDescription is the label of the integration's description.
 const labelDescription = "Description"
 
-// key converts the label to a field name. The description gets the name "integration_description", because Alertmanager alerts
+// fieldName converts the label to a field name. The description gets the name "integration_description", because Alertmanager alerts
 // already use "description" for the message's text.
-func (f fact) key() string {
+func (f fact) fieldName() string {
 	if f.label == labelDescription {
 		return "integration_description"
 	}
@@ -35,14 +35,14 @@ func (f fact) key() string {
 // facts returns the non-empty details of the message.
 func (m Message) facts() []fact {
 	facts := []fact{
-		{label: "Severity", value: m.severityText(), markup: true},
-		{label: "State", value: m.stateText(), markup: true},
+		{label: "Severity", value: m.severityText(), allowsMarkup: true},
+		{label: "State", value: m.stateText(), allowsMarkup: true},
 		{label: "Oracle user", value: m.Username},
-		{label: "Vault namespace", value: m.Namespace, markup: true},
-		{label: "Vault path", value: m.vaultPath(), markup: true},
-		{label: "Server", value: m.ServerURL, markup: true},
-		{label: "Since", value: displayTime(m.Since), markup: true},
-		{label: m.expiryLabel(), value: m.expiryText(), markup: true},
+		{label: "Vault namespace", value: m.Namespace, allowsMarkup: true},
+		{label: "Vault path", value: m.vaultPath(), allowsMarkup: true},
+		{label: "Server", value: m.ServerURL, allowsMarkup: true},
+		{label: "Since", value: displayTime(m.Since), allowsMarkup: true},
+		{label: m.expiryLabel(), value: m.expiryText(), allowsMarkup: true},
 		{label: "Owner", value: m.Owner},
 		{label: labelDescription, value: m.Description},
 	}
@@ -67,7 +67,7 @@ func (m Message) expiryText() string {
 func (m Message) severityText() string {
 	switch m.Kind {
 	case Resolved:
-		return cmp.Or(string(m.Outcome), "resolved")
+		return cmp.Or(string(m.CloseReason), "resolved")
 	case Test:
 		return "test"
 	case Trouble, Reminder, Expiry, Roles:
@@ -77,7 +77,7 @@ func (m Message) severityText() string {
 
 func (m Message) icon() string {
 	switch {
-	case m.Kind == Resolved && m.Outcome == "":
+	case m.Kind == Resolved && m.CloseReason == "":
 		return "✅"
 	case m.Kind == Test:
 		return "🔔"
@@ -116,8 +116,8 @@ func (m Message) stateText() string {
 // vaultPath returns the path at which Vault shows the subject of the message, or "" if the subject may no longer exist.
 func (m Message) vaultPath() string {
 	name := m.Name
-	if m.MemberCount == 1 && len(m.Members) == 1 {
-		name = m.Members[0].Name
+	if m.MemberCount == 1 && len(m.GroupMembers) == 1 {
+		name = m.GroupMembers[0].Name
 	}
 
 	switch {
@@ -131,27 +131,27 @@ func (m Message) vaultPath() string {
 	return m.Mount + "/status/" + name
 }
 
-// subject identifies the mount or entry for programs. It is not a path in Vault.
-func (m Message) subject() string {
+// mountAndName identifies the mount or entry for programs. It is not a path in Vault.
+func (m Message) mountAndName() string {
 	if m.Name == "" {
 		return m.Mount
 	}
 	return m.Mount + "/" + m.Name
 }
 
-// text returns the message's text with its times formatted for people.
-func (m Message) text() string { return clock.ReadableIn(m.Text) }
+// textWithReadableTimes returns the message's text with its times formatted for people.
+func (m Message) textWithReadableTimes() string { return clock.ReadableIn(m.Text) }
 
 // command returns the one command to show. If the members of a group need different commands, that is the first one's. The label is a line
 // that has to precede the command, or "".
 func (m Message) command() (label, command string) {
 	var conditions []string
-	command = m.Action
-	if command == "" && len(m.Members) > 0 {
-		command = m.Members[0].Action
+	command = m.RepairCommand
+	if command == "" && len(m.GroupMembers) > 0 {
+		command = m.GroupMembers[0].RepairCommand
 	}
-	if command != m.Action && m.MemberCount > 1 {
-		conditions = append(conditions, fmt.Sprintf("for %s, the first of %d", m.Members[0].Name, m.MemberCount))
+	if command != m.RepairCommand && m.MemberCount > 1 {
+		conditions = append(conditions, fmt.Sprintf("for %s, the first of %d", m.GroupMembers[0].Name, m.MemberCount))
 	}
 	if shell.NeedsBash(command) {
 		conditions = append(conditions, "in bash or zsh")
@@ -167,9 +167,9 @@ func (m Message) command() (label, command string) {
 func (m Message) details() map[string]string {
 	details := map[string]string{}
 	for _, fact := range m.facts() {
-		details[fact.key()] = fact.value
+		details[fact.fieldName()] = fact.value
 	}
-	if _, command := m.command(); m.Action != "" {
+	if _, command := m.command(); m.RepairCommand != "" {
 		details["action"] = command
 	} else if command != "" {
 		details["action_for_first"] = command
@@ -180,7 +180,7 @@ func (m Message) details() map[string]string {
 // memberLines returns a line for each group member, up to the limit. A final line counts the members that were left out.
 func (m Message) memberLines(limit int) []string {
 	var named []string
-	for _, member := range m.Members[:min(limit, len(m.Members))] {
+	for _, member := range m.GroupMembers[:min(limit, len(m.GroupMembers))] {
 		line := member.Name
 		if member.Username != "" && member.Username != m.Username {
 			line += ", Oracle user: " + member.Username

@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	// deferredFor is how long a recipient that the server defers is retried once others have the message. It outlasts greylisting. It
+	// deferredRetryPeriod is how long a recipient that the server defers is retried once others have the message. It outlasts greylisting. It
 	// is limited, because the problem's reminders and its end wait for this message.
-	deferredFor = 15 * time.Minute
+	deferredRetryPeriod = 15 * time.Minute
 	// loginPause is the time for which a refused password is not sent again. Without it, a queue of messages would lock the mail account.
 	// OAuth needs no such pause: a refused token or client secret is no failed login with the account's password.
 	loginPause = 15 * time.Minute
@@ -36,17 +36,17 @@ type email struct {
 	server smtpServer
 	client *http.Client // for token_url
 
-	mu              sync.Mutex          // held during a delivery
-	unfinished      map[string]progress // messages that only some recipients have, by ID
-	refusedPassword secret.Value
-	refusedAt       time.Time
-	refusedAdvice   string
+	mu                sync.Mutex                 // held during a delivery
+	partialDeliveries map[string]partialDelivery // messages that only some recipients have, by ID
+	refusedPassword   secret.Value
+	refusedAt         time.Time
+	refusedAdvice     string
 }
 
-// progress records which recipients have a message, so that a retry goes only to the others.
-type progress struct {
-	since   time.Time // when the first recipient got the message
-	reached []string
+// partialDelivery records which recipients have a message, so that a retry goes only to the others.
+type partialDelivery struct {
+	firstDeliveredAt time.Time // when the first recipient got the message
+	deliveredTo      []string
 }
 
 func newEmail(cfg config.Receiver, client *http.Client) (Receiver, error) {
@@ -55,7 +55,7 @@ func newEmail(cfg config.Receiver, client *http.Client) (Receiver, error) {
 		return nil, errors.New("from is not an e-mail address: correct it")
 	}
 
-	e := &email{cfg: cfg, from: from, server: newSMTPServer(cfg), client: client, unfinished: map[string]progress{}}
+	e := &email{cfg: cfg, from: from, server: newSMTPServer(cfg), client: client, partialDeliveries: map[string]partialDelivery{}}
 	for _, text := range cfg.To {
 		to, err := mail.ParseAddress(text)
 		if err != nil {
@@ -70,7 +70,7 @@ func newEmail(cfg config.Receiver, client *http.Client) (Receiver, error) {
 func (e *email) Send(ctx context.Context, m Message) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if err := e.send(ctx, m.sanitized()); err != nil {
+	if err := e.sendToRemaining(ctx, m.sanitized()); err != nil {
 		return fmt.Errorf("notify the receiver %s: %w", e.cfg.Name, err)
 	}
 	return nil
@@ -124,28 +124,30 @@ func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refu
 	return reached, refused, err
 }
 
-func (e *email) send(ctx context.Context, m Message) error {
+func (e *email) sendToRemaining(ctx context.Context, m Message) error {
 	// A message that a newer one has replaced is never retried, so nothing else would delete its record.
-	maps.DeleteFunc(e.unfinished, func(id string, p progress) bool { return id != m.ID && time.Since(p.since) > account.Day })
-	done := e.unfinished[m.ID]
+	maps.DeleteFunc(e.partialDeliveries, func(id string, p partialDelivery) bool {
+		return id != m.ID && time.Since(p.firstDeliveredAt) > account.Day
+	})
+	done := e.partialDeliveries[m.ID]
 	reached, refused, err := e.deliver(ctx, envelope{
 		from:    e.from.Address,
-		to:      e.recipientsExcept(done.reached),
+		to:      e.recipientsExcept(done.deliveredTo),
 		content: e.compose(m),
 	})
 	if err != nil {
 		return err
 	}
 
-	if len(done.reached) == 0 {
-		done.since = clock.Monotonic()
+	if len(done.deliveredTo) == 0 {
+		done.firstDeliveredAt = clock.Monotonic()
 	}
 
-	done.reached = append(done.reached, reached...)
-	err = recipientsError(len(done.reached), refused, time.Since(done.since))
-	delete(e.unfinished, m.ID)
-	if _, retried := errors.AsType[*RefusedError](err); retried && len(done.reached) > 0 {
-		e.unfinished[m.ID] = done
+	done.deliveredTo = append(done.deliveredTo, reached...)
+	err = recipientsError(len(done.deliveredTo), refused, time.Since(done.firstDeliveredAt))
+	delete(e.partialDeliveries, m.ID)
+	if _, retried := errors.AsType[*RefusedError](err); retried && len(done.deliveredTo) > 0 {
+		e.partialDeliveries[m.ID] = done
 	}
 	return err
 }
@@ -156,13 +158,13 @@ func (e *email) credential(ctx context.Context) (login credential, err error) {
 	case e.cfg.TokenURL != "":
 		login.token, err = fetchToken(ctx, e.client, e.cfg)
 	case e.cfg.PasswordFile != "":
-		login.password, err = e.password()
+		login.password, err = e.passwordUnlessRefused()
 	}
 	return login, err
 }
 
-// password returns the content of password_file, unless the server has refused it within loginPause.
-func (e *email) password() (secret.Value, error) {
+// passwordUnlessRefused returns the content of password_file, unless the server has refused it within loginPause.
+func (e *email) passwordUnlessRefused() (secret.Value, error) {
 	password, err := readLine(e.cfg.PasswordFile, "password")
 	switch {
 	case err != nil:
@@ -185,14 +187,14 @@ func recipientsError(reached int, refused []*replyError, waited time.Duration) e
 	var advice string
 	deferred := false
 	for _, reply := range refused {
-		names = append(names, fmt.Sprintf("%s (%s)", reply.recipient, reply.quote()))
-		advice = cmp.Or(advice, reply.statusAdvice())
+		names = append(names, fmt.Sprintf("%s (%s)", reply.recipient, reply.codeAndText()))
+		advice = cmp.Or(advice, reply.enhancedCodeAdvice())
 		deferred = deferred || !reply.permanent()
 	}
 	text := fmt.Sprintf("the mail server accepted %d of %d recipients, but not %s: ", reached, reached+len(refused), strings.Join(names, ", "))
 
-	if deferred && (reached == 0 || waited < deferredFor) {
-		return &RefusedError{Deferred: true, text: text + cmp.Or(advice, "the agent tries again by itself; if this lasts, "+askAdministrator)}
+	if deferred && (reached == 0 || waited < deferredRetryPeriod) {
+		return &RefusedError{RecipientsDeferred: true, text: text + cmp.Or(advice, "the agent tries again by itself; if this lasts, "+askAdministrator)}
 	}
 	text += cmp.Or(advice, "correct the addresses in to, or have the server accept them")
 	if reached == 0 {

@@ -25,12 +25,12 @@ func (e *email) compose(m Message) *mail.Msg {
 	if m.Username != "" {
 		topic = m.Title + " (Oracle user " + m.Username + ")"
 	}
-	if m.Quotation != "" {
-		topic += `: "` + m.Quotation + `"`
+	if m.OracleQuote != "" {
+		topic += `: "` + m.OracleQuote + `"`
 	}
 
-	out.Subject(headerText("[" + m.emailTag() + "] " + topic))
-	out.SetGenHeader("Thread-Topic", headerText(topic))
+	out.Subject(escapeEncodedWords("[" + m.emailSubjectPrefix() + "] " + topic))
+	out.SetGenHeader("Thread-Topic", escapeEncodedWords(topic))
 	out.SetGenHeader("Thread-Index", e.threadIndex(m))
 	out.SetGenHeader(mail.HeaderMessageID, e.messageID(m.ID))
 
@@ -46,21 +46,21 @@ func (e *email) compose(m Message) *mail.Msg {
 	return out
 }
 
-// digest returns the hash of a message's ID. It includes the receiver's name, because mail programs hide a second message with the same
+// hashMessageID returns the hash of a message's ID. It includes the receiver's name, because mail programs hide a second message with the same
 // Message-ID, and two receivers may send different reminders with the same ID to one person.
-func (e *email) digest(id string) [sha256.Size]byte {
+func (e *email) hashMessageID(id string) [sha256.Size]byte {
 	return sha256.Sum256([]byte(e.cfg.Name + "\n" + id))
 }
 
 func (e *email) messageID(id string) string {
 	_, domain, _ := strings.Cut(e.from.Address, "@")
-	return fmt.Sprintf("<%.16x@%s>", e.digest(id), domain)
+	return fmt.Sprintf("<%.16x@%s>", e.hashMessageID(id), domain)
 }
 
 // threadIndex returns the header by which Outlook finds a thread: 22 bytes that identify the thread, and five more in a reply.
 func (e *email) threadIndex(m Message) string {
-	first := e.digest(cmp.Or(m.Thread, m.ID))
-	own := e.digest(m.ID)
+	first := e.hashMessageID(cmp.Or(m.Thread, m.ID))
+	own := e.hashMessageID(m.ID)
 	index := append([]byte{1}, first[:21]...)
 	if m.Thread != "" {
 		index = append(index, own[:5]...)
@@ -71,9 +71,9 @@ func (e *email) threadIndex(m Message) string {
 // wordBytes is the amount of text in one encoded word. With it, a word fits on the first line of a header.
 const wordBytes = 30
 
-// headerText returns text as encoded words (RFC 2047) if it contains something that a mail program would decode. The library encodes
+// escapeEncodedWords returns text as encoded words (RFC 2047) if it contains something that a mail program would decode. The library encodes
 // only text that is not ASCII.
-func headerText(text string) string {
+func escapeEncodedWords(text string) string {
 	if !strings.Contains(text, "=?") {
 		return text
 	}
@@ -91,8 +91,8 @@ func headerText(text string) string {
 	return strings.Join(words, " ")
 }
 
-// emailTag returns the start of the subject, such as "critical", "still critical" or "resolved".
-func (m Message) emailTag() string {
+// emailSubjectPrefix returns the start of the subject, such as "critical", "still critical" or "resolved".
+func (m Message) emailSubjectPrefix() string {
 	if m.Kind == Reminder {
 		return "still " + m.severityText()
 	}
@@ -101,7 +101,7 @@ func (m Message) emailTag() string {
 
 // emailBody returns the text of the e-mail. It begins with the effect on applications, because mail programs show the first line in their lists.
 func (m Message) emailBody() string {
-	paragraphs := []string{cmp.Or(m.text(), m.Title)}
+	paragraphs := []string{cmp.Or(m.textWithReadableTimes(), m.Title)}
 	label, command := m.command()
 	if label != "" {
 		paragraphs = append(paragraphs, label)

@@ -50,7 +50,7 @@ func TestEmailHeadersKeepUsersTextAsText(t *testing.T) {
 		strings.Repeat("x", 5000), strings.Repeat("🔒", 5000), hostile,
 	} {
 		m := hostileMessage(1)
-		m.Title, m.Username, m.Owner, m.Description, m.Quotation = text, text, text, text, text
+		m.Title, m.Username, m.Owner, m.Description, m.OracleQuote = text, text, text, text, text
 		topic := receiver.OneLine(text, 150) + " (Oracle user " + receiver.OneLine(text, 300) + `): "` + receiver.OneLine(text, 50) + `"`
 
 		got := received(t, m)[0]
@@ -78,8 +78,8 @@ func TestEmailHeadersKeepUsersTextAsText(t *testing.T) {
 func TestEmailShowsOneCommandOnOneLine(t *testing.T) {
 	t.Parallel()
 	single, several := locked(), group(2)
-	single.Action = longCommand
-	several.Members[0].Action, several.Members[1].Action = longCommand, "vault write -f m/check/ap"
+	single.RepairCommand = longCommand
+	several.GroupMembers[0].RepairCommand, several.GroupMembers[1].RepairCommand = longCommand, "vault write -f m/check/ap"
 	for _, got := range received(t, single, several) {
 		if !strings.Contains(got.Body, "bash or zsh:\n\n    "+longCommand+"\n") || strings.Contains(got.Body, "check/ap") {
 			t.Errorf("got\n%s", got.Body)

@@ -39,15 +39,15 @@ func OneLine(text string, limit int) string { return oneLine(text, limit) }
 // Sanitized exports Message.sanitized.
 func Sanitized(m Message) Message { return m.sanitized() }
 
-// QuotedID exports quotedID.
-func QuotedID(id string) string { return quotedID(id) }
+// QuotedID exports percentEncodeID.
+func QuotedID(id string) string { return percentEncodeID(id) }
 
 // Unexported constants, for tests.
 const (
 	MaxRetryAfter = maxRetryAfter
 	RefreshEvery  = refreshEvery
-	FiresFor      = firesFor
-	DeferredFor   = deferredFor
+	FiresFor      = alertLifetime
+	DeferredFor   = deferredRetryPeriod
 	LoginPause    = loginPause
 	Timeout       = timeout
 )

@@ -88,9 +88,9 @@ var began = time.Date(2026, 11, 20, 6, 30, 0, 0, time.UTC)
 func locked() receiver.Message {
 	expiry := began.AddDate(0, 0, 40)
 	return receiver.Message{
-		ID: "oracle-financials/gl-prod/17/1795156200", Key: "integration/oracle-financials/gl-prod", Kind: receiver.Trouble, Severity: account.SeverityCritical,
+		ID: "oracle-financials/gl-prod/17/1795156200", ProblemKey: "integration/oracle-financials/gl-prod", Kind: receiver.Trouble, Severity: account.SeverityCritical,
 		Title: "gl-prod: locked", Text: "Oracle locked the account. Unlock API_USER in Fusion.",
-		Action: "vault write oracle-financials/reconcile/gl-prod action=release", IntegrationInfo: receiver.IntegrationInfo{Username: "API_USER"},
+		RepairCommand: "vault write oracle-financials/reconcile/gl-prod action=release", IntegrationInfo: receiver.IntegrationInfo{Username: "API_USER"},
 		Time: began.Add(time.Minute), Since: began, Mount: "oracle-financials", Name: "gl-prod", State: "locked", Reason: "account_locked",
 		ServerURL: "https://abcd.fa.us2.oraclecloud.com", Expiry: &expiry, Link: "https://agent.example.com/integrations/oracle-financials/gl-prod",
 	}
@@ -116,14 +116,14 @@ func filledAbout(textFor func(field string) string) (about receiver.IntegrationI
 func group(count int) receiver.Message {
 	m := locked()
 	m.Name = ""
-	m.Action = ""
+	m.RepairCommand = ""
 	m.Username = ""
 	m.Title = "abcd.fa.us2.oraclecloud.com: unreachable"
 	m.Reason = "timeout"
 	m.State = "unreachable"
 	m.MemberCount = count
 	for range count {
-		m.Members = append(m.Members, receiver.Member{Name: "gl-prod", State: "unreachable", Reason: "timeout"})
+		m.GroupMembers = append(m.GroupMembers, receiver.GroupMember{Name: "gl-prod", State: "unreachable", Reason: "timeout"})
 	}
 	return m
 }
@@ -136,20 +136,20 @@ func hostileMessage(times int) receiver.Message {
 	text := strings.Repeat(hostile+" ", times)
 	m := group(60)
 	m.IntegrationInfo = filledAbout(func(string) string { return text })
-	for i := range m.Members {
-		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text, Action: text, IntegrationInfo: m.IntegrationInfo}
+	for i := range m.GroupMembers {
+		m.GroupMembers[i] = receiver.GroupMember{Name: text, State: text, Reason: text, RepairCommand: text, IntegrationInfo: m.IntegrationInfo}
 	}
 
 	m.Title = text
 	m.Text = text
-	m.Action = text
+	m.RepairCommand = text
 	m.Mount = text
 	m.Name = text
 	m.State = text
 	m.Reason = text
 	m.ServerURL = text
 	m.ID = text
-	m.Key = text
+	m.ProblemKey = text
 	m.Link = text
 	return m
 }

@@ -18,7 +18,7 @@ const (
 	Reminder Kind = "reminder"
 	// Expiry warns that a password expires within 30, 14, 7, 3 or 1 days.
 	Expiry Kind = "expiry"
-	// Resolved ends the alert about a problem. Message.Outcome says whether the problem itself is over.
+	// Resolved ends the alert about a problem. Message.CloseReason says whether the problem itself is over.
 	Resolved Kind = "resolved"
 	// Roles announces that a user's roles in Oracle have changed. It is sent once and never resolved.
 	Roles Kind = "roles"
@@ -26,17 +26,17 @@ const (
 	Test Kind = "test"
 )
 
-// Outcome says why a Resolved message ends an alert although the problem is not known to be over. People see it instead of "resolved".
-type Outcome string
+// CloseReason says why a Resolved message ends an alert although the problem is not known to be over. People see it instead of "resolved".
+type CloseReason string
 
-// The values of Outcome.
+// The values of CloseReason.
 const (
-	Paused         Outcome = "paused"          // an operator paused the checks
-	Deleted        Outcome = "deleted"         // the integration, directory or signer was deleted
-	Unchecked      Outcome = "unchecked"       // nothing was verified since the problem
-	Changed        Outcome = "changed"         // another problem took its place
-	PartlyResolved Outcome = "partly resolved" // the problem is over for only some members of a group
-	Closed         Outcome = "closed"          // any other cause
+	Paused         CloseReason = "paused"          // an operator paused the checks
+	Deleted        CloseReason = "deleted"         // the integration, directory or signer was deleted
+	Unchecked      CloseReason = "unchecked"       // nothing was verified since the problem
+	Changed        CloseReason = "changed"         // another problem took its place
+	PartlyResolved CloseReason = "partly resolved" // the problem is over for only some members of a group
+	Closed         CloseReason = "closed"          // any other cause
 )
 
 // StateSourceDown is the state in a message about a mount that cannot be read.
@@ -44,19 +44,19 @@ const StateSourceDown = "source_down"
 
 // Message is one notification for one receiver.
 type Message struct {
-	ID       string           `json:"id"`               // stays the same when a delivery is retried
-	Key      string           `json:"key"`              // identifies the problem across its announcement, reminders and end
-	Thread   string           `json:"thread,omitempty"` // ID of the first message about the problem; empty in that message
-	Kind     Kind             `json:"kind"`
-	Severity account.Severity `json:"severity"`
-	Title    string           `json:"title"`            // one line, such as "gl-prod: locked"
-	Text     string           `json:"text"`             // the problem and the next step
-	Action   string           `json:"action,omitempty"` // the repair as a shell command; in a group, only if all members have the same
-	Time     time.Time        `json:"time"`             // when the message was created
-	Since    time.Time        `json:"since"`            // when the problem began, or zero if unknown
+	ID            string           `json:"id"`               // stays the same when a delivery is retried
+	ProblemKey    string           `json:"key"`              // identifies the problem across its announcement, reminders and end
+	Thread        string           `json:"thread,omitempty"` // ID of the first message about the problem; empty in that message
+	Kind          Kind             `json:"kind"`
+	Severity      account.Severity `json:"severity"`
+	Title         string           `json:"title"`            // one line, such as "gl-prod: locked"
+	Text          string           `json:"text"`             // the problem and the next step
+	RepairCommand string           `json:"action,omitempty"` // the repair as a shell command; in a group, only if all members have the same
+	Time          time.Time        `json:"time"`             // when the message was created
+	Since         time.Time        `json:"since"`            // when the problem began, or zero if unknown
 
-	// Quotation holds Oracle's words about the problem, with which the subject of a mail ends. No other receiver gets it.
-	Quotation string `json:"quotation,omitempty"`
+	// OracleQuote holds Oracle's words about the problem, with which the subject of a mail ends. No other receiver gets it.
+	OracleQuote string `json:"quotation,omitempty"`
 
 	Namespace string `json:"namespace,omitempty"` // the Vault namespace that Mount and Action need
 	Mount     string `json:"mount"`
@@ -66,32 +66,32 @@ type Message struct {
 	ServerURL string `json:"server_url,omitempty"`
 	IntegrationInfo
 
-	Members     []Member `json:"members,omitempty"`      // the first MaxMembers members of a group
-	MemberCount int      `json:"member_count,omitempty"` // the full size of the group
+	GroupMembers []GroupMember `json:"members,omitempty"`      // the first MaxMembers members of a group
+	MemberCount  int           `json:"member_count,omitempty"` // the full size of the group
 
 	Expiry         *time.Time `json:"expiry,omitempty"`          // when the password expires
 	ExpiryMisleads bool       `json:"expiry_misleads,omitempty"` // Oracle will not expire the password then, so people are not shown Expiry
 	ExpiryAssumed  bool       `json:"expiry_assumed,omitempty"`  // the password's age is assumed, so it may expire before Expiry
 	Link           string     `json:"link,omitempty"`            // URL of the status page; empty without external_url
 
-	// Was is the kind and severity of the alert that the message ends or replaces. It is zero if there is none, or they are unknown.
-	Was AlertClass `json:"was,omitzero"`
-	// Outcome is empty in a Resolved message only if the problem is known to be over.
-	Outcome Outcome `json:"outcome,omitempty"`
+	// ReplacedAlert is the kind and severity of the alert that the message ends or replaces. It is zero if there is none, or they are unknown.
+	ReplacedAlert AlertClass `json:"was,omitzero"`
+	// CloseReason is empty in a Resolved message only if the problem is known to be over.
+	CloseReason CloseReason `json:"outcome,omitempty"`
 }
 
-// AlertClass distinguishes the alerts in Alertmanager and PagerDuty that have the same Message.Key.
+// AlertClass distinguishes the alerts in Alertmanager and PagerDuty that have the same Message.ProblemKey.
 type AlertClass struct {
 	Kind     Kind             `json:"kind"` // Trouble or Expiry
 	Severity account.Severity `json:"severity"`
 }
 
-// Member is one integration of a group.
-type Member struct {
-	Name   string `json:"name"`
-	State  string `json:"state"`
-	Reason string `json:"reason"`
-	Action string `json:"action,omitempty"`
+// GroupMember is one integration of a group.
+type GroupMember struct {
+	Name          string `json:"name"`
+	State         string `json:"state"`
+	Reason        string `json:"reason"`
+	RepairCommand string `json:"action,omitempty"`
 	IntegrationInfo
 }
 
@@ -119,14 +119,14 @@ type Prober interface {
 	Probe(ctx context.Context) error
 }
 
-// EndsFor is how long the agent keeps resending a Resolved message to a Refresher such as Alertmanager. The Refresher can miss the first
+// ResolvedResendPeriod is how long the agent keeps resending a Resolved message to a Refresher such as Alertmanager. The Refresher can miss the first
 // message if it restarts or its clock is slow.
-const EndsFor = 15 * time.Minute
+const ResolvedResendPeriod = 15 * time.Minute
 
 // Refresher is a receiver, such as Alertmanager, that keeps a problem open only while the agent resends it regularly. Messages of
 // the kinds Roles and Test are not resent, and those of the kind Expiry only if they are critical.
 type Refresher interface {
-	Every() time.Duration
+	RefreshInterval() time.Duration
 	// Refresh resends messages in one request, and returns the same errors as Send. One bad message can fail the whole request.
 	Refresh(ctx context.Context, messages []Message) error
 }

@@ -46,8 +46,8 @@ func fetchToken(ctx context.Context, client *http.Client, cfg config.Receiver) (
 		err = tokenResponseError(answer)
 	case unreachable:
 		err = explain(err)
-		if errors.Is(err, errEnded) {
-			err = errEnded // without the warning of a second notification
+		if errors.Is(err, errConnectionEnded) {
+			err = errConnectionEnded // without the warning of a second notification
 		}
 	default:
 		err = errors.New("its response has no token, and the agent tries again by itself: " +

@@ -15,7 +15,7 @@ func TestOwnerAndDescriptionArriveAsText(t *testing.T) {
 		to, fake := withFake(t, kind)
 		m := group(2)
 		m.IntegrationInfo = receiver.IntegrationInfo{Owner: "*Ann*\r\nX-Evil: 1", Description: "_Journals_ @here <!channel>"}
-		m.Members[1].Owner = "~Bob~"
+		m.GroupMembers[1].Owner = "~Bob~"
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(kind, err, fake.Problems())
 		}

@@ -40,21 +40,21 @@ type pagerDutyPayload struct {
 
 // pagerDuty sends events to PagerDuty. It calls nobody for an event that joins an acknowledged alert, so a problem has up to three
 // alerts: one while it is not critical, one for the critical reminders of an expiry, and one while it is critical otherwise.
-type pagerDuty struct{ *sender }
+type pagerDuty struct{ *httpReceiver }
 
 // Send implements Receiver. It triggers the message's alert, and resolves the one that this replaces. The end of a problem resolves all
 // three, because an earlier message may have been dropped, and PagerDuty ignores the end of an alert that is not open.
 func (p pagerDuty) Send(ctx context.Context, m Message) error {
 	if m.Kind == Resolved {
-		return p.resolve(ctx, m, alertKey(m.Key, AlertClass{Trouble, account.SeverityCritical}),
-			alertKey(m.Key, AlertClass{Expiry, account.SeverityCritical}), alertKey(m.Key, AlertClass{Trouble, account.SeverityWarning}))
+		return p.resolve(ctx, m, alertKey(m.ProblemKey, AlertClass{Trouble, account.SeverityCritical}),
+			alertKey(m.ProblemKey, AlertClass{Expiry, account.SeverityCritical}), alertKey(m.ProblemKey, AlertClass{Trouble, account.SeverityWarning}))
 	}
 
-	own := alertKey(m.Key, AlertClass{m.Kind, m.Severity})
+	own := alertKey(m.ProblemKey, AlertClass{m.Kind, m.Severity})
 	if err := p.sendEvent(ctx, m, own); err != nil {
 		return err
 	}
-	if replaced := alertKey(m.Key, m.Was); m.Was != (AlertClass{}) && replaced != own {
+	if replaced := alertKey(m.ProblemKey, m.ReplacedAlert); m.ReplacedAlert != (AlertClass{}) && replaced != own {
 		return p.resolve(ctx, m, replaced)
 	}
 	return nil
@@ -71,7 +71,7 @@ func (p pagerDuty) resolve(ctx context.Context, m Message, alerts ...string) err
 }
 
 func (p pagerDuty) sendEvent(ctx context.Context, m Message, alert string) error {
-	return p.sendWith(ctx, m, func(m Message, key secret.Value, _ time.Time) (payload, error) { return encodePagerDuty(m, key, alert) })
+	return p.sendWithEncoder(ctx, m, func(m Message, key secret.Value, _ time.Time) (payload, error) { return encodePagerDuty(m, key, alert) })
 }
 
 // alertKey returns the dedup_key of the alert for a problem's messages of the given class.
@@ -119,13 +119,13 @@ func encodePagerDuty(m Message, key secret.Value, alert string) (payload, error)
 func newPagerDutyPayload(m Message) *pagerDutyPayload {
 	p := pagerDutyPayload{
 		Summary:   m.heading(),
-		Source:    m.subject(),
+		Source:    m.mountAndName(),
 		Severity:  m.pagerDutySeverity(),
 		Timestamp: rfc3339(m.Time),
 		Component: m.Name,
 		Group:     m.Mount,
 		Class:     m.Reason,
-		Details:   map[string]any{"message": m.text()},
+		Details:   map[string]any{"message": m.textWithReadableTimes()},
 	}
 	if p.Source == "" {
 		p.Source = "oracle-financials-agent"

@@ -30,9 +30,9 @@ func Ping(ctx context.Context, client *http.Client, urlFile string) error {
 	}
 
 	request.Close = true // net/http would log what a server sends on an idle connection, which may repeat the address
-	response, err := do(restrictClient(client), request)
-	if errors.Is(err, errEnded) {
-		return errEnded // without the remark about a repeated notification
+	response, err := sendHTTPRequest(clientWithoutRedirects(client), request)
+	if errors.Is(err, errConnectionEnded) {
+		return errConnectionEnded // without the remark about a repeated notification
 	}
 	if err != nil {
 		return err

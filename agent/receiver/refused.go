@@ -17,9 +17,9 @@ import (
 type RefusedError struct { //nolint:errname // the name already says that it is an error
 	// Permanent means that retries fail until an operator corrects the configuration.
 	Permanent bool
-	// Deferred means that a mail server refused recipients temporarily. Greylisting does so for some minutes, but Postfix does so for
+	// RecipientsDeferred means that a mail server refused recipients temporarily. Greylisting does so for some minutes, but Postfix does so for
 	// ever if the client may not relay, so only time tells them apart.
-	Deferred bool
+	RecipientsDeferred bool
 	// RetryAfter is the delay that the receiver requested, or zero.
 	RetryAfter time.Duration
 	text       string
@@ -61,13 +61,13 @@ func responseError(status int, header http.Header, message, advice string, now t
 	return &RefusedError{Permanent: true, text: fmt.Sprintf("it rejected the message (%s): %s", text, advice)}
 }
 
-// markup matches a text that begins with a tag, or has one of those that nearly every HTML page has.
-var markup = regexp.MustCompile(`(?i)^\s*<|</?(html|head|title|body)\b`)
+// htmlPattern matches a text that begins with a tag, or has one of those that nearly every HTML page has.
+var htmlPattern = regexp.MustCompile(`(?i)^\s*<|</?(html|head|title|body)\b`)
 
 // isWebPage reports whether the start of a response's body is HTML. The content type does not tell, because Slack's "ok" is text/html.
 func isWebPage(body []byte) bool {
 	body = bytes.TrimPrefix(body, []byte("\ufeff"))
-	return markup.Match(body) && !json.Valid(body)
+	return htmlPattern.Match(body) && !json.Valid(body)
 }
 
 // webPageError returns the error for a page that has answered in place of the receiver, as that of a web filter does.

@@ -70,9 +70,9 @@ func cleanLines(text string, limit int) string {
 	return truncate(strings.Join(kept, "\n"), limit)
 }
 
-// pasteable returns command unchanged, or "" if it is too long or is not one line of visible characters. A command that was cut or
+// safeCommandOrEmpty returns command unchanged, or "" if it is too long or is not one line of visible characters. A command that was cut or
 // cleaned could do something else than the engine meant.
-func pasteable(command string) string {
+func safeCommandOrEmpty(command string) string {
 	hidden := func(r rune) bool { return !unicode.IsPrint(r) }
 	if utf8.RuneCountInString(command) > maxAction || !utf8.ValidString(command) || strings.ContainsFunc(command, hidden) {
 		return ""
@@ -91,29 +91,29 @@ func truncate(text string, limit int) string {
 // sanitized returns a copy of m whose text is safe to display. Every receiver's format is built from this copy.
 func (m Message) sanitized() Message {
 	m.Title = oneLine(m.Title, maxTitle)
-	m.Quotation = oneLine(m.Quotation, maxQuotation)
+	m.OracleQuote = oneLine(m.OracleQuote, maxQuotation)
 	m.Text = cleanLines(m.Text, maxText)
-	m.Action = pasteable(m.Action)
-	m.Link = webLink(m.Link)
+	m.RepairCommand = safeCommandOrEmpty(m.RepairCommand)
+	m.Link = httpURLOrEmpty(m.Link)
 	for _, field := range []*string{&m.Namespace, &m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
 	}
 	m.IntegrationInfo = m.IntegrationInfo.sanitized()
 
 	// The members are copied first, because the caller still has the slice.
-	m.Members = slices.Clone(m.Members[:min(len(m.Members), MaxMembers)])
-	for i, member := range m.Members {
-		m.Members[i] = member.sanitized()
+	m.GroupMembers = slices.Clone(m.GroupMembers[:min(len(m.GroupMembers), MaxMembers)])
+	for i, member := range m.GroupMembers {
+		m.GroupMembers[i] = member.sanitized()
 	}
-	m.MemberCount = max(m.MemberCount, len(m.Members))
+	m.MemberCount = max(m.MemberCount, len(m.GroupMembers))
 	return m
 }
 
-func (m Member) sanitized() Member {
+func (m GroupMember) sanitized() GroupMember {
 	m.Name = oneLine(m.Name, maxName)
 	m.State = oneLine(m.State, maxName)
 	m.Reason = oneLine(m.Reason, maxName)
-	m.Action = pasteable(m.Action)
+	m.RepairCommand = safeCommandOrEmpty(m.RepairCommand)
 	m.IntegrationInfo = m.IntegrationInfo.sanitized()
 	return m
 }
@@ -125,8 +125,8 @@ func (a IntegrationInfo) sanitized() IntegrationInfo {
 	return a
 }
 
-// webLink returns link if it is a valid HTTP URL, and "" otherwise. An invalid link could make a receiver reject the whole message.
-func webLink(link string) string {
+// httpURLOrEmpty returns link if it is a valid HTTP URL, and "" otherwise. An invalid link could make a receiver reject the whole message.
+func httpURLOrEmpty(link string) string {
 	at, err := url.Parse(link)
 	if err != nil || at.Host == "" || (at.Scheme != "https" && at.Scheme != "http") || len(link) > maxLink {
 		return ""

@@ -12,16 +12,16 @@ import (
 )
 
 // secrets reads the receiver's URL, and its key if it has one.
-func (s *sender) secrets() (address, key secret.Value, err error) {
+func (s *httpReceiver) secrets() (address, key secret.Value, err error) {
 	address, err = s.address()
-	if err == nil && s.format.keyFile != "" {
-		key, err = config.ReadSecret(s.format.keyFile)
+	if err == nil && s.format.secretFile != "" {
+		key, err = config.ReadSecret(s.format.secretFile)
 	}
 	return address, key, err
 }
 
 // address returns the receiver's URL. It is a secret, because many webhook URLs contain credentials.
-func (s *sender) address() (secret.Value, error) {
+func (s *httpReceiver) address() (secret.Value, error) {
 	given := secret.New(s.cfg.URL)
 	if given.IsZero() {
 		read, err := config.ReadURL(s.cfg.URLFile)
@@ -57,8 +57,8 @@ func readLine(path, what string) (secret.Value, error) {
 // minSecretPart is the minimum length of a key or URL part that is removed from errors. Shorter parts, such as "v2", are harmless.
 const minSecretPart = 4
 
-// secretParts returns the strings that must not appear in errors: the signing or routing keys, and the parts of a URL read from url_file.
-func (s *sender) secretParts(address, key secret.Value) []secret.Value {
+// secretsToHide returns the strings that must not appear in errors: the signing or routing keys, and the parts of a URL read from url_file.
+func (s *httpReceiver) secretsToHide(address, key secret.Value) []secret.Value {
 	var secrets []secret.Value
 	add := func(part string) {
 		if len(part) >= minSecretPart {
@@ -100,8 +100,8 @@ func (s *sender) secretParts(address, key secret.Value) []secret.Value {
 	return secrets
 }
 
-// quotable returns a response body as one short line, or "" if it contains one of the secrets.
-func quotable(answer string, secrets []secret.Value) string {
+// excerptUnlessSecret returns a response body as one short line, or "" if it contains one of the secrets.
+func excerptUnlessSecret(answer string, secrets []secret.Value) string {
 	lower := strings.ToLower(answer)
 	for _, part := range secrets {
 		if strings.Contains(lower, part.Reveal()) {

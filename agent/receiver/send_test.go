@@ -16,7 +16,7 @@ import (
 // The fake validates each message against the receiver's schema.
 func TestEveryMessageMatchesReceiverSchema(t *testing.T) {
 	t.Parallel()
-	empty := receiver.Message{ID: "x", Key: "x", Title: "x", Severity: account.SeverityWarning}
+	empty := receiver.Message{ID: "x", ProblemKey: "x", Title: "x", Severity: account.SeverityWarning}
 	messages := map[string]receiver.Message{
 		"one integration": locked(), "nothing but a title": empty, "a group": group(3), "a large group": group(200),
 		"hostile text": hostileMessage(1), "hostile text without end": hostileMessage(2000),
@@ -115,7 +115,7 @@ func TestChatMessagesMarkResolution(t *testing.T) {
 func TestPauseClosesAlertWithoutSayingResolved(t *testing.T) {
 	t.Parallel()
 	m := locked()
-	m.Kind, m.Severity, m.Outcome = receiver.Resolved, "ok", receiver.Paused
+	m.Kind, m.Severity, m.CloseReason = receiver.Resolved, "ok", receiver.Paused
 	if got := received(t, m)[0]; !strings.HasPrefix(got.Get("Subject"), "[paused] ") || strings.Contains(got.Body, "resolved") {
 		t.Errorf("got\n%s", got.Text())
 	}
@@ -229,8 +229,8 @@ func TestOnlyAlertmanagerIsRefresher(t *testing.T) {
 		if is != (kind == config.ReceiverAlertmanager) {
 			t.Errorf("%s: %v", kind, is)
 		}
-		if is && (refresher.Every() > 3*time.Minute || refresher.Every() < 30*time.Second) {
-			t.Errorf("it wants to hear every %s", refresher.Every())
+		if is && (refresher.RefreshInterval() > 3*time.Minute || refresher.RefreshInterval() < 30*time.Second) {
+			t.Errorf("it wants to hear every %s", refresher.RefreshInterval())
 		}
 	}
 

@@ -21,53 +21,53 @@ type payload struct {
 	header map[string]string
 }
 
-// format describes the requests for one type of receiver.
-type format struct {
-	path    string // optional suffix of the URL
-	keyFile string // optional file with the secret for the encode function
-	advice  string // what the operator should do after a permanent refusal
-	encode  func(m Message, key secret.Value, now time.Time) (payload, error)
+// requestFormat describes the requests for one type of receiver.
+type requestFormat struct {
+	path            string // optional suffix of the URL
+	secretFile      string // optional file with the secret for the encode function
+	rejectionAdvice string // what the operator should do after a permanent refusal
+	encode          func(m Message, key secret.Value, now time.Time) (payload, error)
 
-	checkKey func(secret.Value) error // returns the error with which the content of keyFile would be refused
+	checkSecret func(secret.Value) error // returns the error with which the content of secretFile would be refused
 }
 
-func formatOf(cfg config.Receiver) (format, error) {
+func formatOf(cfg config.Receiver) (requestFormat, error) {
 	switch cfg.Type {
 	case config.ReceiverWebhook:
-		return format{
-			keyFile:  cfg.SecretFile,
-			checkKey: CheckSigningSecrets,
-			encode:   encodeWebhook,
-			advice:   "check its address, and check that it verifies signatures with the secret in secret_file",
+		return requestFormat{
+			secretFile:      cfg.SecretFile,
+			checkSecret:     CheckSigningSecrets,
+			encode:          encodeWebhook,
+			rejectionAdvice: "check its address, and check that it verifies signatures with the secret in secret_file",
 		}, nil
 	case config.ReceiverSlack:
-		return format{encode: encodeSlack, advice: "create a new incoming webhook in Slack, and write its address into the file that url_file names"}, nil
+		return requestFormat{encode: encodeSlack, rejectionAdvice: "create a new incoming webhook in Slack, and write its address into the file that url_file names"}, nil
 	case config.ReceiverTeams:
-		return format{encode: encodeTeams, advice: "check the workflow in Teams, and write its address into the file that url_file names"}, nil
+		return requestFormat{encode: encodeTeams, rejectionAdvice: "check the workflow in Teams, and write its address into the file that url_file names"}, nil
 	case config.ReceiverPagerDuty:
-		return format{
-			keyFile:  cfg.RoutingKeyFile,
-			checkKey: checkRoutingKey,
-			advice:   "check that routing_key_file has the integration key of an Events API v2 integration",
+		return requestFormat{
+			secretFile:      cfg.RoutingKeyFile,
+			checkSecret:     checkRoutingKey,
+			rejectionAdvice: "check that routing_key_file has the integration key of an Events API v2 integration",
 		}, nil
 	case config.ReceiverAlertmanager:
-		return format{
-			path:   alertsPath,
-			advice: "check that the address is that of an Alertmanager, without the path of its API, and that no proxy in front of it requires a login",
+		return requestFormat{
+			path:            alertsPath,
+			rejectionAdvice: "check that the address is that of an Alertmanager, without the path of its API, and that no proxy in front of it requires a login",
 		}, nil
 	default:
-		return format{}, fmt.Errorf("unknown receiver type %q: correct type", cfg.Type)
+		return requestFormat{}, fmt.Errorf("unknown receiver type %q: correct type", cfg.Type)
 	}
 }
 
-// sender is a Receiver that posts each message over HTTP.
-type sender struct {
+// httpReceiver is a Receiver that posts each message over HTTP.
+type httpReceiver struct {
 	cfg    config.Receiver
-	format format
+	format requestFormat
 	client *http.Client
 }
 
-var _ Receiver = (*sender)(nil)
+var _ Receiver = (*httpReceiver)(nil)
 
 // New returns the receiver for cfg. A nil client means NewClient(); e-mail uses it only for OAuth. New does no I/O: secrets are read for
 // each message, so they can be replaced without a restart.
@@ -75,7 +75,7 @@ func New(cfg config.Receiver, client *http.Client) (Receiver, error) {
 	if client == nil {
 		client = NewClient()
 	}
-	client = restrictClient(client)
+	client = clientWithoutRedirects(client)
 	if cfg.Type == config.ReceiverEmail {
 		return newEmail(cfg, client)
 	}
@@ -84,7 +84,7 @@ func New(cfg config.Receiver, client *http.Client) (Receiver, error) {
 	if err != nil {
 		return nil, err
 	}
-	to := &sender{cfg: cfg, format: f, client: client}
+	to := &httpReceiver{cfg: cfg, format: f, client: client}
 	if cfg.Type == config.ReceiverAlertmanager {
 		return newAlertmanager(to), nil
 	}
@@ -95,18 +95,18 @@ func New(cfg config.Receiver, client *http.Client) (Receiver, error) {
 }
 
 // Send implements Receiver.
-func (s *sender) Send(ctx context.Context, m Message) error {
-	return s.sendWith(ctx, m, s.format.encode)
+func (s *httpReceiver) Send(ctx context.Context, m Message) error {
+	return s.sendWithEncoder(ctx, m, s.format.encode)
 }
 
-func (s *sender) sendWith(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
-	if err := s.send(ctx, m, encode); err != nil {
+func (s *httpReceiver) sendWithEncoder(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
+	if err := s.encodeAndPost(ctx, m, encode); err != nil {
 		return fmt.Errorf("notify the receiver %s: %w", s.cfg.Name, err)
 	}
 	return nil
 }
 
-func (s *sender) send(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
+func (s *httpReceiver) encodeAndPost(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
 	address, key, err := s.secrets()
 	if err != nil {
 		return err
@@ -119,10 +119,10 @@ func (s *sender) send(ctx context.Context, m Message, encode func(Message, secre
 }
 
 // Probe implements Prober. It checks only the files with the address and the key, because any request would be a message.
-func (s *sender) Probe(context.Context) error {
+func (s *httpReceiver) Probe(context.Context) error {
 	_, key, err := s.secrets()
-	if err == nil && s.format.checkKey != nil {
-		err = s.format.checkKey(key)
+	if err == nil && s.format.checkSecret != nil {
+		err = s.format.checkSecret(key)
 	}
 	if err != nil {
 		return fmt.Errorf("test the receiver %s: %w", s.cfg.Name, err)
@@ -143,7 +143,7 @@ func newRequest(ctx context.Context, method string, address secret.Value, body i
 }
 
 // post sends a payload, and returns an error unless the receiver accepts it. The error quotes neither the address nor the key.
-func (s *sender) post(ctx context.Context, address, key secret.Value, p payload) error {
+func (s *httpReceiver) post(ctx context.Context, address, key secret.Value, p payload) error {
 	request, err := newRequest(ctx, http.MethodPost, address, bytes.NewReader(p.body))
 	if err != nil {
 		return err
@@ -152,7 +152,7 @@ func (s *sender) post(ctx context.Context, address, key secret.Value, p payload)
 		request.Header.Set(name, value)
 	}
 
-	response, err := do(s.client, request)
+	response, err := sendHTTPRequest(s.client, request)
 	if err != nil {
 		return err
 	}
@@ -166,7 +166,7 @@ func (s *sender) post(ctx context.Context, address, key secret.Value, p payload)
 
 	message := ""
 	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // do not quote HTML, which is usually a proxy's error page
-		message = quotable(string(answer), s.secretParts(address, key))
+		message = excerptUnlessSecret(string(answer), s.secretsToHide(address, key))
 	}
-	return responseError(response.StatusCode, response.Header, message, s.format.advice, clock.Now())
+	return responseError(response.StatusCode, response.Header, message, s.format.rejectionAdvice, clock.Now())
 }

@@ -14,16 +14,16 @@ import (
 
 // Slack's limits in characters, from the Block Kit reference.
 const (
-	slackHeader = 150
-	slackText   = 3000
-	slackField  = 2000
+	slackMaxHeaderChars = 150
+	slackMaxTextChars   = 3000
+	slackMaxFieldChars  = 2000
 )
 
-// slackMembers limits the group members in one Slack section, so that their lines fit into slackText characters.
-const slackMembers = 10
+// slackMembersPerSection limits the group members in one Slack section, so that their lines fit into slackMaxTextChars characters.
+const slackMembersPerSection = 10
 
-// slackFields is the most fields that Slack accepts in one section.
-const slackFields = 10
+// slackMaxFields is the most fields that Slack accepts in one section.
+const slackMaxFields = 10
 
 type slackMessage struct {
 	Text   string       `json:"text"` // fallback for push notifications and screen readers
@@ -46,23 +46,23 @@ type slackTextObject struct {
 
 // encodeSlack returns a message for an incoming webhook.
 func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
-	heading := slackTextObject{Type: "plain_text", Text: slackEscaped(m.heading(), slackHeader)}
+	heading := slackTextObject{Type: "plain_text", Text: slackEscaped(m.heading(), slackMaxHeaderChars)}
 	blocks := []slackBlock{{Type: "header", Text: &heading}}
 	if m.Text != "" {
-		blocks = append(blocks, slackBlock{Type: "section", Text: slackPlain(m.text(), slackText)}) // it may quote Oracle
+		blocks = append(blocks, slackBlock{Type: "section", Text: slackPlain(m.textWithReadableTimes(), slackMaxTextChars)}) // it may quote Oracle
 	}
 	blocks = append(blocks, slackCommand(m.command())...)
-	for lines := range slices.Chunk(m.memberLines(MaxMembers), slackMembers) {
-		blocks = append(blocks, slackBlock{Type: "section", Text: slackPlain("• "+strings.Join(lines, "\n• "), slackText)})
+	for lines := range slices.Chunk(m.memberLines(MaxMembers), slackMembersPerSection) {
+		blocks = append(blocks, slackBlock{Type: "section", Text: slackPlain("• "+strings.Join(lines, "\n• "), slackMaxTextChars)})
 	}
-	for facts := range slices.Chunk(m.facts(), slackFields) {
+	for facts := range slices.Chunk(m.facts(), slackMaxFields) {
 		blocks = append(blocks, slackTable(facts))
 	}
 	if m.Link != "" {
 		blocks = append(blocks, slackSection(slackLink(m.Link, "Open the status page")))
 	}
 
-	body, err := json.Marshal(slackMessage{Text: slackEscaped(m.heading()+"\n"+m.text(), slackText), Blocks: blocks})
+	body, err := json.Marshal(slackMessage{Text: slackEscaped(m.heading()+"\n"+m.textWithReadableTimes(), slackMaxTextChars), Blocks: blocks})
 	if err != nil {
 		return payload{}, fmt.Errorf("write the message: %w", err)
 	}
@@ -73,10 +73,10 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 func slackTable(facts []fact) slackBlock {
 	table := slackBlock{Type: "section"}
 	for _, fact := range facts {
-		field := *slackPlain(fact.label+"\n"+fact.value, slackField)
-		if fact.markup {
+		field := *slackPlain(fact.label+"\n"+fact.value, slackMaxFieldChars)
+		if fact.allowsMarkup {
 			boldLabel := "*" + fact.label + "*\n"
-			text := boldLabel + slackEscaped(fact.value, slackField-len(boldLabel))
+			text := boldLabel + slackEscaped(fact.value, slackMaxFieldChars-len(boldLabel))
 			field = slackTextObject{Type: "mrkdwn", Text: text, Verbatim: true}
 		}
 		table.Fields = append(table.Fields, field)
@@ -87,20 +87,20 @@ func slackTable(facts []fact) slackBlock {
 // slackCommand returns the blocks that show a command, or none if there is no command or it would have to be cut.
 func slackCommand(label, command string) []slackBlock {
 	const fence = "```"
-	escaped := slackEscaped(command, slackText-2*len(fence))
+	escaped := slackEscaped(command, slackMaxTextChars-2*len(fence))
 	if command == "" || html.UnescapeString(escaped) != command {
 		return nil
 	}
 
 	code := slackSection(fence + escaped + fence)
 	if strings.Contains(command, "`") { // it could end the code block
-		code.Text = slackPlain(command, slackText)
+		code.Text = slackPlain(command, slackMaxTextChars)
 	}
 
 	if label == "" {
 		return []slackBlock{code}
 	}
-	return []slackBlock{{Type: "section", Text: slackPlain(label, slackText)}, code}
+	return []slackBlock{{Type: "section", Text: slackPlain(label, slackMaxTextChars)}, code}
 }
 
 // slackPlain returns a plain_text object. Use it for text from users, because Slack's mrkdwn format cannot escape *, _, ~ and `.

@@ -67,7 +67,7 @@ func (s smtpServer) deliver(ctx context.Context, login credential, m envelope) (
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // interrupts the step that is waiting
 
-	d := &dialogue{smtpServer: s, credential: login}
+	d := &smtpSession{smtpServer: s, credential: login}
 	if err := d.open(ctx, limitedConn{conn, io.LimitReader(conn, maxReplyBytes)}); err != nil {
 		return nil, nil, d.explain(ctx, err)
 	}
@@ -79,16 +79,16 @@ func (s smtpServer) deliver(ctx context.Context, login credential, m envelope) (
 	return reached, refused, nil
 }
 
-// dialogue is one connection to the mail server.
-type dialogue struct {
+// smtpSession is one connection to the mail server.
+type smtpSession struct {
 	smtpServer
 	credential
 	client *smtp.Client
-	step   step // the step in progress
+	step   smtpStep // the step in progress
 }
 
 // open greets the server, starts TLS and logs in.
-func (d *dialogue) open(ctx context.Context, conn net.Conn) (err error) {
+func (d *smtpSession) open(ctx context.Context, conn net.Conn) (err error) {
 	if d.mode == config.TLSImplicit {
 		d.step = stepTLS
 		encrypted := tls.Client(conn, d.tls)
@@ -126,12 +126,12 @@ func (d *dialogue) open(ctx context.Context, conn net.Conn) (err error) {
 	return d.login()
 }
 
-// fullName matches a host name with a domain, in the syntax of RFC 5321.
-var fullName = regexp.MustCompile(`^([A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?\.)+[A-Za-z]([A-Za-z0-9-]*[A-Za-z0-9])?$`)
+// fqdnPattern matches a host name with a domain, in the syntax of RFC 5321.
+var fqdnPattern = regexp.MustCompile(`^([A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?\.)+[A-Za-z]([A-Za-z0-9-]*[A-Za-z0-9])?$`)
 
 // greetingName returns the argument of EHLO. RFC 5321 allows only a full host name or an address in brackets, and relays enforce that.
 func greetingName(host string, local net.Addr) string {
-	if fullName.MatchString(host) && !strings.HasPrefix(strings.ToLower(host), "localhost.") {
+	if fqdnPattern.MatchString(host) && !strings.HasPrefix(strings.ToLower(host), "localhost.") {
 		return host
 	}
 
@@ -146,7 +146,7 @@ func greetingName(host string, local net.Addr) string {
 }
 
 // transfer sends the message to those recipients that the server accepts.
-func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError, err error) {
+func (d *smtpSession) transfer(m envelope) (reached []string, refused []*replyError, err error) {
 	d.step = stepSender
 	if err := d.client.Mail("<" + m.from + ">"); err != nil {
 		return nil, nil, err
@@ -154,7 +154,7 @@ func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError
 
 	d.step = stepRecipient
 	for _, to := range m.to {
-		err := d.recipient(to)
+		err := d.addRecipient(to)
 		switch reply, answered := errors.AsType[*textproto.Error](err); {
 		case err == nil:
 			reached = append(reached, to)
@@ -183,9 +183,9 @@ func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError
 	return reached, refused, body.Close()
 }
 
-// recipient names one recipient, and returns a *textproto.Error unless the reply is 250 or 251. The library's Rcpt accepts every 25x,
+// addRecipient names one recipient, and returns a *textproto.Error unless the reply is 250 or 251. The library's Rcpt accepts every 25x,
 // but OCI Email Delivery answers 254 for an address to which it delivers nothing.
-func (d *dialogue) recipient(address string) error {
+func (d *smtpSession) addRecipient(address string) error {
 	if err := d.client.Text.PrintfLine("RCPT TO:<%s>", address); err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ type credential struct {
 }
 
 // login logs in with the dialogue's credential, if it has one.
-func (d *dialogue) login() error {
+func (d *smtpSession) login() error {
 	if d.password.IsZero() && d.token.IsZero() {
 		return nil
 	}
@@ -36,14 +36,14 @@ func (d *dialogue) login() error {
 }
 
 // mechanism returns a way to send the credential that the server offers.
-func (d *dialogue) mechanism() (smtp.Auth, error) {
+func (d *smtpSession) mechanism() (smtp.Auth, error) {
 	_, list := d.client.Extension("AUTH")
 	offered := strings.Fields(strings.ToUpper(list))
 	takesToken := slices.Contains(offered, "XOAUTH2")
 
 	switch {
 	case !d.token.IsZero() && takesToken:
-		return &twoStepAuth{Auth: smtp.XOAuth2Auth(d.username, d.token.Reveal())}, nil
+		return &longResponseAuth{Auth: smtp.XOAuth2Auth(d.username, d.token.Reveal())}, nil
 	case !d.token.IsZero():
 		return nil, &RefusedError{
 			Permanent: true,
@@ -67,40 +67,40 @@ func (d *dialogue) mechanism() (smtp.Auth, error) {
 // maxCommandLine is the length of a command that every mail server must accept, with its CRLF (RFC 5321, section 4.5.3.1.4).
 const maxCommandLine = 512
 
-// A twoStepAuth sends an initial response that does not fit on the AUTH line after the server's first 334 (RFC 4954, section 4).
-type twoStepAuth struct {
+// A longResponseAuth sends an initial response that does not fit on the AUTH line after the server's first 334 (RFC 4954, section 4).
+type longResponseAuth struct {
 	smtp.Auth
-	withheld secret.Value
+	pendingResponse secret.Value
 }
 
 // Start implements smtp.Auth.
-func (a *twoStepAuth) Start(server *smtp.ServerInfo) (mechanism string, response []byte, err error) {
+func (a *longResponseAuth) Start(server *smtp.ServerInfo) (mechanism string, response []byte, err error) {
 	mechanism, response, err = a.Auth.Start(server)
 	if len("AUTH "+mechanism+" \r\n")+base64.StdEncoding.EncodedLen(len(response)) <= maxCommandLine {
 		return mechanism, response, err
 	}
 
-	a.withheld = secret.New(string(response))
+	a.pendingResponse = secret.New(string(response))
 	return mechanism, nil, err
 }
 
 // Next implements smtp.Auth.
-func (a *twoStepAuth) Next(challenge []byte, more bool) ([]byte, error) {
-	if a.withheld.IsZero() || !more {
+func (a *longResponseAuth) Next(challenge []byte, more bool) ([]byte, error) {
+	if a.pendingResponse.IsZero() || !more {
 		return a.Auth.Next(challenge, more)
 	}
 
-	response := a.withheld.Reveal()
-	a.withheld = secret.Value{}
+	response := a.pendingResponse.Reveal()
+	a.pendingResponse = secret.Value{}
 	return []byte(response), nil
 }
 
-// tokenPart is the length of the pieces in which replies are searched for a token. A token is so long that a server would repeat only
+// tokenPartLength is the length of the pieces in which replies are searched for a token. A token is so long that a server would repeat only
 // some of it.
-const tokenPart = 12
+const tokenPartLength = 12
 
-// secretParts returns the strings that must not appear in errors: the credential in every form in which it is sent, in lower case.
-func (d *dialogue) secretParts() []secret.Value {
+// secretsToHide returns the strings that must not appear in errors: the credential in every form in which it is sent, in lower case.
+func (d *smtpSession) secretsToHide() []secret.Value {
 	var parts []secret.Value
 	add := func(part string) { parts = append(parts, secret.New(strings.ToLower(part))) }
 	encode := func(text string) string { return base64.RawStdEncoding.EncodeToString([]byte(text)) }
@@ -113,8 +113,8 @@ func (d *dialogue) secretParts() []secret.Value {
 
 	if token := d.token.Reveal(); token != "" {
 		for _, form := range []string{token, encode("user=" + d.username + "\x01auth=Bearer " + token + "\x01\x01")} {
-			for ; len(form) >= 2*tokenPart; form = form[tokenPart:] {
-				add(form[:tokenPart])
+			for ; len(form) >= 2*tokenPartLength; form = form[tokenPartLength:] {
+				add(form[:tokenPartLength])
 			}
 			add(form)
 		}

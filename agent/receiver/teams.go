@@ -89,7 +89,7 @@ func newTeamsMessage(m Message, maxMembers int) teamsMessage {
 		Version:      "1.2",
 		FallbackText: m.heading(),
 		MSTeams:      map[string]string{"width": "Full"},
-		Body: []teamsBlock{teamsText(teamsRun{
+		Body: []teamsBlock{teamsTextBlock(teamsRun{
 			Text:   m.heading(),
 			Size:   "Large",
 			Weight: "Bolder",
@@ -97,23 +97,23 @@ func newTeamsMessage(m Message, maxMembers int) teamsMessage {
 		})},
 	}
 	if m.Text != "" {
-		card.Body = append(card.Body, teamsText(teamsRun{Text: m.text()}))
+		card.Body = append(card.Body, teamsTextBlock(teamsRun{Text: m.textWithReadableTimes()}))
 	}
 
 	label, command := m.command()
 	if label != "" {
-		card.Body = append(card.Body, teamsText(teamsRun{Text: label, Subtle: true}))
+		card.Body = append(card.Body, teamsTextBlock(teamsRun{Text: label, Subtle: true}))
 	}
 	if command != "" {
-		card.Body = append(card.Body, teamsText(teamsRun{Text: command, Font: "Monospace"}))
+		card.Body = append(card.Body, teamsTextBlock(teamsRun{Text: command, Font: "Monospace"}))
 	}
 
 	for _, line := range m.memberLines(maxMembers) {
-		card.Body = append(card.Body, teamsLine(teamsRun{Text: "• " + line}))
+		card.Body = append(card.Body, teamsCompactBlock(teamsRun{Text: "• " + line}))
 	}
 
 	for _, fact := range m.facts() {
-		card.Body = append(card.Body, teamsLine(teamsRun{Text: fact.label + ": ", Subtle: true}, teamsRun{Text: fact.value}))
+		card.Body = append(card.Body, teamsCompactBlock(teamsRun{Text: fact.label + ": ", Subtle: true}, teamsRun{Text: fact.value}))
 	}
 
 	if m.Link != "" {
@@ -129,15 +129,15 @@ func newTeamsMessage(m Message, maxMembers int) teamsMessage {
 	}
 }
 
-func teamsText(runs ...teamsRun) teamsBlock {
+func teamsTextBlock(runs ...teamsRun) teamsBlock {
 	for i := range runs {
 		runs[i].Type = "TextRun"
 	}
 	return teamsBlock{Type: "RichTextBlock", Inlines: runs}
 }
 
-func teamsLine(runs ...teamsRun) teamsBlock {
-	block := teamsText(runs...)
+func teamsCompactBlock(runs ...teamsRun) teamsBlock {
+	block := teamsTextBlock(runs...)
 	block.Spacing = "Small"
 	return block
 }
@@ -145,7 +145,7 @@ func teamsLine(runs ...teamsRun) teamsBlock {
 // teamsColor returns the colour of the heading. The severity is also shown as a word and an icon.
 func (m Message) teamsColor() string {
 	switch {
-	case m.Kind == Resolved && m.Outcome == "":
+	case m.Kind == Resolved && m.CloseReason == "":
 		return "Good"
 	case m.Kind == Test:
 		return "Accent"

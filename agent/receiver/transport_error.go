@@ -19,11 +19,11 @@ var (
 	// errHandshake lists every requirement, because many servers close the connection without naming the one that they do not meet.
 	errHandshake = errors.New("TLS could not be started: check that the server offers TLS 1.3, or TLS 1.2 with an ECDHE cipher suite, " +
 		"and that it requires no client certificate")
-	errEnded = errors.New("the connection ended before a response arrived; the agent tries again by itself")
+	errConnectionEnded = errors.New("the connection ended before a response arrived; the agent tries again by itself")
 )
 
-// do sends a request. Its error is safe to show and says what to do.
-func do(client *http.Client, request *http.Request) (*http.Response, error) {
+// sendHTTPRequest sends a request. Its error is safe to show and says what to do.
+func sendHTTPRequest(client *http.Client, request *http.Request) (*http.Response, error) {
 	ctx, explain := withHandshakeTrace(request.Context())
 	response, err := client.Do(request.WithContext(ctx))
 	if err != nil {
@@ -39,7 +39,7 @@ func withHandshakeTrace(ctx context.Context) (_ context.Context, explain func(er
 
 	return httptrace.WithClientTrace(ctx, trace), func(err error) error {
 		explained := transportError(err)
-		if errors.Is(explained, errEnded) && (handshakeFailed.Load() || isAlert(err)) {
+		if errors.Is(explained, errConnectionEnded) && (handshakeFailed.Load() || isTLSAlert(err)) {
 			return errHandshake
 		}
 		return explained
@@ -72,7 +72,7 @@ func transportError(err error) error {
 		return errors.New("it uses http, but its address begins with https: correct the address")
 	}
 
-	return fmt.Errorf("%w, so the receiver may get this notification twice", errEnded)
+	return fmt.Errorf("%w, so the receiver may get this notification twice", errConnectionEnded)
 }
 
 // certificateError explains why a server's certificate was rejected. The argument setting names the place of the server's host name.
@@ -101,8 +101,8 @@ func needsAlternativeName(err x509.HostnameError) bool {
 	return len(c.DNSNames)+len(c.IPAddresses) == 0 || strings.EqualFold(c.Subject.CommonName, err.Host)
 }
 
-// isAlert reports whether the server ended TLS with an alert. In TLS 1.3, the alert about a missing client certificate follows the handshake.
-func isAlert(err error) bool {
+// isTLSAlert reports whether the server ended TLS with an alert. In TLS 1.3, the alert about a missing client certificate follows the handshake.
+func isTLSAlert(err error) bool {
 	operation, is := errors.AsType[*net.OpError](err)
 	return is && operation.Op == "remote error"
 }

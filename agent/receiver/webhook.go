@@ -29,8 +29,8 @@ func eventType(kind Kind) string {
 	return "com.oracle-financials.test"
 }
 
-// event is a CloudEvent in its structured JSON form (CloudEvents 1.0, JSON event format).
-type event struct {
+// cloudEvent is a CloudEvent in its structured JSON form (CloudEvents 1.0, JSON event format).
+type cloudEvent struct {
 	SpecVersion     string    `json:"specversion"`
 	ID              string    `json:"id"`
 	Source          string    `json:"source"`
@@ -43,22 +43,22 @@ type event struct {
 
 // eventData is the data of an event. Its field names match those of the engine's status.
 type eventData struct {
-	Kind        Kind     `json:"kind"`
-	Key         string   `json:"key"`
-	Severity    string   `json:"severity"`
-	Title       string   `json:"title"`
-	Message     string   `json:"message"`
-	Action      string   `json:"action,omitempty"`
-	Mount       string   `json:"mount,omitempty"`
-	Name        string   `json:"name,omitempty"`
-	State       string   `json:"state,omitempty"`
-	Reason      string   `json:"reason,omitempty"`
-	Since       string   `json:"state_since,omitempty"`
-	ServerURL   string   `json:"server_url,omitempty"`
-	Expiry      string   `json:"password_expiry_time,omitempty"`
-	Members     []Member `json:"members,omitempty"`
-	MemberCount int      `json:"member_count,omitempty"`
-	Link        string   `json:"link,omitempty"`
+	Kind          Kind          `json:"kind"`
+	ProblemKey    string        `json:"key"`
+	Severity      string        `json:"severity"`
+	Title         string        `json:"title"`
+	Message       string        `json:"message"`
+	RepairCommand string        `json:"action,omitempty"`
+	Mount         string        `json:"mount,omitempty"`
+	Name          string        `json:"name,omitempty"`
+	State         string        `json:"state,omitempty"`
+	Reason        string        `json:"reason,omitempty"`
+	Since         string        `json:"state_since,omitempty"`
+	ServerURL     string        `json:"server_url,omitempty"`
+	Expiry        string        `json:"password_expiry_time,omitempty"`
+	GroupMembers  []GroupMember `json:"members,omitempty"`
+	MemberCount   int           `json:"member_count,omitempty"`
+	Link          string        `json:"link,omitempty"`
 	IntegrationInfo
 	Namespace string `json:"namespace,omitempty"`
 }
@@ -75,7 +75,7 @@ func encodeWebhook(m Message, key secret.Value, now time.Time) (payload, error) 
 		return payload{}, fmt.Errorf("write the event: %w", err)
 	}
 
-	id := quotedID(m.ID)
+	id := percentEncodeID(m.ID)
 	seconds := strconv.FormatInt(now.Unix(), 10)
 	return payload{
 		body: body,
@@ -88,29 +88,29 @@ func encodeWebhook(m Message, key secret.Value, now time.Time) (payload, error) 
 	}, nil
 }
 
-func newEvent(m Message) event {
-	out := event{
+func newEvent(m Message) cloudEvent {
+	out := cloudEvent{
 		SpecVersion:     "1.0",
-		ID:              quotedID(m.ID),
+		ID:              percentEncodeID(m.ID),
 		Source:          "urn:oracle-financials:agent",
 		Type:            eventType(m.Kind),
-		Subject:         m.subject(),
+		Subject:         m.mountAndName(),
 		Time:            rfc3339(m.Time),
 		DataContentType: "application/json",
 		Data: eventData{
 			Kind:            m.Kind,
-			Key:             quotedID(m.Key),
+			ProblemKey:      percentEncodeID(m.ProblemKey),
 			Severity:        string(m.Severity),
 			Title:           m.Title,
 			Message:         m.Text,
-			Action:          m.Action,
+			RepairCommand:   m.RepairCommand,
 			Mount:           m.Mount,
 			Name:            m.Name,
 			State:           m.State,
 			Reason:          m.Reason,
 			Since:           rfc3339(m.Since),
 			ServerURL:       m.ServerURL,
-			Members:         m.Members,
+			GroupMembers:    m.GroupMembers,
 			MemberCount:     m.MemberCount,
 			Link:            m.Link,
 			IntegrationInfo: m.IntegrationInfo,
@@ -118,7 +118,7 @@ func newEvent(m Message) event {
 		},
 	}
 	if m.Mount != "" {
-		out.Source = "urn:oracle-financials:mount:" + quotedID(m.Mount)
+		out.Source = "urn:oracle-financials:mount:" + percentEncodeID(m.Mount)
 	}
 	if m.Expiry != nil {
 		out.Data.Expiry = rfc3339(*m.Expiry)
@@ -130,9 +130,9 @@ func newEvent(m Message) event {
 // maxID limits the length of an ID in bytes, so that it fits into a header.
 const maxID = 255
 
-// quotedID percent-encodes all bytes except letters, digits, "_", "-" and "/", for use in headers and URIs. Dots are encoded because
+// percentEncodeID percent-encodes all bytes except letters, digits, "_", "-" and "/", for use in headers and URIs. Dots are encoded because
 // the webhook signature uses them as separators. An ID that becomes too long is replaced by its hash.
-func quotedID(id string) string {
+func percentEncodeID(id string) string {
 	var quoted strings.Builder
 	for _, b := range []byte(id) {
 		if (b >= 'a' && b <= 'z') || (b >= 'A' && b <= 'Z') || (b >= '0' && b <= '9') || strings.IndexByte("_-/", b) >= 0 {

@@ -19,8 +19,8 @@ type approleLogin struct {
 	mount string
 	auth  config.Auth
 
-	wrapping  secret.Value // the last wrapping token
-	unwrapped secret.Value // the secret ID from the last wrapping token
+	lastWrappingToken secret.Value // the last wrapping token
+	unwrappedSecretID secret.Value // the secret ID from the last wrapping token
 }
 
 var _ api.AuthMethod = (*approleLogin)(nil)
@@ -58,8 +58,8 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 	}
 
 	// A wrapping token works only once, so its secret ID is kept for later logins.
-	if content.Equal(a.wrapping) {
-		return a.unwrapped, nil
+	if content.Equal(a.lastWrappingToken) {
+		return a.unwrappedSecretID, nil
 	}
 
 	// UnwrapWithContext stores the wrapping token in a client that has no token. Remove it again afterwards.
@@ -79,15 +79,15 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 		return secret.Value{}, a.unwrapFailure(nil)
 	}
 
-	a.wrapping = content
-	a.unwrapped = secret.New(text)
-	return a.unwrapped, nil
+	a.lastWrappingToken = content
+	a.unwrappedSecretID = secret.New(text)
+	return a.unwrappedSecretID, nil
 }
 
 // unwrapFailure returns the error for a wrapping token that yielded no secret ID. Such a token works only once, so if it was already
 // used, someone else may have stolen the secret ID.
 func (a *approleLogin) unwrapFailure(err error) error {
-	if unavailable := cmp.Or(Unavailable(err), serverFailure(err)); unavailable != nil {
+	if unavailable := cmp.Or(AsOutage(err), serverFailure(err)); unavailable != nil {
 		return unavailable
 	}
 	text := "the wrapped secret ID in " + a.auth.SecretIDFile + " could not be unwrapped, because it has expired or was already unwrapped: put a new one there"

@@ -58,10 +58,10 @@ func TestFailedAuditDeviceIsNamed(t *testing.T) {
 		}
 	}
 
-	if _, err := client.Auth().Token().RenewSelfWithContext(t.Context(), 0); !vaultauth.MayBeUnaudited(err) {
+	if _, err := client.Auth().Token().RenewSelfWithContext(t.Context(), 0); !vaultauth.MayBeAuditFailure(err) {
 		t.Errorf("renewal: %v is not recognized", err)
 	}
-	if _, err := client.Logical().ReadWithContext(t.Context(), "cubbyhole/any"); !vaultauth.MayBeUnaudited(err) {
+	if _, err := client.Logical().ReadWithContext(t.Context(), "cubbyhole/any"); !vaultauth.MayBeAuditFailure(err) {
 		t.Errorf("read: %v is not recognized", err)
 	}
 }

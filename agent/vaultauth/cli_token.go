@@ -22,7 +22,7 @@ import (
 // cliToken finds the token that the vault command would use: VAULT_TOKEN, then the token helper named in ~/.vault, then ~/.vault-token. If
 // it finds no token, requests are still sent, because a Vault Agent or Vault Proxy may add a token to them.
 type cliToken struct {
-	command   string // "vault" or "bao", for messages
+	cliName   string // "vault" or "bao", for messages
 	variable  string // "VAULT_TOKEN" or "BAO_TOKEN", for messages
 	fromEnv   secret.Value
 	helper    string // path of the token helper
@@ -32,11 +32,11 @@ type cliToken struct {
 
 // tokenMethod returns the method that uses the token of the vault or bao command.
 func tokenMethod(openBao bool) (method, error) {
-	find := vaultToken
+	find := vaultCLITokenSource
 	command := "vault"
 	variable := api.EnvVaultToken
 	if openBao {
-		find = openBaoToken
+		find = baoCLITokenSource
 		command = "bao"
 		variable = "BAO_TOKEN"
 	}
@@ -46,7 +46,7 @@ func tokenMethod(openBao bool) (method, error) {
 		return method{}, err
 	}
 
-	source.command = command
+	source.cliName = command
 	source.variable = variable
 	hint := "run " + command + " login, or set " + variable + " to a new token"
 	if !source.fromEnv.IsZero() {
@@ -54,14 +54,14 @@ func tokenMethod(openBao bool) (method, error) {
 	}
 
 	return method{
-		AuthMethod: &tokenLogin{command: source},
-		external:   true,
-		files:      nonEmpty(source.file),
-		hint:       hint,
+		AuthMethod:        &tokenLogin{cliSource: source},
+		usesSuppliedToken: true,
+		files:             nonEmpty(source.file),
+		refusedAdvice:     hint,
 	}, nil
 }
 
-func vaultToken() (*cliToken, error) {
+func vaultCLITokenSource() (*cliToken, error) {
 	source := &cliToken{fromEnv: secret.New(secret.TrimLineBreaks(os.Getenv(api.EnvVaultToken)))}
 	if home, err := os.UserHomeDir(); err == nil && source.fromEnv.IsZero() {
 		helper, err := cliconfig.DefaultTokenHelper()
@@ -111,12 +111,12 @@ func (c *cliToken) runHelper(ctx context.Context) (secret.Value, error) {
 	return secret.New(strings.TrimSpace(string(output))), nil
 }
 
-// missing returns the failure for a request that Vault denied because it had no token.
-func (c *cliToken) missing(cause error) *Failure {
-	text := "cannot log in: there is no token: set " + c.variable + ", run " + c.command + " login, or choose another vault.auth.method; " +
+// noTokenFailure returns the failure for a request that Vault denied because it had no token.
+func (c *cliToken) noTokenFailure(cause error) *Failure {
+	text := "cannot log in: there is no token: set " + c.variable + ", run " + c.cliName + " login, or choose another vault.auth.method; " +
 		"a Vault Agent or Vault Proxy at this address adds its own with use_auto_auth_token in its api_proxy"
 	if c.helper != "" {
-		text = "cannot log in: the token helper " + c.helper + " has no token: run " + c.command + " login, or set " + c.variable
+		text = "cannot log in: the token helper " + c.helper + " has no token: run " + c.cliName + " login, or set " + c.variable
 	}
 	if c.badConfig { // do not quote the parse error: Ansible users may keep a password in ~/.vault
 		text += "; the agent cannot look for a token helper, because Vault's configuration file (~/.vault) is invalid: run vault token lookup to see the reason"

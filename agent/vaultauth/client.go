@@ -79,7 +79,7 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 	}
 
 	// Wrap the transport last, because api.NewClient requires an *http.Transport.
-	settings.HttpClient.Transport = limitedTransport{next: wrapped(transport, wrap), limit: maxResponseBytes}
+	settings.HttpClient.Transport = sizeLimitTransport{next: wrapped(transport, wrap), maxBodyBytes: maxResponseBytes}
 	client.ClearToken()
 	client.SetWrappingLookupFunc(func(string, string) string { return "" }) // ignore VAULT_WRAP_TTL, which would wrap every response
 	if cfg.Namespace != "" {

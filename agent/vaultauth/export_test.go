@@ -42,14 +42,14 @@ func (f TokenFacts) token(now time.Time) (token, method) {
 	if f.Left != 0 {
 		held.expiry, held.expires = now.Add(f.Left), true
 	}
-	return held, method{external: f.External, renewedElsewhere: f.RenewedElsewhere}
+	return held, method{usesSuppliedToken: f.External, renewedElsewhere: f.RenewedElsewhere}
 }
 
 // NextStep returns the session's next step for a token, and the time until that step.
 func NextStep(now time.Time, facts TokenFacts, draw float64) (todo string, in time.Duration) {
 	held, way := facts.token(now)
-	step, at := held.next(now, way, draw)
-	if step == stepNone {
+	step, at := held.nextAction(now, way, draw)
+	if step == actionNone {
 		return string(step), 0
 	}
 	return string(step), at.Sub(now)
@@ -58,7 +58,7 @@ func NextStep(now time.Time, facts TokenFacts, draw float64) (todo string, in ti
 // AfterRenewal returns the token after a renewal that granted the given TTL.
 func AfterRenewal(now time.Time, facts TokenFacts, seconds int) TokenFacts {
 	held, _ := facts.token(now)
-	held = held.renewed(now, seconds)
+	held = held.afterRenewal(now, seconds)
 	facts.Left, facts.Renewable = held.expiry.Sub(now), held.renewable
 	return facts
 }

@@ -7,11 +7,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// Extend asks Vault to keep the token valid for at least d. If the token ends sooner, and Run can neither renew nor replace it, Extend
+// EnsureTokenLasts asks Vault to keep the token valid for at least d. If the token ends sooner, and Run can neither renew nor replace it, EnsureTokenLasts
 // returns the time of its end. Otherwise it returns zero. It must be called after Login and before Run.
-func (s *Session) Extend(ctx context.Context, d time.Duration) time.Time {
+func (s *Session) EnsureTokenLasts(ctx context.Context, d time.Duration) time.Time {
 	current := *s.currentToken()
-	canLogInAgain := !s.method.external
+	canLogInAgain := !s.method.usesSuppliedToken
 	if canLogInAgain || current.renewedElsewhere(s.method) {
 		return time.Time{}
 	}

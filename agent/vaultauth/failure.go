@@ -39,10 +39,10 @@ const (
 
 // Failure is the error of a login or another request to Vault.
 type Failure struct { //nolint:errname // the name already says that it is an error
-	Reason Reason
-	Text   string // one sentence for the user, with the next step
-	cause  error
-	until  time.Time // earliest time of the next login, or zero for the usual backoff
+	Reason      Reason
+	Text        string // one sentence for the user, with the next step
+	cause       error
+	nextLoginAt time.Time // earliest time of the next login, or zero for the usual backoff
 }
 
 // Error returns f.Text.
@@ -60,8 +60,8 @@ const (
 const quotaAdvice = "a rate limit quota of Vault refused the request for longer than the agent could wait: run a command again, or with a " +
 	"longer --timeout; for the daemon, increase the quota, or the agent's interval"
 
-// Unavailable returns a Failure if err shows that Vault or a plugin is unavailable. Otherwise it returns nil.
-func Unavailable(err error) *Failure {
+// AsOutage returns a Failure if err shows that Vault or a plugin is unavailable. Otherwise it returns nil.
+func AsOutage(err error) *Failure {
 	var response *api.ResponseError
 	switch {
 	case err == nil:
@@ -69,19 +69,19 @@ func Unavailable(err error) *Failure {
 	case IsQuota(err):
 		return &Failure{Reason: Unreachable, Text: quotaAdvice, cause: err}
 	case errors.As(err, &response):
-		return responseFailure(response)
+		return outageFromResponse(response)
 	case isTransport(err):
 		return transportFailure(err)
 	case errors.Is(err, client.ErrNotVault):
-		return &Failure{Reason: Unreachable, Text: NotVault, cause: err}
+		return &Failure{Reason: Unreachable, Text: NotVaultText, cause: err}
 	}
 
 	return nil
 }
 
-// MayBeUnaudited reports whether err may mean that no audit device could record a request or its response. This is only a guess, because
+// MayBeAuditFailure reports whether err may mean that no audit device could record a request or its response. This is only a guess, because
 // Vault gives the same answer for some other internal errors.
-func MayBeUnaudited(err error) bool {
+func MayBeAuditFailure(err error) bool {
 	var response *api.ResponseError
 	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
 		return false
@@ -90,7 +90,7 @@ func MayBeUnaudited(err error) bool {
 	return message == "internal error" || strings.Contains(message, "failed to audit")
 }
 
-// AuditAdvice explains an error for which MayBeUnaudited is true.
+// AuditAdvice explains an error for which MayBeAuditFailure is true.
 const AuditAdvice = "usually no audit device could record the request or the response, because it is full, unavailable, or writes to syslog, " +
 	"which rejects large entries: check Vault's log, and add an audit device of type file"
 
@@ -103,13 +103,13 @@ func serverFailure(err error) *Failure {
 	}
 
 	advice := "check Vault's log"
-	if MayBeUnaudited(err) {
+	if MayBeAuditFailure(err) {
 		advice = AuditAdvice
 	}
 
 	return &Failure{
 		Reason: Unreachable,
-		Text:   "Vault returned 500" + quoted(ResponseText(response)) + ": " + advice,
+		Text:   "Vault returned 500" + messageSuffix(ResponseText(response)) + ": " + advice,
 		cause:  err,
 	}
 }
@@ -136,11 +136,11 @@ func isTransport(err error) bool {
 		errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
 
-// NotVault is the error text for a response that evidently came from a server other than Vault.
-const NotVault = "the server that responded is not Vault: check vault.address (or VAULT_ADDR), including http or https, and any proxy in front of Vault"
+// NotVaultText is the error text for a response that evidently came from a server other than Vault.
+const NotVaultText = "the server that responded is not Vault: check vault.address (or VAULT_ADDR), including http or https, and any proxy in front of Vault"
 
-// responseFailure returns a Failure if an error response shows that Vault is unavailable, and nil otherwise.
-func responseFailure(response *api.ResponseError) *Failure {
+// outageFromResponse returns a Failure if an error response shows that Vault is unavailable, and nil otherwise.
+func outageFromResponse(response *api.ResponseError) *Failure {
 	message := ResponseText(response)
 	cause := client.OutageCause(response)
 	fail := func(reason Reason, format string, values ...any) *Failure {
@@ -156,14 +156,14 @@ func responseFailure(response *api.ResponseError) *Failure {
 		return fail(Unreachable, "%v", cause)
 	case response.StatusCode == http.StatusTooManyRequests:
 		return fail(Unreachable, "Vault, or a proxy in front of it, returned 429%s: check its limits, and that the address leads to the active node",
-			quoted(message))
+			messageSuffix(message))
 	case response.StatusCode == http.StatusPreconditionFailed:
 		return fail(Unreachable, "this Vault node has not replicated the latest changes yet: wait a moment, and run the command again if it has ended")
 	case slices.Contains([]int{http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}, response.StatusCode):
 		return fail(Unreachable, "Vault, or a proxy in front of it, returned %d: check that Vault is running and has an active node (vault status)%s",
-			response.StatusCode, quoted(message))
+			response.StatusCode, messageSuffix(message))
 	case errors.Is(cause, client.ErrNotVault):
-		return fail(Unreachable, "%s (it returned %d)", NotVault, response.StatusCode)
+		return fail(Unreachable, "%s (it returned %d)", NotVaultText, response.StatusCode)
 	}
 
 	return nil
@@ -214,8 +214,8 @@ const maxRefusalBytes = 2000
 // ResponseText returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
 func ResponseText(response *api.ResponseError) string { return oneLine(messagesOf(response)) }
 
-// RefusalText is like ResponseText, but leaves room for the engine's advice, which may concern several users.
-func RefusalText(response *api.ResponseError) string {
+// LongResponseText is like ResponseText, but leaves room for the engine's advice, which may concern several users.
+func LongResponseText(response *api.ResponseError) string {
 	return truncatedLine(messagesOf(response), maxRefusalBytes)
 }
 
@@ -253,8 +253,8 @@ func truncatedLine(text string, limit int) string {
 	return line + "…"
 }
 
-// quoted formats Vault's message as the suffix of a sentence. It returns "" for an empty message.
-func quoted(message string) string {
+// messageSuffix formats Vault's message as the suffix of a sentence. It returns "" for an empty message.
+func messageSuffix(message string) string {
 	if message == "" {
 		return ""
 	}

@@ -2,15 +2,15 @@ package vaultauth
 
 import "time"
 
-// step is the next scheduled action for a token.
-type step string
+// tokenAction is the next scheduled action for a token.
+type tokenAction string
 
 const (
-	stepNone   step = "none"  // the token has no known expiry
-	stepRenew  step = "renew" // the agent renews the token
-	stepLogIn  step = "login" // a new login replaces a token that is not renewable
-	stepLookup step = "look"  // look up the TTL, because another program renews the token
-	stepEnd    step = "end"   // use the token until it expires
+	actionNone   tokenAction = "none"  // the token has no known expiry
+	actionRenew  tokenAction = "renew" // the agent renews the token
+	actionLogIn  tokenAction = "login" // a new login replaces a token that is not renewable
+	actionLookup tokenAction = "look"  // look up the TTL, because another program renews the token
+	actionExpire tokenAction = "end"   // use the token until it expires
 )
 
 // When to renew, replace or look up a token, as fractions of its remaining TTL.
@@ -30,30 +30,30 @@ const (
 // so the agent stops renewing it.
 const minRenewalRatio = 0.5
 
-// next returns the next action for the token, and when it is due. The random argument, from 0 to 1, varies that time between agents.
-func (t token) next(now time.Time, m method, random float64) (step, time.Time) {
+// nextAction returns the next action for the token, and when it is due. The random argument, from 0 to 1, varies that time between agents.
+func (t token) nextAction(now time.Time, m method, random float64) (tokenAction, time.Time) {
 	left := t.expiry.Sub(now)
 	part := func(from, to float64) time.Time {
 		return now.Add(time.Duration(float64(left) * (from + (to-from)*random)))
 	}
 	switch {
 	case !t.expires:
-		return stepNone, time.Time{}
+		return actionNone, time.Time{}
 	case t.renewedElsewhere(m):
-		return stepLookup, now.Add(max(time.Duration(float64(left)*lookupAt), minLookupInterval))
+		return actionLookup, now.Add(max(time.Duration(float64(left)*lookupAt), minLookupInterval))
 	case t.renewable:
-		return stepRenew, part(renewFrom, renewTo)
-	case m.external:
-		return stepEnd, t.expiry
+		return actionRenew, part(renewFrom, renewTo)
+	case m.usesSuppliedToken:
+		return actionExpire, t.expiry
 	}
 
-	return stepLogIn, part(logInFrom, logInTo)
+	return actionLogIn, part(logInFrom, logInTo)
 }
 
 func (t token) renewedElsewhere(m method) bool { return m.renewedElsewhere || t.value.IsZero() }
 
-// renewed returns the token updated with the TTL that a renewal granted.
-func (t token) renewed(now time.Time, seconds int) token {
+// afterRenewal returns the token updated with the TTL that a renewal granted.
+func (t token) afterRenewal(now time.Time, seconds int) token {
 	if seconds > 0 {
 		t.expiry = now.Add(time.Duration(seconds) * time.Second)
 	}

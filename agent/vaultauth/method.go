@@ -19,14 +19,14 @@ type method struct {
 	name config.AuthMethod
 	// files lists the files that the method reads to log in. A refused login is retried as soon as one of the files changes.
 	files []string
-	// external means that the token was supplied to the agent, so the agent cannot log in to get a new token.
-	external bool
+	// usesSuppliedToken means that the token was supplied to the agent, so the agent cannot log in to get a new token.
+	usesSuppliedToken bool
 	// renewedElsewhere means that another program renews the token.
 	renewedElsewhere bool
-	hint             string // advice for the user after a refused login
+	refusedAdvice    string // advice for the user after a refused login
 	// lockableRole identifies the AppRole role, which Vault locks after repeated failed logins. It is empty for other methods.
 	lockableRole string
-	lockedHint   string // advice if the role may be locked
+	lockedAdvice string // advice if the role may be locked
 }
 
 func newMethod(auth config.Auth, openBao bool) (method, error) {
@@ -36,40 +36,40 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 		return tokenMethod(openBao)
 	case config.MethodTokenFile:
 		return method{
-			AuthMethod:       &tokenLogin{file: auth.TokenFile},
-			files:            []string{auth.TokenFile},
-			external:         true,
-			renewedElsewhere: true,
-			hint: "the agent needs another token in " + auth.TokenFile +
+			AuthMethod:        &tokenLogin{file: auth.TokenFile},
+			files:             []string{auth.TokenFile},
+			usesSuppliedToken: true,
+			renewedElsewhere:  true,
+			refusedAdvice: "the agent needs another token in " + auth.TokenFile +
 				": check that Vault Agent, or the program that writes the file, is running",
 		}, nil
 	case config.MethodAppRole:
 		return method{
-			AuthMethod:   &approleLogin{mount: mount, auth: auth},
-			files:        nonEmpty(auth.RoleIDFile, auth.SecretIDFile),
-			hint:         "check role_id, and check whether the secret ID in " + auth.SecretIDFile + " has expired or was used too often",
-			lockableRole: mount + "\n" + auth.RoleID + "\n" + auth.RoleIDFile,
-			lockedHint: "after five failed logins Vault locks this role for 15 minutes (user lockout): find the client that uses an outdated secret ID " +
+			AuthMethod:    &approleLogin{mount: mount, auth: auth},
+			files:         nonEmpty(auth.RoleIDFile, auth.SecretIDFile),
+			refusedAdvice: "check role_id, and check whether the secret ID in " + auth.SecretIDFile + " has expired or was used too often",
+			lockableRole:  mount + "\n" + auth.RoleID + "\n" + auth.RoleIDFile,
+			lockedAdvice: "after five failed logins Vault locks this role for 15 minutes (user lockout): find the client that uses an outdated secret ID " +
 				"(vault read sys/locked-users), or check that AppRole is mounted at auth/" + mount + "; then run the command again if it has ended",
 		}, nil
 	case config.MethodKubernetes:
 		return method{
-			AuthMethod: &kubernetesLogin{mount: mount, auth: auth},
-			files:      nonEmpty(auth.JWTFile),
-			hint:       "check that the role " + auth.Role + " at auth/" + mount + " allows this service account and its namespace",
+			AuthMethod:    &kubernetesLogin{mount: mount, auth: auth},
+			files:         nonEmpty(auth.JWTFile),
+			refusedAdvice: "check that the role " + auth.Role + " at auth/" + mount + " allows this service account and its namespace",
 		}, nil
 	case config.MethodJWT:
 		return method{
 			AuthMethod: &jwtLogin{mount: mount, auth: auth},
 			files:      nonEmpty(auth.JWTFile),
-			hint: "check that the role " + auth.Role + " at auth/" + mount + " accepts the claims of the token in " + auth.JWTFile +
+			refusedAdvice: "check that the role " + auth.Role + " at auth/" + mount + " accepts the claims of the token in " + auth.JWTFile +
 				", and that the token has not expired",
 		}, nil
 	case config.MethodCert:
 		return method{
-			AuthMethod: &certLogin{mount: mount, auth: auth},
-			files:      nonEmpty(auth.ClientCert, auth.ClientKey),
-			hint:       "check that " + auth.ClientCert + " is still valid, and that auth/" + mount + " trusts its CA",
+			AuthMethod:    &certLogin{mount: mount, auth: auth},
+			files:         nonEmpty(auth.ClientCert, auth.ClientKey),
+			refusedAdvice: "check that " + auth.ClientCert + " is still valid, and that auth/" + mount + " trusts its CA",
 		}, nil
 	}
 

@@ -93,9 +93,9 @@ func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (er
 	return settings.ConfigureTLS(&tls)
 }
 
-// openBaoToken returns the token source of the bao command. It never uses Vault's token helper. The default token file is
+// baoCLITokenSource returns the token source of the bao command. It never uses Vault's token helper. The default token file is
 // ~/.vault-token, which the bao and vault commands share.
-func openBaoToken() (*cliToken, error) {
+func baoCLITokenSource() (*cliToken, error) {
 	if token := secret.New(secret.TrimLineBreaks(os.Getenv("BAO_TOKEN"))); !token.IsZero() {
 		return &cliToken{fromEnv: token}, nil
 	}

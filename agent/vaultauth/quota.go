@@ -75,20 +75,20 @@ const (
 
 // A Pacer sends requests again that a quota has refused. Its callers share one pause and take turns, so that none of them starves.
 type Pacer struct {
-	maxWait time.Duration
-	onPause func()
-	turn    chan struct{} // held by the caller that sends next
+	maxWait         time.Duration
+	onPause         func()
+	senderSemaphore chan struct{} // held by the caller that sends next
 
-	mu       sync.Mutex
-	next     time.Time // earliest time of the next request
-	gap      time.Duration
-	refused  time.Time // when the last pause began
-	refusals int       // pauses since a request last passed
+	mu                sync.Mutex
+	nextRequestAt     time.Time // earliest time of the next request
+	gap               time.Duration
+	lastPausedAt      time.Time // when the last pause began
+	consecutivePauses int       // pauses since a request last passed
 }
 
 // NewPacer returns a Pacer that lets a request wait for at most maxWait. If onPause is not nil, it is called when a pause begins.
 func NewPacer(maxWait time.Duration, onPause func()) *Pacer {
-	return &Pacer{maxWait: maxWait, onPause: onPause, turn: make(chan struct{}, 1)}
+	return &Pacer{maxWait: maxWait, onPause: onPause, senderSemaphore: make(chan struct{}, 1)}
 }
 
 // Do calls send until it returns anything but a QuotaError. It returns a QuotaError if the request cannot be sent in time.
@@ -105,10 +105,10 @@ func (p *Pacer) Do(ctx context.Context, send func() error) error {
 		err := send()
 		refusal, refused := errors.AsType[*QuotaError](err)
 		if !refused {
-			p.passed(sentAt)
+			p.recordAccepted(sentAt)
 			return err
 		}
-		if p.pause(sentAt, refusal.RetryAfter) && p.onPause != nil {
+		if p.startOrExtendPause(sentAt, refusal.RetryAfter) && p.onPause != nil {
 			p.onPause()
 		}
 	}
@@ -126,8 +126,8 @@ func (p *Pacer) Do(ctx context.Context, send func() error) error {
 // wait waits for the caller's turn. It returns false as soon as it is clear that ctx ends first.
 func (p *Pacer) wait(ctx context.Context) bool {
 	select {
-	case p.turn <- struct{}{}:
-		defer func() { <-p.turn }()
+	case p.senderSemaphore <- struct{}{}:
+		defer func() { <-p.senderSemaphore }()
 	case <-ctx.Done():
 		return false
 	}
@@ -153,47 +153,47 @@ func (p *Pacer) wait(ctx context.Context) bool {
 func (p *Pacer) reserve() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	delay := time.Until(p.next)
+	delay := time.Until(p.nextRequestAt)
 	if delay <= 0 {
-		p.next = clock.Monotonic().Add(p.gap)
+		p.nextRequestAt = clock.Monotonic().Add(p.gap)
 	}
 	return delay
 }
 
-func (p *Pacer) passed(sent time.Time) {
+func (p *Pacer) recordAccepted(sent time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !sent.After(p.refused) {
+	if !sent.After(p.lastPausedAt) {
 		return
 	}
-	p.refusals = 0
+	p.consecutivePauses = 0
 	p.gap -= p.gap / 500
-	if time.Since(p.refused) > gapLife {
+	if time.Since(p.lastPausedAt) > gapLife {
 		p.gap = 0
 	}
 }
 
-// pause delays all requests after a refusal, and reports whether a new pause began. Requests that were under way together count once.
-func (p *Pacer) pause(sent time.Time, retryAfter time.Duration) bool {
+// startOrExtendPause delays all requests after a refusal, and reports whether a new pause began. Requests that were under way together count once.
+func (p *Pacer) startOrExtendPause(sent time.Time, retryAfter time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	now := clock.Monotonic()
-	isNew := sent.After(p.refused)
+	isNew := sent.After(p.lastPausedAt)
 	if isNew {
-		if p.refusals == 0 {
+		if p.consecutivePauses == 0 {
 			p.gap = min(max(p.gap*3/2, firstGap), maxGap)
 		}
 		if retryAfter == 0 {
-			retryAfter = min(firstPause<<min(p.refusals, 8), maxPause)
+			retryAfter = min(firstPause<<min(p.consecutivePauses, 8), maxPause)
 			retryAfter += rand.N(retryAfter / 4) //nolint:gosec // G404: spreading load needs no cryptographic randomness
 		}
-		p.refused = now
-		p.refusals++
+		p.lastPausedAt = now
+		p.consecutivePauses++
 	}
 
-	if until := now.Add(retryAfter); until.After(p.next) {
-		p.next = until
+	if until := now.Add(retryAfter); until.After(p.nextRequestAt) {
+		p.nextRequestAt = until
 	}
 	return isNew
 }

@@ -259,7 +259,7 @@ func realTokenFile(t *testing.T, vault realVault) {
 	session, log := vault.startSession(t, config.Vault{Address: vault.Address(), Auth: config.Auth{Method: config.MethodTokenFile, TokenFile: path}})
 	await(t, "the first to end, for nobody renews it", func() bool { return !hasValidToken(t, session) })
 	writeFile(t, path, second)
-	session.Rejected()
+	session.ReportForbidden()
 	await(t, "the second", func() bool { return hasValidToken(t, session) })
 	if currentToken(t, session) != second || log.count("its file has a new token") != 1 {
 		t.Errorf("the log says:\n%s", log)

@@ -35,24 +35,24 @@ const (
 
 // refusals counts consecutive refused logins.
 type refusals struct {
-	InARow int       `json:"in_a_row"`
-	Last   time.Time `json:"last_time"`
-	Hash   string    `json:"shown"` // shortHash of the last refused credentials
+	InARow         int       `json:"in_a_row"`
+	Last           time.Time `json:"last_time"`
+	CredentialHash string    `json:"shown"` // shortHash of the last refused credentials
 }
 
-func (r refusals) with(now time.Time, hash string) refusals {
+func (r refusals) afterRefusal(now time.Time, hash string) refusals {
 	if now.Sub(r.Last) >= resetDelay {
 		r.InARow = 0
 	}
-	return refusals{InARow: r.InARow + 1, Last: now, Hash: hash}
+	return refusals{InARow: r.InARow + 1, Last: now, CredentialHash: hash}
 }
 
-// next returns the earliest time at which the agent may log in again. The hash identifies the credentials that it would send.
-func (r refusals) next(now time.Time, hash string) time.Time {
+// nextLoginAt returns the earliest time at which the agent may log in again. The hash identifies the credentials that it would send.
+func (r refusals) nextLoginAt(now time.Time, hash string) time.Time {
 	switch {
 	case r.InARow == 0, r.Last.After(now): // ignore a refusal dated in the future: the clock was set back
 		return now
-	case r.Hash == hash:
+	case r.CredentialHash == hash:
 		return r.Last.Add(sameSecretDelay)
 	case r.InARow >= maxRefusals:
 		return r.Last.Add(resetDelay)
@@ -63,15 +63,15 @@ func (r refusals) next(now time.Time, hash string) time.Time {
 // shortHash returns the first two bytes of a secret's hash, in hex. Two bytes show that the secret changed, but cannot identify it.
 func shortHash(hash [sha256.Size]byte) string { return hex.EncodeToString(hash[:2]) }
 
-// ledger stores the refused logins of one AppRole role in a file. Otherwise an agent that restarts often would lose count and lock
+// refusalStore stores the refused logins of one AppRole role in a file. Otherwise an agent that restarts often would lose count and lock
 // the role.
-type ledger struct {
+type refusalStore struct {
 	file     string   // optional
 	inMemory refusals // used instead of the file if no path is set
 }
 
 // read returns the stored refusals. A missing or unreadable file counts as no refusals.
-func (l *ledger) read() refusals {
+func (l *refusalStore) read() refusals {
 	if l.file == "" {
 		return l.inMemory
 	}
@@ -84,7 +84,7 @@ func (l *ledger) read() refusals {
 }
 
 // save stores the refusals. If the file cannot be written, they are kept in memory from then on.
-func (l *ledger) save(refused refusals) error {
+func (l *refusalStore) save(refused refusals) error {
 	l.inMemory = refused
 	if l.file == "" {
 		return nil
@@ -97,7 +97,7 @@ func (l *ledger) save(refused refusals) error {
 }
 
 // write replaces the file atomically, or removes it if no login is refused.
-func (l *ledger) write(refused refusals) error {
+func (l *refusalStore) write(refused refusals) error {
 	if refused.InARow == 0 {
 		if err := os.Remove(l.file); !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -129,14 +129,14 @@ func (l *ledger) write(refused refusals) error {
 	return nil
 }
 
-// Remember makes the session record refused logins in dir, so that their count survives a restart. It affects only AppRole, the one
+// PersistRefusedLoginsIn makes the session record refused logins in dir, so that their count survives a restart. It affects only AppRole, the one
 // supported auth method for which Vault locks a role after failed logins.
-func (s *Session) Remember(dir string) {
+func (s *Session) PersistRefusedLoginsIn(dir string) {
 	if dir == "" || s.method.lockableRole == "" {
 		return
 	}
 	roleHash := sha256.Sum256([]byte(s.client.Address() + "\n" + s.client.Namespace() + "\n" + s.method.lockableRole))
-	s.refused.file = filepath.Join(dir, "refused-login-"+hex.EncodeToString(roleHash[:8])+".json")
+	s.refusedLogins.file = filepath.Join(dir, "refused-login-"+hex.EncodeToString(roleHash[:8])+".json")
 }
 
 // checkLockout returns a Failure if the login must wait, because further refusals could lock the AppRole role. Otherwise it returns nil.
@@ -145,8 +145,8 @@ func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 		return nil
 	}
 
-	refused := s.refused.read()
-	until := refused.next(now, hash)
+	refused := s.refusedLogins.read()
+	until := refused.nextLoginAt(now, hash)
 	if !until.After(now) {
 		return nil
 	}
@@ -154,29 +154,29 @@ func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 	stamp := func(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 	text := fmt.Sprintf("Vault rejected %d logins in a row with the method %s, the last at %s. "+
 		"Five lock the role for all its users, so the agent waits until %s before the next one: %s",
-		refused.InARow, s.method.name, stamp(refused.Last), stamp(until), s.method.hint)
-	if refused.Hash == hash { // the credential is the one that was refused
+		refused.InARow, s.method.name, stamp(refused.Last), stamp(until), s.method.refusedAdvice)
+	if refused.CredentialHash == hash { // the credential is the one that was refused
 		text = fmt.Sprintf("Vault rejected this login with the method %s at %s. "+
 			"Failed logins lock the role for all its users, so the agent does not repeat it before %s: %s",
-			s.method.name, stamp(refused.Last), stamp(until), s.method.hint)
+			s.method.name, stamp(refused.Last), stamp(until), s.method.refusedAdvice)
 	}
 
-	if s.refused.file != "" {
-		text += "; to try again now, delete " + s.refused.file + " and restart the agent"
+	if s.refusedLogins.file != "" {
+		text += "; to try again now, delete " + s.refusedLogins.file + " and restart the agent"
 	}
-	return &Failure{Reason: Refused, Text: text, until: until}
+	return &Failure{Reason: Refused, Text: text, nextLoginAt: until}
 }
 
 // recordRefusal counts a refused login and sets failure.until to the earliest time for a retry.
 func (s *Session) recordRefusal(failure *Failure, now time.Time, hash string) {
-	refused := s.refused.read().with(now, hash)
-	failure.until = refused.next(now, hash)
+	refused := s.refusedLogins.read().afterRefusal(now, hash)
+	failure.nextLoginAt = refused.nextLoginAt(now, hash)
 	s.saveRefusals(refused)
 }
 
 // saveRefusals stores the refusals. An error is only logged, because it must not prevent logins.
 func (s *Session) saveRefusals(refused refusals) {
-	if err := s.refused.save(refused); err != nil {
+	if err := s.refusedLogins.save(refused); err != nil {
 		s.log.Debug("failed to save the count of failed Vault logins; a restart will reset it", "error", err)
 	}
 }

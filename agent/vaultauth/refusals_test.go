@@ -54,7 +54,7 @@ func TestRestartsDoNotLockRole(t *testing.T) {
 		auth := approle(t, "outdated")
 		begin := func() error {
 			session, _ := newSession(t, v, auth)
-			session.Remember(dir)
+			session.PersistRefusedLoginsIn(dir)
 			return session.Login(t.Context())
 		}
 		var first, second error
@@ -113,7 +113,7 @@ func TestUnwritableStateDirDoesNotBlockLogins(t *testing.T) {
 		v := newFakeVault()
 		auth := approle(t, "outdated")
 		session, _ := newSession(t, v, auth)
-		session.Remember(filepath.Join(auth.SecretIDFile, "is a file"))
+		session.PersistRefusedLoginsIn(filepath.Join(auth.SecretIDFile, "is a file"))
 		whileRunning(t, session, func() {
 			time.Sleep(24 * time.Hour)
 			assertRoleNotLocked(t, v, 15)

@@ -10,16 +10,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// endReason says why the session stops using a token.
-type endReason string
+// tokenEndReason says why the session stops using a token.
+type tokenEndReason string
 
 const (
-	endStopped  endReason = "the agent stops"
-	endRenewal  endReason = "it cannot be renewed any more"
-	endExpired  endReason = "it has expired"
-	endRevoked  endReason = "Vault has revoked it"
-	endDenied   endReason = "Vault denies its requests and its lookup"
-	endReplaced endReason = "its file has a new token"
+	endStopped      tokenEndReason = "the agent stops"
+	endNotRenewable tokenEndReason = "it cannot be renewed any more"
+	endExpired      tokenEndReason = "it has expired"
+	endRevoked      tokenEndReason = "Vault has revoked it"
+	endDenied       tokenEndReason = "Vault denies its requests and its lookup"
+	endReplaced     tokenEndReason = "its file has a new token"
 )
 
 // Run renews the token and logs in again as needed, until ctx ends. It starts with the token from an earlier Login, if any. A valid
@@ -37,7 +37,7 @@ func (s *Session) Run(ctx context.Context) {
 			if err := s.Login(ctx); err != nil {
 				failures++
 				lastError = s.logFailure(ctx, err, lastError)
-				s.pause(ctx, retryDelay(clock.Monotonic(), err, failures, randomFraction()), filesHash)
+				s.waitUnlessFilesChange(ctx, retryDelay(clock.Monotonic(), err, failures, randomFraction()), filesHash)
 				continue
 			}
 		}
@@ -45,7 +45,7 @@ func (s *Session) Run(ctx context.Context) {
 		s.logLogin()
 
 		began := clock.Monotonic()
-		reason := s.watch(ctx)
+		reason := s.keepTokenRenewed(ctx)
 		if reason == endStopped {
 			return
 		}
@@ -53,7 +53,7 @@ func (s *Session) Run(ctx context.Context) {
 		needsLogin = true
 		s.log.Info("discarding the Vault token", "reason", string(reason))
 		if reason == endRevoked {
-			s.drop()
+			s.discardToken()
 		}
 
 		// A token that lasted only a moment counts as a failure, so that the agent does not log in every second.
@@ -62,7 +62,7 @@ func (s *Session) Run(ctx context.Context) {
 			continue
 		}
 		failures++
-		s.pause(ctx, backoff(Unreachable, failures, randomFraction()), filesHash)
+		s.waitUnlessFilesChange(ctx, backoff(Unreachable, failures, randomFraction()), filesHash)
 	}
 }
 
@@ -75,8 +75,8 @@ func retryDelay(now time.Time, err error, failures int, random float64) time.Dur
 	switch {
 	case !errors.As(err, &failure):
 		return backoff(Unreachable, failures, random)
-	case failure.until.After(now):
-		return time.Duration(float64(failure.until.Sub(now)) * (1 + jitter*random))
+	case failure.nextLoginAt.After(now):
+		return time.Duration(float64(failure.nextLoginAt.Sub(now)) * (1 + jitter*random))
 	}
 	return backoff(failure.Reason, failures, random)
 }
@@ -99,8 +99,8 @@ func (s *Session) logLogin() {
 	s.log.Info("logged in to Vault", args...)
 }
 
-// pause waits for delay, or until a credential file changes.
-func (s *Session) pause(ctx context.Context, delay time.Duration, hash [sha256.Size]byte) {
+// waitUnlessFilesChange waits for delay, or until a credential file changes.
+func (s *Session) waitUnlessFilesChange(ctx context.Context, delay time.Duration, hash [sha256.Size]byte) {
 	timer := time.NewTimer(delay)
 	defer timer.Stop()
 

@@ -23,16 +23,16 @@ import (
 // Logins, renewals and lookups use authClient, which has its own connections. Each login opens a new connection, so that the TLS handshake
 // presents the newest client certificate. Renewals reuse the login's connection, so they present the same certificate.
 type Session struct {
-	log         hclog.Logger
-	method      method
-	client      *api.Client
-	authClient  *api.Client   // for logins, renewals and lookups; has no token between requests
-	closeIdle   func()        // closes the idle connections of authClient
-	rejected    chan struct{} // tells Run that a request got a 403; holds at most one signal
-	lastRelogin time.Time     // when the agent last logged in again because Vault denied a token lookup
-	refused     ledger        // refused logins that count towards locking the AppRole role
-	pacer       *Pacer
-	envNote     string // tells the user in login errors whether VAULT_ or BAO_ environment variables were used
+	log             hclog.Logger
+	method          method
+	client          *api.Client
+	authClient      *api.Client   // for logins, renewals and lookups; has no token between requests
+	closeIdle       func()        // closes the idle connections of authClient
+	forbiddenSignal chan struct{} // tells Run that a request got a 403; holds at most one signal
+	lastRelogin     time.Time     // when the agent last logged in again because Vault denied a token lookup
+	refusedLogins   refusalStore  // refused logins that count towards locking the AppRole role
+	pacer           *Pacer
+	envNote         string // tells the user in login errors whether VAULT_ or BAO_ environment variables were used
 
 	mu      sync.Mutex
 	token   *token
@@ -77,20 +77,20 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 	}
 
 	return &Session{
-		log:        logger,
-		method:     chosen,
-		client:     client,
-		authClient: authClient,
-		closeIdle:  closeIdle,
-		rejected:   make(chan struct{}, 1),
-		failure:    errNoLogin,
-		envNote:    envNote,
-		pacer:      NewPacer(0, nil),
+		log:             logger,
+		method:          chosen,
+		client:          client,
+		authClient:      authClient,
+		closeIdle:       closeIdle,
+		forbiddenSignal: make(chan struct{}, 1),
+		failure:         errNoLogin,
+		envNote:         envNote,
+		pacer:           NewPacer(0, nil),
 	}, nil
 }
 
-// WaitForQuota makes Login and RevokeToken wait for up to maxWait if a rate limit quota refuses them. Run needs no such wait, because it retries.
-func (s *Session) WaitForQuota(maxWait time.Duration, onPause func()) {
+// SetQuotaWait makes Login and RevokeToken wait for up to maxWait if a rate limit quota refuses them. Run needs no such wait, because it retries.
+func (s *Session) SetQuotaWait(maxWait time.Duration, onPause func()) {
 	s.pacer = NewPacer(maxWait, onPause)
 }
 
@@ -116,10 +116,10 @@ func (s *Session) Expiry() (at time.Time, known bool) {
 	return s.token.expiry, s.token.expires
 }
 
-// Rejected tells the session that Vault answered 403. Run then checks whether the token is still valid.
-func (s *Session) Rejected() {
+// ReportForbidden tells the session that Vault answered 403. Run then checks whether the token is still valid.
+func (s *Session) ReportForbidden() {
 	select {
-	case s.rejected <- struct{}{}:
+	case s.forbiddenSignal <- struct{}{}:
 	default:
 	}
 }
@@ -128,7 +128,7 @@ func (s *Session) Rejected() {
 func (s *Session) Login(ctx context.Context) error {
 	hash := shortHash(s.hashFiles())
 	if failure := s.checkLockout(clock.Now(), hash); failure != nil {
-		return s.fail(failure)
+		return s.recordLoginFailure(failure)
 	}
 
 	s.closeIdle() // a new connection presents the newest client certificate
@@ -147,11 +147,11 @@ func (s *Session) Login(ctx context.Context) error {
 		if s.method.lockableRole != "" && countsToLockout(failure) {
 			s.recordRefusal(failure, clock.Wall(now), hash)
 		}
-		return s.fail(failure)
+		return s.recordLoginFailure(failure)
 	case response == nil: // Vault never answers a login with an empty body, but a load balancer may
-		return s.fail(&Failure{Reason: Unreachable, Text: NotVault})
-	case response.Auth == nil || (response.Auth.ClientToken == "" && !s.method.external):
-		return s.fail(&Failure{
+		return s.recordLoginFailure(&Failure{Reason: Unreachable, Text: NotVaultText})
+	case response.Auth == nil || (response.Auth.ClientToken == "" && !s.method.usesSuppliedToken):
+		return s.recordLoginFailure(&Failure{
 			Reason: Refused,
 			Text: "Vault responded to the login without a token: check that the mount has the auth method " +
 				string(s.method.name) + ", and that it does not require MFA, which the agent does not support",
@@ -178,8 +178,8 @@ func (s *Session) Login(ctx context.Context) error {
 	return nil
 }
 
-// fail stores and returns the failure. Session.Client reports it while there is no valid token.
-func (s *Session) fail(failure *Failure) error {
+// recordLoginFailure stores and returns the failure. Session.Client reports it while there is no valid token.
+func (s *Session) recordLoginFailure(failure *Failure) error {
 	if s.envNote != "" {
 		failure.Text += "; " + s.envNote
 	}
@@ -193,7 +193,7 @@ func (s *Session) fail(failure *Failure) error {
 // supplied to the agent. Errors are only logged, because Vault's batch tokens cannot be revoked and expire by themselves.
 func (s *Session) RevokeToken(ctx context.Context) {
 	current := s.currentToken()
-	if current == nil || s.method.external {
+	if current == nil || s.method.usesSuppliedToken {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), revokeTimeout)
@@ -209,14 +209,14 @@ func (s *Session) toFailure(err error) *Failure {
 	if errors.As(err, &known) {
 		return known
 	}
-	if unavailable := Unavailable(err); unavailable != nil {
+	if unavailable := AsOutage(err); unavailable != nil {
 		return unavailable
 	}
 	if failure := serverFailure(err); failure != nil {
 		return failure
 	}
 	if errors.As(err, new(*json.SyntaxError)) || errors.As(err, new(*json.UnmarshalTypeError)) { // "404 page not found" starts with a number
-		return &Failure{Reason: Unreachable, Text: NotVault, cause: err}
+		return &Failure{Reason: Unreachable, Text: NotVaultText, cause: err}
 	}
 	if errors.Is(err, ErrTooLarge) {
 		return &Failure{Reason: Unreachable, Text: ErrTooLarge.Error(), cause: err}
@@ -230,12 +230,12 @@ func (s *Session) toFailure(err error) *Failure {
 	}
 
 	refused := "Vault rejected the login with the method " + string(s.method.name)
-	hint := s.method.hint
-	if s.method.external {
+	hint := s.method.refusedAdvice
+	if s.method.usesSuppliedToken {
 		refused = "Vault rejected the token"
 	}
 	if s.method.lockableRole != "" && isBareDenial(response) {
-		hint = s.method.lockedHint
+		hint = s.method.lockedAdvice
 	}
 	return &Failure{Reason: Refused, Text: fmt.Sprintf("%s (%s): %s", refused, message, hint), cause: err}
 }
@@ -253,8 +253,8 @@ func (s *Session) currentToken() *token {
 	return s.token
 }
 
-// drop discards a token that Vault no longer accepts.
-func (s *Session) drop() {
+// discardToken discards a token that Vault no longer accepts.
+func (s *Session) discardToken() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.token = nil

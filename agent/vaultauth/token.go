@@ -15,8 +15,8 @@ import (
 
 // tokenLogin uses an existing token. Its Login method only asks Vault whether the token is valid.
 type tokenLogin struct {
-	file    string // read again at every login
-	command *cliToken
+	file      string // read again at every login
+	cliSource *cliToken
 }
 
 var _ api.AuthMethod = (*tokenLogin)(nil)
@@ -32,8 +32,8 @@ func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret
 	var response *api.ResponseError
 	switch {
 	case err == nil:
-	case token.IsZero() && Unavailable(err) == nil && serverFailure(err) == nil && errors.As(err, &response):
-		return nil, t.command.missing(err)
+	case token.IsZero() && AsOutage(err) == nil && serverFailure(err) == nil && errors.As(err, &response):
+		return nil, t.cliSource.noTokenFailure(err)
 	case token.IsZero() || !lookupDenied(err): // fail, unless the token merely lacks the permission to look itself up
 		return nil, err
 	}
@@ -46,8 +46,8 @@ func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret
 }
 
 func (t *tokenLogin) read(ctx context.Context) (secret.Value, error) {
-	if t.command != nil {
-		return t.command.read(ctx)
+	if t.cliSource != nil {
+		return t.cliSource.read(ctx)
 	}
 	return readFile(t.file)
 }
@@ -89,17 +89,17 @@ func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenI
 
 // tokenGone reports whether err says that the token has expired or was revoked. Vault 1.11 and later say so in the text of a 403.
 func tokenGone(err error) bool {
-	response, denied := denial(err)
+	response, denied := asForbiddenResponse(err)
 	return denied && (strings.Contains(ResponseText(response), "invalid token") || strings.Contains(ResponseText(response), "bad token"))
 }
 
 // lookupDenied reports whether err is a 403 other than "invalid token" or "bad token". The token may then merely lack a permission.
 func lookupDenied(err error) bool {
-	_, denied := denial(err)
+	_, denied := asForbiddenResponse(err)
 	return denied && !tokenGone(err)
 }
 
-func denial(err error) (*api.ResponseError, bool) {
+func asForbiddenResponse(err error) (*api.ResponseError, bool) {
 	var response *api.ResponseError
 	if errors.As(err, &response) && response.StatusCode == http.StatusForbidden {
 		return response, true

@@ -13,21 +13,21 @@ const maxResponseBytes = 32 << 20
 // ErrTooLarge reports a response that is too large to come from Vault.
 var ErrTooLarge = errors.New("the response is larger than 32 MiB: check that the address is that of Vault")
 
-// limitedTransport limits the size of response bodies. The limit has to be in the transport, because Vault's client library reads the whole
+// sizeLimitTransport limits the size of response bodies. The limit has to be in the transport, because Vault's client library reads the whole
 // body of an error response before the caller sees it. The library also drops the headers of such a response, so the transport turns a
 // quota's refusal into a QuotaError.
-type limitedTransport struct {
-	next  http.RoundTripper
-	limit int64
+type sizeLimitTransport struct {
+	next         http.RoundTripper
+	maxBodyBytes int64
 }
 
 // RoundTrip implements http.RoundTripper.
-func (t limitedTransport) RoundTrip(request *http.Request) (*http.Response, error) {
+func (t sizeLimitTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	response, err := t.next.RoundTrip(request)
 	if err != nil {
 		return nil, err
 	}
-	response.Body = &boundedBody{ReadCloser: response.Body, left: t.limit}
+	response.Body = &boundedBody{ReadCloser: response.Body, left: t.maxBodyBytes}
 	if err := quotaError(request.Method, response); err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func (t limitedTransport) RoundTrip(request *http.Request) (*http.Response, erro
 }
 
 // CloseIdleConnections forwards the call to the underlying transport.
-func (t limitedTransport) CloseIdleConnections() {
+func (t sizeLimitTransport) CloseIdleConnections() {
 	if idle, ok := t.next.(interface{ CloseIdleConnections() }); ok {
 		idle.CloseIdleConnections()
 	}

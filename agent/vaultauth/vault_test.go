@@ -292,7 +292,7 @@ func readReport(t *testing.T, session *vaultauth.Session) error {
 	}
 	_, err = client.Logical().ReadWithContext(t.Context(), "oracle-financials/report")
 	if err != nil && strings.Contains(err.Error(), "Code: 403") {
-		session.Rejected()
+		session.ReportForbidden()
 	}
 	return err
 }

@@ -19,74 +19,74 @@ const (
 	minReloginInterval = 15 * time.Minute
 )
 
-// watcher renews and monitors one token.
+// tokenWatcher renews and monitors one token.
 //
 // It replaces api.LifetimeWatcher because of a flaw in vault/api v1.23.0: once its backoff has run out, LifetimeWatcher retries
 // without any pause until shortly before the token expires.
-type watcher struct {
+type tokenWatcher struct {
 	*Session
-	step       step
-	timer      *time.Timer // fires when step is due
-	failures   int         // consecutive renewals that Vault did not answer
-	lastLookup time.Time   // time of the last lookup after a 403
-	logged     bool        // a 403 caused by a missing permission has been logged
+	nextAction   tokenAction
+	timer        *time.Timer // fires when step is due
+	failures     int         // consecutive renewals that Vault did not answer
+	lastLookup   time.Time   // time of the last lookup after a 403
+	denialLogged bool        // a 403 caused by a missing permission has been logged
 }
 
-// watch keeps the Vault token renewed for as long as possible. It returns the reason why the session must stop using the token.
-func (s *Session) watch(ctx context.Context) endReason {
-	s.forgetRejection()
-	w := &watcher{Session: s, timer: time.NewTimer(time.Hour)}
+// keepTokenRenewed keeps the Vault token renewed for as long as possible. It returns the reason why the session must stop using the token.
+func (s *Session) keepTokenRenewed(ctx context.Context) tokenEndReason {
+	s.clearForbiddenSignal()
+	w := &tokenWatcher{Session: s, timer: time.NewTimer(time.Hour)}
 	defer w.timer.Stop()
-	w.plan() // sets the timer to the first step
+	w.scheduleNextAction() // sets the timer to the first step
 
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
 
-	var reason endReason // empty while the token can be used
+	var reason tokenEndReason // empty while the token can be used
 	for reason == "" {
 		select {
 		case <-ctx.Done():
 			reason = endStopped
 		case <-w.timer.C:
-			reason = w.takeStep(ctx)
+			reason = w.runScheduledAction(ctx)
 		case <-poll.C:
-			reason = w.replaced()
-		case <-s.rejected:
+			reason = w.checkTokenFileChanged()
+		case <-s.forbiddenSignal:
 			reason = w.handleDenial(ctx)
 		}
 	}
 	return reason
 }
 
-// forgetRejection discards any unhandled signal from Rejected, because that 403 concerned the previous token.
-func (s *Session) forgetRejection() {
+// clearForbiddenSignal discards any unhandled signal from ReportForbidden, because that 403 concerned the previous token.
+func (s *Session) clearForbiddenSignal() {
 	select {
-	case <-s.rejected:
+	case <-s.forbiddenSignal:
 	default:
 	}
 }
 
-// plan chooses the next step and sets the timer for it.
-func (w *watcher) plan() {
+// scheduleNextAction chooses the next step and sets the timer for it.
+func (w *tokenWatcher) scheduleNextAction() {
 	now := clock.Monotonic()
 	w.timer.Stop()
-	todo, at := w.currentToken().next(now, w.method, randomFraction())
-	w.step = todo
-	if todo != stepNone {
+	todo, at := w.currentToken().nextAction(now, w.method, randomFraction())
+	w.nextAction = todo
+	if todo != actionNone {
 		w.timer.Reset(at.Sub(now))
 	}
 }
 
-func (w *watcher) takeStep(ctx context.Context) endReason {
+func (w *tokenWatcher) runScheduledAction(ctx context.Context) tokenEndReason {
 	current := w.currentToken()
 	switch {
-	case w.step == stepLogIn:
-		return endRenewal
-	case w.step == stepEnd, w.step == stepRenew && current.expired(clock.Monotonic()):
+	case w.nextAction == actionLogIn:
+		return endNotRenewable
+	case w.nextAction == actionExpire, w.nextAction == actionRenew && current.expired(clock.Monotonic()):
 		return endExpired
-	case w.step == stepLookup:
+	case w.nextAction == actionLookup:
 		return w.refreshTTL(ctx)
-	case w.step == stepRenew:
+	case w.nextAction == actionRenew:
 		return w.renew(ctx)
 	}
 
@@ -95,19 +95,19 @@ func (w *watcher) takeStep(ctx context.Context) endReason {
 
 // renew renews the token. While Vault is unavailable, it schedules retries until the token expires. If Vault refuses the renewal,
 // the token is used for its remaining lifetime.
-func (w *watcher) renew(ctx context.Context) endReason {
+func (w *tokenWatcher) renew(ctx context.Context) tokenEndReason {
 	current := *w.currentToken()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
 	response, err := w.authClient.Auth().Token().RenewTokenAsSelfWithContext(ctx, current.value.Reveal(), 0)
 	now := clock.Monotonic()
-	outage := cmp.Or(Unavailable(err), serverFailure(err))
+	outage := cmp.Or(AsOutage(err), serverFailure(err))
 
 	switch {
 	case outage != nil:
 		w.failures++
-		isServerFailure := Unavailable(err) == nil
+		isServerFailure := AsOutage(err) == nil
 		if w.failures == 1 && isServerFailure {
 			w.log.Warn("failed to renew the Vault token; will retry", "error", outage.Text)
 		}
@@ -119,19 +119,19 @@ func (w *watcher) renew(ctx context.Context) endReason {
 		current.renewable = false
 	default:
 		w.failures = 0
-		current = current.renewed(now, response.Auth.LeaseDuration)
+		current = current.afterRenewal(now, response.Auth.LeaseDuration)
 	}
 
 	w.setToken(current)
-	w.plan()
-	if !current.renewable && w.method.external {
-		w.log.Warn("the Vault token cannot be renewed any more, and the agent has no other way to log in", "next", w.method.hint)
+	w.scheduleNextAction()
+	if !current.renewable && w.method.usesSuppliedToken {
+		w.log.Warn("the Vault token cannot be renewed any more, and the agent has no other way to log in", "next", w.method.refusedAdvice)
 	}
 	return ""
 }
 
 // refreshTTL looks up the TTL of a token that another program renews. The token is kept if Vault does not answer.
-func (w *watcher) refreshTTL(ctx context.Context) endReason {
+func (w *tokenWatcher) refreshTTL(ctx context.Context) tokenEndReason {
 	found, err := lookUp(ctx, w.authClient, w.currentToken().value)
 	if tokenGone(err) {
 		return endRevoked
@@ -139,13 +139,13 @@ func (w *watcher) refreshTTL(ctx context.Context) endReason {
 	if err == nil {
 		w.setToken(w.currentToken().withTTL(clock.Monotonic(), found.TTL))
 	}
-	w.plan()
+	w.scheduleNextAction()
 	return ""
 }
 
-// replaced returns endReplaced if the token's file now holds another token.
-func (w *watcher) replaced() endReason {
-	if !w.method.external || len(w.method.files) == 0 {
+// checkTokenFileChanged returns endReplaced if the token's file now holds another token.
+func (w *tokenWatcher) checkTokenFileChanged() tokenEndReason {
+	if !w.method.usesSuppliedToken || len(w.method.files) == 0 {
 		return ""
 	}
 	// Ignore a missing or empty file, which is probably being written.
@@ -156,8 +156,8 @@ func (w *watcher) replaced() endReason {
 }
 
 // handleDenial finds out whether a 403 means an invalid token or a missing permission. Only an invalid token needs a new login.
-func (w *watcher) handleDenial(ctx context.Context) endReason {
-	if why := w.replaced(); why != "" {
+func (w *tokenWatcher) handleDenial(ctx context.Context) tokenEndReason {
+	if why := w.checkTokenFileChanged(); why != "" {
 		return why
 	}
 
@@ -173,8 +173,8 @@ func (w *watcher) handleDenial(ctx context.Context) endReason {
 		return endRevoked
 	case lookupDenied(err):
 		return w.handleDeniedLookup(now)
-	case err == nil && !w.logged:
-		w.logged = true
+	case err == nil && !w.denialLogged:
+		w.denialLogged = true
 		w.log.Info("Vault denied a request although the token is valid: its policies do not allow the request", "seconds_left", found.TTL)
 	}
 
@@ -183,8 +183,8 @@ func (w *watcher) handleDenial(ctx context.Context) endReason {
 
 // handleDeniedLookup decides whether to log in again after Vault denied lookup-self. The token may only lack a permission, which a
 // new login would not fix, so such logins are rate-limited.
-func (w *watcher) handleDeniedLookup(now time.Time) endReason {
-	if w.method.external || now.Sub(w.lastRelogin) < minReloginInterval {
+func (w *tokenWatcher) handleDeniedLookup(now time.Time) tokenEndReason {
+	if w.method.usesSuppliedToken || now.Sub(w.lastRelogin) < minReloginInterval {
 		return ""
 	}
 	w.lastRelogin = now

@@ -86,7 +86,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 		return err
 	}
 
-	session.Remember(cacheDir()) // keeps the count of refused AppRole logins between runs
+	session.PersistRefusedLoginsIn(cacheDir()) // keeps the count of refused AppRole logins between runs
 	vault := &sessionReader{}
 	vault.session.Store(session)
 

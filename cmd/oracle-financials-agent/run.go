@@ -157,7 +157,7 @@ func connector(log hclog.Logger, vault *sessionReader) func(config.Config) (agen
 		if err != nil {
 			return agent.Connection{}, err
 		}
-		session.Remember(cmp.Or(c.StateDir, cacheDir()))
+		session.PersistRefusedLoginsIn(cmp.Or(c.StateDir, cacheDir()))
 		vault.session.Store(session)
 		client := engine.New(session).SetQuotaWait(daemonQuotaWait, nil)
 		return agent.Connection{Engine: client, KeepTokenValid: session.Run, TokenExpiry: session.Expiry}, nil

@@ -43,7 +43,7 @@ func (l *sessionReader) ReadWithDataWithContext(ctx context.Context, path string
 	answer, err := client.Read(ctx, vault.Logical(), path, arguments)
 	var refused *api.ResponseError
 	if errors.As(err, &refused) && isDenial(refused) && client.IsWithdrawn(err) {
-		session.Rejected()
+		session.ReportForbidden()
 	}
 
 	if err != nil {
@@ -67,7 +67,7 @@ func isDenial(answer *api.ResponseError) bool {
 }
 
 func describeVaultError(err error) string {
-	if unavailable := vaultauth.Unavailable(err); unavailable != nil {
+	if unavailable := vaultauth.AsOutage(err); unavailable != nil {
 		return unavailable.Text
 	}
 
@@ -75,7 +75,7 @@ func describeVaultError(err error) string {
 	switch {
 	case !errors.As(err, &answer):
 		return output.PrintableLine(err.Error())
-	case vaultauth.MayBeUnaudited(err):
+	case vaultauth.MayBeAuditFailure(err):
 		return "Vault returned 500: " + vaultauth.AuditAdvice
 	case isDenial(answer):
 		return "Vault denied the request: give the token the policy deploy/policies/proxy.hcl with the path of this integration"

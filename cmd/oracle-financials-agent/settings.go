@@ -177,7 +177,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		return nil, nil, nil, err
 	}
 
-	session.Remember(cacheDir()) // keeps the count of refused AppRole logins between runs
+	session.PersistRefusedLoginsIn(cacheDir()) // keeps the count of refused AppRole logins between runs
 	if s.timeout < 0 {
 		return nil, nil, nil, errors.New("--timeout must be a positive duration, such as 90s")
 	}
@@ -188,7 +188,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 
 	bounded, cancel := context.WithTimeout(ctx, limit)
 	onPause := sync.OnceFunc(func() { s.warn("A rate limit quota of Vault slows this command down.") })
-	session.WaitForQuota(limit, onPause)
+	session.SetQuotaWait(limit, onPause)
 	if err := session.Login(bounded); err != nil {
 		cancel()
 		return nil, nil, nil, err

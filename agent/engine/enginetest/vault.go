@@ -61,8 +61,8 @@ func NewVault(t *testing.T, mount string, handler Handler) *Vault {
 // Client implements engine.Vault.
 func (v *Vault) Client() (*api.Client, error) { return v.API, nil }
 
-// Rejected implements engine.Vault.
-func (*Vault) Rejected() {}
+// ReportForbidden implements engine.Vault.
+func (*Vault) ReportForbidden() {}
 
 // Request reads, writes, patches or deletes a path of the mount. Unlike api.Logical, it returns an error for a 404, and an empty secret
 // for a response without a body.

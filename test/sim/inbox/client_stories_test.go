@@ -84,7 +84,7 @@ func secretRegenerated(s *site) {
 
 	m := s.awaitMail(time.Hour + time.Minute)
 	s.pass(10 * time.Minute)
-	s.enterSecret(m.Action, "idcscs-second")
+	s.enterSecret(m.RepairCommand, "idcscs-second")
 	s.pass(2 * time.Hour)
 	s.assertConnectorsWork(integrations)
 }
@@ -97,7 +97,7 @@ func applicationDeactivated(s *site) {
 	s.failFor(4*time.Hour, secretsDomain.failing(mounttest.Unavailable))
 
 	s.must(s.pod.Domain.SetApplicationActive(clientOf(1), true))
-	s.enterSecret(m.Action, mounttest.OAuthSecret)
+	s.enterSecret(m.RepairCommand, mounttest.OAuthSecret)
 	s.pass(10 * time.Minute)
 	s.assertConnectorsWork(1)
 }
@@ -183,11 +183,11 @@ func yearlyLimit(count int) func(*site) {
 		s.pass(3 * time.Hour)
 
 		m := s.lastMail()
-		commands := []string{m.Action}
-		if len(m.Members) > 0 {
+		commands := []string{m.RepairCommand}
+		if len(m.GroupMembers) > 0 {
 			commands = nil
-			for _, member := range m.Members {
-				commands = append(commands, member.Action)
+			for _, member := range m.GroupMembers {
+				commands = append(commands, member.RepairCommand)
 			}
 		}
 		for n, command := range commands {

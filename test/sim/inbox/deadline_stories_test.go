@@ -211,7 +211,7 @@ func (m *migration) attend() {
 	m.attended += len(mails)
 
 	for i, mail := range mails {
-		superseded := slices.ContainsFunc(mails[i+1:], func(later receiver.Message) bool { return later.Key == mail.Key })
+		superseded := slices.ContainsFunc(mails[i+1:], func(later receiver.Message) bool { return later.ProblemKey == mail.ProblemKey })
 		if superseded || mail.Kind == receiver.Resolved || (isDeadline(mail) && !m.heedsNotice) {
 			continue
 		}
@@ -220,7 +220,7 @@ func (m *migration) attend() {
 			m.followForDirectory(directory, mail.Text)
 		}
 		for n := plain; n <= tokensOnly; n++ {
-			isMember := slices.ContainsFunc(mail.Members, func(member receiver.Member) bool { return member.Name == nameOf(n) })
+			isMember := slices.ContainsFunc(mail.GroupMembers, func(member receiver.GroupMember) bool { return member.Name == nameOf(n) })
 			if mail.Name == nameOf(n) || isMember {
 				m.follow(n, mail.Text, commandOf(mail))
 			}

@@ -80,7 +80,7 @@ func deliver(t *testing.T, messages []receiver.Message) (mails []mailbox.Message
 	return mails
 }
 
-func isDeadline(m receiver.Message) bool { return strings.HasPrefix(m.Key, "deadline/") }
+func isDeadline(m receiver.Message) bool { return strings.HasPrefix(m.ProblemKey, "deadline/") }
 
 // withoutDeadline returns the messages that count for a budget. It checks that the announcement of the deadline keeps its own.
 func withoutDeadline(t *testing.T, messages []receiver.Message) []receiver.Message {
@@ -98,10 +98,10 @@ func checkBudget(t *testing.T, story story, messages []receiver.Message) {
 	mails := 0
 	critical := 0
 	for _, m := range messages {
-		if isLater(m.Name) || slices.ContainsFunc(m.Members, func(member receiver.Member) bool { return isLater(member.Name) }) {
-			counted[m.Key] = true
+		if isLater(m.Name) || slices.ContainsFunc(m.GroupMembers, func(member receiver.GroupMember) bool { return isLater(member.Name) }) {
+			counted[m.ProblemKey] = true
 		}
-		if story.earlier > 0 && !counted[m.Key] {
+		if story.earlier > 0 && !counted[m.ProblemKey] {
 			continue
 		}
 		mails++
@@ -122,16 +122,16 @@ func checkEnds(t *testing.T, story story, messages []receiver.Message) {
 	open := map[string][]string{} // the subjects, by key
 	for _, m := range messages {
 		if m.Kind != receiver.Resolved {
-			open[m.Key] = append(open[m.Key], m.Title+m.Quotation)
+			open[m.ProblemKey] = append(open[m.ProblemKey], m.Title+m.OracleQuote)
 			continue
 		}
 
-		migrated := story.migrates && (m.Outcome == receiver.Deleted || m.Outcome == receiver.Changed)
-		expected := m.Outcome == "" || migrated || (story.split && m.Outcome == receiver.PartlyResolved)
-		if !expected || !slices.Contains(open[m.Key], m.Title+m.Quotation) {
-			t.Errorf("%q ends %q with the outcome %q", m.Title, open[m.Key], m.Outcome)
+		migrated := story.migrates && (m.CloseReason == receiver.Deleted || m.CloseReason == receiver.Changed)
+		expected := m.CloseReason == "" || migrated || (story.split && m.CloseReason == receiver.PartlyResolved)
+		if !expected || !slices.Contains(open[m.ProblemKey], m.Title+m.OracleQuote) {
+			t.Errorf("%q ends %q with the outcome %q", m.Title, open[m.ProblemKey], m.CloseReason)
 		}
-		delete(open, m.Key)
+		delete(open, m.ProblemKey)
 	}
 
 	if (len(open) > 0) != story.unrepaired {

@@ -49,9 +49,9 @@ func newShift(f *firm, h habits) *shift {
 func (s *shift) glance() {
 	for _, m := range s.firm.receivedAfter(s.seen) {
 		s.seen++
-		s.say("gets the MAIL %s %q %s: %s `%s`", m.Kind, m.Title, m.Outcome, m.Text, commandOf(m))
+		s.say("gets the MAIL %s %q %s: %s `%s`", m.Kind, m.Title, m.CloseReason, m.Text, commandOf(m))
 
-		over := m.Kind == receiver.Resolved && (m.Outcome == "" || m.Outcome == receiver.PartlyResolved)
+		over := m.Kind == receiver.Resolved && (m.CloseReason == "" || m.CloseReason == receiver.PartlyResolved)
 		if !over && !strings.HasPrefix(m.Text, "Applications still work") {
 			continue
 		}
@@ -83,7 +83,7 @@ func (s *shift) overtaken(m receiver.Message) bool {
 	all := s.firm.received()
 	after := slices.IndexFunc(all, func(other receiver.Message) bool { return other.ID == m.ID }) + 1
 	return slices.ContainsFunc(all[after:], func(later receiver.Message) bool {
-		return later.Key == m.Key || slices.ContainsFunc(later.Members, func(member receiver.Member) bool { return member.Name == m.Name })
+		return later.ProblemKey == m.ProblemKey || slices.ContainsFunc(later.GroupMembers, func(member receiver.GroupMember) bool { return member.Name == m.Name })
 	})
 }
 
@@ -107,8 +107,8 @@ func (s *shift) attend(m receiver.Message) {
 	s.attended[m.ID] = true
 	s.say("acts on %q", m.Title)
 
-	if len(m.Members) == 0 {
-		s.follow(s.taskFor(m.Name, m.Username, m.Text, m.Action))
+	if len(m.GroupMembers) == 0 {
+		s.follow(s.taskFor(m.Name, m.Username, m.Text, m.RepairCommand))
 		return
 	}
 
@@ -119,10 +119,10 @@ func (s *shift) attend(m receiver.Message) {
 	case strings.Contains(m.Text, "release it again") && hadOutage:
 		s.releasePod(m, s.lastPodRelease(), hadOutage)
 	case strings.Contains(m.Text, "status NAME"):
-		s.followStatuses(m.Members)
+		s.followStatuses(m.GroupMembers)
 	default:
-		for _, member := range m.Members {
-			s.follow(s.taskFor(member.Name, member.Username, m.Text, member.Action))
+		for _, member := range m.GroupMembers {
+			s.follow(s.taskFor(member.Name, member.Username, m.Text, member.RepairCommand))
 		}
 	}
 }
@@ -159,12 +159,12 @@ var resetsOne = regexp.MustCompile(`only for (app-\d+) \(user (\w+)\)`)
 // releasePod runs the command of a group's mail, and follows its warnings.
 func (s *shift) releasePod(m receiver.Message, release mounttest.Command, hadOutage bool) {
 	if release.Path == "" {
-		s.followStatuses(m.Members)
+		s.followStatuses(m.GroupMembers)
 		return
 	}
 
 	if strings.Contains(m.Text, "top all applications whose logins fail") {
-		s.stopFailing(m.Members)
+		s.stopFailing(m.GroupMembers)
 	}
 	for _, app := range s.firm.apps {
 		if app.readsTokens {
@@ -180,20 +180,20 @@ func (s *shift) releasePod(m receiver.Message, release mounttest.Command, hadOut
 		switch {
 		case !strings.Contains(warnings, "count_reset=true"):
 		case !hadOutage:
-			s.followStatuses(m.Members)
+			s.followStatuses(m.GroupMembers)
 		case one != nil:
 			_, advice, _ := strings.Cut(warnings, one[0])
 			if s.releaseAfterReset(one[2], mounttest.CommandsIn(advice)[0]) {
 				continue
 			}
 		case strings.Contains(warnings, "repeat this command with count_reset=true"):
-			for _, member := range m.Members {
+			for _, member := range m.GroupMembers {
 				s.resetCount(member.Username)
 			}
 			release.Fields["count_reset"] = true
 			s.request(byCommand, release)
 		default:
-			s.followStatuses(m.Members)
+			s.followStatuses(m.GroupMembers)
 		}
 		return
 	}
@@ -210,7 +210,7 @@ func (s *shift) releaseAfterReset(user string, release mounttest.Command) bool {
 }
 
 // stopFailing stops those of the members' applications that fail, until a mail has good news.
-func (s *shift) stopFailing(members []receiver.Member) {
+func (s *shift) stopFailing(members []receiver.GroupMember) {
 	for _, member := range members {
 		if app := s.firm.application(member.Name); app != nil && !app.works {
 			s.stop(app)
@@ -220,7 +220,7 @@ func (s *shift) stopFailing(members []receiver.Member) {
 }
 
 // followStatuses runs the command status for each member of a group, and follows what it prints.
-func (s *shift) followStatuses(members []receiver.Member) {
+func (s *shift) followStatuses(members []receiver.GroupMember) {
 	for _, member := range members {
 		app := s.firm.application(member.Name)
 		if app == nil {

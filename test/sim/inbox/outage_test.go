@@ -234,8 +234,8 @@ func TestReleaseByAgentNamesALock(t *testing.T) {
 		mail := s.lockVisibly(1)
 
 		got := fleet.Release(s.engine, false)(s.T.Context(), s.snapshot().Statuses()[0], false)
-		if got.RepairCommand == "" || got.RepairCommand != mail.Action {
-			s.T.Errorf("got %q with the action %q, want %q", got.Message, got.RepairCommand, mail.Action)
+		if got.RepairCommand == "" || got.RepairCommand != mail.RepairCommand {
+			s.T.Errorf("got %q with the action %q, want %q", got.Message, got.RepairCommand, mail.RepairCommand)
 		}
 	})
 }

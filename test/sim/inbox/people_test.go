@@ -77,13 +77,13 @@ func (s *site) pasteWithoutPassword(m receiver.Message) {
 	command.Fields[command.Secret] = ""
 	_, next, _ := strings.Cut(s.Refused(http.StatusBadRequest, command.Operation, command.Path, command.Fields), "`")
 	next, _, _ = strings.Cut(next, "`")
-	s.paste(receiver.Message{Title: m.Title, Action: next})
+	s.paste(receiver.Message{Title: m.Title, RepairCommand: next})
 }
 
 // commandOf returns the command that a mail shows.
 func commandOf(m receiver.Message) string {
-	if m.Action == "" && len(m.Members) > 0 {
-		return m.Members[0].Action
+	if m.RepairCommand == "" && len(m.GroupMembers) > 0 {
+		return m.GroupMembers[0].RepairCommand
 	}
-	return m.Action
+	return m.RepairCommand
 }

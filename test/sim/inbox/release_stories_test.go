@@ -45,7 +45,7 @@ func lockedAfterRelease(longer time.Duration, locked ...int) func(*site) {
 		s.pass(95 * time.Minute)
 		for _, n := range locked {
 			status := s.Put("check/"+nameOf(n), nil).Data // as that mail says
-			s.unlock(receiver.Message{Text: status["message"].(string), Action: status["action"].(string)}, n)
+			s.unlock(receiver.Message{Text: status["message"].(string), RepairCommand: status["action"].(string)}, n)
 		}
 		s.pass(2 * time.Hour)
 	}

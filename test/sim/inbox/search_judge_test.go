@@ -212,14 +212,14 @@ func namesIn(m receiver.Message) (names []string) {
 	if m.Name != "" {
 		return []string{m.Name}
 	}
-	for _, member := range m.Members {
+	for _, member := range m.GroupMembers {
 		names = append(names, member.Name)
 	}
 	return names
 }
 
 func (p *plot) readMessage(r *reader, m receiver.Message) {
-	p.say("  to %s: %s %s %s %q %v %s", r.name, m.Kind, m.Severity, m.Outcome, m.Title, namesIn(m), m.Text)
+	p.say("  to %s: %s %s %s %q %v %s", r.name, m.Kind, m.Severity, m.CloseReason, m.Title, namesIn(m), m.Text)
 	for _, found := range nameOrUser.FindAllStringSubmatch(m.Title+m.Text+commandOf(m), -1) {
 		isTrialUser := m.Name == signerSubject && strings.HasPrefix(found[0], "API_") // teams share the signer, whose advice names it
 		if r.owner != "" && p.owners["app-"+found[1]] != r.owner && !isTrialUser {
@@ -229,18 +229,18 @@ func (p *plot) readMessage(r *reader, m receiver.Message) {
 
 	if m.Kind == receiver.Resolved {
 		p.checkResolved(r, m)
-		delete(r.alerts, m.Key)
-		maps.DeleteFunc(r.locks, func(_, key string) bool { return key == m.Key })
+		delete(r.alerts, m.ProblemKey)
+		maps.DeleteFunc(r.locks, func(_, key string) bool { return key == m.ProblemKey })
 		return
 	}
 
-	if r.alerts[m.Key] == nil {
-		r.alerts[m.Key] = map[string]receiver.Message{}
+	if r.alerts[m.ProblemKey] == nil {
+		r.alerts[m.ProblemKey] = map[string]receiver.Message{}
 	}
 	for _, name := range namesIn(m) {
-		r.alerts[m.Key][name] = m
+		r.alerts[m.ProblemKey][name] = m
 		if m.State == string(account.StateLocked) {
-			r.locks[name] = m.Key
+			r.locks[name] = m.ProblemKey
 		}
 		if r.owner != "" && p.owners[name] != "" && p.owners[name] != r.owner {
 			p.fail(ownTeamOnly, r, name)
@@ -268,11 +268,11 @@ func (p *plot) refusalsAreExplained(at time.Time) bool {
 // checkResolved checks that the trouble which an alert has named has not lasted until its end, or notes that the end leaves that open.
 func (p *plot) checkResolved(r *reader, end receiver.Message) {
 	for _, s := range p.subjects {
-		last, named := r.alerts[end.Key][s.name]
+		last, named := r.alerts[end.ProblemKey][s.name]
 		if !named {
 			continue
 		}
-		if end.Outcome != "" {
+		if end.CloseReason != "" {
 			r.lapsed[s.name] = end.Time
 			continue
 		}

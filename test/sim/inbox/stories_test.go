@@ -182,7 +182,7 @@ func elevenExpire(s *site) {
 
 	m := s.awaitMail(2 * day)
 	for n := 1; n <= 11; n++ {
-		m.Members = m.Members[min(1, n-1):]
+		m.GroupMembers = m.GroupMembers[min(1, n-1):]
 		s.changePassword(m, n, false)
 	}
 	s.pass(2 * time.Hour)

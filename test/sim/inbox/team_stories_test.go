@@ -87,8 +87,8 @@ func ownerChangesDuringLock(c *company) {
 
 	c.Patch("integrations/"+nameOf(4), fields{"owner": payables})
 	c.pass(time.Minute)
-	if told := c.treasury.received(); told[len(told)-1].Outcome != receiver.Closed {
-		c.T.Errorf("Treasury's last message has the outcome %q, want closed", told[len(told)-1].Outcome)
+	if told := c.treasury.received(); told[len(told)-1].CloseReason != receiver.Closed {
+		c.T.Errorf("Treasury's last message has the outcome %q, want closed", told[len(told)-1].CloseReason)
 	}
 
 	c.must(c.pod.Unlock(userOf(4)))

@@ -116,9 +116,9 @@ func checkInbox(t *testing.T, file string, messages []receiver.Message, most int
 
 	open := map[string]bool{}
 	for _, m := range messages {
-		open[m.Key] = true
+		open[m.ProblemKey] = true
 		if m.Kind == receiver.Resolved {
-			delete(open, m.Key)
+			delete(open, m.ProblemKey)
 		}
 	}
 	if len(open) > 0 {

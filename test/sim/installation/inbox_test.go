@@ -36,14 +36,14 @@ type inbox struct {
 func (b *inbox) Send(_ context.Context, m receiver.Message) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if strings.HasPrefix(m.Key, "deadline/") {
+	if strings.HasPrefix(m.ProblemKey, "deadline/") {
 		b.deadline = m
 		return nil
 	}
 
 	b.messages = append(b.messages, m)
-	if b.open[m.Key] = m; m.Kind == receiver.Resolved {
-		delete(b.open, m.Key)
+	if b.open[m.ProblemKey] = m; m.Kind == receiver.Resolved {
+		delete(b.open, m.ProblemKey)
 	}
 	return nil
 }
@@ -60,7 +60,7 @@ func (b *inbox) tellsOf(name string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, m := range b.open {
-		if isAbout(m, name) || m.Name == "" && len(m.Members) == 0 {
+		if isAbout(m, name) || m.Name == "" && len(m.GroupMembers) == 0 {
 			return true
 		}
 	}
@@ -75,7 +75,7 @@ func (b *inbox) asksToMove(name string) bool {
 }
 
 func isAbout(m receiver.Message, name string) bool {
-	return m.Name == name || slices.ContainsFunc(m.Members, func(member receiver.Member) bool { return member.Name == name })
+	return m.Name == name || slices.ContainsFunc(m.GroupMembers, func(member receiver.GroupMember) bool { return member.Name == name })
 }
 
 // watchedStorage signals each attempt to write, after which the agent may find a change.

@@ -78,9 +78,9 @@ func (w *world) moveToSecrets() {
 func (w *world) wantPaged(name, reason string, since time.Time) {
 	w.advance(2 * agentDelay)
 	got := w.pager.since(since)
-	hasReason := func(m receiver.Member) bool { return m.Name == name && m.Reason == reason }
+	hasReason := func(m receiver.GroupMember) bool { return m.Name == name && m.Reason == reason }
 	tells := func(m receiver.Message) bool {
-		return isAbout(m, name) && m.Reason == reason || slices.ContainsFunc(m.Members, hasReason) // a mixed group has no reason
+		return isAbout(m, name) && m.Reason == reason || slices.ContainsFunc(m.GroupMembers, hasReason) // a mixed group has no reason
 	}
 	if !slices.ContainsFunc(got, tells) {
 		w.fail("guarantee 9: the pager has got %v, want %s for %s", titles(got), reason, name)

@@ -84,8 +84,8 @@ func (w *world) shortLock() {
 		if end.Severity == account.SeverityCritical {
 			w.fail("guarantee 9: the second of %v is critical, want a lower severity", titles(thread))
 		}
-		if end.Outcome != "" {
-			w.fail("guarantee 9: the second of %v has the outcome %q, want none", titles(thread), end.Outcome)
+		if end.CloseReason != "" {
+			w.fail("guarantee 9: the second of %v has the outcome %q, want none", titles(thread), end.CloseReason)
 		}
 	}
 }
@@ -154,7 +154,7 @@ func (w *world) ignoreCertificateWarnings() {
 
 func titles(messages []receiver.Message) (all []string) {
 	for _, m := range messages {
-		all = append(all, m.Time.UTC().Format("(01-02 15:04) ")+string(m.Kind)+" "+string(m.Outcome)+" "+m.Title+" "+m.Reason+";")
+		all = append(all, m.Time.UTC().Format("(01-02 15:04) ")+string(m.Kind)+" "+string(m.CloseReason)+" "+m.Title+" "+m.Reason+";")
 	}
 	return all
 }
