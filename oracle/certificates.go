@@ -24,7 +24,7 @@ const (
 type Certificate struct {
 	ClientID string // the application that signs the assertions
 	Alias    string
-	DER      string // in Base64
+	DER      string // the DER encoding of the certificate, in Base64
 }
 
 // ImportCertificate makes an identity domain trust a certificate. It uses the directory's cached OAuth token and never logs in. It returns
@@ -50,8 +50,9 @@ func (c *Client) ImportCertificate(ctx context.Context, directory Directory, cer
 	})
 }
 
-// RemoveCertificate undoes ImportCertificate. It attempts every step and returns the first failure. A missing certificate or
-// application is not a failure.
+// RemoveCertificate removes a certificate from the OAuth application and from the domain's client and partner certificates. It attempts
+// every step and returns the first failure. A missing certificate or application is not a failure. It returns false if the directory's
+// cached token is missing or rejected.
 func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, certificate Certificate) (Answer, bool) {
 	return c.withCachedToken(ctx, directory, func(auth credential) Answer {
 		answer := c.patchApplication(ctx, directory.Endpoint, auth, certificate.ClientID, map[string]any{
@@ -78,8 +79,8 @@ func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, cer
 	})
 }
 
-// withCachedToken calls work with the directory's cached token. It returns false if there is none or the domain rejects it. The answer
-// to a rejected token is meant for a caller that has just logged in.
+// withCachedToken calls work with the directory's cached token. It returns false if there is none or the domain rejects it. A rejection is
+// returned as Forbidden, which is meant for a caller that has just logged in: a 401 for a new token means that the client lacks an app role.
 func (c *Client) withCachedToken(ctx context.Context, directory Directory, work func(credential) Answer) (Answer, bool) {
 	if directory.Kind != IdentityDomain {
 		return unsent("only an identity domain has certificates"), true
@@ -124,7 +125,8 @@ func (c *Client) findResourceID(ctx context.Context, endpoint Endpoint, auth cre
 		return "", unsent(reason)
 	}
 
-	// Asking for two resources shows whether the value is ambiguous. An application's default attributes would include its client secret.
+	// The query asks for two resources, to detect an ambiguous value. It asks only for their IDs, because an application's default
+	// attributes include its client secret.
 	var id string
 	answer := c.do(ctx, endpoint, request{
 		method:       http.MethodGet,
@@ -171,7 +173,7 @@ func (c *Client) changeSCIMResource(ctx context.Context, endpoint Endpoint, auth
 		req.json = secret.New(string(text))
 	}
 
-	// Only the status shows success, so parse accepts no body, and override decides.
+	// Only the HTTP status shows success, so req.parse treats every body as unexpected, and this function turns the outcome into OK.
 	req.override = func(response reply, outcome Outcome) Outcome {
 		succeeded := response.status < http.StatusMultipleChoices
 		alreadyCreated := method == http.MethodPost && response.status == http.StatusConflict

@@ -25,7 +25,8 @@ func ChallengeSchemes(header http.Header) []string {
 // foreignScheme matches the schemes with which web filters and gateways ask for a login of their own. Oracle's APIs offer none of them.
 var foreignScheme = regexp.MustCompile(`(?i)^(NTLM|Negotiate|Kerberos|Digest)$`)
 
-// GatewayChallengeMessage describes a 401 that offers only such schemes, and returns "" for any other.
+// GatewayChallengeMessage returns the error message for a 401 whose WWW-Authenticate header offers only schemes of web filters and
+// gateways, such as NTLM. It returns "" for any other header.
 func GatewayChallengeMessage(header http.Header) string {
 	schemes := ChallengeSchemes(header)
 	if len(schemes) == 0 || slices.ContainsFunc(schemes, func(scheme string) bool { return !foreignScheme.MatchString(scheme) }) {

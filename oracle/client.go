@@ -20,7 +20,7 @@ type Endpoint struct {
 	AllowedHosts  []string      // patterns as ParseHostPattern returns them
 	Timeout       time.Duration // limit for one attempt, from the DNS lookup to the last byte
 	RetryAttempts int           // further attempts after a transient failure
-	PingUsesSCIM  bool          // a ping asks for the pod's SCIM API, which can fail while its modules work
+	PingUsesSCIM  bool          // Ping requests the pod's SCIM API instead of a module, because SCIM can fail while the modules work
 }
 
 // Login is a user name and its password, or an OAuth client's id and secret.
@@ -54,8 +54,8 @@ func (c *Client) Close() {
 	c.tokens.forget()
 }
 
-// Ping asks for a resource of every pod without a credential. Any HTTP response shows that the address is reachable. Oracle's own
-// has the outcome Refused.
+// Ping requests, without a credential, a resource that every pod has. Any HTTP response shows that the address is reachable. If Oracle
+// itself answers, the outcome is Refused.
 func (c *Client) Ping(ctx context.Context, endpoint Endpoint) Answer {
 	ping := probeRequest(credential{}, documentedProbes(GeneralLedger)[0])
 	if endpoint.PingUsesSCIM {
@@ -76,9 +76,9 @@ func probeRequest(auth credential, resource string) request {
 		override: func(response reply, outcome Outcome) Outcome {
 			switch {
 			case response.status != http.StatusOK || !response.whole:
-			case MayBePublic(resource): // the list of versions has items too
+			case MayBePublic(resource): // a public resource proves no login, even if it has "items" as the list of versions does
 				outcome = UnexpectedContent
-			case outcome == UnexpectedContent && !looksLikeHTML(response.header, response.body): // the media type may be wrong
+			case outcome == UnexpectedContent && !looksLikeHTML(response.header, response.body): // the body may be JSON with a wrong Content-Type
 				outcome, _ = parseCollection(response.status, response.body)
 			}
 			return outcome

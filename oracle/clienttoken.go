@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// assumedTokenLife is the lifetime of a client's token if the domain states none. It is short, so that no reader gets an expired token.
+// assumedTokenLife is the lifetime assumed for an OAuth client's token if the domain states none. It is short, so that the engine does not
+// serve a token that has in fact expired.
 const assumedTokenLife = 5 * time.Minute
 
 // ErrTokenURL is the error of ParseTokenURL. It completes a sentence that begins with the field's name.
@@ -26,7 +27,8 @@ func ParseTokenURL(text string) (string, error) {
 // TokenURL returns the URL of an identity domain's token endpoint.
 func TokenURL(domainURL string) string { return domainURL + tokenPath }
 
-// ClientToken is like UserToken, for an OAuth client's own token (RFC 6749, 4.4). The pod takes it for the user who is named like the client.
+// ClientToken requests an OAuth client's own access token (RFC 6749, 4.4), without retries. If the domain refuses, the TokenRefusal says
+// why. The pod treats the token as that of the user whose name is the client's ID.
 func (c *Client) ClientToken(ctx context.Context, domain Endpoint, client Login, scope string) (UserToken, TokenRefusal, Answer) {
 	token, refusal, answer, _ := c.requestTokenByGrant(ctx, domain, clientGrant(client, scope), assumedTokenLife)
 	return token, refusal, answer

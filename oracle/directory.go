@@ -20,8 +20,9 @@ const (
 type Directory struct {
 	Kind     DirectoryKind
 	Endpoint Endpoint // Endpoint.ServerURL is the URL of the directory itself
-	Login    Login    // for an identity domain the client's id and secret
-	// SkipPolicyLookup saves a lookup in an identity domain its second request. UserStatus.Rules is then zero.
+	Login    Login    // a user name and password or, for an identity domain, an OAuth client's ID and secret
+	// SkipPolicyLookup omits the second request of a lookup in an identity domain, which reads the password policy. UserStatus.Rules is
+	// then zero.
 	SkipPolicyLookup bool
 }
 
@@ -71,11 +72,12 @@ type UserStatus struct {
 // MaxRoles limits the roles kept for a user. An integration user has only a few, but a user of a demonstration pod had 131.
 const MaxRoles = 1000
 
-// PasswordAndLockRules is the password policy in force for a user, as far as the directory shows it. The zero value means that the policy was not read.
+// PasswordAndLockRules is the password policy in force for a user, as far as the directory shows it. The zero value means that the policy
+// was not read.
 type PasswordAndLockRules struct {
-	WasReadButEmpty     bool           `json:"empty,omitempty"`         // the policy was read, and has none of the fields below
-	MaxAge              *time.Duration `json:"max_age,omitempty"`       // 0 if passwords never expire, nil if the policy does not say
-	ExpiryWarningPeriod *time.Duration `json:"warning,omitempty"`       // length of the warning period before expiry
+	WasReadButEmpty     bool           `json:"empty,omitempty"`   // the policy was read, but sets none of the other fields
+	MaxAge              *time.Duration `json:"max_age,omitempty"` // 0 if passwords never expire, nil if the policy does not say
+	ExpiryWarningPeriod *time.Duration `json:"warning,omitempty"`
 	LockAfter           *int           `json:"lock_after,omitempty"`    // consecutive failed logins that lock the account, or 0 for no limit
 	LockDuration        *time.Duration `json:"lock_duration,omitempty"` // time until a lock ends automatically
 	Password            *PasswordRules `json:"password,omitempty"`      // nil if no rule is known
@@ -98,8 +100,8 @@ type PasswordRules struct {
 	MinNew           int    `json:"min_new,omitempty"` // characters not in the previous password
 	StartsWithLetter bool   `json:"starts_with_letter,omitempty"`
 	Allowed          string `json:"allowed,omitempty"`   // only these characters may occur
-	Forbidden        string `json:"forbidden,omitempty"` // none of these may occur
-	Required         string `json:"required,omitempty"`  // each of these must occur
+	Forbidden        string `json:"forbidden,omitempty"` // none of these characters may occur
+	Required         string `json:"required,omitempty"`  // each of these characters must occur
 	NoUsername       bool   `json:"no_username,omitempty"`
 	NoNames          bool   `json:"no_names,omitempty"` // the user's first and last name must not occur
 }

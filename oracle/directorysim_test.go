@@ -254,7 +254,10 @@ func TestUserStatusOnSimulator(t *testing.T) {
 	const day = 24 * time.Hour
 	simple := &oracle.PasswordRules{MinLength: 8, MaxLength: 500, MinDigits: 1}
 
-	rules := oracle.PasswordAndLockRules{MaxAge: pointer(90 * day), ExpiryWarningPeriod: pointer(10 * day), LockAfter: pointer(5), LockDuration: pointer(time.Hour), Password: simple}
+	rules := oracle.PasswordAndLockRules{
+		MaxAge: pointer(90 * day), ExpiryWarningPeriod: pointer(10 * day),
+		LockAfter: pointer(5), LockDuration: pointer(time.Hour), Password: simple,
+	}
 	healthy := oracle.UserStatus{
 		Found: oracle.Yes, Active: oracle.Yes, Locked: oracle.No, Expired: oracle.No, MustChange: oracle.No, CannotExpire: oracle.No,
 		PasswordSetAt: began, FailedLoginCount: pointer(0), Rules: rules,
@@ -417,7 +420,8 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			}),
 		},
 		"a policy that cannot be read": {
-			switches: oraclesim.Switches{DomainPolicyUnreadable: true}, fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.Rules = oracle.PasswordAndLockRules{} }),
+			switches: oraclesim.Switches{DomainPolicyUnreadable: true}, fusion: fusion,
+			domain: domain(func(v *oracle.UserStatus) { v.Rules = oracle.PasswordAndLockRules{} }),
 		},
 		"a domain that is not the login store": {
 			switches: oraclesim.Switches{DomainNotLoginStore: true},

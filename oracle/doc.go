@@ -14,8 +14,8 @@
 // A missing or malformed attribute from a directory is unknown, not false. Directory tokens are cached in the Client's memory.
 //
 //	client := oracle.NewClient()
-//	findings := client.Survey(ctx, endpoint, login, []oracle.ModuleProbes{oracle.ProbesFor(oracle.GeneralLedger, "")})
-//	if findings.Login == oracle.LoginAccepted { … }
+//	result := client.Survey(ctx, endpoint, login, []oracle.ModuleProbes{oracle.ProbesFor(oracle.GeneralLedger, "")})
+//	if result.Login == oracle.LoginAccepted { … }
 //	look := client.LookUp(ctx, directory, "INT_GL")
 //	if look.Answered() && look.Status.Locked == oracle.Yes { … }
 package oracle

@@ -16,7 +16,7 @@ const (
 
 const day = 24 * time.Hour
 
-// statusFromDomain converts an identity domain's user to a UserStatus without Rules.
+// statusFromDomain converts an identity domain's user to a UserStatus. It leaves the field Rules zero.
 func statusFromDomain(user object, auth credential) UserStatus {
 	state := user.object(userState)
 	password := user.object(passwordState)
@@ -42,8 +42,8 @@ func statusFromDomain(user object, auth credential) UserStatus {
 	return status
 }
 
-// passwordExpired reports whether the password has expired. It returns Yes if the lock's "expired" attribute is true, and otherwise the password's
-// attribute. The lock's attribute is not enough, because it stays false until the user's next login (OCI SDK, ExtUserState).
+// passwordExpired reports whether the password has expired. It returns Yes if the lock's "expired" attribute is true, and otherwise the
+// password's attribute. The lock's attribute is not enough, because it stays false until the user's next login (OCI SDK, ExtUserState).
 func passwordExpired(lock, password object) Tristate {
 	if lock.tristate("expired") == Yes {
 		return Yes

@@ -34,15 +34,15 @@ var onlyStatus = regexp.MustCompile(`(?i)^(\PL|https?|error|status|unauthori[sz]
 // markup matches the beginning of a page, or a closing tag.
 var markup = regexp.MustCompile(`^\s*<|</\w+>`)
 
-// denialMessage returns the message with which the body of a 401 or 403 explains it, or "" if there is none. A page is no explanation, but
-// some servers call any text HTML.
+// denialMessage returns the explanation in the body of a 401 or 403, or "" if there is none. An HTML page does not count as an explanation,
+// but plain text that a server labels as HTML does.
 func denialMessage(header http.Header, body []byte) string {
 	texts := slices.DeleteFunc(messages(body), onlyStatus.MatchString)
 	if len(texts) == 0 || (looksLikeHTML(header, body) && markup.MatchString(texts[0])) {
 		return ""
 	}
 
-	// The title may name the cause, and the detail only what to do.
+	// Put the error's "title" member before the most specific message, which may say only what to do while the title names the cause.
 	if title := objectFrom(body).text("title"); slices.Contains(texts, title) && !strings.Contains(texts[0], title) {
 		return title + ": " + texts[0]
 	}

@@ -34,8 +34,8 @@ func (c *Client) doPastStray403(ctx context.Context, endpoint Endpoint, req requ
 	return c.do(ctx, endpoint, req)
 }
 
-// treatRefusedAsForbidden returns the answer to a request whose token an identity domain has just issued. The domain answers 401, not 403,
-// if the client lacks an app role.
+// treatRefusedAsForbidden changes the outcome Refused to Forbidden. It is for a request with a token that the identity domain has just
+// issued: a 401 then means that the client lacks an app role, for which the domain does not answer 403.
 func treatRefusedAsForbidden(answer Answer) Answer {
 	if answer.Outcome == Refused {
 		answer.Outcome = Forbidden

@@ -24,7 +24,7 @@ func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username
 	return list.fusionLookupResult(answer, auth)
 }
 
-// fusionLookupResult builds a LookUp from a Fusion SCIM response and its parsed list.
+// fusionLookupResult builds a LookupResult from a Fusion SCIM response and its parsed list.
 func (list userList) fusionLookupResult(answer Answer, auth credential) LookupResult {
 	look := LookupResult{Login: loginResultOf(answer, list.valid), Answer: answer}
 	switch answer.Outcome {

@@ -71,7 +71,8 @@ func (c *Client) queryDomain(ctx context.Context, directory Directory, auth cred
 	return look
 }
 
-// queryUsers reads the named users in one request, and returns them as userList.users does.
+// queryUsers reads the named users in one request. If the outcome is OK, it returns one element for each name, which is nil if the domain
+// did not return that user.
 func (c *Client) queryUsers(ctx context.Context, endpoint Endpoint, auth credential, usernames []string) ([]object, Answer) {
 	var list userList
 	var header http.Header
@@ -93,8 +94,8 @@ func (c *Client) queryUsers(ctx context.Context, endpoint Endpoint, auth credent
 	return list.users, answer
 }
 
-// queryPolicy reads a password policy. It returns zero Rules on failure, because a client that may read users can still lack the
-// privilege to read policies.
+// queryPolicy reads a password policy. On failure it returns the zero value and no error, because a client that may read users can still
+// lack the privilege to read policies.
 func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth credential, id string) PasswordAndLockRules {
 	var rules PasswordAndLockRules
 	if id == "" {

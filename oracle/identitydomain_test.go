@@ -183,8 +183,14 @@ func TestDomainPolicies(t *testing.T) {
 		"not permitted":          {inForce, body(403, "application/json", `{"Errors":[{"code":"403"}]}`), oracle.PasswordAndLockRules{}, policyID},
 		"not accepted":           {inForce, body(401, "text/html", "<p>"), oracle.PasswordAndLockRules{}, policyID},
 		"not there":              {inForce, nil, oracle.PasswordAndLockRules{}, policyID},
-		"with another status":    {inForce, body(400, "application/json", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.PasswordAndLockRules{}, policyID},
-		"a page":                 {inForce, body(200, "text/html", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.PasswordAndLockRules{}, policyID},
+		"with another status": {
+			inForce, body(400, "application/json", `{"id":"`+policyID+`","passwordExpiresAfter":120}`),
+			oracle.PasswordAndLockRules{}, policyID,
+		},
+		"a page": {
+			inForce, body(200, "text/html", `{"id":"`+policyID+`","passwordExpiresAfter":120}`),
+			oracle.PasswordAndLockRules{}, policyID,
+		},
 		"too much": {
 			inForce, policy(`,"passwordExpiresAfter":120,"x":"` + strings.Repeat("x", oracle.MaxAnswer) + `"`),
 			oracle.PasswordAndLockRules{},

@@ -74,7 +74,7 @@ type Answer struct {
 	Delivery   Delivery
 	HTTPStatus int // 0 if there was no response
 	// Detail is a message from Oracle or the network, truncated and redacted. For a 401 with the outcome Refused, and a 403 with Forbidden
-	// or Blocked, it is only what the server has explained, so it can be quoted.
+	// or Blocked, it holds only the server's own explanation, if any, so callers can quote it as the server's words.
 	Detail string
 	// RetryAfter is the Retry-After delay of a failed UserToken request or of an identity domain's lookup, or 0.
 	RetryAfter time.Duration `json:"-"`

@@ -79,7 +79,11 @@ func TestPasswordRulesInStorage(t *testing.T) {
 		}
 	}
 
-	for rules, want := range map[oracle.PasswordAndLockRules]string{{}: `{}`, oracle.RulesFrom([]byte(`{"minLength":12}`)): `{"password":{"min_length":12}}`, whole: ""} {
+	for rules, want := range map[oracle.PasswordAndLockRules]string{
+		{}: `{}`,
+		oracle.RulesFrom([]byte(`{"minLength":12}`)): `{"password":{"min_length":12}}`,
+		whole: "",
+	} {
 		stored, err := json.Marshal(rules)
 		must(t, err)
 		if want != "" && string(stored) != want || len(stored) > 500 {

@@ -30,9 +30,9 @@ type ModuleProbes struct {
 	Candidates []string // path and query under /fscmRestApi/resources/
 }
 
-// ProbesFor returns the plan for a module. If own is not empty, the plan has only that resource, which an operator configured. Otherwise the
-// plan lists the resources that Oracle documents, followed by names that integrators commonly use although most pods lack them, and
-// by the requests with which connectors' set-up guides test a login.
+// ProbesFor returns the resources that a check tries for a module. If own, a probe that an operator configured, is not empty, it is the
+// only one. Otherwise they are the resources that Oracle documents, then names that integrators commonly use although most pods lack them,
+// and then the requests with which connectors' set-up guides test a login.
 func ProbesFor(m Module, own string) ModuleProbes {
 	if own != "" {
 		return ModuleProbes{Module: m, Candidates: []string{own}}
@@ -81,7 +81,8 @@ func documentedProbes(m Module) []string {
 	return resources
 }
 
-// connectorGuideProbes returns the queries for a module as connectors' set-up guides spell them. A gateway may serve only those.
+// connectorGuideProbes returns the queries with which the set-up guides of connectors test a module. A gateway in front of the pod may
+// allow only these exact queries.
 func connectorGuideProbes(m Module) []string {
 	return map[Module][]string{
 		GeneralLedger: {"latest/chartOfAccounts?limit=1", "latest/ledgerBalances?limit=1"},
@@ -96,7 +97,8 @@ func ProbePath(probe string) string {
 	return resourcesPath + resource
 }
 
-// MayBePublic reports whether a pod may serve a probe without a login, as it may the list of versions and a describe action.
+// MayBePublic reports whether a pod may serve a probe without a login. Examples are the list of API versions and the /describe path of a
+// resource.
 func MayBePublic(probe string) bool {
 	needsLogin := func(decoded string) bool { return !evidence.MayBePublic(path.Clean(decoded)) }
 	return !everyDecoding(ProbePath(probe), needsLogin)
@@ -104,7 +106,8 @@ func MayBePublic(probe string) bool {
 
 var describeAction = regexp.MustCompile(`(?i)^([^/?]+/[^/?]+)/describe\b`)
 
-// ReplacePublicProbe returns the probe to use in place of a public one, and reports whether the public one describes that collection.
+// ReplacePublicProbe returns a probe that needs a login, to use in place of one that a pod may serve without. If public is the /describe
+// path of a collection, the result reads that collection, and described is true. Otherwise the result reads the ledgers.
 func ReplacePublicProbe(public string) (probe string, described bool) {
 	if match := describeAction.FindStringSubmatch(public); match != nil {
 		return match[1] + "?limit=1", true

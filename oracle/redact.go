@@ -25,7 +25,8 @@ const (
 	maxSearchedChars = 20 * maxDetail
 	// echoPrefix is how many characters from the beginning of a secret count as an echo, because servers shorten what they repeat.
 	echoPrefix = 12
-	// minEcho is the fewest characters of a secret that count as an echo if the others have changed. Fewer would match ordinary texts.
+	// minEcho is how many ASCII characters a secret needs for containsRecoded to search for them alone, ignoring its other characters.
+	// Fewer would match ordinary texts.
 	minEcho = 5
 )
 
@@ -46,8 +47,9 @@ func sanitize(text string, auth credential) string {
 	return line
 }
 
-// quotable is like sanitize, for the text of an error, which becomes part of the engine's own messages. It also looks for a secret
-// that the server has altered, and replaces backticks, which mark a command in those messages.
+// quotable returns a server's error text as a short, printable line for the engine's own messages, or Redacted if it contains a secret.
+// Unlike sanitize, it also detects a secret that the server has shortened, recoded or changed in case. It replaces backticks, which mark a
+// command in the engine's messages.
 func quotable(text string, auth credential) string {
 	line := oneLine(text)
 	var altered []string
@@ -74,7 +76,8 @@ func containsRecoded(line, password string) bool {
 		return true
 	}
 
-	// In any other case, look for the rest of the password. An escape such as \u00c3\u00bc has 12 characters.
+	// For other character sets, match the password's ASCII characters, and let up to 12 characters stand for each non-ASCII one. That is
+	// the length of an escape such as \u00c3\u00bc.
 	bare := stripSpace(password)
 	if len(nonASCII.ReplaceAllString(bare, "")) < minEcho {
 		return false
@@ -115,13 +118,14 @@ func containsSecret(line string, auth credential) bool {
 	return containsAnyUnescaped(line, auth.secretEncodings())
 }
 
-// containsAnyUnescaped reports whether a reading of line contains one of the forms.
+// containsAnyUnescaped reports whether line contains one of forms, either as it is or with up to two layers of escaping undone. It ignores
+// white space.
 func containsAnyUnescaped(line string, forms []string) bool {
 	if len(forms) == 0 {
 		return false
 	}
-	for _, reading := range unescapedVariants(line) {
-		if slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(reading, stripSpace(form)) }) {
+	for _, variant := range unescapedVariants(line) {
+		if slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(variant, stripSpace(form)) }) {
 			return true
 		}
 	}
@@ -129,11 +133,12 @@ func containsAnyUnescaped(line string, forms []string) bool {
 	return false
 }
 
-// unescapedVariants returns line with up to two layers of escaping undone. They have no white space, because servers wrap long tokens.
+// unescapedVariants returns line and its variants with up to two layers of escaping undone. It removes their white space, because servers
+// wrap long tokens.
 func unescapedVariants(line string) []string {
 	all := withUnescaped(withUnescaped([]string{line}))
-	for i, reading := range all {
-		all[i] = stripSpace(reading)
+	for i, variant := range all {
+		all[i] = stripSpace(variant)
 	}
 	return all
 }

@@ -30,7 +30,7 @@ const userAgent = "vault-plugin-secrets-oracle-financials"
 // A request describes an HTTP request and how to interpret its response.
 type request struct {
 	method       string
-	pathAndQuery string // path and query, appended to Endpoint.ServerURL
+	pathAndQuery string // appended to Endpoint.ServerURL
 	accept       string
 	form         string       // URL-encoded body, if any
 	json         secret.Value // JSON body, if any; it may contain a password
@@ -103,7 +103,7 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 		return unsent("the address of the request is not a URL")
 	}
 
-	// trip records how far the last attempt got. The retries and transportFailure decide by that.
+	// trip records whether the last attempt connected and got a status. That decides whether to retry, and how to report a failure.
 	trip := &trackingRoundTripper{next: transport}
 	retry := &retryState{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
 	sender := &retryablehttp.Client{
@@ -169,7 +169,8 @@ func (r request) read(response *http.Response) Answer {
 	status := response.StatusCode
 	header := response.Header
 	if challenge := GatewayChallengeMessage(header); status == http.StatusUnauthorized && challenge != "" {
-		// Oracle has refused nothing. But a gateway may have replaced Oracle's answer, so the login counts like an unanswered one.
+		// This 401 comes from a gateway, so it is no refusal by Oracle. But the gateway may have forwarded the request and replaced
+		// Oracle's answer, so the login counts as unanswered.
 		return Answer{Outcome: UnexpectedContent, Delivery: Unanswered, HTTPStatus: status, Detail: challenge}
 	}
 
@@ -186,7 +187,7 @@ func (r request) read(response *http.Response) Answer {
 	denied := status == http.StatusUnauthorized || (status == http.StatusForbidden && outcome.MayLackPrivilege())
 	switch {
 	case outcome == OK || outcome == NoRows: // a success needs no detail
-	case denied && !complete: // a part of the body could end within a secret
+	case denied && !complete: // quote nothing: a truncated body could end with part of a secret, which redaction would miss
 	case denied:
 		answer.Detail = quotable(denialMessage(header, body), r.auth)
 	case status >= 300 && status < 400:

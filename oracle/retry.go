@@ -46,7 +46,7 @@ func (r *retryState) isRetryable(err error) bool {
 	return !isTLSFailure(err) && !errors.Is(err, errTooLate)
 }
 
-// backoff implements retryablehttp.Backoff. It returns the delay that r.check computed from Retry-After or by exponential backoff.
+// backoff implements retryablehttp.Backoff. It returns the delay that shouldRetry computed from Retry-After or by exponential backoff.
 func (r *retryState) backoff(time.Duration, time.Duration, int, *http.Response) time.Duration {
 	return r.nextDelay
 }
@@ -73,14 +73,14 @@ func transportFailure(err error, trip *trackingRoundTripper, auth credential) An
 	// The delivery says whether Oracle may have counted a login.
 	answer := Answer{Outcome: NoConnection, Delivery: NotSent}
 	switch {
-	case trip.status != 0: // canceled while waiting to retry
+	case trip.status != 0: // the last attempt got a response, and the request ended while waiting to retry
 		outcome, _ := classify(trip.status, nil, nil, false, nil)
 		answer = Answer{Outcome: outcome, Delivery: Answered, HTTPStatus: trip.status}
 	case trip.mayHaveReachedServer() && !errors.Is(err, errTooLate): // with errTooLate there was a connection, but deadlineConn refused to write
 		answer.Delivery = Unanswered
 	}
 
-	// Cancellations, proxy failures and timeouts have their own wording. The rest get the text of the error below.
+	// Cancellations, proxy failures and timeouts get a message of their own. For any other failure, Detail is the text of err.
 	switch proxyErr := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		answer.Detail = "the request was cancelled"

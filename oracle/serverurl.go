@@ -25,7 +25,8 @@ const maxHostLength = 253
 var (
 	hostLabels  = regexp.MustCompile(`^[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$`)
 	hostPattern = regexp.MustCompile(`^[a-z0-9_.*:-]+$`)
-	// bareHost matches an address without a scheme. Other single words are more likely a name or a password in the wrong field.
+	// bareHost matches an address without a scheme: localhost, a name with a dot, or an IPv6 address in brackets. Any other single word is
+	// more likely a name or a password in the wrong field.
 	bareHost = regexp.MustCompile(`(?i)^(localhost|[\w-]+(\.[\w-]+)+\.?|\[[0-9a-f:.]+\])(:\d+)?(/|$)`)
 	// podPath matches a URL whose path begins with one of the applications that a pod serves.
 	podPath = regexp.MustCompile(`(?i)^(https://[^/?#]+)/+` +
@@ -47,7 +48,7 @@ func ParseServerURL(text string) (string, error) {
 
 	hasPath := u.Path != "" && u.Path != "/"
 	hasQuery := u.RawQuery != "" || u.ForceQuery
-	hasFragment := strings.Contains(text, "#") // u does not show an empty one
+	hasFragment := strings.Contains(text, "#") // url.Parse does not record an empty fragment
 	if u.User != nil || hasPath || hasQuery || hasFragment {
 		return "", ErrServerURLPath
 	}

@@ -75,11 +75,11 @@ func (c *Client) SetPasswordByToken(
 		return none, false
 	}
 
-	setting := c.setByToken(ctx, directory, token, userID, password)
-	if setting.Answer.Outcome == Refused {
+	response := c.setByToken(ctx, directory, token, userID, password)
+	if response.Answer.Outcome == Refused {
 		return none, false
 	}
-	return setting, true
+	return response, true
 }
 
 // setPasswordArgsProblem returns the reason why the arguments are invalid, or "". The user ID becomes part of a URL, so it must be a single
@@ -154,56 +154,56 @@ func domainSetPasswordRequest(login Login, token secret.Value, userID string, pa
 
 // setInFusion sets a password through Fusion SCIM. The request authenticates with directory.Login, and so counts as a login.
 func (c *Client) setInFusion(ctx context.Context, directory Directory, userID string, password secret.Value) SetResponse {
-	setting := c.sendPasswordChange(ctx, directory.Endpoint, fusionSetPasswordRequest(directory.Login, userID, password), userID)
-	setting.Login = loginResultOf(setting.Answer, false)
-	return setting
+	response := c.sendPasswordChange(ctx, directory.Endpoint, fusionSetPasswordRequest(directory.Login, userID, password), userID)
+	response.Login = loginResultOf(response.Answer, false)
+	return response
 }
 
 // setInDomain sets a password in an identity domain. If the cached token is missing or rejected, it logs in once to get a new token.
 func (c *Client) setInDomain(
 	ctx context.Context, directory Directory, userID, username string, password secret.Value,
 ) SetResponse {
-	if setting, done := c.SetPasswordByToken(ctx, directory, userID, username, password); done {
-		return setting
+	if response, done := c.SetPasswordByToken(ctx, directory, userID, username, password); done {
+		return response
 	}
 
 	key, login, answer := c.tokenFor(ctx, directory)
 	if key.token.IsZero() {
-		setting := notSet(login, answer)
+		response := notSet(login, answer)
 		if login == LoginRefused || answer.Outcome == Forbidden {
-			setting.Result = SetDenied
+			response.Result = SetDenied
 		}
-		return setting
+		return response
 	}
 
-	setting := c.setByToken(ctx, directory, key.token, userID, password)
-	setting.Login = login
-	setting.Answer = treatRefusedAsForbidden(setting.Answer)
-	return setting
+	response := c.setByToken(ctx, directory, key.token, userID, password)
+	response.Login = login
+	response.Answer = treatRefusedAsForbidden(response.Answer)
+	return response
 }
 
 // setByToken sends the request once, and discards the token if the domain rejects it.
 func (c *Client) setByToken(
 	ctx context.Context, directory Directory, token secret.Value, userID string, password secret.Value,
 ) SetResponse {
-	setting := c.sendPasswordChange(ctx, directory.Endpoint, domainSetPasswordRequest(directory.Login, token, userID, password), userID)
-	if setting.Answer.Outcome == Refused {
+	response := c.sendPasswordChange(ctx, directory.Endpoint, domainSetPasswordRequest(directory.Login, token, userID, password), userID)
+	if response.Answer.Outcome == Refused {
 		c.tokens.drop(directory, token)
 	}
-	setting.Login = LoginUnproved
-	return setting
+	response.Login = LoginUnproved
+	return response
 }
 
 // sendPasswordChange sends a password change without retries. An attempt can change the password even if its response is lost. Oracle would then
 // reject the retry as password reuse, and the change would appear to have failed.
 func (c *Client) sendPasswordChange(ctx context.Context, endpoint Endpoint, req request, userID string) SetResponse {
 	endpoint.RetryAttempts = 0
-	setting := SetResponse{Result: SetUnknown}
-	setting.Answer = c.do(ctx, endpoint, req.withSetResult(userID, &setting.Result))
-	if setting.Answer.Delivery == NotSent {
-		setting.Result = SetNotDone
+	response := SetResponse{Result: SetUnknown}
+	response.Answer = c.do(ctx, endpoint, req.withSetResult(userID, &response.Result))
+	if response.Answer.Delivery == NotSent {
+		response.Result = SetNotDone
 	}
-	return setting
+	return response
 }
 
 // withSetResult returns the request with response handlers that store the outcome in result.

@@ -50,26 +50,27 @@ type SurveyResult struct {
 	// LastUnanswered is set if the login worked at first, but the last request got no response. Every request logs in again, so Oracle
 	// may have counted the last one as a failed login.
 	LastUnanswered bool
-	// Cause is the answer to the last request. If the survey stopped early, this answer is the reason. If nothing proved the login,
-	// and a request got a 403, it is the first such answer.
+	// Cause is the answer to the last request. If the survey stopped early, this answer is the reason. If nothing proved the login and a
+	// request got a 403, Cause is the first 403 instead.
 	Cause      Answer
-	CauseProbe string    // the path and query that Cause answers
-	Modules    []Finding // in the order of the plans; empty if the survey stopped without an accepted login
+	CauseProbe string    // the path and query of the request whose answer is Cause
+	Modules    []Finding // in the order requested; empty if the survey stopped without an accepted login
 }
 
 // Survey reads one row of each module, one request at a time. It stops at a 401, or if a request may have reached Oracle but got no
 // response. Until a response has shown that the login works, Survey also stops at any failure other than 400, 403 or 404. At the end, it
 // repeats the requests whose 403 may have been a stray one.
-func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []ModuleProbes) SurveyResult {
-	return c.survey(ctx, endpoint, credential{login: login}, plans)
+func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, modules []ModuleProbes) SurveyResult {
+	return c.survey(ctx, endpoint, credential{login: login}, modules)
 }
 
-// SurveyByToken is like Survey, but sends an access token instead of a password. Its requests do not count as logins.
-func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token secret.Value, plans []ModuleProbes) SurveyResult {
-	return c.survey(ctx, endpoint, credential{token: token}, plans)
+// SurveyByToken reads one row of each module as Survey does, but sends an access token instead of a password. Its requests do not count as
+// logins.
+func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token secret.Value, modules []ModuleProbes) SurveyResult {
+	return c.survey(ctx, endpoint, credential{token: token}, modules)
 }
 
-func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, plans []ModuleProbes) SurveyResult {
+func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, modules []ModuleProbes) SurveyResult {
 	s := survey{
 		findings: SurveyResult{Login: LoginUnproved},
 		ask: func(resource string) Answer {
@@ -77,12 +78,12 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential,
 		},
 	}
 
-	for _, plan := range plans {
-		s.attemptsByModule = append(s.attemptsByModule, s.tryResources(plan))
+	for _, probes := range modules {
+		s.attemptsByModule = append(s.attemptsByModule, s.tryResources(probes))
 	}
 	s.repeatStray403s()
 
-	return s.result(plans)
+	return s.result(modules)
 }
 
 // A survey holds the state of one call of Survey.
@@ -90,8 +91,8 @@ type survey struct {
 	ask                func(resource string) Answer
 	findings           SurveyResult
 	ended              bool
-	sawInconclusive403 bool             // an inconclusive one
-	attemptsByModule   [][]probeAttempt // the requests for each plan
+	sawInconclusive403 bool
+	attemptsByModule   [][]probeAttempt
 }
 
 // A probeAttempt is the request for a resource, with its latest answer.
@@ -100,9 +101,9 @@ type probeAttempt struct {
 	answer   Answer
 }
 
-// tryResources requests the plan's resources in order until one exists on the pod.
-func (s *survey) tryResources(plan ModuleProbes) (attempts []probeAttempt) {
-	for _, resource := range plan.Candidates {
+// tryResources requests a module's candidate resources in order until one exists on the pod.
+func (s *survey) tryResources(probes ModuleProbes) (attempts []probeAttempt) {
+	for _, resource := range probes.Candidates {
 		if s.ended {
 			break
 		}
@@ -116,8 +117,9 @@ func (s *survey) tryResources(plan ModuleProbes) (attempts []probeAttempt) {
 	return attempts
 }
 
-// repeatStray403s repeats each module's first request that got an inconclusive 403, because gateways send stray ones. If nothing has
-// proved the login, it does so only after a single 403: a gateway may be hiding a 401, and more requests could then lock the account.
+// repeatStray403s repeats each module's first request that got an inconclusive 403, because gateways send stray ones. If nothing has proved
+// the login and more than one request got such a 403, it repeats none: a gateway may be hiding a 401, and more requests could then lock the
+// account.
 func (s *survey) repeatStray403s() {
 	if s.findings.Login != LoginAccepted && len(s.inconclusive403Attempts()) > 1 {
 		return
@@ -138,7 +140,7 @@ func (s *survey) inconclusive403Attempts() []probeAttempt {
 }
 
 // result returns the findings of a survey that has sent all its requests.
-func (s *survey) result(plans []ModuleProbes) SurveyResult {
+func (s *survey) result(modules []ModuleProbes) SurveyResult {
 	if blocked := s.inconclusive403Attempts(); s.findings.Login == LoginUnproved && len(blocked) > 0 {
 		return SurveyResult{Login: LoginUnproved, Cause: blocked[0].answer, CauseProbe: blocked[0].resource}
 	}
@@ -147,8 +149,8 @@ func (s *survey) result(plans []ModuleProbes) SurveyResult {
 	}
 
 	findings := s.findings
-	for i, plan := range plans {
-		findings.Modules = append(findings.Modules, findingOf(plan.Module, s.attemptsByModule[i]))
+	for i, probes := range modules {
+		findings.Modules = append(findings.Modules, findingOf(probes.Module, s.attemptsByModule[i]))
 	}
 	return findings
 }
@@ -158,7 +160,8 @@ func findingOf(module Module, attempts []probeAttempt) Finding {
 	finding := Finding{Module: module, Result: ModuleInError, Detail: "not queried, because an earlier request got no response"}
 	for _, a := range attempts {
 		finding = finding.afterProbeAnswer(a.resource, a.answer)
-		if !shouldTryNextProbe(a.answer) { // after a stray 403, the fallbacks do not count
+		// Stop at the first conclusive answer. Later attempts exist only if this request first got a stray 403 and was repeated.
+		if !shouldTryNextProbe(a.answer) {
 			break
 		}
 	}
@@ -170,7 +173,8 @@ func (f Finding) afterProbeAnswer(resource string, answer Answer) Finding {
 	rows := answer.Outcome == OK || answer.Outcome == NoRows
 	switch {
 	case f.HTTPStatus == http.StatusForbidden && rows:
-		// The module's main resource may be forbidden, and the others need different privileges, so they do not make it accessible.
+		// An earlier resource got a 403, so the module's main resource may be forbidden. Rows from a later resource, which needs a
+		// different privilege, do not show that the module is accessible.
 		f.Result = ModuleInError
 		return f
 	case f.HTTPStatus == http.StatusForbidden, f.Probe != "" && answer.Outcome == NotFound:
@@ -202,7 +206,8 @@ func (s *survey) probeAndUpdateResult(resource string) Answer {
 	accepted := s.findings.Login == LoginAccepted
 	switch result := loginResultOf(answer, false); {
 	case result == LoginUnproved:
-		// A catalogue answers 200 without a login. After a 403 that must not keep the survey from the other modules.
+		// A public resource, such as the REST catalogue, answers 200 without proving the login. If the survey went on to such a resource
+		// after an inconclusive 403, it must still try the other modules.
 		catalogue := s.sawInconclusive403 && answer.HTTPStatus == http.StatusOK
 		s.ended = !accepted && !shouldTryNextProbe(answer) && !catalogue
 	case result == LoginUnanswered && accepted:

@@ -95,8 +95,8 @@ func tokenEndpointRequest(grant request, issued *issuedToken) request {
 	return grant
 }
 
-// lacksGrant reports whether an OAuth error code means that the client may not use the grant or the scope (RFC 6749, 5.2). A client
-// without an app role has no scope.
+// lacksGrant reports whether an OAuth error code means that the client may not use the grant or the scope (RFC 6749, 5.2). That includes a
+// client without an app role, because its app roles determine its scopes.
 func lacksGrant(code string) bool {
 	return code == "invalid_scope" || code == "unauthorized_client" || code == "unsupported_grant_type"
 }
@@ -167,7 +167,7 @@ type tokenCacheKey struct{ url, clientID, caCert string }
 
 // A tokenSlot is the cache entry of one OAuth client.
 type tokenSlot struct {
-	loginLock    chan struct{} // a lock, held during a login
+	loginLock    chan struct{} // held during a login
 	clientSecret secret.Value  // the client secret that obtained the token
 	token        secret.Value  // zero if no token is cached
 	usableUntil  time.Time     // when to stop using the token
@@ -185,7 +185,8 @@ func (t *directoryTokenCache) find(directory Directory) (secret.Value, bool) {
 	return slot.token, true
 }
 
-// findUsableOrRecent is like find, but also returns a token issued within the last minute, even if its lifetime is short or unknown.
+// findUsableOrRecent returns the cached token if it is not about to expire, or if it was issued within the last minute, even with a short
+// or unknown lifetime. The token must have been obtained with the directory's present secret.
 func (t *directoryTokenCache) findUsableOrRecent(directory Directory) (secret.Value, bool) {
 	if token, found := t.find(directory); found {
 		return token, true
@@ -220,11 +221,11 @@ func (t *directoryTokenCache) drop(directory Directory, refused secret.Value) {
 // lockFetch lets one caller at a time request a token for the directory. The caller must call done after caching the token.
 func (t *directoryTokenCache) lockFetch(ctx context.Context, directory Directory) (done func(), err error) {
 	t.mu.Lock()
-	turn := t.slot(directory).loginLock
+	lock := t.slot(directory).loginLock
 	t.mu.Unlock()
 	select {
-	case turn <- struct{}{}:
-		return func() { <-turn }, nil
+	case lock <- struct{}{}:
+		return func() { <-lock }, nil
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
@@ -239,14 +240,14 @@ func (t *directoryTokenCache) forget() {
 // slot returns the directory's cache entry, creating it if necessary. If the cache is full, it is cleared first, so every directory
 // has to log in again. The caller must hold t.mu.
 func (t *directoryTokenCache) slot(directory Directory) *tokenSlot {
-	owner := tokenCacheKey{directory.Endpoint.ServerURL, directory.Login.Username, directory.Endpoint.CACert}
-	slot, found := t.slots[owner]
+	key := tokenCacheKey{directory.Endpoint.ServerURL, directory.Login.Username, directory.Endpoint.CACert}
+	slot, found := t.slots[key]
 	if !found {
 		if t.slots == nil || len(t.slots) >= maxTokens {
 			t.slots = map[tokenCacheKey]*tokenSlot{}
 		}
 		slot = &tokenSlot{loginLock: make(chan struct{}, 1)}
-		t.slots[owner] = slot
+		t.slots[key] = slot
 	}
 	return slot
 }

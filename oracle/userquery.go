@@ -53,7 +53,7 @@ func escapeQuery(value string) string { return strings.ReplaceAll(url.QueryEscap
 // A userList is the parsed response to a userQuery.
 type userList struct {
 	valid bool     // the response is a SCIM list
-	users []object // after the outcome OK, one for each requested name; nil if that user was not returned
+	users []object // if the outcome is OK, one element for each requested name, which is nil if that user was not returned
 }
 
 // parseUsers returns a parser that stores its result in list. It accepts a response only if each user in it was requested and appears
@@ -95,8 +95,8 @@ func parseUsers(usernames []string, mustCount bool, list *userList) func(int, []
 	}
 }
 
-// storeUserAtNameIndex stores user in users at each index at which usernames has its name. It returns the reason why the user does not belong
-// in the response, or "". A name may be requested twice, because one domain can serve several pods.
+// storeUserAtNameIndex sets users[i] to user for each i at which usernames[i] is the user's name. A name may be requested twice, because
+// one domain can serve several pods. If the user was not requested or is already stored, it returns a description of that problem.
 func storeUserAtNameIndex(users []object, usernames []string, user object) (problem string) {
 	returned := user.text("userName")
 	problem = anotherUser

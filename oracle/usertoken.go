@@ -56,14 +56,16 @@ type UserToken struct {
 	Life    time.Duration // lifetime granted by the domain
 }
 
-// Left returns the token's remaining lifetime by whichever clock ends it first. The argument comes from clock.Monotonic.
+// Left returns the token's remaining lifetime by the monotonic clock or the wall clock, whichever is less. The argument must come from
+// clock.Monotonic.
 func (t UserToken) Left(now time.Time) time.Duration { return clock.Left(t.Expires, now) }
 
-// ExpiresAt returns the token's end by the wall clock, which may have been set back since the token was issued.
+// ExpiresAt returns the time at which the token expires by the wall clock. If that clock was set back since the token was issued, the
+// result is earlier by the same amount.
 func (t UserToken) ExpiresAt(now time.Time) time.Time {
 	expires := clock.Wall(t.Expires)
 	setBack := expires.Sub(now) - t.Left(now)
-	return expires.Add(-setBack.Round(time.Second)) // whole seconds, so that each read of a token shows the same time
+	return expires.Add(-setBack.Round(time.Second)) // round, so that each read of a token shows the same expiry
 }
 
 // A TokenRefusal is the reason why an identity domain refused a token request. It is always one of the constants below.
@@ -75,7 +77,7 @@ const (
 	ClientRefused    TokenRefusal = "invalid_client" // the domain does not accept the application or its certificate
 	AssertionRefused TokenRefusal = "invalid_grant"  // the user, the trusted certificate, the audience or a clock is wrong
 	ScopeRefused     TokenRefusal = "invalid_scope"
-	OtherRefusal     TokenRefusal = "refused" // no known error code
+	OtherRefusal     TokenRefusal = "refused" // the response has no known error code
 )
 
 // MayConcernUser reports whether the same request could succeed for another user.
@@ -118,8 +120,8 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Toke
 	return token, refusal, answer
 }
 
-// requestTokenByGrant sends the form and the credential of grant to a domain's token endpoint, once. If the domain states no lifetime, the token has
-// the given one. After a failure, ahead is how far our clock is ahead of the domain's.
+// requestTokenByGrant sends the form and the credential of grant to a domain's token endpoint, without retries. If the domain states no
+// lifetime for the token, life is assumed. After a failure, ahead is how far the local clock is ahead of the domain's.
 func (c *Client) requestTokenByGrant(
 	ctx context.Context, domain Endpoint, grant request, life time.Duration,
 ) (_ UserToken, _ TokenRefusal, _ Answer, ahead time.Duration) {
@@ -127,7 +129,7 @@ func (c *Client) requestTokenByGrant(
 	domain.RetryAttempts = 0 // the caller paces retries, and a domain accepts each assertion only once
 
 	var issued issuedToken
-	var lastReply reply // for the headers and the error code of a failure
+	var lastReply reply // kept to read the headers and the OAuth error code if the request fails
 	grant = tokenEndpointRequest(grant, &issued)
 	grant.override = func(response reply, outcome Outcome) Outcome {
 		lastReply = response
@@ -140,7 +142,7 @@ func (c *Client) requestTokenByGrant(
 		return UserToken{Token: issued.token, Expires: began.Add(life), Life: life}, NotRefused, answer, 0
 	}
 
-	// The domain's own time is the base for a date in Retry-After.
+	// Retry-After may be a date by the domain's clock, so compare it with the response's Date header instead of the local time.
 	now := clock.Monotonic()
 	domainTime, err := http.ParseTime(lastReply.header.Get("Date"))
 	if err != nil {

@@ -20,8 +20,8 @@ const (
 	refreshDivisor = 3
 	// maxUserTokens limits the size of each map in the cache. It is higher than the number of integrations expected in any mount.
 	maxUserTokens = 100_000
-	// otherUsersTrialInterval is the minimum time between a signer's cross-checks. A cross-check repeats a refused token request for other users,
-	// to learn whether the user or the key is at fault.
+	// otherUsersTrialInterval limits how often a refused token request of a signer is repeated for other users, to learn whether the user
+	// or the key is at fault.
 	otherUsersTrialInterval = time.Minute
 )
 
@@ -30,9 +30,9 @@ type userTokens struct {
 	mu                  sync.Mutex
 	byUser              map[tokenCacheKey]*cachedToken
 	pacers              map[string]*pacer     // by the domain's URL
-	otherUsersTriedAt   map[string]*time.Time // time of the last cross-check, by signer ID
+	otherUsersTriedAt   map[string]*time.Time // by signer ID: when a refused request was last repeated for other users
 	results             map[signerUser]*lastRequestResult
-	lastStoredSequences map[string]*int64  // by signer ID: the sequence number of the last request whose result was stored
+	lastStoredSequences map[string]*int64  // by signer ID: the highest requestSequence among the requests whose results were stored
 	requestSequence     atomic.Int64       // numbers requests in the order in which they begin
 	requests            singleflight.Group // running token requests, keyed by *cachedToken pointer
 }
@@ -61,11 +61,12 @@ type cachedToken struct {
 	received           time.Time
 	failed             time.Time
 	err                error // the error of the last failed request
-	refusedSinceIssued bool  // the domain has refused a request since it issued token
+	refusedSinceIssued bool  // the domain has refused a token request since it issued the cached token
 
 	delayedUntil time.Time // when the rate limit lets the running request proceed
 	delayErr     error     // returned to callers that cannot wait until delayedUntil
-	// answerDeadline is when the domain will have had answerWait for the running request. It is zero unless the domain's answer is awaited.
+	// answerDeadline is when readers stop waiting for the domain to answer the running request, whose attempts together get answerWait. It
+	// is zero unless an attempt is waiting for its answer.
 	answerDeadline time.Time
 }
 
@@ -97,10 +98,10 @@ func getOrCreate[K comparable, V any](m *map[K]*V, key K) *V {
 	return value
 }
 
-func (t *userTokens) entryFor(owner tokenCacheKey) *cachedToken {
+func (t *userTokens) entryFor(key tokenCacheKey) *cachedToken {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return getOrCreate(&t.byUser, owner)
+	return getOrCreate(&t.byUser, key)
 }
 
 func (t *userTokens) peek(cached *cachedToken) cachedToken {
@@ -109,7 +110,7 @@ func (t *userTokens) peek(cached *cachedToken) cachedToken {
 	return *cached
 }
 
-// peekWithoutStaleToken is like peek, but leaves out a token that is too old for the caller.
+// peekWithoutStaleToken returns a copy of the cache entry. If need.recent is set, the copy omits a token older than requestInterval.
 func (t *userTokens) peekWithoutStaleToken(cached *cachedToken, need tokenNeed) cachedToken {
 	known := t.peek(cached)
 	if need.recent && time.Since(known.received) >= requestInterval {
@@ -145,8 +146,8 @@ func (t *userTokens) noteResult(cached *cachedToken, token oracle.UserToken, err
 func (t *userTokens) dropFailures(signerID string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for owner, cached := range t.byUser {
-		if owner.signerOrSecretID == signerID {
+	for key, cached := range t.byUser {
+		if key.signerOrSecretID == signerID {
 			cached.failed = time.Time{}
 			cached.err = nil
 		}

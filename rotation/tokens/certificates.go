@@ -52,14 +52,14 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 				k.Imported = k.Imported || imported
 				k.ImportTried = now
 				k.DirectoryError = failure
-				k.TrialFailedAt = time.Time{} // the domain may trust the key by now, so its next trial need not wait
+				k.TrialFailedAt = time.Time{} // the import may have made the domain trust the key, so allow its next test at once
 				s.Keys[i] = k
 			}
 		}
 		return s, nil
 	})
 
-	// A user error means that the signer was deleted during the import. Do not leave its certificate behind.
+	// changeSigner returns a usererror if the signer was deleted during the import. Remove the certificate that was just imported.
 	if imported && usererror.Is(err) {
 		m.removeCertificate(ctx, signer, key)
 	}
@@ -94,8 +94,9 @@ func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntr
 	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
 }
 
-// awaitInFlightLogin waits until a directory's last login can no longer reach Oracle, and returns false if ctx ends first. A failover
-// can leave such a login behind. The lockout guard allows no other meanwhile, and a denied step would be delayed by an hour.
+// awaitInFlightLogin waits until a directory's last login can no longer reach Oracle, and returns false if ctx ends first. After a
+// failover, the previous node's login may still be in flight. Until it ends, the lockout guard denies further logins, and a renewal step
+// whose login is denied is not retried for an hour.
 func (m *Manager) awaitInFlightLogin(ctx context.Context, name string) bool {
 	directory, found := m.cache.Directory(name)
 	if !found {
@@ -105,7 +106,8 @@ func (m *Manager) awaitInFlightLogin(ctx context.Context, name string) bool {
 	client := directory.Entry.ToAccount(name).Account()
 	inFlightUntil := func() time.Time { return m.cache.LedgerOf(client).InFlightUntil(clock.Now()) }
 
-	// An answer ends the wait early, and a later login does not extend it.
+	// Wait at most until the deadline of the login that is in flight now. Its answer ends the wait early, and a later login does not extend
+	// it.
 	limit := inFlightUntil()
 	for clock.Now().Before(limit) && clock.Now().Before(inFlightUntil()) {
 		if !jobs.Sleep(ctx, time.Second) {
@@ -133,7 +135,7 @@ func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEnt
 		return answer
 	}
 
-	// LogIn looks up a user. It has got a token even if the domain does not have that user.
+	// LogIn logs in by looking up a user. NoRows only means that this user does not exist, so the directory has a token then too.
 	login := m.directories.LogIn(ctx, signer.Signer.Directory)
 	if login.Outcome != oracle.OK && login.Outcome != oracle.NoRows {
 		return login

@@ -11,11 +11,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// TokenForCheck returns a new token for a check, because only a request for one shows that the user is locked. If the domain is busy or
+// TokenForCheck returns a new token for a check, because only a token request shows whether the user is locked. If the domain is busy or
 // does not answer in time, it returns the cached token, unless that has expired or the domain has refused the user since.
 //
-// For a client secret it returns no token older than requestInterval. Connectors request their own tokens, and an older one shows neither
-// that the domain still issues them nor that the secret is still valid.
+// For a client secret it returns no token older than requestInterval. Connectors use the secret to request their own tokens, and an older
+// token shows neither that the domain still issues tokens nor that the secret is still valid.
 func (m *Manager) TokenForCheck(ctx context.Context, name string, entry store.IntegrationEntry) (oracle.UserToken, error) {
 	const longerThanAnyToken = account.MaxPeriod
 

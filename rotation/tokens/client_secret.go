@@ -24,7 +24,7 @@ func (m *Manager) requestClientToken(ctx context.Context, name string, entry sto
 		entry = stored
 	}
 
-	domain := m.cache.PodEndpoint(entry) // ca_cert and timeout serve both hosts
+	domain := m.cache.PodEndpoint(entry) // the integration's ca_cert and timeout also apply to its identity domain
 	domain.ServerURL = entry.Client.DomainURL
 	login := oracle.Login{Username: entry.Username, Password: entry.Client.Secret.Value}
 

@@ -28,9 +28,9 @@ type keyTrial struct {
 	keysToTry           []store.SigningKey           // the keys that are still worth trying, in order
 	results             map[string]account.KeyResult // the last answer for each key, by alias
 	triedUsers          []string                     // the users tried so far
-	ledgers             map[string]lockout.Ledger    // those of the candidates that have an integration, by user
+	ledgers             map[string]lockout.Ledger    // by user name; only for the users to try that have an integration
 	issued              bool
-	lastRequestSequence int64 // sequence number of the last request
+	lastRequestSequence int64 // the requestSequence of this trial's last request
 }
 
 // tryUser requests a user's token with each key in turn until one works. If the domain refuses all keys, it returns the first
@@ -40,7 +40,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 	user := signerUser{t.signer.Signer.ID, username}
 
 	var firstRefusal error
-	keys := slices.Clone(t.keysToTry) // the loop removes keys from t.keys
+	keys := slices.Clone(t.keysToTry) // the loop removes keys from t.keysToTry
 	for i, key := range keys {
 		t.lastRequestSequence = t.cache.requestSequence.Add(1)
 		token, err := t.client.token(ctx, t.request(ctx, t.signer, key, username))
@@ -58,7 +58,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 		t.results[key.Alias] = account.KeyResult{User: username, Refusal: failure.Refusal, Answer: failure.Answer}
 
 		switch {
-		case failure.Refusal == oracle.NotRefused: // the domain is unavailable, so the remaining keys would fail alike
+		case failure.Refusal == oracle.NotRefused: // no refusal but an outage, which would affect the remaining keys too
 			for _, untried := range keys[i+1:] {
 				t.results[untried.Alias] = t.results[key.Alias]
 			}
@@ -71,7 +71,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 		firstRefusal = cmp.Or(firstRefusal, err)
 	}
 
-	return oracle.UserToken{}, cmp.Or(firstRefusal, ErrSignerChanged) // without a refusal, there was no key to try
+	return oracle.UserToken{}, cmp.Or(firstRefusal, ErrSignerChanged) // firstRefusal is nil only if there was no key to try
 }
 
 // tryUsers tries each user in turn until the domain issues a token or no key is left to try. It stops at any error other than a refusal,
@@ -120,9 +120,9 @@ func (t *keyTrial) tokenFor(ctx context.Context, mount *store.Cache, entry store
 	return token, err
 }
 
-// attributeRefusalsToLockout marks the refusals that a lock explains, so that they do not count against a key that has worked. That is so if a
-// directory shows each tried user as locked or inactive. With guess, it is also so for invalid_grant to the only user, unless a directory
-// rules out a lock.
+// attributeRefusalsToLockout marks the refusals that a locked user explains, so that they do not count against a key that has worked
+// before. It marks them if a directory shows every tried user as locked or inactive. If guess is set and only one user was tried, it also
+// marks an invalid_grant, unless a directory shows that the user is not locked.
 func (t *keyTrial) attributeRefusalsToLockout(guess bool) {
 	if t.signer.Signer.Health.LastSuccess.IsZero() {
 		return
@@ -155,7 +155,7 @@ func (t *keyTrial) usersToTry(mount *store.Cache, signerName string) []string {
 		last[username] = t.lastResult(username, stored)
 	}
 
-	// Take the users of the signer's own integrations, and then those of other integrations that it may serve.
+	// List the users of the signer's own integrations first, and then the users of other integrations that the signer may serve.
 	others := mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Signer != signerName })
 	for _, name := range append(mount.IntegrationsUsingSigner(signerName), others...) {
 		cached, found := mount.Integration(name)
@@ -163,7 +163,7 @@ func (t *keyTrial) usersToTry(mount *store.Cache, signerName string) []string {
 			continue
 		}
 		if cached.Entry.Signer != signerName {
-			cached.TokenRecord = nil // another signer's record says nothing about this one
+			cached.TokenRecord = nil // the record is not about tokens from this signer
 		}
 		add(cached.Entry.Username, cached.TokenRecord)
 		t.ledgers[cached.Entry.Username] = mount.LedgerOf(cached.Entry.Account())
@@ -223,7 +223,8 @@ func (m *Manager) tokenRequest(ctx context.Context, s store.SignerEntry, key sto
 // allows only wildcard user names needs this, because it knows no real user until an integration supplies a name.
 func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
-	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // if false, TokenForCheck reports the error later
+	// A user that the signer may not serve is no error here, because TokenForCheck reports that later.
+	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil
 	if _, trusted := signer.Key(account.KeyCurrent); trusted || !permitted {
 		return nil
 	}
@@ -242,7 +243,7 @@ func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPha
 		lastRequestSequence: m.tokens.requestSequence.Add(1),
 		client:              pacedClient{pacer: m.tokens.pacerOf(signer.Signer.URL), maxAttempts: tokenAttempts},
 	}
-	if signer.Signer.Health.State == account.SignerUnreachable { // quick retries do not help during a known outage
+	if signer.Signer.Health.State == account.SignerUnreachable { // the domain is known to be down, so quick retries would not help
 		t.client.maxAttempts = 1
 	}
 

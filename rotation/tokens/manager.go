@@ -16,7 +16,7 @@ type Domain interface {
 	CertificateKeeper
 }
 
-// Node is the Vault node on which a Manager runs.
+// Node gives a Manager the logger of its Vault node, and tells it whether that node may write to storage.
 type Node interface {
 	Logger() hclog.Logger
 	WriteSafeReplicationState() bool

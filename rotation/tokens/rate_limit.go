@@ -23,11 +23,12 @@ const (
 	perMinute   = 950
 )
 
-// Checks get only a part of those limits, so that a reader's request never waits long behind theirs.
+// Checks may use only a part of a domain's rate limit, so that an application's token request never waits long behind those of checks.
 const (
 	checksPerSecond = 12
 	checkBurst      = 2 * burstSize
-	// busyRequestsPerMinute is the number of requests in the last minute from which the check of a signer's user prefers the cached token.
+	// busyRequestsPerMinute is the number of token requests in the last minute at which a domain counts as busy. The check of a signer's
+	// user then uses a valid cached token instead of requesting a new one.
 	busyRequestsPerMinute = 200
 )
 
@@ -56,10 +57,10 @@ type pacer struct {
 	pausedUntil    time.Time     // set by a 429 or by Retry-After
 	pauseCause     oracle.Answer // the answer that set pausedUntil
 	throttledSince time.Time     // when the current run of HTTP 429 answers began, or zero
-	checks         *rate.Limiter // see limiterForChecks
+	checks         *rate.Limiter // limits the token requests of checks; created on first use
 }
 
-// requestsInLastMinute returns the number of requests that were sent in the last minute, or are waiting for their turn.
+// requestsInLastMinute returns the number of requests that were sent in the last minute, or have reserved a later time to be sent.
 func (p *pacer) requestsInLastMinute(now time.Time) int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -148,7 +149,7 @@ func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 type pacedClient struct {
 	pacer       *pacer
 	maxAttempts int                              // maximum requests per token, not counting those answered with HTTP 429
-	onDelay     func(until time.Time, err error) // optional; called before a wait, with the error for callers that cannot wait
+	onDelay     func(until time.Time, err error) // optional; called before waiting for the rate limit; err is for callers that cannot wait
 	onSend      func() (ended func())            // optional; called before each request
 }
 
@@ -159,7 +160,8 @@ type tokenRequest func() (oracle.UserToken, oracle.TokenRefusal, oracle.Answer)
 func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.UserToken, error) {
 	var failure error
 	for failures := 0; ; {
-		// If the rate limit leaves no time for a retry, the failure is the result. Otherwise many readers could hide an outage from the checks.
+		// If the rate limit leaves no time for a retry, return the previous attempt's failure. A check that gets a PacedError keeps its old
+		// result, so readers that use up the rate limit could otherwise hide an outage.
 		if err := c.wait(ctx); err != nil {
 			return oracle.UserToken{}, cmp.Or(failure, err)
 		}
@@ -176,7 +178,7 @@ func (c pacedClient) token(ctx context.Context, request tokenRequest) (oracle.Us
 		failures++
 		failure = NoTokenError{refusal, answer}
 		outage := answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.NoConnection || answer.Outcome == oracle.Timeout
-		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as a page, or a truncated body
+		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as HTML or a truncated body
 		blocked := answer.Outcome == oracle.Blocked || answer.Outcome == oracle.Firewall           // gateways send stray 403s
 		transient := refusal == oracle.NotRefused && (outage || damaged || blocked)
 		if !transient || failures >= c.maxAttempts || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {

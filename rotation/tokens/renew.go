@@ -125,7 +125,7 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 			if k.Phase == account.KeyRetired && !s.ToAccount().DestroyAt(k.SigningKey).After(now) {
 				s.Keys[i].Private = secret.Stored{}
 				s.Keys[i].Destroyed = true
-				s.Keys[i].ImportTried = time.Time{} // from here on, it dates the attempts to remove the certificate
+				s.Keys[i].ImportTried = time.Time{} // for a destroyed key, ImportTried is the last attempt to remove its certificate
 			}
 		}
 		return s, nil
@@ -146,7 +146,7 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 			return k.Destroyed && slices.Contains(forgettable, k.Alias)
 		})
 
-		// A stored failure delays the next attempt, which an interruption must not do.
+		// Store the failures, which delays the next attempt. Skip that if the step was canceled, so that it is retried at once.
 		for i, k := range s.Keys {
 			if failure, failed := failures[k.Alias]; failed && !interrupted(ctx) {
 				s.Keys[i].DirectoryError = failure
@@ -158,8 +158,8 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 	return err
 }
 
-// removeDestroyedKeyCerts removes the certificates of destroyed keys from the domain, if the signer has a directory. It returns the
-// aliases of the keys that the signer need not list any more, and by alias the reason for each failed removal.
+// removeDestroyedKeyCerts removes the certificates of destroyed keys from the domain, if the signer has a directory. It returns the aliases
+// of the keys that can be dropped from the signer's entry, and a map from alias to the reason why a removal failed.
 func (m *Manager) removeDestroyedKeyCerts(
 	ctx context.Context, name string, signer store.SignerEntry, now time.Time,
 ) (forgettable []string, failures map[string]string) {
@@ -201,8 +201,8 @@ func (m *Manager) TrySigner(ctx context.Context, name string) (SignerTrial, erro
 	return m.trySignerAs(ctx, name, "", false)
 }
 
-// trySignerAs is like TrySigner. If user is not empty, the first token is requested for that user. Set scheduled if nobody has asked
-// for the test.
+// trySignerAs tests a signer's next and current key by requesting a token, and promotes the next key if it works. If user is not empty,
+// that user is tried first. Set scheduled for a test that the engine starts by itself.
 func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled bool) (SignerTrial, error) {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil || !signer.Signer.Configured() {
@@ -215,7 +215,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled 
 		users = slices.Insert(users, 0, user)
 	}
 
-	// A key can only be tested by requesting somebody's token.
+	// Testing a key means requesting a token for a user, so without users the test is postponed.
 	if len(users) == 0 {
 		advice := wording.NoTrialUserAdvice(name) + "; to give an integration this signer, run `vault patch MOUNT/integrations/NAME signer=" + name + "`"
 		return SignerTrial{[]string{advice}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
@@ -226,7 +226,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled 
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 
-	// Delay the retry of an unfinished trial, which would otherwise run in a busy loop.
+	// If the trial cannot finish, nextTrial delays its retry. Otherwise the trial would be due again at once, in a busy loop.
 	var result SignerTrial
 	var paced PacedError
 	var nextTrial time.Time
@@ -238,11 +238,11 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string, scheduled 
 		nextTrial = clock.Now().Add(time.Minute)
 	}
 
-	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // a canceled trial says nothing about the domain
+	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // a canceled trial shows nothing about the signer's health
 		return result, fmt.Errorf("try the signer's keys: %w", err)
 	}
 
-	if trial.issued { // whatever was wrong may be repaired for all users
+	if trial.issued { // a key works, so the cached failures of the signer's users may be outdated
 		m.tokens.dropFailures(signer.Signer.ID)
 	}
 

@@ -70,7 +70,7 @@ func checkSigner(c *store.Cache, s store.SignerEntry) error {
 // LeftoverCertificates lists the certificates that a deleted signer leaves in its identity domain.
 type LeftoverCertificates struct {
 	Aliases []string // the aliases of certificates that the domain may still trust
-	Why     string   // why the directory could not remove them; empty without a directory
+	Why     string   // why the directory could not remove the certificates; empty if the signer has no directory
 }
 
 // DeleteSigner tries to remove a signer's certificates from its identity domain, and then deletes the signer even if the removal failed. A
@@ -96,9 +96,9 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 	return left, err
 }
 
-// BindSignerPod records in Signer.FirstPodURL the first pod that accepted the signer's tokens. It finds that pod in the check results of the signer's
-// integrations. A crash or upgrade may have left Signer.FirstPodURL empty. So call BindSignerPod also before writing or deleting an integration, because
-// either may discard those results.
+// BindSignerPod records in Signer.FirstPodURL the first pod that accepted the signer's tokens. It finds that pod in the check results of
+// the signer's integrations. Call it also before writing or deleting an integration: either may discard those results, and a crash or
+// upgrade may have left FirstPodURL empty.
 func (m *Manager) BindSignerPod(ctx context.Context, name string) error {
 	if signer, found := m.cache.Signer(name); !found || signer.Signer.FirstPodURL != "" {
 		return nil
@@ -117,15 +117,15 @@ func (m *Manager) BindSignerPod(ctx context.Context, name string) error {
 	return nil
 }
 
-// TryBindSignerPod is like BindSignerPod, but only logs a failure. The next check or write tries again.
+// TryBindSignerPod calls BindSignerPod to record which pod a signer serves, and only logs a failure. The next check or write tries again.
 func (m *Manager) TryBindSignerPod(ctx context.Context, name string) {
 	if err := m.BindSignerPod(ctx, name); err != nil {
 		m.vault.Logger().Error("failed to store which pod the signer serves", "signer", name, "error", err)
 	}
 }
 
-// MovePod stores a pod's new URL in a signer, once none of the signer's integrations uses the old URL. A failure is only logged, because
-// tokens work at the new URL anyway: a move requires the signer's allowed_server_hosts to list the exact new host.
+// MovePod sets a signer's FirstPodURL to the pod's new URL, once none of the signer's integrations uses the old URL. A failure is only
+// logged, because the signer may serve the new URL anyway: a move requires its allowed_server_hosts to list the exact new host.
 func (m *Manager) MovePod(ctx context.Context, name string, move store.MoveApproval) {
 	notMoved := func(e store.IntegrationEntry) bool { return e.Signer == name && e.ServerURL == move.From }
 	if signer, _ := m.cache.Signer(name); signer.Signer.FirstPodURL != move.From || len(m.cache.NamesWith(notMoved)) > 0 {

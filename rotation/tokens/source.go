@@ -14,10 +14,11 @@ type tokenSource struct {
 	domainURL string
 
 	signerUnconfigured bool // the signer lacks its client ID or scope
-	signerUntrusted    bool // a request with the signer's keys is pointless
+	signerUntrusted    bool // the signer has no key that the domain is known to trust, so no token is requested
 }
 
-// permittedTokenSource returns the source of an integration's tokens, or an error if it has none that it may use.
+// permittedTokenSource returns the source of an integration's tokens. It returns an error if the integration has neither a client secret
+// nor a signer that may serve it.
 func (m *Manager) permittedTokenSource(ctx context.Context, name string, entry store.IntegrationEntry) (tokenSource, error) {
 	if err := m.cache.Load(ctx); err != nil {
 		return tokenSource{}, err
@@ -35,7 +36,7 @@ func (m *Manager) permittedTokenSource(ctx context.Context, name string, entry s
 		return tokenSource{}, usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
 	}
 
-	// A key may be untested only because there was no user to test it with.
+	// A key becomes current by passing a test. If the test only lacked a user to request a token for, the untested key may be used.
 	_, trusted := signer.Key(account.KeyCurrent)
 	return tokenSource{
 		cacheKey:           cacheKeyOf(signer, entry),

@@ -25,8 +25,9 @@ type Issuer interface {
 const (
 	// refreshWait is how long a reader waits for a new token while the cached one is still valid.
 	refreshWait = 3 * time.Second
-	// answerWait is how long a reader waits for the domain to answer a request, including its retries. A running read delays Vault's
-	// handover to another node. Time before the request is sent does not count, or most readers would fail after a restart.
+	// answerWait is how long a reader waits for the domain to answer a request, including its retries. It is short, because a running read
+	// delays Vault's handover to another node. Time spent waiting for the rate limit does not count. Otherwise most readers would fail
+	// after a restart, when all of them need a new token at once.
 	answerWait = 10 * time.Second
 )
 
@@ -53,13 +54,14 @@ func (e NoTokenError) Error() string {
 
 // A tokenNeed says which cached token a caller accepts, and how long it waits for a new one.
 type tokenNeed struct {
-	desiredLifeLeft       time.Duration // the desired remaining lifetime
-	recent                bool          // a token older than requestInterval is of no use, even if the domain issues no other
-	stopsAtAnswerDeadline bool          // the caller gives up when the domain has had answerWait
+	desiredLifeLeft       time.Duration
+	recent                bool // the caller accepts no token older than requestInterval, even if no new one is issued
+	stopsAtAnswerDeadline bool // the caller gives up after waiting answerWait for the domain's answer
 }
 
 // ReadToken returns a token for an application, from the cache or the domain; atLeast is the desired remaining lifetime. If the request
-// fails, ReadToken returns the cached token until that expires. It gives up when the domain has had answerWait, because applications read again.
+// fails, ReadToken returns the cached token until that expires. It waits at most answerWait for the domain's answer, because applications
+// repeat a failed read.
 func (m *Manager) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
 	return m.userToken(ctx, name, entry, tokenNeed{desiredLifeLeft: atLeast, stopsAtAnswerDeadline: true})
 }
@@ -99,7 +101,8 @@ func errUntrusted(signer string) error {
 		"the identity domain does not trust signer %q yet: for the next step, run `vault read MOUNT/signers/%[1]s`", signer)
 }
 
-// CheckConfigured returns an error if an integration's signer could not even ask for a token. It sends no request.
+// CheckConfigured returns an error if an integration cannot request tokens, because its signer is missing, may not serve it, or lacks a
+// client ID or scope. It sends no request.
 func (m *Manager) CheckConfigured(ctx context.Context, name string, entry store.IntegrationEntry) error {
 	from, err := m.permittedTokenSource(ctx, name, entry)
 	if err == nil && from.signerUnconfigured {
@@ -113,7 +116,8 @@ func (m *Manager) CheckConfigured(ctx context.Context, name string, entry store.
 func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-chan singleflight.Result, need tokenNeed) (oracle.UserToken, error) {
 	const replyTime = 100 * time.Millisecond
 
-	// With an old token to fall back on, wait only briefly, and not at all if the rate limit delays the request for longer.
+	// If the cached token is still valid, wait at most refreshWait for a new one. Do not wait at all if the rate limit delays the request
+	// for longer than that.
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
 	if old := t.peekWithoutStaleToken(cached, need); old.token.Left(clock.Monotonic()) > refreshWait {
 		if time.Until(old.delayedUntil) > refreshWait {
@@ -130,17 +134,17 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, request <-c
 	err := waitForRequest(ctx, request, func() bool { return need.stopsAtAnswerDeadline && t.peek(cached).isPastAnswerDeadline() })
 
 	switch latest := t.peekWithoutStaleToken(cached, need); {
-	case latest.valid(): // the new token, or else the old one
+	case latest.valid(): // the new token, or the old one if the request failed or is still running
 		return latest.token, nil
 	case err != nil:
 		return oracle.UserToken{}, err
-	case time.Since(latest.delayedUntil) < minResponseTime: // the rate limit has used up the time, not the domain
+	case time.Since(latest.delayedUntil) < minResponseTime: // the time ran out because of the rate limit, not a slow domain
 		return oracle.UserToken{}, latest.delayErr
 	}
 	return oracle.UserToken{}, errDomainTimeout()
 }
 
-// errDomainTimeout returns the error for a request that is still running.
+// errDomainTimeout returns the error for a caller that has stopped waiting for a token request that is still running.
 func errDomainTimeout() error {
 	return NoTokenError{Answer: oracle.Answer{
 		Outcome:  oracle.Timeout,
@@ -172,7 +176,7 @@ func (m *Manager) joinRequest(
 ) <-chan singleflight.Result {
 	own, _ := jobs.WithStorageIndexCopy(ctx)
 	return m.tokens.requests.DoChan(fmt.Sprintf("%p", cached), func() (any, error) {
-		if m.tokens.peekWithoutStaleToken(cached, need).serves(need.desiredLifeLeft) { // another request has just finished
+		if m.tokens.peekWithoutStaleToken(cached, need).serves(need.desiredLifeLeft) { // a request that has just finished has cached a suitable token
 			return nil, nil
 		}
 		limited, cancel := m.jobs.LoginContext(own)
@@ -207,7 +211,9 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
 	m.tokens.trackRequestProgress(&trial.client, cached)
 	token, err := trial.tokenFor(ctx, m.cache, entry)
-	if trial.issued && signer.ToAccount().State() != account.SignerOK { // otherwise each failure concerns its user alone
+	// If the signer was failing and now works, the cached failures of its users are outdated. If it was healthy, each of those failures is
+	// specific to its user and stays cached.
+	if trial.issued && signer.ToAccount().State() != account.SignerOK {
 		m.tokens.dropFailures(signer.Signer.ID)
 	}
 	m.tokens.noteResult(cached, token, err)
@@ -242,13 +248,13 @@ func (t *userTokens) trackRequestProgress(client *pacedClient, cached *cachedTok
 		})
 	}
 
-	// All requests of the client share one answerWait, which runs only while an answer is awaited.
+	// All attempts of the client together get answerWait. Only the time between sending a request and getting its answer counts.
 	left := answerWait
 	client.onSend = func() (onAnswer func()) {
-		overdueAt := clock.Monotonic().Add(left)
-		t.set(cached, func(k *cachedToken) { k.answerDeadline = overdueAt })
+		deadline := clock.Monotonic().Add(left)
+		t.set(cached, func(k *cachedToken) { k.answerDeadline = deadline })
 		return func() {
-			left = time.Until(overdueAt)
+			left = time.Until(deadline)
 			t.set(cached, func(k *cachedToken) { k.answerDeadline = time.Time{} })
 		}
 	}
@@ -271,8 +277,8 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 			return s, ErrSignerChanged
 		}
 
-		// Trials run concurrently, and may end in any order. An outdated one may promote a key, but otherwise must not undo
-		// the health that a newer one has stored.
+		// Trials run concurrently, and may end in any order. If a trial with a later request has already been stored, this trial may
+		// still promote a key. If it promotes none, it must not overwrite the health that the later trial has stored.
 		isLatest := m.tokens.claimHighestSequence(tried.ID, trial.lastRequestSequence)
 		keyAtStart, _ := trial.signer.Key(account.KeyCurrent)
 		storedKey, _ := s.Key(account.KeyCurrent)
@@ -305,8 +311,8 @@ func (m *Manager) CachedToken(entry store.IntegrationEntry) oracle.UserToken {
 	return m.tokens.peek(m.cachedFor(entry)).token
 }
 
-// LastRequest returns the identity domain's refusal of the user's last token request, and its time. If there was none, it returns the
-// time at which the cached token was issued, or zero.
+// LastRequest returns the refusal and its time if the identity domain refused the user's last token request. Otherwise it returns a zero
+// refusal and the time at which the cached token was received, which is zero if there was none.
 func (m *Manager) LastRequest(entry store.IntegrationEntry) (refusal NoTokenError, at time.Time) {
 	known := m.tokens.peek(m.cachedFor(entry))
 	if errors.As(known.err, &refusal) && refusal.Refusal != oracle.NotRefused {
