@@ -103,7 +103,8 @@ var adviceRules = map[string]func(advised) bool{
 		return !phrases{"test the password in fusion"}.in(a.all())
 	},
 	"after an unexplained rejection, a managed pair is not asked for its password": func(a advised) bool {
-		managedPair := a.Standby != nil && !a.Integration.NoAutoRotate && a.Integration.Rotation.AnyPasswordWorked && a.Integration.Rotation.Phase == account.PhaseIdle
+		managedPair := a.Standby != nil && !a.Integration.NoAutoRotate &&
+			a.Integration.Rotation.AnyPasswordWorked && a.Integration.Rotation.Phase == account.PhaseIdle
 		unexplained := a.Reason == account.ReasonLoginRefused || a.Reason == account.ReasonLoginUnanswered
 		return !managedPair || !unexplained || !strings.Contains(a.Action, "password=-")
 	},

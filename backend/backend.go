@@ -126,8 +126,9 @@ func newBackend(options Options, storage logical.Storage) *backend {
 	b.Clean = b.engine.Stop
 	b.Invalidate = b.engine.InvalidateKey
 
-	// Vault calls this every minute. It starts an engine whose Initialize was skipped, as after an interrupted reload. Start also asks
-	// Vault for its replication state, which keeps gRPC from closing the idle connection, whose socket file may be gone by then.
+	// Vault calls PeriodicFunc every minute. Start starts the engine if Vault skipped Initialize, as after an interrupted reload. Start
+	// also asks Vault for its replication state, which keeps the gRPC connection to Vault in use. gRPC closes an idle connection, and could
+	// not reconnect if the socket file is gone by then.
 	b.PeriodicFunc = func(ctx context.Context, _ *logical.Request) error { return b.engine.Start(ctx, nil) }
 	b.RotateCredential = b.rotateForManager
 	return b

@@ -29,7 +29,8 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	return withWarnings(answer, slices.Concat(result.Warnings, directoryUnservedWarnings(b.cache, req.name, result), postponed)), nil
 }
 
-// directoryUnservedWarnings returns warnings about the integrations that a written directory no longer serves.
+// directoryUnservedWarnings returns warnings about integrations that use the named directory although, after a write, its allowed_* fields
+// exclude them or its new address keeps it from setting their passwords.
 func directoryUnservedWarnings(cache *store.Cache, name string, result rotation.DirectoryResult) (warnings []string) {
 	if barred := cache.EntriesDeniedByDirectory(name); len(barred) > 0 {
 		warnings = append(warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, "+

@@ -32,8 +32,8 @@ func durationsSummaryField() *framework.FieldSchema {
 	return textField("Read only: the durations in this response with their units, for people. The fields themselves are in seconds.")
 }
 
-// withDurationsSummary adds the field durations to data. Programs rely on the other fields being numbers, and the vault command shows only some
-// of those with a unit.
+// withDurationsSummary adds the field durations to data, which repeats each duration with its unit for people to read. The duration fields
+// themselves must stay numbers for programs, and the vault command adds a unit to only some of them.
 func withDurationsSummary(schema map[string]*framework.FieldSchema, data map[string]any) map[string]any {
 	var spans []string
 	for _, name := range slices.Sorted(maps.Keys(data)) {
@@ -46,8 +46,8 @@ func withDurationsSummary(schema map[string]*framework.FieldSchema, data map[str
 }
 
 // unitWarnings returns a warning for each duration whose unit the sender may not intend: a small number without a unit, which means
-// seconds, or a time in a password's life that is below an hour. check_period is exempt: the mistake is harmless there, and a warning
-// would turn the 204 response into a 200.
+// seconds, or less than an hour in a field that is usually set in days. check_period is exempt: the mistake is harmless there, and a
+// warning would turn the 204 response into a 200.
 func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any, parsed fields) []string {
 	var warnings []string
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
@@ -86,9 +86,9 @@ func isUsuallyInDays(name string) bool {
 func likelyUnitsAdvice(name string, n int) string {
 	const (
 		hour = 3600
-		// Only a number below mostDays may have been meant as days. Service accounts have password lifetimes of up to 9,999 days.
+		// A number below mostDays may have been meant as days, because service accounts have password lifetimes of up to 9,999 days.
 		mostDays = 10_000
-		// A number below fewSeconds was probably not meant as seconds, unless it is a multiple of 60.
+		// A number below fewSeconds was probably meant as minutes or hours, unless it is a multiple of 60.
 		fewSeconds = 300
 	)
 

@@ -26,7 +26,7 @@ func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 	var user *usererror.Error
 	switch {
 	case errors.As(err, &user) && user.Code.Status() == http.StatusBadRequest:
-		// Vault passes on data only with this status.
+		// Vault passes the data of an error response on to its client only if the status is 400.
 		response := logical.ErrorResponse(mount.Fill(user.Text))
 		response.Data["data"] = map[string]any{
 			"code":      string(user.Code),
@@ -44,8 +44,8 @@ func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 		return nil, logical.CodedError(http.StatusServiceUnavailable,
 			"the engine could not finish in time: read the path to see what was stored, then try again")
 	case strings.Contains(err.Error(), logical.ErrReadOnly.Error()):
-		// The text is compared because a storage error loses its type over gRPC. ErrReadOnly makes Vault forward the request to the active
-		// node.
+		// Returning ErrReadOnly makes Vault forward the request to the active node. The case compares texts, because a storage error loses
+		// its type over gRPC.
 		return nil, logical.ErrReadOnly
 	case store.StorageFailed(err):
 		return nil, logical.CodedError(http.StatusInternalServerError, err.Error()+": look for the cause in Vault's log, then send the request again")

@@ -93,7 +93,7 @@ func parseValue(kind framework.FieldType, raw any) (any, error) {
 		return parseStringList(raw)
 	case framework.TypeKVPairs:
 		return parseMapPatch(raw)
-	case framework.TypeSlice, framework.TypeStringSlice: // used only by read-only fields, which clients may write back
+	case framework.TypeSlice, framework.TypeStringSlice: // only read-only fields have these types; clients may send them back
 		return raw, nil
 	}
 

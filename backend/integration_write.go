@@ -17,7 +17,8 @@ import (
 func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.Response, error) {
 	p := integrationPatch(req)
 	if p.DryRun && (p.Password.HasValue() || p.StandbyPassword.HasValue()) {
-		// The answer tells whether this is a refused or replaced password, and a dry run leaves no audit event.
+		// The response reveals whether the password is one that Oracle refused or that was replaced. A dry run leaves no audit event, so
+		// the attempt is logged.
 		b.Logger().Info("dry run compares a password with rejected and replaced passwords", "integration", req.name, "actor", req.actor)
 	}
 
@@ -49,9 +50,9 @@ type writtenIntegration struct {
 	patch                  patch.Integration
 	result                 rotation.IntegrationResult
 	before                 account.Snapshot // zero for a new integration
-	snapshot               account.Snapshot // after the write
+	snapshot               account.Snapshot // the integration after the write
 	verdict                account.Verdict
-	removedPasswordReaders []string // who has recently read a password that the write has removed
+	removedPasswordReaders []string
 	now                    time.Time
 }
 
@@ -72,7 +73,8 @@ func (w writtenIntegration) data() map[string]any {
 	return data
 }
 
-// passwordExpiry returns when the password expires. It is zero without a password, because the verdict then has a certificate's expiry.
+// passwordExpiry returns when the password expires, or zero if the integration has no password. In that case verdict.Expiry is the expiry
+// of the signer's certificate.
 func (w writtenIntegration) passwordExpiry() time.Time {
 	if w.snapshot.Integration.NoPassword {
 		return time.Time{}
@@ -85,7 +87,7 @@ func (w writtenIntegration) warnings() []string {
 	s := w.snapshot
 	warnings := slices.Concat(w.result.Warnings, w.passwordInUseWarnings(), w.ageWarnings(), w.refusedPasswordWarnings())
 
-	// With auto_rotate=false, a problem of the schedule matters only to a write that is about rotations.
+	// With auto_rotate=false, warn about the rotation schedule only if the write has a field that affects rotations.
 	p := w.patch
 	aboutRotation := p.AutoRotate.HasValue() || p.Policy.HasValue() || p.Directory.HasValue() || p.SelfManaged.HasValue()
 	if warning := wording.ScheduleWarning(s, w.now); warning != "" && (aboutRotation || !w.result.Entry.NoAutoRotate) {
@@ -95,7 +97,9 @@ func (w writtenIntegration) warnings() []string {
 		warnings = append(warnings, err.Error())
 	}
 
-	for _, warning := range append([]string{wording.UnreadDomainPolicyWarning(s), wording.LifetimeOverrideWarning(s, w.now)}, wording.ConfigurationWarnings(s, w.now)...) {
+	for _, warning := range append(
+		[]string{wording.UnreadDomainPolicyWarning(s), wording.LifetimeOverrideWarning(s, w.now)},
+		wording.ConfigurationWarnings(s, w.now)...) {
 		if warning != "" && !slices.Contains(warnings, warning) {
 			warnings = append(warnings, warning)
 		}
@@ -103,7 +107,8 @@ func (w writtenIntegration) warnings() []string {
 	return warnings
 }
 
-// passwordInUseWarnings returns warnings if the write ends a password that applications use, at once or by a schedule.
+// passwordInUseWarnings returns warnings if applications may lose the password that they use: the write makes a rotation due at once, gives
+// a single account a rotation schedule, or removes the password from Vault.
 func (w writtenIntegration) passwordInUseWarnings() (warnings []string) {
 	name := w.patch.Name
 	if w.snapshot.Policy.RotationDue(w.result.NextRotation, w.now) {

@@ -22,8 +22,8 @@ func withMountInHelp(mount shell.Mount, answer *logical.Response) *logical.Respo
 	return answer
 }
 
-// withMountInWarnings puts the mount into the commands of an answer's warnings. It leaves the data alone, which contains passwords and the texts
-// of users. A handler that returns advice as data must call Fill itself.
+// withMountInWarnings replaces the placeholder MOUNT with mount in the vault commands of a response's warnings. It does not change the
+// response's data, which contains passwords and text that users wrote. A handler that returns advice as data must call Mount.Fill itself.
 func withMountInWarnings(mount shell.Mount, answer *logical.Response) *logical.Response {
 	if answer == nil {
 		return nil

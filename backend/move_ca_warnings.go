@@ -9,8 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// certAuthorityWarnings returns a warning for each directory and signer of an identity domain that does not trust a move's new certificate
-// authority. A move changes neither, but a network that inspects TLS presents the same authority for a pod and for its domain.
+// certAuthorityWarnings returns a warning for each signer and identity_domain directory of the moved pod that does not trust the move's new
+// certificate authority. A move does not update those entries, but they may need the authority too: a network that inspects TLS presents
+// the same one for a pod and for its identity domain.
 func certAuthorityWarnings(cache *store.Cache, move store.MoveApproval) (warnings []string) {
 	if move.CACert == nil {
 		return nil
@@ -41,8 +42,8 @@ func hasIdentityDomainURL(entry store.Entry) bool {
 	return isSigner || directory.Kind == oracle.IdentityDomain
 }
 
-// domainURLsOfMove returns the addresses of the directories and signers that the integrations of a move's pod use. It adds the move's own
-// address, because that may be a domain's.
+// domainURLsOfMove returns the URLs of the directories and signers that the integrations of the moved pod use. It also includes move.From,
+// because the move may have been given the URL of an identity domain instead of a pod's.
 func domainURLsOfMove(cache *store.Cache, move store.MoveApproval) map[string]bool {
 	domains := map[string]bool{move.From: true}
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.ServerURL == move.From || e.ServerURL == move.To }) {

@@ -14,7 +14,7 @@ import (
 type requiredNode int
 
 const (
-	anyNode     requiredNode = iota // also a performance standby
+	anyNode     requiredNode = iota // any node, including a performance standby
 	activeNode                      // the active node of the cluster that received the request
 	primaryNode                     // the active node of the primary cluster
 )
@@ -192,7 +192,7 @@ func directoryPath(verb, name string, fields map[string]*framework.FieldSchema, 
 	}
 }
 
-// The descriptions of the fields that addAdvice adds.
+// These constants describe the response fields message, action and warnings in schemas.
 const (
 	messageHelp = "The effect on applications, the cause and the next step, in about 45 words."
 	actionHelp  = "The safest repair, as a command: change-password of the agent, or a vault command for bash or zsh. " +

@@ -12,7 +12,8 @@ import (
 
 // This file has the warnings about an integration's password that several paths give.
 
-// accountDateWarnings is like patch.DateWarnings for an account of an integration. An age is not assumed if an identity domain shows the date.
+// accountDateWarnings returns the warning, if any, that explains how the password of an integration's account got its date. It does not
+// warn about an assumed or recalled date if an identity domain shows the real one.
 func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string {
 	entry := "integrations/" + s.Integration.Name
 	shown, _, _ := s.UserStatus()
@@ -32,7 +33,8 @@ func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string
 		"run `vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD` with the day on which it was set"}
 }
 
-// recalledDateWarning returns the warning for a password that Vault has held before. It has the expiry, because the policy may be another one.
+// recalledDateWarning returns the warning that Vault has held a password before, so that the password keeps its earlier date. The warning
+// states the expiry, because the integration may have another policy than it had then.
 func recalledDateWarning(s account.Snapshot) string {
 	i := s.Integration
 	warning := "Vault has held this password of " + i.Username + " before, so its age is counted from " + clock.Stamp(i.PasswordSet) +
@@ -46,7 +48,8 @@ func recalledDateWarning(s account.Snapshot) string {
 // firstReminder is how long before an expiry the agent first asks for a new password.
 const firstReminder = 30 * account.Day
 
-// samePasswordWarnings returns a warning for a person who has entered the stored password, if that is due to be replaced.
+// samePasswordWarnings returns a warning that entering the stored password again does not postpone its expiry. It returns nil if the expiry
+// is not near, or if a directory shows the password's date.
 func samePasswordWarnings(s account.Snapshot, now time.Time) []string {
 	expiry := s.Expiry()
 	if _, byDirectory := s.PasswordSet(); byDirectory || expiry.IsZero() || now.Before(clock.Earlier(s.WarnFrom(), expiry.Add(-firstReminder))) {
@@ -56,7 +59,8 @@ func samePasswordWarnings(s account.Snapshot, now time.Time) []string {
 		"run `vault patch MOUNT/integrations/" + s.Integration.Name + " password_set_time=YYYY-MM-DD`"}
 }
 
-// ownCopyAdvice returns the end of the warning that a write triggers an immediate rotation of the named integration.
+// ownCopyAdvice returns the advice that ends the warning about an immediate rotation of the named integration: applications with their own
+// copy of the password must get the new one.
 func ownCopyAdvice(name string) string {
 	return fmt.Sprintf(", so applications with their own copy must get the new one with `vault read MOUNT/creds/%s`: "+
 		"to stop scheduled rotations, run `vault patch MOUNT/integrations/%[1]s auto_rotate=false`", name)

@@ -128,7 +128,8 @@ func probesPatch(req request) patch.Probes {
 	}
 }
 
-// statedDate converts the named date of a secret. The ignored fields do not count as other fields of the write.
+// statedDate converts dateField, such as password_set_time, and records whether it is the only field of the write. The fields cas and
+// dry_run, and those listed in ignored, do not count as further fields.
 func statedDate(f fields, dateField string, ignored ...string) patch.StatedDate {
 	date := patch.StatedDate{Field: field[time.Time](f, dateField), IsOnlyFieldSent: true}
 	ignored = append([]string{dateField, "cas", "dry_run"}, ignored...)
@@ -140,7 +141,7 @@ func statedDate(f fields, dateField string, ignored ...string) patch.StatedDate 
 	return date
 }
 
-// secretPatchField is like field, for a password or client secret.
+// secretPatchField returns the named password or client secret as a patch.Field, with its text wrapped in a secret.Value.
 func secretPatchField(f fields, name string) patch.Field[secret.Value] {
 	text := field[string](f, name)
 	return patch.Field[secret.Value]{Value: secret.New(text.Value), Sent: text.Sent, Null: text.Null}

@@ -102,7 +102,7 @@ func auditRow(e account.AuditEvent) map[string]any {
 	addLists(row, map[string][]string{"fields": e.Fields, "roles_added": e.RolesAdded, "roles_removed": e.RolesRemoved})
 	addEntity(row, e.Entity)
 
-	// A gap's reason takes the place of the event's.
+	// If the event describes a gap in the audit record, the gap's reason overwrites the field reason.
 	addTimes(row, map[string]time.Time{"gap_from": e.Gap.From, "gap_to": e.Gap.To})
 	addTexts(row, map[string]string{"reason": string(e.Gap.Reason)})
 

@@ -80,7 +80,8 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 	// The status alone does not show whether this check produced it, so warn if the check had no result or was refused.
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if decision.Denial != lockout.Allowed {
-		// An empty side does not say which account was denied. For a single account that is known, so the advice can name a command for it.
+		// An empty side means that either account of a pair may have been denied, so the advice only says to read the status. A single
+		// account is always the current side, so its advice can name the command that repairs it.
 		side := check.Side
 		if snapshot.Standby == nil {
 			side = account.SideCurrent
@@ -100,7 +101,7 @@ func (b *backend) checkNow(ctx context.Context, req request, check rotation.Chec
 	return answer, nil
 }
 
-// markNoResult tells people and programs that a requested check left the status as it was.
+// markNoResult records in the response that a requested check had no result: it sets no_result for programs, and adds why as a warning.
 func markNoResult(answer *logical.Response, why string) {
 	answer.Data["no_result"] = true
 	answer.AddWarning(why)
@@ -116,7 +117,8 @@ func (b *backend) resumeRotation(ctx context.Context, req request, by lockout.In
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Failure != account.NoFailure) {
-		markNoResult(answer, "no check was made: "+wording.DenialTextFor(owner, lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: outcome.RetryAt}, ""))
+		markNoResult(answer, "no check was made: "+
+			wording.DenialTextFor(owner, lockout.Decision{Denial: lockout.DenyRotationUnderWay, Until: outcome.RetryAt}, ""))
 	}
 	return answer, statusErr
 }

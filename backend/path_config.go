@@ -19,14 +19,15 @@ import (
 
 // Bounds of the settings.
 const (
-	// maxConcurrentChecks is the upper bound for max_concurrent_checks. Without it, a typo could open a connection for every integration at once.
+	// maxConcurrentChecks is the upper bound for max_concurrent_checks. Without it, a typo could open a connection for every integration at
+	// once.
 	maxConcurrentChecks = 256
 	// maxHostPatterns limits allowed_hosts, because each request to Oracle is compared with every pattern.
 	maxHostPatterns = 256
 	// minAuditRetention is the lower bound for audit_retention, so that an administrator cannot erase recent events by lowering it.
 	minAuditRetention = 35 * account.Day
 	maxAuditRetention = 3650 * account.Day
-	// minLookupPeriod is the lower bound for lookup_period, which leaves most of a domain's request limit to others.
+	// minLookupPeriod is the lower bound for lookup_period, so that lookups use only a small part of an identity domain's rate limit.
 	minLookupPeriod = time.Minute
 )
 
@@ -140,7 +141,7 @@ func mergePasswordEndDate(config *store.Config, f fields) error {
 	return nil
 }
 
-// mergeLookupPeriod applies lookup_period.
+// mergeLookupPeriod validates the request's lookup_period, and stores it in config if it differs from the period in effect.
 func mergeLookupPeriod(config *store.Config, f fields) error {
 	period := get(f, "lookup_period", config.LookupEvery())
 	if period != 0 && period < minLookupPeriod {
@@ -164,7 +165,7 @@ func mergeConfig(config store.Config, f fields) (store.Config, error) {
 	if retention < minAuditRetention || retention > maxAuditRetention {
 		return config, usererror.BadRequest("audit_retention must be from %s to %s", clock.Span(minAuditRetention), clock.Span(maxAuditRetention))
 	}
-	if retention != config.Retention() { // an unchanged default stays unset
+	if retention != config.Retention() { // do not store the default value unless it replaces another
 		config.AuditRetention = retention
 	}
 

@@ -156,7 +156,8 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 	if err == nil && !entry.NoPassword {
 		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
 			report := parseReaderReport(req)
-			if report.CredentialVersion > 0 { // the history attributes the report, and a check that it starts, to the reader
+			// The reader reports failed logins. The history names the reader as the actor of that report, and of a check that it starts.
+			if report.CredentialVersion > 0 {
 				report.Actor = req.actor
 				_, entity := identifyCaller(b.System(), req.Request)
 				report.Entity = lockout.ReporterEntity(entity)
@@ -167,7 +168,8 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 		}
 	}
 
-	// A reader that watches wants a password. Package client and the proxy turn to token/ when they get the words "has no password".
+	// A read with watch=true is only for passwords, so it gets no client secret. Keep the words "has no password" in the error: package
+	// client and the proxy match them to fall back to token/.
 	servesSecret := entry.Client != nil && !get(req.fields, "watch", false)
 	if err == nil && entry.NoPassword && !servesSecret {
 		err = usererror.New(usererror.NoPassword, "this integration has no password: run `vault read MOUNT/token/%s` instead", req.name)
@@ -190,7 +192,7 @@ func parseReaderReport(req request) rotation.FailedLoginReport {
 		report.PasswordTestRefused = true
 	case "accepted":
 		report.LoginAcceptedAgain = true
-	case "inconclusive": // Oracle's answers may hide a refusal
+	case "inconclusive": // Oracle's responses may hide a refusal, so leave Unanswered false to get the password checked
 	default:
 		report.Unanswered = refused == 0
 	}
@@ -237,8 +239,9 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 	return &logical.Response{Data: data}, nil
 }
 
-// addAndRecordTTL adds ttl and rotation_period to data. They tell the application when to read again. addAndRecordTTL does not wait for the mount's
-// cache to load. After a storage error it sets a short ttl, so that the read still succeeds.
+// addAndRecordTTL adds ttl and rotation_period to data, which tell the application when to read again, and records how long the reader may
+// cache the password. It does not wait for the mount's cache to load. After a storage error it sets a short ttl, so that the read still
+// succeeds.
 func (b *backend) addAndRecordTTL(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
 	snapshot, err := b.cache.SnapshotWithoutFullLoad(ctx, name, entry)
 	if cached, found := b.cache.Integration(name); found {
@@ -253,10 +256,11 @@ func (b *backend) addAndRecordTTL(ctx context.Context, name string, entry store.
 
 	data["ttl"] = seconds(ttl)
 	data["rotation_period"] = rotationPeriod(snapshot.Policy, entry.BecameCurrent)
-	if entry.Client != nil { // no schedule applies
+	if entry.Client != nil { // the rotation schedule does not apply to a client secret
 		data["rotation_period"] = seconds(cmp.Or(snapshot.Policy.ClientSecretMaxAge, account.MaxPeriod))
 	}
-	if _, watches := data["password_state"]; !watches { // a watching reader learns of a rotation in time
+	// Record the ttl, so that a requested rotation can warn about cached passwords. A reader with watch=true learns of a rotation in time.
+	if _, watches := data["password_state"]; !watches {
 		b.store.RecordTTL(name, entry.CredentialVersion, now.Add(ttl))
 	}
 }

@@ -64,7 +64,8 @@ func directorySchema() map[string]*framework.FieldSchema {
 	}
 }
 
-// directoryReadOnlyFields lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
+// directoryReadOnlyFields lists the fields that the engine sets. Writes ignore them instead of failing, because a client may send back the
+// result of an earlier read, whose values may be outdated.
 var directoryReadOnlyFields = []string{
 	"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
 	"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time", "own_pods",
@@ -196,7 +197,7 @@ func (b *backend) readableDirectory(mount, name string, cached store.CachedDirec
 
 	if entry.Rotation.LastError != account.NoFailure {
 		failure := entry.Rotation.LastError
-		// RotationNotStartedText takes an integration, so this one carries the directory's name and the detail of the failure.
+		// RotationNotStartedText takes an integration, so build a stand-in with the directory's name and the detail of the failure.
 		asIntegration := account.Integration{
 			Directory: name,
 			Rotation:  account.RotationStatus{Detail: entry.Rotation.LastErrorDetail},

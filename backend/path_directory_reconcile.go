@@ -28,7 +28,7 @@ engine does not use the directory. An identity domain accepts only action=releas
 
 // directoryReconcile releases a hold on a directory's own logins, or stores the password that an operator names as valid.
 func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical.Response, error) {
-	// The reset comes first, because the failed logins that it drops could forbid the login below.
+	// Apply count_reset first: it drops recorded failed logins, for which the lockout guard could otherwise deny the login below.
 	if directory, found := b.cache.Directory(req.name); found && get(req.fields, "count_reset", false) {
 		policy, _ := b.cache.Policy(store.DefaultPolicyName)
 		if err := b.engine.RecordCountReset(ctx, directory.Entry.Account(), policy); err != nil {
@@ -36,7 +36,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 		}
 	}
 
-	// An identity domain has no password, so it accepts only a release.
+	// A directory of type identity_domain logs in with a client secret instead of a password, so release is its only valid action.
 	isRelease := get(req.fields, "action", "") == actionRelease
 	if directory, _ := b.cache.Directory(req.name); isRelease && directory.Entry.Kind == oracle.IdentityDomain {
 		return b.releaseClient(ctx, req)
@@ -53,7 +53,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 		return b.directoryRotationResponse(ctx, req, outcome, err)
 	}
 
-	// Any other release logs in with the current password, as use_current does.
+	// Without an unfinished rotation, action=release logs in with the current password, as action=use_current does.
 	options := account.ReconcileOptions{Action: account.UseCurrent, Side: account.SideCurrent}
 	if !isRelease {
 		if options, err = parseReconcileOptions(req.fields, owner, account.SideCurrent); err != nil {

@@ -82,7 +82,8 @@ func (b *backend) directoryRotationResponse(ctx context.Context, req request, ou
 		if outcome.Detail != "" {
 			words += " (" + outcome.Detail + ")"
 		}
-		answer.AddWarning("not rotated: " + words + wording.RotationFailureAdvice(account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Failure, ""))
+		answer.AddWarning("not rotated: " + words +
+			wording.RotationFailureAdvice(account.PasswordOwner{Kind: account.OwnerDirectory, Name: req.name}, outcome.Failure, ""))
 	}
 
 	return answer, nil

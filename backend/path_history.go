@@ -42,7 +42,7 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 		return nil, err
 	}
 
-	id := cached.Entry.ID // keeps out the events of a deleted integration of the same name
+	id := cached.Entry.ID // filtering by ID omits the events of a deleted integration of the same name
 	events := []any{}
 	for _, event := range history.With(id, cached.Recent.EventsFor(id)...).Events {
 		row := map[string]any{

@@ -14,7 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
-// pathInvalidate is a path of its own, and not a field of retire/, so that no mistake in a request can remove a stored password.
+// pathInvalidate returns the path retire/NAME/invalidate. It is separate from retire/NAME, which removes the stored passwords, so that no
+// mistake in the fields of a request for an invalidation can remove one.
 func pathInvalidate(r retireHandlers) *framework.Path {
 	const synopsis = "End the passwords of an integration that Vault does not hold."
 	return &framework.Path{
@@ -55,7 +56,8 @@ the integration.
 	}
 }
 
-// invalidate lets the directory end the passwords that Vault does not hold, and returns the result for each user.
+// invalidate has the directory reset the integration's passwords that Vault does not hold, such as those of former users, to values that
+// nobody knows. It returns the result for each user.
 func (r retireHandlers) invalidate(ctx context.Context, req request) (*logical.Response, error) {
 	entry, found := r.cache.EntryOf(req.name)
 	if !found {
@@ -64,10 +66,11 @@ func (r retireHandlers) invalidate(ctx context.Context, req request) (*logical.R
 
 	options := rotation.ResetOptions{Before: get(req.fields, "before", time.Time{})}
 	if options.Before.IsZero() {
-		options.Before = clock.Now() // repeat earlier invalidations
+		options.Before = clock.Now() // also reset the users that were invalidated earlier
 	}
 
-	// A dry run answers with the plan. A real run first asks the identity domain about invalidations that it would not repeat.
+	// A dry run returns only the plan. A real run first looks up the already invalidated users in the identity domain, so that it resets
+	// those whose password has changed since.
 	resets := r.engine.PlanPasswordResets(req.name, entry, options)
 	if !get(req.fields, "dry_run", false) {
 		err := r.engine.LookUpResetUsers(ctx, req.name, options)

@@ -15,8 +15,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// moveBatchTime is how long one request to move/ keeps starting on further integrations and directories. It is far below the request's
-// time limit, so that the logins that verify the last entry can finish.
+// moveBatchTime is the time after which a request to move/ begins to move no further integration or directory. It is far below
+// requestTimeout, so that the logins that verify the last entry can finish.
 const moveBatchTime = 6 * time.Second
 
 func pathMove(b *backend) *framework.Path {
@@ -55,8 +55,8 @@ tries a rejected password again, within operator_login_budget.
 	}
 }
 
-// movePod moves the entries of a permitted move, one after the other, for about moveBatchTime. If entries remain, the answer's field
-// next says where the following request continues.
+// movePod applies an approved move to the pod's integrations and directories, one after the other, for about moveBatchTime. If entries
+// remain, the response's field next says where the following request continues.
 func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, error) {
 	move, err := permittedMove(ctx, b.store, req)
 	if err != nil {
@@ -67,13 +67,13 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 	lastDone := get(req.fields, "after", "")
 	start := clock.Monotonic()
 	for _, ref := range entriesToMove(b.cache, move) {
-		// The entries are sorted by kind and name, so this skips those that earlier requests have handled.
+		// The entries are sorted by kind and name, so every position up to lastDone was handled by an earlier request.
 		position := string(ref.Kind) + ref.Name
 		if position <= lastDone {
 			continue
 		}
 
-		// Each request handles at least one entry, so that repeating it always ends.
+		// Each request handles at least one entry, so that a client that repeats the request eventually finishes the move.
 		if len(results) > 0 && time.Since(start) > moveBatchTime {
 			return &logical.Response{Data: map[string]any{"results": results, "next": lastDone}}, nil
 		}
@@ -109,7 +109,8 @@ func moveEntry(ctx context.Context, writer *rotation.Writer, req request, move s
 	return row
 }
 
-// permittedMove returns the move that a request may carry out.
+// permittedMove returns the approved move that the request names. It returns an error if the approval has expired, if the request's id does
+// not match, or if the request has no id although the move's target has changed recently.
 func permittedMove(ctx context.Context, s *store.Store, req request) (store.MoveApproval, error) {
 	move, err := s.LoadMove(ctx, req.name)
 	if err != nil {
@@ -133,7 +134,7 @@ func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move
 	return move, nil
 }
 
-// renewMoveCommand returns the command that permits an expired move again.
+// renewMoveCommand returns the vault command with which an administrator renews the expired approval of a move.
 func renewMoveCommand(name string, move store.MoveApproval) string {
 	fields := []string{"server_url=" + shell.Pod(move.From), "new_server_url=" + shell.Pod(move.To)}
 	if move.CACert != nil && *move.CACert == "" {

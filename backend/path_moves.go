@@ -93,7 +93,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 		To:      to,
 		Expires: clock.Now().Add(store.MoveLifetime),
 	}
-	if req.fields.hasValue("new_ca_cert") { // without it, each entry keeps its own
+	if req.fields.hasValue("new_ca_cert") { // without new_ca_cert, each entry keeps its own CA certificate
 		move.CACert = &caCert
 	}
 	switch {
@@ -107,7 +107,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 
-	// The permission is stored, so obstacles to the move are only warnings.
+	// The approval is already stored, so anything that would keep the move from working is reported as a warning, not as an error.
 	refs := entriesToMove(b.cache, move)
 	if len(refs) == 0 {
 		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")

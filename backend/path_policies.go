@@ -16,8 +16,8 @@ import (
 // policyField describes one field of a policy.
 //
 // To add a field, declare it in account.Policy, with a default in DefaultPolicy and bounds in Validate, and add a row to policyRows.
-// Include it in CheckScheduleKey if it affects check times, or in RotationScheduleKey if it affects rotation times. Then run make docs and update
-// the list in test/e2e/engine/openapi_test.go. Only mutually exclusive fields need code in policy_merge.go.
+// Include it in CheckScheduleKey if it affects check times, or in RotationScheduleKey if it affects rotation times. Then run make docs
+// and update the list in test/e2e/engine/openapi_test.go. Only mutually exclusive fields need code in policy_merge.go.
 type policyField struct {
 	name         string
 	valuePointer func(*account.Policy) any // returns a pointer to the field
@@ -25,7 +25,7 @@ type policyField struct {
 	description  string
 }
 
-// policyRows returns the fields of a policy. The boolean in each row is omitZero.
+// policyRows returns a policyField for each field of a policy. The unnamed boolean in each row is policyField.omitZero.
 func policyRows() []policyField {
 	return []policyField{
 		{

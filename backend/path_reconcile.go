@@ -26,8 +26,8 @@ const actionRelease = "release"
 
 func reconcileActions() []string {
 	actions := []string{actionRelease}
-	for _, statement := range account.ReconcileActions() {
-		actions = append(actions, string(statement))
+	for _, action := range account.ReconcileActions() {
+		actions = append(actions, string(action))
 	}
 	return actions
 }
@@ -132,7 +132,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 		return b.statusOf(req)
 	}
 
-	// The reset comes first, because the failed logins that it drops could forbid the login below.
+	// Apply count_reset first: it drops recorded failed logins, for which the lockout guard could otherwise deny the login below.
 	if err := b.applyCountReset(ctx, req, snapshot, side); err != nil {
 		return nil, err
 	}
@@ -140,7 +140,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 		return b.release(ctx, req, snapshot, side)
 	}
 
-	// Every other action is a statement about which password is valid, which one login tests.
+	// The actions other than release name the valid password, which the engine tests with one login.
 	if snapshot.TokenLoginKind() == account.LoginByClientSecret {
 		return nil, usererror.New(usererror.NoPassword,
 			"this integration has a client secret: to store a new one, run `vault patch MOUNT/integrations/%s client_secret=@FILE`", req.name)
@@ -173,14 +173,14 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 		answer = withWarnings(answer, samePasswordWarnings(after, clock.Now()))
 	}
 
-	// The remark on the date is about the account that was reconciled.
+	// dateRemark is about the password of the reconciled account, so its warning needs the snapshot of that account.
 	if side == account.SideStandby && after.Standby != nil {
 		after = *after.Standby
 	}
 	return withWarnings(answer, accountDateWarnings(dateRemark, after)), nil
 }
 
-// planRelease is the dry run of action=release.
+// planRelease performs the dry run of action=release: it returns an error if the lockout guard would deny the login.
 func (b *backend) planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
 	if get(f, "action", "") != actionRelease {
 		return usererror.BadRequest("dry_run is allowed only with action=release")
@@ -215,16 +215,16 @@ func reconcileSide(f fields) (account.Side, error) {
 	return "", usererror.BadRequest("account must be current or standby")
 }
 
-// parseReconcileOptions parses the action and password fields, with which an operator tells the engine which password is valid.
+// parseReconcileOptions parses the request's fields action and password, with which an operator tells the engine which password is valid.
 func parseReconcileOptions(f fields, owner account.PasswordOwner, side account.Side) (account.ReconcileOptions, error) {
 	action := get(f, "action", "")
 	sent := get(f, "password", "")
-	for _, statement := range account.ReconcileActions() {
-		if action != string(statement) {
+	for _, known := range account.ReconcileActions() {
+		if action != string(known) {
 			continue
 		}
 
-		switch adopt := statement == account.Adopt; {
+		switch adopt := known == account.Adopt; {
 		case adopt && sent == "":
 			return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password: to log in with the stored one instead, run `%s`; "+
 				"if that is wrong and nobody knows the valid one, set a new password in Fusion, and send that", wording.ReleaseCommand(owner, side))
@@ -234,15 +234,17 @@ func parseReconcileOptions(f fields, owner account.PasswordOwner, side account.S
 		if err := input.CheckSecret("password", sent); err != nil {
 			return account.ReconcileOptions{}, err
 		}
-		return account.ReconcileOptions{Action: statement, Side: side, Password: secret.New(sent)}, nil
+		return account.ReconcileOptions{Action: known, Side: side, Password: secret.New(sent)}, nil
 	}
 
 	return account.ReconcileOptions{}, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
 }
 
-// reconcilePassword logs in with the password that the operator named. If Oracle accepts it, it is stored, and the result is the remark
-// about its date. Otherwise the error explains why nothing changed.
-func (b *backend) reconcilePassword(ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string) (account.DateRemark, error) {
+// reconcilePassword logs in with the password that the operator named. If Oracle accepts the password, reconcilePassword stores it and
+// returns a remark on how its date was determined. Otherwise the error explains why nothing changed.
+func (b *backend) reconcilePassword(
+	ctx context.Context, owner account.PasswordOwner, o account.ReconcileOptions, serverURL string,
+) (account.DateRemark, error) {
 	result, err := b.engine.Reconcile(ctx, owner, o)
 	return result.PasswordDateRemark, reconcileError(result, err, owner, o, serverURL)
 }
@@ -259,13 +261,13 @@ func reconcileError(result rotation.Reconciled, err error, owner account.Passwor
 		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
 	case result.Decision.Denial != lockout.Allowed && result.CanWritePassword:
-		// A write could store this new password without a login, and AdoptionDenialText can advise that.
+		// The login to test a new password was denied. The advice can offer a write with verify_connection=false, which needs no login.
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.AdoptionDenialText(owner, result.Decision, o.Side))
 	case result.Decision.Denial != lockout.Allowed:
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", wording.DenialTextFor(owner, result.Decision, o.Side))
 	}
 
-	// The guard allowed the login, so its result decides.
+	// The lockout guard allowed the login, so the error depends on Oracle's response.
 	switch result.Findings.Login {
 	case oracle.LoginAccepted:
 		return nil
@@ -278,7 +280,7 @@ func reconcileError(result rotation.Reconciled, err error, owner account.Passwor
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
 			wording.PodUnreachableMessage(result.Findings, serverURL))
-	case oracle.LoginUnproved: // reported below
+	case oracle.LoginUnproved: // handled by the return statement after the switch
 	}
 
 	return usererror.ThrottledIf(result.Findings.Cause.Throttled(),

@@ -102,7 +102,8 @@ func ownerListText(owners []account.PasswordOwner) string {
 	return usererror.SomeOf(names)
 }
 
-// deniedLoginWarnings returns one warning for each reason of the denials, with the time from which a release can test all its accounts.
+// deniedLoginWarnings returns one warning for each reason for which the lockout guard denied logins of a pod's release. A warning lists the
+// accounts denied for that reason, and uses the latest time at which one of their denials ends.
 func deniedLoginWarnings(r rotation.PodRelease) (warnings []string) {
 	denials := r.Denials
 	for len(denials) > 0 {
@@ -118,7 +119,7 @@ func deniedLoginWarnings(r rotation.PodRelease) (warnings []string) {
 			first.Decision.Until = clock.Later(first.Decision.Until, d.Decision.Until)
 		}
 
-		// count_reset applies to every held account of the pod, so it is advised only if the warning names them all.
+		// count_reset applies to every held account of the pod, so advise it only if this warning lists all of those accounts.
 		namesAll := len(owners) == len(r.Denials)+len(r.Refused)+len(r.Untested)
 		why := wording.DenialTextFor(first.Owner, first.Decision, "")
 		switch {

@@ -100,7 +100,8 @@ do not count as a change.
 	}
 }
 
-// report returns one page of the integrations that have changed since a revision, and the state of the whole mount.
+// report handles a read of the path report. It returns the state of the whole mount, and one page of the statuses of its integrations. If
+// the request has since, the page has only the integrations that have changed after that revision.
 func (b *backend) report(_ context.Context, req request) (*logical.Response, error) {
 	limit := get(req.fields, "limit", defaultReportLimit)
 	after := get(req.fields, "after", "")
@@ -118,7 +119,7 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 
 	counts, access := b.cache.Counts(now)
 
-	// Skip the names of earlier pages. With the NUL, the search also skips the name in after itself.
+	// Find the first name that sorts after the last name of the previous page. Appending NUL makes the search skip that name itself.
 	first, _ := slices.BinarySearch(changes.Names, after+"\x00")
 	page := []any{}
 	for _, name := range changes.Names[first:] {
@@ -183,15 +184,15 @@ func (b *backend) reportDirectories(mount string, now time.Time) []any {
 	return rows
 }
 
-// addFailures adds the times of an unreachable signer's or directory's failures to its row.
+// addFailures adds the times of the first and the last failure to the report's row for an unreachable signer or directory.
 func addFailures(row map[string]any, fault account.FailureSeries) {
 	if !fault.First.IsZero() {
 		row["failures"] = map[string]any{"first_time": clock.Stamp(fault.First), "last_time": clock.Stamp(fault.Last)}
 	}
 }
 
-// sweepHealth returns the state of the sweep. A report with nothing due counts as an empty sweep, because the agent then requests none, and
-// monitors watch the last sweep's times.
+// sweepHealth returns the backlog and the times of the last sweep. If nothing is due, it first records an empty sweep. The agent requests
+// no sweep in that case, so the times would otherwise grow old, and monitoring would take the sweep for stalled.
 func (b *backend) sweepHealth(now time.Time) map[string]any {
 	due, lag := b.sweeper.Backlog(now)
 	if due == 0 {

@@ -69,8 +69,8 @@ accounts too. The request fails if an old password may still log in after it.
 	}
 }
 
-// retire removes an integration's passwords from Vault. With invalidate, it then lets the directory end them in Oracle. It can be
-// repeated for an integration whose passwords are already removed, to finish the invalidation.
+// retire removes an integration's passwords from Vault. With invalidate=true, it then has the directory reset them in Oracle to values that
+// nobody knows. The request can be repeated after the passwords are removed, to finish the invalidation.
 func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Response, error) {
 	cached, found := r.cache.Integration(req.name)
 	if !found {
@@ -83,7 +83,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 	invalidate := get(req.fields, "invalidate", false)
 	dryRun := get(req.fields, "dry_run", false)
 
-	// The invalidation is planned for the entry as it will be without its passwords. Nothing is stored yet.
+	// Compute the entry as it will be without its passwords, to plan the invalidation for it. This stores nothing.
 	retired := cached.Entry
 	if hasPassword {
 		change, err := passwordRemovalPatch(req).Apply(cached.Entry, account.Snapshot{}, now, secret.Stored{})
@@ -95,7 +95,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 
 	options := rotation.ResetOptions{Force: force}
 	if force {
-		options.Before = now // repeat earlier invalidations
+		options.Before = now // also reset the users that were invalidated earlier
 	}
 	if invalidate && !dryRun {
 		if err := r.engine.LookUpResetUsers(ctx, req.name, options); err != nil {
@@ -107,7 +107,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 		resets = r.engine.PlanPasswordResets(req.name, retired, options)
 	}
 
-	// Stop before the passwords are removed if there is nothing to do, or if the invalidation cannot follow.
+	// Return before removing any password if there is nothing to do, or if the requested invalidation would be impossible afterwards.
 	if !hasPassword && !invalidationHasWork(resets, retired) {
 		return r.answer(req, "already_retired", resets, nil), nil
 	}
@@ -147,7 +147,7 @@ func (r retireHandlers) retire(ctx context.Context, req request) (*logical.Respo
 	return r.answer(req, "retired", resets, warnings), nil
 }
 
-// passwordRemovalPatch returns the write that removes the passwords of an integration, and so ends a pair.
+// passwordRemovalPatch returns the patch that removes an integration's passwords and its standby, so a pair becomes a single account.
 func passwordRemovalPatch(req request) patch.Integration {
 	options := writeOptions(req)
 	options.MustExist = true
@@ -170,7 +170,7 @@ func (r retireHandlers) removePasswords(ctx context.Context, req request) error 
 	return err
 }
 
-// invalidateRetired invalidates the passwords of an integration that has none stored, and fails if one may still log in.
+// invalidateRetired resets the passwords in Oracle after they were removed from Vault. It returns an error if an old one may still work.
 func (r retireHandlers) invalidateRetired(ctx context.Context, name string, options rotation.ResetOptions) ([]account.UserResetReport, error) {
 	resets, err := r.engine.ResetUnheldPasswords(ctx, name, options)
 	if open := account.IncompleteResetMessages(resets); err == nil && len(open) > 0 {
@@ -180,7 +180,8 @@ func (r retireHandlers) invalidateRetired(ctx context.Context, name string, opti
 	return resets, err
 }
 
-// invalidationHasWork reports whether an invalidation has a user to reset or to name, or has yet to record that all users are done.
+// invalidationHasWork reports whether an invalidation has anything left to do: a user to reset, a user to report because its old password
+// may still work, or the fact to store in entry that all old passwords are invalidated.
 func invalidationHasWork(resets []account.UserResetReport, entry store.IntegrationEntry) bool {
 	return slices.ContainsFunc(resets, func(r account.UserResetReport) bool { return r.Result == account.ResetWouldInvalidate || !r.Complete }) ||
 		(account.AllInvalidated(resets) && !entry.OldPasswordsInvalidated)
@@ -198,7 +199,7 @@ func (r retireHandlers) checkTokensWork(name string, now time.Time) error {
 		return nil
 	}
 
-	snapshot.Integration.Disabled = false // so that the message names the problem of the tokens
+	snapshot.Integration.Disabled = false // so that the message explains why tokens fail, not that the integration is disabled
 	snapshot.Mount = shell.AnyMount
 	token := wording.ExplainToken(snapshot, now)
 	return usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work. %s Next, run `%s`.",
@@ -228,7 +229,7 @@ func (r retireHandlers) answer(req request, result string, resets []account.User
 // passwordStillValidWarning returns the warning that Oracle may still accept a password that was removed from Vault.
 func passwordStillValidWarning(name string, entry store.IntegrationEntry) string {
 	const warning = "Oracle may still accept the removed password: "
-	if entry.Directory == "" || !entry.PasswordRetired() { // the engine does not reset a user whom a client has replaced
+	if entry.Directory == "" || !entry.PasswordRetired() { // the engine does not reset a user that an OAuth client has replaced
 		return warning + "reset it in Fusion"
 	}
 	return warning + "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + name + " invalidate=true`"

@@ -85,8 +85,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		return withWarnings(answer, rotationRiskWarnings(snapshot)), err
 	}
 
-	// Readers may have cached the password that the rotation ends. Ask before the rotation changes the version.
-	endedVersion := snapshot.VersionNextRotationEnds() // 0 for a pair at its first version
+	// Applications may have cached the password that this rotation replaces. Find out until when, before the rotation changes the version.
+	endedVersion := snapshot.VersionNextRotationEnds() // 0 if a pair is at its first version, whose standby was never served
 	servedUntil := b.store.ServedUntil(req.name, endedVersion)
 
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
@@ -143,7 +143,8 @@ func rotationRiskWarnings(s account.Snapshot) (warnings []string) {
 	return warnings
 }
 
-// unknownVersion equals no credential version. With it, addRotationOutcome judges a rotation by its phase and outcome alone.
+// unknownVersion is a versionBefore for addRotationOutcome that equals no credential version. It makes that method ignore whether the
+// version has changed, and judge the rotation by its phase and outcome alone.
 const unknownVersion = -1
 
 // addRotationOutcome marks a finished rotation in the answer, or warns that the rotation failed, is unfinished or was already running.

@@ -64,7 +64,8 @@ func signerSchema() map[string]*framework.FieldSchema {
 	}
 }
 
-// signerReadOnlyFields lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
+// signerReadOnlyFields lists the fields that the engine sets. Writes ignore them instead of failing, because a client may send back the
+// result of an earlier read, whose values may be outdated.
 var signerReadOnlyFields = []string{"state", "state_since", "message", "action", "warnings", "last_success_time", "certificates", "durations"}
 
 func pathSigners(b *backend) *framework.Path {

@@ -81,7 +81,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	case <-ctx.Done():
 	}
 
-	// The sweep does not know the due work that limit left out, so a new plan counts it.
+	// The sweep's progress omits the due jobs that limit left out. Plan again to include them in Remaining.
 	progress := running.Progress()
 	if limit > 0 {
 		progress.Remaining = max(progress.Remaining, progressFromPlan(b.engine.Plan(clock.Now()), 0).Remaining)

@@ -105,7 +105,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 
 	now := clock.Monotonic()
 	remaining := token.Left(now)
-	requestedLife := cmp.Or(b.tokens.SignerTokenTTL(entry), token.Life) // a client secret asks for none
+	requestedLife := cmp.Or(b.tokens.SignerTokenTTL(entry), token.Life) // without a signer, no particular lifetime was requested
 	lifetime, warnings := tokenLifetime(entry.Signer, requestedLife, token.Life)
 	if remaining < minTTL {
 		advice := minTTLAdvice(entry.Signer, minTTL, lifetime)

@@ -23,7 +23,7 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 	nextSchedule := p.RotationSchedule
 	applyField(f, "rotation_schedule", &nextSchedule, "")
 	if nextSchedule == "" {
-		p.RotationWindow = 0 // a window needs a schedule
+		p.RotationWindow = 0 // rotation_window is valid only with a rotation_schedule
 	}
 
 	for _, field := range policyRows() {
@@ -34,7 +34,7 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 	return p
 }
 
-// mergeCheckTimes applies check_period and check_schedule.
+// mergeCheckTimes returns p with the request's check_period and check_schedule applied. Setting only one of the two clears the other.
 func mergeCheckTimes(p account.Policy, f fields) account.Policy {
 	schedule, _ := f["check_schedule"].(string)
 	period, hasPeriod := f["check_period"].(time.Duration)
@@ -42,18 +42,19 @@ func mergeCheckTimes(p account.Policy, f fields) account.Policy {
 	_, periodSent := f["check_period"]
 
 	switch {
-	case schedule != "" || hasPeriod: // the field that has no value becomes zero
+	case schedule != "" || hasPeriod: // if only one of the two fields has a value, this clears the other
 		p.CheckSchedule = schedule
 		p.CheckPeriod = period
-	case scheduleSent, periodSent && p.CheckSchedule == "": // null, or an empty schedule, brings the default period back
+	case scheduleSent, periodSent && p.CheckSchedule == "": // removing the schedule or the period restores the default period
 		p.CheckSchedule = ""
 		p.CheckPeriod = account.DefaultPolicy().CheckPeriod
 	}
 	return p
 }
 
-// inheritPasswordMaxAge gives a new policy the password_max_age of the policy default if that is shorter, and returns a warning that says so.
-// The lifetime is a fact about the pod, and a longer one would hide an expiry.
+// inheritPasswordMaxAge lowers the password_max_age of a new policy to lifetime, the value in the policy "default", and returns a warning
+// that says so. The pod determines how long passwords live, so with a longer value the engine would miss an expiry. If the lower value
+// would make p invalid, the function only warns.
 func inheritPasswordMaxAge(p *account.Policy, lifetime time.Duration) []string {
 	if lifetime == 0 || lifetime >= p.PasswordMaxAge {
 		return nil

@@ -14,8 +14,8 @@ import (
 
 // This file has the warnings about the effect of a policy's write on the integrations that use the policy.
 
-// unrotatedWarnings returns warnings about the passwords that a schedule in the named policy leaves out. An operator has chosen
-// auto_rotate=false, so those are named only if the schedule rotates no other.
+// unrotatedWarnings returns warnings about the integrations that the named policy's schedule does not rotate. Integrations with
+// auto_rotate=false are excluded on purpose, so they are listed only if the schedule rotates no integration at all.
 func unrotatedWarnings(cache *store.Cache, policy string) (warnings []string) {
 	var noDirectory, forbidden, turnedOff []string
 	rotatesAny := false
@@ -48,7 +48,7 @@ func unrotatedWarnings(cache *store.Cache, policy string) (warnings []string) {
 	return warnings
 }
 
-// soleNameOrPlaceholder returns the only one of names, or else a placeholder.
+// soleNameOrPlaceholder returns the name to put into a suggested command: the element of names if there is exactly one, and otherwise "NAME".
 func soleNameOrPlaceholder(names []string) string {
 	if len(names) == 1 {
 		return names[0]
@@ -56,7 +56,8 @@ func soleNameOrPlaceholder(names []string) string {
 	return "NAME"
 }
 
-// lifetimeWarnings returns one warning if an identity domain would cancel a limit of next, which replaces the named policy.
+// lifetimeWarnings returns at most one warning, if an identity domain's password lifetime overrides password_max_age or
+// rotate_before_expiry for an integration of the named policy. The argument next is the policy after the write.
 func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []string {
 	now := clock.Now()
 	next.Modified = now
@@ -69,7 +70,8 @@ func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []
 	return nil
 }
 
-// ineffectiveScheduleWarnings returns one warning if the schedule of next, which replaces the named policy, would newly let a password expire.
+// ineffectiveScheduleWarnings returns at most one warning, if the rotation schedule in next cannot keep an integration's password valid and
+// the stored policy does not have the same problem. The argument next is the named policy after the write.
 func ineffectiveScheduleWarnings(cache *store.Cache, policy string, next account.Policy) []string {
 	now := clock.Now()
 	first := ""
@@ -94,7 +96,7 @@ func ineffectiveScheduleWarnings(cache *store.Cache, policy string, next account
 	return []string{first + "; the status of " + usererror.SomeOf(names[1:]) + " has such a warning too"}
 }
 
-// rotationsMadeDue returns the integrations that would be rotated at once if next replaced the named policy, and otherwise not.
+// rotationsMadeDue returns the integrations whose rotation is not due under the named policy, but would be due at once if next replaced it.
 func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []string {
 	now := clock.Now()
 	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })

@@ -12,13 +12,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// This file warns of a request that postpones the expiry of a password as a side effect, as another policy or directory can.
+// This file warns if a request postpones a password's expiry as a side effect, for example by changing its policy or its directory.
 
-// A storedPasswordKey identifies a stored password. A request that replaces it or states its date makes it another one.
+// A storedPasswordKey identifies a stored password across a request. The key changes if the request replaces the password or sets its date.
 type storedPasswordKey struct {
 	entryID       string
-	user          account.ID // without the pod, whose address may change
-	setAtUnixNano int64      // the stored date, in Unix nanoseconds
+	user          account.ID // the user name only, because a request may change the pod's URL
+	setAtUnixNano int64      // the password's stored date, password_set_time
 }
 
 func storedPasswordKeyOf(s account.Snapshot) storedPasswordKey {
@@ -26,8 +26,8 @@ func storedPasswordKeyOf(s account.Snapshot) storedPasswordKey {
 	return storedPasswordKey{entryID: i.ID, user: account.IDOf(i.Username, ""), setAtUnixNano: i.PasswordSet.UnixNano()}
 }
 
-// accountsWith returns the accounts of the integrations that match, and then those of the named directories. It yields one at a time,
-// because the snapshots of a large mount together would double the plugin's memory.
+// accountsWith returns a snapshot of each account of the matching integrations, and then of each named directory's own account. It yields
+// one snapshot at a time, because holding all those of a large mount would double the plugin's memory.
 func accountsWith(cache *store.Cache, match func(store.IntegrationEntry) bool, directories ...string) iter.Seq[account.Snapshot] {
 	return func(yield func(account.Snapshot) bool) {
 		for _, name := range cache.NamesWith(match) {
@@ -66,7 +66,8 @@ func expiriesOf(accounts iter.Seq[account.Snapshot]) map[storedPasswordKey]time.
 	for s := range accounts {
 		expiries[storedPasswordKeyOf(s)] = s.Expiry()
 
-		// A write that removes an identity domain stores the date that it showed.
+		// If a write detaches an identity domain, the password's date as the domain showed it becomes the stored date, which changes the
+		// key. Record the expiry under that key too.
 		s.Integration.PasswordSet, _ = s.PasswordSet()
 		expiries[storedPasswordKeyOf(s)] = s.Expiry()
 	}

@@ -62,7 +62,9 @@ func (k kinds) with(name string, problems ...problem) account.Snapshot {
 
 func withDomain(s *account.Snapshot) {
 	accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = new(90 * account.Day) }))(s)
-	s.Integration.Rotation = account.RotationStatus{Method: account.MethodDirectory, Phase: account.PhaseIdle, AnyPasswordWorked: true, StoredPasswordWorked: true}
+	s.Integration.Rotation = account.RotationStatus{
+		Method: account.MethodDirectory, Phase: account.PhaseIdle, AnyPasswordWorked: true, StoredPasswordWorked: true,
+	}
 	s.Integration.BecameCurrent = accounttest.Start
 }
 

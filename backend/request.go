@@ -104,7 +104,8 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	case err == nil:
 		return withWarnings(answer, unitWarnings(path.Fields, req.Data, sent)), nil
 	case slices.ContainsFunc(secretFields, sent.hasValue):
-		// A write of the stored secret succeeds without a login, so a refusal tells that a guess was wrong. It leaves no audit event.
+		// Writing the stored secret again succeeds without a login, so an error tells the caller that a guessed secret is wrong. A failed
+		// write leaves no audit event, so it is logged.
 		b.Logger().Info("refused a write that contains a password", "path", req.Path, "actor", parsed.actor)
 		if slices.ContainsFunc(secretFields, func(field string) bool { return fileNameRegexp.MatchString(get(sent, field, "")) }) {
 			err = usererror.WithFileHint(err)
@@ -205,8 +206,8 @@ func existence[T any](b *backend, find func(name string) (T, bool)) framework.Ex
 	}
 }
 
-// matchRequestPath returns the path that matches the request, or nil. The checked result is false for operations such as help, which go straight to the
-// SDK's framework.
+// matchRequestPath returns the path that matches the request, or nil. The checked result is false for operations such as help, which go
+// straight to the SDK's framework.
 func (b *backend) matchRequestPath(req *logical.Request) (path *framework.Path, checked bool) {
 	switch req.Operation { //nolint:exhaustive // the others belong to the framework
 	case logical.CreateOperation, logical.UpdateOperation, logical.PatchOperation, logical.ReadOperation,

@@ -93,8 +93,8 @@ func (b *backend) syncRotationJob(ctx context.Context, mountPoint, name string) 
 // rotationJobPath returns the path that identifies a policy's job in Vault's rotation manager. The manager passes this path to the engine.
 func rotationJobPath(policy string) string { return nounPolicies + "/" + policy }
 
-// rotationJobOf returns the job to register with Vault's rotation manager, or nil if the policy has no active schedule. The job contains no secret.
-// It omits rotate_before_expiry, because the manager has no such setting.
+// rotationJobOf returns the job to register with Vault's rotation manager, or nil if the policy has no active schedule. The job contains no
+// secret. It omits rotate_before_expiry, because the manager has no such setting.
 func rotationJobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfigureRequest {
 	if p.DisableAutomatedRotation || (p.RotationPeriod == 0 && p.RotationSchedule == "") {
 		return nil

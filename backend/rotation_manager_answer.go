@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// rotationManagerResult classifies the result of a call to Vault's rotation manager.
+// A rotationManagerResult says how a call to Vault's rotation manager ended.
 type rotationManagerResult string
 
 const (

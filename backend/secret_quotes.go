@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// quotedSecretRegexp matches a secret in quotation marks, as cmd.exe's echo writes it or a document shows it. The engine sends such a secret as it is,
-// because the marks may be part of it.
+// quotedSecretRegexp matches a secret in quotation marks, as cmd.exe's echo writes it or a document shows it. The engine sends such a
+// secret as it is, because the marks may be part of it.
 var quotedSecretRegexp = regexp.MustCompile(`^\s*["'“”„‘’].+["'“”‘’]\s*$`)
 
 // quotesHint returns the advice for a secret in quotation marks in the named field.
@@ -19,7 +19,8 @@ func quotesHint(field string) string {
 		"if they come from a file or a shell, send it again without them"
 }
 
-// withQuotesWarning adds a warning for each secret in quotation marks that a write has not tested.
+// withQuotesWarning adds a warning for each secret in quotation marks if the write skipped the login that would test the secret, because of
+// dry_run=true or verify_connection=false.
 func withQuotesWarning(answer *logical.Response, f fields) *logical.Response {
 	tested := get(f, "verify_connection", true) && !get(f, "dry_run", false)
 	for _, field := range secretFields {

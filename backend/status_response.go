@@ -13,7 +13,8 @@ import (
 
 // status returns the response data for an integration's status.
 func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry, now time.Time) map[string]any {
-	// StateAt knows when the state began and the number of its event. Its verdict lacks the advice, so the verdict comes from Judge.
+	// StateAt supplies the start of the state and the sequence number of its event. Its verdict has no advice, so wording.Explain supplies
+	// the verdict.
 	reported, _ := account.StateAt(snapshot, now)
 	data := accountStatus(snapshot, wording.Explain(snapshot, now), entry.PasswordSetSource, now)
 	data["event_seq"] = reported.Seq
@@ -27,7 +28,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	addTimes(usage, map[string]time.Time{"password_reads_since": cached.ReadsSince})
 	data["usage"] = usage
 
-	// These fields are absent unless they apply.
+	// The remaining optional fields are added only if they apply to this integration.
 	if last := cached.Roles.LastChange; last != nil && now.Sub(last.Time) < account.UsageWindow {
 		change := map[string]any{"time": clock.Stamp(last.Time), "account": last.Account}
 		addLists(change, map[string][]string{"added": last.Added, "removed": last.Removed})
@@ -182,13 +183,16 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 		warnings = append(warnings, patch.SelfManagedWarning)
 	}
 	canSetPassword := r.Method != account.MethodNone
-	if r.UserSharedWithDirectory && canSetPassword { // a directory logs in as this user, too
+	if r.UserSharedWithDirectory && canSetPassword { // the integration's user is also the login of a directory
 		warnings = append(warnings, "not rotated: "+wording.RotationNotStartedText(s.Integration, account.SharedAccount))
 	}
 	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {
 		warnings = append(warnings, "not rotated: "+err.Error())
 	}
-	for _, warning := range []string{wording.ScheduleWarning(s, now), wording.RotationBlockedWarning(s, now), wording.UnreadDomainPolicyWarning(s), wording.LifetimeOverrideWarning(s, now)} {
+	for _, warning := range []string{
+		wording.ScheduleWarning(s, now), wording.RotationBlockedWarning(s, now),
+		wording.UnreadDomainPolicyWarning(s), wording.LifetimeOverrideWarning(s, now),
+	} {
 		if warning != "" {
 			warnings = append(warnings, warning)
 		}

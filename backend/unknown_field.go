@@ -49,7 +49,8 @@ const (
 	tlsAlwaysVerifiedAdvice = "the engine always verifies certificates, and takes a private CA as ca_cert"
 )
 
-// fieldNameRegexp matches a name without digits and punctuation. A password such as Password1 is one letter away from a field, but does not match.
+// fieldNameRegexp matches names that consist only of letters, "_" and "-". No other unknown name is repeated in an error, because a
+// misplaced secret such as Password1 would otherwise pass for a typo of the field password.
 var fieldNameRegexp = regexp.MustCompile(`^[A-Za-z_-]+$`)
 
 // checkFieldNames returns an error if a write has fields that its path does not accept.
@@ -77,7 +78,8 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 		return nil
 	}
 
-	// A name without an explanation must not be repeated. The accepted names help the caller to find it.
+	// An unknown name without an explanation may be a secret, so the error must not repeat it. The error lists the request's valid names
+	// instead, so that the caller can find the unknown one by elimination.
 	hasUnsafeName := len(accepted)+len(explanations) < len(sent)
 	explanations = explanations[:min(len(explanations), maxExplained)]
 	if hasUnsafeName {
@@ -90,7 +92,8 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 
 	text := "unknown field; " + strings.Join(withoutRepeatedAdvice(explanations), " Also, ")
 
-	// If the error left out an accepted dry_run or retry_refused, the agent would conclude that the engine lacks it. The list names it.
+	// The agent concludes that the engine is too old for dry_run or retry_refused if this error does not mention the field. So if the
+	// request has one of them and the path accepts it, append the list of accepted fields, which mentions it.
 	agentNeedsList := slices.Contains(accepted, "dry_run") || slices.Contains(accepted, "retry_refused")
 	if hasUnsafeName || agentNeedsList {
 		text += " This path accepts " + cmp.Or(strings.Join(fieldNames(path), ", "), "no fields")
@@ -98,7 +101,7 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 	return usererror.New(usererror.UnknownField, "%s", text)
 }
 
-// withoutRepeatedAdvice returns the explanations, and cuts off the advice of each that the next one repeats.
+// withoutRepeatedAdvice returns a copy of explanations in which an explanation loses its ending ": see …" if the next one ends the same way.
 func withoutRepeatedAdvice(explanations []string) []string {
 	short := slices.Clone(explanations)
 	for i := range len(short) - 1 {
@@ -125,8 +128,9 @@ func (b *backend) checkNoIgnoredFields(path *framework.Path, req *logical.Reques
 	return nil
 }
 
-// withoutRedundantFields returns a write's data without the unknown fields that ask for nothing: a name that repeats the last part of the
-// path, and empty lists, both of which Bank-Vaults adds to every write; and the empty API token of a connector's form.
+// withoutRedundantFields returns a write's data without the unknown fields that can safely be ignored. These are empty lists and a field
+// "name" that repeats the last part of the path, both of which Bank-Vaults adds to every write, and an empty API token, which comes from a
+// connector's form.
 func withoutRedundantFields(path *framework.Path, req *logical.Request) map[string]any {
 	lastPart := req.Path[strings.LastIndex(req.Path, "/")+1:]
 	sent := maps.Clone(req.Data)
@@ -157,7 +161,7 @@ func (b *backend) unknownFieldText(path *framework.Path, name string) string {
 		}
 	}
 
-	// The engine has no such field, or this path lacks an option that others have.
+	// The name is one that people expect but no path has, or it is an option that only other paths have.
 	if why, found := unsupportedFieldAdvice[normalized]; found {
 		return fmt.Sprintf("%s: %s.", name, why)
 	}
@@ -173,7 +177,7 @@ func (b *backend) unknownFieldText(path *framework.Path, name string) string {
 		}
 	}
 
-	// A typo is only a guess, so it comes last.
+	// Look for a typo last, because such a match is less certain than the exact matches above.
 	for _, field := range fieldNames(path) {
 		if isTypoOf(normalized, field) {
 			return fmt.Sprintf("%s: did you mean %s?", name, field)

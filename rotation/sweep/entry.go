@@ -14,7 +14,8 @@ type entry struct {
 	running     bool
 	// notBefore delays the retry of a job whose result could not be stored. The job still counts as due.
 	notBefore time.Time
-	// lastIdleAt is the last time at which the job had nothing to do. Work that a repair unblocks can be due since before that.
+	// lastIdleAt is the last time at which the job had nothing to do. Backlog measures the job's wait from no earlier than this time,
+	// because a job that was blocked until a repair can have a due time long before the repair.
 	lastIdleAt time.Time
 
 	nextRunsItem      heapItem

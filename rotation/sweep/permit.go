@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// A Permit allows one job to send requests to Oracle. At most Limits.MaxJobs jobs hold one at a time.
+// A Permit allows one job to send requests to Oracle. At most Limits.MaxJobs jobs hold a permit at the same time.
 type Permit interface {
 	// Take waits for the permit, unless the job already has it. After an error the job must send no request.
 	Take(ctx context.Context) error
@@ -19,9 +19,9 @@ type Permit interface {
 }
 
 const (
-	// maxJobsAwaitingPermit is the number of extra jobs that may start while all permits are taken, so that a released permit is reused at once. It
-	// equals the default number of permits. Keep it small, because each waiting job has already reserved one of the few logins that the
-	// lockout guard allows its account.
+	// maxJobsAwaitingPermit is the number of extra jobs that may start while all permits are taken, so that a released permit is reused at
+	// once. It equals the default number of permits. Keep it small, because each waiting job has already reserved one of the few logins
+	// that the lockout guard allows its account.
 	maxJobsAwaitingPermit = 16
 	// aheadWindow is how recently a permit must have been released for a job to start while all permits are taken. After a longer gap, the
 	// pods are probably hanging. More jobs would then only reserve logins with the lockout guard and wait.
@@ -35,10 +35,10 @@ var ErrNoPermit = errors.New("too many logins are running: try again later")
 
 // permits counts the jobs in each stage: preparing, sending requests and storing results. Sweeper.mu guards it.
 type permits struct {
-	preparingJobCount int // number of jobs that have started but have no permit yet
+	preparingJobCount int // jobs that have started but have no permit yet
 	sendingJobCount   int
 	storingJobCount   int
-	lastReleasedAt    time.Time // when the last permit came free
+	lastReleasedAt    time.Time
 	waiting           []chan struct{}
 }
 
@@ -94,7 +94,7 @@ func (p *permit) Take(ctx context.Context) error {
 	case <-p.sweeper.stopSignal:
 	}
 
-	// The permit may have come just as the wait ended, so the waiting list decides: a job that is still on it has none.
+	// A permit may have been handed to the job just as the wait ended. The job has none only if it is still on the waiting list.
 	if p.sweeper.cancelWait(turn) {
 		return ErrNoPermit
 	}
@@ -166,7 +166,7 @@ func (s *Sweeper) releasePermit(p *permit) {
 	}
 	p.isReleased = true
 
-	// Either way, the job counts as storing from here on.
+	// Whether or not the job took a permit, it counts towards storingJobCount until it finishes.
 	now := clock.Monotonic()
 	if p.takenAt.IsZero() { // the job took no permit, and sent no request
 		s.permits.preparingJobCount--

@@ -40,7 +40,7 @@ func (s *Sweeper) BeginOrJoin(planned []Result, limit int) *Sweep {
 
 	added := 0
 	for _, p := range planned {
-		if p.Action == account.ActionSkip { // there is no job to await, so the plan is the result
+		if p.Action == account.ActionSkip { // no job runs for a skipped entry, so its planned result is final
 			if _, ran := sweep.results[p.Name]; !ran {
 				sweep.results[p.Name] = p
 			}
@@ -90,7 +90,7 @@ func (s *Sweeper) LastSweepTimes() LastSweep {
 	return s.last
 }
 
-// Due returns the names of the jobs for which any of Times.DueAt, Times.StatusChangeAt and Times.NextCheckSlotAt has been reached.
+// Due returns the names of the jobs for which DueAt, StatusChangeAt or NextCheckSlotAt of their JobTimes has been reached.
 func (s *Sweeper) Due(now time.Time) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -54,7 +54,8 @@ func TestDueMatchesFullScan(t *testing.T) {
 		now := epoch.Add(time.Duration(rapid.IntRange(-1, 31).Draw(t, "now")) * time.Minute)
 		var want []string
 		for name, times := range work.times {
-			if slices.ContainsFunc([]time.Time{times.DueAt, times.StatusChangeAt, times.NextCheckSlotAt}, func(at time.Time) bool { return !at.IsZero() && !at.After(now) }) {
+			if slices.ContainsFunc([]time.Time{times.DueAt, times.StatusChangeAt, times.NextCheckSlotAt},
+				func(at time.Time) bool { return !at.IsZero() && !at.After(now) }) {
 				want = append(want, name)
 			}
 		}

@@ -10,11 +10,11 @@ import (
 )
 
 // Limits bounds the number of jobs that send requests to Oracle at once. Further jobs may be preparing or storing their results, up to
-// 2*Total running jobs in all.
+// 2*MaxJobs running jobs in all.
 type Limits struct {
 	MaxJobs        int
 	MaxJobsPerHost int
-	// AutoStartJobs starts jobs as soon as they are due. If false, they wait for BeginOrJoin.
+	// AutoStartJobs makes the Sweeper start jobs as soon as they are due. If it is false, due jobs wait for a call of BeginOrJoin.
 	AutoStartJobs bool
 }
 
@@ -22,7 +22,7 @@ type Limits struct {
 type JobTimes struct {
 	Host            string
 	DueAt           time.Time // when the next check or rotation will run; zero while waiting for an operator
-	StatusChangeAt  time.Time // when the status next changes without a check, or zero
+	StatusChangeAt  time.Time // when time alone next changes the status, as by an expiry; zero if never
 	NextCheckSlotAt time.Time // the next check time in the policy's schedule, even if that check will be skipped; zero if there is none
 }
 
@@ -41,7 +41,7 @@ type Result struct {
 	State    account.State
 	Reason   string // the reason for State, or why the job was skipped
 	DueSince time.Time
-	Failed   bool // the check itself could not be made or stored
+	Failed   bool // a rotation failed, or the job could not load its input or store its result
 }
 
 // A Sweeper runs jobs when they are due. Each host has its own queue and a limited share of the workers, so a slow pod does not
@@ -54,11 +54,11 @@ type Sweeper struct {
 
 	mu                sync.Mutex
 	nextRuns          timeHeap            // by the time of the next run; a waiting or running job is not in it
-	earliestTimes     timeHeap            // by Times.earliest; it keeps waiting and running jobs, so that Due and Backlog need not scan all entries
+	earliestTimes     timeHeap            // by JobTimes.earliest; includes waiting and running jobs, so Due and Backlog need no full scan
 	queues            map[string][]*entry // waiting jobs by host, oldest first
 	queuedHosts       []string            // hosts with waiting jobs, in round-robin order
-	runningJobsByHost map[string]int      // number of running jobs by host
-	slowHosts         map[string]bool     // hosts whose last job took at least slowJobThreshold
+	runningJobsByHost map[string]int
+	slowHosts         map[string]bool // hosts whose last job took at least slowJobThreshold
 	permits           permits
 	latestClockTime   time.Time // latest wall-clock time seen
 	entries           map[string]*entry
@@ -72,10 +72,10 @@ type Sweeper struct {
 // LastSweep holds the times at which a sweep last started and finished.
 type LastSweep struct{ Started, Finished time.Time }
 
-// NewSweeper returns a Sweeper for work. It starts no job before Run is called.
-func NewSweeper(work JobRunner) *Sweeper {
+// NewSweeper returns a Sweeper for the jobs of runner. It starts no job before Run is called.
+func NewSweeper(runner JobRunner) *Sweeper {
 	return &Sweeper{
-		jobRunner:         work,
+		jobRunner:         runner,
 		queues:            map[string][]*entry{},
 		runningJobsByHost: map[string]int{},
 		slowHosts:         map[string]bool{},
@@ -106,11 +106,11 @@ func (s *Sweeper) RescheduleAll(names []string) {
 	s.wake()
 }
 
-// Run starts due jobs until ctx is done, then waits for the running jobs. The second context is passed to the jobs.
-func (s *Sweeper) Run(ctx, work context.Context) {
+// Run starts due jobs until ctx is done, then waits for the running jobs. The jobs run with jobCtx, so they can outlast ctx.
+func (s *Sweeper) Run(ctx, jobCtx context.Context) {
 	s.stopSignal = ctx.Done()
 	for {
-		timer := time.NewTimer(s.startDueJobs(work, clock.Now()))
+		timer := time.NewTimer(s.startDueJobs(jobCtx, clock.Now()))
 		select {
 		case <-ctx.Done():
 			timer.Stop()
@@ -156,7 +156,7 @@ func (s *Sweeper) enqueueIfAllowed(e *entry, limits Limits, now time.Time) {
 		return
 	}
 	if !limits.AutoStartJobs && (s.current == nil || !s.current.hasOutstandingJob(e.name)) {
-		return // Begin or Reschedule queues the entry again
+		return // BeginOrJoin or Reschedule puts the entry back into nextRuns
 	}
 
 	if s.current == nil {
@@ -206,7 +206,8 @@ func (s *Sweeper) startQueues(ctx context.Context, limits Limits) {
 // slowJobThreshold is how long a job must take for its host to count as slow.
 const slowJobThreshold = 10 * time.Second
 
-// jobLimitForHost returns how many jobs may run at once for a host. The limit is 1 for a slow host, so that hanging pods leave room for other pods.
+// jobLimitForHost returns how many jobs may run at once for a host. The limit is 1 for a slow host, so that hanging pods leave room for
+// other pods.
 func (s *Sweeper) jobLimitForHost(host string, limits Limits) int {
 	if s.slowHosts[host] {
 		return 1
@@ -244,10 +245,11 @@ func (s *Sweeper) finishJob(e *entry, result Result) {
 	s.reschedule(e.name, now)
 
 	if !e.nextRunsItem.at.IsZero() && !e.nextRunAt().After(now) {
-		// The job is due again: its result was not stored, or a rotation follows its check. Delay it to avoid a busy loop.
+		// The job has just run, but is due again at once: its result could not be stored, or its check made a rotation due. Delay the next
+		// run to avoid a busy loop.
 		e.notBefore = now.Add(retryPause)
 		if e.times.DueAt.After(now) {
-			// Only a state change is left to store. That must not delay the next step of a rotation.
+			// Only StatusChangeAt has been reached. The pause must not delay the check or the step of a rotation that is planned for DueAt.
 			e.notBefore = clock.Earlier(e.notBefore, e.times.DueAt)
 		}
 		s.nextRuns.set(&e.nextRunsItem, e.nextRunAt())
@@ -292,7 +294,8 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 		e.lastIdleAt = now
 	}
 
-	// s.schedule finds the entries for which any time has come, even that of a check that will be skipped. s.nextRuns starts the jobs.
+	// s.earliestTimes orders the entries by the earliest of their times, even the slot of a check that will be skipped, for Due and
+	// Backlog. s.nextRuns decides when jobs start.
 	s.earliestTimes.set(&e.earliestTimesItem, times.earliest())
 	e.times = times
 	e.notBefore = time.Time{} // fresh times end a retry pause; Sweeper.finishJob sets another if its job is still due
