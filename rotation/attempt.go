@@ -22,15 +22,16 @@ type Attempt struct {
 	Policy            account.Policy
 	Login             func(ctx context.Context) oracle.SurveyResult // sends the login
 	Permit            sweep.Permit                                  // optional; held while requests are sent
-	DirectoryID       string                                        // the ID of the directory that Look queries, or empty
+	DirectoryID       string                                        // the ID of the directory that Lookup queries, or empty
 	Lookup            LookupFunc                                    // nil without a directory
-	// Release means that an operator sends a password that Oracle may have refused already, which must not spend the last attempt.
+	// Release means that the login is an operator's release, whose password Oracle may have refused already. The guard then denies the
+	// login if one more refusal could lock the account.
 	Release bool
-	// TokenKind selects the guard's rule for a token. Uncounted means that a refusal of the token is not charged, because it verifies a
-	// new client secret, whose user may not exist yet.
+	// TokenKind says whether a token comes from a signer or a client secret, which selects the guard's rule for sending it. Uncounted means
+	// that a refusal of the token is not charged, because it verifies a new client secret, whose user may not exist yet.
 	TokenKind account.LoginKind
 	Uncounted bool
-	// DryRun means that only the guard's decision is wanted. Nothing is sent or stored.
+	// DryRun means that the Verifier only returns the lockout guard's decision. Nothing is sent or stored.
 	DryRun bool
 	// LastStorageWriteAt is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.
 	LastStorageWriteAt time.Time
@@ -51,26 +52,30 @@ const (
 	storedLogin
 	// engineCheck is a check on the engine's login budget.
 	engineCheck
-	// holdRelease sends the stored password because an operator asked to lift the hold on logins. No other password can be valid.
+	// holdRelease sends the stored password because an operator asked to lift the hold on logins. It is used only if no rotation has left
+	// another password that may be valid.
 	holdRelease
 
-	// writtenLogin verifies a write.
+	// writtenLogin sends the password of an operator's write, to verify it before it is stored.
 	writtenLogin
 	// confirmedLogin sends a password that an operator vouches for, so it may be one that a rotation has replaced. The operator has sent
 	// cas with a write, has adopted the password, or has written a directory without changing its user or secret.
 	confirmedLogin
-	// writtenRetry is like writtenLogin, for a write with retry_refused and for a move.
+	// writtenRetry verifies the password of a write with retry_refused, or of a move. Unlike writtenLogin, it sends a recently refused
+	// password, unless the directory shows that Oracle would refuse it again.
 	writtenRetry
-	// confirmedRetry is like writtenRetry, for a write with cas.
+	// confirmedRetry verifies the password of a write with both retry_refused and cas. Unlike writtenRetry, it also sends a password that a
+	// rotation has replaced.
 	confirmedRetry
 
 	// rotationLogin sends a stored, previous or candidate password, to learn before or after a rotation whether it is the valid one.
 	rotationLogin
-	// rotationRelease is like holdRelease, for an operator who chose among the passwords of a rotation instead of entering one.
+	// rotationRelease sends the stored password to lift the hold on logins. Unlike for holdRelease, the operator chose it with reconcile
+	// instead of entering it, and a rotation may have set it.
 	rotationRelease
 	// rotationProof sends the password that a rotation has just set.
 	rotationProof
-	// invalidationProof sends the password that an invalidation has just set, and will discard.
+	// invalidationProof sends the random password that an invalidation has just set, to prove that it has replaced the old one.
 	invalidationProof
 	// ownPasswordChange is the request in which a user changes its own password. It sends the old one, which was just verified.
 	ownPasswordChange
@@ -79,13 +84,13 @@ const (
 // attemptRules say when an attempt is skipped, and how the login ledger records it.
 type attemptRules struct {
 	skipRejected         bool // skip a password that Oracle refused recently
-	skipPredictedRefusal bool // skip such a password only while the directory shows a reason for the refusal
+	skipPredictedRefusal bool // skip a recently refused password while the directory shows a reason for the refusal
 	skipReplaced         bool // skip a password that a rotation has replaced
-	// skipJustReplaced skips a password that a write is replacing. The write ends a hold with its login, and a check that is waiting for
-	// that must not log in with the old password before the write is stored.
+	// skipJustReplaced skips a password that a write is replacing. The write's accepted login ends a hold, and a check that was waiting for
+	// the hold to end must not send the old password before the write has stored the new one.
 	skipJustReplaced bool
 
-	isRelease             bool // a refusal may just mean that Oracle has not finished unlocking the account
+	isRelease             bool // an operator lifts a hold, so a refusal may mean that Oracle is still unlocking the account
 	mayBeRotationPassword bool // the password may have been set by a rotation
 	followsPasswordSet    bool // the engine may just have changed the password, so the directory's earlier answers are outdated
 	changesPassword       bool // the request changes the password

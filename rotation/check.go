@@ -36,16 +36,17 @@ func (e *Engine) Check(ctx context.Context, req CheckRequest) (lockout.Decision,
 
 	planned := snapshot()
 	plan := planCheck(req, planned, clock.Now())
-	defer e.store.TryBindDirectoryPods(ctx, planned.Integration.Directory) // this check may be the first to log in to a pod of the directory
+	// This check may be the first login to one of the directory's pods. The directory then stores that pod as its own.
+	defer e.store.TryBindDirectoryPods(ctx, planned.Integration.Directory)
 
 	tokenLimit := tokenTimeLimitOf(ctx)
 	tokenLimit.alsoTestsPassword = len(plan.passwordSides) > 0 && req.Trigger != TriggerSchedule
 
 	if req.Permit != nil && plan.holdsPermitThroughout() {
 		if err := req.Permit.Take(ctx); err != nil {
-			return lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}, nil // no request was sent
+			return lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}, nil // without a permit, the check sends no request
 		}
-		req.Permit = nil // so that none of the steps below releases it early
+		req.Permit = nil // the check holds the permit to its end, so no step below may release it
 	}
 
 	if plan.testsToken {
@@ -156,9 +157,9 @@ func (e *Engine) attemptForCheck(req CheckRequest, s account.Snapshot, credentia
 		kind = holdRelease
 	}
 
-	look := e.directories.LookupFuncFor(s.Integration)
+	lookup := e.directories.LookupFuncFor(s.Integration)
 	if req.Trigger == TriggerSchedule {
-		look = e.directories.scheduledLookupFunc(s.Integration)
+		lookup = e.directories.scheduledLookupFunc(s.Integration)
 	}
 
 	return Attempt{
@@ -175,7 +176,7 @@ func (e *Engine) attemptForCheck(req CheckRequest, s account.Snapshot, credentia
 		},
 		Permit:      req.Permit,
 		DirectoryID: s.Integration.DirectoryID,
-		Lookup:      look,
+		Lookup:      lookup,
 	}
 }
 
@@ -218,7 +219,7 @@ func (e *Engine) tryCandidates(ctx context.Context, req CheckRequest, side accou
 
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: req.Name}
 	_, err := e.rotator.TryCandidates(ctx, owner, side, needed)
-	if errors.Is(err, ErrRunning) || errors.Is(err, store.ErrConcurrentChange) { // somebody else is dealing with the passwords
+	if errors.Is(err, ErrRunning) || errors.Is(err, store.ErrConcurrentChange) { // a rotation or a write is changing the passwords
 		return nil
 	}
 	return err

@@ -12,7 +12,7 @@ import (
 type CheckRequest struct {
 	Name           string
 	Trigger        Trigger
-	Side           account.Side // the account whose hold is released; empty for any other trigger
+	Side           account.Side // for TriggerRelease, the account whose hold is released; otherwise empty
 	LeastPrivilege bool         // also probe the modules that were not selected
 	Actor          string       // who the history names as the cause of the check
 	Permit         sweep.Permit // limits the scheduler's concurrent requests to Oracle; nil if not needed or already taken
@@ -87,8 +87,8 @@ func planCheck(req CheckRequest, s account.Snapshot, now time.Time) checkPlan {
 // single password instead takes it just before its first request, so that other checks can send while it reads and writes storage.
 func (p checkPlan) holdsPermitThroughout() bool { return p.testsToken || len(p.passwordSides) > 1 }
 
-// endsWithToken reports whether the check tests no password after its token, given the integration's latest snapshot. If Oracle seems to
-// have ended password logins and rejects the token too, the account may be locked, so only an operator may send the password.
+// endsWithToken reports whether the check stops after testing the token and tests no password, given the integration's latest snapshot. If
+// Oracle seems to have ended password logins and rejects the token too, the account may be locked, so only an operator may send the password.
 func (p checkPlan) endsWithToken(req CheckRequest, s account.Snapshot) bool {
 	return len(p.passwordSides) == 0 || (req.Trigger.Initiator() == lockout.ByEngine && s.PasswordChecksSuspended())
 }

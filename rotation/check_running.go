@@ -5,7 +5,7 @@ import "sync"
 // runningChecks counts the password checks that this process is running. Its zero value is ready for concurrent use.
 type runningChecks struct {
 	mu            sync.Mutex
-	byIntegration map[string]int // a pair of accounts can have two
+	byIntegration map[string]int // the number of running checks; a pair can have one for each account
 }
 
 // has reports whether a password of the integration is being checked.

@@ -23,9 +23,9 @@ func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.
 	return action, due
 }
 
-// directoryDueWithoutRetry is like directoryDue, without the retry. A directory for an identity domain is checked only after a failed
-// login, or if a signer uses the directory to renew certificates. Otherwise the checks of its integrations are enough, because they use the
-// directory's login.
+// directoryDueWithoutRetry returns a directory's next routine action and when it is due, ignoring the retry of an unreachable directory. A
+// directory for an identity domain is checked only after a failed login, or if a signer uses the directory to renew certificates. Otherwise
+// the checks of its integrations are enough, because they use the directory's login.
 func (e *Engine) directoryDueWithoutRetry(name string, now time.Time) (account.Action, time.Time) {
 	known, found := e.cache.Directory(name)
 	if !found {
@@ -84,7 +84,8 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 		err = e.directories.retry(ctx, name)
 	case s.Integration.Rotation.Phase != account.PhaseIdle:
 		_, err = e.rotator.Resume(ctx, owner, options)
-	case s.Refusal().Charged: // Oracle may have applied an earlier rotation late
+	case s.Refusal().Charged:
+		// The stored password is refused, perhaps because Oracle applied an earlier rotation's unanswered request late.
 		_, err = e.rotator.TryCandidates(ctx, owner, account.SideCurrent, func() bool { return snapshot().Refusal().Charged })
 	default:
 		_, err = e.rotator.Rotate(ctx, owner, options)

@@ -11,10 +11,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// An unreachable directory is tried once more after account.LastingFaultThreshold, which shows whether its fault lasts. Checks and rounds find
-// the end of a fault that does.
+// An unreachable directory is tried once more after account.LastingFaultThreshold, to tell a short fault from a lasting one. A lasting
+// fault gets no further retries: checks and rounds of lookups notice when it ends.
 
-// nextRetry returns when the directory's retry is due, or zero if there is none, and reports whether that must not log in.
+// nextRetry returns when an unreachable directory is due to be tried again, or zero if it is not. If onlyPing is true, the retry must send
+// a ping instead of a login.
 func (c *DirectoryClient) nextRetry(name string, now time.Time) (at time.Time, onlyPing bool) {
 	cache := c.store.Cache()
 	known, _ := cache.Directory(name)
@@ -41,21 +42,22 @@ func (c *DirectoryClient) retry(ctx context.Context, name string) error {
 		return err
 	}
 
-	// An answer ends the fault, but leaves it to the next check to show that the directory works.
+	// An answer to the ping shows that the directory is reachable, but not that its login works. The next check tests the login.
 	look := oracle.LookupResult{Login: oracle.LoginUnproved}
 	if answer := c.verifier.pinger.Ping(ctx, d.target.Endpoint); answer.Delivery != oracle.Answered || answer.Outcome == oracle.Unavailable {
 		look.Answer = answer
 	}
 
-	// A check may have got a result meanwhile, and a canceled ping says nothing.
+	// Do not store the result if a check has made the retry unnecessary meanwhile, or if the ping was canceled.
 	if at, _ := c.nextRetry(name, clock.Now()); !at.IsZero() && !errors.Is(ctx.Err(), context.Canceled) {
 		c.saveHealth(ctx, d.Directory, look)
 	}
 	return nil
 }
 
-// scheduledLookupFunc is like LookupFuncFor for a scheduled check. Between an unanswered login and the retry, it leaves the directory alone,
-// because a second unanswered login in one short fault would hold it until somebody releases it.
+// scheduledLookupFunc returns the function that looks up the integration's user in a scheduled check. Between an unanswered login of the
+// directory and its retry, the function sends nothing: a second unanswered login in the same short fault would put the directory on hold
+// until somebody releases it.
 func (c *DirectoryClient) scheduledLookupFunc(i account.Integration) LookupFunc {
 	at, onlyPing := c.nextRetry(i.Directory, clock.Now())
 	if wait := time.Until(at); onlyPing && wait > 0 && wait <= account.LastingFaultThreshold {

@@ -15,15 +15,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// A directory logs in to Oracle with a secret of its own. A wrong one can lock a fusion directory's user. An OAuth client
-// cannot be locked, but its logins pass the same guard. So a request to a directory takes one of two ways:
+// A directory logs in to Oracle with a secret of its own. A wrong secret can lock a fusion directory's user. An OAuth client
+// cannot be locked, but its logins pass the lockout guard too. A request to a directory is therefore sent in one of two ways:
 //
 //   - With a cached token, which only an identity domain issues, it carries no secret and is sent at once.
 //   - Otherwise it is a login. The Verifier locks the directory's account, and sends it only if the lockout guard allows.
 //     The directory is loaded again under that lock, because its secret may have changed during the wait.
 //
 // A lookup's answer is also stored as the directory's health. This file looks up one user. setpassword.go sets passwords in the
-// same two ways, and lookup_search.go sends the requests of a round.
+// same two ways, and lookup_search.go sends the requests of the periodic rounds of lookups.
 
 // LookUps looks up users in directories.
 type LookUps interface {
@@ -75,7 +75,7 @@ type timedLookUp struct {
 
 func (l timedLookUp) timedStatus() TimedStatus { return TimedStatus{Status: l.Status, At: l.at} }
 
-// LookupFuncFor returns a function that looks up the integration's user, or nil if the integration has no directory.
+// LookupFuncFor returns a function that looks up the integration's user in its directory. It returns nil if the integration has no directory.
 func (c *DirectoryClient) LookupFuncFor(i account.Integration) LookupFunc {
 	if i.Directory == "" {
 		return nil
@@ -197,7 +197,7 @@ func (c *DirectoryClient) lookUpByLogin(
 	return look, verification.Decision, err
 }
 
-// attempt returns the attempt for the directory's own login, which the function login sends.
+// attempt returns the Attempt for a login with the directory's own secret. The login function sends the request.
 func (d loadedDirectory) attempt(login func(context.Context) oracle.SurveyResult) Attempt {
 	subject := lockout.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
 	if d.SecretNotYetStored { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
@@ -258,7 +258,7 @@ func (c *DirectoryClient) Verify(
 ) (oracle.LookupResult, lockout.Decision, error) {
 	c.lookUps.ForgetToken(target)
 
-	// The secret may not be stored yet, so it is not loaded again.
+	// Use the given secret instead of loading the directory under the account's lock, because a write may not have stored it yet.
 	given := func(ctx context.Context) (loadedDirectory, error) {
 		return loadedDirectory{d, target, policy}, ctx.Err()
 	}
@@ -332,7 +332,8 @@ func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, l
 	c.saveHealthSince(ctx, d, look, clock.Now())
 }
 
-// saveHealthSince is like saveHealth, for a result that lookups have had since the given time.
+// saveHealthSince stores look as a directory's health, and records that lookups have had this result since the given time. It only logs a
+// storage error.
 func (c *DirectoryClient) saveHealthSince(ctx context.Context, d account.Directory, look oracle.LookupResult, since time.Time) {
 	saveCtx, cancel := jobs.SaveContext(ctx) // ctx may have expired during the lookup
 	defer cancel()

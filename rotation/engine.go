@@ -50,7 +50,7 @@ type Engine struct {
 	tokenChecker *tokenChecker
 	rotator      *Rotator
 	sweeper      *sweep.Sweeper
-	callLocks    keylock.Locks[string] // serializes calls to recheck and calls to Vault's rotation manager
+	callLocks    keylock.Locks[string] // serializes the checks after clients' reports, and calls to Vault's rotation manager
 	close        func()
 
 	runningChecks runningChecks

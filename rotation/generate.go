@@ -20,8 +20,8 @@ type passwordSource struct {
 	jitter func() float64
 }
 
-// Generate generates a password with the configured Vault password policy, or else with the built-in generator. If wide is set, that uses
-// all its special characters, because Oracle may not count the plain ones.
+// Generate generates a password with the configured Vault password policy, or else with the built-in generator. If wide is set, the
+// built-in generator uses all its special characters instead of only "-._", which Oracle's rules may not count as special.
 func (p *passwordSource) Generate(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error) {
 	rules := p.passwordRules(cred, username)
 	policy := cred.Policy.PasswordPolicy
@@ -81,7 +81,7 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 	return rules
 }
 
-// Jitter implements PasswordSource.
+// Jitter returns a factor for the delay before a retry. It implements PasswordSource.
 func (p *passwordSource) Jitter() float64 { return p.jitter() }
 
 func randomJitter() float64 {
@@ -89,8 +89,8 @@ func randomJitter() float64 {
 	return account.MinRetryJitter + rand.Float64()*(account.MaxRetryJitter-account.MinRetryJitter)
 }
 
-// generatePassword generates a password. If no password satisfies the directory's cached password rules, draw fetches the rules again, because
-// an administrator may have corrected them.
+// generatePassword generates a password. If no password satisfies the directory's cached password rules, it fetches the rules again,
+// because an administrator may have corrected them.
 func (r *Rotator) generatePassword(ctx context.Context, cred account.Credential, wide bool) (secret.Value, error) {
 	username := cred.AccountToRotate().Username
 	password, err := r.source.Generate(ctx, cred, username, wide)
@@ -112,8 +112,8 @@ func (r *Rotator) generatePassword(ctx context.Context, cred account.Credential,
 	return r.source.Generate(ctx, cred, username, wide)
 }
 
-// regenerateIfRulesChanged returns cred with a newly generated password if the directory's password rules have changed. If the rotation's password was
-// already sent, cred is returned unchanged, because Oracle may have set that password.
+// regenerateIfRulesChanged returns cred with a newly generated password if the directory's password rules have changed. If the rotation's
+// password was already sent, cred is returned unchanged, because Oracle may have set that password.
 func (r *Rotator) regenerateIfRulesChanged(
 	ctx context.Context, cred account.Credential, before lockout.Ledger, status oracle.UserStatus,
 ) (account.Credential, error) {

@@ -21,16 +21,18 @@ import (
 
 // ResetOptions configure ResetUnheldPasswords.
 type ResetOptions struct {
-	Before time.Time // an invalidation that was proved since this time is not repeated
-	Force  bool      // reset the integration's own user even if an operator has released it
+	Before time.Time // a user whose password was invalidated, with proof, since this time is not reset again
+	Force  bool      // reset the integration's own user even if an operator has told the engine to forget it
 }
 
 // CheckPasswordResettable returns an error if the integration's own user cannot be reset.
 func (e *Engine) CheckPasswordResettable(name string) error {
 	entry, _ := e.cache.EntryOf(name)
-	entry.Standby = nil // a standby that another entry uses is skipped later
+	// Check only the integration's own user. If another entry uses the standby, the reset skips that user later.
+	entry.Standby = nil
 	switch s := e.cache.SnapshotWithoutCheckResults(name, entry); {
-	case s.Integration.Directory == "" && entry.Client != nil: // a directory would not reset the user whom the client has replaced
+	case s.Integration.Directory == "" && entry.Client != nil:
+		// Do not advise adding a directory: the engine never resets a user that a client secret has replaced.
 		return usererror.BadRequest("the engine cannot end the logins that this client secret has replaced: end them in Oracle, "+
 			"then run `vault patch MOUNT/integrations/%s forget_former_users=USER`", name)
 	case s.Integration.Directory == "":
@@ -59,8 +61,8 @@ func (e *Engine) resetTargets(name string, entry store.IntegrationEntry, o Reset
 	return e.cache.ListResetTargets(name, entry)
 }
 
-// LookUpResetUsers asks the identity domain about each user whose invalidation would not be repeated. If the domain shows a later
-// password change, the next plan resets that user again.
+// LookUpResetUsers asks the identity domain about each user that ResetUnheldPasswords would skip as already invalidated. If the domain
+// shows that the password has changed since, the next plan resets that user again.
 func (e *Engine) LookUpResetUsers(ctx context.Context, name string, o ResetOptions) error {
 	entry, _ := e.cache.EntryOf(name)
 	policy, _ := e.cache.Policy(entry.Policy)
@@ -88,11 +90,12 @@ func (e *Engine) LookUpResetUsers(ctx context.Context, name string, o ResetOptio
 var errStillInvalidating = usererror.New(usererror.RotationOpen,
 	"the invalidation has not finished, so old passwords may still log in: repeat the command in a few minutes")
 
-// ResetUnheldPasswords ends the passwords that Vault does not hold: that of an integration with only tokens, and those of its former users. For each
-// user it sets a random password, proves it by one login, and discards it. No application needs these passwords, so it is safe to call
-// ResetUnheldPasswords again after a crash or a lost answer.
+// ResetUnheldPasswords invalidates the passwords that Vault does not hold: the password of an integration with only tokens, and the
+// passwords of its former users. For each user it sets a random password, proves it by one login, and discards it. No application needs
+// these passwords, so it is safe to call ResetUnheldPasswords again after a crash or a lost answer.
 func (e *Engine) ResetUnheldPasswords(ctx context.Context, name string, o ResetOptions) ([]account.UserResetReport, error) {
-	done := make(chan []account.UserResetReport, 1) // stays empty after an error, which may come just after runDetached has stopped waiting
+	// Only a success is sent on done. An error may come just after runDetached has stopped waiting, and must not be taken for a success.
+	done := make(chan []account.UserResetReport, 1)
 	_, err := e.runDetached(ctx, "integration", name, func(ctx context.Context) (Outcome, error) {
 		resets, err := e.resetUsers(ctx, name, o)
 		if err == nil {
@@ -131,8 +134,8 @@ func (e *Engine) resetUsers(ctx context.Context, name string, o ResetOptions) ([
 		return nil, err
 	}
 
-	// An integration with only tokens counts as invalidated once all of its users are. A reset may have cleared
-	// that mark, so read it from the entry as it is after the resets.
+	// An integration with only tokens is marked as invalidated once all of its users are. A reset may have cleared OldPasswordsInvalidated,
+	// so read that field from the entry as it is after the resets.
 	after, _ := e.cache.EntryOf(name)
 	if before.InvalidationCoversOwnUser() && !after.OldPasswordsInvalidated && account.AllInvalidated(resets) {
 		err = e.store.MarkInvalidated(ctx, name, before)
@@ -140,8 +143,9 @@ func (e *Engine) resetUsers(ctx context.Context, name string, o ResetOptions) ([
 	return resets, err
 }
 
-// resetUser resets one user. It holds the account's lock, so no write can verify a password for that user in the meantime. A write that
-// has verified one already is safe too: another entry has claimed the account by then, and a write of this entry fails with a conflict.
+// resetUser resets one user's password. It holds the account's lock, so no write can verify a password for that user in the meantime. A
+// write that has already verified one cannot store an outdated password either. If it writes another entry, it has claimed the account,
+// which is then not reset. If it writes this entry, it fails with a conflict.
 func (e *Engine) resetUser(ctx context.Context, name, username string, o ResetOptions) (account.UserResetReport, error) {
 	cached, _ := e.cache.EntryOf(name)
 	unlock, err := e.verifier.LockAccountMutex(ctx, account.IDOf(username, cached.ServerURL))
@@ -155,7 +159,7 @@ func (e *Engine) resetUser(ctx context.Context, name, username string, o ResetOp
 		return account.UserResetReport{}, err
 	}
 
-	// Plan again, because the user may have been replaced, released or reset in the meantime.
+	// Plan again, because the user may have been replaced, forgotten by an operator or reset in the meantime.
 	targets := e.resetTargets(name, entry, o)
 	i := slices.IndexFunc(targets, func(t account.ResetTarget) bool { return t.Username == username && t.ReplacedOnServerURL == "" })
 	if i < 0 || entry.ServerURL != cached.ServerURL {
@@ -189,7 +193,8 @@ func (e *Engine) setAndVerifyPassword(ctx context.Context, name string, target a
 	if err != nil {
 		return account.UserResetReport{}, account.NoFailure, err
 	}
-	if cred.ServerURL != target.Integration.ServerURL { // the directory's permission is checked for the target's address
+	// The directory's permission is checked for the target's address, so the login must not go to another one.
+	if cred.ServerURL != target.Integration.ServerURL {
 		return account.UserResetReport{}, account.NoFailure, store.ErrConcurrentChange
 	}
 
@@ -254,7 +259,7 @@ func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential
 		return password, Outcome{Failure: account.NotDone, Detail: usererror.Cause(err)}
 	}
 
-	failures := map[oracle.PasswordSetResult]account.RotationFailure{ // SetAccepted has none
+	failures := map[oracle.PasswordSetResult]account.RotationFailure{ // SetAccepted is left out, and so maps to NoFailure
 		oracle.SetInvalid: account.PolicyRefused,
 		oracle.SetDenied:  account.DirectoryRefused,
 		oracle.SetNotDone: account.NotDone,
@@ -268,7 +273,8 @@ func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential
 	}
 }
 
-// verifyResetPassword logs in once with a password that is not stored, on the operator's login budget. The caller must hold the account's lock.
+// verifyResetPassword logs in once with the random password that a reset has just set, on the operator's login budget. The caller must hold
+// the account's lock.
 func (r *Rotator) verifyResetPassword(ctx context.Context, cred account.Credential, password secret.Value) (account.Verification, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()

@@ -45,7 +45,7 @@ func (v *Verifier) updateLedgerWithLockHeld(ctx context.Context, user account.ID
 	return nil
 }
 
-// lockAndUpdateLedger is like amend, but takes the account's lock itself.
+// lockAndUpdateLedger takes the account's lock, and applies a change to the stored ledger.
 func (v *Verifier) lockAndUpdateLedger(ctx context.Context, user account.ID, change func(lockout.Ledger) lockout.Ledger) error {
 	unlock, err := v.LockAccountMutex(ctx, user)
 	if err != nil {
@@ -55,8 +55,8 @@ func (v *Verifier) lockAndUpdateLedger(ctx context.Context, user account.ID, cha
 	return v.updateLedgerWithLockHeld(ctx, user, change)
 }
 
-// RecordUnverifiedPassword records that an operator stored an unchecked password, and reports whether a scheduled check may try it once. That login
-// counts against the operator's login budget. The result is false if Oracle recently refused the password.
+// RecordUnverifiedPassword records that an operator stored an unchecked password, and reports whether a scheduled check may try it once.
+// That login counts against the operator's login budget. The result is false if Oracle recently refused the password.
 func (v *Verifier) RecordUnverifiedPassword(ctx context.Context, user account.ID, fingerprint lockout.Fingerprint, policy account.Policy) (bool, error) {
 	unlock, err := v.LockAccountMutex(ctx, user)
 	if err != nil {

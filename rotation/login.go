@@ -131,7 +131,8 @@ func (v *Verifier) lookUpAndLogIn(
 	}
 
 	if result.Decision.Denial != lockout.Allowed {
-		if result.DirectoryAsked { // a login would have stored the directory's answer with its charge
+		// No login follows that would store the directory's answer with its charge, so store the answer here.
+		if result.DirectoryAsked {
 			return result, v.saveObservation(ctx, user, result.Ledger)
 		}
 		return result, nil
@@ -168,7 +169,8 @@ func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.In
 	rules := a.Kind.rules()
 	refusedUntil, refusedRecently := ledger.RecentlyRejected(a.Fingerprint, a.Policy.Limits, now)
 	replacedAt, replaced := ledger.ReplacedByRotation(a.Fingerprint)
-	refusalExpected := !a.DryRun && ledger.PredictsRefusal() // a dry run cannot ask the directory whether that still holds
+	// The directory's last answer may be outdated, and a dry run cannot ask again. So a dry run predicts no refusal.
+	refusalExpected := !a.DryRun && ledger.PredictsRefusal()
 	switch {
 	case rules.skipRejected && refusedRecently:
 		return lockout.Decision{Denial: lockout.DenyPasswordRefused, Until: refusedUntil}
@@ -180,7 +182,7 @@ func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.In
 		return lockout.Decision{Denial: lockout.DenyPasswordReplaced, PasswordReplacedAt: replacedAt}
 	}
 
-	// Then the guard's rules about the account.
+	// Then ask the lockout guard, whose rules concern the account and not one password.
 	if a.EntryID != "" {
 		ledger = ledger.WithHoldScopedTo(a.EntryID)
 	}
@@ -219,7 +221,8 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 
 	findings, pinged := v.send(ctx, a, verification.Decision.PingFirst)
 
-	// Without a directory, no request follows an accepted login. Another job can have the permit while this one stores.
+	// Without a directory, no request follows an accepted login. Release the permit, so that another job can send while this one stores the
+	// result.
 	wasLastRequest := a.Lookup == nil && findings.Login == oracle.LoginAccepted
 	if a.Permit != nil && wasLastRequest {
 		a.Permit.Release()
@@ -270,7 +273,8 @@ func (v *Verifier) storeOutcome(
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	// The result may show a gap in the audit record, which can only be seen before the ledger changes.
+	// The login's result may show that the audit record lacks events. That takes a comparison with the ledger, so record the gap before the
+	// ledger changes.
 	v.store.RecordLoginAuditGap(ctx, user, a.Fingerprint, f.Login)
 	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
@@ -281,14 +285,15 @@ func (v *Verifier) storeOutcome(
 	withoutOtherDirectories := stored.OnlyFromDirectory(a.DirectoryID)
 	ledger := lockout.WithOutcome(withoutOtherDirectories, charge, f, pinged, now)
 
-	// If the charge is gone, another process has cleared it, and may since have verified a newer password.
+	// If the login's charge is no longer in the ledger, another process has cleared it, and may since have verified a newer password.
 	overtaken := !slices.ContainsFunc(stored.Charges, func(c lockout.Charge) bool { return c.ID == charge.ID })
 	rules := a.Kind.rules()
 	switch {
 	case f.Login == oracle.LoginRefused:
 		ledger = ledger.WithRejectedPassword(a.Fingerprint, now)
 
-		// Just after an unlock or an operator's release, a refusal earns one retry. The ledger from before it shows whether that applies.
+		// If the refusal comes just after an unlock or an operator's release, the engine may retry once after UnlockDelay. The ledger from
+		// before the refusal (stored) shows whether it does.
 		ledger = ledger.WithUnlockDelayAfterRefusal(stored, a.Policy.Limits, rules.isRelease, now)
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.WithAcceptedPassword(a.Fingerprint, rules.mayBeRotationPassword, now)

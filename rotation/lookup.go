@@ -84,8 +84,8 @@ func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger 
 	return nil
 }
 
-// lookUpAndReloadLedger queries the directory, and returns the reloaded ledger with the answer added. If there is no answer, look marks the previous answer
-// as outdated. The optional compare callback records whether the preceding login changed the user's status in the directory.
+// lookUpAndReloadLedger queries the directory, and returns the reloaded ledger with the answer added. If there is no answer, it marks the
+// previous answer as outdated. The optional compare callback records whether the preceding login changed the user's status in the directory.
 func (v *Verifier) lookUpAndReloadLedger(
 	ctx context.Context, user account.ID, a Attempt, before lockout.Ledger, compare func(lockout.Ledger, oracle.UserStatus) lockout.Ledger,
 ) (ledger lockout.Ledger, answered bool, err error) {
@@ -111,7 +111,7 @@ func (v *Verifier) lookUpAndReloadLedger(
 		IntegrationID:     a.IntegrationID,
 		CredentialVersion: a.CredentialVersion,
 		ObservedAt:        answer.At,
-		LedgerRevision:    before.Revision, // if the ledger has changed since, the answer counts as outdated
+		LedgerRevision:    before.Revision, // if the ledger has changed during the query, the answer counts as outdated
 		Status:            answer.Status,
 	}
 	return ledger.WithObservation(observation, a.Policy.Limits, answer.At), true, nil

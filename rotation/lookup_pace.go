@@ -14,7 +14,8 @@ import (
 const (
 	// lookupsPerSecond leaves most of a domain's limit, 50 requests a second and 1,500 a minute, to checks and other clients.
 	lookupsPerSecond = 10
-	// maxSlowdown limits how far 429s reduce the pace. A sixteenth is a quarter of what the smallest kind of domain allows.
+	// maxSlowdown is the largest factor by which 429s divide lookupsPerSecond. The resulting rate is a quarter of what the smallest kind of
+	// identity domain allows.
 	maxSlowdown = 16
 	// throttleWait, multiplied by the slowdown, is the pause after a 429 without a longer Retry-After.
 	throttleWait = 2 * time.Second
@@ -55,7 +56,8 @@ func (p *pace) remainingPause(now time.Time) time.Duration {
 	return p.changed.Sub(now)
 }
 
-// slowDown records a 429 to a request that was sent at the given time. Requests that were in flight together count once.
+// slowDown pauses the lookups and halves their rate, after a 429 to a request that was sent at the given time. It ignores a request sent
+// before the last pause ended or the rate last changed, so that the 429s of concurrent requests count once.
 func (p *pace) slowDown(sent time.Time, retryAfter time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -71,7 +73,8 @@ func (p *pace) set(slowdown int, from time.Time) {
 	p.limiter.SetLimit(lookupsPerSecond / rate.Limit(slowdown))
 }
 
-// reserveAndWait counts requests that others will send towards the same limit, and blocks until their time has passed.
+// reserveAndWait charges the rate limiter for requests that a check will send to the same domain, and blocks until the limiter would have
+// allowed them all.
 func (p *pace) reserveAndWait(ctx context.Context, requests int) {
 	for range requests - 1 {
 		p.limiter.Reserve()

@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	// checkRequests is the number of requests that the check of one account sends to the domain.
+	// checkRequests is the number of requests that the check of one account sends to the identity domain. A round counts them towards its
+	// rate limit when it makes a check due.
 	checkRequests = 4
 	// maxSearches limits the concurrent searches of a round.
 	maxSearches = 8
@@ -31,15 +32,16 @@ const (
 // lookupRound is one pass over the accounts of an identity domain.
 type lookupRound struct {
 	*domainWatch
-	// engineStartedAt is set for the round after a start, when the stored data may come from a restored snapshot. That round skips an account that a
-	// check has looked up since. Other rounds do not, because a lock just after that check would then wait for a whole further round.
+	// engineStartedAt is set only for the round after the engine's start, when the stored data may come from a restored snapshot. That
+	// round skips an account that a check has looked up since the start. Other rounds skip no account for that reason, because a lock just
+	// after the check would then go unnoticed for a further period.
 	engineStartedAt  time.Time
 	beganAt, endedAt time.Time
 	oneByOne         atomic.Bool // the domain answers for one name, but a search for several does not work
 
 	directoryLoginDone map[string]chan struct{} // by directory, for those that have used their one login; closed when it has ended
 	unanswered         map[string]bool          // the integrations for which the domain did not answer
-	results            map[string]pollResult    // by directory: an answer if it gave any, and otherwise its last failure
+	results            map[string]pollResult    // by directory: its first answer in this round, or else its last failure
 }
 
 // A batch holds the accounts of one search. They have the same directory.
@@ -79,14 +81,15 @@ func (w *domainWatch) runRound(ctx context.Context, names []string, started time
 	return r
 }
 
-// batches groups the accounts of the named integrations. It reads each account only when the round reaches it. An account is left out
-// while its check is due, because that looks it up, but the check may be over by then.
+// batches groups the accounts of the named integrations into batches. It reads each account only when the round reaches it: an account is
+// left out while its check is due, because the check looks it up, and the check may have ended by the time the round gets there.
 func (r *lookupRound) batches(names []string) iter.Seq[batch] {
 	return func(yield func(batch) bool) {
 		// Fill one batch for each directory, and yield it when the next name does not fit.
 		unsent := map[string]batch{}
 		for _, name := range names {
-			// Only the round after the engine's start skips an account that a check has looked up since. Other rounds skip none for that.
+			// The round after the engine's start skips an account that a check has looked up since the start. Other rounds pass the current
+			// time, and so skip no account for that reason.
 			skipIfLookedUpSince := cmp.Or(r.engineStartedAt, clock.Now())
 			for _, snapshot := range r.accountsToLookUp(name, skipIfLookedUpSince) {
 				user := snapshot.Integration
@@ -114,7 +117,8 @@ func (r *lookupRound) batches(names []string) iter.Seq[batch] {
 func (r *lookupRound) accountsToLookUp(name string, since time.Time) []account.Snapshot {
 	settings := r.engine.cache.Settings()
 	s, found := r.engine.cache.Snapshot(name)
-	turnedOff := settings.DisableSweep || (settings.LookupEvery() == 0 && r.engineStartedAt.IsZero()) // the round after a start needs no period
+	// A lookup_period of 0 turns off the periodic rounds, but not the round after the engine's start.
+	turnedOff := settings.DisableSweep || (settings.LookupEvery() == 0 && r.engineStartedAt.IsZero())
 	if !found || turnedOff {
 		return nil
 	}
@@ -128,8 +132,9 @@ func (r *lookupRound) lookUpBatch(ctx context.Context, b batch) {
 		return
 	}
 
-	// If a search fails, a request for one name tells an outage from a domain that cannot search. The name is random, so that one
-	// failing user hides no others. The search is then repeated, because an outage may have ended between the two requests.
+	// If a search fails, look up a single user, to tell an outage from a domain that cannot search for several users. That user is chosen
+	// at random, so that one user whose lookup always fails cannot block the others. If the domain answers, repeat the search, because an
+	// outage may have ended between the two requests.
 	search := r.searchAndScheduleChecks(ctx, b)
 	if searchFailed(search) && r.searchAndScheduleChecks(ctx, batch{b[rand.N(len(b))]}).Answered() { //nolint:gosec // G404: no secret
 		search = r.searchAndScheduleChecks(ctx, b)
@@ -190,8 +195,8 @@ func (r *lookupRound) searchAndScheduleChecks(ctx context.Context, b batch) orac
 		}
 		r.engine.store.RecordLookupAuditGap(ctx, i, status)
 
-		// Read the account again, because a check or write may have ended during the search. A check covers both accounts of
-		// a pair, and its requests count towards the domain's limit too.
+		// Read the account again, because a check or write may have ended during the search. If a check becomes due, charge the rate
+		// limiter for its requests to the domain, which cover both accounts of a pair.
 		accounts := r.accountsToLookUp(i.Name, since)
 		for _, s := range accounts {
 			if s.Integration.Account() == i.Account() && r.scheduleCheckIfChanged(ctx, s, status) {
@@ -223,8 +228,9 @@ func (r *lookupRound) scheduleCheckIfChanged(ctx context.Context, s account.Snap
 	return true
 }
 
-// newChange returns the change that status shows, and reports whether it should make a check due. A check normally stores what the domain
-// shows, which ends the change. One that leaves an account out, as a check of only the token does, must not be repeated in every round.
+// newChange returns how status differs from what the account's last check found, and reports whether that should make a check due. A check
+// normally stores the new status, which removes the difference. A check that skips the account, as one of only the token does, leaves the
+// difference, so the same change makes a check due only once.
 func (r *lookupRound) newChange(s account.Snapshot, status oracle.UserStatus) (change account.LookupChange, isNew bool) {
 	i := s.Integration
 	change, changed := s.ChangeSinceCheck(status, !r.engineStartedAt.IsZero())

@@ -21,7 +21,7 @@ const (
 	// firstLookupRetry is the delay before the lookups after a start are repeated if they got no answer. It doubles until maxLookupRetry.
 	firstLookupRetry = 15 * time.Second
 	maxLookupRetry   = time.Hour
-	// oneByOnePause is the least time without requests after a round that needed one for each account.
+	// oneByOnePause is the least time until the next round, after a round that had to look up each account with a request of its own.
 	oneByOnePause = 5 * time.Minute
 )
 
@@ -33,7 +33,7 @@ type domainWatch struct {
 	rescheduled chan struct{} // signals that lookup_period may have changed
 	stop        context.CancelFunc
 
-	mu                    sync.Mutex                          // guards these fields, and those that the running round changes
+	mu                    sync.Mutex                          // guards the fields below, and the maps of the running lookupRound
 	lastTriggeringChanges map[account.ID]account.LookupChange // the last change that made a check due
 	failedLoginCheckAt    map[string]time.Time                // by integration, when failed logins alone last made a check due
 }
@@ -50,7 +50,7 @@ func (e *Engine) newDomainWatch(url string, stop context.CancelFunc) *domainWatc
 	}
 }
 
-// watchDomains runs a domainWatch for each identity domain that a directory names, until ctx ends.
+// watchDomains runs a domainWatch for each identity domain that has a directory, until ctx ends.
 func (e *Engine) watchDomains(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -80,7 +80,9 @@ func (e *Engine) watchDomains(ctx context.Context) {
 			watches[url] = w
 
 			var lookUpAtOnce []string
-			if atStart { // only what was stored before the start can come from a restored snapshot
+			// The first round looks for passwords that were replaced since a restored snapshot was taken. A domain that is added after the
+			// engine's start cannot come from a snapshot, and so needs no such round.
+			if atStart {
 				lookUpAtOnce = w.integrations()
 			}
 			running.Go(func() { w.run(watchCtx, lookUpAtOnce) })
@@ -123,7 +125,7 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 	last := w.runRound(ctx, first, started)
 	silentSince := last.saveHealth(ctx, nil)
 
-	// The first round is repeated for the integrations that got no answer, with a growing delay and whatever the period.
+	// The first round is repeated for the integrations that got no answer, with a growing delay, even if lookup_period is 0.
 	unanswered := last.unanswered
 	retryDelay := firstLookupRetry
 	retry := time.After(retryDelay)

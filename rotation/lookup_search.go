@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file sends the requests of a round, and stores what their answers show about the directory.
+// This file sends the requests of a round of lookups, and stores what their answers show about the directory's health.
 
 // maxThrottled is how often a round sends a search that the domain answers with 429.
 const maxThrottled = 3
@@ -28,8 +28,8 @@ type sentSearch struct {
 	sent time.Time
 }
 
-// search asks the domain for the users of a batch, after a login if the directory has no token. Without a token, the outcome is empty. A
-// held directory has no token and may not log in, so nothing is sent for it.
+// search asks the domain for the users of a batch. If the directory has no token, search first logs in to get one. If that yields no token,
+// as for a directory on hold, which may not log in, no search is sent and the result's Answer.Outcome is empty.
 func (r *lookupRound) search(ctx context.Context, b batch) sentSearch {
 	search, hasToken := r.pacedSearch(ctx, b)
 	if !hasToken {
@@ -56,7 +56,7 @@ func (r *lookupRound) pacedSearch(ctx context.Context, b batch) (search sentSear
 	return search, hasToken
 }
 
-// logInToDirectoryOnce logs in to the account's directory. If the round has already begun to do so, logInToDirectoryOnce waits until that login has ended.
+// logInToDirectoryOnce logs in to the account's directory. If the round has already begun to do so, it waits until that login has ended.
 func (r *lookupRound) logInToDirectoryOnce(ctx context.Context, i account.Integration) {
 	r.mu.Lock()
 	ended, used := r.directoryLoginDone[i.Directory]
@@ -89,8 +89,9 @@ func (r *lookupRound) noteResult(i account.Integration, sent time.Time, look ora
 	}
 }
 
-// saveHealth stores the health of each directory whose silence is no short fault, or that answers again. A silence counts from the
-// end of the first round without an answer. The argument has those times for the previous round, and saveHealth returns them for this one.
+// saveHealth stores the health of each directory that has not answered for longer than a short fault lasts, or that answers again. A
+// directory counts as silent from the end of the first round in which it gave no answer. The map silentSince has those times as of the
+// previous round, and saveHealth returns them as of this round.
 func (r *lookupRound) saveHealth(ctx context.Context, silentSince map[string]time.Time) map[string]time.Time {
 	stillSilent := map[string]time.Time{}
 	for name, result := range r.results {
@@ -121,7 +122,7 @@ func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search orac
 
 	d, err := c.loadPermitted(ctx, b[0])
 	if err != nil || slices.ContainsFunc(b, func(i account.Integration) bool { return d.permits(i) != nil }) {
-		return search, true // a login would not help
+		return search, true // report true, so that the caller sends no login, which would not help
 	}
 
 	search, hasToken = c.lookUps.SearchByToken(ctx, withoutExtraRequests(d.target), b.usernames())
@@ -146,8 +147,8 @@ func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration
 		defer cancel()
 		look = c.lookUps.LookUp(limited, withoutExtraRequests(d.target), i.Username)
 
-		// A login without an answer is not counted. Rounds are so frequent that a short outage would otherwise hold the
-		// directory, and thereby stop rotations.
+		// Do not charge a login that got no answer. Rounds are so frequent that a short outage would otherwise put the directory on hold,
+		// and thereby stop rotations.
 		if look.Login == oracle.LoginUnanswered {
 			look.Login = oracle.LoginUnproved
 		}
@@ -171,8 +172,9 @@ func withoutExtraRequests(target oracle.Directory) oracle.Directory {
 	return target
 }
 
-// notePoll stores what a round's request shows about the directory: that its login was refused, or that it answers again. Other failures
-// are left to round.saveHealth. A missing right may be one that a lookup does not need.
+// notePoll stores the directory's health if a round's request shows that its login was refused, or that it answers again. Other failures
+// are left to lookupRound.saveHealth. An answer does not clear DirectoryForbidden, because the right that the directory lacks may be one
+// that a lookup does not need.
 func (c *DirectoryClient) notePoll(ctx context.Context, d account.Directory, look oracle.LookupResult) {
 	known, _ := c.store.Cache().Directory(d.Name)
 	state := known.Health.StateOf(d)

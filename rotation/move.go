@@ -26,7 +26,8 @@ var errNotOnPod = usererror.New(usererror.Conflict, "somebody changed its addres
 // The attempt is in the audit record before anything is sent. A password that the new URL has refused is tried again, within the
 // operator's login budget.
 func (w *Writer) Move(ctx context.Context, move store.MoveApproval, ref store.Reference, actor string) error {
-	unlock, err := w.moving.Lock(ctx, ref) // a concurrent move would not see the failed logins, which change ledgers below
+	// Run one move of the entry at a time. A move transfers failed logins between two ledgers, and a concurrent one could miss them.
+	unlock, err := w.moving.Lock(ctx, ref)
 	if err != nil {
 		return err
 	}
@@ -123,7 +124,7 @@ func (w *Writer) UntestedUsers(move store.MoveApproval, ref store.Reference) (us
 	return users
 }
 
-// CheckMove is the dry run of Move.
+// CheckMove is the dry run of Move. It returns an error if the entry could not be moved, and sends no login and stores nothing.
 func (w *Writer) CheckMove(ctx context.Context, move store.MoveApproval, ref store.Reference) error {
 	return w.writeMoved(ctx, move, ref, patch.Options{DryRun: true})
 }
@@ -183,7 +184,8 @@ func (w *Writer) writeMovedIntegration(ctx context.Context, move store.MoveAppro
 		return nil
 	}
 
-	// The dry run has asked the guard without the failed logins at the old URL.
+	// The dry run of the write has asked the guard without the failed logins at the old URL, which a real run copies to the new one. Ask
+	// again with them.
 	ref := store.IntegrationRef(options.Name)
 	policy, _ := w.cache.Policy(result.Entry.Policy)
 	if result.Plan.Current == LoginRequired {
@@ -199,7 +201,7 @@ func (w *Writer) writeMovedIntegration(ctx context.Context, move store.MoveAppro
 func (w *Writer) checkBudget(move store.MoveApproval, ref store.Reference, user string, policy account.Policy) error {
 	ledger := w.cache.LedgerOf(account.IDOf(user, move.To)).WithChargesOf(w.cache.LedgerOf(account.IDOf(user, move.From)))
 	decision := lockout.Allow(ledger, policy.Limits, lockout.ByOperator, clock.Now())
-	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight { // a running login would be awaited
+	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight { // a real run would wait for a login in flight
 		return nil
 	}
 	owner := account.PasswordOwner{Kind: account.OwnerIntegration, Name: ref.Name}
@@ -255,7 +257,8 @@ func (w *Writer) movingUsers(move store.MoveApproval, ref store.Reference) (user
 
 	if integration, ok := entry.(store.IntegrationEntry); ok {
 		for _, former := range integration.FormerUsers() {
-			if former.ReplacedOnServerURL == "" { // an invalidation logs in as a former standby
+			// A former standby counts too, because an invalidation may still log in as that user.
+			if former.ReplacedOnServerURL == "" {
 				users = append(users, former.Username)
 			}
 		}
@@ -271,8 +274,8 @@ func (w *Writer) copyCharges(ctx context.Context, from, to account.ID) error {
 	return w.verifier.lockAndUpdateLedger(ctx, to, func(l lockout.Ledger) lockout.Ledger { return l.WithChargesOf(source) })
 }
 
-// clearUnusedURLCharges clears a user's failed logins from the ledger of the unused URL: the old URL after a successful move, or else the new URL.
-// The ledger of the URL in use keeps a copy of those failures until a successful login or an operator clears them.
+// clearUnusedURLCharges clears a user's failed logins from the ledger of the unused URL: the old URL after a successful move, or else the
+// new URL. The ledger of the URL in use keeps a copy of those failures until a successful login or an operator clears them.
 func (w *Writer) clearUnusedURLCharges(ctx context.Context, move store.MoveApproval, user string, moved bool) error {
 	left := account.IDOf(user, move.From)
 	if !moved {
@@ -290,6 +293,6 @@ func (w *Writer) clearUnusedURLCharges(ctx context.Context, move store.MoveAppro
 
 	return w.verifier.lockAndUpdateLedger(ctx, left, func(l lockout.Ledger) lockout.Ledger {
 		l.Charges = nil
-		return l.AfterFailedLookup() // no check renews the directory's report in this ledger
+		return l.AfterFailedLookup() // mark the directory's last answer as outdated, because no check updates this ledger
 	})
 }

@@ -19,8 +19,8 @@ type FailedLoginReport struct {
 	lockout.Report
 	CredentialVersion int           // the credential version, or 0 if there is no report
 	LastFailureAge    time.Duration // how long ago the client's latest login failed
-	// Unanswered means that Oracle has answered none of the logins. Pods stall far more often than passwords end, so such a report is
-	// not recorded and starts no check. It only asks whether a check has succeeded since.
+	// Unanswered means that Oracle has answered none of the client's logins. The cause is far more often a stalled pod than an invalid
+	// password, so such a report is not recorded and starts no check. It only asks whether a check has succeeded since the logins failed.
 	Unanswered bool
 }
 
@@ -29,7 +29,7 @@ type PasswordStatus struct {
 	State account.PasswordState
 	// FailedLogins is the number of the engine's and operators' logins that Oracle may count towards a lock, including one that is running.
 	FailedLogins int
-	// ReportedLogins is the same for the logins that clients have reported.
+	// ReportedLogins is the number of failed logins that clients have reported, and that Oracle may count towards a lock.
 	ReportedLogins int
 }
 
@@ -54,7 +54,8 @@ func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report Fai
 		return entry, PasswordStatus{}, err
 	}
 
-	// After an edit, only the record shows that a refusal in the ledger is of the stored password.
+	// Load the check results too. An edit of the integration changes its login revision, and then only those results show that a refusal
+	// in the ledger concerns the stored password.
 	if snapshot.Record, err = e.cache.RecordOf(ctx, name); err != nil {
 		return entry, PasswordStatus{}, err
 	}
@@ -71,8 +72,8 @@ func (e *Engine) PollPasswordStatus(ctx context.Context, name string, report Fai
 	return entry, PasswordStatus{State: state, FailedLogins: len(snapshot.Ledger.Charges), ReportedLogins: reported}, nil
 }
 
-// recordReportAndCheck records a client's report and checks the password, within the engine's login budget. It does neither if Oracle has accepted the
-// password since the client's latest login failed.
+// recordReportAndCheck records a client's report and checks the password, within the engine's login budget. It does neither if Oracle has
+// accepted the password since the client's latest login failed.
 func (e *Engine) recordReportAndCheck(ctx context.Context, name string, report FailedLoginReport, failedAt time.Time) {
 	if !e.vault.WriteSafeReplicationState() {
 		return
@@ -83,7 +84,8 @@ func (e *Engine) recordReportAndCheck(ctx context.Context, name string, report F
 
 	// Ignore errors. If the check fails to run, the client's read still succeeds, and the client reports again.
 	_, _ = e.runDetached(ctx, "integration", name, func(detached context.Context) (Outcome, error) {
-		if err := e.cache.Load(detached); err != nil { // reports come right after a start, if they were waiting for Vault
+		// The cache may not be loaded yet, because clients that were waiting for Vault report right after its start.
+		if err := e.cache.Load(detached); err != nil {
 			return Outcome{}, err
 		}
 
@@ -94,9 +96,10 @@ func (e *Engine) recordReportAndCheck(ctx context.Context, name string, report F
 			return s, found && s.Integration.CredentialVersion <= report.CredentialVersion && !s.EffectiveRecord().LastSuccess.After(failedAt)
 		}
 
-		// Record before waiting for another client's check, because a client reports its test only once.
+		// Record the report before waiting for another client's check, because a client reports its own test of the password only once.
 		if s, ok := stillRelevant(); ok {
-			if err := e.recordReport(detached, s, report, failedAt); err != nil || report.LoginAcceptedAgain { // Cleared: Oracle has accepted a later login of the client
+			// If Oracle has accepted a later login of the client, the password needs no check.
+			if err := e.recordReport(detached, s, report, failedAt); err != nil || report.LoginAcceptedAgain {
 				return Outcome{}, err
 			}
 		}
@@ -119,7 +122,9 @@ func (e *Engine) recordReportAndCheck(ctx context.Context, name string, report F
 func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report FailedLoginReport, failedAt time.Time) error {
 	mayBeReplaced := s.ChecksBarred() && !s.Integration.Rotation.NewPasswordServed
 	if mayBeReplaced || report.CredentialVersion != s.Integration.CredentialVersion {
-		report.PasswordTestRefused = false // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
+		// Do not charge the client's refused test to the engine's budget. An unfinished rotation needs that budget to find the valid
+		// password, and a test of another credential version says nothing about the stored password.
+		report.PasswordTestRefused = false
 	}
 
 	// A client repeats its report until the password works, also after Oracle has stopped counting those logins.

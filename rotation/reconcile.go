@@ -14,13 +14,15 @@ import (
 // Reconciled is the result of Reconcile.
 type Reconciled struct {
 	Outcome
-	// PasswordMissing means that the engine does not have the password that the operator chose. If false, Decision and Findings describe the login.
+	// PasswordMissing means that the engine does not have the password that the operator chose. If false, Decision and Findings describe
+	// the login.
 	PasswordMissing bool
-	// CanWritePassword means that the operator entered another password than the stored one, and no rotation prevents a write of it.
+	// CanWritePassword means that the operator could store the entered password with a write instead: it is not the stored one, and no
+	// rotation is unfinished.
 	CanWritePassword   bool
 	Decision           lockout.Decision
 	Findings           oracle.SurveyResult
-	PasswordDateRemark account.DateRemark // about the date of the password that was stored
+	PasswordDateRemark account.DateRemark // says how the date of the newly stored password was determined
 }
 
 // Reconcile logs in with the password that an operator says is valid. On success, it stores that password and ends the rotation.
@@ -30,7 +32,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.PasswordOwner, o 
 		result, err = r.reconcile(ctx, cred, o)
 		return Outcome{}, err
 	})
-	if outcome.Denial != lockout.Allowed { // the wait for the account's lock timed out
+	if outcome.Denial != lockout.Allowed { // withCredential denies only if the wait for the account's lock timed out
 		result.Decision = lockout.Decision{Denial: outcome.Denial, Until: outcome.RetryAt}
 	}
 	return result, err

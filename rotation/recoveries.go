@@ -15,8 +15,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// outageRecoveries remembers the users whose rejections have ended without another password; see account.Snapshot.OutageEnded. Nothing is
-// stored, so after a restart an operator resets one more count. It is safe for concurrent use.
+// outageRecoveries remembers the users whose password Oracle rejected and later accepted again. Such a recovery suggests that an outage of
+// the pod has ended, so that a release may spend another user's last attempt (see account.Snapshot.OutageEnded). Nothing is stored, so
+// after a restart an operator has to reset Oracle's count for one more user to produce a new recovery. It is safe for concurrent use.
 type outageRecoveries struct {
 	cache            *store.Cache
 	lastAttemptLocks keylock.Locks[string] // by pod; held during a release that may spend a last attempt
@@ -25,7 +26,8 @@ type outageRecoveries struct {
 	byPod map[string]map[account.ID]account.RefusalRecovery
 }
 
-// noteRejections remembers when the rejections in a user's stored ledger began, because a reset or an unlock drops their charges.
+// noteRejections remembers when Oracle began to reject a user's password, if the stored ledger has rejections. The ledger cannot tell that
+// later, because a count reset or an unlock removes their charges.
 func (r *outageRecoveries) noteRejections(user account.ID, stored lockout.Ledger) {
 	if stored.RefusedLogins() == 0 {
 		return
@@ -47,9 +49,10 @@ func (r *outageRecoveries) noteRejections(user account.ID, stored lockout.Ledger
 	r.byPod[user.Pod()][user] = account.RefusalRecovery{RefusalOnset: onset}
 }
 
-// noteAccepted ends a user's rejections. They count as a recovery only if the password is the one that was rejected.
+// noteAccepted records that Oracle has accepted a login of a user whom it was rejecting. That counts as a recovery only if the accepted
+// password is the one that was rejected.
 func (r *outageRecoveries) noteAccepted(user account.ID, stored lockout.Ledger, password lockout.Subject, now time.Time) {
-	r.noteRejections(user, stored) // they may have begun before this process
+	r.noteRejections(user, stored) // the rejections may have begun before this process started
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -64,7 +67,8 @@ func (r *outageRecoveries) noteAccepted(user account.ID, stored lockout.Ledger, 
 	}
 }
 
-// outageEnded reports whether a release may spend the last attempt of the account s.
+// outageEnded reports whether another user's recovery shows that an outage caused the rejections of the account s, and has ended. A release
+// may then spend the account's last attempt.
 func (r *outageRecoveries) outageEnded(s account.Snapshot) bool {
 	r.mu.Lock()
 	others := slices.Collect(maps.Values(r.byPod[s.Integration.Account().Pod()]))
@@ -73,8 +77,9 @@ func (r *outageRecoveries) outageEnded(s account.Snapshot) bool {
 	return s.OutageEnded(others, clock.Now())
 }
 
-// testLastAttempt calls release for a user with one attempt left, with the initiator that the guard allows to spend it if the pod's outage
-// has ended. Only one such release of a pod runs at a time, and one that fails ends the exception. So it locks at most one account.
+// testLastAttempt calls release for a user with one attempt left. If the pod's outage has ended, it passes ByOperator, for which the guard
+// allows that attempt; otherwise it passes ByRelease. Only one such release runs for a pod at a time, and one that Oracle may have counted
+// as failed discards the pod's recoveries. So a wrong guess locks at most one account.
 func (r *outageRecoveries) testLastAttempt(
 	ctx context.Context, user account.ID, release func(lockout.Initiator) (account.Verification, error),
 ) (account.Verification, error) {

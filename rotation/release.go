@@ -27,14 +27,15 @@ type ReleaseOptions struct {
 // A PodRelease is the result of ReleasePod. Its lists of owners begin with the directories.
 type PodRelease struct {
 	Released []string // the integrations that are no longer on hold
-	Held     []string // those that still are
+	Held     []string // the integrations that are still on hold
 
-	Untested            []account.PasswordOwner // those whose release had not ended in time
-	Refused             []account.PasswordOwner // those that were tested, and are still held
-	ReleasedButCritical []account.PasswordOwner // those that are no longer held, but have a critical problem
-	Denials             []ReleaseDenial         // those for which the guard allowed no login
+	Untested            []account.PasswordOwner // the entries whose release did not end in time
+	Refused             []account.PasswordOwner // the entries that were tested, and are still on hold
+	ReleasedButCritical []account.PasswordOwner // the entries that are no longer on hold, but have a critical problem
+	Denials             []ReleaseDenial         // the entries for which the guard allowed no login
 
-	// AccountToResetFirst is the account whose reset and release would let the next release test others that have one attempt left, or nil.
+	// AccountToResetFirst is the account whose count of failed logins the operator should reset in Oracle, or nil. If its release then
+	// succeeds, that shows that the outage has ended, and the next release may test other accounts that have one attempt left.
 	AccountToResetFirst *account.Snapshot
 }
 
@@ -77,7 +78,8 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 			}
 		}
 
-		// The accounts with one attempt left come last, because another's login may show that they need no reset.
+		// The accounts with one attempt left come last. Another account's accepted login may show that an outage has ended, so that they
+		// can be tested without a reset of Oracle's count.
 		for _, last := range []bool{false, true} {
 			accountsOf := func(name string) []account.Snapshot {
 				return slices.DeleteFunc(e.heldAccounts(name), func(s account.Snapshot) bool { return atLastAttempt[s.Integration.Account()] != last })
@@ -87,7 +89,8 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 			}
 		}
 
-		// A user whose password logins seemed to have ended is held again if another has just logged in.
+		// A user for whom Oracle seemed to have ended password logins is not on hold. Once another user of the pod has logged in with a
+		// password, that explanation fails and the user is on hold again, so release such users too.
 		heldCurrent := func(name string) []account.Snapshot {
 			return slices.DeleteFunc(e.heldAccounts(name), func(s account.Snapshot) bool { return s.Integration.Rotation.IsStandbyAccount })
 		}
@@ -102,7 +105,8 @@ type releaseDecisions struct {
 	byOwner map[account.PasswordOwner]lockout.Decision
 }
 
-// note records the result for one account, and returns err unless that only says that a rotation is running. For a pair, a denial stays.
+// note records the guard's decision for one of the owner's accounts, and returns err. ErrRunning is recorded as a denial and not returned.
+// For a pair, a denial of one account is not overwritten by the decision for the other.
 func (d *releaseDecisions) note(owner account.PasswordOwner, decision lockout.Decision, err error) error {
 	if errors.Is(err, ErrRunning) {
 		decision = lockout.Decision{Denial: lockout.DenyRotationUnderWay}
@@ -121,8 +125,8 @@ func (d *releaseDecisions) note(owner account.PasswordOwner, decision lockout.De
 	return nil
 }
 
-// podRelease returns what the cache shows at this moment, because the work of the release may have failed or may still be running.
-// It has the integrations that were held at the start, and those of others that became held.
+// podRelease builds the result of ReleasePod from the cache as it is now, because the release may have failed or may still be running. The
+// result covers the integrations in held, which were on hold at the start, and those in others that have been put on hold since.
 func (e *Engine) podRelease(serverURL string, held, others []string, decisions *releaseDecisions) PodRelease {
 	decisions.mu.Lock()
 	defer decisions.mu.Unlock()
@@ -210,7 +214,7 @@ func (e *Engine) heldDirectories(serverURL string) []string {
 	})
 }
 
-// releaseIntegrations tries to release the hold on each account that accountsToLookUp returns for one of the integrations.
+// releaseIntegrations tries to release the hold on each account that accountsOf returns for one of the named integrations.
 func (e *Engine) releaseIntegrations(
 	ctx context.Context, names []string, accountsOf func(name string) []account.Snapshot, o ReleaseOptions, decisions *releaseDecisions,
 ) error {
@@ -267,8 +271,8 @@ func (e *Engine) releaseAccount(ctx context.Context, owner account.PasswordOwner
 	return e.Check(ctx, CheckRequest{Name: owner.Name, Trigger: TriggerRelease, Side: side, Actor: o.Actor})
 }
 
-// releaseRotation resumes the rotation of the account s. That sends no login while its request may still arrive, or if Oracle has already
-// refused both passwords.
+// releaseRotation releases the account s by resuming its unfinished rotation. No login is sent while the rotation's password change may
+// still reach Oracle, or if Oracle has already refused both the new and the old password.
 func (e *Engine) releaseRotation(ctx context.Context, owner account.PasswordOwner, s account.Snapshot, o ReleaseOptions) (lockout.Decision, error) {
 	before := e.cache.LedgerOf(s.Integration.Account()).RefusedLogins()
 	outcome, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByOperator, Actor: o.Actor})

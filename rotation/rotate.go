@@ -16,11 +16,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// A rotation runs down this file: Rotate, prepare, send and sendOnce. Oracle's answer then decides:
+// A rotation calls Rotate, prepareAndSendPassword, checkAndSendPassword and sendOnce, in that order. Oracle's answer decides what follows:
 //
 //	the password is set   verifyAfterPasswordSet (rotate_verify.go) logs in with it, and promote makes it current
-//	it is not set         handlePasswordNotSet tries another password or gives up; after a repeated request, it settles by login
-//	no answer             recordLostAnswer; settle.go later finds out which password is valid
+//	it is not set         handlePasswordNotSet tries another password or gives up; after a repeated request, it logs in to find the valid one
+//	no answer             recordLostAnswer stores that, and settle.go later finds out which password is valid
 //
 // The package comment of account lists the phases that are stored on the way.
 
@@ -55,7 +55,7 @@ func (r *Rotator) Rotate(ctx context.Context, owner account.PasswordOwner, o Rot
 	})
 }
 
-// mayBegin returns an outcome with an error if no rotation may begin now. The caller must hold the account's lock.
+// mayBegin returns an outcome with a failure if no rotation may begin now. The caller must hold the account's lock.
 func (r *Rotator) mayBegin(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
 	ledger, err := r.loadLedger(ctx, cred)
 	if err != nil {
@@ -158,8 +158,9 @@ func (r *Rotator) checkAndSendPassword(ctx context.Context, cred account.Credent
 	return r.sendOnce(ctx, cred, user.Status)
 }
 
-// checkBeforeSend returns a failure if a directory must not replace the password now. An operator may replace any password. But until a
-// login verifies a single account's first rotation, applications keep reading the replaced one, so Oracle must answer a ping.
+// checkBeforeSend returns a failure if a directory must not replace the password now. The engine may replace only the stored password,
+// whereas an operator may replace any. But until a login verifies a single account's first rotation, applications keep reading the replaced
+// password. So for an operator, that rotation requires that the pod answers a ping.
 func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
 	if cred.Progress.By != lockout.ByOperator {
 		return r.checkPasswordUnchanged(ctx, cred, status)
@@ -171,7 +172,8 @@ func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, 
 	ctx, cancel := context.WithTimeout(ctx, jobs.LoginTimeout/2)
 	defer cancel()
 
-	if answer := r.verifier.pinger.Ping(ctx, cred.Endpoint); answer.Outcome != oracle.Refused { // a web filter's page is no answer
+	// Oracle answers a ping with 401. Any other answer may come from a web filter in front of the pod.
+	if answer := r.verifier.pinger.Ping(ctx, cred.Endpoint); answer.Outcome != oracle.Refused {
 		return Outcome{
 			Failure:   account.PodUnanswered,
 			Detail:    account.AnswerText(answer),
@@ -181,8 +183,9 @@ func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, 
 	return Outcome{}, nil, nil
 }
 
-// checkPasswordUnchanged returns a failure unless the password in Oracle is still the stored one. A restored copy of this Vault would otherwise
-// replace a password that the original has set since. If the directory's status does not show that, it logs in once and returns the result.
+// checkPasswordUnchanged returns a failure unless the password in Oracle is still the stored one. A restored copy of this Vault would
+// otherwise replace a password that the original has set since. If the user's status in the directory does not prove that the password is
+// unchanged, checkPasswordUnchanged logs in once. It returns that login's verification if the login failed.
 func (r *Rotator) checkPasswordUnchanged(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
 	passwords := *cred.AccountToRotate()
 	fingerprint, err := r.store.Fingerprint(ctx, cred.Account(passwords), passwords.Stored)
@@ -190,8 +193,8 @@ func (r *Rotator) checkPasswordUnchanged(ctx context.Context, cred account.Crede
 		return Outcome{}, nil, err
 	}
 
-	// Until a login verifies a first rotation, applications keep reading the replaced password. So that rotation tests first
-	// that a login is possible, whatever the directory shows.
+	// Until a login verifies a single account's first rotation, applications keep reading the replaced password. So before that rotation,
+	// log in to test that a login is possible, whatever the directory shows.
 	s, found := r.store.Cache().Snapshot(cred.Owner.Name)
 	mustLogIn := cred.VerificationUrgent() && !s.PasswordUnusable(clock.Now())
 	if found && !mustLogIn && s.OracleHasStoredPassword(status, fingerprint, clock.Now()) {
@@ -358,9 +361,9 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 	return Outcome{Rotated: err == nil && step.PasswordRotated}, err
 }
 
-// completed returns the credential and the step that end a rotation whose new password has logged in. If that login shows that the
-// standby of a pair lacks something, the rotation keeps the password but does not swap the accounts. A person can overrule that by
-// requesting a rotation while the status reports the lack.
+// completed returns the credential and the step that end a rotation whose new password has logged in. If that login shows that the standby
+// of a pair has less access to a module than the current account, the rotation keeps the password but does not swap the accounts. An
+// operator can force the swap by requesting a rotation while the status reports what the standby lacks.
 func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.RotationStep) (account.Credential, store.RotationStep) {
 	if cred.Standby != nil {
 		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)

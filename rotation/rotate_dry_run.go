@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// PlanRotation is the dry run of an operator's RotateNow. The outcome has an error if the rotation would be refused before a request
-// is sent to Oracle.
+// PlanRotation is the dry run of an operator's RotateNow. The outcome has a failure if the rotation would be refused before a request is
+// sent to Oracle.
 func (e *Engine) PlanRotation(ctx context.Context, owner account.PasswordOwner) (Outcome, error) {
 	r := e.rotator
 	cred, err := r.store.LoadCredential(ctx, owner)
@@ -33,7 +33,8 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.PasswordOwner) 
 	return r.previewUserLookup(ctx, cred)
 }
 
-// previewUserLookup is the dry run of lookUpUser. It tests whether the directory, or the user itself, may log in for the look-up.
+// previewUserLookup is the dry run of lookUpUser. It returns an outcome with a failure if the login that the lookup needs, that of the
+// directory or of the user itself, would not be allowed.
 func (r *Rotator) previewUserLookup(ctx context.Context, cred account.Credential) (Outcome, error) {
 	integration := rotatingUser(cred)
 

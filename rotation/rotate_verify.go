@@ -34,7 +34,7 @@ func (r *Rotator) verifyAfterPasswordSet(ctx context.Context, cred account.Crede
 	return r.verifyAndSaveRotation(ctx, cred, test)
 }
 
-// firstTest decides whose login budget the first login with a new password uses, and whether a refusal is retried.
+// firstTest returns the parameters of the first login with a new password: whose login budget it uses, and whether a refusal is retried.
 func firstTest(cred account.Credential, now time.Time) passwordTest {
 	if cred.Progress.By != lockout.ByOperator {
 		return passwordTest{by: lockout.BySettling}
@@ -112,7 +112,7 @@ func (r *Rotator) verifyAndSaveRotation(ctx context.Context, cred account.Creden
 		return r.recordUnverifiedChange(ctx, cred, outcome)
 	case tooEarlyToTell:
 		return r.recordUnverifiedChange(ctx, cred, outcome)
-	case refusedBefore: // the second refusal is final
+	case refusedBefore: // a second refusal of the new password ends the rotation as failed
 		return r.fail(ctx, cred, cred.AfterAbandonedRotation(), outcome, &result)
 	}
 
@@ -131,7 +131,7 @@ func (r *Rotator) recordUnverifiedChange(ctx context.Context, cred account.Crede
 	now := clock.Now()
 	next := cred.AfterUnverifiedChange(false, now).WithSettleBackoff(r.source.Jitter(), now)
 
-	// Only a change of the phase or of the served password is an event. Another fruitless attempt is none.
+	// The history gets an event only if the phase or the served password changes, and not for each further attempt that proves nothing.
 	step := store.RotationStep{}
 	if cred.Progress.PhaseOrIdle() != account.PhaseUnverified || next.Progress.NewPasswordServed != cred.Progress.NewPasswordServed {
 		step = r.rotationStep(cred, nil, false)

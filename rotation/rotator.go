@@ -152,7 +152,8 @@ func (r *Rotator) repairAndSaveCredential(ctx context.Context, cred account.Cred
 		return cred, nil
 	}
 
-	// A rotation was interrupted while applications read its password, so make that the stored one.
+	// A rotation was interrupted during PropagationDelay, in which applications already read its new password. Make that password the
+	// stored one.
 	next := cred.AfterUnverifiedChange(false, clock.Now())
 	next.Progress.SettleBackoff = account.Retry{} // no login has failed, so the next one needs no backoff
 	return r.save(ctx, cred, next, r.rotationStep(cred, nil, false))
@@ -187,7 +188,7 @@ type passwordTest struct {
 	by                 lockout.Initiator
 	subject            lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
 	lastStorageWriteAt time.Time       // when PhaseSent was written to storage, or zero; see Attempt.LastStorageWriteAt
-	release            bool            // see Attempt.Release
+	release            bool            // an operator's release, which must not spend the account's last attempt
 	retryRefusal       bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 

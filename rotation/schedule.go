@@ -34,7 +34,7 @@ func (e *Engine) RunJob(ctx context.Context, name string, permit sweep.Permit) s
 		return result
 	}
 
-	// The scheduler knows every entry by one label. That of an integration is its name.
+	// The scheduler identifies each entry by a label, which encodes its kind and name. An integration's label is just its name.
 	ref := store.ParseLabel(name)
 	if ref.Kind == store.KindDirectory {
 		return e.sweepDirectory(ctx, ref.Name, result, permit)
@@ -115,7 +115,8 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.JobTimes, bool) {
 		return sweep.JobTimes{}, false
 	}
 
-	// Wake when time alone changes the state, or at once if a change or a read of the password is not stored yet.
+	// Wake the job when time alone changes the state, as at an expiry. Wake it at once if a state change, or the fact that the password was
+	// read, is not stored yet.
 	reported, _ := account.StateAt(snapshot, now)
 	wake := reported.ChangesAt
 	stateChanged := reported.Seq != snapshot.EffectiveRecord().Reported.Seq
@@ -136,7 +137,7 @@ func (e *Engine) busy(name string) bool {
 	return e.runningChecks.has(name) || e.rotator.Running(account.PasswordOwner{Kind: account.OwnerIntegration, Name: name})
 }
 
-// Limits implements sweep.JobRunner.
+// Limits returns the mount's limits on concurrent jobs, and whether jobs start automatically. It implements sweep.JobRunner.
 func (e *Engine) Limits() sweep.Limits {
 	config := e.cache.Settings()
 	return sweep.Limits{MaxJobs: config.MaxChecks, MaxJobsPerHost: config.MaxChecksPerHost, AutoStartJobs: !config.DisableSweep}
@@ -146,7 +147,7 @@ func (e *Engine) Limits() sweep.Limits {
 func (e *Engine) checkResult(name string, decision lockout.Decision) sweep.Result {
 	result := sweep.Result{Name: name, Action: account.ActionCheck}
 
-	// Without a login it still counts as a check if the directory was asked.
+	// If the guard denied the login but the directory was asked, the sweep still lists a check, and not a skip.
 	after, found := e.cache.Snapshot(name)
 	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != lockout.DenyInFlight
 	if decision.Denial != lockout.Allowed && !askedDirectory {
@@ -331,7 +332,7 @@ func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, li
 func Plan(s account.Snapshot, now time.Time) (result sweep.Result, listed bool) {
 	action, runsAt := s.NextSweepAction(now) // allows for pauses and holds
 	scheduledAt := s.NextCheckSlot(now)
-	if action == account.ActionRotate { // NextSlot is the time of the next check, and says nothing about a rotation
+	if action == account.ActionRotate { // NextCheckSlot is the time of the next check, and says nothing about a rotation
 		scheduledAt = runsAt
 	}
 

@@ -71,8 +71,8 @@ func directoryError(err error) account.RotationFailure {
 	return account.DirectoryUnanswered
 }
 
-// lookUpSelf looks up a user with its own stored password. That is a login, so the lockout guard has to allow it. The caller
-// must hold the account's lock.
+// lookUpSelf looks up a user by logging in to the directory as that user, with its stored password. The lockout guard has to allow that
+// login. The caller must hold the account's lock.
 func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (TimedStatus, Outcome, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
@@ -109,7 +109,7 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Time
 		return TimedStatus{}, Outcome{Failure: account.CurrentRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome.MayLackPrivilege():
 		return TimedStatus{}, Outcome{Failure: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
-	case look.Answer.Outcome == "": // the ping failed, so no login was sent
+	case look.Answer.Outcome == "": // the ping before the login failed, so no login was sent
 		look.Answer = verification.Findings.Cause
 	}
 
@@ -154,7 +154,8 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 	return setting, nil // return Oracle's answer even if the ledger could not be updated
 }
 
-// loadPermittedToSet is like loadPermitted, but also returns an error if the directory sets no passwords at the integration's address.
+// loadPermittedToSet reads an integration's directory. It returns an error if the directory may not manage the integration's user, or may
+// not set passwords at the integration's address.
 func (c *DirectoryClient) loadPermittedToSet(ctx context.Context, i account.Integration) (loadedDirectory, error) {
 	d, err := c.loadPermitted(ctx, i)
 	return d, cmp.Or(err, d.PermitsAddress(i.ServerURL))

@@ -40,8 +40,8 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 	return Outcome{}, nil
 }
 
-// resumeUnverified logs in again with a password that Oracle has confirmed as set. After a refusal the engine holds back,
-// but an operator does not have to.
+// resumeUnverified logs in again with a password that Oracle has confirmed as set. After a refusal, the engine waits for UnlockDelay, and
+// sends no login that could lock the account. An operator's request skips both of these checks.
 func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential, by lockout.Initiator, now time.Time) (Outcome, error) {
 	if by != lockout.ByOperator {
 		if cred.Progress.RetryMayLock(cred.Ledger) {
@@ -58,7 +58,8 @@ func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential,
 	return r.verifyAndSaveRotation(ctx, cred, passwordTest{by: settlingInitiator(by), release: repeatsRefusal})
 }
 
-// settlingInitiator returns the initiator of a login that finishes a rotation. The engine may send those during a hold.
+// settlingInitiator returns the initiator of a login that finishes a rotation: ByOperator for an operator, and otherwise BySettling, which
+// the guard allows even during a hold.
 func settlingInitiator(by lockout.Initiator) lockout.Initiator {
 	if by == lockout.ByOperator {
 		return lockout.ByOperator
@@ -74,7 +75,8 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 	}
 
 	if cred.Progress.BeganLongAgo(now) {
-		cred.Progress.By = lockout.ByEngine // the request may come from a snapshot, so the rules of a scheduled rotation apply
+		// A rotation this old may come from a restored snapshot. Apply the rules of a scheduled rotation, even if an operator requested it.
+		cred.Progress.By = lockout.ByEngine
 	}
 
 	why := cred.RotationBlocker(ledger, cred.Progress.By, now)
@@ -103,7 +105,8 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 	switch {
 	case err != nil:
 		return Outcome{}, err
-	case outcome.Failure != account.NoFailure: // the lookup failed, so only a login can show which password is valid
+	case outcome.Failure != account.NoFailure:
+		// The lookup failed, so only a login as the user can show whether the old or the new password is valid.
 		return r.settleByLogin(ctx, cred)
 	}
 	if err := r.recordLockState(ctx, cred, before, user); err != nil {
@@ -123,9 +126,11 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 	return r.settleByLogin(ctx, cred)
 }
 
-// notApplied returns the outcome of a request that has not set the password, with what its response or its failure has shown.
+// notApplied returns the outcome of a password change that Oracle turned out not to have applied. Its detail describes the response or the
+// failure of that request, if the credential still has it.
 func notApplied(cred account.Credential) Outcome {
-	if cred.LastError != account.AnswerLost { // the detail is about a later login, or an earlier rotation
+	// LastErrorDetail describes a later login or an earlier rotation, and not the password change.
+	if cred.LastError != account.AnswerLost {
 		return Outcome{Failure: account.NotApplied}
 	}
 	return Outcome{Failure: account.NotApplied, Detail: cred.LastErrorDetail}
@@ -139,7 +144,8 @@ func (r *Rotator) settleByLogin(ctx context.Context, cred account.Credential) (O
 // tryPasswords finds out which password is valid by logging in with the new password and then with the old one. It skips a
 // password that Oracle has already refused during this rotation.
 func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
-	// A user's own change request that got no answer must not use up the budget for these logins.
+	// If the user changes its own password, the unanswered request was charged as a login. Remove that charge, so that it does not use up
+	// the budget for the logins below.
 	passwords := *cred.AccountToRotate()
 	if err := r.verifier.updateLedgerWithLockHeld(ctx, cred.Account(passwords), lockout.Ledger.WithoutPasswordChangeCharges); err != nil {
 		return Outcome{}, err
@@ -182,7 +188,8 @@ func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by 
 	return r.markUnresolved(ctx, cred, Outcome{Failure: account.OutcomeUnknown})
 }
 
-// saveSettlingResult stores what an attempt of tryPasswords has shown, other than a refusal.
+// saveSettlingResult stores the result of a login of tryPasswords that Oracle did not refuse. An accepted login ends the rotation. After
+// any other result, the rotation is postponed or left to an operator.
 func (r *Rotator) saveSettlingResult(
 	ctx context.Context, cred account.Credential, test passwordTest, result account.Verification,
 ) (Outcome, error) {

@@ -38,7 +38,8 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit t
 		plans = append(plans, snapshot.Integration.UnselectedModuleProbes()...)
 	}
 
-	// Refused tokens and refused passwords share one limit, so the engine leaves the remaining attempts to the password.
+	// Refused tokens and refused passwords count towards the same limit. After a refused token, the engine therefore sends no further token
+	// until the password has logged in, which keeps the remaining attempts for the password.
 	by := req.Trigger.Initiator()
 	verified := unsentTokenVerification(errPasswordGoesFirst)
 	if by == lockout.ByOperator || !snapshot.TokenChecksAwaitPassword() {
@@ -66,20 +67,22 @@ func (c *tokenChecker) checkToken(ctx context.Context, req CheckRequest, limit t
 func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, leastPrivilege bool, now time.Time) account.Record {
 	if verified.decision.Denial != lockout.Allowed {
 		record := account.RecordAfterTokenHeld(s, now)
-		if retry := s.TokenRecord().TokenRetryAt; !retry.IsZero() && verified.decision.Denial == lockout.DenyInFlight { // the retry only waits
+		// Another login is in flight. Postpone the pending retry of the token until that login has ended, instead of dropping it.
+		if retry := s.TokenRecord().TokenRetryAt; !retry.IsZero() && verified.decision.Denial == lockout.DenyInFlight {
 			record.TokenRetryAt = clock.Later(retry, verified.decision.Until)
 		}
 		return record
 	}
 
-	// A token that got less than its time shows no outage. The scheduler repeats the test, and gives it the whole time.
+	// A timeout under the shortened time limit does not show an outage. The scheduler repeats the test with the full limit.
 	if verified.timedOutEarly && verified.findings.Login != oracle.LoginAccepted {
 		record := s.TokenRecord()
 		record.TokenRetryAt = now.Add(retestDelay)
 		return record
 	}
 
-	// If no request was sent, the old results stay. Only the rate limit gives a time for the retry.
+	// If no request was sent, keep the earlier results. A retry is scheduled only if the rate limit for token requests was the cause,
+	// because only its error says when to retry.
 	if verified.err != nil {
 		var paced tokens.PacedError
 		errors.As(verified.err, &paced)
@@ -134,8 +137,8 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 		return token, err
 	}
 
-	// The reader gets token and err in any case. The rest only updates the record, if a request since the last check
-	// contradicts it.
+	// The reader gets token and err in any case. The code below only updates the results of the last token check, if a later request to the
+	// identity domain contradicts them.
 	last, requestedAt := e.tokens.LastRequest(entry)
 	refused := last.Refusal != oracle.NotRefused
 	recordedAsRefused := cached.TokenRecord.Cause == account.ReasonTokenDenied
@@ -154,7 +157,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 		Actor: account.ActorEngine,
 		Decide: func(s account.Snapshot) account.Record {
 			switch r := s.TokenRecord(); {
-			case (r.Cause == account.ReasonTokenDenied) == refused: // another reader was faster
+			case (r.Cause == account.ReasonTokenDenied) == refused: // a concurrent read has already stored this change
 				return r
 			case refused:
 				return account.RecordAfterTokenDenied(s, last.Refusal, last.Answer, now)
@@ -181,7 +184,7 @@ type tokenTest struct {
 	by        lockout.Initiator
 	plans     []oracle.ModuleProbes
 	timeLimit tokenTimeLimit
-	uncounted bool // see Attempt.Uncounted
+	uncounted bool // do not charge a refusal of the token, which verifies a new client secret
 }
 
 // tokenVerification is the result of a token check.
@@ -191,7 +194,7 @@ type tokenVerification struct {
 	err            error               // why no request was sent
 	failedAtDomain bool                // the check failed at the identity domain, which issued no token
 	decision       lockout.Decision    // a denial if the lockout guard held the token back, so that it was not sent to the pod
-	timedOutEarly  bool                // the pod needed more than the short time of tokenTimeLimit.alsoTestsPassword
+	timedOutEarly  bool                // the pod did not answer within minPodTime, the limit in a check that also tests a password
 	retried        bool                // the pod has refused a cached token before
 }
 

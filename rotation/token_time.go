@@ -12,18 +12,20 @@ import (
 const (
 	// domainTimeout limits the wait for a token. It leaves time for the pod and for a password if the identity domain hangs.
 	domainTimeout = 15 * time.Second
-	// minPodTime is the time that the pod gets for a token in a request whose other logins need the rest.
+	// minPodTime is the shortest timeout for testing a token at the pod. It applies if the other logins of the same Vault request need the
+	// rest of its time.
 	minPodTime = 15 * time.Second
-	// retestDelay is the time until a token is tested again that has needed more than minPodTime. By then the request has ended.
+	// retestDelay is the delay before a token is tested again if the pod needed more than minPodTime. By then, the Vault request that ran
+	// the first test has ended.
 	retestDelay = time.Minute
 	// commitTime is the part of a request that a write keeps for storing the integration.
 	commitTime = time.Second / 2
 )
 
-// A tokenTimeLimit says how long the pod may take for a token. The zero value gives it the time of a password.
+// A tokenTimeLimit says how long the pod may take to answer the test of a token. The zero value allows jobs.LoginTimeout, as for a password.
 type tokenTimeLimit struct {
 	requestEnd        time.Time // the deadline of the request that waits for the result, or zero
-	alsoTestsPassword bool      // the request is a check that tests a password too
+	alsoTestsPassword bool      // the Vault request is a check that also tests a password, so the token gets only minPodTime
 }
 
 // tokenTimeLimitOf returns the limit for a token whose result must be stored by the deadline of ctx, if that has one.

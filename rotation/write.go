@@ -30,17 +30,17 @@ type IntegrationResult struct {
 	Entry                  store.IntegrationEntry
 	Snapshot               account.Snapshot
 	NextRotation           time.Time // when the next rotation is due; that rotation may start before the write returns
-	EnablesInPlaceRotation bool      // the write gives a single account with a password a schedule
-	Warnings               []string  // those of Change, followed by those of the logins and of storing
+	EnablesInPlaceRotation bool      // the write makes a schedule rotate the password that applications use
+	Warnings               []string  // the warnings of Change, then those from the logins and from storing the entry
 }
 
 // A plannedWrite is a valid change with its plan. The steps of the write get it by value, and change nothing in it.
 type plannedWrite struct {
 	patch.Options
 	patch.IntegrationChange
-	old                      store.IntegrationEntry // zero for a new integration
+	old                      store.IntegrationEntry // the stored entry; zero for a new integration
 	plan                     WritePlan
-	usersWithEarlierPassword []string // the users who get an earlier password
+	usersWithEarlierPassword []string // the users for whom the write brings back an earlier password
 }
 
 // WriteIntegration applies p to the stored integration, verifies the result, and stores it. A failed verification is recorded in the
@@ -69,8 +69,8 @@ func (w *Writer) WriteIntegration(ctx context.Context, p patch.Integration) (Int
 	return w.writeIntegration(ctx, p.Options, old, change)
 }
 
-// applyKnownPasswordDates gives the undated password of a new integration or a new standby the age that the audit knows, so that a rename does not
-// make it young again.
+// applyKnownPasswordDates sets the date of a password that is written without one, for a new integration or a new standby, to the date
+// known to the audit record. Otherwise, storing the same password under another integration's name would reset its age.
 func (w *Writer) applyKnownPasswordDates(ctx context.Context, name string, old store.IntegrationEntry, change *patch.IntegrationChange) error {
 	recall := func(isNew bool, password *store.PasswordsEntry, remark *account.DateRemark) error {
 		if !isNew || *remark != account.AgeAssumed {
@@ -118,7 +118,7 @@ func (w *Writer) writeIntegration(
 		return IntegrationResult{}, err
 	}
 
-	// Reserve the accounts for this write. Release frees those that the stored entry does not use when the write ends.
+	// Reserve the accounts for this write. When the write ends, ReleaseClaims frees those that the stored entry does not use.
 	if !options.DryRun {
 		defer w.cache.ReleaseClaims(options.Name, old, change.Entry)
 	}
@@ -159,8 +159,8 @@ func (w *Writer) writeIntegration(
 	return w.commit(ctx, p, logins)
 }
 
-// mustEnforceSignerPod returns the EnforcesSignerPod of next. An entry from an earlier release gets it when a write has its signer sign for
-// another user or pod.
+// mustEnforceSignerPod reports whether next may get tokens only for its signer's pod, and so returns its EnforcesSignerPod. An entry from
+// an earlier release of the plugin is exempt until a write changes its signer, user or pod.
 func mustEnforceSignerPod(old, next store.IntegrationEntry) bool {
 	if next.Signer != "" && old.EnforcesSignerPod {
 		return true
@@ -168,7 +168,8 @@ func mustEnforceSignerPod(old, next store.IntegrationEntry) bool {
 	return slices.ContainsFunc(next.Logins(), func(l store.LoginWithFieldNames) bool { return store.AddsSignedUser(old, next, l.Username) })
 }
 
-// bindPods makes an integration's signer and directory store their own pods, which a write or deletion could otherwise change.
+// bindPods makes an integration's signer and directory store which pods they serve, unless they have done so. They derive those pods from
+// their integrations, so a write or deletion of one could otherwise change the result.
 func (w *Writer) bindPods(ctx context.Context, entry store.IntegrationEntry) error {
 	return cmp.Or(w.tokens.BindSignerPod(ctx, entry.Signer), w.store.BindDirectoryPods(ctx, entry.Directory))
 }

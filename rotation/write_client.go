@@ -15,7 +15,8 @@ import (
 
 // This file has the steps and the errors that only the write of a client secret needs.
 
-// applyClientSecretHistory notes whether Vault has held the write's new client secret before. If so, an undated secret gets the age that it had.
+// applyClientSecretHistory records in change whether Vault has held the write's new client secret before. If so, and the write gives no
+// date for the secret, the secret gets its earlier date.
 func (w *Writer) applyClientSecretHistory(ctx context.Context, p patch.Integration, old store.IntegrationEntry, change *patch.IntegrationChange) error {
 	if !change.HasNewClientSecret || p.DryRun { // a dry run must not confirm a guess
 		return nil
@@ -32,7 +33,7 @@ func (w *Writer) applyClientSecretHistory(ctx context.Context, p patch.Integrati
 		change.SecretDateRemark = account.AgeRecalled
 	}
 
-	// A playbook that runs again may send a secret that has been regenerated since.
+	// A repeated run of a deployment script may send an old secret, which has been regenerated in Oracle since.
 	change.RestoresEarlierSecret = old.ID != ""
 	if change.RestoresEarlierSecret && !p.Verify && change.Entry.Disabled {
 		change.Warnings = append(change.Warnings, "this is an earlier client secret: unless it is valid, store the valid one before you enable the integration")
@@ -40,7 +41,8 @@ func (w *Writer) applyClientSecretHistory(ctx context.Context, p patch.Integrati
 	return nil
 }
 
-// withClientRevision returns the entry of p with a new revision of its client secret, if earlier tokens and results must not apply to it.
+// withClientRevision returns the entry of p, with a new revision of its client secret if it has none or the write must test a token. Cached
+// tokens and check results of another revision do not apply to the entry.
 func (p plannedWrite) withClientRevision() store.IntegrationEntry {
 	entry := p.Entry.Clone()
 	if entry.Client != nil && (entry.Client.Revision == "" || p.plan.Token == LoginRequired) {

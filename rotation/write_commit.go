@@ -33,7 +33,8 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 		return IntegrationResult{}, err
 	}
 
-	if p.IsPodMove && p.Entry.ServerURL != p.old.ServerURL { // a move that only changes the CA says nothing about the pod
+	// If the move changes the URL, and not just the CA, let the directory serve the pod at its new address.
+	if p.IsPodMove && p.Entry.ServerURL != p.old.ServerURL {
 		if err := tx.AddPodToDirectory(ctx, p.Entry.Directory, p.old.ServerURL, p.Entry.ServerURL); err != nil {
 			return IntegrationResult{}, err
 		}
@@ -68,7 +69,7 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.EntryWriter, p pl
 	return result, nil
 }
 
-// preview is the dry run of commit.
+// preview is the dry run of commit. It returns the result that the write would have, and stores nothing.
 func (w *Writer) preview(p plannedWrite, logins loginResults) IntegrationResult {
 	now := clock.Now()
 	entry := p.verifiedEntry(logins)
@@ -192,7 +193,8 @@ func (p plannedWrite) result(entry store.IntegrationEntry, before, after account
 	}
 }
 
-// allowUntriedPasswordLogins calls allowOnePasswordLogin for each password that the write has stored without a login, and returns the warnings.
+// allowUntriedPasswordLogins lets a scheduled check try, once, each password that the write has stored without a login. It returns a
+// warning for each password that no check will try.
 func (w *Writer) allowUntriedPasswordLogins(ctx context.Context, p plannedWrite, logins loginResults) (warnings []string) {
 	if logins.untried != "" {
 		warnings = w.allowOnePasswordLogin(ctx, p.Entry, p.Entry.Username, logins.untried, p.Name)
@@ -204,9 +206,12 @@ func (w *Writer) allowUntriedPasswordLogins(ctx context.Context, p plannedWrite,
 	return warnings
 }
 
-// allowOnePasswordLogin lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
-// operator's login budget. It returns a warning if no check will try the password. In that, target selects the account after reconcile/.
-func (w *Writer) allowOnePasswordLogin(ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string) []string {
+// allowOnePasswordLogin lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts
+// against the operator's login budget. If no check will try the password, it returns a warning with the command for a release. The argument
+// target is the part of that command which follows "reconcile/" and selects the account.
+func (w *Writer) allowOnePasswordLogin(
+	ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string,
+) []string {
 	release := "`vault write MOUNT/reconcile/" + target + " action=release`"
 	policy, _ := w.cache.Policy(entry.Policy)
 	user := account.IDOf(username, entry.ServerURL)

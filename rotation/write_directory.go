@@ -43,7 +43,7 @@ func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (Directo
 	return w.writeDirectory(ctx, p.Options, old, change)
 }
 
-// storedDirectory is like storedIntegration, for a directory.
+// storedDirectory returns a directory with its secret, or the zero entry if there is none. It also loads the cache.
 func (w *Writer) storedDirectory(ctx context.Context, name string) (store.DirectoryEntry, error) {
 	if err := w.cache.Load(ctx); err != nil {
 		return store.DirectoryEntry{}, err
@@ -93,7 +93,9 @@ func (w *Writer) writeDirectory(
 			change.Entry.StoredPasswordWorked = true
 			change.Entry.AnyPasswordWorked = true
 		}
-		if !look.Answered() { // only the login was required, as for a client that just renews certificates
+		// The lookup failed, but the write required only an accepted login, as for a client that just renews certificates. Do not store the
+		// failure as the directory's health.
+		if !look.Answered() {
 			look = nil
 		}
 	case change.ChangesLogin: // the operator has asked for no test
@@ -109,8 +111,8 @@ func (w *Writer) checkDirectory(old, next store.DirectoryEntry) error {
 	return cmp.Or(store.CheckEntry(w.cache, next), store.CheckClientNotShared(w.cache, old, next))
 }
 
-// verifyDirectory tests the directory's login by looking up a user. It returns an error if the write must be rejected. Set restores
-// for an earlier secret.
+// verifyDirectory tests the directory's login by looking up a user. It returns an error if the write must be rejected. Set restores if the
+// write brings back a secret that the directory had earlier.
 func (w *Writer) verifyDirectory(
 	ctx context.Context, options patch.Options, old store.DirectoryEntry, change patch.DirectoryChange, restores bool,
 ) (oracle.LookupResult, error) {
@@ -129,7 +131,7 @@ func (w *Writer) verifyDirectory(
 			return oracle.LookupResult{}, err
 		}
 
-		// Written means that the secret to test is not the one that is stored for this account.
+		// Tell Verify whether the secret differs from the one stored for this account. If so, a refusal says nothing about the stored secret.
 		directory.SecretNotYetStored = !next.Secret.Equal(old.Secret) || next.Account() != old.Account()
 		if options.RetryRefused && w.cache.LedgerOf(next.Account()).RejectedSince(directory.Fingerprint, time.Time{}) {
 			directory.Fingerprint = ""
@@ -237,8 +239,9 @@ func (w *Writer) putDirectory(
 	switch {
 	case entry.Kind != oracle.IdentityDomain:
 	case old.ID == "":
-		entry.Pods = []string{} // nil would mean that an earlier release wrote the entry
-	case oracle.Host(entry.URL) != oracle.Host(old.URL): // the pods of another domain may have users of the same names
+		entry.Pods = []string{} // empty but not nil, because nil marks an entry from an earlier release of the plugin
+	case oracle.Host(entry.URL) != oracle.Host(old.URL):
+		// The URL names another domain, so forget the old domain's pods. The two domains may have different users with the same names.
 		entry.Pods = []string{store.NoFirstPod}
 		result.OtherDomain = true
 	}

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// This file words the errors and warnings about the logins of a write.
+// This file builds the errors and warnings about the logins of a write.
 
 const standbyPrefix = "standby account: "
 
@@ -98,7 +98,8 @@ func errRejected(verification account.Verification, s account.Snapshot) error {
 	return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected the login (HTTP 401). %s %s", cause, step)
 }
 
-// withSignerHint returns the error about a rejected password with the way to do without it, if the entry has a signer.
+// withSignerHint adds advice to the error about a rejected password if the entry has a signer: the integration can use tokens without a
+// password. Otherwise it returns err unchanged.
 func withSignerHint(err error, entry store.IntegrationEntry, newPassword bool) error {
 	user, ok := errors.AsType[*usererror.Error](err)
 	if !ok || entry.Signer == "" {
@@ -114,7 +115,8 @@ func withSignerHint(err error, entry store.IntegrationEntry, newPassword bool) e
 	return &hinted
 }
 
-// errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.
+// errNoPrivilege returns the error for modules that answered 403 although Oracle accepted the credential. The argument proof is the
+// message's word for that credential: "login" or "token".
 func errNoPrivilege(proof string, f oracle.SurveyResult, modulesAssumed bool) error {
 	text := wording.MissingPrivilegesAdvice(f.Modules)
 	switch {

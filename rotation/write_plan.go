@@ -16,11 +16,12 @@ import (
 // the cached token or requests one, and a signer whose key is not trusted yet first requests one more, to test the key.
 //
 // A write sends fewer logins than planned in these cases:
-//   - It restores a password that a rotation has replaced, as a playbook does that runs again, and has no cas. Writer.planEarlierPasswordLogins
-//     refuses it before the first login. Any other earlier password gets one try, and is then refused in the same way.
+//   - It brings back a password that a rotation has replaced, as a repeated deployment script does, and has no cas to confirm that.
+//     Writer.planEarlierPasswordLogins refuses the write before the first login. Any other earlier password is tried once, and if
+//     Oracle rejects it, later writes of it are refused in the same way.
 //   - A required login fails, or the lockout guard denies it. The write ends there, and leaves the integration as it was.
 //     plannedWrite.attemptKind selects the guard's rules, such as not to send a password that Oracle has just refused.
-//   - It is a dry run. That asks the guard about each planned login, and sends none.
+//   - It is a dry run, which asks the guard about each planned login, and sends none.
 type WritePlan struct {
 	Current      LoginRequirement // the password of the account that applications use
 	Standby      LoginRequirement // the password of a pair's other account
@@ -33,8 +34,8 @@ type WritePlan struct {
 
 // loginCount returns how many passwords and tokens the write sends to the pod at most.
 func (p WritePlan) loginCount() (count int) {
-	for _, step := range []LoginRequirement{p.Current, p.Standby, p.Token, p.StandbyToken} {
-		if step == LoginRequired || step == LoginOptional {
+	for _, requirement := range []LoginRequirement{p.Current, p.Standby, p.Token, p.StandbyToken} {
+		if requirement == LoginRequired || requirement == LoginOptional {
 			count++
 		}
 	}
@@ -47,7 +48,8 @@ type LoginRequirement int
 const (
 	// NoLogin sends nothing, and keeps the results of earlier checks.
 	NoLogin LoginRequirement = iota
-	// LoginAfterRotation is like NoLogin, for new modules or probes that are left to the first check after an unfinished rotation.
+	// LoginAfterRotation sends nothing, because a rotation is unfinished. The first check after the rotation tests the write's new modules
+	// or probes.
 	LoginAfterRotation
 	// LoginDeferred sends nothing, because the operator asked for no verification. The account is unverified until a check logs in.
 	// For an earlier password, Writer.planEarlierPasswordLogins changes it to LoginRequired.
@@ -58,7 +60,8 @@ const (
 	LoginOptional
 )
 
-// NeedsVerification reports whether the step replaces the results of earlier checks, by a login that is required or deferred.
+// NeedsVerification reports whether the write invalidates the results of earlier checks, so that a login must verify the credential, either
+// during the write or later.
 func (s LoginRequirement) NeedsVerification() bool { return s == LoginRequired || s == LoginDeferred }
 
 // planWrite returns the plan for replacing old with change.Entry. The snapshot is that of old. For a new integration, both are zero. In each
@@ -69,7 +72,8 @@ func planWrite(
 	next := change.Entry
 	newEndpoint := next.ServerURL != old.ServerURL || next.CACert != old.CACert
 	newProbes := !sameModules(next.Modules, old.Modules) || !maps.Equal(next.Probes, old.Probes)
-	newTarget := newEndpoint || newProbes || next.Username != old.Username // earlier checks say nothing about it
+	// Earlier checks say nothing about a new address, CA, module, probe or user.
+	newTarget := newEndpoint || newProbes || next.Username != old.Username
 	rotating := next.Rotation.Phase() != account.PhaseIdle
 
 	requiredOrDeferred := LoginRequired
@@ -85,7 +89,8 @@ func planWrite(
 	case !change.HasNewPassword && !newTarget: // for example another description, or the stored password again
 	case change.IsPodMove && stored.PasswordUnusable(now): // the account needs the new address before it can be repaired
 	case change.IsPodMove && rotating && next.Standby == nil: // a pair rotates only its standby
-	case !change.IsPodMove && rotating: // only modules and probes can differ, because package patch refuses the other changes
+	case !change.IsPodMove && rotating:
+		// Only modules and probes can have changed, because package patch refuses other changes during a rotation.
 		plan.Current = LoginAfterRotation
 	default:
 		plan.Current = requiredOrDeferred
@@ -95,11 +100,13 @@ func planWrite(
 	case change.SideToRetry == account.SideStandby:
 		plan.Standby = requiredOrDeferred
 	case next.Standby == nil:
-	case change.IsPodMove && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)): // it cannot log in yet
+	case change.IsPodMove && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)):
+		// The standby is being rotated, or its password is known not to work, so it moves without a login.
 	case change.HasNewStandbyLogin || newEndpoint:
 		plan.Standby = requiredOrDeferred
 	case newProbes && plan.Current == LoginRequired:
-		// Applications do not use the standby, and no schedule makes it current while it lacks a module.
+		// The standby need not pass for the write to succeed: applications do not use it, and no scheduled rotation makes it current while
+		// it lacks access to a module.
 		plan.Standby = LoginOptional
 	}
 
@@ -109,7 +116,8 @@ func planWrite(
 		plan.Token = LoginRequired
 	case next.Signer != old.Signer || newTarget, next.Client != nil && next.Client.Revision == "":
 		plan.Token = requiredOrDeferred
-	case change.RepeatsSecret && options.Verify && stored.SecretDenied(): // Somebody may have repaired the application.
+	case change.RepeatsSecret && options.Verify && stored.SecretDenied():
+		// The write repeats a client secret that the domain has refused. Somebody may have repaired the OAuth application since.
 		plan.Token = LoginRequired
 	case change.RemovesPassword && options.Verify && stored.TokenAccessedModule():
 		// Removing a password cannot be undone, so a token that worked before is verified again.

@@ -12,28 +12,29 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// A playbook that runs again sends the password that it was written with. This file keeps such a write from bringing that password back
-// after a rotation or a person has replaced it.
+// A deployment script, such as an Ansible playbook, writes the same password each time it runs. This file keeps such a write from bringing
+// that password back after a rotation or a person has replaced it.
 
 // A passwordChange is a write of a password for one account of an integration, or for a directory.
 type passwordChange struct {
 	old, next          store.PasswordsEntry
 	oldURL, nextURL    string
-	oldPasswordRefusal account.Refusal        // of the password in old
+	oldPasswordRefusal account.Refusal        // whether Oracle refuses the password in old
 	integration        store.IntegrationEntry // as it is stored; zero for a directory
 }
 
-// A passwordHistory is what the engine knows about a written password. It is zero for the stored one.
+// A passwordHistory is what the engine knows about the past of a password that is being written. It is zero if that password is the stored
+// one.
 type passwordHistory struct {
-	rotated            time.Time // when a rotation replaced it, or zero
-	worked             bool      // Oracle accepted it before another one took its place
-	earlier            bool      // it has worked, or was stored for the account or its pair
-	lastAccepted       bool      // Oracle has accepted no other one since, although another one is stored
-	heldByOtherAccount bool      // the other account of its pair has it
+	rotated            time.Time // when a rotation replaced the password, or zero
+	worked             bool      // Oracle accepted the password before another one took its place
+	earlier            bool      // the password has worked, or was stored before for the account or its pair
+	lastAccepted       bool      // it is the last password that Oracle accepted, although another one is stored
+	heldByOtherAccount bool      // the password is the one stored for the pair's other account
 
 	storedWorks              bool // the user has a stored password, which Oracle has not refused
-	refusedAsEarlier         bool // a write has tried it as an earlier password, and Oracle refused it
-	refusedSinceStoredFailed bool // that happened since the stored password was first refused
+	refusedAsEarlier         bool // a write has tried the password as an earlier one, and Oracle refused it
+	refusedSinceStoredFailed bool // Oracle refused such a try after it first refused the stored password
 }
 
 // needsLogin reports whether applications may get the password only after Oracle has accepted it.
@@ -41,8 +42,8 @@ func (h passwordHistory) needsLogin() bool {
 	return h.earlier || h.lastAccepted || h.heldByOtherAccount
 }
 
-// denies reports whether a write may neither store nor try the password. Set confirmed if it has cas, and disabled if no application will
-// get the password.
+// denies reports whether a write may neither store nor try the password. Set confirmed if the operator has confirmed the write with cas.
+// Set disabled if the integration is disabled, so that no application will get the password.
 func (h passwordHistory) denies(options patch.Options, confirmed, disabled bool) bool {
 	switch {
 	case !h.earlier:
@@ -55,18 +56,21 @@ func (h passwordHistory) denies(options patch.Options, confirmed, disabled bool)
 		return true
 	case !options.Verify && disabled, options.RetryRefused:
 		return false
-	case h.storedWorks: // Somebody may have changed back to it in Oracle, so it gets one try.
+	case h.storedWorks:
+		// Somebody may have set the earlier password again in Oracle, so a write may try it once.
 		return h.refusedAsEarlier
 	}
 
-	// A playbook that asked for no login must not use up the attempts of a user who is only locked.
+	// The stored password is refused, perhaps only because the user is locked. A repeated write with verify_connection=false tries the
+	// earlier password only once, so that it does not use up the user's attempts.
 	return !options.Verify && h.refusedSinceStoredFailed
 }
 
-// planEarlierPasswordLogins returns p with the logins that its earlier passwords need, or an error if it may not try one. It sends no login.
+// planEarlierPasswordLogins returns p with a login required for each earlier password that the write brings back, unless the integration is
+// disabled. It returns an error if the write may not try such a password. It sends no login.
 func (w *Writer) planEarlierPasswordLogins(ctx context.Context, p plannedWrite) (plannedWrite, error) {
-	check := func(side account.Side, next *store.PasswordsEntry, step *LoginRequirement) error {
-		if !step.NeedsVerification() {
+	check := func(side account.Side, next *store.PasswordsEntry, requirement *LoginRequirement) error {
+		if !requirement.NeedsVerification() {
 			return nil
 		}
 
@@ -76,8 +80,9 @@ func (w *Writer) planEarlierPasswordLogins(ctx context.Context, p plannedWrite) 
 			return err
 		case history.denies(p.Options, p.MayTryReplacedPassword, p.Entry.Disabled):
 			return p.errReplaced(history, side)
-		case !p.Entry.Disabled: // change-password stores without a login after an unlock
-			*step = LoginRequired
+		case !p.Entry.Disabled:
+			// A disabled integration is exempt, so that the agent's change-password can store a password without a login after an unlock.
+			*requirement = LoginRequired
 		}
 
 		p.usersWithEarlierPassword = append(p.usersWithEarlierPassword, next.Username)
@@ -91,8 +96,8 @@ func (w *Writer) planEarlierPasswordLogins(ctx context.Context, p plannedWrite) 
 	return p, err
 }
 
-// changeOf pairs a written account with the stored one of its user, wherever rotations have put that. For another user, it takes the
-// current account.
+// changeOf returns the passwordChange for the written account next. Its old account is the stored one with the same user, which rotations
+// may have made the current one or the standby. If neither has that user, the old account is the current one.
 func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordChange {
 	stored, _ := w.cache.Snapshot(p.Name)
 	c := passwordChange{
@@ -115,7 +120,8 @@ func (w *Writer) changeOf(p plannedWrite, next store.PasswordsEntry) passwordCha
 	return c
 }
 
-// checkDirectorySecretReuse is like planEarlierPasswordLogins, for a directory. It reports whether the secret needs a login.
+// checkDirectorySecretReuse reports whether a write to a directory brings back an earlier secret, which must log in before it is stored. It
+// returns an error if the write may not try that secret.
 func (w *Writer) checkDirectorySecretReuse(ctx context.Context, options patch.Options, old, next store.DirectoryEntry) (bool, error) {
 	change := passwordChange{
 		old:                old.Passwords(),
@@ -126,7 +132,7 @@ func (w *Writer) checkDirectorySecretReuse(ctx context.Context, options patch.Op
 	}
 	change.old.PasswordSetTime = old.Rotation.LastRotation
 
-	const confirmed, disabled = false, false // a directory has neither field
+	const confirmed, disabled = false, false // a directory's write has no cas, and a directory cannot be disabled
 	history, err := w.historyOf(ctx, options, change)
 	if err == nil && history.denies(options, confirmed, disabled) {
 		err = errSecretReplaced(options, history, old)
@@ -134,10 +140,10 @@ func (w *Writer) checkDirectorySecretReuse(ctx context.Context, options patch.Op
 	return history.needsLogin(), err
 }
 
-// historyOf returns the history of a written password. It checks old.Previous as well as the ledger, because older versions of the plugin
-// did not record replaced passwords there.
+// historyOf returns the history of a written password. It checks old.PreviousPassword as well as the ledger, because older versions of the
+// plugin did not record replaced passwords in the ledger.
 func (w *Writer) historyOf(ctx context.Context, options patch.Options, c passwordChange) (passwordHistory, error) {
-	// The address does not count here, because a playbook may still have the one from before a move.
+	// Compare the users without their URLs, because a deployment script may still send the URL from before a move.
 	hasStored := !c.old.Password.IsZero()
 	sameUser := hasStored && c.old.SameUser(c.next)
 	if sameUser && c.next.Password.Equal(c.old.Password) {
@@ -146,7 +152,7 @@ func (w *Writer) historyOf(ctx context.Context, options patch.Options, c passwor
 
 	user := account.IDOf(c.next.Username, c.nextURL)
 	fingerprint, err := w.fingerprint(ctx, options, user, c.next.Password)
-	if err != nil || fingerprint == "" { // a dry run gets none in a mount that has never had a password
+	if err != nil || fingerprint == "" { // a dry run gets no fingerprint in a mount that has never had a password
 		return passwordHistory{}, err
 	}
 	ledger, err := w.store.LoadLedger(ctx, user)
@@ -171,7 +177,8 @@ func (w *Writer) historyOf(ctx context.Context, options patch.Options, c passwor
 		h.rotated = c.old.PasswordSetTime
 	}
 
-	// An integration that is created again has stored its valid password before, so only the ledger counts for it.
+	// If no password is stored, the password counts as earlier only if it worked and was then replaced. That Vault once stored it is not
+	// enough: an integration that is deleted and created again is written with its valid password.
 	h.earlier = h.worked
 	if !h.earlier && hasStored {
 		h.earlier, err = w.isEarlierPassword(ctx, c.integration, c.next, c.nextURL)
@@ -179,8 +186,9 @@ func (w *Writer) historyOf(ctx context.Context, options patch.Options, c passwor
 	return h, err
 }
 
-// isEarlierPassword reports whether a password that is being written for a user at serverURL is an earlier one. Rotations exchange the accounts of
-// a pair, so that a repeated write sends the password of the other account. If stored is a pair, that account's passwords count too.
+// isEarlierPassword reports whether a password that is being written for a user at serverURL is an earlier one. Rotations exchange the
+// accounts of a pair, so that a repeated write sends the password of the other account. If stored is a pair, that account's passwords count
+// too.
 func (w *Writer) isEarlierPassword(ctx context.Context, stored store.IntegrationEntry, written store.PasswordsEntry, serverURL string) (bool, error) {
 	earlier, err := w.userHadPassword(ctx, written, serverURL)
 	other, paired := stored.OtherAccount(written.Username)
@@ -188,7 +196,8 @@ func (w *Writer) isEarlierPassword(ctx context.Context, stored store.Integration
 		return earlier, err
 	}
 
-	// A person may give both accounts the same password, so the other's present one counts only if a rotation has set or outlasted it.
+	// A person may give both accounts the same password. So the other account's present password counts as an earlier one only if a
+	// rotation generated it, or if it was stored before the last rotation.
 	if other.Password.Equal(written.Password) {
 		return other.PasswordGenerated || other.Age.FirstStoredAt.Before(stored.Rotation.LastRotation), nil
 	}
@@ -209,7 +218,8 @@ func (w *Writer) userHadPassword(ctx context.Context, login store.PasswordsEntry
 	return w.store.IsFormerPassword(ctx, login)
 }
 
-// noteEarlierPasswordRefused records that an earlier password has had its try.
+// noteEarlierPasswordRefused records in the ledger that Oracle has refused an earlier password, so that a repeated write does not try it
+// again.
 func (w *Writer) noteEarlierPasswordRefused(ctx context.Context, user account.ID, fingerprint lockout.Fingerprint) {
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()

@@ -13,12 +13,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// This file words the errors about an earlier password. Each says how to store that password if it is valid again.
+// This file builds the errors for a write that brings back an earlier password. Each says how to store that password if it is valid again.
 
-// loginAnywayWarning is for a successful write that has asked for no login.
+// loginAnywayWarning is the warning for a write that had to log in although it has verify_connection=false.
 const loginAnywayWarning = "an earlier password needs a login, so verify_connection=false does not apply to it"
 
-// earlierPasswordWarning is for an earlier password that a disabled integration stores without a login.
+// earlierPasswordWarning is the warning for a write that stores an earlier password in a disabled integration without a login.
 const earlierPasswordWarning = "this is an earlier password: unless somebody set it again in Oracle, store the valid one before you enable the integration"
 
 // denialText returns why a write of the password is denied.
@@ -67,7 +67,7 @@ func (p plannedWrite) errReplaced(h passwordHistory, side account.Side) error {
 		"if somebody set the old one again in Oracle, add %s, or run %s", h.denialText(p.old.Standby != nil), field, strings.Join(override, " "), adopt)
 }
 
-// errSecretReplaced is like errReplaced, for a directory.
+// errSecretReplaced returns the error for a directory's earlier password or client secret that the write may not try.
 func errSecretReplaced(options patch.Options, h passwordHistory, old store.DirectoryEntry) error {
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced,
@@ -80,7 +80,8 @@ func errSecretReplaced(options patch.Options, h passwordHistory, old store.Direc
 	}
 
 	override := ""
-	if h.rotated.IsZero() { // adopt would wait for an hour after a refusal
+	// Advise a write with retry_refused too, because action=adopt does not send a password for an hour after Oracle has refused it.
+	if h.rotated.IsZero() {
 		override = "write it with verify_connection=true and retry_refused=true, or "
 	}
 
@@ -89,8 +90,8 @@ func errSecretReplaced(options patch.Options, h passwordHistory, old store.Direc
 		h.denialText(false), override, options.Name)
 }
 
-// errEarlierPasswordUnverified returns the error for an earlier password that Oracle has not accepted. It takes the place of the usual errors, which
-// advise verify_connection=false. The clause otherwise says what to do if the password is valid.
+// errEarlierPasswordUnverified returns the error for an earlier password that Oracle has not accepted. It takes the place of the usual
+// errors, which advise verify_connection=false. The argument otherwise is a clause that says what to do if the password is valid.
 func errEarlierPasswordUnverified(d lockout.Decision, f oracle.SurveyResult, url, otherwise string) error {
 	const needsLogin = "nothing was stored, because this is an earlier password, which needs a login, and none is possible: "
 	advice := "Omit it, unless somebody set it again in Oracle; then " + otherwise

@@ -74,7 +74,8 @@ func (w *Writer) verifyToken(ctx context.Context, p plannedWrite, entry store.In
 		return nil, p.tokenError(entry, verified)
 	}
 
-	// A module that the client had before must not keep its regenerated secret from being stored.
+	// A 403 fails the write of a client secret only for a module that the write adds, or if the write removes the password. Otherwise a
+	// missing privilege would keep a regenerated secret from being stored.
 	isNew := func(module string) bool {
 		return entry.Client == nil || p.RemovesPassword || !p.hadModule(entry.Account(), module)
 	}
@@ -94,7 +95,7 @@ func (w *Writer) verifySignerKey(ctx context.Context, entry store.IntegrationEnt
 // sharedTimeAdvice is the next step if a token has run out of time in a write with several logins. Raising timeout would not help.
 const sharedTimeAdvice = "The logins of one write share about 40 seconds, so on a slow pod set probes to cheaper resources. "
 
-// tokenError returns the error for the current account of entry, if it got no token or the pod has not accepted that.
+// tokenError returns the error for a write if the current account of entry got no token, or if the pod did not accept its token.
 func (p plannedWrite) tokenError(entry store.IntegrationEntry, verified tokenVerification) error {
 	f := verified.findings
 	refused := verified.refusal != oracle.NotRefused || f.Login == oracle.LoginRefused
@@ -153,7 +154,8 @@ func tokensProven(c *store.Cache, p plannedWrite, verified *tokenVerification) b
 	return (p.Entry.Client != nil || signerWorks) && snapshot.TokenAccessedModule()
 }
 
-// previewTokens is the dry run of verifyTokens.
+// previewTokens is the dry run of verifyTokens. It sends no request, and returns an error if a token could not be tested, or if the write
+// would remove a password that is still needed.
 func (w *Writer) previewTokens(ctx context.Context, p plannedWrite) error {
 	if p.plan.Token == LoginRequired {
 		if err := w.checkTokenAllowed(ctx, p.Name, p.Entry, p.plan.Current); err != nil {
@@ -167,20 +169,23 @@ func (w *Writer) previewTokens(ctx context.Context, p plannedWrite) error {
 		}
 	}
 
-	if p.plan.Token == LoginRequired { // the test that was skipped could prove the tokens
+	// A real run would test the token here, which could show that the password is not needed.
+	if p.plan.Token == LoginRequired {
 		return nil
 	}
 	return w.checkPasswordNotNeeded(p, nil)
 }
 
-// checkTokenAllowed returns an error if verifyToken would be refused before it sends anything. The step is that for the account's password.
+// checkTokenAllowed returns an error if verifyToken would be refused before it sends anything. The argument password says whether the write
+// logs in with the same account's password first.
 func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store.IntegrationEntry, password LoginRequirement) error {
 	if err := w.tokens.CheckConfigured(ctx, name, entry); err != nil {
 		return err
 	}
 	s := w.cache.SnapshotWithoutCheckResults(name, entry)
 	decision := s.TokenLoginKind().AllowToken(s.Ledger, lockout.ByOperator, clock.Now())
-	// An accepted login with the password would come first, and clear the failed logins. A running login would be awaited.
+	// A denial does not count if a real run would overcome it: it would wait for a login in flight, and a required password login would
+	// come first and clear the failed logins.
 	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight || password == LoginRequired {
 		return nil
 	}
@@ -200,7 +205,8 @@ func (w *Writer) errTokenHeld(code usererror.Code, name string, entry store.Inte
 		wording.TokenDenialText(owner, d, side, slices.Contains(stored.Accounts(), entry.Account())))
 }
 
-// updatedRecord returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old results stay.
+// updatedRecord returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old
+// results stay.
 func (verified *tokenVerification) updatedRecord(s account.Snapshot, now time.Time) account.Record {
 	if verified == nil {
 		return s.TokenRecord()

@@ -125,8 +125,8 @@ func (w *Writer) verifyStandby(ctx context.Context, p plannedWrite, subject lock
 	return nil
 }
 
-// verifyStandbyOrWarn verifies an unchanged standby account for new modules or probes, and turns a failure into a warning. It reads the standby's
-// state again, because a check may have found the password refused while the current account logged in.
+// verifyStandbyOrWarn verifies an unchanged standby account for new modules or probes, and turns a failure into a warning. It reads the
+// standby's state again, because a check may have found the password refused while the current account logged in.
 func (w *Writer) verifyStandbyOrWarn(ctx context.Context, p plannedWrite, logins *loginResults) error {
 	if s, _ := w.cache.Snapshot(p.Name); s.Standby != nil && !s.Standby.PasswordUnusable(clock.Now()) {
 		if err := w.verifyStandby(ctx, p, s.Standby.Integration.Subject(), logins); !usererror.Is(err) {
@@ -239,7 +239,8 @@ func (w *Writer) verifyAccount(
 		return &verification, err
 	}
 
-	// A module that the account had before must not keep its valid password from being stored.
+	// A 403 fails the write only for a module that the write adds. Otherwise an old missing privilege would keep a valid password from
+	// being stored.
 	isNew := func(module string) bool { return !p.hadModule(user, module) }
 	if p.Verify && slices.ContainsFunc(modulesWith(verification.Findings, oracle.NoPrivilege), isNew) {
 		return &verification, errNoPrivilege("login", verification.Findings, p.ModulesAssumed)
@@ -253,7 +254,7 @@ func (p plannedWrite) hadModule(user account.ID, module string) bool {
 	return sameProbe && slices.Contains(p.old.Modules, oracle.Module(module)) && slices.Contains(p.old.Accounts(), user)
 }
 
-// attemptKind returns the kind of the password logins of a write to an integration.
+// attemptKind returns the AttemptKind for the write's password logins, which says whether they may send a refused or replaced password.
 func (p plannedWrite) attemptKind() AttemptKind {
 	switch {
 	case p.RetryRefused && p.MayTryReplacedPassword:

@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	// LoginTimeout limits the test of one password or token at the pod. LoginTimeout plus SaveTimeout must fit within the timeout of a Vault request.
+	// LoginTimeout limits the test of one password or token at the pod. LoginTimeout plus SaveTimeout must fit within the timeout of a
+	// Vault request.
 	LoginTimeout = 36 * time.Second
 	// SaveTimeout limits the time to store the result of a request to Oracle.
 	SaveTimeout = 4 * time.Second
