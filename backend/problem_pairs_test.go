@@ -173,9 +173,9 @@ func notified(severity account.Severity, sights ...sight) inbox {
 		var messages []receiver.Message
 		messages, ledger = notify.NextMessages(ledger, sights[i/2].findings, to, judged.Add(time.Duration(i)*notify.Cooldown))
 		for _, m := range messages {
-			got.open[m.Key] = true
+			got.open[m.ProblemKey] = true
 			if m.Kind == receiver.Resolved {
-				delete(got.open, m.Key)
+				delete(got.open, m.ProblemKey)
 			}
 			certificate := strings.HasPrefix(m.Name, "signers/") && slices.Contains([]string{m.State, m.Reason}, string(account.ReasonCertificateExpiring))
 			if m.Severity == account.SeverityCritical && (m.Kind == receiver.Expiry || certificate) {
