@@ -74,7 +74,7 @@ func (p *planner) remindOfIncident(i Incident) {
 	e := p.sentLog.Entries[i.Key].afterRepeatSent(i, p.now)
 	p.sentLog.Entries[i.Key] = e
 
-	// During a repair, the reminder keeps the subject of the problem that is being repaired.
+	// While a critical problem is being repaired, the reminder keeps that problem's title and quotation, and so its e-mail subject.
 	m := messageOf(i, receiver.Reminder, p.reminderID(e), e.thread(), p.now)
 	if e.isCriticalUnderRepair(i) {
 		m.Title = e.Title
@@ -83,8 +83,8 @@ func (p *planner) remindOfIncident(i Incident) {
 	p.messages = append(p.messages, m)
 }
 
-// reminderID returns the ID of a reminder. It holds the time instead of a count, which would start over if the sent log is lost, because
-// mail servers drop a message whose ID they know. The time is rounded down to the repeat interval, so that two agents mostly agree.
+// reminderID returns the ID of a reminder. Mail servers drop a message whose ID they know, so the ID contains the time, and not a count
+// that would start over if the sent log is lost. The time is rounded down to the repeat interval, so that two agents mostly agree.
 func (p *planner) reminderID(e SentIncident) string {
 	return fmt.Sprintf("%s/r%d", e.ID, p.now.Truncate(p.settings.RepeatInterval).Unix())
 }
@@ -93,7 +93,8 @@ func (p *planner) reminderID(e SentIncident) string {
 // event, so that two agents give the same incident the same ID. The prefix also contains the incident's start time, because sequence
 // numbers start over when an integration is deleted and created again.
 func (p *planner) baseID(i Incident) string {
-	// A critical reminder may have replaced an earlier announcement of the same event, whose ID must not be used again.
+	// If a critical expiry reminder has replaced the announcement of this event, the event's ID is already used. The ID is then built from
+	// the current time instead.
 	before := p.sentLog.Entries[i.Key]
 	afterCriticalReminder := before.isExpiryReminder() && before.Severity == account.SeverityCritical
 	mayRepeatEvent := afterCriticalReminder && i.Severity != account.SeverityCritical

@@ -13,7 +13,7 @@ import (
 )
 
 // queuedAfterSteps lets a notifier look at a snapshot, and again a minute later after each step of the wall clock. It returns how many
-// messages each look has queued.
+// messages each call of QueueNewMessages has queued.
 func queuedAfterSteps(t *testing.T, snapshot estate.Snapshot, steps ...time.Duration) (queued []int64) {
 	t.Helper()
 	mail := to("mail", &fakeReceiver{})

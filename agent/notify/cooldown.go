@@ -25,8 +25,8 @@ const (
 const (
 	recentResolvedKey      = "over"     // the incident was reported as resolved
 	recentEasedKey         = "easier"   // the incident was reported as no longer critical
-	recentFailedReleaseKey = "released" // a rejection after a release was reported; see SentIncident.withFailedRepairReported
-	recentPodAdviceKey     = "pod"      // an outage was reported with the pod's release
+	recentFailedReleaseKey = "released" // the rejection of a repair's login was reported; see SentIncident.withFailedRepairReported
+	recentPodAdviceKey     = "pod"      // an outage was reported with the advice for the whole pod
 )
 
 // afterMessageSent returns a copy of e that records a message with this fingerprint as sent now.
@@ -64,8 +64,8 @@ func (e SentIncident) withFlapCounted(fingerprint string, now time.Time) SentInc
 // flapping reports whether the incident keeps coming back. The message that resolves such an incident is delayed.
 func (e SentIncident) flapping() bool { return e.Flaps >= FlapThreshold }
 
-// inCooldownFor reports whether the announcement of i must wait because of recent messages, which limits the messages about a problem
-// that comes and goes.
+// inCooldownFor reports whether the announcement of i must wait because of the recent messages that e records. The wait limits the messages
+// about a problem that comes and goes.
 func (e SentIncident) inCooldownFor(i Incident, now time.Time) bool {
 	critical := i.Severity == account.SeverityCritical
 	cooldown := Cooldown
@@ -79,7 +79,7 @@ func (e SentIncident) inCooldownFor(i Incident, now time.Time) bool {
 		// The start of a critical problem never waits.
 		return false
 	case !critical && e.isCritical():
-		// Its end waits if the last end was recent, or if the problem keeps coming back.
+		// A drop from critical to a lower severity waits if the last such drop was recent, or if the problem keeps coming back.
 		return e.sentWithin(Cooldown, recentEasedKey, now) || (e.flapping() && repeated)
 	}
 	return repeated

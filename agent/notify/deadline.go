@@ -10,17 +10,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// This file announces a mount's password_end_date. The incident names the integrations that still need a password, but unlike an outage
-// it sends nothing when they change.
+// This file announces a mount's password_end_date. The incident lists the integrations that still need a password. Unlike for an outage, a
+// change of that list causes no message.
 
 // deadlineReminderInterval is the least time between two warnings of the deadline. Five of them fit into estate.DeadlineWarningPeriod.
 const deadlineReminderInterval = 14 * account.Day
 
-// unusedPasswordCaveat qualifies the good news that ends the incident.
+// unusedPasswordCaveat is appended to the message that no integration needs a password any more. It says what Vault cannot see.
 const unusedPasswordCaveat = " A password that is still stored counts as unused, because applications read tokens instead. " +
 	"Vault cannot see copies of it, or a job that has not run lately."
 
-// deadlineKey returns the key of the incident. It has the date, so that another date ends the incident and may begin a new one.
+// deadlineKey returns the key of the incident for a mount's deadline. The key contains the date, so that a change of the date ends the
+// incident and may begin a new one.
 func deadlineKey(mount string, end time.Time) string { return keyOf("deadline", mount, isoDate(end)) }
 
 // addDeadline records the mount's deadline, and adds an incident if that is near and a password is still needed.
@@ -69,7 +70,8 @@ func (f *Findings) addDeadline(mount estate.Mount, now time.Time) {
 	f.Incidents = append(f.Incidents, incident.withDeadlineMembers(members))
 }
 
-// withDeadlineMembers returns the incident of a deadline with these members. It shows only their owner, so that its messages have one subject.
+// withDeadlineMembers returns the deadline incident i with these members. Its About has only their common owner and no user name, so that
+// the e-mail subject stays the same when the members change.
 func (i Incident) withDeadlineMembers(members []Member) Incident {
 	i.Members = members
 	i.About = receiver.IntegrationInfo{Owner: sharedAbout(members).Owner}
@@ -87,7 +89,8 @@ func narrowDeadlines(incidents []Incident, s scope) []Incident {
 	return slices.DeleteFunc(incidents, func(i Incident) bool { return i.State == StatePasswordsEnding && len(i.Members) == 0 })
 }
 
-// deadlineOutcome is like outcome, for the incident of a deadline.
+// deadlineOutcome returns the outcome and the text of the message that ends a deadline incident. The outcome is "" if the incident ends
+// because no integration needs a password any more.
 func (p *planner) deadlineOutcome(key string, e SentIncident) (receiver.CloseReason, string) {
 	end, isSet := p.findings.Deadlines[e.Mount]
 	switch {

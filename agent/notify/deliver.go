@@ -26,15 +26,15 @@ func (n *Notifier) Run(ctx context.Context) {
 		close(writerEnded)
 	}()
 
-	// Each turn serves one list of receivers, until a reload replaces it.
+	// Each iteration serves one list of receivers, until a reload replaces the list.
 	running := map[string]delivery{}
 	for ctx.Err() == nil {
 		n.mu.Lock()
-		g := n.receiverSet
+		set := n.receiverSet
 		n.mu.Unlock()
 
-		n.changeDeliveries(ctx, running, g)
-		n.planLoop(ctx, g)
+		n.changeDeliveries(ctx, running, set)
+		n.planLoop(ctx, set)
 	}
 
 	for _, d := range running {
@@ -51,11 +51,11 @@ type delivery struct {
 	ended    chan struct{}
 }
 
-// changeDeliveries stops and starts delivery goroutines to match the receivers of g. The goroutine of an unchanged receiver keeps running.
-// Restarting it could send the current message twice, and would lose any delay that the receiver requested with Retry-After.
-func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]delivery, g *receiverSet) {
+// changeDeliveries stops and starts delivery goroutines to match the receivers in set. The goroutine of an unchanged receiver keeps
+// running. Restarting it could send the current message twice, and would lose any delay that the receiver requested with Retry-After.
+func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]delivery, set *receiverSet) {
 	unchanged := map[string]bool{}
-	for _, to := range g.receivers {
+	for _, to := range set.receivers {
 		name := to.Settings.Name
 		unchanged[name] = reflect.DeepEqual(running[name].settings, to.Settings)
 	}
@@ -73,10 +73,10 @@ func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]deli
 		}
 	}
 
-	for _, to := range g.receivers {
+	for _, to := range set.receivers {
 		name := to.Settings.Name
 		if _, isRunning := running[name]; !isRunning {
-			running[name] = n.startDelivery(ctx, to, g.wake[name])
+			running[name] = n.startDelivery(ctx, to, set.wake[name])
 		}
 	}
 }
@@ -93,8 +93,8 @@ func (n *Notifier) startDelivery(ctx context.Context, to Destination, wake <-cha
 	return d
 }
 
-// planLoop periodically queues new notifications, until ctx ends or a reload replaces the receiver list g.
-func (n *Notifier) planLoop(ctx context.Context, g *receiverSet) {
+// planLoop periodically queues new notifications, until ctx ends or a reload replaces set.
+func (n *Notifier) planLoop(ctx context.Context, set *receiverSet) {
 	ticker := time.NewTicker(n.options.PlanInterval)
 	defer ticker.Stop()
 
@@ -102,7 +102,7 @@ func (n *Notifier) planLoop(ctx context.Context, g *receiverSet) {
 		n.QueueNewMessages(clock.Monotonic())
 		select {
 		case <-ticker.C:
-		case <-g.replaced:
+		case <-set.replaced:
 			return
 		case <-ctx.Done():
 			return
@@ -122,7 +122,7 @@ func (n *Notifier) deliveryLoop(ctx context.Context, to Destination, wake <-chan
 	for ctx.Err() == nil {
 		now := clock.Monotonic()
 
-		// A due probe passes through the queue like a message, so that it is retried with the same delays.
+		// A probe, which tests the receiver, is treated as a pending message when it is due, so that it is retried with the same delays.
 		pending := probes.pendingOrDueProbe(n.pending(name), now)
 		q = q.prune(pending)
 		m, found, wait := q.next(pending, now)
@@ -142,7 +142,7 @@ func (n *Notifier) deliveryLoop(ctx context.Context, to Destination, wake <-chan
 	}
 }
 
-// deliverMessage makes one attempt to send m, after waiting for it to be stored. It returns the updated queue.
+// deliverMessage makes one attempt to send m, after waiting for it to be stored. It returns the updated retry state.
 func (n *Notifier) deliverMessage(ctx context.Context, to Destination, m receiver.Message, q retryState) retryState {
 	name := to.Settings.Name
 	n.awaitStored(ctx, name, m.ID)
@@ -179,7 +179,7 @@ func (n *Notifier) send(ctx context.Context, to Destination, m receiver.Message)
 	return to.Receiver.Send(ctx, m)
 }
 
-// recordDelivery counts and logs the result of a delivery, and returns the updated queue.
+// recordDelivery counts and logs the result of a delivery, and returns the updated retry state.
 func (n *Notifier) recordDelivery(name string, q retryState, m receiver.Message, err error) retryState {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -2,8 +2,8 @@ package notify
 
 import "vault-plugin-secrets-oracle-financials/account"
 
-// emptiedMountIncidents returns an incident for each mount that has had integrations, and has none. A new mount is empty too, so only the sent log
-// can tell the difference.
+// emptiedMountIncidents returns an incident for each mount that has had integrations, and has none. A new mount is empty too, so only the
+// sent log can tell the difference.
 func (p *planner) emptiedMountIncidents() (incidents []Incident) {
 	for _, mount := range sortedKeys(p.findings.EmptyMounts) {
 		if p.sentLog.MountsEverPopulated[mount] {
@@ -24,17 +24,17 @@ func (p *planner) emptiedMountIncidents() (incidents []Incident) {
 }
 
 // mountsEverPopulated returns the next value of SentLog.MountsEverPopulated, which forgets the mounts that are no longer configured.
-func (p *planner) mountsEverPopulated() (filled map[string]bool) {
+func (p *planner) mountsEverPopulated() (populated map[string]bool) {
 	for mount := range p.findings.ConfiguredMounts {
 		hasIntegrations := !p.findings.UnreadMounts[mount] && !p.findings.EmptyMounts[mount]
 		if !hasIntegrations && !p.sentLog.MountsEverPopulated[mount] {
 			continue
 		}
-		if filled == nil {
-			filled = map[string]bool{}
+		if populated == nil {
+			populated = map[string]bool{}
 		}
-		filled[mount] = true
+		populated[mount] = true
 	}
 
-	return filled
+	return populated
 }

@@ -37,7 +37,7 @@ func (p *planner) remindOfExpiries() {
 			continue
 		}
 
-		// A warning that today's alert makes redundant is recorded too, so that it is skipped and not postponed.
+		// The reminder is recorded even if today's alert makes it redundant. Otherwise it would be sent a day later, instead of being skipped.
 		p.recordReminder(password, password.ThresholdDays)
 		if password.Severity == account.SeverityCritical || !p.announcedToday(password.Key) {
 			due = append(due, password)
@@ -108,7 +108,7 @@ func (p *planner) criticalAlerts() map[string]bool {
 
 // expiryReminderWaits reports whether a reminder that is only a warning should wait for a worse problem to end.
 func (p *planner) expiryReminderWaits(due ExpiringPassword) bool {
-	// It waits during another critical problem, until the receiver has been told of the end.
+	// The reminder waits during another critical problem, until the receiver has been told that the problem is over.
 	const expiring = string(account.ReasonExpiring)
 	if i := p.current[due.Key]; i.Severity == account.SeverityCritical && i.Reason != expiring {
 		return true
@@ -117,7 +117,7 @@ func (p *planner) expiryReminderWaits(due ExpiringPassword) bool {
 		return true
 	}
 
-	// It also waits while the pod is unreachable or the signer is failing, until the last days.
+	// The reminder also waits while the pod is unreachable or the signer is failing, except in the last days before the expiry.
 	return p.findings.InconclusiveKeys[due.Key] && due.ThresholdDays > estate.UrgentDays
 }
 
@@ -133,7 +133,7 @@ func (p *planner) remindOfPassword(due ExpiringPassword) {
 	e, known := p.sentLog.Entries[due.Key]
 	m := p.expiryReminderOf(due)
 	m.Thread = e.openThread()
-	if due.alreadyReminded { // receivers may drop a message whose ID they have seen
+	if due.alreadyReminded { // a repeated reminder needs a new ID, because receivers may drop a message whose ID they have seen
 		m.ID = fmt.Sprintf("%s/%d", m.ID, p.now.Unix())
 	}
 
@@ -145,7 +145,8 @@ func (p *planner) remindOfPassword(due ExpiringPassword) {
 		return
 	}
 
-	// Otherwise it joins the open incident. A member of a group has then had a message of its own, and needs its own end.
+	// The reminder is sent as part of the password's open incident. If that incident belongs to a group, it has then had a message of its
+	// own, and so needs its own resolved message.
 	if e.Group != "" && e.SuspendedExpiryWarning == nil {
 		e.AlsoAnnouncedAlone = true
 		p.sentLog.Entries[due.Key] = e
@@ -185,7 +186,8 @@ func (p *planner) expiryReminderOf(due ExpiringPassword) receiver.Message {
 		m.State = i.State
 		m.Reason = i.Reason
 		m.Since = i.Since
-	} else if due.OnlyProblem && due.Severity == account.SeverityWarning && p.receiverIsReadByPeople() { // see coveredByExpiryReminders
+	} else if due.OnlyProblem && due.Severity == account.SeverityWarning && p.receiverIsReadByPeople() {
+		// An incident that only warns of the expiry is omitted for this receiver, so the reminder shows that incident's state and reason.
 		m.State = string(account.StateExpiring)
 		m.Reason = string(account.ReasonExpiring)
 	}
@@ -198,7 +200,8 @@ func (p *planner) remindOfGroup(passwords []ExpiringPassword) {
 	m := p.groupReminderOf(passwords)
 	keys := keysOfPasswords(passwords)
 
-	// Other passwords may expire at another hour of that day, and keep their own alert.
+	// If the open reminder with this key covers other passwords, which expire at another hour of that day, this group gets its own key.
+	// Otherwise it would replace their alert.
 	isOther := func(member string) bool { return !slices.Contains(keys, member) }
 	if e := p.sentLog.Entries[m.ProblemKey]; !e.Resolved && slices.ContainsFunc(p.remainingMembers(m.ProblemKey, e), isOther) {
 		m.ProblemKey += "/" + first.Name
@@ -214,7 +217,8 @@ func keysOfPasswords(passwords []ExpiringPassword) (keys []string) {
 	return keys
 }
 
-// announceGroupReminder gives m an ID and the thread of its key, and announces it for the passwords with the given keys.
+// announceGroupReminder announces the reminder m for the passwords with the given keys. It gives m an ID, and continues the thread that is
+// open for m.Key, if there is one.
 func (p *planner) announceGroupReminder(m receiver.Message, first ExpiringPassword, keys []string) {
 	m.ID = fmt.Sprintf("%s/%d/%d", m.ProblemKey, first.ThresholdDays, p.now.Unix())
 	m.Thread = p.sentLog.Entries[m.ProblemKey].openThread()

@@ -9,8 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// People change a pod's passwords in one sitting, so those expire minutes apart. A receiver that people read gets one reminder for all
-// of them, when the first reaches a threshold. Programs get each password's own events.
+// People change a pod's passwords at the same time, so those passwords expire minutes apart. A receiver that people read therefore gets one
+// reminder for all of them, when the first reaches one of ExpiryReminderDays. A receiver that a program reads gets the reminder for each
+// password when that password is due.
 
 // receiverIsReadByPeople reports whether people read the receiver's messages.
 func (p *planner) receiverIsReadByPeople() bool {
@@ -31,7 +32,8 @@ func (p *planner) coveredByExpiryReminders(i Incident) bool {
 	return password.ThresholdDays > 0 && !password.NeedsNoReminder
 }
 
-// dateKey returns the key of the pod's integrations that expire on the same date as e. A directory needs other advice, so it has its own.
+// dateKey returns a key that e shares with the passwords of its pod that expire on the same date. A directory's password needs different
+// advice, so it has a key of its own.
 func (e ExpiringPassword) dateKey() string {
 	if e.OfDirectory {
 		return e.Key
@@ -39,7 +41,8 @@ func (e ExpiringPassword) dateKey() string {
 	return fmt.Sprintln(e.Mount, estate.PodOf(e.URL), e.expiryDate(), e.ExpiresByPolicyOnly)
 }
 
-// remindByDate adds one reminder for each pod and date of the due passwords. It includes the others that have yet to get that reminder.
+// remindByDate adds one reminder for each pod and expiry date of the due passwords. The reminder also lists the passwords of that pod and
+// date that are not due yet, unless they have already had it.
 func (p *planner) remindByDate(due []ExpiringPassword) {
 	if len(due) == 0 {
 		return
@@ -73,7 +76,8 @@ func (p *planner) remindByDate(due []ExpiringPassword) {
 	}
 }
 
-// remindInDateThread adds one reminder for passwords of one date. It continues the thread of that date, also for the last password.
+// remindInDateThread adds one reminder for passwords that expire on one date. It continues the open thread of that date, even if only one
+// password is left.
 func (p *planner) remindInDateThread(passwords []ExpiringPassword) {
 	first := passwords[0]
 	m := p.groupReminderOf(passwords)
@@ -88,7 +92,8 @@ func (p *planner) remindInDateThread(passwords []ExpiringPassword) {
 		m.Title = p.expiryReminderOf(first).Title
 	}
 
-	// The end of the thread counts all passwords that its subject did. A critical reminder has a new subject.
+	// The entry keeps its earlier members, so that the resolved message counts all passwords that the thread's e-mail subject counted. A
+	// reminder that becomes critical has a new subject, so only the members that still expire are kept.
 	members := group.Members
 	if group.Severity != first.Severity {
 		members = p.remainingMembers(m.ProblemKey, group)

@@ -200,7 +200,8 @@ func TestGroupsThatExpireOnOneDayKeepTheirOwnAlerts(t *testing.T) {
 func TestCertificateIsCriticalInItsLastDays(t *testing.T) {
 	t.Parallel()
 	for left, want := range map[time.Duration]int{3*day + time.Minute: 0, 3 * day: 1} {
-		if got, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(withSigner(account.SignerOK, left), nil, start), onlyCritical(), start); len(got) != want {
+		if got, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(withSigner(account.SignerOK, left), nil, start),
+			onlyCritical(), start); len(got) != want {
 			t.Errorf("with %s left, the pager got %+v", left, got)
 		}
 	}
@@ -211,7 +212,8 @@ func TestAlertmanagerKeepsCriticalReminderFiring(t *testing.T) {
 	for _, n := range []int{1, 12} {
 		seen := notify.FindingsOf(snapshotOf(many(n, expiring, 2, expires(start.Add(2*day)))...), nil, start)
 		sent, sentLog := notify.NextMessages(notify.SentLog{}, seen, defaultReceiver(), start)
-		if diff := cmp.Diff(sent, notify.RebuildAlertMessages(sentLog, seen, start.Add(5*time.Hour)), cmp.FilterPath(isSince, cmp.Ignore())); diff != "" || len(sent) != 1 {
+		if diff := cmp.Diff(sent, notify.RebuildAlertMessages(sentLog, seen, start.Add(5*time.Hour)),
+			cmp.FilterPath(isSince, cmp.Ignore())); diff != "" || len(sent) != 1 {
 			t.Errorf("%d passwords (-sent +resent):\n%s", n, diff)
 		}
 	}

@@ -11,12 +11,12 @@ import (
 // Queue is the retry state of one receiver.
 type Queue = retryState
 
-// Next exports queue.next.
+// Next exports retryState.next.
 func (q retryState) Next(pending []receiver.Message, now time.Time) (receiver.Message, bool, time.Duration) {
 	return q.next(pending, now)
 }
 
-// After exports queue.afterAttempt.
+// After exports retryState.afterAttempt.
 func (q retryState) After(id string, err error, now time.Time, draw float64) (retryState, bool) {
 	return q.afterAttempt(id, err, now, draw)
 }

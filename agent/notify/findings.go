@@ -17,15 +17,15 @@ const SourceDownAfter = 5 * time.Minute
 // MountDownTimes maps each unreadable mount to the time at which the agent first found it unreadable.
 type MountDownTimes map[string]time.Time
 
-// After returns the outages of the mounts that are down in snapshot. An outage that is already in o keeps its start time.
-func (o MountDownTimes) After(snapshot estate.Snapshot, now time.Time) MountDownTimes {
+// After returns the down times of the mounts that are down in snapshot. A mount that is already in d keeps its time.
+func (d MountDownTimes) After(snapshot estate.Snapshot, now time.Time) MountDownTimes {
 	next := MountDownTimes{}
 	for _, mount := range snapshot.Mounts {
 		if mount.Up {
 			continue
 		}
 		next[mount.Path] = now
-		if since, known := o[mount.Path]; known && since.Before(now) {
+		if since, known := d[mount.Path]; known && since.Before(now) {
 			next[mount.Path] = since
 		}
 	}
@@ -76,7 +76,7 @@ func (h failingByHost) add(i Incident) {
 // mountFaults holds what the whole mount shows about the problems of its integrations.
 type mountFaults struct {
 	failingSigners    map[string]bool // the signers in trouble
-	briefModuleErrors map[string]bool // the integrations with a module's error that may be short
+	briefModuleErrors map[string]bool // the integrations whose problem is a module's error that may be transient
 }
 
 // addMount adds the problems of a mount and of all its entries.
@@ -159,7 +159,8 @@ func (f *Findings) addLateSweep(mount estate.Mount, now time.Time) {
 	})
 }
 
-// addStorageFailure adds one incident for a mount whose results cannot be stored. The engine records no event for that, so the incident has none.
+// addStorageFailure adds one incident for a mount whose results cannot be stored. The engine records no event for that, so the incident has
+// no EventSequence.
 func (f *Findings) addStorageFailure(mount estate.Mount) {
 	first := slices.IndexFunc(mount.Statuses, func(s estate.Status) bool { return s.Reason == account.ReasonStorageFailing })
 	if first < 0 {
@@ -184,7 +185,8 @@ func (f *Findings) addStorageFailure(mount estate.Mount) {
 	f.Incidents = append(f.Incidents, incident)
 }
 
-// addHost adds what fails on a host. An earlier incident of an unreachable subject stays open.
+// addHost records the integrations, directories and signers that fail on one host. It marks the unreachable ones as inconclusive, so that
+// their earlier incidents stay open.
 func (f *Findings) addHost(mount, name string, failing []Incident) {
 	for _, i := range failing {
 		if i.State == string(account.StateUnreachable) {

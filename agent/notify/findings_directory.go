@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// addDirectory records a directory's state and expiry, and adds an incident if it has a problem. That of an unreachable directory goes
-// into failing, to be merged with the other incidents of its host.
+// addDirectory records a directory's state and expiry, and adds an incident if it has a problem. The incident of an unreachable directory
+// is added to failing instead, to be merged with the other incidents of its host.
 func (f *Findings) addDirectory(directory estate.Directory, failing failingByHost, now time.Time) {
 	name := "directories/" + directory.Name
 	key := keyOf("directory", directory.Mount, directory.Name)
@@ -23,7 +23,8 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 		return
 	}
 
-	// An expiry has its reminders. Once it has passed, the last one stays open until a lookup shows whether Oracle enforces it.
+	// An expiring password causes expiry reminders instead of an incident. After the expiry, the last reminder stays open until a lookup
+	// shows whether Oracle enforces the date.
 	standing := directory.DisplayState()
 	if standing == estate.DirectoryExpiring && !answeredSinceExpiry(directory) {
 		if !now.Before(*directory.Expiry) {
@@ -55,13 +56,13 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 		incident.Since = directory.Failures.First
 	}
 
-	// A directory is unreachable after one lookup. Its retry shows whether that lasts. While the checks of its pod fail too, they
-	// decide whether the pod has an outage.
+	// One failed lookup makes a directory unreachable, so it is only suspected until a retry shows that the failure lasts. It is also only
+	// suspected while others on its host are, because their checks decide whether the host has an outage.
 	incident.SuspectedUnreachable = directory.BrieflyUnreachable(now) || slices.ContainsFunc(failing[estate.PodOf(directory.URL)], isSuspected)
 	failing.add(incident)
 }
 
-// answeredSinceExpiry reports whether a lookup has succeeded since the expiry of the directory's own password, which must have one.
+// answeredSinceExpiry reports whether a lookup has succeeded since the directory's own password expired. directory.Expiry must not be nil.
 func answeredSinceExpiry(directory estate.Directory) bool {
 	return directory.LastSuccess != nil && !directory.LastSuccess.Before(*directory.Expiry)
 }

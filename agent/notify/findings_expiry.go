@@ -15,7 +15,7 @@ func ExpiryReminderDays() []int { return []int{30, 14, 7, 3, 1} }
 
 // addExpiry records the dates of an integration's password, and adds its expiry if that is near. It reports whether the expiry is critical.
 func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critical bool) {
-	// The message that resolves a problem names these dates, so only an expiry that Oracle will enforce counts.
+	// A resolved message tells people when the password expires, so the dates are recorded only if Oracle will enforce the expiry.
 	if s.Expiry != nil && !s.MaxAgeUnenforced() && !s.UnusableBeforeExpiry(now) {
 		f.PasswordDatesByKey[key] = PasswordDates{SetAt: *cmp.Or(s.PasswordSet, &time.Time{}), Expiry: *s.Expiry, DatesAssumed: s.ExpiryAssumed(now)}
 	}
@@ -49,7 +49,7 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 	return critical
 }
 
-// addDirectoryExpiry is like addExpiry, for a directory's own password.
+// addDirectoryExpiry records the dates of a directory's own password, and adds its expiry if that is near.
 func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now time.Time) {
 	if d.Expiry != nil {
 		f.PasswordDatesByKey[key] = PasswordDates{SetAt: *cmp.Or(d.PasswordSet, &time.Time{}), Expiry: *d.Expiry}
@@ -81,8 +81,8 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 	f.Expiries = append(f.Expiries, due)
 }
 
-// reachedThreshold returns the days until expiry, rounded up to one of ExpiryReminderDays. It reports false if expiry is nil, past or too far off.
-// It returns 0 and true if the first threshold is reached later today, because that password can share the reminder of another.
+// reachedThreshold returns the days until expiry, rounded up to one of ExpiryReminderDays. It reports false if expiry is nil, past or too
+// far off. It returns 0 and true if the first threshold is reached later today, because that password can share the reminder of another.
 func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	if expiry == nil || !now.Before(*expiry) {
 		return 0, false
@@ -103,14 +103,15 @@ func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
 	renewal := s.ReminderFacts(now)
 	switch {
-	case s.PasswordLoginsMaybeEnded: // no new password may help
+	case s.PasswordLoginsMaybeEnded: // Oracle may have ended password logins, so a new password may not help
 		return s.Message, s.Action
 	case s.RotatesInTime(now): // nobody needs to act yet
 		return "Applications lose access if the next rotation fails. " + renewal.Cause() + " Vault is due to rotate it on " +
 			timestampText(*s.NextRotation) + ".", ""
 	case s.Reason == account.ReasonExpiring && s.Message != "": // the engine already gives the advice
 		return s.Message, s.Action
-	case s.ApplicationsFollowRotations() && s.Severity != account.SeverityOK && s.Action != "": // a rotation might do harm before that repair
+	case s.ApplicationsFollowRotations() && s.Severity != account.SeverityOK && s.Action != "":
+		// The status advises a repair. A rotation before that repair might do harm, so the reminder advises the repair too.
 		return s.Message + " " + renewal.Cause(), s.Action
 	}
 

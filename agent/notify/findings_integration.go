@@ -38,9 +38,9 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 	case isInconclusive(status, now), faults.briefModuleErrors[status.Name]:
 		f.InconclusiveKeys[key] = true
 	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now)):
-		// A critical reminder takes the warning's place, or nobody needs to act.
+		// No warning is needed: either a critical expiry reminder is sent instead, or a rotation will replace the password in time.
 	case mount.ExpiringDirectory(status) != "":
-		// The directory has the reminders.
+		// The directory's own password is expiring, and the reminders about that password report the problem.
 		f.ExplainedByDirectory[key] = true
 	case faults.failingSigners[signer]:
 		// The signer is reported once, not for each of its integrations. An earlier incident of the integration stays open meanwhile,
@@ -55,14 +55,14 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 	}
 }
 
-// isInconclusive reports whether a status is no incident yet, and no evidence that an earlier one is over.
+// isInconclusive reports whether a status neither justifies an incident of its own yet, nor proves that an earlier incident is over.
 func isInconclusive(status estate.Status, now time.Time) bool {
 	beganWithin := func(period time.Duration) bool {
 		return status.StateSince != nil && now.Sub(*status.StateSince) < period
 	}
 
 	switch {
-	case status.Reason == account.ReasonStorageFailing: // the mount has that incident
+	case status.Reason == account.ReasonStorageFailing: // failing storage is reported once, for the whole mount
 		return true
 	case status.Reason == account.ReasonExpiring && !status.Critical(): // past the expiry, the status is outdated
 		return status.PastExpiry(now)
@@ -74,7 +74,7 @@ func isInconclusive(status estate.Status, now time.Time) bool {
 
 // incidentOf returns the incident for the problem that a status shows.
 func incidentOf(key string, status estate.Status, now time.Time) Incident {
-	// A date that Oracle does not enforce is shown only if passing it is the problem.
+	// An expiry that Oracle does not enforce is misleading, unless the problem is that the password is past its maximum age.
 	unenforcedExpiry := status.MaxAgeUnenforced() && status.Reason != account.ReasonPastMaxAge
 
 	incident := Incident{
@@ -102,7 +102,7 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 		incident.Since = *status.StateSince
 	}
 
-	// During a hold without an end, no check verifies a new password before a person acts.
+	// The password was never checked, and a hold without an end prevents the check until a person acts, so this needs a warning.
 	heldUntilReleased := status.Held && status.HeldUntil == nil
 	if status.Reason == account.ReasonNeverChecked && !status.Critical() && heldUntilReleased {
 		incident.Severity = account.SeverityWarning
@@ -110,7 +110,7 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 	return incident
 }
 
-// hostIncidentOf is like incidentOf, for an integration whose last check got no answer. It has the URL of the host that gave none.
+// hostIncidentOf returns the incident of an integration whose last check got no answer. Its URL is that of the host that did not answer.
 func hostIncidentOf(key string, status estate.Status, now time.Time) Incident {
 	incident := incidentOf(key, status, now)
 	incident.URL = cmp.Or(status.FailingURL, incident.URL)
@@ -127,7 +127,8 @@ func mayBeUnreachable(status estate.Status, now time.Time) bool {
 	return status.InconclusiveCheckCount > 0 && checked && !status.HeldAt(now) && !status.PausedAt(now)
 }
 
-// suspectedIncidentOf returns a suspected integration as a member of its Host. It has the lowest severity, and begins with its last check.
+// suspectedIncidentOf returns the incident of an integration that may be unreachable, for Host.Failing. The incident has the lowest
+// severity, and begins at the integration's last check.
 func suspectedIncidentOf(key string, status estate.Status, now time.Time) Incident {
 	incident := hostIncidentOf(key, status, now)
 	incident.SuspectedUnreachable = true

@@ -2,11 +2,12 @@ package notify
 
 import "vault-plugin-secrets-oracle-financials/account"
 
-// This file narrows the findings for a receiver with a match. Causes are judged on the whole mount first. From its own integrations alone,
-// a team could not tell a wrong password from a pod that rejects everybody.
+// This file narrows the findings for a receiver whose match setting selects only some integrations, such as those of one team. Common
+// causes are still determined from the whole mount. From its own integrations alone, a team could not tell a wrong password from a pod that
+// rejects everybody.
 
-// withScope returns the findings for a receiver with the scope s. Its scope at the previous look is in last. The maps still describe the
-// whole mount, so an integration that leaves the scope does not seem deleted.
+// withScope returns the findings narrowed to a receiver's scope s. last is the scope that the receiver had when messages were last planned.
+// The maps in the result still describe the whole mount, so an integration that leaves the scope does not seem deleted.
 func (f *Findings) withScope(s, last scope) Findings {
 	own := *f
 	if s == nil {
@@ -21,7 +22,7 @@ func (f *Findings) withScope(s, last scope) Findings {
 
 	own.Incidents = narrowDeadlines(own.Incidents, s)
 
-	// The advice about failing storage is from one integration's status, which may belong to another team.
+	// The advice about failing storage comes from one integration's status, which may belong to another team, so a general text replaces it.
 	for n := range own.Incidents {
 		if i := &own.Incidents[n]; i.Reason == string(account.ReasonStorageFailing) {
 			i.Text = "It is not known whether applications work, because Vault's storage refuses writes. Look for the cause in Vault's log."

@@ -46,7 +46,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 func signerIncident(key string, signer estate.Signer, severity account.Severity, integrations int, now time.Time) Incident {
 	name := "signers/" + signer.Name
 	standing := signer.DisplayState(now)
-	if signer.BrieflyUnreachable(now) && signer.CertificateUrgent(now) { // the alert about the certificate continues
+	if signer.BrieflyUnreachable(now) && signer.CertificateUrgent(now) { // a brief failure does not replace the certificate's alert
 		standing = estate.SignerCertificateExpiring
 	}
 
@@ -63,7 +63,8 @@ func signerIncident(key string, signer estate.Signer, severity account.Severity,
 		Since:    signer.DisplayStateSince(now),
 	}
 
-	// A certificate's last days are critical, like those of a password. If another state hides them, the text names the date.
+	// The last days before a certificate expires are critical, as for a password. If the signer shows another state, the text adds the date
+	// of the expiry.
 	if signer.CertificateUrgent(now) {
 		incident.Severity = account.SeverityCritical
 		if standing != estate.SignerCertificateExpiring {

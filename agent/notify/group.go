@@ -21,7 +21,7 @@ func (p *planner) announceNew() {
 			similar = p.joinOpenGroups(similar)
 		}
 
-		// Many share one message, whatever their causes.
+		// A large number of similar incidents share one message, even without a common cause.
 		if len(similar) > estate.MaxUngroupedProblems {
 			p.announceGroup(similar)
 			continue
@@ -58,9 +58,10 @@ func (p *planner) joinOpenGroups(similar []Incident) []Incident {
 	return similar
 }
 
-// joinOpenGroup adds the incidents that have its cause to the open group with this key. It returns the others.
+// joinOpenGroup adds to the open group with this key those incidents that share the group's cause. It returns the other incidents.
 func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incident) {
-	// Each new member extends the time in which the next one can join. So do the members that only other teams hear of.
+	// An incident joins if it began soon after the group's latest member, so each new member extends the time in which the next one can
+	// join. So do integrations with the same cause that are outside this receiver's scope.
 	group := p.sentLog.Entries[key]
 	var joining []Incident
 	for _, i := range similar {
@@ -80,7 +81,8 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 
 // addMembers records that the incidents join the open group with this key. The group's next message names them.
 func (p *planner) addMembers(key string, group SentIncident, joining []Incident) {
-	// A member that returns, or whose retry has failed, has to be named again if the problem is critical, or if its own end was announced.
+	// A member that rejoins the group, or whose repair has failed, must be announced again if the problem is critical, or if the member had
+	// a resolved message of its own.
 	joiningKeys := keysOf(membersOf(joining))
 	group = group.withMembersUnannounced(key, func(member string) bool {
 		e := p.sentLog.Entries[member]
@@ -128,7 +130,7 @@ func (p *planner) announceGroup(incidents []Incident) {
 
 	e := p.entryForAnnouncement(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
 	e.Members = members
-	if p.causes.AnyRefusedAfterRelease(symptomsOf(incidents)) { // the message has the advice that follows a release
+	if p.causes.AnyRefusedAfterRelease(symptomsOf(incidents)) { // the message already advises on a rejected release
 		e = e.afterMessageSent(recentFailedReleaseKey, p.now)
 	}
 	p.sentLog.Entries[group.Key] = e
@@ -155,7 +157,7 @@ func (p *planner) recordMembers(groupKey string, incidents []Incident) {
 		}
 
 		if member.AlsoAnnouncedAlone {
-			member.Title = before.Title // its end has the subject of its own message
+			member.Title = before.Title // its resolved message needs the e-mail subject of its own announcement
 			member.QuotedOracleText = before.QuotedOracleText
 		} else {
 			member.Thread = p.sentLog.Entries[groupKey].thread()
@@ -185,7 +187,7 @@ func (p *planner) mergeIncidents(incidents []Incident) Incident {
 
 // withMembers returns the group i with its members, its title and its advice.
 func (p *planner) withMembers(i Incident, members []Incident) Incident {
-	// A group that can grow has no count in its title, so that its messages have one subject.
+	// A group that can grow has no count in its title, so that all its messages have the same e-mail subject.
 	count := fmt.Sprint(len(members))
 	if i.hasShareableProblem() {
 		count = "several integrations"
@@ -205,7 +207,7 @@ func (p *planner) withMembers(i Incident, members []Incident) Incident {
 	}
 
 	i.About = sharedAbout(i.Members)
-	if p.causeOf(members[0]) != nil { // the subject must not name a sole member's user, because others can join
+	if p.causeOf(members[0]) != nil { // others can join, so the e-mail subject must not name a sole member's user
 		i.About = receiver.IntegrationInfo{Owner: i.About.Owner}
 	}
 	i.Action = sharedAction(i.Members)
@@ -225,7 +227,7 @@ func (p *planner) followGroups() {
 		case len(remaining) == 0:
 			p.resolve(key, e)
 		case e.isExpiryReminder(), e.State == string(account.StateExpiring):
-			// An expiry has its reminders on fixed days.
+			// Expiry reminders are sent on fixed days, by remindOfExpiries.
 		case p.releaseRejectedForFew(key, e, remaining):
 			p.splitGroup(key, e, remaining)
 		case p.releaseRejectedForMany(key, e, remaining):
@@ -299,8 +301,8 @@ func partition[T any](items []T, key func(T) string) [][]T {
 	return all
 }
 
-// batches splits items into batches, each of which becomes one message. If more than estate.MaxUngroupedProblems items have the same key, they share a
-// batch. Every other item gets its own batch.
+// batches splits items into batches, each of which becomes one message. If more than estate.MaxUngroupedProblems items have the same key,
+// they share a batch. Every other item gets its own batch.
 func batches[T any](items []T, key func(T) string) [][]T {
 	var all [][]T
 	for _, similar := range partition(items, key) {

@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// This file asks package estate for the causes on the whole mount, and announces a group for each. For a receiver with a match, such a
-// group may have one member.
+// This file announces one group for each cause, which is a fault of a pod that explains the problems of several integrations. Package
+// estate finds the causes on the whole mount, so a receiver that hears of only some integrations may get a group with one member.
 
 // findCauses returns the causes of all incidents, including those of other teams.
 func (p *planner) findCauses() estate.Causes {
@@ -30,13 +30,14 @@ func (p *planner) symptomOf(i Incident) estate.Symptom {
 	return symptom
 }
 
-// startOf returns when i got its reason. A status shows only when the state began, but the sent log shows what the receiver has seen since.
+// startOf returns when the incident i got its current reason. A status shows only when the state began, so a later change of the reason is
+// dated from the sent log.
 func (p *planner) startOf(i Incident) time.Time {
 	e := p.sentLog.Entries[i.Key]
 	switch {
-	case i.State == string(account.StateOK) && !e.hasAnnounced(i): // the state ok is older than its problem
+	case i.State == string(account.StateOK) && !e.hasAnnounced(i): // the state was ok before this problem too, so i.Since is too early
 		return p.now
-	case !e.isOpen() || e.State != i.State: // the reason came with the state
+	case !e.isOpen() || e.State != i.State: // the state is new, so the reason began with it
 		return earliest(i.Since, p.now)
 	case e.Reason != i.Reason && !e.isCriticalUnderRepair(i): // the reason has just changed
 		return p.now
@@ -44,7 +45,8 @@ func (p *planner) startOf(i Incident) time.Time {
 	return cmp.Or(e.LatestOnsetAt, e.Since)
 }
 
-// mayShareCauseWith reports whether a problem can have the cause of the group or outage e, whose members may have recovered since.
+// mayShareCauseWith reports whether the problem s can have the same cause as the group or outage e. It compares s with the recorded onset
+// of the latest member of e, so the members may have recovered since.
 func (e SentIncident) mayShareCauseWith(s estate.Symptom) bool {
 	return s.SharesEarlierCause(cmp.Or(e.LatestOnsetAt, e.Since))
 }
@@ -65,7 +67,7 @@ func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
 			continue
 		}
 
-		// The first incidents of a cause were too few for a group, so they were announced alone.
+		// Earlier incidents with this cause were announced alone while they were too few for a group. They join the group too.
 		groupKey := members[0].groupKey()
 		members = slices.DeleteFunc(members, p.announcedAlone)
 		for _, s := range cause {
@@ -79,8 +81,9 @@ func (p *planner) announceCauses(similar []Incident) (rest []Incident) {
 	return rest
 }
 
-// needsPodAdviceUpdate reports whether i was announced with advice of its own, which a fault of the pod has outdated. That is corrected when
-// another team's integration shows the fault, or else in place of the reminder.
+// needsPodAdviceUpdate reports whether i must be announced again, because it was announced with advice for its own user, and the cause has
+// turned out to be a fault of the pod. The correction is sent as soon as another team's integration reveals the fault, or else when the
+// next reminder is due.
 func (p *planner) needsPodAdviceUpdate(i Incident) bool {
 	e := p.sentLog.Entries[i.Key]
 	cause := p.causeOf(i)
@@ -104,7 +107,8 @@ func (p *planner) causeOfAny(members []string) estate.Cause {
 	return nil
 }
 
-// onlyOtherTeamsRecovered reports whether the group e ends although all its members are still rejected, because other teams' no longer are.
+// onlyOtherTeamsRecovered reports whether the group e ends although Oracle still rejects all its members. That happens when the
+// integrations of other teams that shared its cause have recovered.
 func (p *planner) onlyOtherTeamsRecovered(key string, e SentIncident) bool {
 	return e.isGroup() && e.State == string(account.StateRejected) && len(p.remainingMembers(key, e)) == len(e.Members)
 }

@@ -8,31 +8,35 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// This file names the members of a group of rejections whom the pod's recovery has left behind, as it does a locked user.
+// This file reports the members of a group of rejected integrations that Oracle still rejects after a release. For example, a locked user
+// stays rejected when its pod recovers.
 
-// releaseWaitPeriod is how long no member must have recovered before the rest count as left behind. A release logs in with one user after
-// another, and a poll can fall between them.
+// releaseWaitPeriod is how long after the last recovery of a member the rest of a group count as still rejected. A release logs in with one
+// user after another, and the agent may read the statuses between those logins.
 const releaseWaitPeriod = 15 * time.Second
 
-// releaseInProgress reports whether a release that Oracle has rejected for some members has just succeeded for another.
+// releaseInProgress reports whether a release of the group may still be running: Oracle has rejected it for some members, and another
+// member has only just recovered.
 func (p *planner) releaseInProgress(key string, group SentIncident, remaining []string) bool {
 	rejected := func(member string) bool { return p.current[member].Symptom.RefusedAfterRelease }
 	return slices.ContainsFunc(remaining, rejected) && p.shrankWithin(releaseWaitPeriod, key, group)
 }
 
-// releaseRejectedForFew reports whether a release has left too few members of a group for a fault of the pod.
+// releaseRejectedForFew reports whether Oracle still rejects members of a group after a release, and too few members remain to suggest a
+// fault of the pod.
 func (p *planner) releaseRejectedForFew(key string, group SentIncident, remaining []string) bool {
 	return len(remaining) < estate.MinProblemsPerCause && p.causeOfAny(remaining) == nil && p.rejectedReleaseCount(key, group, remaining) > 0
 }
 
-// releaseRejectedForMany reports whether Oracle has rejected the release of enough members to stay a group, and no message has said so.
+// releaseRejectedForMany reports whether Oracle has rejected the release of so many members that they remain a group, and no message has
+// reported that yet.
 func (p *planner) releaseRejectedForMany(key string, group SentIncident, remaining []string) bool {
 	told := !group.SentAtByFingerprint[recentFailedReleaseKey].Before(group.ChangeSentAt)
 	return !told && p.rejectedReleaseCount(key, group, remaining) >= estate.MinProblemsPerCause
 }
 
-// rejectedReleaseCount counts the remaining members, or the integrations with their cause, whose release Oracle has rejected. It returns 0
-// while a message about them has to wait.
+// rejectedReleaseCount returns how many of the remaining members Oracle has rejected after a release. If that count is higher among all
+// integrations that share their cause, it returns the higher count. It returns 0 while a message about them has to wait.
 func (p *planner) rejectedReleaseCount(key string, group SentIncident, remaining []string) int {
 	if group.State != string(account.StateRejected) || p.quietFor(group.Severity) || p.shrankWithin(releaseWaitPeriod, key, group) {
 		return 0
@@ -44,7 +48,8 @@ func (p *planner) rejectedReleaseCount(key string, group SentIncident, remaining
 	return max(count(symptomsOf(p.announceableIncidents(remaining))), count(p.causeOfAny(remaining)))
 }
 
-// announceableIncidents returns the incidents of the remaining members that can be announced. A planned change keeps the alert that it has.
+// announceableIncidents returns the current incidents of the remaining members. It omits members that are in a planned change, because they
+// keep their present alert.
 func (p *planner) announceableIncidents(remaining []string) (left []Incident) {
 	for _, member := range remaining {
 		if i, current := p.current[member]; current && !i.InPlannedChange {
@@ -54,7 +59,8 @@ func (p *planner) announceableIncidents(remaining []string) (left []Incident) {
 	return left
 }
 
-// splitGroup announces the remaining members alone. The group's end goes first, so that the newest message is about the open problem.
+// splitGroup announces each remaining member of a group separately. The group's resolved message is sent first, so that the newest message
+// is about a problem that is still open.
 func (p *planner) splitGroup(key string, group SentIncident, remaining []string) {
 	left := p.announceableIncidents(remaining)
 	if len(left) == len(remaining) {
@@ -62,14 +68,14 @@ func (p *planner) splitGroup(key string, group SentIncident, remaining []string)
 	}
 
 	for _, i := range left {
-		if warning := p.sentLog.Entries[i.Key].SuspendedExpiryWarning; warning != nil { // the announcement replaces that alert
+		if warning := p.sentLog.Entries[i.Key].SuspendedExpiryWarning; warning != nil { // restored, so that the announcement replaces it
 			p.sentLog.Entries[i.Key] = *warning
 		}
 		p.announce(i)
 	}
 }
 
-// announceFailedRelease names the remaining members, with the advice that follows a release.
+// announceFailedRelease announces a group again with its remaining members, and with the advice for a release that Oracle has rejected.
 func (p *planner) announceFailedRelease(key string, group SentIncident, remaining []string) {
 	group.SentAtByFingerprint = group.afterMessageSent(recentFailedReleaseKey, p.now).SentAtByFingerprint
 	p.sentLog.Entries[key] = group

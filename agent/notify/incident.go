@@ -43,17 +43,18 @@ type Incident struct {
 	Symptom estate.Symptom
 	// Groupable means that the incident may share one message with similar incidents.
 	Groupable bool
-	// ExpiryMisleads means that the password is out of use before Expiry, or that Oracle does not expire it.
+	// ExpiryMisleads means that Expiry is not the date on which the password stops working: either the password becomes unusable earlier,
+	// or Oracle does not expire it.
 	ExpiryMisleads bool
-	// ExpiryAssumed means that the password may expire before Expiry.
-	ExpiryAssumed bool
-	// PasswordExpiredOrReplaced means that the password has expired or was replaced.
+	// ExpiryAssumed means that Expiry rests on an assumed age of the password, so the password may expire earlier.
+	ExpiryAssumed             bool
 	PasswordExpiredOrReplaced bool
 	// InPlannedChange means that the integration is both disabled and paused.
 	InPlannedChange bool
-	// SuspectedUnreachable means that a check of a member of a Host has failed, which is no problem of its own yet.
+	// SuspectedUnreachable means that a request of this integration, directory or signer has failed, but it is not yet known to be
+	// unreachable. Such an incident is in Host.Failing, and is not reported by itself.
 	SuspectedUnreachable bool
-	// HasPodAdvice means that an outage has the pod's advice in place of a member's.
+	// HasPodAdvice means that the text and the action of an outage are the advice for the whole pod, instead of that for one member.
 	HasPodAdvice bool
 }
 
@@ -67,7 +68,7 @@ type Host struct {
 	Name    string
 	Failing []Incident
 
-	causes                  estate.Causes // among the failing subjects of all teams
+	causes                  estate.Causes // the common causes in Failing, before it is narrowed to a receiver's scope
 	latestOtherTeamIncident *Incident     // the integration outside the receiver's scope that became unreachable last, or nil
 }
 
@@ -81,8 +82,8 @@ func (i Incident) quotedOracleText() string {
 	return wording.QuotedIn(i.Text)
 }
 
-// The fingerprints of a lock whose message asks for another password, of an integration that is both disabled and paused, and of another
-// program's failed logins.
+// Fingerprints that get special treatment. They stand for a locked user whose password has expired or was replaced, for an integration that
+// is both disabled and paused, and for another program's failed logins.
 const (
 	endedPasswordFingerprint   = "locked/password_ended/critical"
 	plannedChangeFingerprint   = "disabled/paused/critical"
@@ -113,15 +114,17 @@ func (i Incident) hasExpiryReminders() bool {
 
 // ExpiringPassword is a password that expires soon.
 type ExpiringPassword struct {
-	Key                 string
-	ExpiresAt           time.Time
-	ThresholdDays       int // days until the expiry, rounded up to one of ExpiryReminderDays; 0 if the first is reached later today
+	Key       string
+	ExpiresAt time.Time
+	// ThresholdDays is the number of days until the expiry, rounded up to one of ExpiryReminderDays. It is 0 if the first reminder is due
+	// later today.
+	ThresholdDays       int
 	Severity            account.Severity
-	ExpiresByPolicyOnly bool // Oracle does not expire the password, so At comes from the policy alone
-	ExpiryAssumed       bool // the password may expire before At
+	ExpiresByPolicyOnly bool // Oracle does not expire the password, so ExpiresAt comes from the policy alone
+	ExpiryAssumed       bool // the password's age is assumed, so it may expire before ExpiresAt
 	OfDirectory         bool
-	OnlyProblem         bool // the status warns of the expiry, and so shows that logins and modules work
-	NeedsNoReminder     bool // no reminder is needed, because a rotation will replace the password or it is out of use
+	OnlyProblem         bool // the expiry is the reason of the status, which proves that logins and modules work
+	NeedsNoReminder     bool // a rotation will replace the password, or it is out of use
 	Text                string
 	Action              string // the shell command that renews the password, or empty
 	Mount               string
@@ -152,15 +155,15 @@ type Findings struct {
 	Hosts     []Host
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident
-	// InconclusiveKeys is the set of keys whose state is hidden, as by an unreachable host, a failing signer or an unreadable mount, or is no
-	// incident yet. An earlier incident with such a key stays open.
+	// InconclusiveKeys is the set of keys for which the snapshot cannot show that a problem is over. Either an unreachable host, a failing
+	// signer or an unreadable mount hides the state, or the state does not justify an incident yet. An earlier incident with such a key
+	// stays open.
 	InconclusiveKeys map[string]bool
-	// ExplainedByDirectory is the set of integrations whose configuration trouble is left to the expiry of their directory. Only an earlier incident
-	// with that reason stays open.
+	// ExplainedByDirectory is the set of integrations whose configuration trouble is that their directory's own password is expiring. The
+	// directory's reminders report that, so they get no incident. An earlier incident stays open only if its reason is configuration trouble.
 	ExplainedByDirectory map[string]bool
 	// UnreadMounts is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
-	UnreadMounts map[string]bool
-	// ConfiguredMounts is the set of configured mounts.
+	UnreadMounts     map[string]bool
 	ConfiguredMounts map[string]bool
 	// EmptyMounts is the set of mounts that have been read, and have no integration.
 	EmptyMounts map[string]bool
@@ -179,7 +182,7 @@ type Findings struct {
 	// Deadlines holds the password_end_date of each mount that has one, by mount.
 	Deadlines map[string]time.Time
 
-	causeSharingIncidents []Incident // those of all teams that can share a cause
+	causeSharingIncidents []Incident // the incidents that a fault of the pod can cause, including those outside the scope
 	scope                 scope      // nil unless the findings were narrowed for a receiver
-	lastScope             scope      // that of the previous look
+	lastScope             scope      // the receiver's scope when messages were last planned
 }

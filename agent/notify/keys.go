@@ -17,7 +17,8 @@ func isIntegration(key string) bool { return strings.HasPrefix(key, "integration
 // receiverKey returns the key of the incident of a failing receiver.
 func receiverKey(name string) string { return "receiver/" + name }
 
-// freeKey returns base or, if that has an open entry, base with the lowest number that has none. So each incident has its own alert.
+// freeKey returns a key that has no open entry in the sent log, so that a new incident gets its own alert. The key is base if that is free,
+// and otherwise base with the lowest free number appended.
 func (p *planner) freeKey(base string) string {
 	key := base
 	for n := 2; p.sentLog.Entries[key].isOpen(); n++ {

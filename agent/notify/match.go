@@ -11,8 +11,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// A scope is the set of keys that a receiver with a match hears of: its integrations, their directories and signers, and the receivers
-// without a match. It is nil for those receivers. It is never modified once it is shared.
+// A scope is the set of incident keys that a receiver with a match setting is told about: the selected integrations, their directories and
+// signers, and the receivers without a match setting. A receiver without a match setting has a nil scope, and is told about everything. A
+// scope is never modified once it is shared.
 type scope map[string]bool
 
 // Includes implements estate.ReceiverScope.
@@ -123,7 +124,8 @@ func scopeOf(selected []estate.Status, receivers []Destination) scope {
 	return keys
 }
 
-// matchFault returns the value of selection.fault. Like a config.Fault, it quotes no value, which could be a misplaced secret.
+// matchFault returns a message that says which part of a match setting selects no integration, or "" if there is no such part. Like a
+// config.Fault, it quotes no value, because a value could be a misplaced secret.
 func matchFault(selected int, misses []estate.Miss) string {
 	lists := []string{"names", "pods", "owners"} // in the order of the criteria
 	var places []string

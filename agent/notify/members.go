@@ -82,8 +82,8 @@ func sharedAction(members []Member) string {
 	return members[0].RepairCommand
 }
 
-// sharedText returns the text of a message about several members, which is advice, or else the first one's text. The further warnings of
-// all members follow it, because they get no reminders of their own.
+// sharedText returns the text of a message about several members. It begins with advice or, if that is empty, with the first member's text.
+// The additional warnings of all members follow, because those warnings get no reminders of their own.
 func sharedText(advice string, members []Member) string {
 	shared := advice
 	affected := map[string][]string{}
@@ -106,24 +106,26 @@ func sharedText(advice string, members []Member) string {
 
 // announcedMemberKeys returns the members of the group e that a message has named.
 func (e SentIncident) announcedMemberKeys() []string {
-	if e.AnnouncedMembers == nil { // nothing has joined the group
+	if e.AnnouncedMembers == nil { // no member has joined since the announcement, which listed them all
 		return e.Members
 	}
 	return e.AnnouncedMembers
 }
 
-// withMembersUnannounced returns the group e, which has the given key, with some members counted as not named.
+// withMembersUnannounced returns the group e, whose key is given, without the members for which drop is true in AnnouncedMembers. A later
+// message then announces those members again.
 func (e SentIncident) withMembersUnannounced(key string, drop func(member string) bool) SentIncident {
 	e.AnnouncedMembers = slices.DeleteFunc(slices.Clone(e.announcedMemberKeys()), drop)
-	if len(e.AnnouncedMembers) == 0 { // an empty list would be stored like none, which means all
+	if len(e.AnnouncedMembers) == 0 {
+		// An empty list would be read back from disk as nil, which means that all were announced. The group's key is a placeholder.
 		e.AnnouncedMembers = []string{key}
 	}
 	return e
 }
 
-// newMembersNeedMessage reports whether it is time to announce the members of the open group or outage e that are not among those named.
+// newMembersNeedMessage reports whether the open group or outage e has members that are not in named, and a message about them is due.
 func (p *planner) newMembersNeedMessage(e SentIncident, named, members []string) bool {
-	// After a handover, the team must learn at once which integrations its alert stands for.
+	// If an integration has just entered or left the receiver's scope, the team must learn at once which integrations its alert covers.
 	handover := slices.ContainsFunc(members, p.findings.enteredOrLeftScope) || slices.ContainsFunc(named, p.findings.enteredOrLeftScope)
 	tooSoon := elapsed(e.LastSentAt, p.now) < estate.CauseWindow && !handover
 	if p.quietFor(e.Severity) || tooSoon {

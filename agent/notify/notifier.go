@@ -20,7 +20,7 @@ import (
 // DeliveryResult is the outcome of a message, as shown in metrics.
 type DeliveryResult string
 
-// The values of Result.
+// The values of DeliveryResult.
 const (
 	Delivered DeliveryResult = "delivered" // the receiver accepted the message
 	Failed    DeliveryResult = "failed"    // an attempt failed and will be retried, or an e-mail reached only some recipients
@@ -64,7 +64,7 @@ type Notifier struct {
 
 	planMu          sync.Mutex // serializes calls of Notifier.QueueNewMessages; must be locked before mu
 	mountsDownSince MountDownTimes
-	selections      map[string]selection // those of the previous look
+	selections      map[string]selection // by receiver, from the previous call of QueueNewMessages
 
 	mu               sync.Mutex // never held during planning or I/O
 	receiverSet      *receiverSet
@@ -86,23 +86,23 @@ type receiverSet struct {
 	replaced  chan struct{}            // closed when a reload replaces the list
 }
 
-// newReceiverSet returns a generation for the receivers. It reuses the wake channels in before, because goroutines may be waiting on them.
+// newReceiverSet returns a receiverSet for the receivers. It reuses the wake channels in before, because goroutines may be waiting on them.
 func newReceiverSet(receivers []Destination, before map[string]chan struct{}, log hclog.Logger) *receiverSet {
-	g := &receiverSet{
+	set := &receiverSet{
 		receivers: slices.Clone(receivers),
 		wake:      map[string]chan struct{}{},
 		replaced:  make(chan struct{}),
 	}
-	g.matcher = &matcher{receivers: g.receivers, log: log}
+	set.matcher = &matcher{receivers: set.receivers, log: log}
 
 	for _, to := range receivers {
 		name := to.Settings.Name
-		g.wake[name] = before[name]
-		if g.wake[name] == nil {
-			g.wake[name] = make(chan struct{}, 1)
+		set.wake[name] = before[name]
+		if set.wake[name] == nil {
+			set.wake[name] = make(chan struct{}, 1)
 		}
 	}
-	return g
+	return set
 }
 
 // New returns a Notifier with the stored state. If the state is unreadable, New logs that and starts with an empty one.
@@ -199,16 +199,16 @@ func (n *Notifier) QueueNewMessages(now time.Time) {
 	defer n.planMu.Unlock()
 
 	n.mu.Lock()
-	g := n.receiverSet
+	set := n.receiverSet
 	state := n.state
 	n.mu.Unlock()
 
 	// Plan without n.mu, so that deliveries continue.
-	snapshot, selections := n.snapshotFor(g)
+	snapshot, selections := n.snapshotFor(set)
 	n.mountsDownSince = n.mountsDownSince.After(snapshot, now)
 	findings := FindingsOf(snapshot, n.mountsDownSince, now)
 	var updates []receiverUpdate
-	for _, to := range g.receivers {
+	for _, to := range set.receivers {
 		name := to.Settings.Name
 		own := findings.withScope(selections[name].scope, n.selections[name].scope)
 		updates = append(updates, n.updateFor(to, state, own, clock.Wall(now)))
@@ -217,14 +217,13 @@ func (n *Notifier) QueueNewMessages(now time.Time) {
 	// If the receivers have changed meanwhile, the updates are dropped, and Run computes them again.
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.receiverSet == g {
+	if n.receiverSet == set {
 		n.selections = selections
 		n.enqueue(updates, now)
 	}
 }
 
-// updateFor plans the messages for one receiver. It can run without n.mu: only Notifier.QueueNewMessages changes sent logs, and calls of QueueNewMessages
-// never overlap.
+// updateFor plans the messages for one receiver. It can run without n.mu: only QueueNewMessages changes sent logs, and its calls never overlap.
 func (n *Notifier) updateFor(to Destination, state State, findings Findings, now time.Time) receiverUpdate {
 	box, known := state.Receivers[to.Settings.Name]
 	u := receiverUpdate{name: to.Settings.Name}
@@ -268,7 +267,7 @@ func (n *Notifier) enqueue(updates []receiverUpdate, now time.Time) {
 		return
 	}
 
-	// New messages wait for their write before they are sent, so it is urgent.
+	// The write is urgent if there are new messages, because they are not sent until they are stored.
 	n.state = next
 	n.requestWrite(hasMessages)
 	for _, u := range updates {

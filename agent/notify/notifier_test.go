@@ -386,7 +386,8 @@ func TestFullDiskIsReportedAndDoesNotStopDelivery(t *testing.T) {
 		if diff := cmp.Diff([]string{"m/a/2"}, ids(r.messages())); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
-		if got := s.counts("a"); got[notify.Unstored] != 1 || !strings.Contains(s.StateWriteFault(), "state_dir") || strings.Count(s.log.String(), "not stored") != 1 {
+		if got := s.counts("a"); got[notify.Unstored] != 1 || !strings.Contains(s.StateWriteFault(), "state_dir") ||
+			strings.Count(s.log.String(), "not stored") != 1 {
 			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.StateWriteFault(), s.log)
 		}
 

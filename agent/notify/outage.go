@@ -12,15 +12,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// This file divides what fails on a host into outages. One integration can be unreachable for weeks, and must neither hide the outage of
-// the others nor keep it from ending.
+// This file divides the failing integrations, directories and signers of a host into outages. A host can have several, because one
+// integration can be unreachable for weeks. That integration must neither hide a later outage of the others nor keep it from ending.
 
 // outages returns the incidents of a host, one for each outage that has a failing member.
 func (p *planner) outages(host Host) []Incident {
 	baseKey := keyOf("host", host.Mount, host.Name)
 	openKeys := p.openKeys(baseKey)
 
-	// A subject stays in the outage that has named it until it recovers.
+	// An integration, directory or signer stays in the outage in which it was announced until it recovers.
 	members := map[string][]Incident{}
 	var newcomers []Incident
 	for _, i := range host.Failing {
@@ -41,9 +41,9 @@ func (p *planner) outages(host Host) []Incident {
 	return outages
 }
 
-// assignToOutages returns the newcomers by the key of their outage. Each joins an open outage that has its cause. If one that is known to
-// be unreachable finds none, they all begin a new outage. One that is only suspected is left out, unless it is an integration whose
-// host is unreachable for another team.
+// assignToOutages assigns the newcomers, which belong to no outage yet, to outages, and returns them by the outage's key. Each joins an
+// open outage that has its cause. If a newcomer that is known to be unreachable finds no such outage, all newcomers begin a new one. A
+// newcomer that is only suspected and finds none is left out, unless it is an integration whose host is unreachable for another team.
 func (p *planner) assignToOutages(host Host, newcomers []Incident, baseKey string, openKeys []string) map[string][]Incident {
 	assigned := map[string][]Incident{}
 	for _, i := range newcomers {
@@ -68,13 +68,15 @@ func (p *planner) findEntry(keys []string, matches func(SentIncident) bool) (str
 	return "", false
 }
 
-// joinsOutage reports whether i has the cause of the open outage e. Directories, signers and mixed outages have no reason.
+// joinsOutage reports whether i has the cause of the open outage e. An empty reason matches every reason, because directories, signers and
+// outages with mixed reasons have none.
 func (p *planner) joinsOutage(i Incident, e SentIncident) bool {
 	sameReason := i.SuspectedUnreachable || i.Reason == "" || e.Reason == "" || i.Reason == e.Reason
 	return sameReason && e.mayShareCauseWith(p.symptomOf(i))
 }
 
-// outage returns the incident for members of a host. It has the advice of the most severe member, or that of the pod.
+// outage returns the incident for an outage of the given members of a host. Its advice is that of the most severe member, unless advice for
+// the whole pod applies.
 func (p *planner) outage(key string, host Host, members []Incident) Incident {
 	slices.SortStableFunc(members, func(a, z Incident) int { return estate.CompareSeverities(z.Severity, a.Severity) })
 	worst := members[0]
@@ -112,7 +114,7 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 	e := p.sentLog.Entries[key]
 	outage = host.withPodAdvice(host.withOtherTeamEvidence(outage, members, e), members)
 
-	// An outage is not less severe while the checks of some members have yet to show that it is over.
+	// An open outage keeps its higher severity while some members are only suspected, because their checks have yet to show that it is over.
 	wasWorse := e.isOpen() && estate.CompareSeverities(e.Severity, outage.Severity) > 0
 	if wasWorse && slices.ContainsFunc(members, isSuspected) {
 		outage.Severity = e.Severity
@@ -120,7 +122,8 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 	return outage
 }
 
-// withPodAdvice returns the outage with the pod's advice, if one of its members is among several that wait after unanswered logins.
+// withPodAdvice returns the outage with the advice for the whole pod if that applies to a member, and otherwise unchanged. It applies if
+// the member is one of several integrations that wait after logins that Oracle did not answer.
 func (h Host) withPodAdvice(outage Incident, members []Incident) Incident {
 	for n, i := range members {
 		if advice, applies := h.causes.PodAdvice(i.Symptom.Reason, []estate.Symptom{i.Symptom}); applies {
@@ -133,12 +136,14 @@ func (h Host) withPodAdvice(outage Incident, members []Incident) Incident {
 	return outage
 }
 
-// failsForOtherTeam reports whether a failure at the given time can have the cause for which another team's integration is unreachable.
+// failsForOtherTeam reports whether an integration outside the receiver's scope is unreachable on the host, and a failure at the given time
+// can have the same cause.
 func (h Host) failsForOtherTeam(at time.Time) bool {
 	return h.latestOtherTeamIncident != nil && estate.Symptom{Began: at}.SharesEarlierCause(h.latestOtherTeamIncident.Since)
 }
 
-// withOtherTeamEvidence returns the outage of members with what another team's integration shows about its cause. The outage has the entry e.
+// withOtherTeamEvidence returns the outage completed from another team's integration that is unreachable for the same cause, if there is
+// one. members are the incidents in the outage, and e is its entry in the sent log.
 func (h Host) withOtherTeamEvidence(outage Incident, members []Incident, e SentIncident) Incident {
 	began := e.Since
 	if !e.isOpen() {
@@ -148,7 +153,7 @@ func (h Host) withOtherTeamEvidence(outage Incident, members []Incident, e SentI
 		return outage
 	}
 
-	// The other integration extends the time in which the next member can join, as a member does.
+	// The other team's integration counts like a member: it extends the time in which the next member can join the outage.
 	if !e.isOpen() || e.mayShareCauseWith(h.latestOtherTeamIncident.Symptom) {
 		outage.Title = titleOf(h.Name, outage.State)
 		outage.About = receiver.IntegrationInfo{Owner: outage.About.Owner}
@@ -160,13 +165,14 @@ func (h Host) withOtherTeamEvidence(outage Incident, members []Incident, e SentI
 		return outage
 	}
 
-	// No member has advice about the outage yet, and the other's text may be about its own user.
+	// All members are only suspected, so none has advice about the outage yet. The other team's incident supplies the facts, but not its
+	// text, which may be about that team's user.
 	outage.Reason = h.latestOtherTeamIncident.Reason
 	outage.Severity = h.latestOtherTeamIncident.Severity
 	outage.Text = wording.OutageMessage(account.Reason(h.latestOtherTeamIncident.Reason), h.latestOtherTeamIncident.URL)
 	outage.Since = earliest(began, h.latestOtherTeamIncident.Since)
 
-	// A message shows the first member's command.
+	// A message shows the first member's command, so the first integration gets the command for a check and moves to the front.
 	lead := outage.Members[first]
 	lead.RepairCommand = shell.Mount(h.Mount).Write("check/" + lead.Name)
 	outage.Members = slices.Concat([]Member{lead}, outage.Members[:first], outage.Members[first+1:])
@@ -174,7 +180,8 @@ func (h Host) withOtherTeamEvidence(outage Incident, members []Incident, e SentI
 	return outage
 }
 
-// hasAnnouncedMember reports whether the outage e has named a subject that has been failing ever since.
+// hasAnnouncedMember reports whether a message about the outage e has listed the member with this key, and that member has been failing
+// ever since.
 func (e SentIncident) hasAnnouncedMember(key string) bool {
 	if e.AnnouncedMembers == nil { // the entry was stored without AnnouncedMembers
 		return hasKey(e.OutageMembers, key)
@@ -182,10 +189,10 @@ func (e SentIncident) hasAnnouncedMember(key string) bool {
 	return hasKey(e.AnnouncedMembers, key)
 }
 
-// withMembersOf returns e with the current members of the outage i. A member that has recovered no longer counts as named.
+// withMembersOf returns e updated with the current members of the outage i. A member that has recovered no longer counts as announced.
 func (e SentIncident) withMembersOf(i Incident) SentIncident {
 	named := slices.DeleteFunc(keysOf(i.Members), func(key string) bool { return !hasKey(e.OutageMembers, key) })
-	if len(named) > 0 { // an empty list would be stored like none
+	if len(named) > 0 { // an empty list would be read back from disk as nil, which means all of OutageMembers
 		e.AnnouncedMembers = named
 	}
 
@@ -193,8 +200,8 @@ func (e SentIncident) withMembersOf(i Incident) SentIncident {
 	return e
 }
 
-// affectedKeysAfter returns the value of SentIncident.OutageMembers after a message about i: its members, and those that the entry has recorded if it is
-// still open.
+// affectedKeysAfter returns the value of SentIncident.OutageMembers after a message about i: the members of i, and those that e has
+// recorded if it is still open.
 func affectedKeysAfter(i Incident, e SentIncident) []string {
 	switch {
 	case !i.isGroup():

@@ -11,14 +11,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// stateProvesRecovery reports whether the current state is evidence that a problem with the earlier state is over. The states limited and expiring
-// prove that the login works, but may hide a problem that does not concern the login.
+// stateProvesRecovery reports whether the current state is evidence that a problem with the earlier state is over. The states "limited" and
+// "expiring" prove that the login works, but may hide a problem that does not concern the login.
 func stateProvesRecovery(earlier, current string) bool {
 	loginRecovered := account.State(current).LoginWorks() && !account.State(earlier).LoginWorks()
 	return current == string(account.StateOK) || loginRecovered
 }
 
-// outcomeFor returns why one subject of e no longer has its problem, or "" if the problem is known to be over.
+// outcomeFor returns the outcome of e for the integration, directory or signer with the key subject. It is "" if the problem is known to be
+// over, and otherwise says why the problem is no longer shown, as when the subject was deleted or paused.
 func (p *planner) outcomeFor(subject string, e SentIncident) receiver.CloseReason {
 	state, exists := p.findings.States[subject]
 	switch {
@@ -39,14 +40,16 @@ func (p *planner) outcomeFor(subject string, e SentIncident) receiver.CloseReaso
 	return receiver.Changed
 }
 
-// warningMayBeMasked reports whether e is a warning that may still hold, because the subject has an incident with the state ok.
+// warningMayBeMasked reports whether e is a warning that may still apply, although the subject's status does not show it. A status has only
+// one reason, so a current incident with the state "ok" can hide the warning.
 func (p *planner) warningMayBeMasked(subject string, e SentIncident) bool {
 	at, found := slices.BinarySearchFunc(p.findings.Incidents, Incident{Key: subject}, byKey)
 	isWarning := e.Severity == account.SeverityWarning && e.State != string(account.StateUnreachable) && !e.isExpiryReminder()
 	return isWarning && found && p.findings.Incidents[at].State == string(account.StateOK)
 }
 
-// onlyExpiryRemains reports whether the subject's status warns of an expiry, although it would show the problem of e first.
+// onlyExpiryRemains reports whether the subject's status warns of an expiry, and thereby proves that the problem of e is over. That holds
+// for the problems that a status would show in preference to an expiry.
 func (p *planner) onlyExpiryRemains(subject string, e SentIncident) bool {
 	reason := account.Reason(e.Reason)
 	shownFirst := e.State == string(account.StateLimited) || reason == account.ReasonForeignFailedLogins || reason == account.ReasonLoginsHeld
@@ -63,7 +66,7 @@ func (p *planner) noLongerWatched(subject string, e SentIncident) bool {
 // leftScope reports whether the receiver's match no longer selects any subject of e.
 func (p *planner) leftScope(key string, e SentIncident) bool {
 	subjects := e.subjects(key)
-	if len(subjects) == 0 { // the trouble of a mount or a receiver
+	if len(subjects) == 0 { // the incident is about a mount or a receiver
 		return p.findings.excludes(key)
 	}
 	return !slices.ContainsFunc(subjects, func(subject string) bool { return !p.findings.excludes(subject) })
@@ -107,7 +110,8 @@ func (p *planner) expiryReached(key string, e SentIncident) bool {
 	return !p.firstToExpire(e.subjects(key)).Expiry.After(p.now)
 }
 
-// subjectsOutcome is like outcome, for a problem of integrations, directories or signers. Only their states can show that it is over.
+// subjectsOutcome returns the outcome and the text of the message that ends a problem of integrations, directories or signers. Only their
+// states can show that the problem is over, in which case the outcome is "".
 func (p *planner) subjectsOutcome(subjects []string, e SentIncident) (receiver.CloseReason, string) {
 	isOver := func(subject string) bool { return p.outcomeFor(subject, e) == "" }
 	mayWork := func(subject string) bool { return !p.current[subject].Symptom.RefusedAfterRelease }
@@ -116,7 +120,7 @@ func (p *planner) subjectsOutcome(subjects []string, e SentIncident) (receiver.C
 	notKnown := fmt.Sprintf("It is not known whether the problem (%s) is over.", problem)
 
 	switch {
-	case len(subjects) == 0: // the entry was stored without OutageMembers
+	case len(subjects) == 0: // an outage that was stored without its members
 		return receiver.Closed, notKnown
 	case len(unproven) == len(subjects):
 		outcome, text := p.explainUnproven(unproven, e)
@@ -157,7 +161,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 	}
 	sentences = append(sentences, over+".")
 
-	// A group or an outage, which has no name, mentions the next expiry only if that was its problem.
+	// The message for a group or an outage, whose Name is empty, mentions the next expiry only if the problem was an expiry.
 	password := p.firstToExpire(subjects)
 	if password.Expiry.After(p.now) && (aboutExpiry || e.Name != "") {
 		sentences = append(sentences, expirySentence(password, len(subjects), e))
@@ -167,7 +171,7 @@ func (p *planner) recoveryText(subjects []string, e SentIncident) string {
 
 // expirySentence returns a sentence about the password that expires first among the subjects of e.
 func expirySentence(first PasswordDates, subjects int, e SentIncident) string {
-	// The start of a problem in the state ok is not known, so it cannot show whether the password is new.
+	// If the state was "ok", e.Since is not the start of the problem, so it cannot show whether the password was set after that start.
 	isNew := first.SetAt.After(e.Since) && e.State != string(account.StateOK)
 	date := timestampText(first.Expiry) + account.OrEarlier(first.DatesAssumed)
 
@@ -205,7 +209,7 @@ func (p *planner) firstToExpire(subjects []string) (first PasswordDates) {
 
 // explainUnproven returns the outcome and a sentence for subjects whose problem is not known to be over.
 func (p *planner) explainUnproven(subjects []string, e SentIncident) (receiver.CloseReason, string) {
-	// An outcome, or the engine's message about a pause, is used only if all subjects have the same.
+	// The first subject's outcome is used only if all subjects have the same outcome. The same holds for the engine's message about a pause.
 	first := subjects[0]
 	outcome := p.outcomeFor(first, e)
 	pauseMessage := p.findings.PauseMessages[first]

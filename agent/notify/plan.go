@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// certReminderInterval is the least time between two warnings that a signer's next certificate needs its import. People have weeks for that.
+// certReminderInterval is the least time between two warnings that a signer's next certificate must be imported. People have weeks to do that.
 const certReminderInterval = 7 * account.Day
 
 // secretReminderInterval is the least time between two warnings of an old client secret. Oracle does not expire it.
@@ -62,7 +62,7 @@ func NextMessages(sentLog SentLog, findings Findings, settings config.Receiver, 
 	}
 	p.announceNew()
 
-	// Groups come after single incidents, because a group ends when the sent log shows that its last member has.
+	// followGroups must run after resolveEnded, because a group ends only when the sent log shows that all its members have left it.
 	p.resolveEnded()
 	p.remindOfExpiries()
 	p.followGroups()
@@ -87,20 +87,21 @@ func (p *planner) keepAlertOpen(key string) {
 	delete(p.current, key)
 }
 
-// keepForeignFailureAlerts keeps each warning about another program's failed logins open until a day has passed without one. Each check resets
-// Oracle's count, so the status shows them only until the next check. Another warning is announced once meanwhile, and then left to the
-// reminders, which name both.
+// keepForeignFailureAlerts keeps each warning about another program's failed logins open until a day has passed without such a login. The
+// status alone shows them only until the next check, because each check resets Oracle's count. If the integration gets a different warning
+// in that day, it is announced once. After that it appears only in the reminders, which mention both problems.
 func (p *planner) keepForeignFailureAlerts() {
 	const reason = string(account.ReasonForeignFailedLogins)
 	for key, e := range p.sentLog.Entries {
-		// The usual rules apply while the status shows the failed logins or a critical problem, and once it is no longer watched.
+		// No special treatment is needed while the status shows the failed logins or a critical problem, or if the integration is paused,
+		// deleted or outside the scope.
 		i, current := p.current[key]
 		isWarning := e.isOpen() && e.Severity == account.SeverityWarning && e.Name != "" && !e.isExpiryReminder()
 		if !isWarning || p.findings.UnreadMounts[e.Mount] || i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
 			continue
 		}
 
-		// If another warning has taken over the alert, its end waits for the same day.
+		// If another warning has replaced the one about failed logins, its alert also stays open until a day has passed without them.
 		if e.Reason != reason {
 			if !current && e.Group == "" && e.sentWithin(account.Day, foreignFailuresFingerprint, p.now) {
 				p.keepAlertOpen(key)
@@ -145,7 +146,7 @@ func (p *planner) quietFor(severity account.Severity) bool {
 
 // planIncident decides whether a current incident needs an announcement, a follow-up or no message.
 func (p *planner) planIncident(i Incident) {
-	// A member that no longer has its group's problem returns to the expiry warning that the group interrupted.
+	// If a member no longer has its group's problem, the expiry warning that was suspended when it joined becomes its entry again.
 	e, known := p.sentLog.Entries[i.Key]
 	if e.SuspendedExpiryWarning != nil && !e.hasAnnounced(i) && !e.isCriticalUnderRepair(i) {
 		e = *e.SuspendedExpiryWarning
@@ -157,25 +158,25 @@ func (p *planner) planIncident(i Incident) {
 
 	switch {
 	case e.replacesWarning(i) && p.stillExpiresOn(i.Key, e.ExpiryDate):
-		// The critical reminder stands for the warning, which is announced again if it outlasts the password.
+		// The open critical expiry reminder covers this warning. If the warning remains after the password is replaced, it is announced again.
 	case p.quietFor(i.Severity):
-		// The first plan after the quiet hours decides.
+		// The message waits. The first call after the quiet hours decides whether it is still needed.
 	case p.needsPodAdviceUpdate(i):
 		p.unannounced = append(p.unannounced, i)
 	case known && e.hasAnnounced(i):
 		p.followUp(i, e)
 	case p.awaitsRestOfPod(i):
-		// One message will name all rotations that an outage has cost.
+		// Wait for the pod's other integrations, so that one message lists all rotations that failed during the outage.
 	case e.inCooldownFor(i, p.now):
 		// The problem comes and goes, and was reported a moment ago.
 	case i.Severity != account.SeverityCritical && p.stateIsOutdated(i.Key, e):
-		// A state from before the open incident does not show that the problem has become milder.
+		// The status is older than the open incident, as after a restore, so it does not show that the problem has become less severe.
 	default:
 		p.unannounced = append(p.unannounced, i)
 	}
 }
 
-// awaitsRestOfPod reports whether i is the failed rotation of an integration that has just recovered, while others on its pod have not.
+// awaitsRestOfPod reports whether i is a failed rotation of an integration that has just recovered, while others on its pod are still failing.
 func (p *planner) awaitsRestOfPod(i Incident) bool {
 	if i.Symptom.RotationFailure == account.NoFailure || elapsed(i.Since, p.now) >= estate.CauseWindow {
 		return false
@@ -183,22 +184,25 @@ func (p *planner) awaitsRestOfPod(i Incident) bool {
 	return slices.ContainsFunc(p.findings.Hosts, func(h Host) bool { return h.Mount == i.Mount && h.Name == estate.PodOf(i.URL) })
 }
 
-// followUp adds the message that is due for an announced incident, if any: one that names an outage's new members, or a reminder.
+// followUp adds the message that is due for an announced incident, if any. That is a report of a failed repair, the advice for the whole
+// pod, a list of an outage's new members, or a reminder.
 func (p *planner) followUp(i Incident, e SentIncident) {
 	switch {
 	case e.hasUnreportedFailedRepair(i, p.now):
 		p.announceFailedRepair(i, e)
-	case i.HasPodAdvice && e.SentAtByFingerprint[recentPodAdviceKey].IsZero(): // the earlier advice may have been to change a password
+	case i.HasPodAdvice && e.SentAtByFingerprint[recentPodAdviceKey].IsZero():
+		// An outage is announced again when it gets the advice for the whole pod, because the earlier advice may have been to change a
+		// password.
 		p.sentLog.Entries[i.Key] = e.afterMessageSent(recentPodAdviceKey, p.now)
 		p.announceAgain(i)
 	case i.State != StatePasswordsEnding && p.newMembersNeedMessage(e, e.OutageMembers, keysOf(i.Members)):
 		p.announceAgain(i)
 	case e.Group != "":
-		// The group has the reminders.
+		// A member gets no reminders of its own, because followGroups sends them for the whole group.
 	case i.hasExpiryReminders():
-		// Those are sent on fixed days.
+		// Expiry reminders are sent on fixed days, by remindOfExpiries.
 	case i.State == StateMountEmpty:
-		// Somebody may have emptied the mount on purpose.
+		// No reminder is sent, because somebody may have emptied the mount on purpose.
 	case p.reminderDue(e):
 		p.remindOfIncident(i)
 	}

@@ -329,7 +329,8 @@ func TestUpToTenIncidentsAreNotGrouped(t *testing.T) {
 		apart[i].Name = fmt.Sprintf("n%d", i)
 	}
 
-	if messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(snapshotOf(apart...), nil, start), defaultReceiver(), start); len(messages) != 12 {
+	if messages, _ := notify.NextMessages(notify.SentLog{}, notify.FindingsOf(snapshotOf(apart...), nil, start),
+		defaultReceiver(), start); len(messages) != 12 {
 		t.Errorf("six of one kind and six of another: %d messages", len(messages))
 	}
 }

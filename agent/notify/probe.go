@@ -22,7 +22,7 @@ type probeSchedule struct {
 	nextProbeAt time.Time       // when the next probe is due; zero for the first
 }
 
-// pendingOrDueProbe returns the pending messages or, if there are none and a probe is due, the message that stands for it.
+// pendingOrDueProbe returns the pending messages. If there are none and a probe is due, it returns a placeholder message for the probe.
 func (p probeSchedule) pendingOrDueProbe(pending []receiver.Message, now time.Time) []receiver.Message {
 	if p.to == nil || len(pending) > 0 || now.Before(p.nextProbeAt) {
 		return pending
@@ -38,7 +38,7 @@ func (p probeSchedule) capWaitAtNextProbe(wait time.Duration, now time.Time) tim
 	return wait
 }
 
-// runProbe probes the named receiver and records the result. It returns the updated queue.
+// runProbe probes the named receiver and records the result. It returns the updated retry state.
 func (n *Notifier) runProbe(ctx context.Context, name string, p *probeSchedule, q retryState) retryState {
 	probeCtx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
@@ -71,7 +71,8 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probeSchedule, 
 	n.probePassed[name] = true
 	p.nextProbeAt = now.Add(account.Day)
 
-	// A probe ends a failure or a deferral. The fault of a message that missed some recipients has neither time, and stays.
+	// A successful probe clears the record of failed or deferred attempts. The fault of a message that missed some recipients sets neither
+	// time, so it stays: a probe does not show that those recipients can be reached.
 	if !before.since.IsZero() || !before.probesDeferredSince.IsZero() {
 		delete(n.failures, name)
 		log.Info("receiver test passed")

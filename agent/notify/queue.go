@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// minRetryDelay and maxRetryDelay bound the delay before a failed message is retried. The values avoid overloading a struggling receiver, yet
-	// resume delivery within minutes after an outage. A failure also pauses the receiver's other messages for about minRetryDelay. A
-	// Retry-After header can extend that pause up to maxRetryDelay.
+	// minRetryDelay and maxRetryDelay bound the delay before a failed message is retried. The values avoid overloading a struggling
+	// receiver, yet resume delivery within minutes after an outage. A failure also pauses the receiver's other messages for about
+	// minRetryDelay. A Retry-After header can extend that pause up to maxRetryDelay.
 	minRetryDelay = 5 * time.Second
 	maxRetryDelay = 5 * time.Minute
 	// failuresAtMaxDelay is the number of failures at which the backoff reaches maxRetryDelay.
@@ -99,7 +99,8 @@ func firstOfEachKey(pending []receiver.Message) iter.Seq[receiver.Message] {
 	}
 }
 
-// afterAttempt returns the queue updated with a delivery's result, and whether to log that result. The random argument, from 0 to 1, adds jitter.
+// afterAttempt returns the retry state updated with a delivery's result, and whether to log that result. The random argument, from 0 to 1,
+// adds jitter.
 func (q retryState) afterAttempt(id string, err error, now time.Time, random float64) (next retryState, shouldLog bool) {
 	r, failedBefore := q.retries[id]
 	if err == nil {
@@ -157,7 +158,7 @@ func (q retryState) loggedFailureCount() (count int) {
 	return count
 }
 
-// afterSuccess returns the queue after a successful delivery. The receiver works again, so the retry delays of the other messages are
+// afterSuccess returns the retry state after a successful delivery. The receiver works again, so the retry delays of the other messages are
 // cancelled, at most once for each message.
 func (q retryState) afterSuccess(id string) retryState {
 	next := retryState{retries: map[string]messageBackoff{}}

@@ -7,8 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// InQuietHours reports whether now is within the quiet hours. It uses wall-clock time, so a daylight saving change makes a period an hour shorter
-// or longer. It skips periods with an unknown time zone, which a valid configuration never has.
+// InQuietHours reports whether now is within the quiet hours. It uses wall-clock time, so a daylight saving change makes a period an hour
+// shorter or longer. It skips periods with an unknown time zone, which a valid configuration never has.
 func InQuietHours(hours []config.QuietHours, now time.Time) bool {
 	return slices.ContainsFunc(hours, func(span config.QuietHours) bool {
 		zone, err := time.LoadLocation(span.TimeZone)

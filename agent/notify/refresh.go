@@ -13,8 +13,8 @@ import (
 // refreshBatchSize limits how many incidents are resent in one request. A new message waits for at most one such request.
 const refreshBatchSize = 200
 
-// maxRefreshFailuresInRow limits the requests to a receiver that seems to be down. When a batch of incidents is refused, they are resent one by one.
-// After more than maxRefreshFailuresInRow consecutive failures, the rest of the batch waits until the next round of resending.
+// maxRefreshFailuresInRow limits the requests to a receiver that seems to be down. When a batch of incidents is refused, they are resent
+// one by one. After more than maxRefreshFailuresInRow consecutive failures, the rest of the batch waits until the next round of resending.
 const maxRefreshFailuresInRow = 10
 
 // refreshState tracks the periodic resending of open incidents to one receiver. Each round resends all open incidents in batches. If one
@@ -118,7 +118,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refreshState, pending []recei
 		return
 	}
 
-	// If those keep failing too, the receiver seems to be down, so the rest of that batch waits for the next round.
+	// If the keys that are sent one by one keep failing too, the receiver seems to be down, so the rest of them wait for the next round.
 	failed := len(batch)
 	if refused && !refusal.Permanent && r.consecutiveFailures > maxRefreshFailuresInRow {
 		failed += r.keysToSendSingly

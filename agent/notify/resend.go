@@ -36,7 +36,7 @@ func (p *planner) rebuildEndedAlert(key string, e SentIncident, ending EndedAler
 	m.ReplacedAlert = ending.AlertClass
 	m.Time = ending.At
 
-	// If the incident is still open, another alert has replaced this one.
+	// If the incident is still open, the alert ended because one of another kind or severity replaced it.
 	if !e.Resolved {
 		m.CloseReason = receiver.Changed
 		m.Text = fmt.Sprintf("The severity is %s now.", e.Severity)
@@ -66,7 +66,7 @@ func (p *planner) rebuildAlert(key string, e SentIncident) (receiver.Message, bo
 
 // rebuildOpenIncident returns the incident of the open entry e. If the findings do not show it, it has only what the entry has recorded.
 func (p *planner) rebuildOpenIncident(key string, e SentIncident) Incident {
-	// A group has no member left while its end is held back.
+	// An open group may have no remaining members, while its resolved message is delayed.
 	if remaining := p.remainingMembers(key, e); len(remaining) > 0 {
 		return p.rebuildGroupIncident(key, e, remaining)
 	}
@@ -102,7 +102,7 @@ func (p *planner) rebuildReminder(key string, e SentIncident) (receiver.Message,
 	var m receiver.Message
 	if e.isGroup() {
 		m = p.groupReminderOf(remaining)
-		m.ServerURL = e.URL // it identifies the alert, also after the first member has moved to another pod
+		m.ServerURL = e.URL // the URL identifies the alert, so it must not change if the first member moves to another pod
 	} else {
 		m = p.expiryReminderOf(remaining[0])
 	}

@@ -8,12 +8,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// checkResultTimeout is how long the end of an incident waits for the result of a check. The engine stores a login before that result, and
-// an account that has recovered is unchecked between the two writes. At the default interval, the agent reads it again in this time.
+// checkResultTimeout is how long the resolution of an incident waits for the result of a check. The engine stores a login first and the
+// check's result second, and between the two writes an account that has recovered has the state "unchecked". At the default interval, the
+// agent reads the status again within this time.
 const checkResultTimeout = 2 * time.Minute
 
-// criticalCheckResultTimeout takes the place of checkResultTimeout for a critical incident, whose advice may have stopped applications until the
-// engine has logged in. That can take the delay after an unlock, the operators' login window and a period of checks.
+// criticalCheckResultTimeout is how long the resolution of a critical incident waits for the result of a check. It is long because people
+// may have been advised to stop applications until the engine has logged in. That login can have to wait for the delay after an unlock, the
+// window that limits the operators' failed logins, and a period of checks.
 const criticalCheckResultTimeout = 3 * time.Hour
 
 // resolveEnded resolves the incidents that have disappeared. It leaves groups to followGroups.
@@ -65,8 +67,8 @@ func (p *planner) stillExpires(key string, e SentIncident) bool {
 	return isWarning && p.findings.States[key] == e.State
 }
 
-// stateIsOutdated reports whether Vault knows a subject of the open incident e only from before that began, as it does after a restore.
-// Such a state does not show that the problem is over.
+// stateIsOutdated reports whether an integration, directory or signer of the open incident e was last verified before e began, as is the
+// case after Vault is restored from a snapshot. Such a state does not show that the problem is over.
 func (p *planner) stateIsOutdated(key string, e SentIncident) bool {
 	wrongClock := e.Since.After(p.now.Add(maxClockSkew))
 	if e.Resolved || !e.needsOracleAnswerToEnd() || wrongClock {
@@ -110,7 +112,8 @@ func (p *planner) resolutionWaits(key string, e SentIncident) bool {
 	return p.quietFor(e.Severity) || resolvedRecently || mayComeBack || p.awaitsCheck(key, e)
 }
 
-// awaitsCheck reports whether the problem of e has only just disappeared, and left one of its subjects unchecked.
+// awaitsCheck reports whether the resolution of e should wait for a check: the problem has disappeared only recently, and an affected
+// integration, directory or signer has the state "unchecked".
 func (p *planner) awaitsCheck(key string, e SentIncident) bool {
 	unchecked := func(subject string) bool { return p.outcomeFor(subject, e) == receiver.Unchecked }
 	limit := checkResultTimeout

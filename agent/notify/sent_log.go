@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// SentLog records what one receiver has been notified of. It is immutable: Next returns an updated copy.
+// SentLog records what one receiver has been notified of. It is immutable: NextMessages returns an updated copy.
 type SentLog struct {
 	Entries  map[string]SentIncident       `json:"entries,omitempty"`  // by incident key
 	Expiries map[string]SentExpiryReminder `json:"expiries,omitempty"` // by incident key
@@ -34,7 +34,7 @@ type SentIncident struct {
 	Mount       string                   `json:"mount"`
 	Name        string                   `json:"name,omitempty"`
 	URL         string                   `json:"url,omitempty"`
-	About       receiver.IntegrationInfo `json:"about,omitzero"` // for the end of the incident, when the integration may be deleted
+	About       receiver.IntegrationInfo `json:"about,omitzero"` // kept for the resolved message, as the integration may be deleted by then
 	Since       time.Time                `json:"since,omitzero"`
 	ExpiryDate  string                   `json:"day,omitempty"` // the date of the expiry, only if the entry was created for its reminder
 
@@ -42,10 +42,10 @@ type SentIncident struct {
 
 	ID               string       `json:"id"`                  // ID of the message that opened the incident
 	Thread           string       `json:"thread,omitempty"`    // ID of the first message about the problem, if that is not ID
-	BaseID           string       `json:"base"`                // the prefix of ID; see baseID
+	BaseID           string       `json:"base"`                // ID without the suffix for BaseIDReuseCount
 	BaseIDReuseCount int          `json:"turn,omitempty"`      // number of earlier messages with the same BaseID
-	Title            string       `json:"title"`               // of the message that began the alert; its end has the same
-	QuotedOracleText string       `json:"quotation,omitempty"` // likewise
+	Title            string       `json:"title"`               // title of the alert's first message, repeated in its resolved message
+	QuotedOracleText string       `json:"quotation,omitempty"` // Oracle's words in the alert's first message, repeated in its resolved message
 	Resolved         bool         `json:"over,omitempty"`
 	EndedAlerts      []EndedAlert `json:"ended,omitempty"` // recently resolved alerts, whose ends are resent in case the receiver missed them
 
@@ -53,18 +53,20 @@ type SentIncident struct {
 
 	LastSentAt          time.Time            `json:"at"`               // time of the last message, including reminders
 	ChangeSentAt        time.Time            `json:"changed"`          // time of the last message that reported a change
-	ProblemGoneSince    time.Time            `json:"gone,omitzero"`    // when the problem disappeared; set only while its end is held back
-	Flaps               int                  `json:"flaps,omitempty"`  // how often in a row it came back within a day of its previous announcement
-	SentAtByFingerprint map[string]time.Time `json:"recent,omitempty"` // when each Fingerprint of the day up to ChangeSentAt was announced
+	ProblemGoneSince    time.Time            `json:"gone,omitzero"`    // set only while the resolved message is delayed
+	Flaps               int                  `json:"flaps,omitempty"`  // consecutive returns of the problem within a day of its announcement
+	SentAtByFingerprint map[string]time.Time `json:"recent,omitempty"` // when each fingerprint was last announced, for a day before ChangeSentAt
 
 	// Groups and outages. A group's members are announced together and resolved together, but each has an entry too.
 
-	LatestOnsetAt      time.Time `json:"onset,omitzero"`     // when the incident, or the latest member of its group or outage, got its reason
-	Members            []string  `json:"members,omitempty"`  // of a group: the keys of all that have joined it
-	OutageMembers      []string  `json:"affected,omitempty"` // of an outage: the keys of all that its messages have named
-	AnnouncedMembers   []string  `json:"told,omitempty"`     // those in OutageMembers that have been failing ever since, or those in Members that were named
-	Group              string    `json:"group,omitempty"`    // of a member: the key of its group
-	AlsoAnnouncedAlone bool      `json:"own,omitempty"`      // the member was also announced alone, so it must also be resolved alone
+	LatestOnsetAt time.Time `json:"onset,omitzero"`     // when the incident, or the latest member of its group or outage, got its reason
+	Members       []string  `json:"members,omitempty"`  // for a group, the keys of all members that have ever joined
+	OutageMembers []string  `json:"affected,omitempty"` // for an outage, the keys of all members that its messages have listed
+	// AnnouncedMembers holds the keys of the members that need no further announcement. For a group, those are the Members that a message
+	// has listed. For an outage, they are the OutageMembers that have been failing ever since they were listed.
+	AnnouncedMembers   []string `json:"told,omitempty"`
+	Group              string   `json:"group,omitempty"` // for a member, the key of its group
+	AlsoAnnouncedAlone bool     `json:"own,omitempty"`   // the member was also announced alone, so it must also be resolved alone
 	// SuspendedExpiryWarning is the warning of an expiry that the member had when it joined. That alert continues when the member leaves.
 	SuspendedExpiryWarning *SentIncident `json:"interrupted,omitempty"`
 }
@@ -121,7 +123,7 @@ func (e SentIncident) alert() receiver.AlertClass {
 	return receiver.AlertClass{Kind: receiver.Trouble, Severity: e.Severity}
 }
 
-// endedAlertsIncluding returns a new value for e.Ended: the recently ended alerts, plus the given alert with now as its end time.
+// endedAlertsIncluding returns a new value for e.EndedAlerts: the recently ended alerts, plus the given alert with now as its end time.
 func (e SentIncident) endedAlertsIncluding(alert receiver.AlertClass, now time.Time) []EndedAlert {
 	return append(e.recentlyEnded(now, alert), EndedAlert{AlertClass: alert, At: now})
 }
@@ -134,8 +136,8 @@ func (e SentIncident) replacedAlert(before SentIncident) receiver.AlertClass {
 	return before.alert()
 }
 
-// endedAlertsAfter returns the value of EndedAlerts for an entry that follows before. Alertmanager treats each kind and severity as a separate alert,
-// so the replaced one must be ended. A reminder that is only a warning ends by itself.
+// endedAlertsAfter returns the value of EndedAlerts for an entry that follows before. Alertmanager treats each kind and severity as a
+// separate alert, so the replaced one must be ended. A reminder that is only a warning ends by itself.
 func (e SentIncident) endedAlertsAfter(before SentIncident, now time.Time) []EndedAlert {
 	if was := e.replacedAlert(before); was.Kind == receiver.Trouble || was.Severity == account.SeverityCritical {
 		e.EndedAlerts = before.endedAlertsIncluding(was, now)
@@ -166,7 +168,8 @@ func (e SentIncident) needsOracleAnswerToEnd() bool {
 	return reason == account.ReasonInactive || slices.Contains(oracleStates, e.State)
 }
 
-// isCriticalUnderRepair reports whether e is a critical problem, and i a part of its repair: the wait after an unlock, or a planned change.
+// isCriticalUnderRepair reports whether e is an open critical problem, and the current incident i is only a step in its repair: the wait
+// after an unlock, or a planned change.
 func (e SentIncident) isCriticalUnderRepair(i Incident) bool {
 	return (i.Reason == string(account.ReasonUnlockedWaiting) || i.InPlannedChange) && e.isCritical()
 }
@@ -181,8 +184,8 @@ func (e SentIncident) withUpdatesFrom(i Incident) SentIncident {
 		e.URL = i.URL
 	}
 
-	// A step of the repair counts as announced. What follows it, such as the next lock or the end of the pause, is then a change, and is
-	// announced at once.
+	// A step in the repair of a critical problem gets no message, but is recorded as announced. Whatever follows the step, such as the next
+	// lock or the end of the pause, then counts as a change, and is announced at once.
 	if e.isCriticalUnderRepair(i) && !e.hasAnnounced(i) {
 		e = e.withoutCooldown()
 		e.Fingerprint = i.fingerprint()
@@ -199,8 +202,8 @@ func (e SentIncident) afterReopening() SentIncident {
 	return e
 }
 
-// titleAndQuotationAfter returns the values of Title and QuotedOracleText for an entry that follows before, with a message of the given title, quotation
-// and severity. Another thread or severity begins another alert.
+// titleAndQuotationAfter returns Title and QuotedOracleText for e, which replaces the entry before. If the new message continues the alert
+// of before, in the same thread and with the same severity, they keep their values. Otherwise they are the given title and quotation.
 func (e SentIncident) titleAndQuotationAfter(before SentIncident, title, quotation string, severity account.Severity) (string, string) {
 	if e.Thread != "" && before.hasOwnAlert() && before.Severity == severity {
 		return before.Title, before.QuotedOracleText
@@ -213,8 +216,8 @@ func (e SentIncident) announcedBefore(group SentIncident) bool {
 	return e.AlsoAnnouncedAlone && e.ChangeSentAt.Before(group.ChangeSentAt)
 }
 
-// hasAnnounced reports whether e is open, and its message has said what i would. Programs that send an expired or replaced password lock
-// the account again after each automatic unlock, so one message covers all those locks and the times between them.
+// hasAnnounced reports whether e is open, and has already announced the problem of i. Programs that send an expired or replaced password
+// lock the account again after each automatic unlock, so one message covers all those locks and the times between them.
 func (e SentIncident) hasAnnounced(i Incident) bool {
 	sameCause := e.Fingerprint == endedPasswordFingerprint && (i.PasswordExpiredOrReplaced || i.Reason == string(account.ReasonLocked))
 	return !e.Resolved && (sameCause || e.Fingerprint == i.fingerprint())
@@ -246,7 +249,7 @@ type SentExpiryReminder struct {
 
 // clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
 func (l SentLog) clone() SentLog {
-	// Filled and DelayedRoleMessages stay shared, because NextMessages only replaces them as a whole.
+	// MountsEverPopulated and DelayedRoleMessages stay shared, because NextMessages only replaces them as a whole.
 	l.Entries = maps.Clone(l.Entries)
 	l.Expiries = maps.Clone(l.Expiries)
 	l.RoleChangeTimes = maps.Clone(l.RoleChangeTimes)
@@ -275,7 +278,8 @@ func (e SentIncident) afterRepeatSent(i Incident, now time.Time) SentIncident {
 // thread returns the ID of the first message about the entry's problem.
 func (e SentIncident) thread() string { return cmp.Or(e.Thread, e.ID) }
 
-// openThread is like thread, but returns "" if the problem is over, so that the next problem starts a thread of its own.
+// openThread returns the ID of the first message about the entry's problem. It returns "" if the problem is over, so that the next problem
+// starts a thread of its own.
 func (e SentIncident) openThread() string {
 	if e.Resolved {
 		return ""

@@ -25,14 +25,15 @@ func TestCriticalProblemPagesOnceAndIsResolved(t *testing.T) {
 		"unreachable pod": {well, snapshotOf(withVerdict(20, account.ReasonTimeout, critical)...)},
 		"untrusted signer": {well, withSigner(account.SignerUnproven, year, slices.Concat(
 			withVerdict(1, account.ReasonSignerTrouble, critical),
-			[]estate.Status{integration("far", unreachable, 1, usesSigner("fin", account.ReasonSignerTrouble, account.ReasonSignerTrouble), on("https://far.example.com"),
-				func(s *estate.Status) { s.Severity = critical })})...)},
+			[]estate.Status{integration("far", unreachable, 1, usesSigner("fin", account.ReasonSignerTrouble, account.ReasonSignerTrouble),
+				on("https://far.example.com"), func(s *estate.Status) { s.Severity = critical })})...)},
 		"unreachable signer": {
 			withSigner(account.SignerUnreachable, year), withSigner(account.SignerUnreachable, year, withVerdict(20, account.ReasonSignerTrouble, critical)...),
 		},
 		"same reason": {snapshotOf(withVerdict(1, account.ReasonUnverified, warning)...), snapshotOf(withVerdict(1, account.ReasonUnverified, critical)...)},
 		"same reason in a group": {
-			snapshotOf(withVerdict(20, account.ReasonPasswordLoginsEnded, warning)...), snapshotOf(withVerdict(20, account.ReasonPasswordLoginsEnded, critical)...),
+			snapshotOf(withVerdict(20, account.ReasonPasswordLoginsEnded, warning)...),
+			snapshotOf(withVerdict(20, account.ReasonPasswordLoginsEnded, critical)...),
 		},
 		"while a certificate expires": {
 			withSigner(account.SignerOK, 9*day, withVerdict(1, account.ReasonCertificateExpiring, warning)...),

@@ -57,7 +57,7 @@ func (b Outbox) with(messages []receiver.Message) (next Outbox, replaced, lost i
 	return b, replaced, len(pending) - len(b.Pending)
 }
 
-// trimPending drops messages down to MaxPending, but none that resolves an alert.
+// trimPending drops messages until at most MaxPending remain, but never drops a message that resolves an alert.
 func trimPending(pending []receiver.Message) []receiver.Message {
 	excess := len(pending) - MaxPending
 	if excess <= 0 {

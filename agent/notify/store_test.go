@@ -33,7 +33,8 @@ func TestHangingDiskDelaysMessagesOnlyBriefly(t *testing.T) {
 		if r.asked[0] > 6*time.Second || r.asked[2] > 16*time.Second {
 			t.Errorf("sent after %v", r.asked)
 		}
-		if got := s.counts("a"); got[notify.Unstored] != 3 || !strings.Contains(s.StateWriteFault(), "state_dir") || strings.Count(s.log.String(), "not stored") != 1 {
+		if got := s.counts("a"); got[notify.Unstored] != 3 || !strings.Contains(s.StateWriteFault(), "state_dir") ||
+			strings.Count(s.log.String(), "not stored") != 1 {
 			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.StateWriteFault(), s.log)
 		}
 

@@ -44,7 +44,7 @@ func (f receiverFailure) afterDeferral(err error, now time.Time) receiverFailure
 	f.fault = err.Error()
 
 	switch {
-	case estate.Receiver{FailingSince: f.since}.FailingTooLong(now): // a deferral does not show that it works again
+	case estate.Receiver{FailingSince: f.since}.FailingTooLong(now): // a failing receiver stays failing, as a deferral is no success
 	case now.Sub(f.probesDeferredSince) < greylistingPeriod:
 		f.since = time.Time{}
 	default:
@@ -76,7 +76,7 @@ func (n *Notifier) backlog(name string) Backlog {
 	unrefreshed := n.refreshFailures[name]
 	backlog := Backlog{Receiver: name, Count: len(pending) + unrefreshed.count, Since: unrefreshed.since}
 	if backlog.Count == 0 {
-		backlog.Since = n.failures[name].since // that of a probe
+		backlog.Since = n.failures[name].since // nothing is waiting, so any failure is that of a probe
 	}
 
 	for _, m := range pending {
@@ -90,22 +90,23 @@ func (n *Notifier) backlog(name string) Backlog {
 // Snapshot returns the snapshot of Options.Source, with the state of the notifications added.
 func (n *Notifier) Snapshot() estate.Snapshot {
 	n.mu.Lock()
-	g := n.receiverSet
+	set := n.receiverSet
 	n.mu.Unlock()
 
-	snapshot, _ := n.snapshotFor(g)
+	snapshot, _ := n.snapshotFor(set)
 	return snapshot
 }
 
-// snapshotFor is like Snapshot, for the receivers of g. It also returns what their matches select in that snapshot.
-func (n *Notifier) snapshotFor(g *receiverSet) (estate.Snapshot, map[string]selection) {
+// snapshotFor returns the snapshot of Options.Source, with the state of the notifications for the receivers in set added. It also returns
+// what their matches select in that snapshot.
+func (n *Notifier) snapshotFor(set *receiverSet) (estate.Snapshot, map[string]selection) {
 	snapshot := n.options.Source()
-	selections := g.matcher.apply(snapshot)
+	selections := set.matcher.apply(snapshot)
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	state := estate.NotifierStatus{SentLogFault: n.writeTracker.fault}
-	for _, to := range g.receivers {
+	for _, to := range set.receivers {
 		name := to.Settings.Name
 		oldest := n.oldestFailure(name)
 		_, hasProbe := to.Receiver.(receiver.Prober)
