@@ -35,7 +35,7 @@ type DirectoryEntry struct {
 	AnyPasswordWorked    bool                 `json:"known_user,omitempty"`
 	PreviousPassword     secret.Stored        `json:"previous,omitzero"`
 	PreviousSetAt        time.Time            `json:"previous_set,omitzero"`
-	PasswordGenerated    bool                 `json:"own,omitempty"` // the secret is the engine's own: it was generated, not supplied
+	PasswordGenerated    bool                 `json:"own,omitempty"` // true if the engine generated the secret, false if an operator supplied it
 	Candidates           []candidateEntry     `json:"candidates,omitempty"`
 	Rotation             rotationEntry        `json:"rotation,omitzero"`
 	AllowedUsernames     []string             `json:"allowed_usernames"`
@@ -48,8 +48,9 @@ type DirectoryEntry struct {
 	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
 	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero in older entries, so call EffectivePasswordSetTime instead
 	Policy              string    `json:"policy,omitempty"`               // the policy for the directory's own password, or empty
-	// Pods lists the addresses of an identity domain's own pods. It is nil if an earlier release wrote the entry, and empty until a
-	// pod has accepted a login. It may begin with NoFirstPod.
+	// Pods lists the addresses of the pods that belong to an identity domain; at any other address, the directory sets passwords only if
+	// allowed_server_hosts lists it exactly. Pods is nil if an earlier release wrote the entry, and empty until a pod has accepted a login.
+	// It may begin with NoFirstPod.
 	Pods []string `json:"pods,omitzero"`
 }
 
@@ -67,7 +68,7 @@ func (e DirectoryEntry) Account() account.ID { return account.IDOf(e.User, e.URL
 
 // Passwords returns all stored passwords of the directory's own user.
 func (e DirectoryEntry) Passwords() PasswordsEntry {
-	source := SetByOperator // a directory stores no source, and only the engine's own matters
+	source := SetByOperator // a directory stores no source for the date; it only matters whether the engine set the password
 	if e.PasswordGenerated {
 		source = setByEngine
 	}
@@ -232,7 +233,8 @@ func (s *Store) SaveHealth(ctx context.Context, loaded account.Directory, look o
 	return s.SaveBackdatedHealth(ctx, loaded, look, now, now)
 }
 
-// SaveBackdatedHealth is like SaveHealth, for a result that lookups have had since the given time.
+// SaveBackdatedHealth records the result of a directory lookup, like SaveHealth. Lookups have had this result from the time since onwards,
+// so the directory's state is recorded as beginning no later than that.
 func (s *Store) SaveBackdatedHealth(ctx context.Context, loaded account.Directory, look oracle.LookupResult, since, now time.Time) error {
 	name := loaded.Name
 	return s.Update(ctx, DirectoryRef(name), func(tx *EntryWriter) error {
@@ -251,7 +253,7 @@ func (s *Store) SaveBackdatedHealth(ctx context.Context, loaded account.Director
 		next, worthStoring := cached.Health.AfterLookup(loaded, look, now)
 		next.Since = clock.Earlier(next.Since, since)
 
-		// Most lookups change only the times. Those update the cache, and not storage.
+		// Most lookups change only the health's timestamps. Such a change is applied to the cache, but not written to storage.
 		if !worthStoring {
 			next.LastSuccess = cached.Health.LastSuccess // the new time was not stored, so do not cache it either
 			tx.publish(setHealth(name, next))
@@ -297,8 +299,8 @@ func (c *Cache) integrationsUsingDirectory(directory string) []string {
 	return c.NamesWith(func(e IntegrationEntry) bool { return e.Directory == directory })
 }
 
-// EffectivePasswordSetTime returns when the password of a fusion directory was set, or zero for an identity domain. Earlier releases did not
-// store that time, so for their entries it returns the time of the last rotation or write.
+// EffectivePasswordSetTime returns when the password of a directory of type fusion was set, or zero for an identity domain. Earlier
+// releases did not store that time, so for their entries it returns the time of the last rotation or write.
 func (e DirectoryEntry) EffectivePasswordSetTime() time.Time {
 	switch {
 	case e.Kind != oracle.FusionDirectory:
@@ -328,7 +330,7 @@ func (c *Cache) directoryPolicyLocked(entry DirectoryEntry) account.Policy {
 }
 
 // DirectorySnapshot returns a snapshot that presents a directory's own account as an integration. The code that schedules rotations and
-// holds logins for integrations then works for the directory too.
+// suspends logins after a refusal for integrations then works for the directory too.
 func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapshot {
 	entry := k.Entry
 	state := entry.Rotation.state(entry.Passwords())

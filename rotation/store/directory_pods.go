@@ -7,11 +7,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// NoFirstPod takes the first place in the pods of a directory whose own address has changed. It matches no address, so no pod becomes
-// the directory's own by accepting a login.
+// NoFirstPod is a placeholder that replaces DirectoryEntry.Pods when an identity domain's URL changes. It matches no address but keeps the
+// list from being empty, so the directory is not bound to the next pod that accepts a login.
 const NoFirstPod = ""
 
-// DirectoryPodAddresses returns the addresses that a directory has stored, or will store, as its own pods.
+// DirectoryPodAddresses returns the addresses of the pods to which a directory is bound, or to which BindDirectoryPods would bind it.
 func (c *Cache) DirectoryPodAddresses(name string) []string {
 	pods, found := c.initialDirectoryPods(name)
 	if directory, _ := c.Directory(name); !found {
@@ -20,7 +20,8 @@ func (c *Cache) DirectoryPodAddresses(name string) []string {
 	return slices.DeleteFunc(append([]string{}, pods...), func(address string) bool { return address == NoFirstPod })
 }
 
-// IntegrationsOnForeignPods returns the integrations for which a directory sets no password because of their address, and those addresses.
+// IntegrationsOnForeignPods returns the integrations whose passwords a directory refuses to set because their pod is not one of its own,
+// and the addresses of those pods.
 func (c *Cache) IntegrationsOnForeignPods(name string) (integrations, addresses []string) {
 	for _, integration := range c.integrationsUsingDirectory(name) {
 		if s, _ := c.Snapshot(integration); s.Integration.ForeignPodErr != nil {
@@ -32,8 +33,8 @@ func (c *Cache) IntegrationsOnForeignPods(name string) (integrations, addresses 
 	return integrations, slices.Compact(addresses)
 }
 
-// BindDirectoryPods stores the first pods of a directory, unless it has some. They follow from its integrations, so call BindDirectoryPods before an
-// integration is written or deleted, and after one may have logged in.
+// BindDirectoryPods stores which pods belong to a directory, unless it already has pods. They are derived from the integrations that use
+// the directory, so call BindDirectoryPods before an integration is written or deleted, and after an integration may have logged in.
 func (s *Store) BindDirectoryPods(ctx context.Context, name string) error {
 	if _, found := s.cache.initialDirectoryPods(name); !found {
 		return nil
@@ -47,15 +48,17 @@ func (s *Store) BindDirectoryPods(ctx context.Context, name string) error {
 	})
 }
 
-// TryBindDirectoryPods is like BindDirectoryPods, but only logs a failure. The next check or write tries again.
+// TryBindDirectoryPods stores which pods belong to a directory, like BindDirectoryPods, but only logs a failure. The next check or write
+// tries again.
 func (s *Store) TryBindDirectoryPods(ctx context.Context, name string) {
 	if err := s.BindDirectoryPods(ctx, name); err != nil {
 		s.vault.Logger().Error("failed to store which pods the directory serves", "directory", name, "error", err)
 	}
 }
 
-// initialDirectoryPods returns the pods of an identity domain that has stored none, and reports whether they are known. For a directory of an
-// earlier release, these are all addresses in use. Otherwise it is the first address that has accepted a login.
+// initialDirectoryPods returns the pods to store for an identity domain that has none stored, and reports whether they are known yet. If an
+// earlier release wrote the directory, they are the addresses of all its integrations. Otherwise the only pod is the address of the first
+// of its integrations that has logged in.
 func (c *Cache) initialDirectoryPods(name string) (pods []string, found bool) {
 	directory, _ := c.Directory(name)
 	if directory.Entry.Kind != oracle.IdentityDomain || len(directory.Entry.Pods) > 0 {
@@ -67,7 +70,8 @@ func (c *Cache) initialDirectoryPods(name string) (pods []string, found bool) {
 	for _, integration := range c.integrationsUsingDirectory(name) {
 		entry, _ := c.EntryOf(integration)
 		snapshot, _ := c.Snapshot(integration)
-		loggedIn := slices.ContainsFunc(entry.Logins(), func(l LoginWithFieldNames) bool { return l.AnyPasswordWorked }) || !snapshot.TokenRecord().LastSuccess.IsZero()
+		loggedIn := slices.ContainsFunc(entry.Logins(), func(l LoginWithFieldNames) bool { return l.AnyPasswordWorked }) ||
+			!snapshot.TokenRecord().LastSuccess.IsZero()
 		switch address := oracle.Host(entry.ServerURL); {
 		case upgraded && !slices.Contains(pods, address):
 			pods = append(pods, address)
@@ -79,8 +83,9 @@ func (c *Cache) initialDirectoryPods(name string) (pods []string, found bool) {
 	return pods, upgraded
 }
 
-// AddPodToDirectory adds the target of a move to the pods of an identity domain, if the move began at one of them. It does nothing for another
-// directory, or for none. The caller must hold the directory's lock.
+// AddPodToDirectory adds toURL, the new address of a moved pod, to the pods of an identity domain, if the directory was permitted to set
+// passwords at fromURL. It does nothing if the directory is of another type, has no pods or does not exist. The caller must hold the
+// directory's lock.
 func (tx *EntryWriter) AddPodToDirectory(ctx context.Context, name, fromURL, toURL string) error {
 	directory, _ := tx.store.cache.Directory(name)
 	pods := directory.Entry.Pods
@@ -92,7 +97,7 @@ func (tx *EntryWriter) AddPodToDirectory(ctx context.Context, name, fromURL, toU
 	return tx.putDirectoryPods(ctx, name, slices.Concat(pods, []string{address}))
 }
 
-// putDirectoryPods stores a directory's pods. It leaves Revision alone, so that it fails no concurrent write of the directory.
+// putDirectoryPods stores a directory's pods. It does not increment Revision, which would make a concurrent write of the directory fail.
 func (tx *EntryWriter) putDirectoryPods(ctx context.Context, name string, pods []string) error {
 	entry, err := tx.store.Directory(ctx, name)
 	if err != nil {

@@ -25,7 +25,7 @@ func StorageFailed(err error) bool {
 	return errors.As(err, &failed)
 }
 
-// disk reads and writes entries.
+// disk reads and writes JSON entries in Vault's storage.
 type disk struct {
 	storage logical.Storage
 	creds   *credsCache // notified of every write; may be nil

@@ -19,7 +19,7 @@ const (
 	KindPolicy      Kind = policyPrefix
 	kindSettings    Kind = configKey
 	kindMove        Kind = movePrefix
-	kindClient      Kind = "client/" // an OAuth client, which is locked but not stored
+	kindClient      Kind = "client/" // an OAuth client; such a reference only names a lock, and nothing is stored under it
 )
 
 // newEntry returns the value into which an entry of this kind is decoded.
@@ -92,12 +92,13 @@ func references(policy, directory, signer string) []Reference {
 	return slices.DeleteFunc(all, func(r Reference) bool { return r.Name == "" })
 }
 
-// Endpoint returns the pod.
+// Endpoint returns the connection settings for the integration's pod.
 func (e IntegrationEntry) Endpoint() Endpoint {
 	return Endpoint{"server_url", e.ServerURL, e.CACert, e.Timeout}
 }
 
-// Logins returns the current account, followed by the standby of a pair.
+// Logins returns the current account, followed by the standby of a pair. If the integration has a client secret, it returns only the OAuth
+// client.
 func (e IntegrationEntry) Logins() []LoginWithFieldNames {
 	if e.Client != nil {
 		return []LoginWithFieldNames{e.ClientLogin()}
@@ -113,7 +114,7 @@ func (e IntegrationEntry) Logins() []LoginWithFieldNames {
 	return logins
 }
 
-// References returns the policy, directory and signer.
+// References returns references to the policy, directory and signer that the integration uses.
 func (e IntegrationEntry) References() []Reference {
 	return references(e.Policy, e.Directory, e.Signer)
 }
@@ -126,7 +127,7 @@ func (e IntegrationEntry) Swapped() IntegrationEntry {
 	return e
 }
 
-// Endpoint returns the pod or identity domain.
+// Endpoint returns the connection settings for the directory's pod or identity domain.
 func (e DirectoryEntry) Endpoint() Endpoint { return Endpoint{"url", e.URL, e.CACert, e.Timeout} }
 
 // Logins returns the directory's own user or client.
@@ -135,17 +136,17 @@ func (e DirectoryEntry) Logins() []LoginWithFieldNames {
 	return []LoginWithFieldNames{{UserField: userField, SecretField: secretField, PasswordsEntry: e.Passwords()}}
 }
 
-// References returns the policy, if one is named.
+// References returns a reference to the directory's policy, if it has one.
 func (e DirectoryEntry) References() []Reference { return references(e.Policy, "", "") }
 
-// Endpoint returns the identity domain.
+// Endpoint returns the connection settings for the signer's identity domain.
 func (e SignerEntry) Endpoint() Endpoint { return Endpoint{"url", e.Signer.URL, e.CACert, e.Timeout} }
 
 // Logins returns nil, because a signer's only secrets are private keys that no operator has. CheckSecretsResent therefore does not ask for
 // them again when the signer's URL changes. Instead, WriteSigner replaces the keys in that case.
 func (e SignerEntry) Logins() []LoginWithFieldNames { return nil }
 
-// References returns the directory, if one is named.
+// References returns a reference to the signer's directory, if it has one.
 func (e SignerEntry) References() []Reference { return references("", e.Signer.Directory, "") }
 
 // IntegrationRef returns a reference to an integration.

@@ -72,8 +72,8 @@ func matchedLogins(old, next Entry) iter.Seq2[LoginWithFieldNames, LoginWithFiel
 // CheckEntry returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
 func CheckEntry(c *Cache, entry Entry) error {
 	hosts := c.Settings().AllowedHosts
-	if cut := disallowedEndpoints(hosts, entry); len(cut) > 0 {
-		return NewHostNotAllowedError(hosts, cut[0].URLFieldName, cut[0].URL)
+	if disallowed := disallowedEndpoints(hosts, entry); len(disallowed) > 0 {
+		return NewHostNotAllowedError(hosts, disallowed[0].URLFieldName, disallowed[0].URL)
 	}
 	for _, ref := range entry.References() {
 		if err := checkExists(c, ref); err != nil {
@@ -111,8 +111,8 @@ func CheckUnreferenced(c *Cache, ref Reference) error {
 	return nil
 }
 
-// EntriesOnDisallowedHosts returns the names of the entries whose hosts are not in allowed_hosts, and those hosts. The keys are kinds of entry, such as
-// "signers".
+// EntriesOnDisallowedHosts returns the names of the entries whose hosts are not in allowed_hosts, and those hosts. The keys of names are
+// kinds of entry, such as "signers".
 func (c *Cache) EntriesOnDisallowedHosts() (names map[string][]string, hosts []string) {
 	allowed := c.Settings().AllowedHosts
 	refs := c.Find(func(entry Entry) bool {
@@ -181,7 +181,8 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 	return found
 }
 
-// ruleViolationMessages returns a message for each validation rule that a stored integration breaks while remaining usable. The caller must hold c.mu.
+// ruleViolationMessages returns a message for each validation rule that a stored integration breaks while remaining usable. The caller must
+// hold c.mu.
 func ruleViolationMessages(c *Cache, name string, entry IntegrationEntry) []string {
 	var messages []string
 	for _, ref := range entry.References() {
@@ -193,7 +194,7 @@ func ruleViolationMessages(c *Cache, name string, entry IntegrationEntry) []stri
 		}
 	}
 
-	// An entry that an earlier release stored may break rules that a write has to follow.
+	// An earlier release may have stored an entry that a write would refuse. Such an entry is still served, with a message.
 	report := func(err error) {
 		if err != nil {
 			messages = append(messages, fmt.Sprintf("The integration is served, but %v.", err))

@@ -23,7 +23,7 @@ type fingerprinter struct {
 	keyDiscardCount int
 }
 
-// A keyedHash returns the HMAC of text. As a function, it hides its key from package fmt, which would print that of a salt.Salt.
+// A keyedHash returns the HMAC of text. It is a function so that package fmt cannot print the key, as it would for a salt.Salt.
 type keyedHash func(text string) string
 
 // fingerprint returns a password's fingerprint. The account is part of the hash, so two users with the same password get different results.
@@ -61,8 +61,8 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
 		return nil, fmt.Errorf("wait for the key of fingerprints: %w", context.Cause(ctx))
 	}
 
-	key, drops := f.cachedKey()
-	if key != nil { // the previous caller has read it
+	key, discards := f.cachedKey()
+	if key != nil { // another caller loaded the key while this one waited for the lock
 		return key, nil
 	}
 
@@ -78,13 +78,13 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.keyDiscardCount == drops { // a key that was invalidated during the read is not cached
+	if f.keyDiscardCount == discards { // a key that was invalidated during the read is not cached
 		f.key = loaded.GetHMAC
 	}
 	return loaded.GetHMAC, nil
 }
 
-func (f *fingerprinter) cachedKey() (key keyedHash, drops int) {
+func (f *fingerprinter) cachedKey() (key keyedHash, discards int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.key, f.keyDiscardCount

@@ -9,12 +9,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
-// A password that has left an integration keeps its age, in case somebody stores it again. The write that removes it puts
-// its fingerprint and age into the audit event. When that event is copied to the audit record, the age is also stored
-// under the fingerprint, where it can be found without a search. That key is deleted together with the event. That of a client secret
-// stays, because no ledger remembers earlier secrets, and a playbook may send one for years.
+// A password that was removed from an integration keeps its age, in case somebody stores it again. The write that removes it puts its
+// fingerprint and age into the audit event. When that event is copied to the audit record, the age is also stored in a formerPasswordEntry
+// under the fingerprint, where it can be found without a search. That entry is deleted together with the event. The entry of a client
+// secret is never deleted, because no login ledger remembers earlier secrets, and automation such as a playbook may keep sending an
+// outdated secret for years.
 
-// A formerPasswordEntry is stored under former_password/ and the fingerprint of the password:
+// A formerPasswordEntry holds the age of a password that was removed from an integration. Its key is former_password/ followed by the
+// password's fingerprint:
 //
 //	{"storage_version": 1, "age": {"held_since": "2026-12-05T09:00:00Z", "source": "engine"},
 //	 "event_id": "2027-01-04/090000.000000000-0000000d-EBIRXV"}
@@ -33,7 +35,8 @@ func (s *Store) fingerprintOnAnyPod(ctx context.Context, p *PasswordsEntry) (loc
 	return s.fingerprints.fingerprint(ctx, p.userIDWithoutPod(), p.Password.Value)
 }
 
-// IsFormerPassword reports whether the password has left an integration of a user of this name, within the audit record's retention.
+// IsFormerPassword reports whether p's password was removed from an integration with p's user name, on any pod, within the retention period
+// of the audit record.
 func (s *Store) IsFormerPassword(ctx context.Context, p PasswordsEntry) (bool, error) {
 	fingerprint, err := s.fingerprintOnAnyPod(ctx, &p)
 	if err != nil {
@@ -47,15 +50,16 @@ func (s *Store) IsFormerPassword(ctx context.Context, p PasswordsEntry) (bool, e
 	return found, nil
 }
 
-// formerAge returns the age with which a password last left an integration, or zero. The argument recent has the audit
-// events that are stored in the integration's entry.
+// formerAge returns the age that p's password had when it was last removed from an integration, or zero if no removal is known. The
+// argument recent holds the audit events that are stored in the integration's entry.
 func (s *Store) formerAge(ctx context.Context, p *PasswordsEntry, recent []account.AuditEvent) (account.AuditAge, error) {
 	fingerprint, err := s.fingerprintOnAnyPod(ctx, p)
 	if err != nil {
 		return account.AuditAge{}, err
 	}
 
-	// A crash may have kept these events from being copied, and then their passwords have no key yet.
+	// Search the entry's own events first. After a crash they may be missing from the audit record, and then the passwords that they
+	// removed have no formerPasswordEntry yet.
 	for _, event := range slices.Backward(recent) {
 		for _, former := range event.FormerPasswords {
 			if former.Fingerprint == fingerprint && event.Time.After(s.auditCutoff()) {
@@ -98,10 +102,10 @@ func (s *Store) deleteFormerPasswords(ctx context.Context, eventID string) error
 		var entry formerPasswordEntry
 		_, err := s.disk.get(ctx, key, &entry)
 		switch {
-		case errors.Is(err, ErrDamaged): // of no use to anybody, so delete it
+		case errors.Is(err, ErrDamaged): // a damaged entry is useless, so delete it
 		case err != nil:
 			return err
-		case entry.EventID > eventID: // IDs sort by time
+		case entry.EventID > eventID: // a later event has stored the entry again; event IDs sort by time
 			continue
 		}
 

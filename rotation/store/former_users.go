@@ -40,13 +40,15 @@ func (e IntegrationEntry) accountOf(user account.FormerUser) account.ID {
 	return account.IDOf(user.Username, cmp.Or(user.ReplacedOnServerURL, e.ServerURL))
 }
 
-// PasswordRetired reports whether the integration held a password of its user, which was removed. Removing it increments LoginRevision.
+// PasswordRetired reports whether the integration once held a password for its user, and that password was removed. The removal increments
+// LoginRevision, which distinguishes this case from an integration that never had a password.
 func (e IntegrationEntry) PasswordRetired() bool { return e.NoPassword && e.LoginRevision > 0 }
 
-// WithFormerUsers returns next, the result of an operator's write, with the users that have left the integration by this or earlier writes.
+// WithFormerUsers returns next, the result of an operator's write, with Former set to the users that this write or earlier writes have
+// removed from the integration.
 func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry {
-	// List every user whose password applications may have read: the former users, and the accounts of old.
-	// ReplacedOn marks a user that may belong to somebody else, so that the engine does not reset its password.
+	// List every user whose password applications may have read: the former users, and the accounts of old. ReplacedOnServerURL marks a
+	// user that may belong to somebody else, so that the engine does not reset its password.
 	users := old.FormerUsers()
 	existed := old.ID != ""
 	retiredMayWork := old.PasswordRetired() && !old.OldPasswordsInvalidated && !old.UserForgottenByOperator
@@ -54,22 +56,23 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 		users = append(users, account.FormerUser{Username: old.Username, RemovedAt: now, ReplacedOnServerURL: old.ServerURL})
 	}
 	nextClient := next.ClientLogin()
-	if old.Client != nil && !old.ClientLogin().samePassword(&nextClient.PasswordsEntry) { // the same secret at another address has not left
+	// A client secret that stays the same has not been removed, even if the identity domain's address changes.
+	if old.Client != nil && !old.ClientLogin().samePassword(&nextClient.PasswordsEntry) {
 		users = append(users, account.FormerUser{Username: old.Username, RemovedAt: now, ReplacedOnServerURL: old.Client.DomainURL, IsOAuthClient: true})
 	}
 	if old.Standby != nil {
 		standby := account.FormerUser{Username: old.Standby.Username, RemovedAt: now, NeverLoggedIn: !old.Standby.AnyPasswordWorked}
-		if next.Standby != nil { // if the standby leaves, it is replaced and not just removed
+		if next.Standby != nil { // next is still a pair, so a standby that it lacks was replaced and not just removed
 			standby.ReplacedOnServerURL = old.ServerURL
 		}
 		users = append(users, standby)
 	}
 
-	// Those that next does not use are its former users.
+	// The listed users that next no longer has become its former users.
 	next.Former = nil
 	next.RetiredStandby = ""
 	for _, user := range users {
-		if next.accountOf(user) != old.accountOf(user) { // the user stays behind on the old pod
+		if next.accountOf(user) != old.accountOf(user) { // the write changes the pod, but this user belongs to the old one
 			user.ReplacedOnServerURL = old.ServerURL
 		}
 		if !next.stillHas(user) {
@@ -87,7 +90,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 	return next
 }
 
-// stillHas reports whether the entry uses the account of a user, or holds the secret of a client.
+// stillHas reports whether the entry still uses the user's account or, if user is an OAuth client, still holds a secret of that client.
 func (e IntegrationEntry) stillHas(user account.FormerUser) bool {
 	if client := e.ClientLogin(); user.IsOAuthClient {
 		return client.Username == user.Username && client.DomainURL == user.ReplacedOnServerURL
@@ -95,13 +98,14 @@ func (e IntegrationEntry) stillHas(user account.FormerUser) bool {
 	return slices.Contains(e.Accounts(), e.accountOf(user))
 }
 
-// InvalidationCoversOwnUser reports whether an invalidation covers the integration's own user. The user of a client secret needs none, unless the
-// integration has held its password.
+// InvalidationCoversOwnUser reports whether invalidating the integration's old passwords includes its own user, besides its former users.
+// That is so if the integration has no password. One with a client secret must also have held the user's password before.
 func (e IntegrationEntry) InvalidationCoversOwnUser() bool {
 	return e.NoPassword && (e.Client == nil || e.PasswordRetired())
 }
 
-// RemoveFormerUser releases a former user, or the integration's own user if that has no password. It reports whether there is such a user.
+// RemoveFormerUser removes the named user from the former users. If the name is instead that of the integration's own user, and the
+// integration has no password, it sets UserForgottenByOperator. It reports whether it found the user.
 func (e *IntegrationEntry) RemoveFormerUser(username string) bool {
 	named := func(user account.FormerUser) bool {
 		return account.IDOf(user.Username, "") == account.IDOf(username, "")
@@ -115,8 +119,8 @@ func (e *IntegrationEntry) RemoveFormerUser(username string) bool {
 	return found
 }
 
-// ListResetTargets returns the users of an integration whose passwords Vault does not hold: its own user if that has only tokens, and its
-// former users.
+// ListResetTargets returns the users that an invalidation considers, whose passwords Vault does not hold: the integration's own user if
+// InvalidationCoversOwnUser is true, and its former users.
 func (c *Cache) ListResetTargets(name string, entry IntegrationEntry) (targets []account.ResetTarget) {
 	if entry.InvalidationCoversOwnUser() {
 		targets = append(targets, account.ResetTarget{
@@ -134,7 +138,7 @@ func (c *Cache) ListResetTargets(name string, entry IntegrationEntry) (targets [
 		}
 	}
 
-	// Describe each target as if it were the integration's only user, so that the directory's permission is judged for it.
+	// Describe each target as if it were the integration's only user, so that the directory's allowlists are checked for that user.
 	loginsEnded := c.podEndedPasswords(name, clock.Now())
 	for i, target := range targets {
 		asUser := entry
@@ -157,7 +161,8 @@ func (c *Cache) usedByOther(user account.ID, name string) bool {
 	return (owned && owner != name) || c.directoryCountByAccount[user] > 0
 }
 
-// PasswordInvalidated reports whether an integration's old passwords were invalidated, and no directory has shown a later change.
+// PasswordInvalidated reports whether an integration's old passwords were invalidated, and no directory has shown that the user's password
+// was changed afterwards.
 func (c *Cache) PasswordInvalidated(entry IntegrationEntry) bool {
 	return entry.OldPasswordsInvalidated && (entry.Invalidation.Time.IsZero() || !c.LedgerOf(entry.Account()).PasswordChangedSinceLogin())
 }
@@ -176,8 +181,9 @@ func (c *Cache) podEndedPasswords(name string, now time.Time) bool {
 	return snapshot.PodEndedPasswords(found, now)
 }
 
-// SaveInvalidation stores a step of a user's invalidation together with its audit event. The entry loaded is the one on which the
-// invalidation was planned. If the entry has changed since, the first step (ResultRequested) fails with ErrConcurrentChange.
+// SaveInvalidation stores the progress of the invalidation of a user's password, together with its audit event. The argument loaded is the
+// entry as it was when the invalidation was planned. If a write has since changed the pod or removed the user, the first step
+// (ResultRequested) fails with ErrConcurrentChange.
 func (s *Store) SaveInvalidation(
 	ctx context.Context, name string, loaded IntegrationEntry, username string, step account.Invalidation, why account.RotationFailure,
 ) error {
@@ -199,7 +205,8 @@ func (s *Store) SaveInvalidation(
 	}, event)
 }
 
-// MarkInvalidated records that all old passwords of an integration are proved to be invalid, unless the entry has changed since.
+// MarkInvalidated records that all old passwords of an integration were proved to be invalid. It returns ErrConcurrentChange if the entry
+// was replaced or its former users changed since the caller read loaded, or if its own user has no verified invalidation.
 func (s *Store) MarkInvalidated(ctx context.Context, name string, loaded IntegrationEntry) error {
 	return s.editIntegration(ctx, name, loaded, func(entry *IntegrationEntry) error {
 		if entry.Invalidation.Result != account.ResultVerified || !slices.Equal(entry.FormerUsernames(), loaded.FormerUsernames()) {
@@ -210,8 +217,8 @@ func (s *Store) MarkInvalidated(ctx context.Context, name string, loaded Integra
 	})
 }
 
-// editIntegration applies edit to the stored integration, if that is still the entry with the ID of loaded. Without events,
-// it records the changed fields in the audit record.
+// editIntegration applies edit to the stored integration and stores the result. It returns ErrConcurrentChange if the stored entry does not
+// have the ID of loaded. It adds the given events to the audit record or, if there are none, events for the changed fields.
 func (s *Store) editIntegration(
 	ctx context.Context, name string, loaded IntegrationEntry, edit func(*IntegrationEntry) error, events ...account.AuditEvent,
 ) error {
@@ -226,7 +233,7 @@ func (s *Store) editIntegration(
 		}
 
 		entry := stored.Clone()
-		entry.Former = entry.FormerUsers() // includes the RetiredStandby of earlier releases, so edit finds all in one list
+		entry.Former = entry.FormerUsers() // merges in RetiredStandby from earlier releases, so that edit sees all former users in one list
 		entry.RetiredStandby = ""
 		entry.Revision++
 		if err := edit(&entry); err != nil {

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Vault's event types for integrations. Each event is sent after its change is stored.
+// The types of the Vault events about integrations. Each event is sent after the change that it reports is stored.
 const (
 	eventState   logical.EventType = "oracle-financials/state-change"
 	eventWritten logical.EventType = "oracle-financials/integration-write"
@@ -45,7 +45,7 @@ func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapsh
 			return cached.Roles, nil
 		}
 
-		// In the history, the change follows the last event and leaves the state as it is.
+		// The history event for a change of roles is numbered after the last event, and has the same state in From and To.
 		reported := snapshot.Record.Reported
 		events = append(events, account.Event{
 			Seq:               reported.Seq + int64(i) + 1,

@@ -49,11 +49,11 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 		return account.Snapshot{}, StoredLogin{}, err
 	}
 
-	// The results of earlier checks come from the cache, unless that is behind storage.
+	// Take the results of earlier checks from the cache. If the cached entry is outdated, read them from storage instead.
 	cached, found := s.cache.Integration(name)
 	results := cached.checkResults
 	if !found || cached.Entry.ID != entry.ID || cached.Entry.Revision != entry.Revision {
-		s.reload(ctx, IntegrationRef(name)) // with a stale cache, SaveRecord would discard the check's result
+		s.reload(ctx, IntegrationRef(name)) // SaveRecord compares with the cache, and would discard the check's result if it stayed stale
 		if results, err = s.cache.readRecord(ctx, name); err != nil {
 			return account.Snapshot{}, StoredLogin{}, err
 		}
@@ -94,8 +94,8 @@ func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger
 			}
 		}
 
-		// Build the integration's state before and after the check. A pair may have swapped since, so the checked account is
-		// found by its login.
+		// Build the integration's snapshots from before and after the check. A rotation may have exchanged the accounts of a pair during
+		// the check, so identify the checked account by its login revision.
 		snapshot := s.cache.SnapshotOfCached(name, stored)
 		before := snapshot
 		after := snapshot
@@ -155,8 +155,8 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string, change account.Lo
 	})
 }
 
-// markPasswordVerified marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is kept in
-// PasswordsEntry.PreviousPassword only if it was verified.
+// markPasswordVerified marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is
+// kept in PasswordsEntry.PreviousPassword only if it was verified.
 func (s *Store) markPasswordVerified(
 	ctx context.Context, tx *EntryWriter, name string, checked account.Snapshot, stored CachedIntegration, at time.Time,
 ) (CachedIntegration, error) {
@@ -194,7 +194,7 @@ func (e *IntegrationEntry) passwordsOf(checked account.Integration) *PasswordsEn
 	return nil
 }
 
-// LoadLedger reads a user's ledger from storage. It bypasses the cache, because another process may have recorded a login attempt.
+// LoadLedger reads a user's login ledger from storage. It bypasses the cache, because another process may have recorded a login attempt.
 func (s *Store) LoadLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	ledger, err := s.disk.loadLedger(ctx, user)
 	if err == nil && !reflect.DeepEqual(s.cache.LedgerOf(user), ledger) {

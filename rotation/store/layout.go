@@ -24,17 +24,17 @@ const (
 	maxStorageVersion = clientSecretStorageVersion // the highest format that this release opens
 )
 
-// Every key of the mount's storage.
+// The keys and key prefixes of the mount's storage. The list is complete.
 const (
 	configKey             = "config"
 	policyPrefix          = "policy/"
-	integrationPrefix     = "integration/" // holds passwords: seal-wrapped
+	integrationPrefix     = "integration/" // seal-wrapped, because it holds passwords
 	recordPrefix          = "record/"
 	ledgerPrefix          = "ledger/"
 	historyPrefix         = "history/"
-	directoryPrefix       = "directory/" // holds secrets: seal-wrapped
-	directoryHealthPrefix = "health/"    // the health of each directory
-	signerPrefix          = "signer/"    // holds keys: seal-wrapped
+	directoryPrefix       = "directory/" // seal-wrapped, because it holds secrets
+	directoryHealthPrefix = "health/"
+	signerPrefix          = "signer/" // seal-wrapped, because it holds private keys
 	movePrefix            = "move/"
 	formerTargetPrefix    = "move_target/" // what each move permitted before it was rewritten or deleted
 	auditPrefix           = "audit/"
@@ -44,8 +44,8 @@ const (
 	probeKey              = "probe" // written and deleted to test whether storage accepts writes again
 )
 
-// header is part of every stored struct. The comment of each has a sample, which leaves out some fields and shortens IDs and hashes.
-// Durations are nanoseconds.
+// header is embedded in every stored struct. The doc comment of each such struct has a JSON sample, which leaves out some fields and
+// shortens IDs and hashes. Durations in the samples are in nanoseconds.
 type header struct {
 	StorageVersion int `json:"storage_version"`
 	// Audit holds the audit events of the entry's last change, so that a single write stores both the change and its events.
@@ -57,7 +57,7 @@ func (h *header) storedHeader() *header { return h }
 // versioned is implemented by every stored struct, through its embedded header.
 type versioned interface{ storedHeader() *header }
 
-// Config are the settings of the mount, stored under config:
+// Config holds the settings of the mount. It is stored under config:
 //
 //	{"storage_version": 1, "allowed_hosts": ["*.oraclecloud.com"], "password_end_date": "2027-03-31",
 //	 "max_concurrent_checks": 16, "max_concurrent_checks_per_host": 4, "disable_automated_sweep": false}
@@ -107,24 +107,27 @@ type IntegrationEntry struct {
 	Signer            string            `json:"signer,omitempty"` // empty unless a signer gets the tokens
 	Client            *ClientEntry      `json:"client,omitempty"` // nil without a client secret
 	NoPassword        bool              `json:"no_password,omitempty"`
-	ProxyURL          string            `json:"proxy_url,omitempty"`          // where the integration's proxy listens
-	ProxyPassword     secret.Stored     `json:"connector_password,omitzero"`  // accepted only by the proxy, not by Oracle
-	ProxyUsername     string            `json:"connector_username,omitempty"` // the proxy's login name, unchanged by rotations; empty means Username
-	SelfManaged       bool              `json:"self_managed,omitempty"`
-	CACert            string            `json:"ca_cert,omitempty"`
-	PausedUntil       time.Time         `json:"paused_until,omitzero"`
-	PauseReason       string            `json:"pause_reason,omitempty"`
-	Owner             string            `json:"owner,omitempty"`
-	Description       string            `json:"description,omitempty"`
-	Disabled          bool              `json:"disabled,omitempty"`
-	NoAutoRotate      bool              `json:"no_auto_rotate,omitempty"`
-	Modified          time.Time         `json:"modified"`
-	// Former lists the users that have left the integration; read it through FormerUsers. Only earlier releases set RetiredStandby.
+	ProxyURL          string            `json:"proxy_url,omitempty"`         // where the integration's proxy listens
+	ProxyPassword     secret.Stored     `json:"connector_password,omitzero"` // accepted only by the proxy, not by Oracle
+	// ProxyUsername is the proxy's login name, which rotations do not change. If it is empty, Username is used.
+	ProxyUsername string    `json:"connector_username,omitempty"`
+	SelfManaged   bool      `json:"self_managed,omitempty"`
+	CACert        string    `json:"ca_cert,omitempty"`
+	PausedUntil   time.Time `json:"paused_until,omitzero"`
+	PauseReason   string    `json:"pause_reason,omitempty"`
+	Owner         string    `json:"owner,omitempty"`
+	Description   string    `json:"description,omitempty"`
+	Disabled      bool      `json:"disabled,omitempty"`
+	NoAutoRotate  bool      `json:"no_auto_rotate,omitempty"`
+	Modified      time.Time `json:"modified"`
+	// Former lists the users that were removed from the integration. Read it through FormerUsers, which adds RetiredStandby, the removed
+	// standby user that only earlier releases stored.
 	Former         []account.FormerUser `json:"former_users,omitempty"`
 	RetiredStandby string               `json:"retired_standby,omitempty"`
-	// The next fields describe an integration without a password. Invalidation is the last reset of its user. Invalidated is set if
-	// nothing was then left to do for any user; earlier releases set it without a proof, and stored no Invalidation. Forgotten is set if
-	// an operator has released the user. RetiredAfterLoginsEndedAt is when the password was removed, if Oracle had ended password logins by then.
+	// The next four fields apply to an integration without a password. Invalidation is the last reset of its user's password.
+	// OldPasswordsInvalidated is set if no user, current or former, was then left to reset; earlier releases set it without a login to
+	// prove the reset, and stored no Invalidation. UserForgottenByOperator is set if an operator has named the integration's own user in
+	// forget_former_users. RetiredAfterLoginsEndedAt is when the password was removed, if Oracle had ended password logins by then.
 	Invalidation              account.Invalidation `json:"invalidation,omitzero"`
 	OldPasswordsInvalidated   bool                 `json:"password_invalidated,omitempty"`
 	UserForgottenByOperator   bool                 `json:"password_forgotten,omitempty"`
@@ -136,8 +139,8 @@ type IntegrationEntry struct {
 	Revision int64 `json:"writes"`
 }
 
-// A recordEntry holds the results of an integration's checks, under record/NAME. "of" is the credential that they apply to, "slot"
-// the next scheduled check, and "shown" the reported state:
+// A recordEntry holds the results of an integration's checks, under record/NAME. In this sample, "of" is the credential that the results
+// apply to, "slot" the time of the next scheduled check, and "shown" the reported state:
 //
 //	{"storage_version": 1,
 //	 "record": {"of": {"integration_id": "MW4O", "basis": 3}, "login": "accepted", "last_check": "2027-01-04T09:00:00Z",
@@ -151,7 +154,7 @@ type recordEntry struct {
 	Token      *account.Record `json:"token,omitzero"` // the results of token checks
 	Readers    []Reader        `json:"password_readers,omitempty"`
 	TokenRead  time.Time       `json:"token_read,omitzero"`
-	ReadsSince time.Time       `json:"reads_since,omitzero"` // when the recording of readers began
+	ReadsSince time.Time       `json:"reads_since,omitzero"` // when the engine began to record who reads the password
 	Roles      account.Roles   `json:"roles,omitzero"`
 	// RecentEvents holds the latest history events. They are kept here so that one write stores both the events and their sequence counter,
 	// Record.Reported.Seq. Earlier releases stored all events in historyEntry.
@@ -189,8 +192,9 @@ type healthEntry struct {
 	Health      account.DirectoryHealth `json:"health"`
 }
 
-// A ledgerEntry is stored under ledger/ and the SHA-256 of its account. "knock" asks for a ping, "logged_in" is the fingerprint of the
-// last accepted password, "generation" the ledger's revision, and "sighting" the directory's observation:
+// A ledgerEntry holds an account's login ledger. Its key is ledger/ followed by the SHA-256 of the account ID. In this sample, "knock"
+// means that a ping must precede the next login, "logged_in" is the fingerprint of the last accepted password, "generation" the ledger's
+// revision, and "sighting" the result of the last directory lookup:
 //
 //	{"storage_version": 1, "account": "api_gl@pod.example", "ledger": {
 //	 "charges": [{"id": "K7QD", "for": {"integration_id": "MW4O", "basis": 3}, "by": "engine", "state": "unanswered"}],
@@ -287,7 +291,7 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 	}
 }
 
-// standbyToAccount is ToAccount for the standby account of a pair.
+// standbyToAccount converts the entry to an account.Integration that describes the standby account of a pair.
 func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration := e.ToAccount(name)
 	integration.LoginRevision = e.Standby.LoginRevision

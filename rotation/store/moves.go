@@ -14,8 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// MoveLifetime is how long a permission to move lasts, so that a forgotten one cannot be used much later. It is also how long the engine
-// remembers the target of a permission that has ended.
+// MoveLifetime is how long a MoveApproval is valid, so that a forgotten approval cannot be used much later. It is also how long the engine
+// remembers the new URL and CA certificate of an approval that has ended.
 const MoveLifetime = 7 * account.Day
 
 // A MoveApproval is an administrator's permission to change a pod's URL or CA certificate while still using the stored passwords. It is stored
@@ -55,7 +55,7 @@ func (m MoveApproval) CAFingerprintText() string {
 	return cmp.Or(strings.Join(oracle.CAFingerprints(*m.CACert), ","), "none")
 }
 
-// auditValues returns what every event about the move shows.
+// auditValues returns the values that every audit event about the move includes.
 func (m MoveApproval) auditValues() map[string]string {
 	return map[string]string{"server_url": m.From, "new_server_url": m.To, "new_ca_fingerprint": m.CAFingerprintText()}
 }
@@ -86,14 +86,14 @@ func (s *Store) SetMove(ctx context.Context, name string, move *MoveApproval) er
 
 func noEdit(*Cache) []Reference { return nil }
 
-// A formerMoveTarget is what a move permitted before it was rewritten or deleted.
+// A formerMoveTarget is the new URL and CA certificate that a MoveApproval permitted before it was overwritten or deleted.
 type formerMoveTarget struct {
 	NewServerURL      string    `json:"new_server_url"`
 	CAFingerprintText string    `json:"new_ca_fingerprint"`
 	ApprovalEndedAt   time.Time `json:"end_time"`
 }
 
-// A formerMoveTargetsEntry is stored under move_target/NAME:
+// A formerMoveTargetsEntry holds the targets of earlier approvals with one name, under move_target/NAME:
 //
 //	{"storage_version": 1, "targets": [{"new_server_url": "https://new.example", "end_time": "2027-01-04T09:00:00Z"}]}
 type formerMoveTargetsEntry struct {
@@ -101,7 +101,8 @@ type formerMoveTargetsEntry struct {
 	Targets []formerMoveTarget `json:"targets"`
 }
 
-// formerMoveTargets returns the targets that a name has lost within MoveLifetime. A damaged entry counts as one unknown target.
+// formerMoveTargets returns the targets of earlier approvals with this name that ended within the last MoveLifetime. A damaged entry counts
+// as one unknown target.
 func (s *Store) formerMoveTargets(ctx context.Context, name string) ([]formerMoveTarget, error) {
 	var entry formerMoveTargetsEntry
 	_, err := s.disk.get(ctx, formerTargetPrefix+name, &entry)
@@ -111,7 +112,8 @@ func (s *Store) formerMoveTargets(ctx context.Context, name string) ([]formerMov
 	return slices.DeleteFunc(entry.Targets, func(t formerMoveTarget) bool { return time.Since(t.ApprovalEndedAt) > MoveLifetime }), err
 }
 
-// saveFormerMoveTarget adds the target of the stored move to the former targets of its name. Call it before the move changes.
+// saveFormerMoveTarget adds the new URL and CA certificate of the stored approval to the former targets for its name. Call it before the
+// approval is overwritten or deleted.
 func (tx *EntryWriter) saveFormerMoveTarget(ctx context.Context, name string) error {
 	s := tx.store
 	var old MoveApproval
@@ -136,13 +138,17 @@ func (tx *EntryWriter) saveFormerMoveTarget(ctx context.Context, name string) er
 	return tx.putOrDeleteKey(ctx, Reference{kindMove, name}, formerTargetPrefix+name, &formerMoveTargetsEntry{Targets: append(targets, target)})
 }
 
-// FormerMoveTargetDiff tell how a move differs from what its name has permitted within MoveLifetime, which an operator may have seen instead.
+// A FormerMoveTargetDiff says how a move differs from earlier approvals with the same name that ended within the last MoveLifetime. An
+// operator may have reviewed one of those instead of the present approval.
 type FormerMoveTargetDiff struct {
-	URLOrCADiffers bool // another address or certificate authority was permitted
-	OnlyCADiffers  bool // the same address was permitted without the move's certificates, so the address does not identify the target
+	// URLOrCADiffers is true if an earlier approval had another new URL or CA certificate.
+	URLOrCADiffers bool
+	// OnlyCADiffers is true if the move sets a CA certificate, and an earlier approval had the same new URL without that certificate. The
+	// URL alone then does not show which approval an operator has reviewed.
+	OnlyCADiffers bool
 }
 
-// DiffFormerMoveTargets compares a move with the former targets of its name.
+// DiffFormerMoveTargets compares the new URL and CA certificate of a move with those of earlier approvals with the same name.
 func (s *Store) DiffFormerMoveTargets(ctx context.Context, move MoveApproval) (changes FormerMoveTargetDiff, err error) {
 	targets, err := s.formerMoveTargets(ctx, move.Name)
 	addsTrust := move.CACert != nil && *move.CACert != ""
@@ -158,8 +164,8 @@ func (s *Store) DiffFormerMoveTargets(ctx context.Context, move MoveApproval) (c
 	return changes, err
 }
 
-// AuditMove records that the users of an entry are about to be moved. The caller must send nothing to the new address if that fails, and
-// must otherwise call finish with the error of the move.
+// AuditMove writes an audit event for each login of an entry that is about to be moved to a new address. If AuditMove fails, the caller
+// must send nothing to that address. Otherwise it must call finish with the move's error, or nil, to record the outcome.
 func (s *Store) AuditMove(
 	ctx context.Context, move MoveApproval, ref Reference, logins []LoginWithFieldNames,
 ) (finish func(context.Context, error) error, err error) {

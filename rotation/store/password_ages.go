@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// For the audit, a password is at least as old as the time for which Vault has held it. No write resets that time: not
-// a new date, a new address, a swap of a pair, or deleting the integration and creating it again.
+// For the audit, a password is at least as old as the time for which Vault has held it. No write resets that time, even if it states a new
+// date, changes the address, exchanges the accounts of a pair, or deletes the integration and creates it again.
 //
 // So each stored password has an account.AuditAge, which only assignPasswordAges sets. The age follows the password, which is
 // recognised by its text and its user name. On each write of an integration, assignPasswordAges looks for every password in these
@@ -22,8 +22,8 @@ import (
 //  2. another integration of the same user name, at another address
 //  3. the passwords that have left an integration (former_passwords.go)
 //
-// A password that is in none of them is new, and its age begins with this write. One that the running rotation has generated
-// is not looked for in 2 and 3. password_facts.go reports the ages.
+// A password that is in none of these places is new, and its age begins with this write. A password that the running rotation has generated
+// is known to be new, so places 2 and 3 are skipped for it. password_facts.go reports the ages.
 
 // An agedPassword is a password of the entry that a write replaces, with its age at that time.
 type agedPassword struct {
@@ -36,7 +36,7 @@ type agedPassword struct {
 func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *IntegrationEntry) ([]account.FormerPassword, error) {
 	oldPasswords := s.agedPasswords(name, old)
 	if next.Standby != nil {
-		next.Standby = new(*next.Standby) // the caller may share it with old
+		next.Standby = new(*next.Standby) // copy the standby before changing it, because old may have the same pointer
 	}
 
 	leaving, err := s.leavingPasswords(ctx, oldPasswords, next)
@@ -66,7 +66,7 @@ func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *
 			age.FirstStoredAt = now
 		}
 
-		// The write may state a date, and the login that verified it may have shown one.
+		// Add the password's date as the write states it, and as the identity domain showed it when the password last logged in.
 		age = age.WithDate(p.PasswordSetTime, p.PasswordSetSource, now)
 		p.Age = age.WithDirectoryDate(s.passwordDateAtLogin(ctx, next.ServerURL, p))
 	}
@@ -75,7 +75,7 @@ func (s *Store) assignPasswordAges(ctx context.Context, name string, old, next *
 
 // agedPasswords returns the passwords of a stored entry, with the ages that a write carries over.
 func (s *Store) agedPasswords(name string, entry *IntegrationEntry) []agedPassword {
-	// The cache has the directory's last answers, which apply only if it holds this revision of the entry.
+	// The cached snapshot has the password dates that the directory last showed. Use it only if the cache holds this revision of the entry.
 	var snapshot *account.Snapshot
 	cached, found := s.cache.Integration(name)
 	if found && cached.Entry.ID == entry.ID && cached.Entry.Revision == entry.Revision {
@@ -84,7 +84,7 @@ func (s *Store) agedPasswords(name string, entry *IntegrationEntry) []agedPasswo
 
 	var aged []agedPassword
 	for _, p := range entry.passwords() {
-		// If a password has never logged in, the directory's date may be another password's, so it must not be stored.
+		// Use the directory's date only if the stored password has logged in. Otherwise the date may belong to another password.
 		age := entry.ageOf(p)
 		if p.StoredPasswordWorked {
 			age = entry.observedAgeOf(p, entry.snapshotOf(p, snapshot))
@@ -111,7 +111,7 @@ func (s *Store) leavingPasswords(ctx context.Context, old []agedPassword, next *
 	return leaving, nil
 }
 
-// ageAmong returns the age of p's password, and reports whether it is one of the old passwords.
+// ageAmong looks for p's password among the old passwords. It returns that password's age, and reports whether it was found.
 func ageAmong(old []agedPassword, p *PasswordsEntry) (account.AuditAge, bool) {
 	for _, o := range old {
 		if p.samePassword(o.PasswordsEntry) {
@@ -121,19 +121,19 @@ func ageAmong(old []agedPassword, p *PasswordsEntry) (account.AuditAge, bool) {
 	return account.AuditAge{}, false
 }
 
-// ageWithoutPassword returns the age for a user with only tokens. The argument retired says whether the integration has
-// ever held a password.
+// ageWithoutPassword returns the audit age to store for a user that has tokens but no stored password. The argument retired says whether
+// the integration has ever held a password.
 func ageWithoutPassword(p *PasswordsEntry, old []agedPassword, retired bool) account.AuditAge {
 	for _, o := range old {
 		if o.userIDWithoutPod() == p.userIDWithoutPod() {
 			return o.age // a retired password keeps ageing in Oracle
 		}
 	}
-	return account.AuditAge{NoValidPassword: retired} // the retired password was another user's
+	return account.AuditAge{NoValidPassword: retired} // the user is new, so any retired password was another user's
 }
 
-// ageOfIncomingPassword returns the age of a password that enters the named integration, whose stored entry is old. The age is
-// zero unless another integration holds the password, or Vault has held it before.
+// ageOfIncomingPassword returns the age of a password that a write adds to the named integration; old is the entry before the write. The
+// age is zero unless another integration holds the password, or Vault has held it before.
 func (s *Store) ageOfIncomingPassword(ctx context.Context, name string, old *IntegrationEntry, p *PasswordsEntry) (account.AuditAge, error) {
 	rotation := old.Rotation.Progress
 	justGenerated := p.PasswordGenerated && rotation != nil && rotation.Password.Equal(p.Password)
@@ -159,10 +159,11 @@ func (s *Store) ageOfIncomingPassword(ctx context.Context, name string, old *Int
 	return s.formerAge(ctx, p, old.Audit)
 }
 
-// KnownAge returns the audit's age of a password that a write brings into the named integration, or zero if Vault has never held it.
-// After a crash, only the stored entry old may know that the password has left.
+// KnownAge returns the audit age of a password that a write adds to the named integration, or zero if Vault has never held it. It needs
+// old, the stored entry, because after a crash the audit events in that entry may be the only record of the password's earlier removal.
 func (s *Store) KnownAge(ctx context.Context, name string, old IntegrationEntry, p PasswordsEntry) (account.AuditAge, error) {
-	if found, err := s.HasFingerprintKey(ctx); !found { // a write that is refused later must not create their key
+	// The search computes a fingerprint, which would create the fingerprint key. The write may still be refused, and must not create it.
+	if found, err := s.HasFingerprintKey(ctx); !found {
 		return account.AuditAge{}, err
 	}
 	return s.ageOfIncomingPassword(ctx, name, &old, &p)
@@ -189,7 +190,7 @@ func (s *Store) passwordDateAtLogin(ctx context.Context, serverURL string, p *Pa
 		return time.Time{}
 	}
 
-	// The ledger has the date of the password that logged in last, which may be another one.
+	// The ledger's date belongs to the last password that Oracle accepted, so check that this was p's password.
 	fingerprint, err := s.fingerprints.fingerprint(ctx, user, p.Password.Value)
 	if err != nil || fingerprint != ledger.AcceptedPassword {
 		return time.Time{}
@@ -197,8 +198,8 @@ func (s *Store) passwordDateAtLogin(ctx context.Context, serverURL string, p *Pa
 	return ledger.AcceptedPasswordSetAt
 }
 
-// ageNeedsDirectoryDate reports whether the login that Oracle just accepted has shown a date that the password's age does not
-// include yet.
+// ageNeedsDirectoryDate reports whether the ledger has a password date from the directory, noted at the last accepted login, that p's audit
+// age does not include yet.
 func (s *Store) ageNeedsDirectoryDate(entry *IntegrationEntry, p *PasswordsEntry) bool {
 	age := entry.ageOf(p)
 	ledger := s.cache.LedgerOf(account.IDOf(p.Username, entry.ServerURL))
@@ -225,15 +226,15 @@ func (e *IntegrationEntry) estimatedAgeOf(p *PasswordsEntry) account.AuditAge {
 	case e.NoPassword:
 		return account.AuditAge{FirstStoredAt: heldSince, Source: SetAssumed}
 	case p == e.Standby && p.PasswordSetSource == SetByOperator:
-		heldSince = e.Modified // the last write stored it, or an earlier one
+		heldSince = e.Modified // an upper bound: the password was stored by the last write or an earlier one
 	case p == e.Standby:
-		heldSince = p.PasswordSetTime // the engine recorded this time itself
+		heldSince = p.PasswordSetTime // this time did not come from an operator, but from the engine's clock
 	}
 	return account.AuditAge{FirstStoredAt: heldSince}.WithDate(p.PasswordSetTime, p.PasswordSetSource, e.Modified)
 }
 
-// observedAgeOf is like ageOf, but includes the date that the directory last showed for the password's user. The snapshot
-// of that user may be nil.
+// observedAgeOf returns the age of one of the entry's passwords, like ageOf, and adds the date that the directory last showed for it. The
+// argument user is the snapshot of the password's account, and may be nil.
 func (e *IntegrationEntry) observedAgeOf(p *PasswordsEntry, user *account.Snapshot) account.AuditAge {
 	age := e.ageOf(p)
 	if user == nil || e.NoPassword {
@@ -242,15 +243,15 @@ func (e *IntegrationEntry) observedAgeOf(p *PasswordsEntry, user *account.Snapsh
 
 	set, byDirectory := user.PasswordSet()
 
-	// During a rotation the directory may already show the date of the new password, so use the one from before.
+	// During a rotation the directory may already show the date of the new password, so use the date that the rotation saved beforehand.
 	rotation := e.Rotation.progress()
-	isRotatingAccount := user.Standby == nil // a single account, or the standby of a pair
+	isRotatingAccount := user.Standby == nil // true for a single account and for the standby of a pair, which rotations change
 	if isRotatingAccount && !rotation.NewPasswordServed && !rotation.OldPasswordSetAt.IsZero() {
 		set = rotation.OldPasswordSetAt
 		byDirectory = true
 	}
 
-	if !byDirectory || set.After(age.FirstStoredAt) { // a later date may be that of the next password
+	if !byDirectory || set.After(age.FirstStoredAt) { // a date after Vault stored the password may belong to a newer password
 		return age
 	}
 	return age.WithDirectoryDate(set)

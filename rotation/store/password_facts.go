@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// UserFacts returns what the audit knows about the password of an integration's current user, and then about that of its standby.
+// UserFacts returns the audit's facts about the password of each user of an integration: first the current user, then a pair's standby.
 func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.UserAuditFacts {
 	if entry.Client != nil {
 		return []account.UserAuditFacts{secretFacts(entry, snapshot)}
@@ -23,7 +23,7 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.User
 			MaxAgeFromDirectory: rules.MaxAgeFromDirectory,
 		}
 
-		// A user with only tokens has no age, unless a retired password may still be valid.
+		// A user without a stored password has no password age, unless its retired password may still be valid in Oracle.
 		if age := entry.observedAgeOf(p, user); !age.FirstStoredAt.IsZero() {
 			facts.SetTime = age.SetTime()
 			facts.SetSource = age.Source

@@ -14,7 +14,7 @@ type PasswordsEntry struct {
 	Password             secret.Stored    `json:"password"`
 	StoredPasswordWorked bool             `json:"logged_in,omitempty"`
 	AnyPasswordWorked    bool             `json:"known_user,omitempty"`
-	PasswordGenerated    bool             `json:"own,omitempty"` // the password is the engine's own: it was generated, not supplied
+	PasswordGenerated    bool             `json:"own,omitempty"` // true if the engine generated the password, false if an operator supplied it
 	PreviousPassword     secret.Stored    `json:"previous,omitzero"`
 	PreviousSetAt        time.Time        `json:"previous_set,omitzero"`
 	Candidates           []candidateEntry `json:"candidates,omitempty"`
@@ -22,7 +22,7 @@ type PasswordsEntry struct {
 	PasswordSetTime      time.Time        `json:"password_set_time"`
 	PasswordSetSource    string           `json:"password_set_source"`
 
-	Age account.AuditAge `json:"age,omitzero"` // for the audit; see password_ages.go
+	Age account.AuditAge `json:"age,omitzero"` // the password's age for the audit, which only assignPasswordAges sets
 }
 
 type candidateEntry struct {
@@ -118,7 +118,8 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	return e
 }
 
-// verifiedAlready reports whether the password is already marked as verified, so that another successful login would change nothing.
+// verifiedAlready reports whether the password is already marked as verified, and another successful login would not change the candidates
+// either.
 func (e PasswordsEntry) verifiedAlready(now time.Time) bool {
 	verified := e.ToAccount().AfterAcceptedLogin(now)
 	return e.StoredPasswordWorked && e.AnyPasswordWorked && len(verified.Candidates) == len(e.Candidates) &&
@@ -172,15 +173,15 @@ func (e rotationEntry) AfterPodMove() rotationEntry {
 	e.Revision++
 	e.Retry = account.Retry{}
 	e.CandidateWait = account.Retry{}
-	if e.Progress != nil && !e.Progress.Propagating() { // that wait is no backoff
+	if e.Progress != nil && !e.Progress.Propagating() { // while propagating, SettleBackoff is the wait for the pod, and not a retry delay
 		e.Progress = new(*e.Progress)
 		e.Progress.SettleBackoff = account.Retry{}
 	}
 	return e
 }
 
-// AfterLoginChange returns the rotation state for use after an operator has changed a password, or who receives it. It forgets the failures
-// with the old login. Like AfterPodMove, it makes a running rotation fail.
+// AfterLoginChange returns the rotation state for use after an operator has changed a password, user name, URL or CA certificate. It clears
+// the last error and its retry delay. It also increments Revision, so that a running rotation fails with ErrConcurrentChange.
 func (e rotationEntry) AfterLoginChange() rotationEntry {
 	e.Revision++
 	e.Retry = account.Retry{}
@@ -199,7 +200,7 @@ func (e rotationEntry) AfterAbandonedRotation() rotationEntry {
 // Phase returns the rotation's phase.
 func (e rotationEntry) Phase() account.RotationPhase { return e.progress().PhaseOrIdle() }
 
-// state returns the rotation status for the account with these passwords.
+// state converts the stored rotation state to an account.RotationStatus for the account that has the given passwords.
 func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	t := e.progress()
 	return account.RotationStatus{
@@ -271,11 +272,11 @@ func (e IntegrationEntry) OtherAccount(username string) (PasswordsEntry, bool) {
 	return PasswordsEntry{}, false
 }
 
-// WithFallbackPasswords returns next, the result of an operator's write, together with the old passwords that may still be needed.
-// The caller sets renamed if the text of the user name or URL changed, and sameAccount if the Oracle account and the CA
-// certificate are unchanged. Both are true if the write only spells the same account differently.
+// WithFallbackPasswords returns next, the result of an operator's write, and keeps the old password in it as the previous password or as a
+// candidate if Oracle may still have it. The caller sets renamed if the text of the user name or URL changed, and sameAccount if the Oracle
+// account and the CA certificate are unchanged. Both are true if the write only spells the same account differently.
 func WithFallbackPasswords(old, next PasswordsEntry, renamed, sameAccount bool, now time.Time) PasswordsEntry {
-	if renamed || !sameAccount { // no login has been sent in this form yet
+	if renamed || !sameAccount { // no login has been tried with this user name, URL and CA certificate yet
 		next.StoredPasswordWorked = false
 		next.AnyPasswordWorked = false
 	}
@@ -292,7 +293,7 @@ func WithFallbackPasswords(old, next PasswordsEntry, renamed, sameAccount bool, 
 		return next
 	}
 
-	// The new password is the operator's, and has not logged in. If it was a candidate, it stops being one.
+	// An operator supplied the new password, and no login has verified it. If it was among the candidates, remove it from them.
 	next.StoredPasswordWorked = false
 	next.PasswordGenerated = false
 	next.Candidates = slices.DeleteFunc(slices.Clone(next.Candidates), func(c candidateEntry) bool {
@@ -304,7 +305,7 @@ func WithFallbackPasswords(old, next PasswordsEntry, renamed, sameAccount bool, 
 	case old.StoredPasswordWorked:
 		next.PreviousPassword = old.Password
 		next.PreviousSetAt = old.PasswordSetTime
-	case old.PasswordGenerated: // the engine set this password in Oracle, and nobody else has a copy
+	case old.PasswordGenerated: // the engine set the old password in Oracle, and nobody else has a copy of it
 		next.Candidates = append(next.Candidates, candidateEntry{
 			Password:          old.Password,
 			SendDeadline:      now,
@@ -320,5 +321,5 @@ const (
 	SetByOperator  = account.DateFromOperator
 	SetAssumed     = account.DateAssumed
 	setByEngine    = account.DateFromEngine
-	SetByDirectory = account.DateFromDirectory // never stored in PasswordSetSource
+	SetByDirectory = account.DateFromDirectory // used only for audit ages, and never stored in PasswordSetSource
 )

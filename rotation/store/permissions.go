@@ -14,7 +14,8 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	if next.Disabled && OnlyDisables(&old, &next) {
 		return nil
 	}
-	if next.Client != nil && next.Client.DomainURL == next.ServerURL { // the pod would take the secret for a user's wrong password
+	// If the client secret were sent to the pod, the pod would count it as a wrong password of a user.
+	if next.Client != nil && next.Client.DomainURL == next.ServerURL {
 		return usererror.BadRequest("token_url must be the identity domain's address, and not the pod's: copy the domain URL from Oracle's console")
 	}
 	if err := cmp.Or(CheckEntry(c, next), CheckClientNotShared(c, old, next)); err != nil {
@@ -31,15 +32,15 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	}
 
 	for i, login := range next.Logins() {
-		refuse := func(ref Reference, service SignerOrDirectory, lacking account.Allowlists, err error) error {
+		refuse := func(ref Reference, granter SignerOrDirectory, lacking account.Allowlists, err error) error {
 			field := ref.Noun()
-			if i > 0 { // the first user is permitted, so the fault is with the standby
+			if i > 0 { // the current user passed, so name the standby's field in the error
 				field = login.UserField
 			}
-			if usererror.Is(err) { // no list can repair it
+			if usererror.Is(err) { // extending an allowlist would not fix this error, so do not advise it
 				return usererror.New(usererror.CodeOf(err), "%s: %v", field, err)
 			}
-			return usererror.New(usererror.NotPermitted, "%s: %v%s", field, err, extendAllowlistAdvice(ref, service, lacking, old, next))
+			return usererror.New(usererror.NotPermitted, "%s: %v%s", field, err, extendAllowlistAdvice(ref, granter, lacking, old, next))
 		}
 
 		if err := checkSignerUse(c, name, old, next, login.Username); err != nil {
@@ -69,13 +70,14 @@ func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username 
 		return err
 	}
 
-	// The tokens are valid on the signer's own pod (signer.Pod), whatever this integration's URL is. So also reject a user that another
-	// integration has on that pod, even if that integration uses only a password.
+	// The tokens are valid on the signer's own pod (signer.FirstPodURL), whatever this integration's URL is. So also reject a user that
+	// another integration has on that pod, even if that integration uses only a password.
 	return cmp.Or(checkUserNotTaken(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
 		checkUserNotTaken(name, c.owners[account.IDOf(username, signer.FirstPodURL)]))
 }
 
-// AddsSignedUser reports whether a write gives the integration a new combination of signer, user and server URL.
+// AddsSignedUser reports whether a write makes a signer get tokens for the user in a combination of signer, user and server URL that old
+// does not have.
 func AddsSignedUser(old, next IntegrationEntry, username string) bool {
 	return next.Signer != "" && (next.Signer != old.Signer || !slices.Contains(old.Accounts(), account.IDOf(username, next.ServerURL)))
 }
@@ -120,8 +122,9 @@ func (e IntegrationEntry) signedUsers() []signedUser {
 	return users
 }
 
-// indexSignedUsers updates index, which lists for each signer and user the integrations that get their tokens. It moves the named
-// integration from the users in before to the users in after. If those differ, it returns the other integrations listed under before.
+// indexSignedUsers updates index, which maps each signer and user to the integrations that get tokens for that user. It removes the named
+// integration under the keys in before, and adds it under those in after. Unless before and after are equal, it returns the other
+// integrations under the keys in before, which shared a user with the named one.
 func indexSignedUsers(index map[signedUser][]string, name string, before, after []signedUser) (others []string) {
 	if slices.Equal(before, after) {
 		return nil
@@ -142,7 +145,8 @@ func indexSignedUsers(index map[signedUser][]string, name string, before, after 
 	return others
 }
 
-// EntriesDeniedByDirectory returns the integrations and signers that refer to the named directory but are not allowed to use it.
+// EntriesDeniedByDirectory returns the labels of the integrations and signers that refer to the named directory, but are excluded by its
+// allowlists or, for a signer, belong to another identity domain.
 func (c *Cache) EntriesDeniedByDirectory(name string) []string {
 	known, _ := c.Directory(name)
 	directory := known.Entry.ToAccount(name)

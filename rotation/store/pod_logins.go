@@ -11,13 +11,14 @@ import (
 
 // podLogins tracks password logins by pod. A successful login by any user shows that the pod still accepts passwords.
 type podLogins struct {
-	lastSuccessByPod    map[string]time.Time       // the last successful login, by server URL
-	reportedLoginsEnded map[string]string          // the server URL of each integration with ReasonPasswordLoginsEnded
-	rejected            map[string]map[string]bool // by server URL, the integrations that were stored with a rejection since that login
+	lastSuccessByPod    map[string]time.Time // the last successful login, by server URL
+	reportedLoginsEnded map[string]string    // the server URL of each integration with ReasonPasswordLoginsEnded
+	// rejected holds, by server URL, the integrations that were cached with a rejected login since the pod's last successful login.
+	rejected map[string]map[string]bool
 }
 
-// recordIntegrationLogins notes the logins of an integration. If the pod has accepted a new one, add returns the integrations whose status may still say that
-// it accepts no passwords.
+// recordIntegrationLogins updates p from the last check results of an integration. If they show a newer successful password login on its
+// pod, it returns the integrations whose status may still say that the pod accepts no passwords.
 func (p *podLogins) recordIntegrationLogins(name string, k CachedIntegration) (outdated []string) {
 	if p.lastSuccessByPod == nil {
 		p.lastSuccessByPod = map[string]time.Time{}

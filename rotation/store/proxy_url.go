@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// ParseProxyURL validates proxy_url like server_url, but allows plain HTTP. It refuses the pod's own URL, because clients would then
-// send the proxy's password to Oracle and cause failed logins.
+// ParseProxyURL parses proxy_url by the rules for server_url, except that it allows plain HTTP. It refuses the pod's own URL, because
+// clients would then send the proxy's password to Oracle and cause failed logins.
 func ParseProxyURL(text, serverURL string) (*url.URL, error) {
 	const maxLength = 300 // scheme, the longest host name, and a port
 	text = strings.TrimRight(strings.TrimSpace(text), "/")

@@ -28,7 +28,8 @@ type ChangeListing struct {
 	Cursor  string // pass to Changed to get later changes
 }
 
-// Changed lists the integrations changed or deleted since an earlier ChangeListing.Cursor. An empty or outdated token lists them all.
+// Changed lists the integrations that were changed or deleted after the listing whose Cursor is since. If that cursor is empty or outdated,
+// it lists all integrations.
 func (c *Cache) Changed(since string) (ChangeListing, error) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -39,7 +40,7 @@ func (c *Cache) Changed(since string) (ChangeListing, error) {
 	}
 
 	listing := ChangeListing{
-		Full:    from < 0, // the token is empty or outdated
+		Full:    from < 0, // the cursor is empty or outdated
 		Cursor:  c.epoch + "-" + strconv.FormatInt(c.revision, 10),
 		Deleted: []string{},
 	}
@@ -60,7 +61,7 @@ func (c *Cache) Changed(since string) (ChangeListing, error) {
 	return listing, nil
 }
 
-// parseRevision returns the revision in a ChangeListing.Cursor, or -1 if the token is empty or outdated. The caller must hold c.mu.
+// parseRevision returns the revision in a ChangeListing.Cursor, or -1 if the cursor is empty or outdated. The caller must hold c.mu.
 func (c *Cache) parseRevision(text string) (revision int64, err error) {
 	if text == "" {
 		return -1, nil
@@ -81,13 +82,13 @@ func (c *Cache) parseRevision(text string) (revision int64, err error) {
 type integrationCounter struct {
 	mu         sync.Mutex
 	cacheEpoch string
-	revision   int64 // the last revision counted
+	revision   int64 // the cache's revision at the last count
 	countedAs  map[string]stateAndAccess
 	states     map[account.State]int
 	access     map[account.AccessKind]int
 }
 
-// stateAndAccess is the state and access under which an integration was last counted.
+// stateAndAccess holds the state and the kind of access under which an integration was last counted.
 type stateAndAccess struct {
 	state  account.State
 	access account.AccessKind
@@ -95,8 +96,8 @@ type stateAndAccess struct {
 
 // Counts updates and returns the counts. It calls judge to get the state of each changed integration.
 //
-// It does not hold c.mu meanwhile, because a write would wait for it, and every read for that write. An integration that changes during
-// the count gets a later revision or epoch than the one recorded here, so the next call counts it again.
+// Counts does not hold c.mu while it counts, because a writer would wait for that lock, and all readers would then wait for the writer. An
+// integration that changes during the count gets a later revision or epoch than the one recorded here, so the next call counts it again.
 func (t *integrationCounter) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -107,7 +108,8 @@ func (t *integrationCounter) Counts(c *Cache, judge func(account.Snapshot) accou
 	return nonZeroCounts(t.states), nonZeroCounts(t.access)
 }
 
-// takeChangedNames records the cache's revision, and returns the integrations that must be counted for it. The caller must hold t.mu.
+// takeChangedNames returns the integrations that have changed since its last call, or all of them if the cache's epoch has changed. It
+// saves the cache's revision for the next call. The caller must hold t.mu.
 func (t *integrationCounter) takeChangedNames(c *Cache) []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -136,7 +138,7 @@ func nonZeroCounts[Key ~string](counts map[Key]int) map[string]any {
 	return all
 }
 
-// count recounts one integration. The caller must hold t.mu.
+// count updates the totals for one integration, which may have been deleted. The caller must hold t.mu.
 func (t *integrationCounter) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
 	if before, found := t.countedAs[name]; found {
 		delete(t.countedAs, name)

@@ -11,17 +11,17 @@ import (
 type SignerOrDirectory interface {
 	Entry
 	Allowlists() account.Allowlists
-	// permission returns what the service may do for a user of the named integration on a pod.
+	// permission returns what the signer or directory may do for a user of the named integration on a pod.
 	permission(integration, username, serverURL string) permission
 }
 
-// A permission says how far a service's settings allow an account. A higher one allows more.
+// A permission is the degree to which a signer or directory may serve an account. A higher value allows more.
 type permission int
 
 const (
 	notListed      permission = iota
-	listed                    // the allowlists match, but the pod is not the service's own and is not listed exactly
-	fullyPermitted            // the service may also get tokens for that pod, or set passwords there
+	listed                    // the allowlists match, but the pod is neither bound to the entry nor listed exactly
+	fullyPermitted            // the entry may also get tokens for that pod, or set passwords there
 )
 
 func permissionOf(listErr, addressErr error) permission {
@@ -49,8 +49,9 @@ func (e DirectoryEntry) permission(integration, username, serverURL string) perm
 	return permissionOf(directory.Serves(integration, username, serverURL), directory.PermitsAddress(serverURL))
 }
 
-// CheckCrossPodOverwrite returns an error if a write would overwrite the key or secret of a service that is in use with that of another pod.
-// Such a write changes the URL, excludes an integration that uses the service, and permits another stored account. It cannot be undone.
+// CheckCrossPodOverwrite returns an error if a write would overwrite a signer or directory that is in use with one meant for another pod,
+// because its key or secret could not be restored. It recognises such a write by three signs together: the URL changes, an integration that
+// uses the entry loses permission, and an account of some stored integration gains permission.
 func CheckCrossPodOverwrite(c *Cache, ref Reference, old, next SignerOrDirectory) error {
 	if old.Endpoint().URL == next.Endpoint().URL {
 		return nil
@@ -64,8 +65,8 @@ func CheckCrossPodOverwrite(c *Cache, ref Reference, old, next SignerOrDirectory
 		"and destroy the credential that it uses for %s: choose another name for the new %[1]s", ref.Noun(), ref.Name, usererror.SomeOf(excluded))
 }
 
-// AllowlistExclusionWarnings returns a warning with the command that restores the allowlists, if a write has excluded integrations that use the
-// service. After a change of the URL it returns none, because their users may belong to the old identity domain.
+// AllowlistExclusionWarnings returns a warning with the command that restores the allowlists, if a write has excluded integrations that use
+// the signer or directory. It returns none if the URL changed, because the excluded users may belong to the old identity domain.
 func (c *Cache) AllowlistExclusionWarnings(ref Reference, old, next SignerOrDirectory) []string {
 	excluded := c.newlyExcludedIntegrations(ref, old, next)
 	if len(excluded) == 0 || old.Endpoint().URL != next.Endpoint().URL {
@@ -79,18 +80,20 @@ func (c *Cache) AllowlistExclusionWarnings(ref Reference, old, next SignerOrDire
 	return []string{warning + "write the earlier ones again with them"}
 }
 
-// newlyExcludedIntegrations returns the integrations that use the service, and have an account for which next permits less than old.
+// newlyExcludedIntegrations returns the integrations that use the signer or directory at ref, and have an account for which next permits
+// less than old.
 func (c *Cache) newlyExcludedIntegrations(ref Reference, old, next SignerOrDirectory) []string {
 	users := c.NamesWith(func(entry IntegrationEntry) bool { return slices.Contains(entry.References(), ref) })
 	return c.integrationsPermittedMoreBy(old, next, users)
 }
 
-// integrationsPermittedMoreBy returns those of the named integrations that have an account for which service permits more than other.
-func (c *Cache) integrationsPermittedMoreBy(service, other SignerOrDirectory, names []string) []string {
+// integrationsPermittedMoreBy returns those of the named integrations that have an account whose permission is higher with granter than
+// with other.
+func (c *Cache) integrationsPermittedMoreBy(granter, other SignerOrDirectory, names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool {
 		entry, _ := c.EntryOf(name)
 		return !slices.ContainsFunc(entry.Logins(), func(login LoginWithFieldNames) bool {
-			return service.permission(name, login.Username, entry.ServerURL) > other.permission(name, login.Username, entry.ServerURL)
+			return granter.permission(name, login.Username, entry.ServerURL) > other.permission(name, login.Username, entry.ServerURL)
 		})
 	})
 }

@@ -41,16 +41,17 @@ func (s Config) PasswordsEnd() time.Time {
 	return at
 }
 
-// DefaultAuditRetention covers a financial year and the weeks until its audit.
+// DefaultAuditRetention is how long audit events are kept by default. It covers a financial year and the weeks until that year's audit.
 const DefaultAuditRetention = 400 * account.Day
 
 // Retention returns how long audit events are kept.
 func (s Config) Retention() time.Duration { return cmp.Or(s.AuditRetention, DefaultAuditRetention) }
 
-// DefaultLookupPeriod leaves the agent a minute in which to report a lock within two.
+// DefaultLookupPeriod is how often the engine looks up users in an identity domain by default. A lockout should be reported within two
+// minutes, and this leaves one of them to the agent.
 const DefaultLookupPeriod = time.Minute
 
-// LookupEvery returns the period of the rounds of lookups in an identity domain, or 0 if there are none.
+// LookupEvery returns how often the engine looks up users in an identity domain, or 0 if the periodic lookups are turned off.
 func (s Config) LookupEvery() time.Duration {
 	if s.LookupPeriod == nil {
 		return DefaultLookupPeriod

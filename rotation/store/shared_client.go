@@ -8,10 +8,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file keeps the OAuth clients of integrations and of directories apart. An integration serves its secret to readers, and a
-// directory's client may reset any user's password.
+// This file prevents an integration and a directory from using the same OAuth client. An integration serves its client secret to readers,
+// who would then have the directory's right to reset any user's password.
 
-// clientOf returns the ID of the client whose secret an entry holds, with its identity domain. It returns "" if there is none.
+// clientOf returns an ID made of the client ID and the identity domain of the OAuth client whose secret an entry holds. It returns "" if
+// the entry holds no client secret.
 func clientOf(entry Entry) account.ID {
 	switch e := entry.(type) {
 	case IntegrationEntry:
@@ -49,7 +50,8 @@ func CheckClientNotShared(c *Cache, old, next Entry) error {
 	return nil
 }
 
-// sharedClientMessages returns the messages for a stored integration that has a directory's client. The caller must hold c.mu.
+// sharedClientMessages returns warnings for the status of a stored integration that uses the same OAuth client as a directory, or nil. The
+// caller must hold c.mu.
 func sharedClientMessages(c *Cache, entry IntegrationEntry) []string {
 	directory := c.directoryWithClient(clientOf(entry))
 	if directory == "" {
@@ -64,7 +66,7 @@ func sharedClientMessages(c *Cache, entry IntegrationEntry) []string {
 
 // directoryWithClient returns the name of the first directory that has the client, or "". The caller must hold c.mu.
 func (c *Cache) directoryWithClient(client account.ID) string {
-	if client == "" || c.directoryCountByAccount[client] == 0 { // spares the search for each snapshot
+	if client == "" || c.directoryCountByAccount[client] == 0 { // avoids the search below, which every snapshot would run
 		return ""
 	}
 	for _, name := range sortedKeys(c.directories) {

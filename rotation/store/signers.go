@@ -144,5 +144,5 @@ func (k SigningKey) certificateDER() []byte {
 	return der
 }
 
-// thumbprint uses SHA-1 to match Oracle's console. It is only displayed.
+// thumbprint returns the SHA-1 hash of a certificate, because Oracle's console shows that hash. The result is only displayed.
 func thumbprint(der []byte) [sha1.Size]byte { return sha1.Sum(der) } //nolint:gosec // as above

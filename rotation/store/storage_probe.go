@@ -12,8 +12,8 @@ import (
 // probeInterval is how often storage is tested while it refuses writes.
 const probeInterval = time.Minute
 
-// noteWrite records the result of a write, so that statuses warn while results cannot be stored. A write that its caller canceled says
-// nothing about storage.
+// noteWrite records whether a write to storage failed, so that the status of integrations has a warning while their check results cannot be
+// stored. It ignores a write that its caller canceled, because that does not show whether storage works.
 func (s *Store) noteWrite(ctx context.Context, key string, err error) {
 	failed := StorageFailed(err)
 	if err != nil && (!failed || errors.Is(ctx.Err(), context.Canceled)) {
@@ -52,8 +52,8 @@ func (c *Cache) lastWriteFailed() bool {
 	return c.writeFailing
 }
 
-// ProbeStorage tests storage after a failed write, until a write succeeds. Otherwise the warning would last until the next check. It
-// returns when ctx ends.
+// ProbeStorage tests storage after a failed write, until a write succeeds. Otherwise the status would warn about storage until the next
+// check. It returns when ctx ends.
 func (s *Store) ProbeStorage(ctx context.Context) {
 	for {
 		select {
@@ -66,7 +66,7 @@ func (s *Store) ProbeStorage(ctx context.Context) {
 		if s.cache.lastWriteFailed() {
 			s.probe(ctx)
 		}
-		_ = s.flushAuditQueue(ctx) // a failure starts the next round
+		_ = s.flushAuditQueue(ctx) // on failure it signals s.writeFailed, so this loop tries again
 	}
 }
 

@@ -25,21 +25,23 @@ type Vault interface {
 
 // Store reads and writes the entries of one mount.
 type Store struct {
-	vault                Vault
-	disk                 disk
-	cache                *Cache
-	creds                *credsCache
-	fingerprints         fingerprinter
-	locks                keylock.Locks[Reference]
-	referenceTargetLocks keylock.Locks[Reference] // held while an entry is deleted or gains a reference; taken after locks
+	vault        Vault
+	disk         disk
+	cache        *Cache
+	creds        *credsCache
+	fingerprints fingerprinter
+	locks        keylock.Locks[Reference]
+	// referenceTargetLocks locks an entry while it is deleted, or while a new reference to it is stored. A caller that needs both kinds of
+	// lock takes those in locks first.
+	referenceTargetLocks keylock.Locks[Reference]
 	onChange             func(Reference)
 	writeFailed          chan struct{} // signals that a write to storage failed
 
 	started               time.Time
 	auditSequence         atomic.Uint32 // orders audit events with equal times
-	allAuditEventsCopied  atomic.Bool   // true if all audit events are known to have been copied to their own keys
+	allAuditEventsCopied  atomic.Bool   // true if all audit events stored inside entries are known to be in the audit record too
 	unsavedAuditEvents    eventQueue
-	idsAnsweredSinceStart sync.Map // the IDs of the accounts and signers about which Oracle has answered since the start
+	idsAnsweredSinceStart sync.Map // the accounts and signers for which Oracle has answered since the process started
 }
 
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.

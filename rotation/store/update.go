@@ -26,13 +26,13 @@ type EntryWriter struct {
 // that entry, because storage may have applied the write anyway. Finally it releases the lock and reports the changed entries to the
 // scheduler. Every change of an entry goes through Update or one of its two variants.
 //
-// Other entries need no lock to keep them from being deleted: Tx stores no new reference to a missing entry, and deletes no entry that
-// another refers to.
+// Other entries need no lock to keep them from being deleted: an EntryWriter stores no new reference to a missing entry, and deletes no
+// entry that another refers to.
 func (s *Store) Update(ctx context.Context, ref Reference, change func(tx *EntryWriter) error) error {
 	return s.update(ctx, change, ref)
 }
 
-// update is like Update, and locks any number of entries.
+// update calls change while it holds the locks of all refs, which may be none. Otherwise it works like Update.
 func (s *Store) update(ctx context.Context, change func(tx *EntryWriter) error, refs ...Reference) error {
 	tx := &EntryWriter{store: s}
 	defer tx.reportChanges()
@@ -40,16 +40,16 @@ func (s *Store) update(ctx context.Context, change func(tx *EntryWriter) error, 
 	return err
 }
 
-// UpdateWithResult is like Store.Update for a change that has a result.
+// UpdateWithResult calls change while it holds the lock of the entry at ref, like Store.Update, and returns the result of change.
 func UpdateWithResult[R any](ctx context.Context, s *Store, ref Reference, change func(tx *EntryWriter) (R, error)) (R, error) {
 	tx := &EntryWriter{store: s}
 	defer tx.reportChanges()
 	return runLocked(ctx, tx, []Reference{ref}, change)
 }
 
-// UpdateEntry is like UpdateWithResult for a change that stores next. It also locks the entries that next refers to, so that what change
-// checks against them, such as their allowlists, stays true until next is stored. For the same reason it locks the OAuth client of next. If
-// change succeeds, afterUnlock completes its result after the locks are released, and before the scheduler is told.
+// UpdateEntry is like UpdateWithResult, for a change function that stores next at ref. It also locks the entries that next refers to, and
+// the OAuth client of next, so that checks against them, such as of their allowlists, remain valid until next is stored. If change
+// succeeds, UpdateEntry releases the locks and passes the result through afterUnlock before it notifies the scheduler.
 func UpdateEntry[R any](
 	ctx context.Context, s *Store, ref Reference, next Entry, change func(tx *EntryWriter) (R, error), afterUnlock func(R) R,
 ) (R, error) {
@@ -75,7 +75,8 @@ func inLockOrder(refs []Reference) []Reference {
 	return refs
 }
 
-// runLocked calls change while it holds the locks of refs.
+// runLocked calls change while it holds the locks of refs. Before it unlocks them, it reloads the entries whose writes failed, and copies
+// the new audit events to the audit record.
 func runLocked[R any](ctx context.Context, tx *EntryWriter, refs []Reference, change func(*EntryWriter) (R, error)) (result R, err error) {
 	for _, ref := range refs {
 		unlock, err := tx.store.locks.Lock(ctx, ref)
@@ -104,7 +105,8 @@ func (tx *EntryWriter) reportChanges() {
 	}
 }
 
-// putOrDeleteKey stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of an EntryWriter use it.
+// putOrDeleteKey stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of an
+// EntryWriter use it.
 func (tx *EntryWriter) putOrDeleteKey(ctx context.Context, ref Reference, key string, value versioned) error {
 	err := tx.store.disk.putOrDelete(ctx, key, value)
 	tx.store.noteWrite(ctx, key, err)
@@ -134,7 +136,7 @@ func (tx *EntryWriter) put(ctx context.Context, ref Reference, value versioned, 
 		}
 	}
 
-	// The settings and the default policy exist before their first write, so that write is a change and no creation.
+	// The settings and the default policy exist before their first write, so the audit records that write as a change, not a creation.
 	existed := found || ref.Kind == kindSettings || ref == PolicyRef(DefaultPolicyName)
 	if err := tx.writeAudited(ctx, ref, old, value, changeEvents(old, value, existed)...); err != nil {
 		return err
@@ -158,7 +160,7 @@ func (tx *EntryWriter) publish(edit cacheEdit) {
 	tx.changed = append(tx.changed, tx.store.cache.apply(edit)...)
 }
 
-// refresh copies an entry from storage to the cache. If that fails, the whole cache is loaded again.
+// refresh copies an entry from storage to the cache. If the read fails, it invalidates the whole cache, which is then loaded again.
 func (tx *EntryWriter) refresh(ctx context.Context, ref Reference) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), refreshTimeout)
 	defer cancel()
@@ -220,7 +222,7 @@ func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 		edit = noEdit
 	}
 
-	// The entry cannot hold the event of its own deletion, so that is recorded as requested beforehand.
+	// A deleted entry cannot hold the audit event of its own deletion, so first record the deletion as requested in the audit record.
 	deletedEvents, err := tx.store.auditDeletion(ctx, ref)
 	if err != nil {
 		return err
@@ -231,7 +233,7 @@ func (tx *EntryWriter) Delete(ctx context.Context, ref Reference) error {
 		if err := tx.putOrDeleteKey(ctx, ref, key, nil); err != nil {
 			return err
 		}
-		tx.audit = deletedEvents // the entry is gone with the first key, even if a later key fails
+		tx.audit = deletedEvents // the first key is the entry itself, so it is deleted even if deleting a later key fails
 	}
 	tx.publish(edit)
 
@@ -271,8 +273,8 @@ func (tx *EntryWriter) PutRecords(ctx context.Context, before, after account.Sna
 	return err
 }
 
-// writeRecords is like PutRecords, but does not update the cache. If the check record has too many events, the older events are first
-// written to the history entry. A crash can therefore duplicate an event, but cannot lose it.
+// writeRecords stores the check records and history events of after, and returns them without updating the cache. If the check record has
+// too many events, the older events are first written to the history entry. A crash can therefore duplicate an event, but cannot lose it.
 func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.Snapshot, change account.RecordUpdate) (checkResults, error) {
 	s := tx.store
 	name := after.Integration.Name
@@ -282,7 +284,7 @@ func (tx *EntryWriter) writeRecords(ctx context.Context, before, after account.S
 		cached.checkResults = checkResults{}
 	}
 
-	// The new events are that of the change, and then one for each change of roles.
+	// The new history events are the event for this update, followed by one event for each change of a user's roles.
 	change.Entity = EntityOf(ctx, change.Actor)
 	events := account.EventsOf(before, after, after.Record.Reported, change)
 	roles, roleEvents := s.auditRoles(ctx, cached, after, change.At)

@@ -114,12 +114,12 @@ type integrationReads struct {
 	lastPasswordReadAt time.Time     // the last read of a password
 	lastTokenRequestAt time.Time     // the last request for a token
 	lastStateQueryAt   time.Time     // the last read that asked for the password state
-	served             [2]servedTTL  // for the last two credential versions, by the version's parity
+	served             [2]servedTTL  // for the last two credential versions, indexed by version%2
 	hours              []hourOfReads // unsorted; only hours with reads, at most usageHours
 	readers            []Reader      // the most recent readers, unsorted
 }
 
-// servedTTL holds when the longest ttl ends that readers got with one version of a credential.
+// A servedTTL holds the latest time until which any reader was told to keep one version of a credential.
 type servedTTL struct {
 	version int
 	until   time.Time
@@ -209,7 +209,8 @@ func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, 
 	}
 }
 
-// RecordSecretRead counts a read of a client secret. That is no read of a password, so it does not make a removed one needed.
+// RecordSecretRead counts a read of a client secret. It does not count as a password read, which would make it seem that applications still
+// need a password that was removed from the integration.
 func (s *Store) RecordSecretRead(name, entity string) {
 	u := &s.cache.credentialReads
 	u.mu.Lock()
@@ -235,7 +236,8 @@ func (u *usage) recordPasswordStateQuery(name string, now time.Time) {
 	}
 }
 
-// stateQueriedRecently reports whether a client read password_state so recently that it may still rely on the answer.
+// stateQueriedRecently reports whether a client read password_state within the last account.RotationNotice, and so may still rely on the
+// answer.
 func (u *usage) stateQueriedRecently(name string, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -309,7 +311,8 @@ func (c *Cache) Usage(name string, now time.Time) UsageReport {
 	return c.credentialReads.report(name, now)
 }
 
-// RecordPasswordStateQuery records that a client asked for a password's state. A rotation that follows shortly then gives clients advance notice.
+// RecordPasswordStateQuery records that a client asked for a password's state. A rotation that follows shortly then gives clients advance
+// notice.
 func (s *Store) RecordPasswordStateQuery(name string) {
 	s.cache.credentialReads.recordPasswordStateQuery(name, clock.Monotonic())
 }
@@ -326,8 +329,8 @@ func (s *Store) RecordTTL(name string, version int, until time.Time) {
 	}
 }
 
-// ServedUntil returns the time until which a reader may keep a version of the credential. For reads from before this process
-// started it assumes the longest ttl.
+// ServedUntil returns the time until which a reader may keep a version of the credential. The ttl of a read from before this process
+// started is unknown, so it assumes account.MaxCredentialTTL for such reads.
 func (s *Store) ServedUntil(name string, version int) (until time.Time) {
 	cached, _ := s.cache.Integration(name)
 	for _, reader := range cached.readers {
