@@ -42,6 +42,7 @@ type Usage struct {
 // UsageWindow is how long a credential counts as in use after a read. It covers monthly jobs.
 const UsageWindow = 35 * Day
 
+// InUse reports whether a credential was read within UsageWindow before now.
 func InUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
 
 // TokensInUse reports whether an application has read a token within UsageWindow.

@@ -92,7 +92,8 @@ func Snapshot() account.Snapshot {
 		Policy: p, HostAllowed: true,
 		Record: account.Record{
 			Subject: lockout.Subject{IntegrationID: "id", LoginRevision: 1}, LastLoginResult: account.LoginAccepted, LastCheck: checked, LastSuccess: checked,
-			Modules: Findings(oracle.Accessible, oracle.Accessible), SlotComputedAt: checked, CheckScheduleKey: p.CheckScheduleKey(), NextCheckSlot: checked.Add(time.Hour),
+			Modules:        Findings(oracle.Accessible, oracle.Accessible),
+			SlotComputedAt: checked, CheckScheduleKey: p.CheckScheduleKey(), NextCheckSlot: checked.Add(time.Hour),
 		},
 	}
 
@@ -186,8 +187,14 @@ func WithLedger(l lockout.Ledger) Change { return func(s *account.Snapshot) { s.
 
 // Results of failed lookups.
 var (
-	LookUpRefused    = oracle.LookupResult{Login: oracle.LoginRefused, Answer: oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401}}
-	LookUpForbidden  = oracle.LookupResult{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.Forbidden, Delivery: oracle.Answered, HTTPStatus: 403}}
+	LookUpRefused = oracle.LookupResult{
+		Login:  oracle.LoginRefused,
+		Answer: oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401},
+	}
+	LookUpForbidden = oracle.LookupResult{
+		Login:  oracle.LoginAccepted,
+		Answer: oracle.Answer{Outcome: oracle.Forbidden, Delivery: oracle.Answered, HTTPStatus: 403},
+	}
 	LookUpUnanswered = oracle.LookupResult{Login: oracle.LoginUnanswered, Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}}
 )
 

@@ -92,7 +92,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	for _, answer := range answers {
 		if answer.Status.CheckInconclusive && !answer.Status.Critical() {
 			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+answer.Status.Message)
-			fault := output.Fault{Mount: answer.Mount, Name: answer.IntegrationRef.Name, Message: why, NoResult: true}
+			fault := output.Fault{Mount: answer.Mount, Name: answer.Name, Message: why, NoResult: true}
 			if answer.Status.OK() { // other statuses are printed too, with their action
 				fault.Action = answer.Status.Action
 			}

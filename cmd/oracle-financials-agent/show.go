@@ -59,7 +59,7 @@ func (c *connection) estateOfAnswers(answers []oneshot.StatusResult) output.Stat
 		if answer.Fault != "" {
 			shown.Faults = append(shown.Faults, output.Fault{
 				Mount:   answer.Mount,
-				Name:    answer.IntegrationRef.Name,
+				Name:    answer.Name,
 				Message: answer.Fault,
 			})
 			continue

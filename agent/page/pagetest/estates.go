@@ -12,7 +12,8 @@ import (
 
 // Unread returns an agent that is reading one mount for the first time, and cannot read another.
 func Unread(testing.TB) Agent {
-	return Agent{Mounts: []estate.Mount{{Path: "oracle-financials"}, estate.Mount{Path: "team-b/oracle-financials"}.WithReadFault("Vault is sealed: unseal it.")}}
+	sealed := estate.Mount{Path: "team-b/oracle-financials"}.WithReadFault("Vault is sealed: unseal it.")
+	return Agent{Mounts: []estate.Mount{{Path: "oracle-financials"}, sealed}}
 }
 
 // Healthy returns an agent with 12 integrations and no problems.

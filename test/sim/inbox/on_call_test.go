@@ -83,7 +83,8 @@ func (s *shift) overtaken(m receiver.Message) bool {
 	all := s.firm.received()
 	after := slices.IndexFunc(all, func(other receiver.Message) bool { return other.ID == m.ID }) + 1
 	return slices.ContainsFunc(all[after:], func(later receiver.Message) bool {
-		return later.ProblemKey == m.ProblemKey || slices.ContainsFunc(later.GroupMembers, func(member receiver.GroupMember) bool { return member.Name == m.Name })
+		return later.ProblemKey == m.ProblemKey ||
+			slices.ContainsFunc(later.GroupMembers, func(member receiver.GroupMember) bool { return member.Name == m.Name })
 	})
 }
 

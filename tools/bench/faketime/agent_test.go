@@ -62,7 +62,11 @@ func startAgent(m *mount, smtpServer, stateDir string) (stop func()) {
 	daemon, err := agent.New(agent.Options{
 		Load: func() (config.Config, error) { return config.Load(path, func(string) string { return "" }) }, Log: log,
 		Connect: func(config.Config) (agent.Connection, error) {
-			return agent.Connection{Engine: m.engine, KeepTokenValid: func(context.Context) {}, TokenExpiry: func() (time.Time, bool) { return time.Time{}, false }}, nil
+			return agent.Connection{
+				Engine:         m.engine,
+				KeepTokenValid: func(context.Context) {},
+				TokenExpiry:    func() (time.Time, bool) { return time.Time{}, false },
+			}, nil
 		},
 	})
 	must(t, err)
