@@ -387,7 +387,7 @@ func TestFullDiskIsReportedAndDoesNotStopDelivery(t *testing.T) {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
 		if got := s.counts("a"); got[notify.Unstored] != 1 || !strings.Contains(s.StateWriteFault(), "state_dir") ||
-			strings.Count(s.log.String(), "not stored") != 1 {
+			strings.Count(s.log.String(), "failed to save") != 1 {
 			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.StateWriteFault(), s.log)
 		}
 

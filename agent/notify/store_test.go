@@ -34,13 +34,13 @@ func TestHangingDiskDelaysMessagesOnlyBriefly(t *testing.T) {
 			t.Errorf("sent after %v", r.asked)
 		}
 		if got := s.counts("a"); got[notify.Unstored] != 3 || !strings.Contains(s.StateWriteFault(), "state_dir") ||
-			strings.Count(s.log.String(), "not stored") != 1 {
+			strings.Count(s.log.String(), "failed to save") != 1 {
 			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.StateWriteFault(), s.log)
 		}
 
 		close(disk.hangs)
 		advance(time.Minute)
-		if s.StateWriteFault() != "" || strings.Count(s.log.String(), "stored again") != 1 {
+		if s.StateWriteFault() != "" || strings.Count(s.log.String(), "state recovered") != 1 {
 			t.Errorf("when the disk is back: fault %q, the log:\n%s", s.StateWriteFault(), s.log)
 		}
 		if state, err := notify.Decode(disk.data); err != nil || len(state.Receivers["a"].SentLog.Entries) != 3 || len(state.Receivers["a"].Pending) > 0 {
