@@ -91,7 +91,8 @@ func (a *alertmanager) Send(ctx context.Context, m Message) error {
 
 // Refresh resends the alerts of messages in one request, because an alert stops firing unless it is resent in time.
 func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
-	// An alert with another severity is a new one to Alertmanager, so the severity that is firing is needed to end the old alert.
+	// Alertmanager treats an alert with another severity as a new alert. Note each problem's current severity, so that its old alert can be
+	// ended.
 	firingSeverity := map[string]account.Severity{}
 	a.mu.Lock()
 	for _, m := range messages {
@@ -99,7 +100,7 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 	}
 	a.mu.Unlock()
 
-	// sendWithEncoder sanitizes only its own message, which is empty here.
+	// sendWithEncoder sanitizes only the message that is passed to it, an empty one here, so the encoder must sanitize the real messages.
 	err := a.sendWithEncoder(ctx, Message{}, func(_ Message, _ secret.Value, now time.Time) (payload, error) {
 		var all []alert
 		for _, m := range messages {
@@ -130,15 +131,16 @@ func encodeAlerts(all []alert) (payload, error) {
 	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
-// alertsForMessage converts m to Alertmanager alerts. If the problem is firing with another severity, an extra alert ends that one.
+// alertsForMessage converts m to Alertmanager alerts. If the problem already has a firing alert with another severity, the result includes
+// an extra alert that ends the old alert.
 func alertsForMessage(m Message, firingSeverity account.Severity, now time.Time) []alert {
 	switch m.Kind {
 	case Expiry, Roles, Test:
 		return []alert{newAlert(m, AlertClass{m.Kind, m.Severity}, now, now.Add(oneTimeAlertLifetime))}
 	case Resolved:
 		var ended []alert
-		for _, was := range alertsToEnd(m, firingSeverity) {
-			ended = append(ended, newAlert(m, was, now, alertEndTime(m, now)))
+		for _, class := range alertsToEnd(m, firingSeverity) {
+			ended = append(ended, newAlert(m, class, now, alertEndTime(m, now)))
 		}
 		return ended
 	case Trouble, Reminder:
@@ -187,7 +189,7 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 		starts = m.Time
 	}
 	if starts.IsZero() || starts.After(now) {
-		starts = now // the engine's clock may be ahead
+		starts = now // the start may be in the future if the engine's clock is ahead of the agent's
 	}
 	if starts.After(ends) {
 		starts = ends // Alertmanager rejects an alert that starts after its end
@@ -220,8 +222,8 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 	return out
 }
 
-// serverLabel returns the lower-case host of a URL, with its port unless that is 443. Unlike oracle.Host, it returns "" for other
-// text, because a receiver trusts no field of a message.
+// serverLabel returns the lower-case host of a URL, with its port unless that is 443. It returns "" for text that is not a URL. It does not
+// use oracle.Host, which assumes a valid URL, because this package trusts no field of a message.
 func serverLabel(serverURL string) string {
 	at, err := url.Parse(serverURL)
 	if err != nil {

@@ -16,7 +16,8 @@ import (
 type fact struct {
 	label string
 	value string
-	// allowsMarkup lets a receiver put the row into its markup language, to emphasize the label. Free text from users must not have it.
+	// allowsMarkup lets a receiver format the row in its markup language, to emphasize the label. It must be false if the value is free
+	// text from users, which could be interpreted as markup.
 	allowsMarkup bool
 }
 
@@ -125,13 +126,14 @@ func (m Message) vaultPath() string {
 		return ""
 	case name == "":
 		return m.Mount + "/report"
-	case strings.Contains(name, "/"): // a directory or signer
+	case strings.Contains(name, "/"): // directories/NAME or signers/NAME, which is already a path
 		return m.Mount + "/" + name
 	}
 	return m.Mount + "/status/" + name
 }
 
-// mountAndName identifies the mount or entry for programs. It is not a path in Vault.
+// mountAndName returns MOUNT/NAME, or only the mount if the message has no name. Programs use it to identify what the message is about. It
+// is not a path in Vault.
 func (m Message) mountAndName() string {
 	if m.Name == "" {
 		return m.Mount
@@ -142,8 +144,8 @@ func (m Message) mountAndName() string {
 // textWithReadableTimes returns the message's text with its times formatted for people.
 func (m Message) textWithReadableTimes() string { return clock.ReadableIn(m.Text) }
 
-// command returns the one command to show. If the members of a group need different commands, that is the first one's. The label is a line
-// that has to precede the command, or "".
+// command returns the one repair command to show. If the members of a group need different commands, it returns the first member's. The
+// label is a line to show above the command, which names that member or the required shell. It is "" if there is nothing to name.
 func (m Message) command() (label, command string) {
 	var conditions []string
 	command = m.RepairCommand
@@ -194,7 +196,7 @@ func (m Message) memberLines(limit int) []string {
 	switch more := m.MemberCount - len(named); {
 	case more > 0 && len(named) > 0:
 		named = append(named, fmt.Sprintf("and %d more", more))
-	case more > 0 && m.Kind != Resolved: // the text of an end counts them
+	case more > 0 && m.Kind != Resolved: // the text of a Resolved message already counts the members
 		named = append(named, fmt.Sprintf("%d integrations", more))
 	}
 	return named

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// deferredRetryPeriod is how long a recipient that the server defers is retried once others have the message. It outlasts greylisting. It
-	// is limited, because the problem's reminders and its end wait for this message.
+	// deferredRetryPeriod is how long the agent retries a recipient that the server refuses temporarily, once other recipients have the
+	// message. It is longer than greylisting lasts. It is limited, because later messages about the problem wait for this one.
 	deferredRetryPeriod = 15 * time.Minute
 	// loginPause is the time for which a refused password is not sent again. Without it, a queue of messages would lock the mail account.
 	// OAuth needs no such pause: a refused token or client secret is no failed login with the account's password.
@@ -34,10 +34,10 @@ type email struct {
 	from   *mail.Address
 	to     []*mail.Address
 	server smtpServer
-	client *http.Client // for token_url
+	client *http.Client // fetches OAuth tokens from token_url
 
 	mu                sync.Mutex                 // held during a delivery
-	partialDeliveries map[string]partialDelivery // messages that only some recipients have, by ID
+	partialDeliveries map[string]partialDelivery // by message ID, for messages that reached only some recipients
 	refusedPassword   secret.Value
 	refusedAt         time.Time
 	refusedAdvice     string
@@ -76,7 +76,8 @@ func (e *email) Send(ctx context.Context, m Message) error {
 	return nil
 }
 
-// Probe implements Prober. It goes through a delivery as far as the recipients, and passes if the server accepts one of them.
+// Probe implements Prober. It connects, logs in and names the sender and the recipients, but sends no message. It succeeds if the server
+// accepts at least one recipient.
 func (e *email) Probe(ctx context.Context) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -102,7 +103,8 @@ func (e *email) recipientsExcept(reached []string) []string {
 	return addresses
 }
 
-// deliver is like smtpServer.deliver, with the receiver's credential and a time limit. It returns a *Refused if the server refused a step.
+// deliver sends m with the receiver's credential and a time limit. It returns the recipients that the server accepted, and the server's
+// replies for the other recipients. The error is a *RefusedError if the server refused another step, such as the login.
 func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refused []*replyError, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -125,7 +127,8 @@ func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refu
 }
 
 func (e *email) sendToRemaining(ctx context.Context, m Message) error {
-	// A message that a newer one has replaced is never retried, so nothing else would delete its record.
+	// Delete the records of other messages after a day. A message that a newer one has replaced is never retried, so its record would
+	// otherwise stay forever.
 	maps.DeleteFunc(e.partialDeliveries, func(id string, p partialDelivery) bool {
 		return id != m.ID && time.Since(p.firstDeliveredAt) > account.Day
 	})
@@ -176,8 +179,8 @@ func (e *email) passwordUnlessRefused() (secret.Value, error) {
 	return password, nil
 }
 
-// recipientsError returns the result of a message that has reached some number of recipients, the first of them waited ago. It returns
-// nil if no recipient was refused.
+// recipientsError returns the error for a delivery in which the server refused recipients, or nil if it refused none. The argument reached
+// is the number of recipients that have the message, and waited is the time since the first of them got it.
 func recipientsError(reached int, refused []*replyError, waited time.Duration) error {
 	if len(refused) == 0 {
 		return nil

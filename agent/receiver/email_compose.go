@@ -15,12 +15,14 @@ import (
 
 // compose returns the e-mail for m, which must be sanitized.
 func (e *email) compose(m Message) *mail.Msg {
-	out := mail.NewMsg(mail.WithNoDefaultUserAgent()) // quoted-printable, so that a long command arrives as one line
+	// The library's default encoding, quoted-printable, lets a long command arrive as one line.
+	out := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	out.FromMailAddress(e.from)
 	out.ToMailAddress(e.to...)
 	out.SetDateWithValue(cmp.Or(m.Time, clock.Now()).UTC())
 
-	// The tag in the subject changes within a thread. Exchange still groups the messages if each subject ends with Thread-Topic.
+	// The subject's prefix, such as "[critical]", changes within a thread. Exchange still groups the messages if each subject ends with the
+	// value of the header Thread-Topic.
 	topic := m.Title + " (Oracle Financials)"
 	if m.Username != "" {
 		topic = m.Title + " (Oracle user " + m.Username + ")"
@@ -40,7 +42,7 @@ func (e *email) compose(m Message) *mail.Msg {
 	}
 
 	out.SetGenHeader("Auto-Submitted", "auto-generated")           // RFC 3834: no out-of-office replies
-	out.SetGenHeader("X-Auto-Response-Suppress", "OOF, AutoReply") // the same for Exchange
+	out.SetGenHeader("X-Auto-Response-Suppress", "OOF, AutoReply") // tells Exchange to send no automatic replies
 	out.SetGenHeader(mail.HeaderUserAgent, "oracle-financials-agent")
 	out.SetBodyString(mail.TypeTextPlain, m.emailBody())
 	return out
@@ -68,11 +70,12 @@ func (e *email) threadIndex(m Message) string {
 	return base64.StdEncoding.EncodeToString(index)
 }
 
-// wordBytes is the amount of text in one encoded word. With it, a word fits on the first line of a header.
+// wordBytes is the number of bytes of text in one encoded word (RFC 2047). It is small enough for the word to fit on the first line of a
+// header, after the header's name.
 const wordBytes = 30
 
-// escapeEncodedWords returns text as encoded words (RFC 2047) if it contains something that a mail program would decode. The library encodes
-// only text that is not ASCII.
+// escapeEncodedWords protects header text that contains "=?", which a mail program would decode as an encoded word (RFC 2047), by encoding
+// the whole text. The mail library does not do this, because it encodes only text that is not ASCII.
 func escapeEncodedWords(text string) string {
 	if !strings.Contains(text, "=?") {
 		return text
@@ -110,7 +113,7 @@ func (m Message) emailBody() string {
 		paragraphs = append(paragraphs, "    "+command)
 	}
 
-	// Like the facts, the members are indented, because Outlook joins lines that are not.
+	// Indent the lines of members and facts, because Outlook joins lines that are not indented.
 	if members := m.memberLines(MaxMembers); len(members) > 0 {
 		paragraphs = append(paragraphs, "This concerns:\n  "+strings.Join(members, "\n  "))
 	}

@@ -88,7 +88,8 @@ var began = time.Date(2026, 11, 20, 6, 30, 0, 0, time.UTC)
 func locked() receiver.Message {
 	expiry := began.AddDate(0, 0, 40)
 	return receiver.Message{
-		ID: "oracle-financials/gl-prod/17/1795156200", ProblemKey: "integration/oracle-financials/gl-prod", Kind: receiver.Trouble, Severity: account.SeverityCritical,
+		ID: "oracle-financials/gl-prod/17/1795156200", ProblemKey: "integration/oracle-financials/gl-prod",
+		Kind: receiver.Trouble, Severity: account.SeverityCritical,
 		Title: "gl-prod: locked", Text: "Oracle locked the account. Unlock API_USER in Fusion.",
 		RepairCommand: "vault write oracle-financials/reconcile/gl-prod action=release", IntegrationInfo: receiver.IntegrationInfo{Username: "API_USER"},
 		Time: began.Add(time.Minute), Since: began, Mount: "oracle-financials", Name: "gl-prod", State: "locked", Reason: "account_locked",

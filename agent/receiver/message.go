@@ -33,7 +33,7 @@ type CloseReason string
 const (
 	Paused         CloseReason = "paused"          // an operator paused the checks
 	Deleted        CloseReason = "deleted"         // the integration, directory or signer was deleted
-	Unchecked      CloseReason = "unchecked"       // nothing was verified since the problem
+	Unchecked      CloseReason = "unchecked"       // no check has shown yet whether the problem is over
 	Changed        CloseReason = "changed"         // another problem took its place
 	PartlyResolved CloseReason = "partly resolved" // the problem is over for only some members of a group
 	Closed         CloseReason = "closed"          // any other cause
@@ -55,10 +55,10 @@ type Message struct {
 	Time          time.Time        `json:"time"`             // when the message was created
 	Since         time.Time        `json:"since"`            // when the problem began, or zero if unknown
 
-	// OracleQuote holds Oracle's words about the problem, with which the subject of a mail ends. No other receiver gets it.
+	// OracleQuote is text from Oracle about the problem. It is appended to the subject of an e-mail, and other types of receiver omit it.
 	OracleQuote string `json:"quotation,omitempty"`
 
-	Namespace string `json:"namespace,omitempty"` // the Vault namespace that Mount and Action need
+	Namespace string `json:"namespace,omitempty"` // the Vault namespace that Mount and RepairCommand need
 	Mount     string `json:"mount"`
 	Name      string `json:"name,omitempty"` // an integration's name, directories/NAME or signers/NAME; empty for a group or mount
 	State     string `json:"state,omitempty"`
@@ -70,11 +70,12 @@ type Message struct {
 	MemberCount  int           `json:"member_count,omitempty"` // the full size of the group
 
 	Expiry         *time.Time `json:"expiry,omitempty"`          // when the password expires
-	ExpiryMisleads bool       `json:"expiry_misleads,omitempty"` // Oracle will not expire the password then, so people are not shown Expiry
+	ExpiryMisleads bool       `json:"expiry_misleads,omitempty"` // the password does not stop working at Expiry, so people are not shown it
 	ExpiryAssumed  bool       `json:"expiry_assumed,omitempty"`  // the password's age is assumed, so it may expire before Expiry
 	Link           string     `json:"link,omitempty"`            // URL of the status page; empty without external_url
 
-	// ReplacedAlert is the kind and severity of the alert that the message ends or replaces. It is zero if there is none, or they are unknown.
+	// ReplacedAlert is the kind and severity of the alert that the message ends or replaces. It is zero if there is no such alert, or if
+	// its kind and severity are unknown.
 	ReplacedAlert AlertClass `json:"was,omitzero"`
 	// CloseReason is empty in a Resolved message only if the problem is known to be over.
 	CloseReason CloseReason `json:"outcome,omitempty"`
@@ -108,8 +109,8 @@ const MaxMembers = 50
 
 // Receiver is a destination for notifications.
 type Receiver interface {
-	// Send makes one attempt to deliver m. It returns a *Refused if the receiver answered with an error, and a *PartialError if m
-	// will never reach some of its recipients. After other errors the message may or may not have arrived.
+	// Send makes one attempt to deliver m. It returns a *RefusedError if the receiver answered with an error, and a *PartialError if m will
+	// never reach some of its recipients. After other errors the message may or may not have arrived.
 	Send(ctx context.Context, m Message) error
 }
 
@@ -119,8 +120,8 @@ type Prober interface {
 	Probe(ctx context.Context) error
 }
 
-// ResolvedResendPeriod is how long the agent keeps resending a Resolved message to a Refresher such as Alertmanager. The Refresher can miss the first
-// message if it restarts or its clock is slow.
+// ResolvedResendPeriod is how long the agent keeps resending a Resolved message to a Refresher such as Alertmanager. The Refresher can miss
+// the first message if it restarts or its clock is slow.
 const ResolvedResendPeriod = 15 * time.Minute
 
 // Refresher is a receiver, such as Alertmanager, that keeps a problem open only while the agent resends it regularly. Messages of

@@ -18,8 +18,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// fetchToken asks token_url for an access token, with the client credentials grant of RFC 6749. Its error never quotes the library's,
-// which may contain the response's body.
+// fetchToken asks token_url for an access token, with the client credentials grant of RFC 6749. It never quotes an error of the OAuth
+// library, because such an error may contain the response's body.
 func fetchToken(ctx context.Context, client *http.Client, cfg config.Receiver) (secret.Value, error) {
 	clientSecret, err := readLine(cfg.ClientSecretFile, "client secret")
 	if err != nil {
@@ -47,7 +47,7 @@ func fetchToken(ctx context.Context, client *http.Client, cfg config.Receiver) (
 	case unreachable:
 		err = explain(err)
 		if errors.Is(err, errConnectionEnded) {
-			err = errConnectionEnded // without the warning of a second notification
+			err = errConnectionEnded // drop the warning about a duplicate notification, since none was sent
 		}
 	default:
 		err = errors.New("its response has no token, and the agent tries again by itself: " +

@@ -38,12 +38,14 @@ type pagerDutyPayload struct {
 	Details   map[string]any `json:"custom_details"`
 }
 
-// pagerDuty sends events to PagerDuty. It calls nobody for an event that joins an acknowledged alert, so a problem has up to three
-// alerts: one while it is not critical, one for the critical reminders of an expiry, and one while it is critical otherwise.
+// pagerDuty sends events to PagerDuty. PagerDuty pages nobody for an event that is added to an acknowledged alert. So that an escalation
+// still pages someone, a problem has up to three separate alerts: one for messages that are not critical, one for critical expiry
+// reminders, and one for other critical messages.
 type pagerDuty struct{ *httpReceiver }
 
-// Send implements Receiver. It triggers the message's alert, and resolves the one that this replaces. The end of a problem resolves all
-// three, because an earlier message may have been dropped, and PagerDuty ignores the end of an alert that is not open.
+// Send implements Receiver. It triggers the alert for m, and resolves the alert that m replaces. A Resolved message resolves all three
+// alerts that a problem can have, because an earlier message may have been dropped and left one open. That is harmless, because PagerDuty
+// ignores a resolve event for an alert that is not open.
 func (p pagerDuty) Send(ctx context.Context, m Message) error {
 	if m.Kind == Resolved {
 		return p.resolve(ctx, m, alertKey(m.ProblemKey, AlertClass{Trouble, account.SeverityCritical}),
@@ -77,7 +79,7 @@ func (p pagerDuty) sendEvent(ctx context.Context, m Message, alert string) error
 // alertKey returns the dedup_key of the alert for a problem's messages of the given class.
 func alertKey(problem string, class AlertClass) string {
 	switch {
-	case class.Kind == Roles, class.Kind == Test: // each has a problem key of its own
+	case class.Kind == Roles, class.Kind == Test: // no suffix is needed, because these messages have problem keys of their own
 	case class.Severity != account.SeverityCritical:
 		problem += "\nwarning"
 	case class.Kind == Expiry:

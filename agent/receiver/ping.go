@@ -12,12 +12,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// ErrWebPage means that a page has answered the heartbeat. The monitor may have got it, but its dashboard or a web filter answers so too.
+// ErrWebPage means that the response to a heartbeat was an HTML page. The monitor may have received the heartbeat, but the page may also
+// come from the monitor's dashboard or from a web filter.
 var ErrWebPage = errors.New("a web page responded, which may be the monitor's dashboard or a web filter: " +
 	"check that the monitor shows the calls, and that the file has its push address")
 
-// Ping sends a GET to the secret address in urlFile, under the rules for receivers, and returns nil if the monitor has accepted it. Its
-// error quotes neither the address nor the answer's body.
+// Ping sends a heartbeat: a GET request to the secret address in urlFile. It returns nil if the monitor has accepted the request. Like a
+// notification, the request has a time limit and follows no redirects. The error quotes neither the address nor the response's body.
 func Ping(ctx context.Context, client *http.Client, urlFile string) error {
 	address, err := config.ReadURL(urlFile)
 	if err != nil {
@@ -32,7 +33,7 @@ func Ping(ctx context.Context, client *http.Client, urlFile string) error {
 	request.Close = true // net/http would log what a server sends on an idle connection, which may repeat the address
 	response, err := sendHTTPRequest(clientWithoutRedirects(client), request)
 	if errors.Is(err, errConnectionEnded) {
-		return errConnectionEnded // without the remark about a repeated notification
+		return errConnectionEnded // drop the warning about a duplicate notification, since a heartbeat is not one
 	}
 	if err != nil {
 		return err
@@ -46,7 +47,7 @@ func Ping(ctx context.Context, client *http.Client, urlFile string) error {
 
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
 	switch {
-	case bytes.HasPrefix(answer, []byte("OK (not found)")): // hosted Healthchecks answers so, with 200
+	case bytes.HasPrefix(answer, []byte("OK (not found)")): // hosted Healthchecks reports an unknown address with this body and status 200
 		return fmt.Errorf("it knows no monitor with this address: %s", advice)
 	case bytes.HasPrefix(answer, []byte("OK (rate limited)")):
 		return errors.New("it ignored the call because of its rate limit: give each agent a monitor of its own")

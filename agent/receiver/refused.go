@@ -13,12 +13,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
-// RefusedError is the error for an HTTP response other than 2xx, or an SMTP reply that does not accept a step.
+// RefusedError is the error for an HTTP response other than 2xx, or for a mail server's refusal of a step such as the login.
 type RefusedError struct { //nolint:errname // the name already says that it is an error
 	// Permanent means that retries fail until an operator corrects the configuration.
 	Permanent bool
-	// RecipientsDeferred means that a mail server refused recipients temporarily. Greylisting does so for some minutes, but Postfix does so for
-	// ever if the client may not relay, so only time tells them apart.
+	// RecipientsDeferred means that a mail server refused recipients with a temporary error. With greylisting, that error ends after some
+	// minutes. But Postfix returns it forever to a client that may not relay, so only its duration distinguishes the two cases.
 	RecipientsDeferred bool
 	// RetryAfter is the delay that the receiver requested, or zero.
 	RetryAfter time.Duration
@@ -28,7 +28,8 @@ type RefusedError struct { //nolint:errname // the name already says that it is 
 // Error describes the refusal and the next step.
 func (r *RefusedError) Error() string { return r.text }
 
-// PartialError reports that a message reached some of its recipients, and that the others are given up. It must not be sent again.
+// PartialError reports that a message reached some of its recipients, and that the agent has given up on the rest. The caller must not send
+// the message again.
 type PartialError struct{ text string }
 
 // Error names the recipients that did not get the message, and why.
@@ -37,7 +38,7 @@ func (e *PartialError) Error() string { return e.text }
 // maxRetryAfter caps Retry-After, so that a receiver cannot delay notifications indefinitely.
 const maxRetryAfter = time.Hour
 
-// responseError returns nil for a 2xx status, and otherwise a *Refused that quotes the receiver's message and gives advice.
+// responseError returns nil for a 2xx status, and otherwise a *RefusedError that quotes the receiver's message and gives advice.
 func responseError(status int, header http.Header, message, advice string, now time.Time) error {
 	text := strconv.Itoa(status)
 	if message != "" {
@@ -61,7 +62,7 @@ func responseError(status int, header http.Header, message, advice string, now t
 	return &RefusedError{Permanent: true, text: fmt.Sprintf("it rejected the message (%s): %s", text, advice)}
 }
 
-// htmlPattern matches a text that begins with a tag, or has one of those that nearly every HTML page has.
+// htmlPattern matches text that begins with a tag, or contains an html, head, title or body tag, as nearly every HTML page does.
 var htmlPattern = regexp.MustCompile(`(?i)^\s*<|</?(html|head|title|body)\b`)
 
 // isWebPage reports whether the start of a response's body is HTML. The content type does not tell, because Slack's "ok" is text/html.
@@ -70,7 +71,7 @@ func isWebPage(body []byte) bool {
 	return htmlPattern.Match(body) && !json.Valid(body)
 }
 
-// webPageError returns the error for a page that has answered in place of the receiver, as that of a web filter does.
+// webPageError returns the error for an HTML page, such as that of a web filter, that arrived instead of the receiver's response.
 func webPageError(status int, header http.Header, now time.Time) error {
 	if status == http.StatusProxyAuthRequired {
 		return responseError(status, header, "", "", now)

@@ -18,7 +18,7 @@ const (
 
 	maxAction = 1000 // a longer command is left out, not cut
 
-	maxQuotation = 50 // Oracle's words in the subject of a mail
+	maxQuotation = 50 // Message.OracleQuote, which goes into the subject of an e-mail
 
 	maxDescription = 1000 // the longest description that the engine accepts
 )

@@ -42,7 +42,7 @@ func (s *httpReceiver) address() (secret.Value, error) {
 	return secret.New(address.String()), nil
 }
 
-// readLine returns the secret in a file that must hold one line. The argument what names the secret in the error.
+// readLine returns the secret in a file that must hold one line. The error calls the secret by the name in what, such as "password".
 func readLine(path, what string) (secret.Value, error) {
 	line, err := config.ReadSecret(path)
 	if err != nil {
@@ -69,7 +69,8 @@ func (s *httpReceiver) secretsToHide(address, key secret.Value) []secret.Value {
 		add(strings.TrimPrefix(line, secretPrefix))
 	}
 
-	// An address in url is no secret. Of one from url_file, a receiver may quote each part escaped or unescaped.
+	// An address in the setting url is not secret, but one from url_file is. A receiver may quote any part of that address, escaped or
+	// unescaped, so both forms are hidden.
 	parsed, err := url.Parse(address.Reveal())
 	if err != nil || s.cfg.URL != "" {
 		return secrets
@@ -91,7 +92,8 @@ func (s *httpReceiver) secretsToHide(address, key secret.Value) []secret.Value {
 		add(value)
 	}
 
-	// The header Authorization has the login in Base64. A user name without a password is a token.
+	// A login in the URL is sent in Base64 in the Authorization header, so that form is hidden too. A user name without a password is a
+	// token, and therefore secret.
 	if parsed.User != nil {
 		password, _ := parsed.User.Password()
 		add(cmp.Or(password, parsed.User.Username()))

@@ -28,7 +28,7 @@ type requestFormat struct {
 	rejectionAdvice string // what the operator should do after a permanent refusal
 	encode          func(m Message, key secret.Value, now time.Time) (payload, error)
 
-	checkSecret func(secret.Value) error // returns the error with which the content of secretFile would be refused
+	checkSecret func(secret.Value) error // optional; returns an error if the content of secretFile is unusable
 }
 
 func formatOf(cfg config.Receiver) (requestFormat, error) {
@@ -41,9 +41,15 @@ func formatOf(cfg config.Receiver) (requestFormat, error) {
 			rejectionAdvice: "check its address, and check that it verifies signatures with the secret in secret_file",
 		}, nil
 	case config.ReceiverSlack:
-		return requestFormat{encode: encodeSlack, rejectionAdvice: "create a new incoming webhook in Slack, and write its address into the file that url_file names"}, nil
+		return requestFormat{
+			encode:          encodeSlack,
+			rejectionAdvice: "create a new incoming webhook in Slack, and write its address into the file that url_file names",
+		}, nil
 	case config.ReceiverTeams:
-		return requestFormat{encode: encodeTeams, rejectionAdvice: "check the workflow in Teams, and write its address into the file that url_file names"}, nil
+		return requestFormat{
+			encode:          encodeTeams,
+			rejectionAdvice: "check the workflow in Teams, and write its address into the file that url_file names",
+		}, nil
 	case config.ReceiverPagerDuty:
 		return requestFormat{
 			secretFile:      cfg.RoutingKeyFile,
@@ -52,8 +58,9 @@ func formatOf(cfg config.Receiver) (requestFormat, error) {
 		}, nil
 	case config.ReceiverAlertmanager:
 		return requestFormat{
-			path:            alertsPath,
-			rejectionAdvice: "check that the address is that of an Alertmanager, without the path of its API, and that no proxy in front of it requires a login",
+			path: alertsPath,
+			rejectionAdvice: "check that the address is that of an Alertmanager, without the path of its API, " +
+				"and that no proxy in front of it requires a login",
 		}, nil
 	default:
 		return requestFormat{}, fmt.Errorf("unknown receiver type %q: correct type", cfg.Type)
@@ -118,7 +125,8 @@ func (s *httpReceiver) encodeAndPost(ctx context.Context, m Message, encode func
 	return s.post(ctx, address, key, p)
 }
 
-// Probe implements Prober. It checks only the files with the address and the key, because any request would be a message.
+// Probe implements Prober. It checks only the files with the address and the key, because the receiver would treat any request as a
+// message.
 func (s *httpReceiver) Probe(context.Context) error {
 	_, key, err := s.secrets()
 	if err == nil && s.format.checkSecret != nil {
@@ -136,7 +144,8 @@ const maxResponseBytes = 4 << 10
 func newRequest(ctx context.Context, method string, address secret.Value, body io.Reader) (*http.Request, error) {
 	request, err := http.NewRequestWithContext(ctx, method, address.Reveal(), body)
 	if err != nil {
-		return nil, errors.New("its address is invalid: check that the file has the complete address and nothing else") // omit err, which would reveal the URL
+		// Omit err, which would reveal the URL.
+		return nil, errors.New("its address is invalid: check that the file has the complete address and nothing else")
 	}
 	request.Header.Set("User-Agent", "oracle-financials-agent")
 	return request, nil
@@ -159,7 +168,8 @@ func (s *httpReceiver) post(ctx context.Context, address, key secret.Value, p pa
 	defer func() { _ = response.Body.Close() }()
 
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
-	// The other types never answer with a page, but a webhook can be any program.
+	// Slack, Teams, PagerDuty and Alertmanager never respond with an HTML page, so such a page comes from another server. A webhook can be
+	// any program, and may respond with HTML.
 	if s.cfg.Type != config.ReceiverWebhook && isWebPage(answer) {
 		return webPageError(response.StatusCode, response.Header, clock.Now())
 	}

@@ -49,7 +49,8 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	heading := slackTextObject{Type: "plain_text", Text: slackEscaped(m.heading(), slackMaxHeaderChars)}
 	blocks := []slackBlock{{Type: "header", Text: &heading}}
 	if m.Text != "" {
-		blocks = append(blocks, slackBlock{Type: "section", Text: slackPlain(m.textWithReadableTimes(), slackMaxTextChars)}) // it may quote Oracle
+		// Use plain text, because the message may quote Oracle.
+		blocks = append(blocks, slackBlock{Type: "section", Text: slackPlain(m.textWithReadableTimes(), slackMaxTextChars)})
 	}
 	blocks = append(blocks, slackCommand(m.command())...)
 	for lines := range slices.Chunk(m.memberLines(MaxMembers), slackMembersPerSection) {
@@ -93,7 +94,7 @@ func slackCommand(label, command string) []slackBlock {
 	}
 
 	code := slackSection(fence + escaped + fence)
-	if strings.Contains(command, "`") { // it could end the code block
+	if strings.Contains(command, "`") { // a backtick could end the code block, so use plain text
 		code.Text = slackPlain(command, slackMaxTextChars)
 	}
 

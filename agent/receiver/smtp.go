@@ -20,8 +20,8 @@ import (
 // maxReplyBytes limits what is read from a mail server during one delivery.
 const maxReplyBytes = 1 << 20
 
-// smtpServer delivers messages to one mail server. It uses the library's low-level client, because the other one sends nothing if one
-// recipient is refused, and ignores its context once it is connected.
+// smtpServer delivers messages to one mail server. It uses the low-level smtp.Client of go-mail, because the high-level mail.Client sends
+// nothing if one recipient is refused, and ignores its context once it is connected.
 type smtpServer struct {
 	address  string
 	mode     config.TLSMode
@@ -45,7 +45,7 @@ func newSMTPServer(cfg config.Receiver) smtpServer {
 type envelope struct {
 	from    string
 	to      []string
-	content io.WriterTo // nil for a probe
+	content io.WriterTo // nil to test the delivery without sending a message
 }
 
 // limitedConn is a connection from which only a limited number of bytes can be read.
@@ -56,9 +56,9 @@ type limitedConn struct {
 
 func (c limitedConn) Read(p []byte) (int, error) { return c.reader.Read(p) }
 
-// deliver sends one message. It returns the recipients for whom the server took the message, and its replies to the others. After an
-// error both are empty. The error is a *replyError if the server refused a step.
-// Without content, it ends the dialogue before DATA, and returns the recipients that the server accepted.
+// deliver sends one message. It returns the recipients for whom the server accepted the message, and the server's replies for the refused
+// recipients. After an error both lists are empty. The error is a *replyError if the server refused a step. If m has no content, deliver
+// ends the session before DATA, and returns the recipients that the server accepted.
 func (s smtpServer) deliver(ctx context.Context, login credential, m envelope) (reached []string, refused []*replyError, err error) {
 	conn, err := s.dial(ctx, "tcp", s.address)
 	if err != nil {
@@ -104,7 +104,7 @@ func (d *smtpSession) open(ctx context.Context, conn net.Conn) (err error) {
 	}
 
 	d.client.SkipSMTPUTF8(true) // the message is ASCII, and a server further on may not support the extension
-	host, _ := os.Hostname()    // without a name, the greeting has the address
+	host, _ := os.Hostname()    // without a host name, greetingName uses the local IP address
 	if err := d.client.Hello(greetingName(host, conn.LocalAddr())); err != nil {
 		return err
 	}

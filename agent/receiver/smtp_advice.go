@@ -7,7 +7,8 @@ const (
 	useOAuth         = "replace password_file with " + oauthKeys + " (see docs/mail.md)"
 )
 
-// tokenExpired reports whether Microsoft 365 refused a token that has expired or is about to. The next attempt has a new one.
+// tokenExpired reports whether Microsoft 365 refused a token that has expired or is about to. A retry can succeed, because each attempt
+// fetches a new token.
 func (e *replyError) tokenExpired() bool {
 	return e.usesOAuth && (e.enhancedCode == "5.7.142" || e.enhancedCode == "5.7.143")
 }
@@ -24,7 +25,7 @@ func (e *replyError) enhancedCodeAdvice() string {
 		return "check scope, and have the administrator grant the application the permission Mail.Send of Office 365 Exchange Online"
 	case e.usesOAuth && e.enhancedCode == "5.7.240":
 		return "have the Exchange administrator allow the application in client_id for this account, with Add-HVEAppAccess"
-	case !e.usesOAuth && e.enhancedCode == "5.7.139": // also the reply to a wrong password
+	case !e.usesOAuth && e.enhancedCode == "5.7.139": // Microsoft 365 uses this code both for a forbidden login and for a wrong password
 		return "check username and the content of password_file; if they are right, the organisation forbids this login, so " + useOAuth
 	case !e.usesOAuth && e.enhancedCode == "5.7.30":
 		return "the server no longer accepts passwords, so " + useOAuth

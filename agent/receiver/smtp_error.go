@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// smtpStep is a part of the dialogue with a mail server. Its value names what the server can refuse at that point.
+// smtpStep is a stage of an SMTP session. Its value completes the error text "the mail server refused ...".
 type smtpStep string
 
 const (
@@ -31,7 +31,7 @@ type replyError struct {
 	recipient    string // set for stepRecipient
 	code         int
 	enhancedCode string // the enhanced status code of RFC 3463, such as 5.7.139; empty if the reply has none
-	text         string // empty if it cannot be quoted
+	text         string // the reply's text; empty if it might reveal the credential
 	usesOAuth    bool   // the receiver logs in with OAuth
 }
 
@@ -43,17 +43,19 @@ func (e *replyError) codeAndText() string {
 	return strings.TrimSpace(strconv.Itoa(e.code) + " " + e.text)
 }
 
-// permanent reports whether a retry would get the same reply. A 4xx is temporary; a 2xx or 3xx that does not fit the step is not.
+// permanent reports whether a retry would get the same reply. A 4xx code and an expired token are temporary. Every other reply is
+// permanent, including an unexpected 2xx or 3xx.
 func (e *replyError) permanent() bool { return e.code/100 != 4 && !e.tokenExpired() }
 
-// refusal returns the reply as a *Refused with advice.
+// refusal returns the reply as a *RefusedError with advice.
 func (e *replyError) refusal() *RefusedError {
 	return &RefusedError{Permanent: e.permanent(), text: e.Error() + ": " + e.advice()}
 }
 
 var enhancedStatus = regexp.MustCompile(`^[245]\.[0-9]{1,3}\.[0-9]{1,3}\b`)
 
-// replyError converts a reply to the current step. It drops the reply's text if that repeats the credential in a form that was sent.
+// replyError returns the error for a reply that refuses the current step. It drops the reply's text if the text contains the credential in
+// any form in which it was sent.
 func (d *smtpSession) replyError(reply *textproto.Error) *replyError {
 	text := excerptUnlessSecret(reply.Msg, d.secretsToHide())
 	if d.step == stepLogin && reply.Code < 530 && reply.Code >= 500 { // a syntax error may quote a part of the command
@@ -101,6 +103,7 @@ func (d *smtpSession) explain(ctx context.Context, err error) error {
 		return fmt.Errorf("the connection ended before the mail server had accepted %s; the agent tries again by itself", d.step)
 	}
 
-	// The server may already have the message, so this error can warn of a duplicate.
+	// The connection failed while the message was being sent, so the server may already have it. Only at this step is transportError's
+	// warning about a duplicate true.
 	return transportError(err)
 }

@@ -16,14 +16,14 @@ type credential struct {
 	token    secret.Value // an access token of OAuth
 }
 
-// login logs in with the dialogue's credential, if it has one.
+// login logs in with the session's credential, if it has one.
 func (d *smtpSession) login() error {
 	if d.password.IsZero() && d.token.IsZero() {
 		return nil
 	}
 
 	d.step = stepLogin
-	// The library would send a password to localhost without TLS, and a token to any host.
+	// Require TLS here, because the mail library would send a password unencrypted to localhost, and a token unencrypted to any host.
 	if _, encrypted := d.client.TLSConnectionState(); !encrypted {
 		return &RefusedError{Permanent: true, text: "the agent never sends a password or a token without TLS: set tls to starttls or implicit"}
 	}
@@ -64,10 +64,12 @@ func (d *smtpSession) mechanism() (smtp.Auth, error) {
 	}
 }
 
-// maxCommandLine is the length of a command that every mail server must accept, with its CRLF (RFC 5321, section 4.5.3.1.4).
+// maxCommandLine is the line length, in bytes and including CRLF, up to which every mail server must accept a command (RFC 5321, section
+// 4.5.3.1.4).
 const maxCommandLine = 512
 
-// A longResponseAuth sends an initial response that does not fit on the AUTH line after the server's first 334 (RFC 4954, section 4).
+// A longResponseAuth wraps an smtp.Auth whose initial response may be too long for the AUTH command. In that case it sends AUTH without the
+// response, and sends the response after the server's first 334 reply (RFC 4954, section 4).
 type longResponseAuth struct {
 	smtp.Auth
 	pendingResponse secret.Value

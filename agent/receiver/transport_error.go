@@ -32,7 +32,8 @@ func sendHTTPRequest(client *http.Client, request *http.Request) (*http.Response
 	return response, nil
 }
 
-// withHandshakeTrace returns a context for one HTTP request, and a function like transportError that also recognises a failed TLS handshake.
+// withHandshakeTrace returns a context that traces one HTTP request, and a function that explains why that request got no response. The
+// function returns errHandshake if the server ended the TLS handshake, and otherwise the result of transportError.
 func withHandshakeTrace(ctx context.Context) (_ context.Context, explain func(error) error) {
 	var handshakeFailed atomic.Bool
 	trace := &httptrace.ClientTrace{TLSHandshakeDone: func(_ tls.ConnectionState, err error) { handshakeFailed.Store(err != nil) }}
@@ -75,7 +76,8 @@ func transportError(err error) error {
 	return fmt.Errorf("%w, so the receiver may get this notification twice", errConnectionEnded)
 }
 
-// certificateError explains why a server's certificate was rejected. The argument setting names the place of the server's host name.
+// certificateError explains why a server's certificate was rejected. The argument setting tells the user where the server's host name is
+// configured, such as "smtp_server".
 func certificateError(err *tls.CertificateVerificationError, setting string) error {
 	name, wrongName := errors.AsType[x509.HostnameError](err)
 	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
@@ -95,7 +97,8 @@ func certificateError(err *tls.CertificateVerificationError, setting string) err
 		"add its CA to the trusted certificates of this machine, or to a file that SSL_CERT_FILE names")
 }
 
-// needsAlternativeName reports whether the certificate has to change: it has no usable name, or has the host only as its common name.
+// needsAlternativeName reports whether the host name mismatch calls for a new certificate, rather than another address. That is so if the
+// certificate has no DNS name or IP address as a subject alternative name, or has the host only as its common name.
 func needsAlternativeName(err x509.HostnameError) bool {
 	c := err.Certificate
 	return len(c.DNSNames)+len(c.IPAddresses) == 0 || strings.EqualFold(c.Subject.CommonName, err.Host)

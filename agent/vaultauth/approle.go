@@ -19,7 +19,7 @@ type approleLogin struct {
 	mount string
 	auth  config.Auth
 
-	lastWrappingToken secret.Value // the last wrapping token
+	lastWrappingToken secret.Value
 	unwrappedSecretID secret.Value // the secret ID from the last wrapping token
 }
 

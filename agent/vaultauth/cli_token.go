@@ -48,16 +48,16 @@ func tokenMethod(openBao bool) (method, error) {
 
 	source.cliName = command
 	source.variable = variable
-	hint := "run " + command + " login, or set " + variable + " to a new token"
+	advice := "run " + command + " login, or set " + variable + " to a new token"
 	if !source.fromEnv.IsZero() {
-		hint = "set " + variable + " to a new token and start the command again, or use an auth method that can log in again"
+		advice = "set " + variable + " to a new token and start the command again, or use an auth method that can log in again"
 	}
 
 	return method{
 		AuthMethod:        &tokenLogin{cliSource: source},
 		usesSuppliedToken: true,
 		files:             nonEmpty(source.file),
-		refusedAdvice:     hint,
+		refusedAdvice:     advice,
 	}, nil
 }
 

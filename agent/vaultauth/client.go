@@ -88,7 +88,8 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 	return client, settings.HttpClient.CloseIdleConnections, nil
 }
 
-// withoutAddress replaces an error of url.Parse, which quotes the address with its password, by one that names the variables.
+// withoutAddress replaces an error of url.Parse, which quotes the address and any password in it, with an error that names only the
+// environment variables that can hold the address. It returns other errors unchanged.
 func withoutAddress(err error, variables string) error {
 	if _, ok := errors.AsType[*url.Error](err); ok {
 		return fmt.Errorf("%s is not a valid URL: %s", variables, netproxy.EncodingAdvice)

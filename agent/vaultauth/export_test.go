@@ -45,7 +45,7 @@ func (f TokenFacts) token(now time.Time) (token, method) {
 	return held, method{usesSuppliedToken: f.External, renewedElsewhere: f.RenewedElsewhere}
 }
 
-// NextStep returns the session's next step for a token, and the time until that step.
+// NextStep returns the session's next action for a token, and the time until that action.
 func NextStep(now time.Time, facts TokenFacts, draw float64) (todo string, in time.Duration) {
 	held, way := facts.token(now)
 	step, at := held.nextAction(now, way, draw)

@@ -208,13 +208,14 @@ func withoutURL(err error) error {
 // maxMessageBytes limits text that is quoted from Vault.
 const maxMessageBytes = 400
 
-// maxRefusalBytes is that limit for a request that the engine refused.
+// maxRefusalBytes limits the quoted error text of a request that the engine refused.
 const maxRefusalBytes = 2000
 
 // ResponseText returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
 func ResponseText(response *api.ResponseError) string { return oneLine(messagesOf(response)) }
 
-// LongResponseText is like ResponseText, but leaves room for the engine's advice, which may concern several users.
+// LongResponseText returns the messages of an error response as one line of up to maxRefusalBytes. That is more than ResponseText allows,
+// to leave room for the engine's advice, which may concern several users.
 func LongResponseText(response *api.ResponseError) string {
 	return truncatedLine(messagesOf(response), maxRefusalBytes)
 }
@@ -245,7 +246,8 @@ func truncatedLine(text string, limit int) string {
 		return line
 	}
 
-	// Leave out a command that does not fit, because a part of it could replace a list with its first values.
+	// If the cut falls inside a command in backticks, drop the whole command. A user who ran the truncated command could overwrite a list
+	// with only its first values.
 	line = strings.ToValidUTF8(line[:limit], "")
 	if strings.Count(line, "`")%2 == 1 {
 		line = line[:strings.LastIndex(line, "`")]

@@ -121,7 +121,8 @@ func TestFailedLoginIsExplained(t *testing.T) {
 }
 
 func TestHTTPSAddressOfHTTPServerIsExplained(t *testing.T) {
-	session, err := vaultauth.New(config.Vault{Address: strings.Replace(plainHTTPServer(t), "http", "https", 1), Auth: approle(t, "x")}, (&logBuffer{}).logger())
+	session, err := vaultauth.New(config.Vault{Address: strings.Replace(plainHTTPServer(t), "http", "https", 1), Auth: approle(t, "x")},
+		(&logBuffer{}).logger())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,9 @@ func TestNextStepForToken(t *testing.T) {
 		"token renewed elsewhere is looked up": {
 			vaultauth.TokenFacts{Left: time.Hour, Renewable: true, External: true, RenewedElsewhere: true}, 0, "look", 30 * time.Minute,
 		},
-		"lookups are a minute apart":                   {vaultauth.TokenFacts{Left: time.Second, External: true, RenewedElsewhere: true}, 0, "look", time.Minute},
+		"lookups are a minute apart": {
+			vaultauth.TokenFacts{Left: time.Second, External: true, RenewedElsewhere: true}, 0, "look", time.Minute,
+		},
 		"expired token is replaced at once":            {vaultauth.TokenFacts{Left: -time.Second}, 0, "login", -800 * time.Millisecond},
 		"expired token renewed elsewhere is looked up": {vaultauth.TokenFacts{Left: -time.Hour, RenewedElsewhere: true}, 0, "look", time.Minute},
 	}

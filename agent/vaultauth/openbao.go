@@ -66,7 +66,7 @@ func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (er
 		TLSServerName: os.Getenv("BAO_TLS_SERVER_NAME"),
 	}
 
-	// A flag whose variable is not set keeps its value.
+	// Parse the Boolean variables. If a variable is not set, its setting keeps its current value.
 	for name, flag := range map[string]*bool{
 		"BAO_SKIP_VERIFY":       &tls.Insecure,
 		"BAO_SRV_LOOKUP":        &settings.SRVLookup,

@@ -32,11 +32,12 @@ func (e *QuotaError) Unwrap() error {
 // IsQuota reports whether err's chain has a QuotaError.
 func IsQuota(err error) bool { return errors.As(err, new(*QuotaError)) }
 
-// quotaText is the only difference between a quota's 429 and that of a standby node, a lease count quota or a load balancer.
+// quotaText is the text in the body of a 429 from a rate limit quota. Nothing else distinguishes that response from the 429 of a standby
+// node, a lease count quota or a load balancer.
 const quotaText = "rate limit quota exceeded"
 
-// quotaError returns a QuotaError if response is a quota's refusal. So that reads also follow the limit of a gateway in front of Vault,
-// any 429 with Retry-After counts for them. The body of the response stays readable.
+// quotaError returns a QuotaError if response is a refusal by a rate limit quota. For a GET, any 429 with Retry-After counts as such a
+// refusal, so that reads also obey the rate limit of a gateway in front of Vault. The body of the response stays readable.
 func quotaError(method string, response *http.Response) error {
 	if response.StatusCode != http.StatusTooManyRequests {
 		return nil
@@ -65,15 +66,17 @@ const (
 	// Without Retry-After, the pause after a refusal doubles from firstPause to maxPause.
 	firstPause = 500 * time.Millisecond
 	maxPause   = 8 * time.Second
-	// After a refusal, requests keep a gap, because a quota with block_interval punishes every burst. The gap starts at firstGap, grows
-	// by half with each further refusal, and shrinks slowly while requests pass.
+	// After a refusal, the Pacer leaves a gap between requests, because a quota with block_interval blocks the client after every burst.
+	// The gap starts at firstGap, and grows by half, up to maxGap, whenever refusals begin again. It shrinks slowly while Vault accepts
+	// requests.
 	firstGap = 120 * time.Millisecond
 	maxGap   = 2 * time.Second
-	// gapLife is how long after the last refusal requests keep a gap.
+	// gapLife is how long after the last refusal the Pacer keeps leaving a gap between requests.
 	gapLife = 5 * time.Minute
 )
 
-// A Pacer sends requests again that a quota has refused. Its callers share one pause and take turns, so that none of them starves.
+// A Pacer retries requests that a rate limit quota has refused. After a refusal, all its callers pause together and then take turns, so
+// that none of them starves.
 type Pacer struct {
 	maxWait         time.Duration
 	onPause         func()
@@ -113,7 +116,8 @@ func (p *Pacer) Do(ctx context.Context, send func() error) error {
 		}
 	}
 
-	// The time is up. The quota is to blame, unless the caller cancelled, or its own deadline passed while no quota slowed requests.
+	// The request could not be sent in time. Return a QuotaError, unless the caller cancelled ctx, or the deadline of ctx passed while no
+	// quota was slowing requests.
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -173,7 +177,8 @@ func (p *Pacer) recordAccepted(sent time.Time) {
 	}
 }
 
-// startOrExtendPause delays all requests after a refusal, and reports whether a new pause began. Requests that were under way together count once.
+// startOrExtendPause delays all requests after a refusal, and reports whether a new pause began. The refusal of a request that was sent
+// before the last pause began can only extend that pause, so concurrent requests cause a single pause.
 func (p *Pacer) startOrExtendPause(sent time.Time, retryAfter time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

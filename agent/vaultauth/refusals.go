@@ -66,17 +66,17 @@ func shortHash(hash [sha256.Size]byte) string { return hex.EncodeToString(hash[:
 // refusalStore stores the refused logins of one AppRole role in a file. Otherwise an agent that restarts often would lose count and lock
 // the role.
 type refusalStore struct {
-	file     string   // optional
+	file     string   // path of the file, or empty to keep the refusals only in memory
 	inMemory refusals // used instead of the file if no path is set
 }
 
 // read returns the stored refusals. A missing or unreadable file counts as no refusals.
-func (l *refusalStore) read() refusals {
-	if l.file == "" {
-		return l.inMemory
+func (s *refusalStore) read() refusals {
+	if s.file == "" {
+		return s.inMemory
 	}
 	var kept refusals
-	raw, err := os.ReadFile(l.file)
+	raw, err := os.ReadFile(s.file)
 	if err != nil || json.Unmarshal(raw, &kept) != nil {
 		return refusals{}
 	}
@@ -84,22 +84,22 @@ func (l *refusalStore) read() refusals {
 }
 
 // save stores the refusals. If the file cannot be written, they are kept in memory from then on.
-func (l *refusalStore) save(refused refusals) error {
-	l.inMemory = refused
-	if l.file == "" {
+func (s *refusalStore) save(refused refusals) error {
+	s.inMemory = refused
+	if s.file == "" {
 		return nil
 	}
-	err := l.write(refused)
+	err := s.write(refused)
 	if err != nil {
-		l.file = ""
+		s.file = ""
 	}
 	return err
 }
 
-// write replaces the file atomically, or removes it if no login is refused.
-func (l *refusalStore) write(refused refusals) error {
+// write replaces the file atomically, or removes it if the count of refused logins is zero.
+func (s *refusalStore) write(refused refusals) error {
 	if refused.InARow == 0 {
-		if err := os.Remove(l.file); !errors.Is(err, fs.ErrNotExist) {
+		if err := os.Remove(s.file); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		return nil
@@ -109,18 +109,18 @@ func (l *refusalStore) write(refused refusals) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(l.file), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Dir(s.file), 0o700); err != nil {
 		return err
 	}
 
-	temp, err := os.CreateTemp(filepath.Dir(l.file), filepath.Base(l.file)+".*")
+	temp, err := os.CreateTemp(filepath.Dir(s.file), filepath.Base(s.file)+".*")
 	if err != nil {
 		return err
 	}
 
 	_, err = temp.Write(raw)
 	if err = errors.Join(err, temp.Close()); err == nil {
-		err = os.Rename(temp.Name(), l.file)
+		err = os.Rename(temp.Name(), s.file)
 	}
 
 	if err != nil {
@@ -129,8 +129,8 @@ func (l *refusalStore) write(refused refusals) error {
 	return nil
 }
 
-// PersistRefusedLoginsIn makes the session record refused logins in dir, so that their count survives a restart. It affects only AppRole, the one
-// supported auth method for which Vault locks a role after failed logins.
+// PersistRefusedLoginsIn makes the session record refused logins in dir, so that their count survives a restart. It affects only AppRole,
+// the one supported auth method for which Vault locks a role after failed logins.
 func (s *Session) PersistRefusedLoginsIn(dir string) {
 	if dir == "" || s.method.lockableRole == "" {
 		return
@@ -167,7 +167,7 @@ func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 	return &Failure{Reason: Refused, Text: text, nextLoginAt: until}
 }
 
-// recordRefusal counts a refused login and sets failure.until to the earliest time for a retry.
+// recordRefusal counts a refused login and sets failure.nextLoginAt to the earliest time for a retry.
 func (s *Session) recordRefusal(failure *Failure, now time.Time, hash string) {
 	refused := s.refusedLogins.read().afterRefusal(now, hash)
 	failure.nextLoginAt = refused.nextLoginAt(now, hash)

@@ -31,7 +31,7 @@ func (s *Session) Run(ctx context.Context) {
 	lastError := ""
 	needsLogin := s.currentToken() == nil
 	for ctx.Err() == nil {
-		// A pause ends early if the credential files differ from those of this attempt.
+		// Hash the credential files before the login, so that the wait after a failure ends early if they have changed since.
 		filesHash := s.hashFiles()
 		if needsLogin {
 			if err := s.Login(ctx); err != nil {

@@ -55,8 +55,8 @@ func New(cfg config.Vault, logger hclog.Logger) (*Session, error) {
 	return NewWithTransport(cfg, logger, nil)
 }
 
-// NewWithTransport is like New, but sends requests through the transport that wrap returns, such as to a Vault in fake time. A nil wrap
-// keeps the usual transport.
+// NewWithTransport returns a session that has not logged in yet, and that sends its requests through the transport that wrap returns. Tests
+// use it, for example, to reach a fake Vault. A nil wrap keeps the usual transport.
 func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.RoundTripper) http.RoundTripper) (*Session, error) {
 	openBao, envNote := useOpenBao(cfg.Address)
 	chosen, err := newMethod(cfg.Auth, openBao)
@@ -70,7 +70,8 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 		return nil, err
 	}
 
-	// Logins, renewals and lookups get a client of their own, with its own connections; see Session.
+	// Logins, renewals and lookups get a client with its own connections, so that a renewal presents the same client certificate as the
+	// login did.
 	authClient, closeIdle, err := newClient(cfg, openBao, wrap)
 	if err != nil {
 		return nil, err
@@ -89,7 +90,8 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 	}, nil
 }
 
-// SetQuotaWait makes Login and RevokeToken wait for up to maxWait if a rate limit quota refuses them. Run needs no such wait, because it retries.
+// SetQuotaWait makes Login and RevokeToken wait for up to maxWait if a rate limit quota refuses them. Run needs no such wait, because it
+// retries.
 func (s *Session) SetQuotaWait(maxWait time.Duration, onPause func()) {
 	s.pacer = NewPacer(maxWait, onPause)
 }
@@ -215,7 +217,9 @@ func (s *Session) toFailure(err error) *Failure {
 	if failure := serverFailure(err); failure != nil {
 		return failure
 	}
-	if errors.As(err, new(*json.SyntaxError)) || errors.As(err, new(*json.UnmarshalTypeError)) { // "404 page not found" starts with a number
+	// A body that is not Vault's JSON comes from another server. The text "404 page not found" causes a type error instead of a syntax
+	// error, because it starts with a valid JSON number.
+	if errors.As(err, new(*json.SyntaxError)) || errors.As(err, new(*json.UnmarshalTypeError)) {
 		return &Failure{Reason: Unreachable, Text: NotVaultText, cause: err}
 	}
 	if errors.Is(err, ErrTooLarge) {
@@ -230,14 +234,14 @@ func (s *Session) toFailure(err error) *Failure {
 	}
 
 	refused := "Vault rejected the login with the method " + string(s.method.name)
-	hint := s.method.refusedAdvice
+	advice := s.method.refusedAdvice
 	if s.method.usesSuppliedToken {
 		refused = "Vault rejected the token"
 	}
 	if s.method.lockableRole != "" && isBareDenial(response) {
-		hint = s.method.lockedAdvice
+		advice = s.method.lockedAdvice
 	}
-	return &Failure{Reason: Refused, Text: fmt.Sprintf("%s (%s): %s", refused, message, hint), cause: err}
+	return &Failure{Reason: Refused, Text: fmt.Sprintf("%s (%s): %s", refused, message, advice), cause: err}
 }
 
 func (s *Session) setToken(known token) {

@@ -26,7 +26,7 @@ const (
 type tokenWatcher struct {
 	*Session
 	nextAction   tokenAction
-	timer        *time.Timer // fires when step is due
+	timer        *time.Timer // fires when nextAction is due
 	failures     int         // consecutive renewals that Vault did not answer
 	lastLookup   time.Time   // time of the last lookup after a 403
 	denialLogged bool        // a 403 caused by a missing permission has been logged
@@ -37,7 +37,7 @@ func (s *Session) keepTokenRenewed(ctx context.Context) tokenEndReason {
 	s.clearForbiddenSignal()
 	w := &tokenWatcher{Session: s, timer: time.NewTimer(time.Hour)}
 	defer w.timer.Stop()
-	w.scheduleNextAction() // sets the timer to the first step
+	w.scheduleNextAction() // replaces the timer's placeholder duration
 
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
@@ -66,7 +66,7 @@ func (s *Session) clearForbiddenSignal() {
 	}
 }
 
-// scheduleNextAction chooses the next step and sets the timer for it.
+// scheduleNextAction chooses the next action for the token, and sets the timer to the time when it is due.
 func (w *tokenWatcher) scheduleNextAction() {
 	now := clock.Monotonic()
 	w.timer.Stop()
